@@ -133,6 +133,8 @@ class SignInConfig:
     scopes: tuple[str, ...] = ("openid", "profile", "email")
     passwords: bool = True
     """False: only administrators have passwords."""
+    sign_out_url: str = ""
+    """Replaces the provider's end_session_endpoint."""
 
     def read_secret(self) -> str:
         """Raises ConfigError."""
@@ -330,7 +332,8 @@ class _Table:
 
     def sign_in(self, folder: Path, web_url: str) -> SignInConfig:
         self._only(
-            "name", "issuer", "client_id", "secret_file", "match", "claim", "pattern", "scopes", "passwords"
+            *("name", "issuer", "client_id", "secret_file", "match"),
+            *("claim", "pattern", "scopes", "passwords", "sign_out_url"),
         )
         self._text("name")
         if not web_url:
@@ -351,6 +354,9 @@ class _Table:
             )
         if type(passwords := self.values.get("passwords", True)) is not bool:
             raise ConfigError(f"{self.place}.passwords: expected true or false")
+        sign_out_url = self._text("sign_out_url") if "sign_out_url" in self.values else ""
+        if sign_out_url and not is_provider_url(sign_out_url, allows_local=True):
+            raise ConfigError(f"{self.place}.sign_out_url: expected an address that begins with https")
         return SignInConfig(
             issuer,
             self._text("client_id"),
@@ -361,6 +367,7 @@ class _Table:
             optional._text("pattern"),
             tuple(dict.fromkeys(["openid", *optional._text("scopes").split()])),
             passwords,
+            sign_out_url,
         )
 
     def table(self, key: str) -> _Table | None:

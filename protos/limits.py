@@ -38,8 +38,9 @@ LINK_CODES_MAX: Final = 1_000
 EMAIL_CHARACTERS_MAX: Final = 254
 INTRODUCTION_CHARACTERS_MAX: Final = 200
 JOIN_REQUESTS_MAX: Final = 1_000
-PROVIDER_RESPONSE_CHARACTERS_MAX: Final = 8_000
 """The requests to join that can wait at once. A class of this size admits nobody without approval."""
+PROVIDER_RESPONSE_CHARACTERS_MAX: Final = 8_000
+RECONNECTION_DAYS: Final = 30
 JOIN_CHECKS_MAX: Final = 500
 """The requests to join that one call asks about."""
 

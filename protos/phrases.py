@@ -32,6 +32,7 @@ ACTIONS = {
     "add_first_administrator": "set up the classroom",
     "add_user": "add users",
     "allow_attempt": "allow another attempt",
+    "allow_reconnection": "reconnect university accounts",
     "announce": "announce",
     "announce_opening": "tell of an assignment that has opened",
     "answer": "answer questions",

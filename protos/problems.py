@@ -27,6 +27,7 @@ TUTOR_DOWN: Final = "tutor_down"
 NO_BACKUP: Final = "no_backup"
 CERTIFICATE: Final = "certificate"
 DISK_LOW: Final = "disk_low"
+SIGN_IN: Final = "sign_in"
 MAIL: Final = "mail"
 """Also the subject of these problems."""
 MAIL_UNDELIVERED: Final = "mail_undelivered"
@@ -45,6 +46,7 @@ KINDS: Final[Mapping[str, Kind]] = {
     NO_BACKUP: Kind(False, 30),
     CERTIFICATE: Kind(False, 30),
     DISK_LOW: Kind(False, 30),
+    SIGN_IN: Kind(True, 30),
     MAIL: Kind(False, 120),
     MAIL_UNDELIVERED: Kind(False, 600),
     "unsynced": Kind(False, 600),

@@ -51,6 +51,10 @@ TEXTS: Mapping[str, str] = {
     "NOT_REPLICATING": "does not answer the leader",
     "NO_BACKUP": "no backup was made since {date}: run lmsctl backup, or send /backup",
     "DISK_LOW": "less than {size} MiB of the disk are free: make room before the node refuses writes",
+    "CLIENT_SECRET_REFUSED": (
+        "the sign-in provider refuses the client secret, which may have expired: put a new one into "
+        "secret_file of [sign_in] on all nodes, and restart them"
+    ),
     "MAIL_NAME": "the name {host} is unknown: check server in [mail]",
     "MAIL_PORT": "{host} refuses connections on port {port}: check the port, which is usually 587 or 465",
     "MAIL_NO_REPLY": "{server} does not answer: check the port, and whether a firewall is in the way",

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import secrets
 from dataclasses import dataclass
 
+from bot.client.derived import User
 from bot.client.invitations import InvitationCalls, status_with_token
+from bot.client.types import from_message
 from bot.client.values import JoinStatus
 from protos import lms_pb2
 
@@ -20,16 +23,36 @@ class ProviderSignIn:
     ended_others: bool
 
 
+@dataclass(frozen=True, slots=True)
+class Reconnection:
+    count: int
+    left_out: int
+    """The people who have to connect by themselves."""
+    first_left_out: tuple[User, ...]
+
+
 class ProviderCalls(InvitationCalls):
-    async def begin_provider_sign_in(self, secret: str, *, again: bool = False) -> str:
+    async def reconnect(self, request_id: str, *, dry_run: bool = False) -> Reconnection:
+        new = lms_pb2.NewReconnection(dry_run=dry_run)
+        response = await self._post(lms_pb2.PostRequest(request_id=request_id, reconnection=new))
+        left_out = tuple(from_message(User, item.user) for item in response.items)
+        return Reconnection(response.changed, response.unchanged, left_out)
+
+    async def begin_provider_sign_in(self, secret: str) -> str:
         """Returns the address to which the browser goes. With a session, it connects that account."""
-        request = lms_pb2.BeginProviderSignInRequest(secret=secret, again=again)
+        return (await self._provider_addresses(secret)).url
+
+    async def provider_sign_out_url(self) -> str:
+        """Empty if the nodes know none."""
+        return (await self._provider_addresses(secrets.token_urlsafe())).sign_out_url
+
+    async def _provider_addresses(self, secret: str) -> lms_pb2.BeginProviderSignInResponse:
+        request = lms_pb2.BeginProviderSignInRequest(secret=secret, again=True)
         metadata = self._bearer if self._token else ()
-        response = await self._nodes.call(
+        return await self._nodes.call(
             lambda stub, seconds: stub.BeginProviderSignIn(request, timeout=seconds, metadata=metadata),
             PROVIDER_SECONDS,
         )
-        return response.url
 
     async def finish_provider_sign_in(self, secret: str, query: str, token: str) -> ProviderSignIn:
         """`query` is that with which the browser came back. `token` is a new secret, as for `ask_to_join`."""

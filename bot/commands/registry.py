@@ -28,7 +28,7 @@ def build_registry(
     ways: SignInWays = PASSWORDS_AND_LINKS,
 ) -> Registry:
     """`calendar` is the course's clock and time zone; the chats' Notifier shares `shown_answers`."""
-    by_mail = {"maillogin": ways.mails_links, "mailinvite": ways.mail}
+    optional = {"maillogin": ways.mails_links, "mailinvite": ways.mail, "reconnect": bool(ways.provider)}
     registry = Registry(
         first_steps=FIRST_STEPS,
         essentials=ESSENTIALS,
@@ -38,7 +38,7 @@ def build_registry(
         revoke_secret=revoke_secret,
         distress_texts=distress,
         services=Services(client, calendar, shown_answers, course_title or "Homeroom", web_url, ways),
-        unlisted=frozenset(name for name, works in by_mail.items() if not works),
+        unlisted=frozenset(name for name, works in optional.items() if not works),
     )
     commands = [command for router in routers() for command in router.commands(calendar)]
     named = {name for topic in TOPICS for name in topic.commands}

@@ -63,7 +63,7 @@ PEOPLE = Topic(
     N_("People"),
     (
         *("users", "adduser", "importusers", "linkcode", "resetpassword", "disable", "enable", "rename"),
-        *("erase", "audit", "newterm", "linkgroup", "unlinkgroup"),
+        *("erase", "audit", "newterm", "linkgroup", "unlinkgroup", "reconnect"),
     ),
 )
 SECTIONS = Topic("sections", N_("Sections and assistants"), ("sections", "assistants"))

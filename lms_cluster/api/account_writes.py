@@ -9,6 +9,7 @@ from lms_cluster.api.auth import Caller, PasswordCheck, Passwords, digest, new_t
 from lms_cluster.api.limits import Deadline
 from lms_cluster.classroom.people.accounts import credentials_of
 from lms_cluster.classroom.people.sign_in_links import LINK_MS, links_in_force, users_without_access
+from lms_cluster.classroom.rules_versions import PROOF_VERSION
 from lms_cluster.errors import invalid_field
 from lms_cluster.node.replication import Proposer, Reader
 from protos import lms_pb2 as lms
@@ -100,6 +101,8 @@ class AccountWrites:
         command, code = self._proposer.command_for(request, token_sha256), new_token()
         command.create_own_link.code_sha256 = digest(code)
         command.create_own_link.lifetime_ms = OWN_LINK_MS
+        if self._proposer.rules_version() >= PROOF_VERSION:
+            command.create_own_link.passwords_off = not self._passwords.allowed_for(principal.roles)
         return await self._with_codes(command, {principal.username: code}, deadline)
 
     async def _with_new_link(

@@ -20,15 +20,26 @@ from lms_cluster.classroom.invitations.introductions import Introduction
 from lms_cluster.classroom.invitations.join_requests import join_statuses
 from lms_cluster.classroom.invitations.provider_sign_in import checked_user
 from lms_cluster.classroom.operations import COMMANDS
+from lms_cluster.classroom.people.provider_accounts import connected_user
 from lms_cluster.classroom.permissions import principal_of
+from lms_cluster.classroom.rules_versions import PROOF_VERSION
 from lms_cluster.config import SignInConfig
-from lms_cluster.errors import LmsError, lms_error
+from lms_cluster.errors import LmsError, lms_error, translatable
 from lms_cluster.node.replication import Proposer, Reader, new_command
 from lms_cluster.openid.attempt import Attempt, ProviderError
-from lms_cluster.openid.claims import Claims, identity_in, introduction_in, name_in
+from lms_cluster.openid.claims import (
+    Claims,
+    authentication_ms,
+    identity_in,
+    introduction_in,
+    lacks_claim,
+    name_in,
+    profile_in,
+)
 from protos import lms_pb2 as lms
 from protos.command_pb2 import AskToJoin, Command
 from protos.limits import DISPLAY_NAME_CHARACTERS_MAX
+from protos.problems import SIGN_IN, problem
 
 if TYPE_CHECKING:
     from lms_cluster.openid.provider import Provider
@@ -60,6 +71,11 @@ class ProviderSignIn:
         if self._configured:
             await self._configured[1].close()
 
+    def problems(self, node_id: str) -> list[lms.Problem]:
+        """Each node has its own copy of the client secret."""
+        is_refused = self._configured is not None and self._configured[1].refuses_client
+        return [problem(SIGN_IN, node_id, translatable("CLIENT_SECRET_REFUSED"))] if is_refused else []
+
     async def begin(
         self, request: lms.BeginProviderSignInRequest, session_sha256: bytes, deadline: Deadline
     ) -> lms.BeginProviderSignInResponse:
@@ -69,11 +85,10 @@ class ProviderSignIn:
         await self._proposer.require_nodes_for(COMMANDS["sign_in_by_provider"], Command())
         if session_sha256:
             await self._reader.principal(session_sha256, deadline)
-        attempt, asks_again = Attempt(request.secret, session_sha256), request.again or bool(session_sha256)
         with _reported():
             async with deadline.limit():
-                url = await provider.authorization_url(attempt, asks_again=asks_again)
-        return lms.BeginProviderSignInResponse(url=url)
+                url = await provider.authorization_url(Attempt(request.secret, session_sha256))
+                return lms.BeginProviderSignInResponse(url=url, sign_out_url=await provider.sign_out_url())
 
     async def finish(
         self, request: lms.FinishProviderSignInRequest, session_sha256: bytes, deadline: Deadline
@@ -110,7 +125,10 @@ class ProviderSignIn:
         self, attempt: Attempt, claims: Claims, config: SignInConfig, token_sha256: bytes
     ) -> Command:
         """Raises LmsError for a sign-in that apply would refuse, and at the limit."""
-        identity = identity_in(claims, config)
+        identity, version = identity_in(claims, config), self._proposer.rules_version()
+        if version >= PROOF_VERSION:
+            identity.profile_sha256 = profile_in(claims, config)
+            identity.authenticated_ms = authentication_ms(claims, config)
         subject = identity.subject_sha256.hex()
         if seconds := self._by_subject.seconds_until(subject, 1):
             raise lms_error("TOO_MANY_SIGN_INS", retry_seconds=max(1.0, seconds))
@@ -121,9 +139,11 @@ class ProviderSignIn:
         if attempt.session_sha256:
             command.connect_provider.identity.CopyFrom(identity)
             return command
+        if lacks_claim(claims, config) and self._reader.read_now(partial(connected_user, identity)) is None:
+            _log.warning("the provider has not sent the claim; check claim and scopes", claim=config.claim)
+            raise lms_error("CLAIM_MISSING", claim=config.claim)
+        self._reader.read_now(partial(checked_user, identity, version, self._reader.now_ms()))
         request = AskToJoin(token_sha256=token_sha256)
-        if self._reader.read_now(partial(checked_user, identity, self._proposer.rules_version())) is None:
-            _log.info("a sign-in matches nobody on the roster", has_claim=config.claim in claims)
         request.introduction = introduction_in(claims, config)
         request.display_name = name_in(claims) or request.introduction[:DISPLAY_NAME_CHARACTERS_MAX].strip()
         request.username = Introduction(request.display_name, (), ()).username

@@ -101,6 +101,7 @@ WHOLE_MINUTES_VERSION: Final = 11
 EFFECTS_VERSION: Final = 12
 """A command can require a digest of its effects, and a piece has the digest for saving it."""
 PROOF_VERSION: Final = 12
-"""Neither a claim nor a roster's username gives somebody an account that is in use."""
+"""Neither a claim nor a roster's username gives somebody an account that is in use. A sign-out requires
+a new authentication at the provider. People without a password can link another device."""
 QUIZ_DRAFTS_VERSION: Final = 12
 """Unconfirmed texts count when a quiz closes, the close discards no essay, and essays can be longer."""

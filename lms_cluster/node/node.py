@@ -392,8 +392,18 @@ class Services:
         self.reader = Reader(raft_node, classroom, clocks.now if clocks else clock, time_zone)
         proposer = Proposer(raft_node, disk, clocks, time_zone, rules)
         mailer = Mailer(raft_node, self.reader, proposer, mail)
+        self._provider = ProviderSignIn(proposer, self.reader, sign_in, clock)
         self.problems = NodeProblems(
-            raft_node, alarms, disk, tutor, backups, certificate, clock, rules, mailer.problems
+            raft_node,
+            alarms,
+            disk,
+            tutor,
+            backups,
+            certificate,
+            clock,
+            rules,
+            mailer.problems,
+            self._provider.problems,
         )
         check = PasswordCheck(passwords)
         self._passwords = passwords
@@ -410,7 +420,6 @@ class Services:
             proposer, self.reader, self._previews, accounts, self._extractor, hourly.submissions
         )
         self._student_files = StudentFiles(self.reader)
-        self._provider = ProviderSignIn(proposer, self.reader, sign_in, clock)
         self._lms = LmsService(
             Sessions(proposer, self.reader, check),
             self._writes,

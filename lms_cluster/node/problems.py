@@ -43,6 +43,7 @@ class NodeProblems(Collector):
         clock: Callable[[], float],
         rules: ClusterRules | None,
         of_mail: Callable[[], list[Problem]] = list,
+        of_sign_in: Callable[[str], list[Problem]] = lambda node_id: [],
     ) -> None:
         """`clock` returns Unix time in seconds."""
         self._raft_node = raft_node
@@ -54,6 +55,7 @@ class NodeProblems(Collector):
         self._clock = clock
         self._rules = rules
         self._of_mail = of_mail
+        self._of_sign_in = of_sign_in
 
     def current(self) -> list[Problem]:
         """This node's problems. Only the leader adds the cluster's: a node that is cut off knows little."""
@@ -79,6 +81,7 @@ class NodeProblems(Collector):
             yield problem(alarm.value, node_id, text)
         if self._disk.free < DISK_LOW_BYTES:
             yield problem(DISK_LOW, node_id, translatable("DISK_LOW", size=DISK_LOW_BYTES >> 20))
+        yield from self._of_sign_in(node_id)
         if self._certificate:
             yield from self._certificate.expiry.problems(node_id, self._clock())
 

@@ -36,10 +36,7 @@ async def _client_problems(provider: Provider) -> list[str]:
     try:
         await provider.exchange(secrets.token_urlsafe(24), Attempt(secrets.token_hex(32)))
     except Refused as refused:
-        if (
-            refused.error in ("invalid_client", "unauthorized_client")
-            or refused.status == HTTPStatus.UNAUTHORIZED
-        ):
+        if refused.is_about_client:
             return ["the provider refuses client_id or the client secret"]
         if refused.status not in (HTTPStatus.BAD_REQUEST, HTTPStatus.FORBIDDEN):
             raise

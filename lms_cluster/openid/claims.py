@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Mapping
 from hashlib import sha256
+from typing import cast
 
 from lms_cluster.config import RosterField, SignInConfig
 from protos.command_pb2 import ProviderIdentity
@@ -27,6 +29,24 @@ def identity_in(claims: Claims, config: SignInConfig) -> ProviderIdentity:
             case RosterField.STUDENT_NUMBER:
                 identity.sourced_id = value
     return identity
+
+
+def lacks_claim(claims: Claims, config: SignInConfig) -> bool:
+    return not any(_values(claims, config))
+
+
+def profile_in(claims: Claims, config: SignInConfig) -> bytes:
+    """A digest by which the person is recognised if their subject changes. The claim alone could have been
+    given to somebody else. Empty without a usable claim."""
+    if lacks_claim(claims, config) or identity_in(claims, config).has_unverified_email:
+        return b""
+    values = sorted(map(_lower, _values(claims, config)))
+    return sha256(json.dumps([values, name_in(claims), _lower(_line(claims.get("email")))]).encode()).digest()
+
+
+def authentication_ms(claims: Claims, config: SignInConfig) -> int:
+    """The claim auth_time; 0 without it, and for Google, which cannot be asked to authenticate anew."""
+    return 0 if config.issuer == GOOGLE else int(cast("float", claims.get("auth_time") or 0) * 1000)
 
 
 def name_in(claims: Claims) -> str:

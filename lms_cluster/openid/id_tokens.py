@@ -79,6 +79,10 @@ def verified_claims(
         raise _wrong("nonce")
     if claims["iat"] < now - AGE_SECONDS_MAX:
         raise _wrong("iat")
+    # Always set, so that UserInfo cannot add it.
+    authenticated = claims["auth_time"] = claims.get("auth_time") or 0
+    if type(authenticated) not in (int, float) or not 0 <= authenticated <= now + LEEWAY_SECONDS:
+        raise _wrong("auth_time")
     return claims
 
 

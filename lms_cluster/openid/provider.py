@@ -17,7 +17,7 @@ from joserfc.jwk import Key
 
 from lms_cluster.config import SignInConfig, is_provider_url
 from lms_cluster.openid.attempt import Attempt, ProviderError
-from lms_cluster.openid.claims import Claims, name_in
+from lms_cluster.openid.claims import GOOGLE, Claims, name_in
 from lms_cluster.openid.id_tokens import ALGORITHMS, UnknownKey, signing_keys, verified_claims
 from protos.shared.web_addresses import is_loopback
 
@@ -39,6 +39,12 @@ class Refused(ProviderError):
     def __init__(self, url: str, status: int, error: str) -> None:
         super().__init__(f"{url} answers with status {status} {error}".strip())
         self.status, self.error = status, error
+
+    @property
+    def is_about_client(self) -> bool:
+        """Whether the token endpoint refuses the client's id or secret."""
+        is_unauthorized = self.status == httpx.codes.UNAUTHORIZED and self.error != "invalid_grant"
+        return is_unauthorized or self.error in ("invalid_client", "unauthorized_client")
 
 
 @dataclass(frozen=True, slots=True)
@@ -72,12 +78,16 @@ class Provider:
         self._discovered: Metadata | str = ""
         """The result of the last discovery, or why it failed."""
         self._valid_until = 0.0
+        self.refuses_client = False
+        """From a refusal of the client's id or secret until an exchange succeeds."""
 
     async def close(self) -> None:
         await self._http.aclose()
 
-    async def authorization_url(self, attempt: Attempt, *, asks_again: bool) -> str:
-        """With `asks_again`, the provider does not use the session that it may have with the browser."""
+    async def authorization_url(self, attempt: Attempt) -> str:
+        """Always has the provider ask who signs in, since nothing in a browser proves that nobody has signed
+        out there. `max_age` obliges it to send auth_time. Google supports neither."""
+        is_google = self._config.issuer == GOOGLE
         parameters = {
             "response_type": "code",
             "client_id": self._config.client_id,
@@ -87,10 +97,20 @@ class Provider:
             "nonce": attempt.nonce,
             "code_challenge": attempt.challenge,
             "code_challenge_method": "S256",
-            **({"prompt": "login"} if asks_again else {}),
+            **({"prompt": "select_account"} if is_google else {"prompt": "login", "max_age": "0"}),
         }
-        endpoint = (await self.metadata()).document["authorization_endpoint"]
-        return f"{endpoint}{'&' if '?' in endpoint else '?'}{urlencode(parameters)}"
+        return _with_query((await self.metadata()).document["authorization_endpoint"], parameters)
+
+    async def sign_out_url(self) -> str:
+        """Where a browser ends its session at the provider; empty if that is unknown."""
+        if self._config.sign_out_url:
+            return self._config.sign_out_url
+        if self._config.issuer == GOOGLE:
+            return f"{GOOGLE}/Logout"
+        endpoint = (await self.metadata()).document.get("end_session_endpoint")
+        if isinstance(endpoint, str) and is_provider_url(endpoint, allows_local=self._is_local):
+            return _with_query(endpoint, {"client_id": self._config.client_id})
+        return ""
 
     async def claims(self, attempt: Attempt, response: Mapping[str, str]) -> Claims:
         """The verified claims of the person. `response` has the parameters with which the browser came
@@ -102,7 +122,12 @@ class Provider:
             raise ProviderError("the parameter iss of the response is missing or wrong")
         if "code" not in response:
             raise ProviderError(f"the response has no code: {_error_code(response) or 'no reason'}")
-        tokens = await self.exchange(response["code"], attempt)
+        try:
+            tokens = await self.exchange(response["code"], attempt)
+        except Refused as refused:
+            self.refuses_client |= refused.is_about_client
+            raise
+        self.refuses_client = False
         token, now = tokens.get("id_token"), int(self._clock())
         if not isinstance(token, str):
             raise ProviderError("the token endpoint has sent no ID token")
@@ -213,6 +238,10 @@ class Provider:
         if not isinstance(content, dict):
             raise ProviderError(f"the response of {url} is not a JSON object")
         return content
+
+
+def _with_query(endpoint: str, parameters: Mapping[str, str]) -> str:
+    return f"{endpoint}{'&' if '?' in endpoint else '?'}{urlencode(parameters)}"
 
 
 def _error_code(response: Mapping[str, object]) -> str:

@@ -43,6 +43,22 @@ ERRORS = {
         "The matching account in this course is in use. If it is yours, sign in as before and press Connect "
         "in /whoami. Otherwise ask an administrator for a sign-in link.",
     ),
+    "CLAIM_MISSING": (
+        Code.FAILED_PRECONDITION,
+        "Your university has not sent the claim “{claim}”, which this course needs to sign you in. Tell an "
+        "administrator, who can also give you a sign-in link.",
+    ),
+    "NOT_AUTHENTICATED_ANEW": (
+        Code.PERMISSION_DENIED,
+        "Your university has not asked who you are, and its open session may be somebody else's. Sign out "
+        "there, and try again.",
+    ),
+    "SUBJECT_CHANGED": (
+        Code.PERMISSION_DENIED,
+        "Your university account has a new id. Tell an administrator: if everybody's has changed, /reconnect "
+        "lets the class in again.",
+    ),
+    "NOBODY_CONNECTED": (Code.FAILED_PRECONDITION, "Nobody has connected a university account."),
     "NOT_ON_ROSTER": (
         Code.PERMISSION_DENIED,
         "You are not on the roster, and the class takes no requests to join. Ask your instructor.",

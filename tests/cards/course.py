@@ -224,3 +224,5 @@ async def _prepare(course):
     await course.play(f"stranger: /join {re.search(r'join[- ]([A-Za-z0-9-]+)', invitation)[1]} Dora Dahl")
     assert not [reply.text.plain for _, reply in course.place.said if reply.refused]
     course.classroom.turn_on_mail()
+    course.classroom.connect("ada")
+    course.classroom.connect("linus")

@@ -185,6 +185,9 @@ class Recorder(ScriptAdapter):
                 self._classroom.set_tutor(quoting_tutor)
             case "start a runner":
                 await self._started.enter_async_context(leap_runner(self._classroom))
+            case "connect university accounts":
+                for username in ("ada", "grace", "linus", "root"):
+                    self._classroom.connect(username)
             case "turn on mail":
                 self._classroom.turn_on_mail()
             case _ if later is not None:

@@ -18,7 +18,7 @@ from bot.core.sign_in_ways import SignInWays
 from lms_cluster.config import SignInConfig
 from lms_cluster.dev_cluster.process import free_ports
 from lms_cluster.openid.check import provider_problems
-from tests.bot.web.browser.tabs import Tab, chromium, opened, require
+from tests.bot.web.browser.tabs import PHONE, Tab, chromium, opened, require
 from tests.bot.web.client import Page, Refused
 from tests.bot.web.serving import serving
 from tests.openid.scripted import CLIENT_ID, CLIENT_SECRET, parameters_of, sign_in_config
@@ -93,11 +93,36 @@ async def test_a_student_signs_in_and_links_telegram_and_the_next_person_is_aske
         await tab.say("/password", "only administrators have passwords")
 
         await tab.page.locator(".header").get_by_role("button", name="Sign out").click()
-        await tab.shows("close the browser")
+        await tab.shows("still open")
         await campus.at_provider(tab, SIGN_IN, "barbara")
         await tab.shows("Your request has the number J1")
         root = campus.client.as_user(await sign_in(campus.client, "root"))
         assert (await root.join_request("J1")).introduction == "barbara Example (barbara)"
+
+
+async def test_the_next_person_does_not_get_in_after_the_browser_was_closed(campus: Campus) -> None:
+    url = campus.config.redirect_uri
+    async with opened(campus.browser, url, **PHONE) as tab:
+        await campus.at_provider(tab, SIGN_IN, "linus")
+        await tab.shows("Signed in as linus")
+        await tab.say("/logout", "still open")
+        await tab.screenshot("provider-signed-out")
+        of_provider = await tab.page.context.cookies(campus.config.issuer)
+    async with opened(campus.browser, url, storage_state={"cookies": of_provider}, **PHONE) as tab:
+        tab.failures_allowed = "401|404"
+        async with tab.page.expect_request(f"{campus.config.issuer}/auth?*") as asked:
+            await tab.button(SIGN_IN).click()
+        await expect(tab.page.locator("[name=password]")).to_be_visible()
+        # As with a provider that ignores the prompt.
+        await tab.page.goto((await asked.value).url.replace("prompt=login&max_age=0", "max_age=3600"))
+        await tab.shows("has not asked who you are")
+        await tab.screenshot("provider-not-asked")
+        await tab.button("Sign out of Example University").click()
+        await tab.page.get_by_role("button", name="Yes, sign me out").click()
+        await expect(tab.page.get_by_role("heading", name="Sign-out Success")).to_be_visible()
+        await tab.page.goto(url)
+        await campus.at_provider(tab, SIGN_IN, "edsger")
+        await tab.shows("Signed in as edsger")
 
 
 async def test_a_response_works_only_in_its_browser_and_leads_to_no_other_site(campus: Campus) -> None:

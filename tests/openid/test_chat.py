@@ -5,6 +5,7 @@ from __future__ import annotations
 import argparse
 import asyncio
 import re
+import time
 from dataclasses import replace
 from datetime import UTC, datetime
 from pathlib import Path
@@ -26,7 +27,7 @@ from lms_cluster.dev_cluster.process import free_ports
 from lms_cluster.lmsctl import check
 from protos.problems import Survey
 from tests.bot.commands.chatting import Chat
-from tests.bot.web.client import Page, buttons_of, text_of
+from tests.bot.web.client import Page, Refused, buttons_of, text_of
 from tests.bot.web.room import Room
 from tests.lms_cluster.test_config import SIGN_IN, written
 from tests.openid.scripted import WEB_URL, Json, ScriptedProvider, person, sign_in_config
@@ -259,3 +260,62 @@ async def test_an_import_warns_of_user_names_that_are_made_from_addresses(room: 
     root, content = await room.open("root"), b"name,email\nGia Smith,smith@x.org\nKen Lo,klo@example.edu"
     shown = await root.say("/importusers", files=[await root.upload("class.csv", content)])
     assert "add a column username: example.edu, x.org" in text_of(shown)
+
+
+async def test_after_a_sign_out_only_a_new_authentication_signs_in(
+    room: Room, provider: ScriptedProvider
+) -> None:
+    page, first = await room.open(), int(time.time()) - 5
+    await come_back(page, await leave(page, provider, person("ada", auth_time=first)))
+    assert "still open" in text_of(await page.say("/logout"))
+    for auth_time, words in [
+        (first, "has not asked who you are"),
+        (first - 3600, "has not asked who you are"),
+        (None, "the claim “auth_time”"),
+        (first + 5, "Signed in as ada"),
+    ]:
+        page = await room.open()
+        assert words in await come_back(page, await leave(page, provider, person("ada", auth_time=auth_time)))
+    with pytest.raises(Refused, match="delete this browser's cookies"):
+        await page.request("POST", "api/provider/sign-out", json={})
+
+
+async def test_one_command_reconnects_the_class_and_no_namesake(
+    room: Room, provider: ScriptedProvider
+) -> None:
+    async def arrive(claims: Json) -> str:
+        page = await room.open()
+        return await come_back(page, await leave(page, provider, claims))
+
+    ada, linus, root = (
+        person("ada", email="ada@example.edu"),
+        await room.open("linus"),
+        await room.open("root"),
+    )
+    await arrive(ada)
+    for page, name in (linus, "lt7"), (root, "root"):
+        await come_back(page, await leave(page, provider, person(name), connect=True))
+    assert "/reconnect" in await arrive(ada | {"sub": "new ada"})
+    shown = text_of(await root.say("/reconnect"))
+    assert ("Reconnect 2 university accounts?" in shown, "Root (root)" in shown) == (True, True)
+    assert "/reconnect" in await arrive(ada | {"sub": "new ada"})
+    assert "2 people can sign in again" in text_of(await root.press("Confirm"))
+    for namesake in person("linus"), ada | {"name": "Ada Other"}, ada | {"email": "other@example.edu"}:
+        assert "You have asked to join" in await arrive(namesake | {"sub": "namesake"})
+    assert "Signed in as ada" in await arrive(ada | {"sub": "new ada"})
+    assert "Signed in" not in await arrive(ada | {"sub": "a third"})
+    assert "Signed in as linus" in await arrive(person("lt7", sub="new linus"))
+    assert "Signed in as linus" in text_of(await linus.say("/whoami"))
+    new_root = person("root", sub="new root")
+    assert "Administrators first" in await arrive(new_root)
+    assert "start:connect" in [each["data"] for each in buttons_of(await root.say("/whoami"))]
+    assert "Connected" in await come_back(root, await leave(root, provider, new_root, connect=True))
+
+
+async def test_a_guest_without_a_password_adds_a_device(room: Room) -> None:
+    await room.restart(ways=replace(WAYS, passwords=False))
+    root, laptop, phone = await room.open("root"), await room.open(), await room.open()
+    await laptop.say("/start " + re.findall(r"#start=(\S+)", text_of(await root.say("/linkcode ada")))[0])
+    await phone.say("/start " + re.findall(r"#start=(\S+)", text_of(await laptop.press("Add a device")))[0])
+    for page in laptop, phone:
+        assert "Signed in as ada" in text_of(await page.say("/whoami"))

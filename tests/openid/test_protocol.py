@@ -18,8 +18,9 @@ from bot.client import LmsClient, LmsError
 from lms_cluster.api.provider_sign_in import SIGN_INS_PER_HOUR
 from lms_cluster.config import RosterField
 from lms_cluster.openid.check import provider_problems
-from lms_cluster.openid.claims import identity_in, introduction_in
+from lms_cluster.openid.claims import authentication_ms, identity_in, introduction_in
 from lms_cluster.openid.id_tokens import verified_claims
+from lms_cluster.openid.provider import Provider
 from tests.lms_cluster.cluster import RunningCluster
 from tests.openid.scripted import (
     CLIENT_ID,
@@ -70,6 +71,7 @@ async def test_an_invalid_id_token_is_refused(provider: ScriptedProvider, classr
         ({"exp": now - 300}, None, "has expired"),
         ({"iat": now - 900}, None, "claim iat"),
         ({"iat": now + 9000}, None, "claim iat"),
+        *(({"auth_time": each}, None, "claim auth_time") for each in (now + 9000, -1, "now", True)),
         ({"nbf": now + 9000}, None, "claim nbf"),
         ({}, signed_by(new_key(), provider.key.kid), "no valid signature"),
         ({}, unsigned, "not signed with a public key"),
@@ -212,6 +214,8 @@ async def test_without_passwords_only_administrators_have_or_use_one(
         for token in (invited, reset.token, connected.token):
             with pytest.raises(LmsError, match="only administrators have passwords"):
                 await client.as_user(token).set_password("a password", "", "a new long password")
+        for token in (invited, classroom.open_session("linus")):
+            assert await client.login_by_link((await client.as_user(token).own_link("a device")).item.code)
         await root.add_user("a colleague", "root2", "Second", "administrator", "a new long password")
         await root.start_teaching("teaching")
         await root.set_password("a password", PEOPLE["root"].password, "a new long password")
@@ -260,7 +264,7 @@ def test_the_value_for_the_roster_is_read_from_the_claims(tmp_path: Path, config
 def test_the_tokens_of_google_may_name_it_without_the_scheme(tmp_path: Path) -> None:
     key, config = new_key(), sign_in_config(tmp_path, "https://accounts.google.com")
     claims = {"iss": "accounts.google.com", "aud": CLIENT_ID, "sub": "1", "iat": 1, "exp": 9, "nonce": "n"}
-    assert verified_claims(signed_by(key)(claims), [key], config, "n", 5) == claims
+    assert verified_claims(signed_by(key)(claims), [key], config, "n", 5) == claims | {"auth_time": 0}
 
 
 async def test_the_check_says_what_is_wrong_with_the_provider(
@@ -297,3 +301,51 @@ async def test_a_token_with_the_claim_needs_no_user_info(
     provider.discovery = {"userinfo_endpoint": f"{provider.issuer}/gone"}
     done = await provider.sign_in(classroom.client, person("ada", name=None))
     assert done.status.session.user.username == "ada"
+
+
+async def test_a_missing_claim_is_named_and_stops_nobody_who_is_connected(
+    provider: ScriptedProvider, classroom: SoloClassroom
+) -> None:
+    provider.user_info = {"sub": ADA["sub"]}
+    for nothing in (None, "", []):
+        with pytest.raises(LmsError, match="the claim “preferred_username”"):
+            await provider.sign_in(classroom.client, ADA | {"preferred_username": nothing})
+    await provider.sign_in(classroom.client, ADA)
+    assert (await provider.sign_in(classroom.client, ADA | {"preferred_username": None})).status.session
+
+
+async def test_a_refused_client_secret_is_a_problem_until_a_sign_in_works(
+    provider: ScriptedProvider, classroom: SoloClassroom, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    root = classroom.client.as_user(classroom.open_session("root"))
+
+    async def is_reported() -> bool:
+        return any(each.kind == "sign_in" and each.critical for each in (await root.survey()).problems)
+
+    returned = await provider.visit(classroom.client, ADA)
+    await refusal(classroom, replace(returned, response=returned.response | {"code": "invented"}))
+    assert not await is_reported()
+    with monkeypatch.context() as patch:
+        patch.setattr("tests.openid.scripted.CLIENT_SECRET", "the next secret")
+        await refusal(classroom, returned)
+    assert await is_reported()
+    await returned.finish(classroom.client)
+    assert not await is_reported()
+
+
+async def test_the_page_for_signing_out_is_the_operators_or_a_valid_one_of_the_provider(
+    provider: ScriptedProvider, tmp_path: Path
+) -> None:
+    for announced, configured, expected in [
+        (f"{provider.issuer}/end", "", f"{provider.issuer}/end?client_id={CLIENT_ID}"),
+        (f"{provider.issuer}/end", f"{provider.issuer}/bye", f"{provider.issuer}/bye"),
+        ("javascript:alert(1)", "", ""),
+    ]:
+        provider.discovery = {"end_session_endpoint": announced}
+        client = Provider(sign_in_config(tmp_path, provider.issuer, sign_out_url=configured), "")
+        assert await client.sign_out_url() == expected
+        await client.close()
+
+
+def test_google_is_not_expected_to_authenticate_anew(tmp_path: Path) -> None:
+    assert authentication_ms({"auth_time": 5}, sign_in_config(tmp_path, **GOOGLE)) == 0

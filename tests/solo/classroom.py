@@ -32,9 +32,11 @@ from protos.command_pb2 import (
     AddFirstAdministrator,
     AddUser,
     Command,
+    ConnectProvider,
     CreateSession,
     EndSession,
     Outcome,
+    ProviderIdentity,
     SwitchMail,
 )
 from raft.runtime.grpc_transport import SERVER_OPTIONS
@@ -165,6 +167,13 @@ class SoloClassroom:
     def turn_on_mail(self) -> None:
         """Without a server: mails are owed, and never sent."""
         self._carry_out(b"", switch_mail=SwitchMail(on=True))
+
+    def connect(self, username: str) -> None:
+        """Gives the user a university account, without a provider."""
+        own = digest(username)
+        identity = ProviderIdentity(issuer="https://example.edu", subject_sha256=own, profile_sha256=own)
+        session = digest(self.open_session(username))
+        self._carry_out(session, connect_provider=ConnectProvider(identity=identity))
 
     def open_session(self, username: str) -> str:
         """Returns the token. Faster than a sign-in."""

@@ -66,7 +66,7 @@ async def test_every_command_has_a_transcript_in_which_it_succeeds_and_one_in_wh
     async with seated() as classroom:
         registry = room_over(classroom.client, ZoneInfo("UTC"), Outcomes()).registry
     texts = {path: path.read_text(encoding="utf-8") for path in TRANSCRIPTS}
-    # Transcripts have no mail server. The commands that need one succeed in tests/lms_cluster/mail/.
+    # Transcripts have no mail server or provider. See tests/lms_cluster/mail/ and tests/openid/ for these.
     succeeds, fails = set(registry.commands) - registry.unlisted, set(registry.commands)
     while texts and (succeeds or fails):
         path = max(texts, key=lambda path: sum(f"/{name}" in texts[path] for name in succeeds | fails))

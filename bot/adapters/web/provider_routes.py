@@ -24,6 +24,7 @@ _ATTEMPT = re.compile(r"([0-9a-f]{64}):([\w-]{1,64})", re.ASCII)
 
 def add_routes(routes: web.RouteTableDef) -> None:
     routes.post("/api/provider")(_begin)
+    routes.post("/api/provider/sign-out")(_sign_out)
     routes.get("/api/telegram", allow_head=False)(_link_telegram)
 
 
@@ -41,13 +42,11 @@ def _state_in(query: str) -> str:
 
 
 async def _begin(request: web.Request) -> web.Response:
-    """The cookie stays until the browser is closed, as the provider's does. If it is there, the provider asks
-    again who signs in: the next person at a shared computer must not get the account of the last one."""
     browser_of(request)
     adapter, connects = request.app[ADAPTER], field_of(await body_of(request), "connect", False)
     client = (await signed_in(request)).chat.lms if connects else adapter.client
     secret, name = secrets.token_hex(SECRET_BYTES), _cookie_name(request)
-    url = await client.begin_provider_sign_in(secret, again=name in request.cookies)
+    url = await client.begin_provider_sign_in(secret)
     attempts = [(secret, _state_in(urlsplit(url).query)), *_attempts(request)][:ATTEMPTS_MAX]
     response, settings = json_response({"url": url}), adapter.settings
     response.set_cookie(
@@ -59,6 +58,16 @@ async def _begin(request: web.Request) -> web.Response:
         samesite="Strict",
     )
     return response
+
+
+async def _sign_out(request: web.Request) -> web.Response:
+    browser_of(request)
+    if url := await request.app[ADAPTER].client.provider_sign_out_url():
+        return json_response({"url": url})
+    raise Refusal(
+        409,
+        _("I know no page for that. Sign out on the university's site, or delete this browser's cookies."),
+    )
 
 
 def returned(request: web.Request, incoming: Incoming, query: str) -> Incoming:

@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.client import User
-from bot.commands.common.links import qr_code
-from bot.commands.common.replies import card
+from bot.commands.common.links import browser_link, qr_code
+from bot.commands.common.replies import button, card
 from bot.commands.routing import Chat
 from bot.core.command import BadValue
 from bot.core.i18n import _
@@ -14,9 +14,10 @@ from bot.core.messages import Button, Reply
 from bot.core.richtext import Text, code, join
 
 LINK = "link"
-# The page of the web chat handles these three buttons itself, because they leave it.
+# The page of the web chat handles these buttons itself, because they leave it.
 SIGN_IN = "start:provider"
 CONNECT = "start:connect"
+SIGN_OUT = "start:leave"
 TELEGRAM = f"whoami:{LINK}"
 
 
@@ -35,11 +36,18 @@ def sign_in_buttons(chat: Chat) -> list[Button]:
     return [Button(label, SIGN_IN if chat.has_history else "start")] if chat.ways.provider else []
 
 
+def sign_out_button(chat: Chat) -> Button:
+    return Button(_("Sign out of {provider}", provider=chat.ways.provider), SIGN_OUT)
+
+
 def account_buttons(chat: Chat, user: User) -> list[Button]:
+    is_guest = not (user.connected or may_have_password(chat, user))
+    # With the argument's name, because the page opens Telegram for the shorter form.
+    device = [button(_("Add a device"), "whoami", f"export={LINK}")] if is_guest else []
     if not (chat.ways.provider and chat.has_history):
-        return []
+        return device
     if not user.connected:
-        return [Button(_("Connect {provider}", provider=chat.ways.provider), CONNECT)]
+        return [Button(_("Connect {provider}", provider=chat.ways.provider), CONNECT), *device]
     return [Button(_("Link Telegram"), TELEGRAM)] if chat.ways.telegram_bot else []
 
 
@@ -64,9 +72,11 @@ async def own_link(chat: Chat) -> Reply:
     if not link.code:
         raise BadValue(_("The link cannot be shown again. Type /whoami link for a new one."))
     addresses = [chat.ways.telegram_link(link.code)] if chat.ways.telegram_bot else []
+    in_browser = [address] if (address := browser_link(chat, link.code)) else []
     reply = card(
         _("Sign in in another chat"),
         *map(code, (*addresses, f"/start {link.code}")),
+        *(join((_("In a browser:"), code(each)), " ") for each in in_browser),
         _("It works once, within ten minutes. Keep it private: anyone who opens it is signed in as you."),
         files=[qr_code("telegram.png", each) for each in addresses],
     )

@@ -239,6 +239,8 @@ async def _sign_in_by_provider(chat: Chat, secret: str) -> Reply:
             else error.message
         )
         buttons = [] if chat.signed_in else _ways_in(chat)
+        if error.reason == "NOT_AUTHENTICATED_ANEW":
+            buttons.insert(0, provider.sign_out_button(chat))
         return replace(card(why, buttons=buttons), refused=True)
     # Also while a request waits: somebody else may sit at this computer when it is approved.
     chat.end_joining()
@@ -254,7 +256,7 @@ async def _sign_in_by_provider(chat: Chat, secret: str) -> Reply:
                 id=done.status.id,
             ),
             _("If you have an account here already, sign in as before and press Connect in /whoami."),
-            buttons=_ways_in(chat),
+            buttons=[*_ways_in(chat), provider.sign_out_button(chat)],
         )
     if done.connected:
         connected = _("From now on, you can sign in with {provider}.", provider=chat.ways.provider)
@@ -413,17 +415,15 @@ async def logout(chat: Chat, values: Values) -> Reply:
         if error.code != "UNAUTHENTICATED":
             ended = _("The course servers did not answer, but nobody can use your session in this chat.")
     chat.sign_out()
-    return card(
-        _("Signed out."),
-        ended,
-        *(
-            [_("On a shared computer, close the browser to sign out of your university account too.")]
-            if chat.ways.provider and chat.has_history
-            else []
-        ),
-        buttons=provider.sign_in_buttons(chat) or [menu_button("login")],
-        menu=NOT_SIGNED_IN,
-    )
+    details, buttons = [ended], provider.sign_in_buttons(chat) or [menu_button("login")]
+    if chat.ways.provider and chat.has_history:
+        still_open = _(
+            "If you signed in with {provider}, your session there is still open. On a shared computer, sign "
+            "out there too, or the next person may get into your accounts.",
+            provider=chat.ways.provider,
+        )
+        details, buttons = [ended, still_open], [provider.sign_out_button(chat), *buttons]
+    return card(_("Signed out."), *details, buttons=buttons, menu=NOT_SIGNED_IN)
 
 
 async def _withdraw_request(chat: Chat) -> Reply:

@@ -15,6 +15,7 @@ from lms_cluster.classroom.invitations.join_requests import JOIN_REQUEST
 from lms_cluster.classroom.mail.links import uninvited
 from lms_cluster.classroom.people.accounts import is_in_class, is_person
 from lms_cluster.classroom.people.arrivals import is_unused
+from lms_cluster.classroom.people.reconnection import is_recognisable
 from lms_cluster.classroom.permissions import ADMINISTRATOR, role_name
 from lms_cluster.classroom.privacy.erasure import erased_work, people_to_erase
 from lms_cluster.classroom.section_members import sections_by_user
@@ -76,6 +77,11 @@ def _approving(data: lms.NewJoinDecisions, context: ApplyContext) -> Iterator[Ef
 def _inviting(data: lms.NewMailInvitations, context: ApplyContext) -> Iterator[Effect]:
     for user in _users(uninvited(context.now_ms) if data.newcomers else data.usernames):
         yield _person(user, user.email)
+
+
+@effects_of("allow_reconnection")
+def _reconnecting(data: lms.NewReconnection, context: ApplyContext) -> Iterator[Effect]:
+    return map(_person, records(User.select().where(is_recognisable()).order_by(User.username)))
 
 
 @effects_of("erase")

@@ -7,7 +7,14 @@ from lms_cluster.classroom.invitations.invitation import count_waiting, is_turne
 from lms_cluster.classroom.invitations.join_requests import add_request
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import is_person, open_session
-from lms_cluster.classroom.people.provider_accounts import connect, connected_user, matching_user, user_of
+from lms_cluster.classroom.people.provider_accounts import (
+    IDENTITY_FIELDS,
+    connect,
+    matching_user,
+    proved_connection,
+    update_connection,
+    user_of,
+)
 from lms_cluster.classroom.people.sign_in_links import confirm_mailbox, revoke_access
 from lms_cluster.classroom.permissions import CLUSTER
 from lms_cluster.errors import lms_error
@@ -18,12 +25,19 @@ from storage.state.models.invitations import Invitation, JoinRequest
 from storage.state.models.people import Session, User
 
 
-@command("sign_in_by_provider", roles=CLUSTER, action="log in", label="somebody signs in", since=11)
+@command(
+    "sign_in_by_provider",
+    roles=CLUSTER,
+    action="log in",
+    label="somebody signs in",
+    since=11,
+    new_fields=IDENTITY_FIELDS,
+)
 def sign_in_by_provider(data: SignInByProvider, context: ApplyContext) -> lms.PostResponse:
     """The request id follows from the nonce, so an ID token works once. `changed` is 1 if the account's
     password or other sessions have ended."""
     identity, response = data.identity, context.accepted()
-    user = checked_user(identity, context.version)
+    user = checked_user(identity, context.version, context.now_ms)
     JoinRequest.delete().where(
         (JoinRequest.token_sha256 == data.request.token_sha256)
         | (JoinRequest.subject_sha256 == identity.subject_sha256)
@@ -31,20 +45,21 @@ def sign_in_by_provider(data: SignInByProvider, context: ApplyContext) -> lms.Po
     if user is None:
         add_request(data.request, Invitation.get_or_none() or _without_code(), context, identity)
         return response
-    if connected_user(identity) is None:
+    if proved_connection(identity, context.now_ms) is None:
         has_session = Session.select().where(Session.user == user.username).exists()
         response.changed = int(has_session or bool(user.password_hash))
         revoke_access([user.username])
         connect([(user.username, identity.issuer, identity.subject_sha256)])
         confirm_mailbox(user.username)
+    update_connection(user.username, identity)
     open_session(data.request.token_sha256, user.username, context.now_ms)
     User.update(arrived=True).where(User.username == user.username, ~User.arrived).execute()
     return response
 
 
-def checked_user(identity: ProviderIdentity, version: int) -> User | None:
+def checked_user(identity: ProviderIdentity, version: int, now_ms: int) -> User | None:
     """Who signs in; None for somebody who may ask to join. Raises LmsError."""
-    if (user := user_of(identity, version)) is not None:
+    if (user := user_of(identity, version, now_ms)) is not None:
         return user
     if is_turned_off() or not User.select().exists():
         raise lms_error("NOT_ON_ROSTER" if matching_user(identity) is None else "ACCOUNT_IN_USE")

@@ -13,6 +13,7 @@ from peewee import Expression, ModelSelect, fn
 from lms_cluster.classroom.context import ApplyContext, without_index
 from lms_cluster.classroom.names import shown_names
 from lms_cluster.classroom.operations import AuditPolicy, command
+from lms_cluster.classroom.people.authentications import note_sign_out
 from lms_cluster.classroom.people.erased_users import erased_usernames
 from lms_cluster.classroom.people.identities import check_same_person, keep_former_names
 from lms_cluster.classroom.people.sign_in_links import redeem_link
@@ -26,7 +27,12 @@ from lms_cluster.classroom.permissions import (
     permissions_in,
     roles_of,
 )
-from lms_cluster.classroom.rules_versions import ARRIVALS_VERSION, ASSISTANTS_VERSION, IDENTITIES_VERSION
+from lms_cluster.classroom.rules_versions import (
+    ARRIVALS_VERSION,
+    ASSISTANTS_VERSION,
+    IDENTITIES_VERSION,
+    PROOF_VERSION,
+)
 from lms_cluster.classroom.section_members import sections_by_user
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
@@ -61,7 +67,9 @@ _former_names = CompiledSelect(
     .order_by(FormerUsername.name)
 )
 _connected = CompiledSelect(
-    ProviderAccount.select(ProviderAccount.user).where(ProviderAccount.user.in_(LIST_PARAMETER))
+    ProviderAccount.select(ProviderAccount.user).where(
+        ProviderAccount.user.in_(LIST_PARAMETER), ~ProviderAccount.outdated_ms
+    )
 )
 
 
@@ -158,6 +166,8 @@ def open_session(token_sha256: bytes, username: str, now_ms: int) -> None:
 )
 def end_session(_: EndSession, context: ApplyContext) -> lms.PostResponse:
     Session.delete().where(Session.token_sha256 == context.token_sha256).execute()
+    if context.version >= PROOF_VERSION:
+        note_sign_out(context.author.username, context.now_ms)
     return context.accepted()
 
 

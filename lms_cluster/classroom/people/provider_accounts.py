@@ -4,6 +4,7 @@ the roster is no proof, so it opens only an account that nobody has used."""
 from __future__ import annotations
 
 from collections.abc import Iterable
+from typing import Final
 
 from peewee import Expression, fn
 
@@ -11,7 +12,12 @@ from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import is_person
 from lms_cluster.classroom.people.arrivals import has_arrived
+from lms_cluster.classroom.people.authentications import (
+    require_new_authentication,
+    require_recent_authentication,
+)
 from lms_cluster.classroom.people.identities import plain_number
+from lms_cluster.classroom.people.reconnection import earlier_connection
 from lms_cluster.classroom.people.sign_in_links import link_item, store_links
 from lms_cluster.classroom.permissions import ADMINISTRATOR, EVERYONE, STAFF, roles_of
 from lms_cluster.classroom.rules_versions import PROOF_VERSION
@@ -22,10 +28,23 @@ from storage.state.models.invitations import JoinRequest
 from storage.state.models.people import LinkCode, ProviderAccount, Session, User
 from storage.state.sets import among, insert_rows
 
+IDENTITY_FIELDS: Final = {"ProviderIdentity.profile_sha256": 12, "ProviderIdentity.authenticated_ms": 12}
+
+
+def _connection(identity: ProviderIdentity) -> ProviderAccount | None:
+    account: ProviderAccount | None = ProviderAccount.get_or_none(subject_sha256=identity.subject_sha256)
+    return account
+
 
 def connected_user(identity: ProviderIdentity) -> User | None:
-    account = ProviderAccount.get_or_none(ProviderAccount.subject_sha256 == identity.subject_sha256)
-    return None if account is None else account.user
+    return None if (account := _connection(identity)) is None else account.user
+
+
+def proved_connection(identity: ProviderIdentity, now_ms: int) -> ProviderAccount | None:
+    """Raises LmsError."""
+    if account := _connection(identity) or earlier_connection(identity, now_ms):
+        require_new_authentication(account, identity)
+    return account
 
 
 def matching_user(identity: ProviderIdentity) -> User | None:
@@ -46,9 +65,10 @@ def matching_user(identity: ProviderIdentity) -> User | None:
     return users[0] if len(users) == 1 else None
 
 
-def user_of(identity: ProviderIdentity, version: int) -> User | None:
+def user_of(identity: ProviderIdentity, version: int, now_ms: int) -> User | None:
     """Who signs in with this identity; None if it opens no account. Raises LmsError."""
-    user = connected_user(identity) or _claimed_user(identity, version)
+    account = proved_connection(identity, now_ms)
+    user = account.user if account else _claimed_user(identity, version)
     if user is not None and user.disabled:
         raise lms_error("ACCOUNT_DISABLED")
     return user
@@ -86,9 +106,9 @@ def _signs_in_without_provider(user: User) -> bool:
 
 
 def _require_not_connected(username: str, identity: ProviderIdentity) -> None:
-    """An account at an earlier issuer does not count: the operator has changed the provider."""
-    same_issuer = ProviderAccount.issuer == identity.issuer
-    if ProviderAccount.select().where(ProviderAccount.user == username, same_issuer).exists():
+    """An outdated subject does not count, nor one of an earlier issuer."""
+    is_valid = (ProviderAccount.issuer == identity.issuer) & (ProviderAccount.outdated_ms == 0)
+    if ProviderAccount.select().where(ProviderAccount.user == username, is_valid).exists():
         raise lms_error("OTHER_SUBJECT")
 
 
@@ -102,16 +122,29 @@ def connect(accounts: Iterable[tuple[str, str, bytes]], *, by_session: bool = Fa
     insert_rows((*columns, ProviderAccount.by_session), rows)
 
 
+def update_connection(username: str, identity: ProviderIdentity) -> None:
+    """Stores what the provider has just said about a connected user."""
+    ProviderAccount.update(
+        issuer=identity.issuer,
+        subject_sha256=identity.subject_sha256,
+        profile_sha256=identity.profile_sha256 or ProviderAccount.profile_sha256,
+        authenticated_ms=identity.authenticated_ms,
+        outdated_ms=0,
+    ).where(ProviderAccount.user == username).execute()
+
+
 @command(
     "connect_provider",
     roles=EVERYONE,
     action="connect their university account",
     label="somebody connects a university account",
     since=11,
+    new_fields=IDENTITY_FIELDS,
 )
 def connect_provider(data: ConnectProvider, context: ApplyContext) -> lms.PostResponse:
     """The author has shown both accounts, so no claim has to match, and no session ends."""
     identity, username = data.identity, context.author.username
+    require_recent_authentication(identity, context.now_ms)
     connected, matching = connected_user(identity), matching_user(identity)
     is_namesake = matching is not None and matching.username != username and not _is_prepared(matching)
     if is_namesake and context.version >= PROOF_VERSION:
@@ -122,6 +155,7 @@ def connect_provider(data: ConnectProvider, context: ApplyContext) -> lms.PostRe
         _require_not_connected(username, identity)
         connect([(username, identity.issuer, identity.subject_sha256)], by_session=matching is None)
         JoinRequest.delete().where(JoinRequest.subject_sha256 == identity.subject_sha256).execute()
+    update_connection(username, identity)
     return context.accepted()
 
 
@@ -133,11 +167,14 @@ def connect_provider(data: ConnectProvider, context: ApplyContext) -> lms.PostRe
     label="somebody links another chat",
     fingerprint=lambda data: lms.NewOwnLink(),
     since=11,
+    new_fields={"CreateOwnLink.passwords_off": 12},
 )
 def create_own_link(data: CreateOwnLink, context: ApplyContext) -> lms.PostResponse:
-    """For those who sign in with the provider, which only a browser can do. The link ends with the session,
-    because it stays in the history of a shared computer."""
-    if not ProviderAccount.select().where(ProviderAccount.user == context.author.username).exists():
+    """For those who sign in with the provider, which only a browser can do, and those without a password. The
+    link ends with the session, because it stays in the history of a shared computer."""
+    user = User.get_by_id(context.author.username)
+    lacks_password = context.version >= PROOF_VERSION and (data.passwords_off or not user.password_hash)
+    if not (lacks_password or ProviderAccount.select().where(ProviderAccount.user == user.username).exists()):
         raise lms_error("NOT_CONNECTED")
     code = LinkCodeDigest(username=context.author.username, code_sha256=data.code_sha256)
     expires_ms = context.now_ms + data.lifetime_ms

@@ -96,6 +96,14 @@ class ProviderAccount(BaseModel):
     issuer = impersonal(TextField())
     by_session = BooleanField()
     """A session of the user has connected it, and no claim has matched the roster."""
+    profile_sha256 = since(11, impersonal(BlobField(default=b"")))
+    """The digest of the claim, the name and the address at the latest sign-in; empty if unknown."""
+    authenticated_ms = since(11, PastTimeField(default=0))
+    """When the provider last authenticated the person for a sign-in; 0 if it does not tell."""
+    signed_out_ms = since(11, PastTimeField(default=0))
+    """An authentication up to this time was followed by a sign-out, and opens no session."""
+    outdated_ms = since(11, PastTimeField(default=0))
+    """When an administrator said that the subjects have changed; 0 after the next sign-in."""
 
     class Meta:
         since = 10

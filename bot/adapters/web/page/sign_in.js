@@ -18,19 +18,24 @@ const link = new Store({ code: "" });
  */
 export function leavesPage(data) {
   if (data === "whoami:link") window.open("api/telegram", "_blank", "noopener");
-  else if (data === "start:provider" || data === "start:connect") void goToProvider(data === "start:connect");
+  else if (data === "start:provider") void goToProvider("api/provider", { connect: false });
+  else if (data === "start:connect") void goToProvider("api/provider", { connect: true });
+  else if (data === "start:leave") void goToProvider("api/provider/sign-out", {});
   else return false;
   return true;
 }
 
 let isLeaving = false;
 
-/** @param {boolean} connect */
-async function goToProvider(connect) {
+/**
+ * @param {string} route which returns the address
+ * @param {{connect?: boolean}} body
+ */
+async function goToProvider(route, body) {
   if (isLeaving) return; // a second request would replace the cookie of the first
   isLeaving = true;
   try {
-    location.assign((await request("api/provider", { body: { connect } })).url);
+    location.assign((await request(route, { body })).url);
   } catch (error) {
     if (!(error instanceof RequestError)) throw error;
     draft.set({ problem: error.message });

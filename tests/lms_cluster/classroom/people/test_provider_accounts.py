@@ -11,8 +11,10 @@ from lms_cluster.classroom.invitations.join_requests import join_statuses
 from lms_cluster.classroom.people.sign_in_links import users_without_access
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.privacy.export import own_data
+from lms_cluster.classroom.times import DAY_MS, HOUR_MS
 from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
+from protos.limits import RECONNECTION_DAYS
 from tests.lms_cluster.course import HASH, Course, at, token
 
 ISSUER = "https://login.example.edu"
@@ -239,3 +241,46 @@ def test_an_own_link_ends_with_the_session_that_made_it(
     course.accepted(signs_out, end_session={})
     course.outcome("", create_session={"link_code_sha256": token("link"), "token_sha256": token("phone")})
     assert status(course, "phone") == expected
+
+
+def test_an_authentication_for_another_service_ends_with_the_sign_out_too(course: Course) -> None:
+    began = course.now_ms
+    old = identity("one", authenticated_ms=began - HOUR_MS)
+    assert course.refused("bob", connect_provider={"identity": old}).reason == "NOT_AUTHENTICATED_ANEW"
+    course.accepted("bob", connect_provider={"identity": identity("one", authenticated_ms=began)})
+    course.now_ms += 2 * HOUR_MS
+    course.accepted("bob", end_session={})
+    assert sign_in(course, "one", authenticated_ms=began + HOUR_MS) == "NOT_AUTHENTICATED_ANEW"
+    assert sign_in(course, "one", authenticated_ms=course.now_ms - 60_000) == "bob"
+
+
+@pytest.mark.parametrize(
+    ("meanwhile", "expected"),
+    [
+        ("nothing", "bob"),
+        ("a month", "SUBJECT_CHANGED"),
+        ("a term", "J1"),
+        ("a reset", "J1"),
+        ("a twin", "J1"),
+    ],
+)
+def test_a_reconnection_is_for_one_current_connection(course: Course, meanwhile: str, expected: str) -> None:
+    claims = {"username": "bob", "profile_sha256": token("profile")}
+    course.accepted("bob", connect_provider={"identity": identity("one", **claims)})
+    course.accepted("root", allow_reconnection={})
+    match meanwhile:
+        case "a month":
+            course.now_ms += RECONNECTION_DAYS * DAY_MS
+        case "a term":
+            course.accepted("root", start_term={"name": "Next", "starts": at(course.now_ms)})
+        case "a reset":
+            course.accepted("root", reset_password={"code": LINK | {"username": "bob"}})
+        case "a twin":
+            course.accepted("ann", connect_provider={"identity": identity("twin", **claims)})
+    assert sign_in(course, "two", issuer="https://new.example.edu", **claims) == expected
+
+
+def test_a_connection_without_a_profile_is_given_to_nobody(course: Course) -> None:
+    course.accepted("bob", connect_provider={"identity": identity("one", username="bob")})
+    assert [each.id for each in course.accepted("root", allow_reconnection={}).items] == ["bob"]
+    assert sign_in(course, "two", username="bob") == "J1"

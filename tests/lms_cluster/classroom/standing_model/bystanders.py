@@ -132,6 +132,7 @@ def _accounts(run: Run) -> Iterator[Example]:
     identity = {"issuer": "https://login.example.edu", "subject_sha256": token("subject")}
     yield "ann", "connect_provider", {"identity": identity}
     yield "", "sign_in_by_provider", {"identity": identity, "request": {"token_sha256": token("browser")}}
+    yield "root", "allow_reconnection", {}
     yield "ann", "create_own_link", {"code_sha256": token("own link"), "lifetime_ms": HOUR}
     yield "grace", "link_group", {"title": "The class", "token_sha256": token("group")}
     yield "root", "change_staff", {"username": "alan", "role": lms.ROLE_ASSISTANT}

@@ -1,0 +1,49 @@
+"""/reconnect: lets the class in again after the OpenID provider has changed everybody's subject."""
+
+from __future__ import annotations
+
+from bot.commands.common.people import user_label
+from bot.commands.common.replies import card
+from bot.commands.people import router
+from bot.commands.routing import Chat
+from bot.core import phrases
+from bot.core.command import ADMINISTRATORS, Values
+from bot.core.i18n import N_, _, ngettext
+from bot.core.messages import Reply
+from protos.limits import RECONNECTION_DAYS
+
+
+async def preview_reconnection(chat: Chat, values: Values) -> Reply:
+    planned = await chat.lms.reconnect(chat.request_id, dry_run=True)
+    left_out = [
+        _("These people sign in with a password or a link, and then press Connect in /whoami:"),
+        *map(user_label, planned.first_left_out),
+        *phrases.and_more(planned.left_out - len(planned.first_left_out)),
+    ]
+    return card(
+        ngettext(
+            "Reconnect {count} university account?", "Reconnect {count} university accounts?", planned.count
+        ),
+        _("Do this only if the university has changed everybody's id, as after a new client registration."),
+        _(
+            "People get their account back if the university sends the same user name or number, name and "
+            "e-mail address as at their last sign-in. Nobody is signed out."
+        ),
+        *(left_out if planned.left_out else []),
+    )
+
+
+@router.command(
+    "reconnect",
+    N_("reconnect university accounts after their ids have changed"),
+    "/reconnect",
+    ADMINISTRATORS,
+    confirm=preview_reconnection,
+    label=N_("Reconnect university accounts"),
+)
+async def reconnect(chat: Chat, values: Values) -> Reply:
+    count = (await chat.lms.reconnect(chat.request_id)).count
+    return card(
+        ngettext("{count} person can sign in again", "{count} people can sign in again", count),
+        _("For those who do not sign in within {days} days, repeat /reconnect.", days=RECONNECTION_DAYS),
+    )
