@@ -3,26 +3,23 @@
 from __future__ import annotations
 
 import asyncio
-import json
 import re
-import ssl
 import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Any, Final
 from urllib.parse import quote_plus, urlencode, urlsplit
 
-import httpx
 from joserfc.jwk import Key
 
 from lms_cluster.config import SignInConfig, is_provider_url
 from lms_cluster.openid.attempt import Attempt, ProviderError
 from lms_cluster.openid.claims import GOOGLE, Claims, name_in
 from lms_cluster.openid.id_tokens import ALGORITHMS, UnknownKey, signing_keys, verified_claims
+from lms_cluster.outside_http import NoResponse, OutsideClient
 from protos.shared.web_addresses import is_loopback
 
 REQUEST_SECONDS: Final = 4.0
-RESPONSE_BYTES_MAX: Final = 256 * 1024
 METADATA_SECONDS: Final = 600.0
 """A key that the provider has withdrawn is accepted for at most this long."""
 FAILURE_SECONDS: Final = 3.0
@@ -67,13 +64,7 @@ class Provider:
         self._secret = secret
         self._clock = clock
         self._is_local = is_loopback(urlsplit(config.issuer).hostname or "")
-        # With the system's authorities, and the proxy of the environment. It follows no redirect.
-        self._http = httpx.AsyncClient(
-            verify=ssl.create_default_context(),
-            trust_env=not self._is_local,
-            timeout=None,  # noqa: S113 -- `_json` limits the whole request
-            headers={"Accept": "application/json", "Accept-Encoding": "identity"},
-        )
+        self._http = OutsideClient(config.issuer, REQUEST_SECONDS)
         self._discovering = asyncio.Lock()
         self._discovered: Metadata | str = ""
         """The result of the last discovery, or why it failed."""
@@ -82,7 +73,7 @@ class Provider:
         """From a refusal of the client's id or secret until an exchange succeeds."""
 
     async def close(self) -> None:
-        await self._http.aclose()
+        await self._http.close()
 
     async def authorization_url(self, attempt: Attempt) -> str:
         """Always has the provider ask who signs in, since nothing in a browser proves that nobody has signed
@@ -209,32 +200,12 @@ class Provider:
         return metadata
 
     async def _json(self, method: str, url: str, **options: Any) -> Json:
-        body = bytearray()
         try:
-            async with (
-                asyncio.timeout(REQUEST_SECONDS),
-                self._http.stream(method, url, **options) as response,
-            ):
-                async for part in response.aiter_raw():
-                    body += part
-                    if len(body) > RESPONSE_BYTES_MAX:
-                        raise ProviderError(f"the response of {url} is too large")
-        except TimeoutError:
-            raise ProviderError(f"{url} does not answer within {REQUEST_SECONDS:g} seconds") from None
-        except (httpx.HTTPError, httpx.InvalidURL) as error:
-            is_untrusted = "CERTIFICATE_VERIFY_FAILED" in str(error)
-            why = (
-                "has a certificate that this machine does not trust" if is_untrusted else "cannot be reached"
-            )
-            raise ProviderError(f"{url} {why}") from None
-        try:
-            content = json.loads(body)
-        except (ValueError, RecursionError):
-            content = None
-        if response.status_code != httpx.codes.OK:
-            raise Refused(
-                url, response.status_code, _error_code(content) if isinstance(content, dict) else ""
-            )
+            status, content = await self._http.json(method, url, **options)
+        except NoResponse as error:
+            raise ProviderError(str(error)) from None
+        if status != 200:
+            raise Refused(url, status, _error_code(content) if isinstance(content, dict) else "")
         if not isinstance(content, dict):
             raise ProviderError(f"the response of {url} is not a JSON object")
         return content

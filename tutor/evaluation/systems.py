@@ -20,6 +20,7 @@ from typing import IO, Protocol, TypeVar, cast
 import grpc
 
 from protos import tutor_pb2
+from protos.shared.tls import open_blocking_channel
 from protos.tutor_pb2_grpc import TutorServiceStub
 from tutor.answer import CONTRADICTION_HEADING
 from tutor.backends.base import Reranker
@@ -292,7 +293,7 @@ class ServerProcess:
 
     @contextmanager
     def _stub(self) -> Iterator[TutorServiceStub]:
-        with grpc.insecure_channel(self.address) as channel:
+        with open_blocking_channel(self.address, None) as channel:
             try:
                 yield TutorServiceStub(channel)
             except grpc.RpcError as error:

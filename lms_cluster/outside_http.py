@@ -1,0 +1,76 @@
+"""Requests to servers outside the cluster: with the system's authorities, the proxy of the environment, a
+deadline and a limit on the size. No redirect is followed."""
+
+from __future__ import annotations
+
+import asyncio
+import json
+import ssl
+from typing import Any, Final
+from urllib.parse import urlsplit
+
+import httpx
+
+from protos.shared.web_addresses import is_loopback
+
+RESPONSE_BYTES_MAX: Final = 256 * 1024
+
+
+class NoResponse(Exception):
+    """The message names the address and the reason. It has no secret, nor the address of the proxy."""
+
+
+class OutsideClient:
+    """Call `close` at the end."""
+
+    def __init__(self, server_url: str, seconds: float) -> None:
+        """Each request may take `seconds`. A server on loopback is called without the proxy."""
+        self._uses_proxy = not is_loopback(urlsplit(server_url).hostname or "")
+        self._seconds = seconds
+        self._tls = ssl.create_default_context()
+        self._http: httpx.AsyncClient | None = None
+
+    async def close(self) -> None:
+        if self._http is not None:
+            await self._http.aclose()
+
+    async def json(self, method: str, url: str, **options: Any) -> tuple[int, object]:
+        """The status and the content, which is None unless it is JSON. Raises NoResponse."""
+        body = bytearray()
+        try:
+            async with (
+                asyncio.timeout(self._seconds),
+                self._client(url).stream(method, url, **options) as response,
+            ):
+                async for part in response.aiter_raw():
+                    body += part
+                    if len(body) > RESPONSE_BYTES_MAX:
+                        raise NoResponse(f"the response of {url} is too large")
+        except TimeoutError:
+            raise NoResponse(f"{url} does not answer within {self._seconds:g} seconds") from None
+        except httpx.ProxyError:
+            raise NoResponse(f"the proxy in https_proxy refuses the connection to {url}") from None
+        except (httpx.HTTPError, httpx.InvalidURL) as error:
+            if "CERTIFICATE_VERIFY_FAILED" in str(error):
+                raise NoResponse(f"{url} has a certificate that this machine does not trust") from None
+            raise NoResponse(f"{url} cannot be reached") from None
+        try:
+            return response.status_code, json.loads(body)
+        except (ValueError, RecursionError):
+            return response.status_code, None
+
+    def _client(self, url: str) -> httpx.AsyncClient:
+        """Created on first use, so that a node starts in spite of a wrong proxy setting."""
+        try:
+            self._http = self._http or httpx.AsyncClient(
+                verify=self._tls,
+                trust_env=self._uses_proxy,
+                timeout=None,  # noqa: S113 -- `json` limits the whole request
+                headers={"Accept": "application/json", "Accept-Encoding": "identity"},
+            )
+        except (ValueError, ImportError, httpx.InvalidURL):  # ImportError: a SOCKS proxy
+            raise NoResponse(
+                f"{url} cannot be reached: https_proxy, http_proxy and all_proxy must be http://HOST:PORT, "
+                "and no_proxy a list of hosts"
+            ) from None
+        return self._http
