@@ -57,6 +57,7 @@ _ADDRESS = re.compile(r"([A-Za-z0-9.-]+|\[[0-9a-fA-F:]+\]):([0-9]{1,5})")
 CLUSTER_FILE = "cluster.toml"
 SECRET_FILE = "cluster.secret"  # noqa: S105 -- its name
 MAIL_AFTER_MINUTES = 10
+MICROSOFT_SMTP_SCOPE = "https://outlook.office365.com/.default"
 NODES_TABLE = "[[nodes]]"
 NO_TLS = "connections are not encrypted; see docs/operators/encryption.md"
 _ZONE_FILE = Path("/etc/localtime")
@@ -158,6 +159,15 @@ def is_provider_url(url: str, *, allows_local: bool) -> bool:
 
 
 @dataclass(frozen=True, slots=True)
+class MailOAuth:
+    """The client that gets access tokens for the SMTP server."""
+
+    token_url: str
+    client_id: str
+    scope: str = MICROSOFT_SMTP_SCOPE
+
+
+@dataclass(frozen=True, slots=True)
 class MailConfig:
     server: str
     """The SMTP server, "host:port"."""
@@ -169,10 +179,12 @@ class MailConfig:
     """TLS from the first byte, instead of STARTTLS."""
     user: str = ""
     password_file: Path | None = None
+    """Has the user's password, or with `oauth`, the client secret."""
     ca_file: Path | None = None
     """The authorities of the server's certificate; None for those of the system."""
     after_minutes: int = MAIL_AFTER_MINUTES
     """How long a notification stays unseen before it is mailed."""
+    oauth: MailOAuth | None = None
 
     @property
     def host(self) -> str:
@@ -186,8 +198,9 @@ class MailConfig:
         """Empty without a user. Raises ConfigError."""
         if self.password_file is None:
             return ""
-        if not (password := read_private(self.password_file, "the mail server's password")):
-            raise ConfigError(f"{self.password_file}: expected the mail server's password")
+        what = "the client secret for mail" if self.oauth else "the mail server's password"
+        if not (password := read_private(self.password_file, what)):
+            raise ConfigError(f"{self.password_file}: expected {what}")
         return password
 
 
@@ -390,25 +403,40 @@ class _Table:
         return table.mail(folder, self._text("title"), self._web_url()) if table else None
 
     def mail(self, folder: Path, course: str, web_url: str) -> MailConfig:
-        self._only("server", "from", "user", "password_file", "tls", "ca_file", "after_minutes")
+        of_oauth = ("token_url", "client_id", "secret_file", "scope")
+        self._only("server", "from", "user", "password_file", *of_oauth, "tls", "ca_file", "after_minutes")
         server, sender = self._address("server"), self._text("from")
         if not is_mailable(sender):
             raise ConfigError(f"{self.place}.from: expected an address without a name, got {sender!r}")
         tls = self.values.get("tls", "implicit" if server.endswith(":465") else "starttls")
         if tls not in ("starttls", "implicit"):
             raise ConfigError(f'{self.place}.tls: expected "starttls" or "implicit", got {tls!r}')
-        signs_in = not self.values.keys().isdisjoint({"user", "password_file"})
+        user, secret_file, oauth = "", None, None
+        if self.values.keys() & of_oauth:
+            oauth, secret_file = self._mail_oauth(), self._path("secret_file", folder)
+            user = self._text("user") if "user" in self.values else sender
+        elif self.values.keys() & {"user", "password_file"}:
+            user, secret_file = self._text("user"), self._path("password_file", folder)
         return MailConfig(
             server,
             sender,
             course,
             web_url,
             tls == "implicit",
-            self._text("user") if signs_in else "",
-            self._path("password_file", folder) if signs_in else None,
+            user,
+            secret_file,
             self._path("ca_file", folder) if "ca_file" in self.values else None,
             self._count("after_minutes", MAIL_AFTER_MINUTES),
+            oauth,
         )
+
+    def _mail_oauth(self) -> MailOAuth:
+        if "password_file" in self.values:
+            raise ConfigError(f"{self.place}: expected either password_file, or token_url with secret_file")
+        if not is_provider_url(url := self._text("token_url"), allows_local=True):
+            raise ConfigError(f"{self.place}.token_url: expected an address that begins with https")
+        scope = self._text("scope") if "scope" in self.values else MICROSOFT_SMTP_SCOPE
+        return MailOAuth(url, self._text("client_id"), scope)
 
     def _require_distinct(self, nodes: Sequence[NodeConfig]) -> None:
         owners: dict[object, str] = {}

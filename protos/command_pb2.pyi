@@ -1926,21 +1926,25 @@ class RecordMail(_message.Message):
     NUMBER_FIELD_NUMBER: _builtins.int
     REFUSAL_FIELD_NUMBER: _builtins.int
     REPLY_CODE_FIELD_NUMBER: _builtins.int
+    CAUSE_FIELD_NUMBER: _builtins.int
     number: _builtins.int
     refusal: _builtins.int
     """Which refusal of this mail it is, from 1. 0: the mail is no longer owed."""
     reply_code: _builtins.str
     """Such as "550 5.1.1"; empty if the server did not reply."""
+    cause: _builtins.str
+    """What was refused: "login", "sender", "rate", "content" or "recipient". Empty if that is unknown."""
     def __init__(
         self,
         *,
         number: _builtins.int = ...,
         refusal: _builtins.int = ...,
         reply_code: _builtins.str = ...,
+        cause: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["number", b"number", "refusal", b"refusal", "reply_code", b"reply_code"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["cause", b"cause", "number", b"number", "refusal", b"refusal", "reply_code", b"reply_code"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -30,6 +30,7 @@ DISK_LOW: Final = "disk_low"
 SIGN_IN: Final = "sign_in"
 MAIL: Final = "mail"
 """Also the subject of these problems."""
+MAIL_CONTENT: Final = "mail_content"
 MAIL_UNDELIVERED: Final = "mail_undelivered"
 
 
@@ -48,6 +49,7 @@ KINDS: Final[Mapping[str, Kind]] = {
     DISK_LOW: Kind(False, 30),
     SIGN_IN: Kind(True, 30),
     MAIL: Kind(False, 120),
+    MAIL_CONTENT: Kind(False, 600),
     MAIL_UNDELIVERED: Kind(False, 600),
     "unsynced": Kind(False, 600),
     "clock_wrong": Kind(False, 30),

@@ -74,6 +74,36 @@ TEXTS: Mapping[str, str] = {
     "MAIL_PASSWORD": "{server} refuses the user or the password ({reply}): check user and password_file",
     "MAIL_SENDER": "{server} refuses the sender {sender} ({reply}): check from and user",
     "MAIL_REFUSED": "{server} accepts no mail now ({reply})",
+    "MAIL_PASSWORDS_OFF": (
+        "{server} refuses every login with a password ({reply}), so a new password does not help: for "
+        "Microsoft 365, replace password_file by token_url, client_id and secret_file; see "
+        "docs/operators/mail.md"
+    ),
+    "MAIL_NO_OAUTH": "{server} offers no login with XOAUTH2: check server, or use password_file",
+    "MAIL_NO_TOKEN": "token_url gives no token for the login ({details})",
+    "MAIL_CLIENT": (
+        "token_url refuses the login ({reply}): check its tenant, client_id and scope, and that secret_file "
+        "has the secret's value, not its ID"
+    ),
+    "MAIL_SECRET_EXPIRED": (
+        "the client secret has expired: put a new one into secret_file of [mail] on every node"
+    ),
+    "MAIL_TOKEN_REFUSED": (
+        "{server} refuses the login with the token ({reply}): the application needs SMTP.SendAsApp and "
+        "access to the mailbox, and the mailbox needs SMTP AUTH; see docs/operators/mail.md"
+    ),
+    "MAIL_RATE": (
+        "{server} limits the rate of mails ({reply}): the rest is sent later. If this lasts, ask for a "
+        "higher limit"
+    ),
+    "MAIL_CONTENT": (
+        "the server refuses the content of some mails ({reply}), which are repeated for {days} days: ask its"
+        " operator to let them through the filter"
+    ),
+    "MAIL_RECIPIENT": (
+        "the server refuses some recipients ({reply}), whose mails are repeated for {days} days: /status "
+        "shows their addresses"
+    ),
     "MAIL_UNDELIVERED": (
         "the server has not accepted some mails ({reply}), which are repeated for {days} days: /status shows "
         "for whom"

@@ -24,6 +24,8 @@ from lms_cluster.config import MailConfig
 HOST, USER, PASSWORD = "127.0.0.1", "class", "pässword of the server"
 SENDER, WEB_URL = "class@example.org", "https://class.example.org/raft/"
 SECONDS = 60.0
+HANG_UP = "hang up"
+"""Instead of a reply."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,7 +48,7 @@ class MailServer:
     def __init__(self) -> None:
         self.mails: list[Received] = []
         self.replies: dict[str, str] = {}
-        """Refusals, by "MAIL", "DATA" or the address of a recipient."""
+        """Refusals, by "MAIL", "MAIL again" (on one connection), ADDRESS, "DATA" or "DATA ADDRESS"."""
         self.confirms = asyncio.Event()
         """While it is clear, the server keeps a mail but does not say so."""
         self.confirms.set()
@@ -61,31 +63,48 @@ class MailServer:
         self._taken += 1
         return self.mails[self._taken - 1]
 
-    async def handle_MAIL(self, _: SMTP, session: Any, envelope: Envelope, address: str, options: Any) -> str:  # noqa: N802
-        if "MAIL" not in self.replies:
+    async def handle_MAIL(self, smtp: _Session, _: Any, envelope: Envelope, address: str, __: Any) -> str:  # noqa: N802
+        was_used, smtp.is_used = smtp.is_used, True
+        if not (refusal := self._refusal(smtp, "MAIL", "MAIL again" if was_used else "")):
             envelope.mail_from = address
-        return self.replies.get("MAIL", "250 OK")
+        return refusal or "250 OK"
 
-    async def handle_RCPT(self, _: SMTP, session: Any, envelope: Envelope, address: str, options: Any) -> str:  # noqa: N802
-        if address not in self.replies:
+    async def handle_RCPT(self, smtp: SMTP, _: Any, envelope: Envelope, address: str, __: Any) -> str:  # noqa: N802
+        if not (refusal := self._refusal(smtp, address)):
             envelope.rcpt_tos.append(address)
-        return self.replies.get(address, "250 OK")
+        return refusal or "250 OK"
 
-    async def handle_DATA(self, _: SMTP, session: Any, envelope: Envelope) -> str:  # noqa: N802
-        if "DATA" not in self.replies:
+    async def handle_DATA(self, smtp: SMTP, _: Any, envelope: Envelope) -> str:  # noqa: N802
+        if not (refusal := self._refusal(smtp, "DATA", f"DATA {envelope.rcpt_tos[0]}")):
             self.mails.append(Received(envelope.rcpt_tos, envelope.original_content or b""))
             self._arrived.set()
             await self.confirms.wait()
-        return self.replies.get("DATA", "250 OK")
+        return refusal or "250 OK"
+
+    def _refusal(self, smtp: SMTP, *keys: str) -> str:
+        refusal = next((self.replies[key] for key in keys if key in self.replies), "")
+        if refusal == HANG_UP:
+            smtp.transport.abort()  # type: ignore[union-attr]
+        return refusal
+
+
+class _Session(SMTP):
+    line_length_limit = 12_288  # RFC 4954, for the lines of AUTH
+    is_used = False
 
 
 @asynccontextmanager
 async def mail_server(
-    folder: Path, tls: str = "starttls", name: str = HOST, days: int = 1, **options: Any
+    folder: Path,
+    tls: str = "starttls",
+    name: str = HOST,
+    days: int = 1,
+    server: MailServer | None = None,
+    **options: Any,
 ) -> AsyncIterator[MailServer]:
     """`tls` is "starttls", "implicit" or "none". The certificate is for `name`, and ends in `days`."""
-    server, context = MailServer(), ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
-    certificate, password = _certificate(folder, name, days), folder / "mail.password"
+    server, context = server or MailServer(), ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
+    certificate, password = self_signed(folder, name, days), folder / "mail.password"
     context.load_cert_chain(certificate)
     password.write_text(PASSWORD + "\n", "utf-8")
     password.chmod(0o600)
@@ -95,7 +114,9 @@ async def mail_server(
 
     def session() -> SMTP:
         sessions.append(
-            SMTP(server, hostname="mail", authenticator=_check, auth_require_tls=tls == "starttls", **options)
+            _Session(
+                server, hostname="mail", authenticator=_check, auth_require_tls=tls == "starttls", **options
+            )
         )
         return sessions[-1]
 
@@ -120,7 +141,7 @@ def _check(server: SMTP, session: Any, envelope: Envelope, method: str, given: A
     return AuthResult(success=given == LoginPassword(USER.encode(), PASSWORD.encode()), handled=False)
 
 
-def _certificate(folder: Path, name: str, days: int) -> Path:
+def self_signed(folder: Path, name: str, days: int) -> Path:
     """A file with a certificate that has signed itself, and its key."""
     key, now = ec.generate_private_key(ec.SECP256R1()), datetime.now(UTC)
     subject = x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, "mail")])

@@ -103,5 +103,7 @@ EFFECTS_VERSION: Final = 12
 PROOF_VERSION: Final = 12
 """Neither a claim nor a roster's username gives somebody an account that is in use. A sign-out requires
 a new authentication at the provider. People without a password can link another device."""
+MAIL_CAUSES_VERSION: Final = 12
+"""The record of a refused mail says what the server has refused."""
 QUIZ_DRAFTS_VERSION: Final = 12
 """Unconfirmed texts count when a quiz closes, the close discards no essay, and essays can be longer."""

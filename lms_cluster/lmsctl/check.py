@@ -36,7 +36,7 @@ OUTSIDE_CHECKS: Final[Mapping[str, Callable[[ClusterConfig], list[str]]]] = {
     "sign_in": _provider_problems,
     "mail": check_mail,
 }
-"""Checks of the servers that the cluster uses, by their table in cluster.toml. Each takes at most five
+"""Checks of the servers that the cluster uses, by their table in cluster.toml. Each takes at most eight
 seconds, and returns a sentence for each problem."""
 
 

@@ -7,29 +7,33 @@ repeats one.
 from __future__ import annotations
 
 import asyncio
+import math
 import secrets
 import threading
 import time
 from collections.abc import Callable, Coroutine, Sequence
 from concurrent.futures import Future
+from contextlib import suppress
 from functools import partial
-from typing import Any, Final
+from typing import Any, Final, TypeVar
 
 import structlog
 
 from lms_cluster.api.auth import digest, new_token
 from lms_cluster.api.limits import Deadline
 from lms_cluster.classroom.mail.outbox import REFUSED_DAYS, due_mails, mailed_since, refusal_codes
-from lms_cluster.classroom.rules_versions import MAIL_VERSION
+from lms_cluster.classroom.rules_versions import MAIL_CAUSES_VERSION, MAIL_VERSION
 from lms_cluster.config import MailConfig
 from lms_cluster.errors import LmsError, translatable
+from lms_cluster.mail.credentials import Credentials
 from lms_cluster.mail.drafts import draft_of
-from lms_cluster.mail.smtp import Connection, MailRefused, ServerProblem
+from lms_cluster.mail.problems import ServerProblem, refusal_problems
+from lms_cluster.mail.smtp import Connection, ConnectionSpent, MailRefused
 from lms_cluster.mail.unseen import UnseenEvents
 from lms_cluster.node.replication import Proposer, Reader
 from protos.command_pb2 import Command, IssueMailLink, RecordMail, SwitchMail
 from protos.lms_pb2 import Problem, Text
-from protos.problems import MAIL, MAIL_UNDELIVERED, problem
+from protos.problems import MAIL, problem
 from raft import Role
 from raft.runtime.raft_node import RaftNode
 from storage.state.models.mail import OwedMail
@@ -47,6 +51,7 @@ FINISH_SECONDS: Final = 3.0
 MAILS_AT_ONCE: Final = 20
 """Over one connection. A sign-in link waits for no more than these."""
 
+_T = TypeVar("_T")
 _log = structlog.get_logger(__name__)
 
 
@@ -58,6 +63,7 @@ class Mailer:
         self._reader = reader
         self._proposer = proposer
         self._config = config
+        self._credentials = Credentials()
         self._unrecorded: RecordMail | None = None
         """Nothing else is sent until this is recorded, also without a quorum or with a full disk."""
         self._begin_to_lead()
@@ -67,17 +73,14 @@ class Mailer:
         self._unseen, self._look_at = UnseenEvents(self._reader.time_zone), 0.0
         self._failure: Text | None = None
         self._retry_at, self._retry_seconds = 0.0, 0.0
-        self._is_checked = False
-        """Whether the server is known to work. If not, it is tried also without a mail."""
-        self._refusal_codes: list[str] = []
+        self._check_at = 0.0
+        """When the server is tried also without a mail. Never, while it is known to work."""
+        self._refusals: list[Problem] = []
 
     def problems(self) -> list[Problem]:
-        found = [problem(MAIL, MAIL, self._failure)] if self._failure else []
-        if self._refusal_codes:
-            reply = ", ".join(code or "?" for code in self._refusal_codes[:5])
-            text = translatable("MAIL_UNDELIVERED", reply=reply, days=REFUSED_DAYS)
-            found.append(problem(MAIL_UNDELIVERED, MAIL, text))
-        return found
+        if self._failure is None:
+            return self._refusals
+        return [problem(MAIL, MAIL, self._failure), *(each for each in self._refusals if each.kind != MAIL)]
 
     async def run(self) -> None:
         while True:
@@ -114,11 +117,16 @@ class Mailer:
             self._look_at = time.monotonic() + UNSEEN_SECONDS
         if time.monotonic() < self._retry_at:
             return False
-        now_ms = self._reader.now_ms()
-        due, self._refusal_codes = await self._reader.read(lambda: (due_mails(now_ms), refusal_codes()))
-        if due or not self._is_checked:
-            await self._use_server(mail, due[:MAILS_AT_ONCE])
+        due = await self._due(mail)
+        if due or time.monotonic() >= self._check_at:
+            await self._use_server(mail, due)
         return bool(due)
+
+    async def _due(self, mail: MailConfig) -> list[OwedMail]:
+        now_ms = self._reader.now_ms()
+        due, codes = await self._reader.read(lambda: (due_mails(now_ms), refusal_codes()))
+        self._refusals = refusal_problems(mail, codes, REFUSED_DAYS)
+        return due
 
     async def _queue_unseen(self, mail: MailConfig) -> None:
         queue = await self._reader.read(partial(self._unseen.due, self._reader.now_ms(), mail.after_minutes))
@@ -127,24 +135,23 @@ class Mailer:
             await self._propose(Command(queue_notification_mails=queue))
 
     async def _use_server(self, mail: MailConfig, due: Sequence[OwedMail]) -> None:
-        connection = Connection(mail)
+        connection = Connection(mail, self._credentials)
         try:
             await _in_thread(connection.open)
-            if not due:
-                await _in_thread(connection.check_sender)
-            for owed in due:
-                if connection.is_open and self._leads():
-                    await _finish(self._send(connection, mail, owed))
+            if due:
+                await self._send_some(connection, mail, due)
+            self._failure = None if due else await _in_thread(connection.check_sender)
         except ServerProblem as failure:
             _log.warning("mail cannot be sent", problem=failure.text.english)
-            self._failure, self._is_checked = failure.text, False
+            self._failure, self._check_at = failure.text, 0.0
             self._back_off()
         except BaseException:
             connection.abort()
             self._back_off()
             raise
         else:
-            self._failure, self._is_checked, self._retry_seconds = None, True, 0.0
+            self._retry_seconds = 0.0
+            self._check_at = time.monotonic() + RETRY_SECONDS_MAX if self._failure else math.inf
         finally:
             await _in_thread(connection.close)
 
@@ -152,8 +159,16 @@ class Mailer:
         self._retry_seconds = min(max(2 * self._retry_seconds, RETRY_SECONDS_MIN), RETRY_SECONDS_MAX)
         self._retry_at = time.monotonic() + self._retry_seconds
 
-    async def _send(self, connection: Connection, mail: MailConfig, owed: OwedMail) -> None:
-        """Raises ServerProblem and LmsError."""
+    async def _send_some(self, connection: Connection, mail: MailConfig, due: Sequence[OwedMail]) -> None:
+        with suppress(ConnectionSpent):
+            for _ in range(MAILS_AT_ONCE):
+                if not (due and connection.is_open and self._leads()):
+                    return
+                is_done = await _finish(self._send(connection, mail, due[0]))
+                due = due[1:] if is_done else await self._due(mail)
+
+    async def _send(self, connection: Connection, mail: MailConfig, owed: OwedMail) -> bool:
+        """Returns False after a refusal. Raises ServerProblem, ConnectionSpent and LmsError."""
         # An earlier leader may have recorded it.
         await self._reader.barrier(Deadline.after(PROPOSE_SECONDS))
         code, record = new_token(), RecordMail(number=owed.number)
@@ -165,13 +180,22 @@ class Mailer:
             try:
                 await _in_thread(partial(connection.send, draft.recipient, draft.message))
             except MailRefused as refusal:
-                _log.warning("mail refused", number=owed.number, kind=owed.kind, code=refusal.code)
+                _log.warning(
+                    "mail refused",
+                    number=owed.number,
+                    kind=owed.kind,
+                    code=refusal.code,
+                    cause=refusal.cause.value,
+                )
                 record.refusal, record.reply_code = owed.refusals + 1, refusal.code
+                if self._proposer.rules_version() >= MAIL_CAUSES_VERSION:
+                    record.cause = refusal.cause.value
             else:
                 _log.info("mail sent", number=owed.number, kind=owed.kind)
                 self._failure, self._retry_seconds = None, 0.0
         self._unrecorded = record
         await self._record()
+        return not record.refusal
 
     async def _record(self) -> None:
         if self._unrecorded is not None:
@@ -182,28 +206,28 @@ class Mailer:
         await self._proposer.propose_new(command, b"", Deadline.after(PROPOSE_SECONDS))
 
 
-async def _in_thread(call: Callable[[], None]) -> None:
+async def _in_thread(call: Callable[[], _T]) -> _T:
     """Not in an executor, for whose threads the process would wait when it ends."""
-    result: Future[None] = Future()
+    result: Future[_T] = Future()
     result.set_running_or_notify_cancel()
 
     def run() -> None:
         try:
-            call()
+            value = call()
         except Exception as error:
             result.set_exception(error)
         else:
-            result.set_result(None)
+            result.set_result(value)
 
     threading.Thread(target=run, name="mail", daemon=True).start()
-    await asyncio.wrap_future(result)
+    return await asyncio.wrap_future(result)
 
 
-async def _finish(work: Coroutine[Any, Any, None]) -> None:
+async def _finish(work: Coroutine[Any, Any, _T]) -> _T:
     """Runs the work, which gets FINISH_SECONDS more after a cancellation."""
     task = asyncio.create_task(work)
     try:
-        await asyncio.shield(task)
+        return await asyncio.shield(task)
     except asyncio.CancelledError:
         await asyncio.wait([task], timeout=FINISH_SECONDS)
         task.cancel()

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import base64
-import re
 import smtplib
 import socket
 import ssl
@@ -15,45 +14,42 @@ from typing import Final
 from urllib.parse import urlsplit
 
 from lms_cluster.config import ConfigError, MailConfig
-from lms_cluster.errors import translatable
+from lms_cluster.mail.credentials import Credentials
+from lms_cluster.mail.problems import ServerProblem, server_problem
+from lms_cluster.mail.replies import CLOSING, Reply, Step
+from lms_cluster.mail_causes import Cause
 from protos.lms_pb2 import Text
 
 STEP_SECONDS: Final = 60.0
 """For the connection, and for each mail."""
 QUIT_SECONDS: Final = 1.0
-REPLY_CHARACTERS_MAX: Final = 200
-_CLOSING, _NEEDS_SIGN_IN = 421, 530
+_CHALLENGE: Final = 334
 _NOT_TLS = ("WRONG_VERSION_NUMBER", "RECORD_LAYER_FAILURE")
 """What versions of OpenSSL make of a greeting in plain text."""
-_STATUS = re.compile(r"[245]\.[0-9]{1,3}\.[0-9]{1,3}\b")
-_ABOUT_SENDER = re.compile(r"(530|553|554)\b(?! .\.1\.[0-6]\b)|... .\.(7\.[0-9]+|1\.[78])$")
-"""The codes with which a server refuses a recipient because of the sender. Postfix does so by default."""
-
-
-class ServerProblem(Exception):
-    """No mail can be sent. `text` says why, and what to do."""
-
-    def __init__(self, reason: str, **values: str) -> None:
-        self.text: Text = translatable(reason, **values)
-        super().__init__(self.text.english)
 
 
 class MailRefused(Exception):
     """The server has not confirmed this mail. Others may pass."""
 
-    def __init__(self, code: str) -> None:
+    def __init__(self, code: str, cause: Cause) -> None:
         """`code` is that of the reply, without its words: they can contain the address. Empty: no reply."""
         super().__init__(code)
-        self.code = code
+        self.code, self.cause = code, cause
+
+
+class ConnectionSpent(Exception):
+    """The server takes no further mail on this connection, for example after a refusal. Open a new one."""
 
 
 class Connection:
     """Call `open`, then `send` or `check_sender`, then `close`."""
 
-    def __init__(self, config: MailConfig, seconds: float = STEP_SECONDS) -> None:
+    def __init__(self, config: MailConfig, credentials: Credentials, seconds: float = STEP_SECONDS) -> None:
         """Each call may take `seconds`."""
         self._config = config
+        self._credentials = credentials
         self._seconds = seconds
+        self._is_used = False
         self._smtp = _Client(config, seconds)
 
     @property
@@ -62,49 +58,50 @@ class Connection:
 
     def open(self, *, signs_in: bool = True) -> None:
         """Raises ServerProblem."""
-        config = self._config
         try:
-            password = config.password() if signs_in else ""
+            secret = self._credentials.secret(self._config, self._seconds) if signs_in else ""
             with self._limited(self._seconds):
                 self._connect()
-                if password:
-                    self._sign_in(password)
+                if secret:
+                    self._sign_in(secret)
         except ConfigError as error:
             raise ServerProblem("MAIL_FILE", details=str(error)) from None
         except OSError as error:
             raise self._problem(error) from None
 
     def send(self, recipient: str, message: bytes) -> None:
-        """Raises MailRefused and ServerProblem."""
+        """Raises ServerProblem or ConnectionSpent before the server knows anything of this mail, and only
+        MailRefused afterwards. So no mail can stop the others, whatever the server says about it."""
         with self._limited(self._seconds):
             self._begin_mail()
             try:
-                code, words = self._smtp.docmd("RCPT", f"TO:<{recipient}>")
-                if _is_positive(code):
-                    code, words = self._smtp.data(message)
+                reply = self._command("RCPT", f"RCPT TO:<{recipient}>")
+                if reply.is_positive:
+                    reply = Reply.of("DATA", *self._smtp.data(message))
             except smtplib.SMTPResponseException as refusal:
-                code, words = refusal.smtp_code, _as_bytes(refusal.smtp_error)
+                reply = Reply.of("DATA", refusal.smtp_code, refusal.smtp_error)
             except OSError:
                 self._smtp.close()
-                raise MailRefused("") from None
-            if not _is_positive(code):
-                self._reset(code)
-        if not _is_positive(code):
-            if self.is_open and _ABOUT_SENDER.match(_code_of(code, words)):
-                self.check_sender()
-            raise MailRefused(_code_of(code, words))
+                raise MailRefused("", Cause.UNKNOWN) from None
+            if not reply.is_positive:
+                self._reset(reply)
+                raise MailRefused(reply.code, reply.cause(self._config.sender))
 
-    def check_sender(self) -> None:
-        """Begins a mail to the sender's own address, and sends nothing. Raises ServerProblem."""
+    def check_sender(self) -> Text | None:
+        """Begins a mail to the sender's own address, and sends nothing. Returns what would probably stop
+        other mails too. Raises ServerProblem."""
+        config = self._config
         with self._limited(self._seconds):
             self._begin_mail()
             try:
-                code, words = self._smtp.docmd("RCPT", f"TO:<{self._config.sender}>")
+                reply = self._command("RCPT", f"RCPT TO:<{config.sender}>")
             except OSError as error:
-                raise self._problem(error) from None
-            self._reset(code)
-        if _ABOUT_SENDER.match(_code_of(code, words)):
-            raise self._refused_sender(code, words)
+                return self._problem(error).text
+            self._reset(reply)
+        if reply.refuses_relay and not config.user:
+            return ServerProblem("MAIL_NEEDS_USER", server=config.server).text
+        is_shared = not reply.is_positive and reply.cause(config.sender).is_shared
+        return server_problem(config, reply).text if is_shared else None
 
     def close(self) -> None:
         with self._limited(QUIT_SECONDS), suppress(OSError):
@@ -132,14 +129,14 @@ class Connection:
         smtp, config = self._smtp, self._config
         smtp.context = _tls_context(config)
         try:
-            code, words = smtp.connect(config.host, config.port)
+            greeting = Reply.of("CONNECT", *smtp.connect(config.host, config.port))
         except smtplib.SMTPServerDisconnected:
             reason = "MAIL_NO_REPLY" if config.has_implicit_tls else "MAIL_NO_GREETING"
             raise ServerProblem(reason, server=config.server) from None
         except UnicodeError:  # a part of the name is empty or too long
             raise ServerProblem("MAIL_NAME", host=config.host) from None
-        if not _is_positive(code):
-            raise smtplib.SMTPConnectError(code, words)
+        if not greeting.is_positive:
+            raise server_problem(config, greeting)
         smtp.ehlo_or_helo_if_needed()
         if not config.has_implicit_tls:
             if not smtp.has_extn("starttls"):
@@ -147,46 +144,54 @@ class Connection:
             smtp.starttls(context=smtp.context)
             smtp.ehlo_or_helo_if_needed()
 
-    def _sign_in(self, password: str) -> None:
+    def _sign_in(self, secret: str) -> None:
         """`SMTP.login` takes only ASCII, and repeats a wrong password with each method."""
-        smtp, user = self._smtp, self._config.user
-        methods = smtp.esmtp_features.get("auth", "").upper().split()
-        if "PLAIN" in methods:
-            lines = ["AUTH PLAIN " + _base64(f"\0{user}\0{password}")]
-        elif "LOGIN" in methods:
-            lines = ["AUTH LOGIN", _base64(user), _base64(password)]
-        else:
-            raise ServerProblem("MAIL_NO_SIGN_IN", server=self._config.server)
-        for line in lines:
-            code, words = smtp.docmd(line)
-            if code != 334:
+        for line in self._sign_in_lines(secret):
+            reply = self._command("AUTH", line)
+            if reply.number != _CHALLENGE:
                 break
-        if not _is_positive(code):
-            # Without the server's words, which could repeat the password.
-            reason = "MAIL_PASSWORD" if code >= 500 else "MAIL_REFUSED"
-            raise ServerProblem(reason, server=self._config.server, reply=_code_of(code, words))
+        if not reply.is_positive:
+            self._credentials.forget()
+            raise server_problem(self._config, reply)
+
+    def _sign_in_lines(self, secret: str) -> list[str]:
+        server, user = self._config.server, self._config.user
+        methods = self._smtp.esmtp_features.get("auth", "").upper().split()
+        if self._config.oauth:
+            if "XOAUTH2" not in methods:
+                raise ServerProblem("MAIL_NO_OAUTH", server=server)
+            # A token is too long for the command's line. Some servers refuse it only after an empty line.
+            return ["AUTH XOAUTH2", _base64(f"user={user}\x01auth=Bearer {secret}\x01\x01"), ""]
+        if "PLAIN" in methods:
+            return ["AUTH PLAIN " + _base64(f"\0{user}\0{secret}")]
+        if "LOGIN" in methods:
+            return ["AUTH LOGIN", _base64(user), _base64(secret)]
+        if "XOAUTH2" in methods:
+            raise ServerProblem("MAIL_PASSWORDS_OFF", server=server, reply="AUTH XOAUTH2")
+        raise ServerProblem("MAIL_NO_SIGN_IN", server=server)
 
     def _begin_mail(self) -> None:
+        was_used, self._is_used = self._is_used, True
         try:
-            code, words = self._smtp.docmd("MAIL", f"FROM:<{self._config.sender}>")
+            reply = self._command("MAIL", f"MAIL FROM:<{self._config.sender}>")
         except OSError as error:
-            raise self._problem(error) from None
-        if not _is_positive(code):
-            raise self._refused_sender(code, words)
+            raise ConnectionSpent if was_used else self._problem(error) from None
+        if not reply.is_positive:
+            self._reset(reply)
+            raise ConnectionSpent if was_used else server_problem(self._config, reply)
 
-    def _reset(self, code: int) -> None:
-        with suppress(OSError):
-            if code != _CLOSING and _is_positive(self._smtp.rset()[0]):
-                return
+    def _command(self, step: Step, line: str) -> Reply:
+        return Reply.of(step, *self._smtp.docmd(line))
+
+    def _reset(self, reply: Reply) -> None:
+        """Ends the mail, and the connection unless the next mail can use it."""
+        if reply.cause(self._config.sender) is Cause.LOGIN:
+            self._credentials.forget()
+        elif reply.number != CLOSING:
+            with suppress(OSError):
+                if self._command("MAIL", "RSET").is_positive:
+                    return
         self._smtp.close()
-
-    def _refused_sender(self, code: int, words: bytes) -> ServerProblem:
-        server, reply = self._config.server, _reply(code, words)
-        if code == _NEEDS_SIGN_IN and not self._config.user:
-            return ServerProblem("MAIL_NEEDS_USER", server=server)
-        if code == _CLOSING:
-            return ServerProblem("MAIL_REFUSED", server=server, reply=reply)
-        return ServerProblem("MAIL_SENDER", server=server, sender=self._config.sender, reply=reply)
 
     def _problem(self, error: OSError) -> ServerProblem:
         server, host = self._config.server, self._config.host
@@ -205,8 +210,7 @@ class Connection:
                     details=str(error.reason or error),
                 )
             case smtplib.SMTPResponseException():
-                reply = _reply(error.smtp_code, _as_bytes(error.smtp_error))
-                return ServerProblem("MAIL_REFUSED", server=server, reply=reply)
+                return server_problem(self._config, Reply.of("CONNECT", error.smtp_code, error.smtp_error))
             case ConnectionRefusedError():
                 return ServerProblem("MAIL_PORT", host=host, port=str(self._config.port))
         return ServerProblem("MAIL_NO_REPLY", server=server)
@@ -245,25 +249,5 @@ def _tls_context(config: MailConfig) -> ssl.SSLContext:
         raise ConfigError(f"{config.ca_file}: {why}") from None
 
 
-def _is_positive(code: int) -> bool:
-    return 200 <= code < 300
-
-
 def _base64(text: str) -> str:
     return base64.b64encode(text.encode()).decode()
-
-
-def _as_bytes(words: bytes | str) -> bytes:
-    return words.encode() if isinstance(words, str) else words
-
-
-def _code_of(code: int, words: bytes) -> str:
-    """Such as "550 5.1.1"."""
-    status = _STATUS.match(words.decode("ascii", "replace"))
-    return f"{code} {status[0]}" if status else str(code)
-
-
-def _reply(code: int, words: bytes) -> str:
-    """One short line. Monitoring systems end a plugin's text at "|"."""
-    text = re.sub(r"[^!-{]+", " ", words.decode("ascii", "replace")).strip()
-    return f"{code} {text}"[:REPLY_CHARACTERS_MAX]

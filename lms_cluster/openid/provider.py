@@ -40,7 +40,7 @@ class Refused(ProviderError):
     @property
     def is_about_client(self) -> bool:
         """Whether the token endpoint refuses the client's id or secret."""
-        is_unauthorized = self.status == httpx.codes.UNAUTHORIZED and self.error != "invalid_grant"
+        is_unauthorized = self.status == 401 and self.error != "invalid_grant"
         return is_unauthorized or self.error in ("invalid_client", "unauthorized_client")
 
 

@@ -36,6 +36,7 @@ from bot.core.parser import LINE_CHARACTERS_MAX, BadLine, parse_arguments
 from bot.python_check.pasted import find_python, last_line_of_traceback
 from lms_cluster.api.autograder_archives import archive_of
 from lms_cluster.classroom.invitations.introductions import read_introduction
+from lms_cluster.mail.replies import Reply
 from lms_cluster.runner import gradescope, junit
 from lms_cluster.runner.plain_pytest import Progress
 from lms_cluster.runner.reports import BrokenTests
@@ -240,6 +241,11 @@ PARSERS = (
     Parser("inside-zip", partial(doubt_inside, "lab.zip"), [samples.HIDDEN_LATEX], _as_member("lab/a.sty")),
     Parser(
         "inside-pdf", partial(doubt_inside, "a.pdf"), ["<</Type/ObjStm>>stream\nx endstream /Subtype/Text"]
+    ),
+    Parser(
+        "smtp-reply",
+        lambda words: Reply.of("DATA", 554, words).cause("class@example.org"),
+        ["5.7.1 <ann@example.org>: Email address is not verified.\n5.7.1 See mail.example.org"],
     ),
     Parser("formula", formula_as_text, [r"\sqrt[n]{\frac{a}{b}}^{(x_1)} + \sin\bar x \text{ if } y"], str),
     _material(Format.MARKDOWN, samples.MARKDOWN),

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Collection, Sequence
 from enum import StrEnum
 from typing import Final
@@ -11,12 +12,14 @@ from peewee import Expression, Field
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import CLUSTER
+from lms_cluster.classroom.rules_versions import MAIL_CAUSES_VERSION
 from lms_cluster.errors import lms_error
+from lms_cluster.mail_causes import SHARED_CAUSES, Cause
 from protos import lms_pb2 as lms
 from protos.command_pb2 import RecordMail, SwitchMail
 from storage.state.models.mail import Mailbox, Mailing, OwedMail
 from storage.state.models.people import LinkCode, User
-from storage.state.sets import among, insert_rows, records, values
+from storage.state.sets import among, insert_rows, records, tuples, values
 
 MINUTE_MS: Final = 60_000
 HOUR_MS: Final = 60 * MINUTE_MS
@@ -26,6 +29,8 @@ because it can be a mistake in the server's configuration."""
 PAUSE_MS_MAX: Final = 2 * HOUR_MS
 REFUSALS_MAX: Final = 43
 """With the pauses of `due_mails`, they take REFUSED_DAYS. Time in which the server is down does not count."""
+SHARED_MS_MAX: Final = 14 * 24 * HOUR_MS
+"""A mail of this age is given up after a refusal with a shared cause."""
 
 
 class MailKind(StrEnum):
@@ -76,39 +81,75 @@ def owe(kind: MailKind, columns: Sequence[Field], rows: Sequence[Sequence[object
     Mailing.update(last_number=Mailing.last_number + len(rows)).execute()
 
 
-@command("record_mail", roles=CLUSTER, action="send e-mail", label="a mail is recorded", once=False, since=11)
+@command(
+    "record_mail",
+    roles=CLUSTER,
+    action="send e-mail",
+    label="a mail is recorded",
+    once=False,
+    since=11,
+    new_fields={"RecordMail.cause": MAIL_CAUSES_VERSION},
+)
 def record_mail(data: RecordMail, context: ApplyContext) -> lms.PostResponse:
     mail: OwedMail | None = OwedMail.get_or_none(OwedMail.number == data.number)
     if mail is None or 0 < data.refusal <= mail.refusals:
         return context.accepted()
     if data.refusal and data.reply_code:
         LinkCode.delete().where(LinkCode.user == mail.user_id, LinkCode.mail == mail.number).execute()
-    if not data.refusal or data.refusal >= REFUSALS_MAX:
+    if data.cause in SHARED_CAUSES:
+        mail.shared_refusals += 1
+        is_given_up = context.now_ms - mail.created_ms >= SHARED_MS_MAX
+    else:
+        is_given_up = data.refusal - mail.shared_refusals >= REFUSALS_MAX
+    if not data.refusal or is_given_up:
         mail.delete_instance()
     else:
         mail.refusals, mail.reply_code, mail.refused_ms = data.refusal, data.reply_code, context.now_ms
+        mail.cause = data.cause
         mail.save()
     return context.accepted()
 
 
 def due_mails(now_ms: int) -> list[OwedMail]:
-    """The mails to send now, in order. The pause after a refusal doubles from one minute."""
-    due = [
-        mail
-        for mail in records(OwedMail.select().order_by(OwedMail.number))
-        if not mail.refusals or now_ms >= mail.refused_ms + min(MINUTE_MS << mail.refusals - 1, PAUSE_MS_MAX)
-    ]
-    kinds = list(MailKind)
-    return sorted(due, key=lambda mail: kinds.index(MailKind(mail.kind)))
+    """The mails to send now, in order; ask again after a refusal. A mail that was never refused is always
+    due. Those of a kind that were refused for the same shared cause take turns: each minute, one finds out
+    for all whether the cause has ended."""
+    due: list[OwedMail] = []
+    groups: defaultdict[tuple[str, str], list[OwedMail]] = defaultdict(list)
+    for mail in records(OwedMail.select().order_by(OwedMail.refused_ms, OwedMail.number)):
+        own_refusals = mail.refusals - mail.shared_refusals
+        if mail.cause in SHARED_CAUSES:
+            groups[mail.kind, mail.cause].append(mail)
+        elif not own_refusals or now_ms >= mail.refused_ms + _pause_ms(own_refusals):
+            due.append(mail)
+    for group in groups.values():
+        if now_ms >= group[-1].refused_ms + MINUTE_MS:
+            due += group
+    return sorted(due, key=_rank)
 
 
-def refusal_codes() -> list[str]:
+def _pause_ms(refusals: int) -> int:
+    """It doubles from one minute."""
+    return min(MINUTE_MS << refusals - 1, PAUSE_MS_MAX)
+
+
+def _rank(mail: OwedMail) -> tuple[bool, bool, int]:
+    """Somebody waits for a sign-in link. Otherwise first attempts go before repetitions."""
+    return mail.kind != MailKind.SIGN_IN, mail.refusals > 0, list(MailKind).index(MailKind(mail.kind))
+
+
+def refusal_codes() -> dict[Cause, list[str]]:
     """The different replies with which the server has refused owed mails."""
-    refused = OwedMail.select(OwedMail.reply_code).where(OwedMail.refusals > 0)
-    return values(refused.distinct().order_by(OwedMail.reply_code))
+    refused = OwedMail.select(OwedMail.cause, OwedMail.reply_code).where(OwedMail.refusals > 0)
+    codes: dict[Cause, list[str]] = {}
+    for cause, code in tuples(refused.distinct().order_by(OwedMail.reply_code)):
+        codes.setdefault(Cause(cause), []).append(code)
+    return codes
 
 
 def has_refused_mail() -> Expression:
-    """A condition on User."""
-    condition: Expression = User.username.in_(OwedMail.select(OwedMail.user).where(OwedMail.refusals > 0))
+    """A condition on User. Nobody is named for a refusal that would have met any mail."""
+    is_own = OwedMail.cause.not_in([each.value for each in SHARED_CAUSES])
+    refused = OwedMail.select(OwedMail.user).where(OwedMail.refusals > 0, is_own)
+    condition: Expression = User.username.in_(refused)
     return condition

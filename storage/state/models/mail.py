@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from peewee import BigIntegerField, BooleanField, ForeignKeyField, IntegerField, TextField
 
-from storage.state.columns import PastTimeField
+from storage.state.columns import PastTimeField, since
 from storage.state.connection import BaseModel
 from storage.state.models.people import User
 from storage.state.personal import Fate, OnRestore, Owned, impersonal, secret
@@ -66,6 +66,10 @@ class OwedMail(BaseModel):
     reply_code = impersonal(TextField(default=""))
     """Of the server's latest refusal, such as "550 5.1.1"."""
     refused_ms = PastTimeField(default=0)
+    cause = since(11, impersonal(TextField(default="")))
+    """The Cause of the latest refusal."""
+    shared_refusals = since(11, IntegerField(default=0))
+    """How many of the refusals were about the login, the sender or a rate."""
 
     class Meta:
         since = 10

@@ -272,6 +272,54 @@ def test_a_refused_mail_is_repeated_for_days_and_only_administrators_learn_for_w
     assert course.refusal("grace", lms.KIND_USER, filter={"refused_mail": True}).reason == "WRONG_ROLE"
 
 
+def invite(office: Office, *names: str) -> None:
+    office.addresses(**{name: f"{name}@example.org" for name in names})
+    office.course.accepted("root", mail_invitations={"usernames": names})
+
+
+def refuse(office: Office, mail: OwedMail, cause: str) -> None:
+    refusal = {"number": mail.number, "refusal": mail.refusals + 1, "reply_code": "550", "cause": cause}
+    office.course.apply(*[office.course.command("", record_mail=refusal)] * 2)
+
+
+def test_after_a_rate_limit_the_rest_goes_out_at_that_rate_with_one_refusal_a_minute(office: Office) -> None:
+    invite(office, *(f"student{number}" for number in range(12)))
+    refusals = []
+    while office.due():
+        attempts = 0
+        while due := office.due():
+            if (attempts := attempts + 1) <= 3:
+                office.course.accepted("", record_mail={"number": due[0].number})
+            else:
+                refuse(office, due[0], "rate")
+        refusals.append(attempts - 3)
+        office.course.now_ms += MINUTE_MS
+    assert refusals == [9, 1, 1, 0]
+
+
+@pytest.mark.parametrize("cause", ["login", "sender", "rate", "content", "recipient", ""])
+def test_a_mail_that_is_always_refused_goes_last(office: Office, cause: str) -> None:
+    invite(office, "cleo", "dan")
+    for _ in range(3):
+        refuse(office, office.due()[0], cause)
+        office.course.now_ms += HOUR_MS
+    invite(office, "eve")
+    assert [each.user_id for each in office.due()] == ["eve", "dan", "cleo"]
+
+
+def test_a_refused_sender_uses_up_no_attempts_of_a_mail_which_waits_for_two_weeks(office: Office) -> None:
+    invite(office, "cleo")
+    for cause in ["sender"] * 50 + ["recipient"]:
+        refuse(office, office.due()[0], cause)
+        office.course.now_ms += 5 * MINUTE_MS
+    days = 0
+    while due := office.due():
+        refuse(office, due[0], "sender")
+        office.course.now_ms += 24 * HOUR_MS
+        days += bool(office.due())
+    assert days == 14
+
+
 # --- links ---
 
 

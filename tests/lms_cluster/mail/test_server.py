@@ -16,15 +16,16 @@ from lms_cluster.config import ClusterConfig, ConfigError, MailConfig, load_conf
 from lms_cluster.dev_cluster.process import free_ports
 from lms_cluster.lmsctl import check as lmsctl_check
 from lms_cluster.mail import check
-from lms_cluster.mail.smtp import Connection, MailRefused, ServerProblem
-from tests.mail_server import HOST, PASSWORD, SECONDS, SENDER, USER, WEB_URL, mail_server
+from lms_cluster.mail.credentials import Credentials
+from lms_cluster.mail.problems import ServerProblem
+from lms_cluster.mail.smtp import Connection, MailRefused
+from tests.mail_server import HOST, PASSWORD, SENDER, USER, WEB_URL, mail_server
 
 MAIL = b"Subject: one\r\n\r\n.a line with a dot\r\n"
 
 
 @pytest.fixture(autouse=True)
-def patient(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(check, "STEP_SECONDS", SECONDS)
+def no_election(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(lmsctl_check, "ELECTION_SECONDS", 0.0)
 
 
@@ -33,12 +34,12 @@ async def problems(config: MailConfig, secret_file: str = "", **changes: Any) ->
     return "; ".join(await asyncio.to_thread(check.check_mail, cluster))
 
 
-async def send(config: MailConfig, *recipients: str) -> list[str]:
+async def send(config: MailConfig, *recipients: str, credentials: Credentials | None = None) -> list[str]:
     """Over one connection. Returns the code of each refusal, or "sent"."""
 
     def run() -> list[str]:
         results = []
-        with closing(Connection(config)) as connection:
+        with closing(Connection(config, credentials or Credentials())) as connection:
             connection.open()
             for recipient in recipients:
                 try:
@@ -76,16 +77,21 @@ async def test_a_refusal_keeps_only_its_code_and_the_next_mail_passes(tmp_path: 
         assert await send(server.config, "bob@example.org") == ["451"]
 
 
-async def test_a_sender_that_is_refused_only_with_the_recipient_is_no_fault_of_the_recipient(
+async def test_the_check_finds_a_sender_that_is_refused_late_but_accepts_a_send_only_address(
     tmp_path: Path,
 ) -> None:
     async with mail_server(tmp_path) as server:
         server.replies = dict.fromkeys(["ann@example.org", SENDER], "553 5.7.1 Sender address rejected")
         assert f"refuses the sender {SENDER} (553 5.7.1 Sender address" in await problems(server.config)
-        with pytest.raises(ServerProblem, match="refuses the sender"):
-            await send(server.config, "ann@example.org")
-        server.replies = {SENDER: "550 5.1.1 No such mailbox"}
-        assert await problems(server.config) == ""
+        for reply in ("550 5.1.1 No such mailbox", "550 5.7.1 Recipient address rejected: access denied"):
+            server.replies = {SENDER: reply}
+            assert await problems(server.config) == ""
+
+
+async def test_the_check_names_a_server_that_relays_only_after_a_sign_in(tmp_path: Path) -> None:
+    async with mail_server(tmp_path, auth_required=False) as server:
+        server.replies[SENDER] = "554 5.7.1 Relay access denied"
+        assert "needs a sign-in" in await problems(server.config, user="", password_file=None)
 
 
 async def test_the_check_names_a_wrong_password_user_sender_or_file(tmp_path: Path) -> None:
@@ -184,6 +190,9 @@ def test_port_465_has_implicit_tls(tmp_path: Path) -> None:
         ('from = "Class <class@example.org>"', "from: expected an address without a name"),
         (f'from = "{SENDER}"\nuser = "class"', "password_file: expected a text"),
         (f'from = "{SENDER}"\npassword = "secret"', "unknown key 'password'"),
+        (f'from = "{SENDER}"\nclient_id = "a"', "token_url: expected a text"),
+        (f'from = "{SENDER}"\ntoken_url = "http://example.org/"', "begins with https"),
+        (f'from = "{SENDER}"\nclient_id = "a"\npassword_file = "p"', "either password_file, or token_url"),
         (f'from = "{SENDER}"\ntls = false', 'tls: expected "starttls" or "implicit"'),
     ],
 )

@@ -1,0 +1,117 @@
+"""What a refusal is attributed to, and that it delays no other mail."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any, cast
+
+import pytest
+
+from bot.client import RosterRow
+from lms_cluster.mail import mailer
+from lms_cluster.mail.replies import Reply, Step
+from lms_cluster.node.replication import Proposer
+from protos.problems import MAIL
+from tests.lms_cluster.cluster import eventually
+from tests.mail_server import HANG_UP, SENDER, MailServer
+from tests.solo.classroom import SoloClassroom, seated
+
+ANN = "ann@example.org"
+
+
+def test_the_replies_of_common_servers_are_attributed() -> None:
+    lines = Path(__file__).with_name("refusals.txt").read_text().splitlines()
+    for line in (each for each in lines if each and not each.startswith("#")):
+        cause, step, number, words = line.split(" ", 3)
+        reply = Reply.of(cast("Step", step), int(number), words.replace(r"\n", "\n"))
+        assert reply.cause(SENDER).name.lower() == cause, line
+
+
+@dataclass
+class Office:
+    classroom: SoloClassroom
+    root: Any
+
+    async def invite(self, *names: str) -> None:
+        await self.root.mail_invitations(f"invitation of {' '.join(names)}", names, "en")
+
+    async def reports(self, kind: str, words: str) -> None:
+        """Waits until this is the only problem of mail."""
+
+        async def is_reported() -> bool:
+            found = [each for each in (await self.classroom.client.survey()).problems if each.subject == MAIL]
+            assert ANN not in str(found)
+            return [each.kind for each in found] == [kind] and words in found[0].text.english
+
+        await eventually(is_reported)
+
+
+@asynccontextmanager
+async def inviting(server: MailServer) -> AsyncIterator[Office]:
+    async with seated(mail=server.config) as classroom:
+        await eventually(lambda: asyncio.sleep(0, classroom.kinds["switch_mail"]))
+        root = classroom.client.as_user(classroom.open_session("root"))
+        rows = [
+            RosterRow(username=name, display_name=name.title(), role="student", email=f"{name}@example.org")
+            for name in ("ann", "bob", "cleo")
+        ]
+        await root.import_roster("import of the class", rows, dry_run=False)
+        yield Office(classroom, root)
+
+
+@pytest.fixture(autouse=True)
+def endless_pauses(server: MailServer, monkeypatch: pytest.MonkeyPatch) -> None:
+    """A mail that had to wait would not arrive."""
+    for name in ("RETRY_SECONDS_MIN", "RETRY_SECONDS_MAX"):
+        monkeypatch.setattr(mailer, name, 86_400.0)
+
+
+@pytest.mark.parametrize(
+    ("refused", "reply", "kind", "words"),
+    [
+        (ANN, f"550 5.7.1 <{ANN}>: access denied", "mail_undelivered", "some recipients (550 5.7.1)"),
+        (ANN, f"553 5.7.1 Sender address rejected for {ANN}", "mail", f"the sender {SENDER} (553 5.7.1)"),
+        (ANN, "550 5.7.30 Basic authentication is not supported", "mail", "every login with a password"),
+        (ANN, HANG_UP, "mail_undelivered", "has not accepted some mails (?)"),
+        (f"DATA {ANN}", "421 4.7.0 Sending rate exceeded", "mail", "limits the rate of mails (421 4.7.0)"),
+        (f"DATA {ANN}", f"554 5.7.1 Spam for {ANN}", "mail_content", "the content of some mails (554 5.7.1)"),
+    ],
+    ids=["recipient", "sender", "login", "no reply", "rate", "content"],
+)
+async def test_a_refusal_is_attributed_and_delays_no_other_mail(
+    server: MailServer, refused: str, reply: str, kind: str, words: str
+) -> None:
+    server.replies = {refused: reply, SENDER: reply.replace(ANN, SENDER)}
+    async with inviting(server) as office:
+        await office.invite("ann", "bob")
+        assert (await server.next_mail()).recipients == ["bob@example.org"]
+        await office.invite("cleo")
+        assert (await server.next_mail()).recipients == ["cleo@example.org"]
+        await office.reports(kind, words)
+        named = [each.username for each in (await office.root.users_with_refused_mail()).items]
+        assert named == ([] if kind == "mail" else ["ann"])
+
+
+@pytest.mark.parametrize("reply", ["421 4.7.0 Error: too many errors", HANG_UP])
+async def test_a_connection_that_a_refusal_has_spoilt_is_replaced_at_once(
+    server: MailServer, reply: str
+) -> None:
+    server.replies = {ANN: "550 5.1.1 Unknown", "MAIL again": reply}
+    async with inviting(server) as office:
+        await office.invite("ann", "bob")
+        assert (await server.next_mail()).recipients == ["bob@example.org"]
+
+
+async def test_no_cause_is_recorded_while_a_node_has_the_old_rules(
+    server: MailServer, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    server.replies[ANN] = "550 5.1.1 Unknown"
+    async with inviting(server) as office:
+        monkeypatch.setattr(Proposer, "rules_version", lambda _: 11)
+        await office.invite("ann", "bob")
+        await server.next_mail()
+        await office.reports("mail_undelivered", "has not accepted some mails (550 5.1.1)")
