@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import shutil
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 from zoneinfo import ZoneInfo
@@ -51,13 +52,14 @@ class Site:
         with self.classroom.reading():
             return list(get(lms.GetRequest(**request), principal_of(token), self.now_ms).items)
 
-    def user_of(self, token: bytes) -> str:
-        """Empty if the token opens no account."""
+    def users_of(self, tokens: list[bytes]) -> dict[bytes, str]:
+        """Leaves out the tokens that open no account."""
+        users = {}
         with self.classroom.reading():
-            try:
-                return principal_of(token).username
-            except LmsError:
-                return ""
+            for token in tokens:
+                with suppress(LmsError):
+                    users[token] = principal_of(token).username
+        return users
 
     def back_up(self) -> Path:
         """A folder with a backup, and with the data of a node that gets no later entry."""

@@ -34,6 +34,7 @@ TEST_SECONDS_MAX: Final = 60
 
 PROFILES: Final = {
     "lms_cluster/classroom/": ("tests/cards",),
+    "lms_cluster/node/": ("tests/accounts",),
     "storage/": ("tests/storage", "tests/raft/core"),
     "raft/runtime/": ("tests/raft/runtime", "tests/raft/core", "tests/simulation"),
     "raft/core/": ("tests/raft/core", "tests/raft/interaction", "tests/simulation"),

@@ -21,13 +21,27 @@ def note_sign_out(username: str, now_ms: int) -> None:
     ProviderAccount.update(signed_out_ms=ended).where(ProviderAccount.user == username).execute()
 
 
-def require_new_authentication(account: ProviderAccount, identity: ProviderIdentity) -> None:
+def note_sign_in(username: str, identity: ProviderIdentity) -> None:
+    """The first one of a connection, or after a restore, ends all earlier authentications: their sign-outs
+    are unknown."""
+    is_first = ProviderAccount.is_restored | (ProviderAccount.authenticated_ms == 0)
+    until_ms = fn.MAX(ProviderAccount.signed_out_ms, identity.authenticated_ms - 1)
+    ended = ProviderAccount.update(signed_out_ms=until_ms, is_restored=False)
+    ended.where(ProviderAccount.user == username, is_first).execute()
+
+
+def require_new_authentication(account: ProviderAccount, identity: ProviderIdentity, now_ms: int) -> None:
     """A provider that has told the time before must tell it again, because a visitor can remove the request
     for it from the address. Raises LmsError."""
-    if 0 < identity.authenticated_ms <= account.signed_out_ms:
+    if not account.authenticated_ms:
+        require_recent_authentication(identity, now_ms)
+    signed_out_ms = account.signed_out_ms
+    if account.is_restored:
+        signed_out_ms = max(account.authenticated_ms, now_ms - LEEWAY_MS)
+    if 0 < identity.authenticated_ms <= signed_out_ms:
         raise lms_error("NOT_AUTHENTICATED_ANEW")
     has_told = account.authenticated_ms and account.issuer == identity.issuer
-    if account.signed_out_ms and has_told and not identity.authenticated_ms:
+    if signed_out_ms and has_told and not identity.authenticated_ms:
         raise lms_error("CLAIM_MISSING", claim="auth_time")
 
 

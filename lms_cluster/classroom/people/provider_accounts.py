@@ -13,6 +13,7 @@ from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import is_person
 from lms_cluster.classroom.people.arrivals import has_arrived
 from lms_cluster.classroom.people.authentications import (
+    note_sign_in,
     require_new_authentication,
     require_recent_authentication,
 )
@@ -43,7 +44,7 @@ def connected_user(identity: ProviderIdentity) -> User | None:
 def proved_connection(identity: ProviderIdentity, now_ms: int) -> ProviderAccount | None:
     """Raises LmsError."""
     if account := _connection(identity) or earlier_connection(identity, now_ms):
-        require_new_authentication(account, identity)
+        require_new_authentication(account, identity, now_ms)
     return account
 
 
@@ -69,6 +70,8 @@ def user_of(identity: ProviderIdentity, version: int, now_ms: int) -> User | Non
     """Who signs in with this identity; None if it opens no account. Raises LmsError."""
     account = proved_connection(identity, now_ms)
     user = account.user if account else _claimed_user(identity, version)
+    if user is not None and account is None:
+        require_recent_authentication(identity, now_ms)
     if user is not None and user.disabled:
         raise lms_error("ACCOUNT_DISABLED")
     return user
@@ -124,6 +127,7 @@ def connect(accounts: Iterable[tuple[str, str, bytes]], *, by_session: bool = Fa
 
 def update_connection(username: str, identity: ProviderIdentity) -> None:
     """Stores what the provider has just said about a connected user."""
+    note_sign_in(username, identity)
     ProviderAccount.update(
         issuer=identity.issuer,
         subject_sha256=identity.subject_sha256,

@@ -37,6 +37,7 @@ def revoke_all(*, resets_passwords: bool) -> None:
         User.update(arrived=True, password_hash="").where(User.password_hash != "").execute()
         ProviderAccount.delete().execute()
         Mailbox.update(is_confirmed=False).execute()
+    ProviderAccount.update(is_restored=True, outdated_ms=0).execute()
     for column in all_columns():
         if on_restore(column) is OnRestore.ROW_DELETED:
             column.model.delete().execute()

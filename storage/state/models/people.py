@@ -102,6 +102,8 @@ class ProviderAccount(BaseModel):
     """When the provider last authenticated the person for a sign-in; 0 if it does not tell."""
     signed_out_ms = since(11, PastTimeField(default=0))
     """An authentication up to this time was followed by a sign-out, and opens no session."""
+    is_restored = since(11, BooleanField(default=False))
+    """A restore may have lost a sign-out. False after the next sign-in."""
     outdated_ms = since(11, PastTimeField(default=0))
     """When an administrator said that the subjects have changed; 0 after the next sign-in."""
 

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from tests.mutants.catalogue.accounts import ACCOUNTS
 from tests.mutants.catalogue.changes import CHANGES
 from tests.mutants.catalogue.protocol import PROTOCOL
 from tests.mutants.catalogue.surroundings import SURROUNDINGS
 
-MUTANTS = (*PROTOCOL, *CHANGES, *SURROUNDINGS)
+MUTANTS = (*PROTOCOL, *CHANGES, *SURROUNDINGS, *ACCOUNTS)

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from protos import lms_pb2 as lms
+from storage.state.models.people import Session
 from tests.lms_cluster.classroom.standing_model.facts import DAY, HOUR
 from tests.lms_cluster.classroom.standing_model.run import Run
 from tests.lms_cluster.course import HASH, TUTOR, at, token
@@ -146,6 +147,8 @@ def _accounts(run: Run) -> Iterator[Example]:
     yield "", "reset_administrator", {"code": code("root", "operator"), "lifetime_ms": HOUR}
     yield sign_in("ann")
     yield "ann", "end_session", {}
+    with run.course.classroom.reading():
+        signed_in = [each.user_id for each in Session.select() if each.token_sha256 == token(each.user_id)]
     yield "", "revoke_secrets", {"resets_passwords": True}
-    yield from map(sign_in, ("grace", "bob"))
+    yield from map(sign_in, signed_in)
     yield sign_in("ann")

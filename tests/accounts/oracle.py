@@ -1,0 +1,134 @@
+"""Who may hold which account, by the rules of the manual. It imports nothing of the product.
+
+It is told what was shown and what the classroom has accepted, and never reads the classroom's tables.
+"""
+
+from __future__ import annotations
+
+from copy import deepcopy
+from dataclasses import dataclass, field
+
+DAY_MS = 86_400_000
+
+
+@dataclass(frozen=True)
+class Identity:
+    """What the university says. Two people can have the same `claim`, but not the same `person`."""
+
+    person: str
+    claim: str
+    registration: int
+    """Every new registration of the client changes all subjects."""
+
+
+@dataclass(eq=False)
+class Account:
+    name: str
+    is_administrator: bool = False
+    is_used: bool = False
+    is_disabled: bool = False
+    password: str = ""
+    identity: Identity | None = None
+    is_on_roster: bool = True
+    """False while it has the username that a request to join has made."""
+    is_connected_by_session: bool = False
+    """The claim did not name the account, so the connection ends with the password."""
+    reconnects_until_ms: int = 0
+    email: str = ""
+    mailbox_is_owners: bool = False
+
+
+@dataclass(frozen=True)
+class Link:
+    account: Account
+    expires_ms: int
+    is_own: bool = False
+    """It adds a device. Any other link gives the account a new owner."""
+    session: bytes = b""
+    """The link ends with it."""
+    is_mailed: bool = False
+
+
+@dataclass
+class Oracle:
+    accounts: list[Account] = field(default_factory=list)
+    sessions: dict[bytes, Account] = field(default_factory=dict)
+    links: dict[bytes, Link] = field(default_factory=dict)
+    requests: dict[bytes, Identity | None] = field(default_factory=dict)
+    invitation: str = ""
+    authentications: dict[bytes, int] = field(default_factory=dict)
+    """When the university has authenticated the person for each session."""
+    signed_out: set[tuple[Identity | None, int]] = field(default_factory=set)
+    """The authentications whose sessions were left. A restore does not undo that."""
+
+    def named(self, name: str) -> Account | None:
+        return next((each for each in self.accounts if each.name == name), None)
+
+    def account_of(self, identity: Identity, now_ms: int) -> Account | None:
+        """The account for which the identity is a proof."""
+        same = [each for each in self.accounts if each.identity == identity]
+        moved = [
+            each
+            for each in self.accounts
+            if each.identity and each.identity.person == identity.person
+            if now_ms < each.reconnects_until_ms and not (each.is_administrator or each.is_disabled)
+        ]
+        return next(iter(same + moved), None)
+
+    def open(self, token: bytes, account: Account) -> None:
+        assert not account.is_disabled, "a disabled account was opened"
+        self.sessions[token], account.is_used = account, True
+
+    def use_link(self, code: bytes, token: bytes, now_ms: int) -> None:
+        link = self.links.pop(code, None)
+        assert link, "a link worked after it was used or revoked"
+        assert now_ms < link.expires_ms, "an expired link worked"
+        assert not link.session or link.session in self.sessions, "a link worked after its session"
+        if not link.is_own:
+            self.change_owner(link.account)
+        link.account.mailbox_is_owners |= link.is_mailed
+        self.open(token, link.account)
+
+    def use_identity(self, identity: Identity, authenticated_ms: int, token: bytes, now_ms: int) -> None:
+        account = self.account_of(identity, now_ms)
+        if account is None:
+            account = self.named(identity.claim)
+            assert account, "an identity opened an account that it does not name"
+            assert not account.is_used, "an equal name opened an account in use"
+            self.change_owner(account)
+            account.mailbox_is_owners = True
+        assert (identity, authenticated_ms) not in self.signed_out, "the next person at a computer got in"
+        account.identity, account.reconnects_until_ms = identity, 0
+        self.authentications[token] = authenticated_ms
+        self.open(token, account)
+
+    def connect(self, account: Account, identity: Identity | None) -> None:
+        for other in self.accounts:
+            if other.identity == identity:
+                other.identity = None
+        account.identity, account.reconnects_until_ms = identity, 0
+
+    def sign_out(self, token: bytes) -> None:
+        account = self.sessions.pop(token)
+        if token in self.authentications:
+            self.signed_out.add((account.identity, self.authentications[token]))
+
+    def end_sessions(self, account: Account) -> None:
+        self.sessions = {token: each for token, each in self.sessions.items() if each is not account}
+
+    def end_links(self, account: Account) -> None:
+        self.links = {code: each for code, each in self.links.items() if each.account is not account}
+
+    def change_owner(self, account: Account) -> None:
+        self.end_sessions(account)
+        self.end_links(account)
+        account.password, account.identity, account.mailbox_is_owners = "", None, False
+        account.is_connected_by_session = False
+
+    def go_back(self, accounts: list[Account], *, resets_passwords: bool) -> None:
+        self.accounts = deepcopy(accounts)
+        self.sessions, self.links, self.requests, self.invitation = {}, {}, {}, ""
+        for account in self.accounts:
+            account.reconnects_until_ms = 0
+            if resets_passwords:
+                self.change_owner(account)

@@ -1,0 +1,94 @@
+"""Mistakes that let somebody into an account that they have not proved."""
+
+from __future__ import annotations
+
+from tests.mutants.mutant import Mutant
+
+MODEL = "tests/accounts/test_model.py"
+PEOPLE = "lms_cluster/classroom/people"
+REVOCATION = "lms_cluster/classroom/privacy/revocation.py"
+
+ACCOUNTS = (
+    Mutant(
+        f"{PEOPLE}/provider_accounts.py",
+        "if user is not None and account is None:",
+        "if False:",
+        "a session that was left at the university claims an account again after a restore",
+        MODEL,
+    ),
+    Mutant(
+        "lms_cluster/node/data_dir.py", "node_id, revoke)", "node_id)", "a restore revokes nothing", MODEL
+    ),
+    Mutant("storage/recovery.py", "[entry, *following]", "[entry]", "a recovery revokes nothing", MODEL),
+    Mutant(
+        REVOCATION,
+        "is OnRestore.ROW_DELETED:",
+        "is OnRestore.ROW_DELETED and column.model.__name__ != 'LinkCode':",
+        "a restore revives links",
+        MODEL,
+    ),
+    Mutant(
+        "storage/state/models/invitations.py",
+        "OnRestore.EMPTIED",
+        "OnRestore.KEPT",
+        "a restore revives the invitation",
+        MODEL,
+    ),
+    Mutant(
+        "storage/state/models/invitations.py",
+        "OnRestore.ROW_DELETED",
+        "OnRestore.KEPT",
+        "a restore revives requests to join",
+        MODEL,
+    ),
+    Mutant(
+        REVOCATION,
+        'arrived=True, password_hash=""',
+        "arrived=True",
+        "a restore with a reset keeps passwords",
+        MODEL,
+    ),
+    Mutant(
+        REVOCATION,
+        "ProviderAccount.delete().execute()",
+        "pass",
+        "a restore with a reset keeps university accounts",
+        MODEL,
+    ),
+    Mutant(REVOCATION, "is_restored=True, ", "", "a restore undoes a sign-out at a shared computer", MODEL),
+    Mutant(
+        f"{PEOPLE}/provider_accounts.py",
+        "is_free = _is_prepared(user)",
+        "is_free = True",
+        "an equal username opens an account in use",
+        MODEL,
+    ),
+    Mutant(
+        f"{PEOPLE}/reconnection.py",
+        "ProviderAccount.profile_sha256 == identity.profile_sha256",
+        "ProviderAccount.user == identity.username",
+        "a namesake is reconnected",
+        MODEL,
+    ),
+    Mutant(
+        f"{PEOPLE}/reconnection.py",
+        'raise lms_error("SUBJECT_CHANGED")',
+        "pass",
+        "a new subject needs no administrator",
+        MODEL,
+    ),
+    Mutant(
+        f"{PEOPLE}/authentications.py",
+        "update(signed_out_ms=ended)",
+        "update(signed_out_ms=0)",
+        "the university's session outlasts a sign-out",
+        MODEL,
+    ),
+    Mutant(
+        f"{PEOPLE}/sign_in_links.py",
+        "Session.delete().where(among(Session.user, usernames)).execute()",
+        "pass",
+        "the earlier owner stays signed in",
+        MODEL,
+    ),
+)
