@@ -243,13 +243,16 @@ def test_an_own_link_ends_with_the_session_that_made_it(
     assert status(course, "phone") == expected
 
 
-def test_an_authentication_for_another_service_ends_with_the_sign_out_too(course: Course) -> None:
+@pytest.mark.parametrize(("author", "end"), [("bob", "end_session"), ("", "revoke_secrets")])
+def test_an_authentication_for_another_service_ends_with_the_sign_out_too(
+    course: Course, author: str, end: str
+) -> None:
     began = course.now_ms
     old = identity("one", authenticated_ms=began - HOUR_MS)
     assert course.refused("bob", connect_provider={"identity": old}).reason == "NOT_AUTHENTICATED_ANEW"
     course.accepted("bob", connect_provider={"identity": identity("one", authenticated_ms=began)})
     course.now_ms += 2 * HOUR_MS
-    course.accepted("bob", end_session={})
+    course.accepted(author, **{end: {}})
     assert sign_in(course, "one", authenticated_ms=began + HOUR_MS) == "NOT_AUTHENTICATED_ANEW"
     assert sign_in(course, "one", authenticated_ms=course.now_ms - 60_000) == "bob"
 
@@ -259,6 +262,7 @@ def test_an_authentication_for_another_service_ends_with_the_sign_out_too(course
     [
         ("nothing", "bob"),
         ("a month", "SUBJECT_CHANGED"),
+        ("a recovery", "SUBJECT_CHANGED"),
         ("a term", "J1"),
         ("a reset", "J1"),
         ("a twin", "J1"),
@@ -271,6 +275,8 @@ def test_a_reconnection_is_for_one_current_connection(course: Course, meanwhile:
     match meanwhile:
         case "a month":
             course.now_ms += RECONNECTION_DAYS * DAY_MS
+        case "a recovery":
+            course.accepted("", revoke_secrets={})
         case "a term":
             course.accepted("root", start_term={"name": "Next", "starts": at(course.now_ms)})
         case "a reset":
