@@ -117,7 +117,7 @@ SCENES = {
     "erase": Scene("root: /erase linus", "linus: /submit A7 Mine. | [Hand in]", "erased: 2"),
     "newterm": Scene("grace: /newterm Spring 2027-02-15 | 2026-10-12", TEAM_WORK, "Ungraded"),
     "reject": Scene("root: /reject all"),
-    "reconnect": Scene("root: /reconnect", "boss: /disable ada | [Confirm]", "Ada"),
+    "reconnect": Scene("root: /reconnect", "boss: /disable ada | [Confirm]", "no longer applies"),
     "mailinvite": Scene("root: /mailinvite newcomers", "boss: more.csv /importusers | [Confirm]", "Emil"),
 }
 """By the command's name, and a variant. A command without a scene gets its example from the help."""

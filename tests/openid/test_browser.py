@@ -100,6 +100,7 @@ async def test_a_student_signs_in_and_links_telegram_and_the_next_person_is_aske
         assert (await root.join_request("J1")).introduction == "barbara Example (barbara)"
 
 
+@pytest.mark.long
 async def test_the_next_person_does_not_get_in_after_the_browser_was_closed(campus: Campus) -> None:
     url = campus.config.redirect_uri
     async with opened(campus.browser, url, **PHONE) as tab:
