@@ -47,6 +47,7 @@ async def test_every_route_refuses_other_origins(room: Room) -> None:
 async def test_every_route_needs_a_cookie_and_the_viewer_a_session(room: Room) -> None:
     page = await room.open()
     for_visitors = {"api/chat", "api/events", "api/messages", "api/completions", "api/demo", "api/provider"}
+    for_visitors.add("api/provider/sign-out")
     for method, path in api_routes(application(room.served.adapter)):
         if path not in for_visitors:
             assert (await page.send(method, path, json={}))[0].status == 403, path
