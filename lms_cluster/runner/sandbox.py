@@ -27,6 +27,7 @@ from pathlib import Path
 from threading import Event
 from typing import IO, Final
 
+from lms_cluster.runner import user_namespaces
 from lms_cluster.runner.cgroups import Cgroup, kills_for_memory
 from lms_cluster.runner.environments import Environment, system_paths
 from lms_cluster.runner.file_times import set_times, was_used
@@ -114,10 +115,7 @@ class Sandbox:
         try:
             self.run(Task(["true"]), Limits())
         except SandboxError as error:
-            raise SandboxError(
-                f"{error}\nThe sandbox needs bubblewrap 0.8 or later and user namespaces, which containers "
-                "and Ubuntu restrict. docs/operators/runner.md says how to allow them."
-            ) from None
+            raise SandboxError(f"{error}\n{user_namespaces.advice()}") from None
         for python in self.environment.pythons:
             if (outcome := self.run(Task([str(python), "-S", "-c", ""]), Limits())).exit_status:
                 raise SandboxError(
