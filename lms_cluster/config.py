@@ -565,6 +565,7 @@ def write_config(
     data_folder: str = "",
     tls: str | None = None,
     metrics: Mapping[str, str] | None = None,
+    web_url: str = "",
 ) -> None:
     """`addresses`, `metrics`: node ids to "host:port". Each node's data folder has its id as name, in
     `data_folder` or next to the file. An empty `tls` turns encryption off."""
@@ -576,6 +577,8 @@ def write_config(
     ]
     if tls is not None:
         lines.append(f'tls = "{tls}"' if tls else "tls = false")
+    if web_url:
+        lines.append(f"web_url = {_quoted(web_url)}")
     if submissions_per_hour is not None:
         lines.append(f"submissions_per_hour = {submissions_per_hour}")
     tables = [

@@ -18,6 +18,7 @@ from lms_cluster.lmsctl import (
     watch,
 )
 from lms_cluster.lmsctl.cluster import CommandFailed
+from lms_cluster.lmsctl.deploy import command as deploy
 from lms_cluster.node.data_dir import DataDirError
 from lms_cluster.operator_client import OperationRefused
 from raft import RaftError
@@ -27,7 +28,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(prog="lmsctl", description="Manage a classroom's cluster.")
     parser.add_argument("--config", type=Path, default=Path("cluster.toml"), help="cluster.toml by default")
     areas = parser.add_subparsers(required=True, metavar="COMMAND")
-    for group in (new_cluster, certificates, stopped_node, cluster, check, classroom, runners, watch):
+    for group in (new_cluster, deploy, certificates, stopped_node, cluster, check, classroom, runners, watch):
         group.add_commands(areas)
     arguments = parser.parse_args()
     try:

@@ -6,17 +6,22 @@ import argparse
 import posixpath
 import re
 import shutil
+import sys
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from ipaddress import IPv4Address, IPv6Address, ip_address
 from pathlib import Path, PurePosixPath
 from string import Template
 from typing import Final
+from urllib.parse import urlsplit
+
+import tomli_w
 
 from lms_cluster.config import (
     CLUSTER_FILE,
     SECRET_FILE,
     ConfigError,
+    is_address,
     load_config,
     local_time_zone,
     tutor_names,
@@ -26,39 +31,30 @@ from lms_cluster.config import (
 from lms_cluster.lmsctl import prometheus
 from lms_cluster.lmsctl.certificates import TLS_FOLDER, authority_key_file, write_certificates
 from lms_cluster.lmsctl.cluster import CommandFailed
+from lms_cluster.lmsctl.deploy.machines import (
+    DEPLOY_FILE,
+    FOLDER,
+    HTTPS_FILES,
+    HTTPS_FOLDER,
+    NGINX_FILE,
+    host_of,
+    web_file,
+)
 
 NODE_PORT: Final = 50051
 TUTOR_PORT: Final = 50060
-FOLDER: Final = "/etc/homeroom"
-"""Where the files are on each machine."""
+WEB_PORT: Final = 8080
 DATA: Final = "/var/lib/homeroom"
 BIN: Final = "/opt/homeroom/bin"
 TEMPLATES: Final = Path(__file__).parent / "templates"
-"""Services for systemd, and the same for Docker."""
+"""Services for systemd, the same for Docker, and the settings of nginx."""
 _NEXT_STEPS: Final = """\
-{folder} has the files of the cluster. Copy it to every machine, for example with scp -r, and install
-Homeroom there in {parent}. Then, where the copy is, on every machine:
-  sudo useradd --system --create-home --home-dir {data} homeroom
-  sudo install -d -o homeroom -m 700 {data}
-  sudo cp -r {name} {target}
-  sudo chown -R homeroom: {target}
-  sudo sh -c 'cp {target}/homeroom-* /etc/systemd/system/'
-For each node, on its machine, with its own id instead of {first}:
-  sudo -u homeroom {bin}/lmsctl --config {target}/cluster.toml init --node {first}
-  sudo systemctl enable --now homeroom-node@{first}
-{tutors}
-To use Docker instead of systemd, see the beginning of {folder}/compose.yaml.
-When all nodes run, on one of the machines:
-  sudo -u homeroom {bin}/lmsctl --config {target}/cluster.toml bootstrap NAME
-  sudo systemctl enable --now homeroom-backup.timer
-For the web chat, on one machine, behind a reverse proxy that forwards its address to 127.0.0.1:8080:
-  echo HOMEROOM_WEB_URL=https://YOUR-ADDRESS/ | sudo tee {target}/web.env
-  sudo systemctl enable --now homeroom-web
-To test programs, set up a runner: see docs/operators/runner.md.
+{folder} has the files of the cluster. Add any settings for sign-in and mail to its cluster.toml.{https}
+Then install and start everything over SSH, from a copy of Homeroom's repository:
+  {lmsctl} deploy {folder} --init
+For Docker, or to install by hand, see docs/operators/installation.md.
 For Prometheus, {folder}/{rules} has alert rules."""
-_TUTOR_STEP: Final = """\
-On the machine of the tutor, {host}:
-  sudo systemctl enable --now homeroom-{name}"""
+_HTTPS_STEP: Final = "\nPut the certificate for HTTPS and its key there, as {} and {}.".format(*HTTPS_FILES)
 _TUTOR_UNIT: Final = "homeroom-tutor.service"
 _TUTOR_CONTAINER: Final = """\
   {name}:
@@ -95,6 +91,14 @@ def add_commands(areas: argparse._SubParsersAction[argparse.ArgumentParser]) -> 
         metavar="IP[:PORT]",
         help="the machine of the tutor; repeat it for several",
     )
+    command.add_argument(
+        "--web",
+        action="append",
+        default=[],
+        metavar="IP[:PORT]",
+        help="a machine for the web chat and nginx; repeat it for a standby",
+    )
+    command.add_argument("--url", default="", help="the address of the web chat that users open")
     command.add_argument("--time-zone", default=local_time_zone(), help="of the course (%(default)s)")
     command.add_argument("--data", default=DATA, metavar="DIR", help="for the nodes' data (%(default)s)")
     command.add_argument("--bin", default=BIN, metavar="DIR", help="where the programs are (%(default)s)")
@@ -116,6 +120,7 @@ def _prepare(arguments: argparse.Namespace) -> None:
         )
     nodes = _nodes(arguments.node)
     tutors = [_with_port(each, TUTOR_PORT) for each in arguments.tutor]
+    webs = _web_addresses(arguments.web, arguments.url, [*nodes.values(), *tutors])
     unusable = _why_services_cannot_use(arguments.data)
     if unusable and not all(_ip(address).is_loopback for address in nodes.values()):
         raise CommandFailed(
@@ -138,6 +143,7 @@ def _prepare(arguments: argparse.Namespace) -> None:
         data_folder=arguments.data,
         tls=tls,
         metrics=metrics,
+        web_url=arguments.url,
     )
     try:
         config = load_config(file)
@@ -155,6 +161,12 @@ def _prepare(arguments: argparse.Namespace) -> None:
         print(_TRIAL_STEPS.format(folder=folder, why=unusable, first=next(iter(nodes))))
     else:
         _write_services(arguments, tutors, tls, nodes)
+        if webs:
+            _write_web(folder, webs, config.web_url)
+        settings = {"bin": arguments.bin, "data": arguments.data, "web": webs}
+        (folder / DEPLOY_FILE).write_text(tomli_w.dumps(settings), encoding="utf-8")
+        https = _HTTPS_STEP if webs else ""
+        print(_NEXT_STEPS.format(folder=folder, https=https, lmsctl=sys.argv[0], rules=prometheus.RULES_FILE))
     if tls:
         print(
             f"Keep {authority_key_file(folder)} and this folder in a safe place, to renew the certificates."
@@ -164,7 +176,7 @@ def _prepare(arguments: argparse.Namespace) -> None:
 def _write_services(
     arguments: argparse.Namespace, tutors: Sequence[str], tls: str, nodes: Mapping[str, str]
 ) -> None:
-    """Writes the files for systemd and Docker, and prints how to install them. Raises OSError."""
+    """Writes the files for systemd and Docker. Raises OSError."""
     folder: Path = arguments.folder
     values = {"bin": arguments.bin, "data": arguments.data, "first": next(iter(nodes))}
     values["runner_options"] = f"--nodes {','.join(nodes.values())}" + (
@@ -172,30 +184,55 @@ def _write_services(
     )
 
     def write(template: str, name: str, **further: str) -> None:
-        text = Template((TEMPLATES / template).read_text(encoding="utf-8"))
-        (folder / name).write_text(text.substitute(values, folder=FOLDER, **further), encoding="utf-8")
+        _fill(template, folder / name, folder=FOLDER, **values, **further)
 
-    steps, containers = [], []
+    containers = []
     for name, address in tutor_names(tutors).items():
         host, _, port = address.rpartition(":")
         options = f"--host {host} --port {port}" + (f" --tls {FOLDER}/{tls}" if tls else "")
         write(_TUTOR_UNIT, f"homeroom-{name}.service", tutor_options=options)
-        steps.append(_TUTOR_STEP.format(host=host, name=name))
         containers.append(_TUTOR_CONTAINER.format(name=name, options=options))
     for template in sorted(TEMPLATES.iterdir()):
-        if template.name != _TUTOR_UNIT:
+        if template.name not in (_TUTOR_UNIT, NGINX_FILE):
             write(template.name, template.name, tutors="\n".join(containers))
-    print(
-        _NEXT_STEPS.format(
-            folder=folder,
-            name=folder.resolve().name,
-            parent=Path(arguments.bin).parent,
-            target=FOLDER,
-            tutors="\n".join(steps),
-            rules=prometheus.RULES_FILE,
-            **values,
-        )
+
+
+def _write_web(folder: Path, addresses: Sequence[str], url: str) -> None:
+    """Each process has its own history, so every nginx prefers the same one. Raises OSError."""
+    for address in addresses:
+        (folder / web_file(address)).write_text(f"WEB_OPTIONS=--listen {address}\n", encoding="utf-8")
+    upstreams = [f"{addresses[0]} max_fails=2 fail_timeout=60s"]
+    upstreams += [f"{address} backup max_fails=0" for address in addresses[1:]]
+    parts = urlsplit(url)
+    hosts = ("", "[::]:") if any(_ip(address).version == 6 for address in addresses) else ("",)
+    _fill(
+        NGINX_FILE,
+        folder / NGINX_FILE,
+        upstreams="\n".join(f"    server {each};" for each in upstreams),
+        listen="\n".join(f"    listen {host}{parts.port or 443} ssl;" for host in hosts),
+        name=parts.hostname or "",
+        path=parts.path,
+        https=HTTPS_FOLDER,
     )
+
+
+def _fill(template: str, target: Path, **values: str) -> None:
+    text = Template((TEMPLATES / template).read_text(encoding="utf-8"))
+    target.write_text(text.substitute(values), encoding="utf-8")
+
+
+def _web_addresses(words: Sequence[str], url: str, in_use: Sequence[str]) -> list[str]:
+    """Raises CommandFailed."""
+    addresses = [_with_port(each, WEB_PORT) for each in words]
+    if addresses and not url.startswith("https://"):
+        raise CommandFailed("--web needs the address that users open, as in --url https://class.example.org/")
+    # nginx takes turns among several standby processes, which would split a browser's history.
+    if len(addresses) > 2 or len(set(map(host_of, addresses))) < len(addresses):
+        raise CommandFailed("--web takes one machine, or two different ones")
+    for address in addresses:
+        if not is_address(address) or address in in_use:
+            raise CommandFailed(f"--web {address}: use another port")
+    return addresses
 
 
 def _why_services_cannot_use(data: str) -> str:

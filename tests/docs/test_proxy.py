@@ -1,4 +1,4 @@
-"""The manual's settings for nginx fit the waits of the web chat."""
+"""Our settings for nginx fit the waits of the web chat."""
 
 from __future__ import annotations
 
@@ -11,10 +11,10 @@ from bot.adapters.web.limits import DOWNLOAD_TURN_SECONDS
 from tests.docs.pages import ROOT
 
 
-@pytest.mark.parametrize("page", ["university.md", "web.md"])
+@pytest.mark.parametrize("page", ["lms_cluster/lmsctl/templates/nginx.conf", "docs/operators/web.md"])
 def test_the_proxy_gives_up_on_a_process_that_hangs_before_the_page_does(page: str) -> None:
     """A request that the page has ended counts as no failure, so nginx would never use the other process."""
-    manual = (ROOT / "docs/operators" / page).read_text("utf-8")
+    manual = (ROOT / page).read_text("utf-8")
     script = (ROOT / "bot/adapters/web/page/api.js").read_text("utf-8")
     (proxy_seconds,) = map(int, re.findall(r"proxy_read_timeout (\d+)s;", manual))
     (page_seconds,) = map(int, re.findall(r"const TIMEOUT_SECONDS = (\d+);", script))

@@ -40,7 +40,7 @@ def test_the_files_fit_the_machines(
     assert {config.certificate(name) for name in ("n1", "n2", "n3", "tutor", "client")}
     assert "--tls /etc/homeroom/tls\n" in (folder / "homeroom-tutor.service").read_text()
     assert not (folder / "cluster-ca.key").exists()
-    assert "init --node n1" in capsys.readouterr().out
+    assert f"lmsctl deploy {folder} --init" in capsys.readouterr().out
 
 
 def test_each_tutor_gets_a_service_and_is_named_in_the_certificate(
@@ -90,6 +90,7 @@ def test_docker_compose_accepts_the_containers(tmp_path: Path, monkeypatch: pyte
     without_a_node = json.loads(output_of(*command))["services"]
     assert without_a_node["tutor"]["command"][-2:] == ["--tls", "/etc/homeroom/tls"]
     assert {service["restart"] for service in without_a_node.values()} == {"unless-stopped"}
+    assert {service["logging"]["options"]["max-size"] for service in without_a_node.values()} == {"20m"}
     (folder / ".env").write_text("NODE=n2\n")
     (folder / "web.env").write_text("HOMEROOM_WEB_URL=https://example.org/soils/\n")
     services = json.loads(output_of(*command))["services"]
@@ -98,6 +99,29 @@ def test_docker_compose_accepts_the_containers(tmp_path: Path, monkeypatch: pyte
     assert services["web"]["command"][-1].endswith("--state /var/lib/homeroom-bot $$WEB_OPTIONS")
     for bot in ("web", "telegram"):
         assert services[bot]["environment"] == {"HOMEROOM_WEB_URL": "https://example.org/soils/"}
+    (folder / "proxy.env").write_text("https_proxy=http://proxy.example:3128\n")
+    services = json.loads(output_of(*command))["services"]
+    assert all("https_proxy" in service["environment"] for service in services.values())
+
+
+def test_the_image_has_the_pinned_versions(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    prepare(monkeypatch, tmp_path / "cluster", *NODES)
+    lines = (tmp_path / "cluster/Dockerfile").read_text().splitlines()
+    assert ["--constraint /tmp/constraints.txt" in line for line in lines if "pip install" in line] == [True]
+
+
+def test_nginx_serves_the_address_and_prefers_the_first_web_chat(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    folder, url = tmp_path / "cluster", "https://Example.org:8443/soils"
+    prepare(monkeypatch, folder, *NODES, "--web", "10.0.0.1", "--web", "[fd00::3]:81", "--url", url)
+    assert {line.strip() for line in (folder / "nginx.conf").read_text().splitlines()} >= {
+        "server 10.0.0.1:8080 max_fails=2 fail_timeout=60s;",
+        "server [fd00::3]:81 backup max_fails=0;",
+        "listen [::]:8443 ssl;",
+        "server_name example.org;",
+        "location /soils/ {",
+    }
 
 
 def output_of(*command: str) -> str:
@@ -155,6 +179,10 @@ def test_a_trial_on_this_machine_gets_no_services_that_would_fail(
 @pytest.mark.parametrize(
     ("words", "why"),
     [
+        ((*NODES, "--web", "10.0.0.1"), "--web needs the address"),
+        ((*NODES, "--web", "10.0.0.1", "--url", "https://a.example/;}"), "must be an address"),
+        ((*NODES, "--web", "10.0.0.1:50051", "--url", "https://a.example"), "another port"),
+        ((*NODES, "--web", "10.0.0.1", "--web", "10.0.0.1:81", "--url", "https://a.example"), "different"),
         (("--node", "10.0.0.1"), "expected ID=IP"),
         (("--node", "n1=10.0.0.1", "--node", "n1=10.0.0.2"), "given twice"),
         (("--node", "n1=10.0.0.1", "--node", "n2=10.0.0.1"), "have the same address"),

@@ -1,7 +1,7 @@
-# compose.yaml says how to build the wheel and this image.
+# compose.yaml says how to get the wheel and constraints.txt, and how to build this image.
 FROM python:3.13-slim
-COPY homeroom-*.whl /tmp/
-RUN pip install --no-cache-dir /tmp/homeroom-*.whl \
+COPY constraints.txt homeroom-*.whl /tmp/
+RUN pip install --no-cache-dir --constraint /tmp/constraints.txt /tmp/homeroom-*.whl \
     && useradd --system --uid 900 --create-home --home-dir $data homeroom \
     && install -d -o homeroom /var/cache/homeroom /var/lib/homeroom-bot /var/lib/homeroom-backups
 USER homeroom

@@ -1,5 +1,8 @@
-# Containers instead of the systemd services. On every machine, as root in this folder:
+# Containers instead of the systemd services. Needs Docker Compose 2.24 or later: see docker compose version.
+# Give each machine this file, the Dockerfile, and its own files, which docs/operators/installation.md lists.
+# On every machine, as root in their folder:
 #   python3 -m pip wheel --no-deps --wheel-dir . PATH_OF_THE_REPOSITORY
+#   cp PATH_OF_THE_REPOSITORY/constraints.txt .
 #   chown -R 900 .
 #   docker compose build node
 #   systemctl enable docker
@@ -24,6 +27,15 @@ x-homeroom: &homeroom
   image: homeroom
   network_mode: host # the addresses in cluster.toml are those of the machines
   restart: unless-stopped # also after a reboot
+  logging: # by default, Docker's logs grow until the disk is full
+    driver: json-file
+    options:
+      max-size: 20m
+      max-file: "5"
+  env_file:
+    - &proxy
+      path: proxy.env # https_proxy=...
+      required: false
   volumes:
     - ./:$folder:ro
     - data:$data
@@ -42,6 +54,7 @@ $tutors
     <<: *homeroom
     command: sh -c 'exec homeroom-bot web --config $folder/cluster.toml --state /var/lib/homeroom-bot $$$$WEB_OPTIONS'
     env_file:
+      - *proxy
       - path: web.env # HOMEROOM_WEB_URL=https://..., and further options in WEB_OPTIONS=...
         required: false
     ulimits:
@@ -50,6 +63,7 @@ $tutors
     <<: *homeroom
     command: homeroom-bot telegram --config $folder/cluster.toml --state /var/lib/homeroom-bot
     env_file:
+      - *proxy
       - path: telegram.env # TELEGRAM_BOT_TOKEN=...
         required: false
       - path: web.env # invitations and sign-in links also show the web chat's address

@@ -1,0 +1,1 @@
+"""`lmsctl deploy`: installs the folder of `lmsctl prepare` on its machines."""

@@ -1,0 +1,143 @@
+"""Decides which files and services each machine gets. No other file leaves the cluster's folder."""
+
+from __future__ import annotations
+
+import ssl
+import tomllib
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from pathlib import Path, PurePosixPath
+from typing import Any, Final
+
+from lms_cluster.config import CLUSTER_FILE, is_address, load_config, tutor_names
+from lms_cluster.lmsctl.cluster import CommandFailed
+from protos.shared.tls import AUTHORITY, CLIENT, TUTOR
+
+FOLDER: Final = "/etc/homeroom"
+"""Where the files are on each machine."""
+HTTPS_FOLDER: Final = "/etc/ssl/homeroom"
+DEPLOY_FILE: Final = "deploy.toml"
+NGINX_FILE: Final = "nginx.conf"
+PROXY_FILE: Final = "proxy.env"
+HTTPS_FILES: Final = ("fullchain.pem", "privkey.pem")
+
+
+@dataclass(frozen=True, slots=True)
+class File:
+    source: Path
+    owner: str = "root"
+    mode: str = "600"
+
+
+@dataclass(slots=True)
+class Machine:
+    host: str
+    programs: str
+    """The folder of the programs."""
+    data: str
+    files: dict[str, File] = field(default_factory=dict)
+    """By their path on the machine."""
+    nodes: dict[str, str] = field(default_factory=dict)
+    """The data folder of each node, by its id."""
+    services: dict[str, str] = field(default_factory=dict)
+    """The address at which each unit listens, or an empty text, in the order in which they start."""
+    secret_file: str = ""
+    """The path of the cluster's secret, if the machine has it."""
+
+
+def host_of(address: str) -> str:
+    return address.rpartition(":")[0].strip("[]")
+
+
+def web_file(address: str) -> str:
+    """The name of the file that becomes web.env on the machine with this address."""
+    return f"web-{host_of(address)}.env"
+
+
+def plan(folder: Path) -> list[Machine]:
+    """The first machine has a node. Raises CommandFailed, ConfigError, OSError."""
+    config = load_config(folder / CLUSTER_FILE)
+    # Unlike `config`, this still has the relative paths.
+    table = tomllib.loads((folder / CLUSTER_FILE).read_text(encoding="utf-8-sig"))
+    programs, data, webs = _read_settings(folder / DEPLOY_FILE)
+    machines: dict[str, Machine] = {}
+
+    def give(address: str, units: list[str], certificates: list[str], names: list[str]) -> Machine:
+        machine = machines.setdefault(host_of(address), Machine(host_of(address), programs, data))
+        if tls := table.get("tls"):
+            own = [f"{tls}/{name}.{kind}" for name in certificates for kind in ("crt", "key")]
+            names = [*names, f"{tls}/{AUTHORITY}.crt", *own]
+        for name in map(PurePosixPath, names):
+            if ".." in name.parts:
+                raise CommandFailed(f"{name} is outside of {folder}. Move it there")
+            if not name.is_absolute():  # an absolute path names a file that the machines already have
+                machine.files[f"{FOLDER}/{name}"] = File(folder / name, "homeroom")
+        for unit in units:
+            machine.files[f"/etc/systemd/system/{unit}"] = File(folder / unit, mode="644")
+        if (folder / PROXY_FILE).exists():
+            machine.files[f"{FOLDER}/{PROXY_FILE}"] = File(folder / PROXY_FILE)
+        return machine
+
+    for node in config.nodes:
+        if not node.data.is_relative_to(data):
+            raise CommandFailed(f"the data of {node.id} must be in {data}, where its service can write")
+        units = [f"homeroom-{name}.service" for name in ("node@", "backup", "telegram")]
+        names = [CLUSTER_FILE, *_named_files(table)]
+        machine = give(node.address, [*units, "homeroom-backup.timer"], [node.id, CLIENT], names)
+        machine.nodes[node.id] = str(node.data)
+        machine.secret_file = str(PurePosixPath(FOLDER, table["secret_file"]))
+        machine.services[f"homeroom-node@{node.id}"] = node.listen or node.address
+    machines[config.nodes[0].host].services["homeroom-backup.timer"] = ""
+    for name, address in tutor_names(config.tutors).items():
+        give(address, [f"homeroom-{name}.service"], [TUTOR], []).services[f"homeroom-{name}"] = address
+    for address in webs:
+        machine = give(
+            address, ["homeroom-web.service", "homeroom-telegram.service"], [CLIENT], [CLUSTER_FILE]
+        )
+        machine.files[f"{FOLDER}/web.env"] = File(folder / web_file(address))
+        machine.files["/etc/nginx/conf.d/homeroom.conf"] = File(folder / NGINX_FILE, mode="644")
+        machine.files |= {f"{HTTPS_FOLDER}/{name}": File(folder / name) for name in HTTPS_FILES}
+        machine.services |= {"homeroom-web": address, "nginx": ""}
+
+    sources = {file.source for machine in machines.values() for file in machine.files.values()}
+    if missing := sorted(str(each) for each in sources if not each.is_file() or not each.stat().st_size):
+        raise CommandFailed(f"missing or empty: {', '.join(missing)}; nothing was changed")
+    if webs:
+        _check_https(folder)
+    return list(machines.values())
+
+
+def _read_settings(path: Path) -> tuple[str, str, list[str]]:
+    """The folders of the programs and the data, and the addresses of the web chat. Raises CommandFailed."""
+    try:
+        table = tomllib.loads(path.read_text(encoding="utf-8-sig"))
+    except FileNotFoundError:
+        raise CommandFailed(f"{path} is missing. lmsctl prepare writes it since version 0.6.0") from None
+    except ValueError as error:
+        raise CommandFailed(f"{path}: {error}") from None
+    match table:
+        case {"bin": str(programs), "data": str(data), "web": list(webs)} if all(
+            is_address(str(each)) for each in webs
+        ):
+            return programs, data, webs
+    raise CommandFailed(f'{path}: expected the folders bin and data, and web with a list of "host:port"')
+
+
+def _named_files(table: Mapping[str, Any]) -> Iterator[str]:
+    """The values of all keys that end with _file, in any table. Only nodes and lmsctl read these files."""
+    for key, value in table.items():
+        if isinstance(value, dict):
+            yield from _named_files(value)
+        elif key.endswith("_file"):
+            yield value
+
+
+def _check_https(folder: Path) -> None:
+    """Raises CommandFailed for a pair with which nginx would not start."""
+    certificate, key = (folder / name for name in HTTPS_FILES)
+    try:
+        ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(certificate, key, password="")
+    except ssl.SSLError:
+        raise CommandFailed(
+            f"{key} must be the key of {certificate}, both in PEM and without a password; nothing was changed"
+        ) from None

@@ -1,0 +1,110 @@
+"""Runs the steps of steps.sh on a machine, as root over SSH. Files and the password for sudo go through
+standard input, because every user of a machine can read command lines."""
+
+from __future__ import annotations
+
+import getpass
+import io
+import shlex
+import subprocess
+import tarfile  # noqa: TID251 (it only writes)
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Final
+
+from lms_cluster.config import CLUSTER_FILE
+from lms_cluster.lmsctl.cluster import CommandFailed
+from lms_cluster.lmsctl.deploy.machines import FOLDER, Machine
+
+STEPS: Final = Path(__file__).with_name("steps.sh")
+CHECKSUMS: Final = "/var/lib/homeroom-deployed"
+"""On each machine, has the checksums of the files that were copied to it."""
+STEP_SECONDS: Final = 3600
+_SSH: Final = ("ssh", "-T", "-o", "ConnectTimeout=20", "-o", "ServerAliveInterval=20")
+_UNPACK: Final = 'd=$(mktemp -d) && trap \'rm -rf "$d"\' EXIT && cd "$d" && tar -xmf - && bash steps.sh "$0"'
+_FIND_ACCESS: Final = (
+    'if [ "$(id -u)" = 0 ]; then echo root; elif sudo -kn true 2>/dev/null; then echo sudo; '
+    "else echo password; fi"
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Remote:
+    machine: Machine
+    sudo: Sequence[str] = ()
+    password_line: bytes = field(default=b"", repr=False)
+
+    def run(self, step: str, packages: Iterable[Path] = ()) -> list[str]:
+        """Returns the lines of the step's output. Raises CommandFailed, OSError."""
+        host, given = self.machine.host, self.password_line + _archive(self.machine, packages)
+        output = _ssh(host, [*self.sudo, "bash", "-c", _UNPACK, step], given)
+        if output is None:
+            raise CommandFailed(f'{host}: the step "{step}" failed. Remove the cause, and deploy again')
+        return output
+
+
+def connect(machine: Machine) -> Remote:
+    """Asks for the password if sudo needs one. Raises CommandFailed, OSError."""
+    access = _ssh(machine.host, ["sh", "-c", _FIND_ACCESS], b"")
+    if not access:
+        raise CommandFailed(f"ssh {machine.host} failed. Put the user and the key for it into ~/.ssh/config")
+    if access[-1] != "password":
+        return Remote(machine, () if access[-1] == "root" else ("sudo", "-n"))
+    try:
+        line = f"{getpass.getpass(f'Password for sudo on {machine.host}: ')}\n".encode()
+    except EOFError:
+        raise CommandFailed(f"sudo on {machine.host} needs a password; run this in a terminal") from None
+    sudo = ("sudo", "-kS", "-p", "")
+    # After a wrong password, sudo would try the lines of the archive.
+    if _ssh(machine.host, [*sudo, "true"], line) is None:
+        raise CommandFailed(f"sudo on {machine.host} failed; nothing was changed")
+    return Remote(machine, sudo, line)
+
+
+def _ssh(host: str, command: Sequence[str], given: bytes) -> list[str] | None:
+    """The lines of the output, or None after a failure. Raises CommandFailed, OSError."""
+    words = [*_SSH, "--", host, shlex.join(command)]
+    try:
+        done = subprocess.run(words, input=given, stdout=subprocess.PIPE, timeout=STEP_SECONDS, check=False)  # noqa: S603
+    except subprocess.TimeoutExpired:
+        raise CommandFailed(f"{host} has not finished after {STEP_SECONDS // 60} minutes") from None
+    return None if done.returncode else done.stdout.decode(errors="replace").splitlines()
+
+
+def _archive(machine: Machine, packages: Iterable[Path]) -> bytes:
+    contents = {
+        STEPS.name: STEPS.read_bytes(),
+        "settings.sh": _settings(machine).encode(),
+        **{f"files{path}": file.source.read_bytes() for path, file in machine.files.items()},
+        **{each.name: each.read_bytes() for each in packages},
+    }
+    packed = io.BytesIO()
+    with tarfile.open(fileobj=packed, mode="w") as archive:
+        for name, content in contents.items():
+            entry = tarfile.TarInfo(name)
+            entry.size, entry.mode = len(content), 0o600
+            archive.addfile(entry, io.BytesIO(content))
+    return packed.getvalue()
+
+
+def _settings(machine: Machine) -> str:
+    texts = {
+        "BIN": machine.programs,
+        "DATA": machine.data,
+        "FOLDER": FOLDER,
+        "CONFIG": f"{FOLDER}/{CLUSTER_FILE}",
+        "CHECKSUMS": CHECKSUMS,
+        "SECRET_FILE": machine.secret_file,
+    }
+    lists: dict[str, Iterable[str]] = {
+        "FILES": machine.files,
+        "OWNERS": (file.owner for file in machine.files.values()),
+        "MODES": (file.mode for file in machine.files.values()),
+        "NODES": machine.nodes,
+        "NODE_FOLDERS": machine.nodes.values(),
+        "SERVICES": machine.services,
+        "ADDRESSES": machine.services.values(),
+    }
+    lines = [f"{name}={shlex.quote(text)}\n" for name, text in texts.items()]
+    return "".join(lines + [f"{name}=({shlex.join(words)})\n" for name, words in lists.items()])

@@ -1,0 +1,146 @@
+"""`lmsctl deploy`. The only step that runs here is "inspect", because the others change the machine."""
+
+from __future__ import annotations
+
+import hashlib
+import shutil
+from pathlib import Path
+
+import pytest
+
+from lms_cluster.lmsctl.cluster import CommandFailed
+from lms_cluster.lmsctl.deploy import remote
+from lms_cluster.lmsctl.deploy.command import refuse_losses
+from lms_cluster.lmsctl.deploy.machines import File, Machine, plan
+from storage.files import LOG_FILE, STATE_FILE
+from tests.lms_cluster.test_new_cluster import NODES, output_of, prepare
+
+TABLES = """
+[sign_in]
+name = "Example"
+issuer = "https://login.example.edu"
+client_id = "homeroom"
+secret_file = "sign-in.secret"
+match = "username"
+
+[mail]
+server = "smtp.example.org:587"
+from = "class@example.org"
+user = "class"
+password_file = "mail.password"
+ca_file = "/etc/ssl/campus.pem"
+"""
+
+
+@pytest.fixture
+def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    folder = tmp_path / "cluster"
+    prepare(
+        monkeypatch, folder, *NODES, "--web", "10.0.0.1", "--web", "10.0.0.7", "--url", "https://a.example"
+    )
+    with (folder / "cluster.toml").open("a") as file:
+        file.write(TABLES)
+    for name in ("sign-in.secret", "mail.password", "unrelated.secret"):
+        (folder / name).write_text("secret")
+    shutil.copy(folder / "tls/runner.crt", folder / "fullchain.pem")
+    shutil.copy(folder / "tls/runner.key", folder / "privkey.pem")
+    return folder
+
+
+def test_each_machine_gets_only_its_own_keys_and_services(folder: Path) -> None:
+    machines = plan(folder)
+    public = (".crt", ".service", ".timer", ".toml", ".conf", ".env", "fullchain.pem")
+    keys = {
+        machine.host: [file for path, file in machine.files.items() if not path.endswith(public)]
+        for machine in machines
+    }
+    of_nodes = {"cluster.secret", "sign-in.secret", "mail.password", "client.key"}
+    assert {host: {file.source.name for file in files} for host, files in keys.items()} == {
+        "10.0.0.1": {*of_nodes, "n1.key", "privkey.pem"},
+        "10.0.0.2": {*of_nodes, "n2.key"},
+        "fd00::3": {*of_nodes, "n3.key"},
+        "10.0.0.9": {"tutor.key"},
+        "10.0.0.7": {"client.key", "privkey.pem"},
+    }
+    assert {file.mode for files in keys.values() for file in files} == {"600"}
+    assert [list(machine.services) for machine in machines] == [
+        ["homeroom-node@n1", "homeroom-backup.timer", "homeroom-web", "nginx"],
+        ["homeroom-node@n2"],
+        ["homeroom-node@n3"],
+        ["homeroom-tutor"],
+        ["homeroom-web", "nginx"],
+    ]
+
+
+@pytest.mark.parametrize(
+    ("name", "old", "new", "why"),
+    [
+        ("mail.password", "secret", "", "missing or empty: .*mail.password"),
+        ("cluster.toml", '"n2"', '"n4"', "missing or empty: .*n4.crt"),
+        ("cluster.toml", "mail.password", "../cluster-ca.key", "is outside of"),
+        ("cluster.toml", "/var/lib/homeroom/n2", "n2", "must be in /var/lib/homeroom"),
+        ("privkey.pem", "PRIVATE", "PUBLIC", "must be the key of"),
+        ("deploy.toml", ":8080", "", "host:port"),
+    ],
+)
+def test_a_mistake_is_found_before_any_connection(
+    folder: Path, name: str, old: str, new: str, why: str
+) -> None:
+    (folder / name).write_text((folder / name).read_text().replace(old, new))
+    with pytest.raises(CommandFailed, match=why):
+        plan(folder)
+
+
+@pytest.fixture
+def server(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> remote.Remote:
+    """A machine in `tmp_path`, whose sudo needs a password. Its settings are older than the operator's."""
+    if not shutil.which("sha256sum"):
+        pytest.skip("needs the tools of Linux")
+    programs = {
+        "ssh": f'echo "$@" >>"{tmp_path}/commands"; exec sh -c "${{@: -1}}"',
+        "sudo": '[ "$1" = -kS ] && read -r line && [ "$line" = "hush sudo" ] && exec "${@:4}"',
+        "id": "echo 1000",
+    }
+    for name, script in programs.items():
+        (tmp_path / name).write_text(f"#!/bin/bash\n{script}\n")
+        (tmp_path / name).chmod(0o755)
+    (tmp_path / "temporary").mkdir()
+    monkeypatch.setenv("PATH", str(tmp_path), prepend=":")
+    monkeypatch.setenv("TMPDIR", str(tmp_path / "temporary"))
+    monkeypatch.setattr(remote.getpass, "getpass", lambda _: "hush sudo")
+    monkeypatch.setattr(remote, "CHECKSUMS", str(tmp_path / "checksums"))
+    source, secret, settings = (tmp_path / name for name in ("source", "secret", "it's settings"))
+    source.write_text("hush")
+    secret.write_text("hush")
+    settings.write_text("earlier")
+    (tmp_path / "checksums").write_text(f"{hashlib.sha256(b'earlier').hexdigest()}  {settings}\n")
+    files = {str(each): File(source) for each in (secret, settings)}
+    here = str(tmp_path)
+    return remote.connect(Machine("server.invalid", here, here, files, {"n1": here}, secret_file=str(secret)))
+
+
+def test_secrets_reach_no_command_line_and_leave_no_copy(server: remote.Remote, tmp_path: Path) -> None:
+    assert server.run("inspect") == []
+    assert "hush" not in (tmp_path / "commands").read_text()
+    assert not list((tmp_path / "temporary").iterdir())
+
+
+@pytest.mark.parametrize(
+    ("name", "why"),
+    [(STATE_FILE, "already has a classroom"), ("secret", "another cluster"), ("it's settings", "has edited")],
+)
+def test_nothing_on_a_machine_is_lost(server: remote.Remote, tmp_path: Path, name: str, why: str) -> None:
+    (tmp_path / name).write_text("its own")
+    with pytest.raises(CommandFailed, match=why):
+        refuse_losses({"empty": [], "server": server.run("inspect")}, tmp_path, is_new=True)
+
+
+@pytest.mark.parametrize(("name", "is_new"), [(LOG_FILE, True), (STATE_FILE, False)])
+def test_a_deployment_can_be_repeated(server: remote.Remote, tmp_path: Path, name: str, is_new: bool) -> None:
+    (tmp_path / name).touch()
+    refuse_losses({"server": server.run("inspect")}, tmp_path, is_new=is_new)
+
+
+@pytest.mark.skipif(not shutil.which("shellcheck"), reason="needs shellcheck")
+def test_shellcheck_accepts_the_steps() -> None:
+    output_of("shellcheck", str(remote.STEPS))
