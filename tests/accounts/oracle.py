@@ -64,16 +64,18 @@ class Oracle:
     def named(self, name: str) -> Account | None:
         return next((each for each in self.accounts if each.name == name), None)
 
-    def account_of(self, identity: Identity, now_ms: int) -> Account | None:
-        """The account for which the identity is a proof."""
-        same = [each for each in self.accounts if each.identity == identity]
-        moved = [
-            each
-            for each in self.accounts
-            if each.identity and each.identity.person == identity.person
-            if now_ms < each.reconnects_until_ms and not (each.is_administrator or each.is_disabled)
-        ]
-        return next(iter(same + moved), None)
+    def proof(self, identity: Identity, account: Account, now_ms: int) -> str:
+        """Why the identity may open the account."""
+        if account.identity == identity:
+            return "subject"
+        assert all(each.identity != identity for each in self.accounts), "a subject opened a second account"
+        if account.identity and account.identity.person == identity.person:
+            assert now_ms < account.reconnects_until_ms, "a new subject needed no administrator"
+            assert not account.is_administrator, "an administrator was reconnected without a proof"
+            return "move"
+        assert account.name == identity.claim, "an identity opened an account that it does not name"
+        assert not account.is_used, "an equal name opened an account in use"
+        return "claim"
 
     def open(self, token: bytes, account: Account) -> None:
         assert not account.is_disabled, "a disabled account was opened"
@@ -89,12 +91,8 @@ class Oracle:
         link.account.mailbox_is_owners |= link.is_mailed
         self.open(token, link.account)
 
-    def use_identity(self, identity: Identity, authenticated_ms: int, token: bytes, now_ms: int) -> None:
-        account = self.account_of(identity, now_ms)
-        if account is None:
-            account = self.named(identity.claim)
-            assert account, "an identity opened an account that it does not name"
-            assert not account.is_used, "an equal name opened an account in use"
+    def use_identity(self, identity: Identity, account: Account, authenticated_ms: int, token: bytes) -> None:
+        if not account.is_used:
             self.change_owner(account)
             account.mailbox_is_owners = True
         assert (identity, authenticated_ms) not in self.signed_out, "the next person at a computer got in"

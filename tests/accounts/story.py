@@ -224,8 +224,8 @@ class Story:
             self.oracle.use_link(code, token, self.site.now_ms)
         return works
 
-    def type_password(self) -> None:
-        (earlier, password), token = self.pick(self.passwords), self.new(self.tokens)
+    def type_password(self, known: tuple[Account, str] | None = None) -> None:
+        (earlier, password), token = known or self.pick(self.passwords), self.new(self.tokens)
         account = self.oracle.named(earlier.name)
         typed = {"username": earlier.name, "password_hash_sha256": digest(password), "token_sha256": token}
         is_right = account is not None and account.password == password and not account.is_disabled
@@ -247,6 +247,11 @@ class Story:
     def sign_in_at_university(self) -> None:
         self.press_button(self.identity(), self.site.now_ms)
 
+    def visit_library(self) -> None:
+        self.sign_in_at_university()
+        if self.tokens[-1] in self.oracle.sessions:
+            self.sign_out(self.tokens[-1])
+
     def use_shared_computer(self) -> None:
         self.press_button(*self.pick(self.browsers))
 
@@ -254,10 +259,9 @@ class Story:
         token = self.new(self.tokens)
         data = {"identity": id_token(identity, authenticated_ms), "request": self.request(token)}
         accepted = self.send(sign_in_by_provider=data)
-        if self.site.users_of([token]):
-            known = self.oracle.account_of(identity, self.site.now_ms)
-            self.happened["claim" if not known else "subject" if known.identity == identity else "move"] += 1
-            self.oracle.use_identity(identity, authenticated_ms, token, self.site.now_ms)
+        if account := self.oracle.named(self.site.users_of([token]).get(token, "")):
+            self.happened[self.oracle.proof(identity, account, self.site.now_ms)] += 1
+            self.oracle.use_identity(identity, account, authenticated_ms, token)
             self.browsers.append((identity, authenticated_ms))
         elif accepted:
             self.oracle.requests[token] = identity
@@ -287,8 +291,8 @@ class Story:
         if self.send(token, create_own_link={"code_sha256": code, "lifetime_ms": DAY_MS}):
             self.note_link(code, account, token)
 
-    def sign_out(self) -> None:
-        token, _account = self.session()
+    def sign_out(self, token: bytes = b"") -> None:
+        token = token or self.session()[0]
         assert self.send(token, end_session={})
         self.oracle.sign_out(token)
 
@@ -305,7 +309,7 @@ class Story:
         self.backups.append((self.site.back_up(), deepcopy(self.oracle.accounts)))
 
     def restore(self) -> None:
-        """Afterwards every old link and code is tried, and somebody without a password comes back."""
+        """Afterwards every old secret is tried, and somebody without a password comes back."""
         copy, accounts = self.pick(self.backups)
         recovers, resets = self.random.random() < 0.5, self.random.random() < 0.3
         self.site.go_back(copy, recovers=recovers, resets_passwords=resets)
@@ -316,6 +320,8 @@ class Story:
         assert not self.site.users_of(self.tokens)
         for code in self.codes:
             self.open_link(code)
+        for known in self.passwords:
+            self.type_password(known)
         for invitation in sorted(set(self.invitations)):
             self.ask_to_join(invitation)
         for browser in [each for each in self.browsers if each in self.oracle.signed_out]:
@@ -339,8 +345,8 @@ STEPS: dict[Callable[[Story], object], int] = {
     Story.import_roster: 6, Story.rename: 2, Story.erase: 2, Story.disable_or_enable: 2, Story.make_link: 3,
     Story.reset_password: 1, Story.mail_invitation: 2, Story.invite: 2, Story.approve: 4, Story.reconnect: 2,
     Story.open_link: 9, Story.type_password: 4, Story.request_mail: 2, Story.ask_to_join: 2,
-    Story.sign_in_at_university: 14, Story.use_shared_computer: 4, Story.connect: 4, Story.set_password: 3,
-    Story.link_device: 3, Story.sign_out: 6, Story.change_subjects: 1, Story.wait: 1, Story.back_up: 3,
-    Story.restore: 2,
+    Story.sign_in_at_university: 8, Story.use_shared_computer: 4, Story.connect: 4, Story.set_password: 3,
+    Story.link_device: 3, Story.sign_out: 3, Story.change_subjects: 1, Story.wait: 1, Story.back_up: 3,
+    Story.restore: 2, Story.visit_library: 10,
 }  # fmt: skip
 """With their weights."""

@@ -12,7 +12,7 @@ from tests.accounts.story import Story
 from tests.seeds import seeds
 
 
-@pytest.mark.parametrize("seed", seeds(60, in_every_run=3))
+@pytest.mark.parametrize("seed", seeds(20))
 def test_nobody_holds_a_session_of_an_account_that_they_have_not_proved(tmp_path: Path, seed: int) -> None:
     with closing(Site(tmp_path)) as site:
         story = Story(site, seed)

@@ -6,8 +6,13 @@ from __future__ import annotations
 import asyncio
 import os
 import shutil
+import sqlite3
 import subprocess
+import sys
+from contextlib import closing
 from pathlib import Path
+
+import pytest
 
 from bot.client import LmsClient, Recipient
 from demo.classroom import add_users
@@ -139,3 +144,22 @@ async def test_after_a_lost_majority_one_node_goes_on_alone_and_others_join_it(
     view = status_of(cluster, "n1")
     assert list(view.membership.voters) == ["n1", "n2", "n3"]
     assert sorted(await questions(client)) == ["alone", "before"]
+
+
+@pytest.mark.long
+def test_a_terminal_is_asked_about_passwords(tmp_path: Path) -> None:
+    cluster = ForkedCluster.with_people(tmp_path / "classroom")
+    shutil.rmtree(cluster.config.node("n1").data)
+    restore = ["restore", str(cluster.folder / "people.backup"), "--node", "n1"]
+    program = [sys.executable, "-m", "lms_cluster.lmsctl", "--config", str(cluster.folder / "cluster.toml")]
+    keyboard, terminal = os.openpty()
+    try:
+        for answer, status in (b"yes\n", 1), (b"reset\n", 0):
+            os.write(keyboard, answer)
+            done = subprocess.run([*program, *restore], stdin=terminal, stdout=terminal, check=False)
+            assert done.returncode == status
+    finally:
+        os.close(keyboard)
+        os.close(terminal)
+    with closing(sqlite3.connect(cluster.config.node("n1").data / "classroom.db")) as state:
+        assert state.execute("SELECT DISTINCT password_hash FROM user").fetchall() == [("",)]
