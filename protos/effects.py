@@ -8,6 +8,7 @@ LISTED: Mapping[str, str] = {
     "RELEASES_GRADE": "{student} gets {points} / {points_max}.",
     "RELEASES_EXCUSE": "{student} is excused.",
     "REPLACES_EXTENSION": "This replaces the due date of {student}: {when}.",
+    "SHORTENS_EXTENSION": "{student} has until {when}, and your date is earlier.",
     "REPLACES_SECTION_DUE": "This replaces the due date of {section}: {when}.",
     "HAS_TIME": "{student} already has until {when}.",
     "SKIPS_USED_ACCOUNT": "The account of {student} is in use, so the request for it is not approved.",

@@ -48,7 +48,9 @@ SCENES = {
         "by Alan",
     ),
     "withdrawassignment": Scene("grace: /withdrawassignment A3", TEAM_WORK, "handed in"),
-    "extend": Scene('grace: /extend A2 ada "2026-11-14 12:00"', LONGER, "19 Nov"),
+    "extend": Scene(
+        'grace: /extend A2 ada "2026-11-14 12:00"', LONGER, "19 Nov 2026 12:00 UTC, and your date is earlier"
+    ),
     "extend, team": Scene(
         'grace: /extend A3 ada "2026-11-14 12:00"', "alan: /setteams A3 ada edsger | [Confirm]", "Edsger"
     ),

@@ -143,3 +143,11 @@ async def test_showing_a_card_does_nothing_that_is_no_post():
         assert not course.classroom.kinds["record_backup"]
         await course.play("root: [Confirm]")
         assert course.classroom.kinds["record_backup"] == 1
+
+
+@pytest.mark.parametrize(("wait", "reassures"), [("clock: 1", False), (TO_THE_DEADLINE, True)])
+async def test_the_new_card_names_the_teams_work_and_speaks_of_time_only_near_the_deadline(wait, reassures):
+    async with mid_term() as course:
+        (card,) = await course.play(f"{wait}\nada: rough.txt /submit A3\n{TEAM_WORK}\nada: [Hand in]")
+        assert "This replaces your team's attempt 1 (final.txt)" in card.text.plain
+        assert ("You pressed in time." in card.text.plain) is reassures

@@ -6,7 +6,7 @@ import hashlib
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import replace
-from datetime import datetime
+from datetime import datetime, timedelta
 
 from bot.client import Assignment, Lateness, LmsError, Submission, Team
 from bot.commands.assignments import assignment_rules, sent_earlier
@@ -44,6 +44,7 @@ from protos.limits import TEXT_CHARACTERS_MAX, TITLE_CHARACTERS_MAX
 from protos.shared.deadlines import has_passed, overdue
 from protos.shared.name_search import Fit, fit
 
+_SOON = timedelta(days=1)
 SHOWN_CHARACTERS = 2_000
 
 _CLOSED_REASONS = frozenset({"NOT_OPEN", "CLOSED", "ATTEMPTS_USED"})
@@ -109,10 +110,16 @@ async def replaced_attempt(chat: Chat, earlier: Sequence[Submission], assignment
         return []
     replaced = attempts[-1]
     content = [file.name for file in replaced.files] + ([_("text")] if replaced.text else [])
-    replaces = _(
-        "This replaces your attempt {attempt} ({content}): only the newest attempt is graded.",
-        attempt=replaced.attempt,
-        content=", ".join(content),
+    named = {"attempt": replaced.attempt, "content": ", ".join(content)}
+    replaces = (
+        _(
+            "This replaces your team's attempt {attempt} ({content}): only the newest attempt is graded.",
+            **named,
+        )
+        if replaced.team
+        else _(
+            "This replaces your attempt {attempt} ({content}): only the newest attempt is graded.", **named
+        )
     )
     grade = await grade_of(chat, replaced.id)
     if grade and grade.excused:
@@ -161,8 +168,8 @@ async def preview_submission(chat: Chat, values: Values) -> Card:
     headline = _hand_in_question(assignment)
     first = first_sent(chat, assignment.id)
     advice = sent_earlier.advice(assignment, calendar, first, _sent_at(chat, values)) if lateness.late else ""
-    if preview and preview.pressed_at and not lateness.late:
-        advice = _("You pressed in time. Hand this in now, unchanged, so that it counts from that press.")
+    if preview and preview.pressed_at and not lateness.late and has_passed(assignment.due, now + _SOON):
+        advice = _("You pressed in time. If you confirm this same work within a day, it is not late.")
     content: list[Text | AnyText] = [
         *describe_files(files),
         *_same_name_warnings(files),

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from google.protobuf.timestamp_pb2 import Timestamp
+
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.amendments.assignment_changes import late_with_due, newest_attempts
 from lms_cluster.classroom.amendments.extensions import extended_members
@@ -76,7 +78,7 @@ def _extending(data: lms.NewExtension, context: ApplyContext) -> Iterator[Effect
     assignment, student = existing_assignment(data.assignment_id), existing_student(data.student).username
     students = _extended(assignment, student, instant_ms(data.due) or 0)
     yield from _team(students)
-    yield from _replaced_dates(assignment, students)
+    yield from _replaced_dates(assignment, students, data.due)
 
 
 @effects_of("allow_attempt")
@@ -86,7 +88,7 @@ def _allowing(data: lms.NewExtraAttempt, context: ApplyContext) -> Iterator[Effe
     yield from _team(joined_members(team) if team else [])
     yield Effect("USED_ATTEMPTS", student=student, count=attempt_count(assignment, student))
     if data.HasField("due"):
-        yield from _replaced_dates(assignment, [student])
+        yield from _replaced_dates(assignment, [student], data.due)
 
 
 @effects_of("set_section_due")
@@ -96,7 +98,7 @@ def _extending_section(data: lms.NewSectionDue, context: ApplyContext) -> Iterat
     for due in section_dues([assignment.number]):
         if due.section in sections:
             yield Effect("REPLACES_SECTION_DUE", due.cutoff_ms, section=due.section, when=utc(due.due_ms))
-    yield from _replaced_dates(assignment, [])
+    yield from _replaced_dates(assignment, [], data.due)
 
 
 @effects_of("decide_time_request")
@@ -127,8 +129,9 @@ def _team(students: Sequence[str]) -> Iterator[Effect]:
         yield Effect("FOR_TEAM", students=students)
 
 
-def _replaced_dates(assignment: Assignment, students: Sequence[str]) -> Iterator[Effect]:
+def _replaced_dates(assignment: Assignment, students: Sequence[str], new: Timestamp) -> Iterator[Effect]:
     for student in students:
         if (due_ms := due_ms_for(assignment, student)) > assignment.due_ms:
-            yield Effect("REPLACES_EXTENSION", student=student, when=utc(due_ms))
+            reason = "SHORTENS_EXTENSION" if (instant_ms(new) or 0) < due_ms else "REPLACES_EXTENSION"
+            yield Effect(reason, student=student, when=utc(due_ms))
     yield Effect("CLASS_DUE", assignment=ids.ASSIGNMENT.id(assignment.number), when=utc(assignment.due_ms))
