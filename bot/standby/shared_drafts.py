@@ -182,7 +182,7 @@ class SharedDrafts:
         self._store.save(chat, replace(state, moved_at=self._clock()) if closed and not changed else state)
         self.keeper.note(chat, state)
         for each in outdated:
-            self._retire_card(chat, each)
+            await self._retire_card(chat, each)
         if changed:
             await self.engine.resume(chat, changed)
         elif closed or len(drafts) < len(found):
@@ -190,9 +190,11 @@ class SharedDrafts:
                 text = _("Your draft was handed in or deleted meanwhile. /submissions shows your work.")
                 await self.engine.send(chat, Reply(plain(text)))
 
-    def _retire_card(self, chat: str, draft: Dialog) -> None:
-        """Removes the card's buttons, and the marks that say that its files are not saved yet."""
-        if draft.card:
+    async def _retire_card(self, chat: str, draft: Dialog) -> None:
+        """Removes the card or its buttons, and the marks that say that its files are not saved yet."""
+        if draft.card and self._adapter.capabilities.has_history:
+            await self._adapter.delete(chat, draft.card)
+        elif draft.card:  # Telegram deletes no old message
             self._adapter.remove_buttons(chat, draft.card, DIALOG_BUTTONS)
         self._adapter.mark(chat, [file.message for file in draft.files if file.message], Mark.NONE)
 

@@ -29,6 +29,7 @@ from bot.adapters.web.visitors import (
     language_of,
     page_cursor,
     set_cookie,
+    signed_in,
 )
 from bot.commands.common import arguments
 from bot.core.chat_state import ChatState
@@ -208,8 +209,7 @@ class ChatRoutes:
 
     async def _take_over_drafts(self, request: web.Request) -> web.Response:
         adapter, chat = self._adapter, browser_of(request).chat
-        if not browser_of(request).username:
-            raise bad_request()
+        await signed_in(request)
         signed = field_of(await body_of(request.clone(client_max_size=COPY_BYTES_MAX)), "copy", "")
         async with adapter.engine.turn(chat):
             if (copy := await self._copies.read(signed, self._store.load(chat))) is None:
