@@ -2573,7 +2573,9 @@ class Submission(_message.Message):
     Filter.sent_earlier have it. Accepting it creates an attempt with the same content and another id.
     """
     held_unfinished: _builtins.bool
-    """It is held although it arrived in time: an unfinished attempt at a quiz, which would replace an earlier one."""
+    """It is held although it arrived in time: an unfinished attempt at a quiz, which would replace an earlier one, or has only
+    an undecided message.
+    """
     late_days: _builtins.int
     """The free late days that the work takes."""
     claimed_by: _builtins.str
@@ -5464,6 +5466,7 @@ class NewQuizAnswer(_message.Message):
     VERSION_FIELD_NUMBER: _builtins.int
     DRAFT_FIELD_NUMBER: _builtins.int
     REMOVE_DRAFT_FIELD_NUMBER: _builtins.int
+    UNDECIDED_SHA256_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     attempt: _builtins.int
     """Quiz.attempt."""
@@ -5485,6 +5488,10 @@ class NewQuizAnswer(_message.Message):
     """
     remove_draft: _builtins.bool
     """Deletes the newest draft with this `text` instead."""
+    undecided_sha256: _builtins.str
+    """With `draft`, instead of `text`: the SHA-256, in lower-case hex, of a message that may be no answer. A later draft with that text
+    gets its time and position. If none comes before the close, the submission says that there was a message.
+    """
     @_builtins.property
     def choices(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]: ...
     def __init__(
@@ -5499,10 +5506,11 @@ class NewQuizAnswer(_message.Message):
         version: _builtins.int | None = ...,
         draft: _builtins.bool = ...,
         remove_draft: _builtins.bool = ...,
+        undecided_sha256: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_version", b"_version", "version", b"version"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_version", b"_version", "assignment_id", b"assignment_id", "attempt", b"attempt", "choices", b"choices", "draft", b"draft", "number", b"number", "question", b"question", "remove_draft", b"remove_draft", "text", b"text", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_version", b"_version", "assignment_id", b"assignment_id", "attempt", b"attempt", "choices", b"choices", "draft", b"draft", "number", b"number", "question", b"question", "remove_draft", b"remove_draft", "text", b"text", "undecided_sha256", b"undecided_sha256", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__version: _TypeAlias = _typing.Literal["version"]  # noqa: Y015
     _WhichOneofArgType__version: _TypeAlias = _typing.Literal["_version", b"_version"]  # noqa: Y015

@@ -46,6 +46,7 @@ class QuizCalls(Calls):
         *,
         draft: bool = False,
         remove_draft: bool = False,
+        undecided_sha256: str = "",
     ) -> Receipt[Submission | None]:
         """Returns the submission if this answer finishes the attempt, or is held. `version`: that of the
         assignment when the question was shown."""
@@ -59,6 +60,7 @@ class QuizCalls(Calls):
             text=text,
             draft=draft,
             remove_draft=remove_draft,
+            undecided_sha256=undecided_sha256,
         )
         request = PostRequest(request_id=request_id, quiz_answer=new)
         response = await self._post_with_optional(request, "version")

@@ -11,11 +11,12 @@ from typing import Any, TypedDict, TypeVar, Unpack
 
 from bot.client import Event, LmsClient
 from bot.commands.topics import Topic
-from bot.core.command import Amend, Arg, Command, Confirm, Conversation, MayBeAnswer, Run, Subject
+from bot.core.command import Amend, Arg, Command, Confirm, Conversation, Run, Subject
 from bot.core.dates import Calendar
 from bot.core.i18n import LazyText
 from bot.core.messages import Button, Role, Unfinished
 from bot.core.richtext import Text
+from bot.core.understanding import Reading
 from protos.lms_pb2 import EventKind
 
 Chat = Conversation[LmsClient]
@@ -61,7 +62,7 @@ class Options(TypedDict, total=False):
     collects: bool
     takes_any_text: bool
     subject: Subject
-    awaits_text: Callable[[Chat], Awaitable[MayBeAnswer | None]]
+    awaits_text: Callable[[Chat, Reading], Awaitable[str]]
     aside: bool
     begun_by_question: bool
     lists: tuple[str, ...]

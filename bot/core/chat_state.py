@@ -120,7 +120,7 @@ class Dialog:
     first_sent: float = 0.0
     """When the request was first sent, if it may have to be sent again. In seconds since the epoch."""
     made_at: float = 0.0
-    """When the user made the request, less `waited`. It is set together with `first_sent`."""
+    """When the user made the request, less `waited`. It is set with `first_sent`, or by an offer."""
     pressed_at: float = 0.0
     """When the user first confirmed the draft, if they had to check it again."""
     waited: int = 0

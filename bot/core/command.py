@@ -171,8 +171,9 @@ class Conversation(Protocol[Client_co]):
     was_held: bool
     """Whether the user has pressed a button to go on with this message."""
 
-    def hold(self, label: AnyText) -> Button:
-        """A button that goes on with this message, which is kept only in memory, until the next one."""
+    def choices(self, labels: Mapping[str, str], words: Mapping[str, str]) -> list[Button]:
+        """Buttons of which one can be pressed. It runs this command again with these `words`, and the key of
+        its label as `prepared` input. The request keeps the time of this message."""
         ...
 
     @property
@@ -506,8 +507,9 @@ class Command:
     shows distress."""
     subject: Subject | None = None
     """For the question what a line is for (bot.core.held_lines). Default: the command and its item."""
-    awaits_text: Callable[[Any], Awaitable[MayBeAnswer | None]] | None = None
-    """Called before a statement goes to the tutor. Says whether it may be for this command."""
+    awaits_text: Callable[[Any, Reading], Awaitable[str]] | None = None
+    """Called before a plain message is followed. If it may be for this command, returns the call that gets
+    it, in the form of Reply.on_reply."""
     aside: bool = False
     """Never asks for input, like a command that shows something: an open dialog continues after it."""
     begun_by_question: bool = False

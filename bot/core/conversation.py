@@ -24,7 +24,7 @@ from bot.core.chat_state import (
     Settings,
     set_locale,
 )
-from bot.core.command import Arg, Command, Registry, Services
+from bot.core.command import MADE_AT, Arg, Command, Registry, Services
 from bot.core.dates import Calendar
 from bot.core.effects import digest_in
 from bot.core.errors import NotSignedIn
@@ -339,6 +339,11 @@ class ChatConversation:
         if self.dry_run:  # the button is on a card, which it answers
             return self.instead_button(label, self._running, dialog)
         return self.repeat_button(label, dialog)
+
+    def choices(self, labels: Mapping[str, str], words: Mapping[str, str]) -> list[Button]:
+        offer = steps.instead_of(self._running, self._running.command, {**self._running.words, **words})
+        self._keep_repeatable(replace(offer, made_at=MADE_AT.get()))
+        return [Button(label, f"repeat:{offer.request_id}:{key}") for key, label in labels.items()]
 
     def hold(self, label: AnyText) -> Button:
         tag = steps.request_id_of(self.incoming)[:8]

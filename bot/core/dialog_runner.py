@@ -197,9 +197,7 @@ class DialogRunner:
 
     async def show_other_version(self, draft: Dialog) -> None:
         """For a decision about a version of the draft that is not the current one."""
-        why = _(
-            "Not handed in yet: your draft may differ from what you saw. Check it, and press again now."
-        )
+        why = _("Not handed in yet: your draft may differ from what you saw. Check it, and press again now.")
         await self.show_again(replace(draft, confirmed=False), why)
 
     async def answer(self, dialog: Dialog, arg: Arg, word: str) -> None:
@@ -478,7 +476,7 @@ class DialogRunner:
         pressed_at = min(self._now, self._conversation.incoming.sent_at or self._now)
         made_at = max(pressed_at - dialog.waited, min(pressed_at, steps.sent_at(dialog)))
         made_at = min(made_at, steps.first_confirmed_at(dialog) or made_at)
-        return replace(dialog, first_sent=self._now, made_at=made_at)
+        return replace(dialog, first_sent=self._now, made_at=dialog.made_at or made_at)
 
     async def _continue_waiting(self) -> None:
         """Continue the dialog that was open when the session ended, if the same user is back."""

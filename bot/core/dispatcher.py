@@ -24,7 +24,6 @@ from bot.core.plain_messages import EXPIRED, PlainMessages
 from bot.core.starter import CommandStarter
 from bot.core.suggestions import suggest
 from bot.core.understanding import Sense
-from bot.core.vocabulary import is_short
 
 _CANCEL = "cancel"
 _LOGIN = "login"
@@ -216,8 +215,9 @@ class Dispatcher:
             await self._plain.guesses.refuse_password()
             return
         await self._route(None, rest, None)
-        if conversation.outcome.has_saved or is_short(line):  # otherwise the chat has the only copy
-            await conversation.delete_incoming()
+        if not conversation.outcome.has_saved:
+            await self._plain.guesses.return_other_words()
+        await conversation.delete_incoming()
 
     async def _answer(self, prompt: Prompt, line: str, expired: Dialog | None, *, has_slash: bool) -> None:
         """Handles a message that gets its meaning from the prompt."""
@@ -313,7 +313,7 @@ class Dispatcher:
             await self._press_draft(draft, kind, rest)
             return
         if kind == "repeat":
-            await self._starter.repeat(tag)
+            await self._starter.repeat(tag, choice=rest)
         elif kind == steps.INSTEAD:
             await self._starter.repeat(rest, replaced=tag)
         elif kind == distress.WRITE and state.session is None:

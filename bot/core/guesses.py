@@ -13,11 +13,15 @@ from bot.core.conversation import ChatConversation
 from bot.core.dialog_runner import DialogRunner, buttons_for
 from bot.core.drafts import item_of
 from bot.core.i18n import N_, _, ngettext
-from bot.core.messages import PERMISSIONS, Button
+from bot.core.known_passwords import MASK
+from bot.core.messages import PERMISSIONS, Button, Reply
 from bot.core.phrases import shorten
+from bot.core.richtext import plain
 from bot.core.starter import CommandStarter
+from bot.core.stated_passwords import without_stated_passwords
 from bot.core.understanding import Reading, Sense
 from bot.core.unused_words import not_acted_on
+from bot.core.vocabulary import SHORT_WORDS_MAX
 
 NOT_UNDERSTOOD = N_("I did not understand that. Type /help for a list of commands.")
 LOOKS_LIKE_PASSWORD = N_(
@@ -154,8 +158,34 @@ class Guesses:
         )
 
     async def refuse_password(self) -> None:
-        await self._conversation.delete_incoming()
-        await self._runner.refuse(LOOKS_LIKE_PASSWORD)
+        incoming = self._conversation.incoming
+        is_known = self._conversation.passwords.occurs_in(incoming.chat, incoming.text.strip())
+        if await self.return_other_words():
+            await self._conversation.delete_incoming()
+        elif len(incoming.text.split()) <= SHORT_WORDS_MAX or is_known:
+            await self._conversation.delete_incoming()
+            await self._runner.refuse(LOOKS_LIKE_PASSWORD)
+        else:  # the chat has the only copy, and nothing says which word to hide
+            await self._runner.refuse(
+                _("I have not used that message, because it may have a password. If so, change the password.")
+            )
+        if incoming.files:
+            await self._runner.refuse(_("Please send the files of that message again."))
+
+    async def return_other_words(self) -> bool:
+        """Sends the message back without its password, and returns whether it did. A short one may have a
+        second password, so it is sent back only during a hand-in."""
+        conversation, text = self._conversation, self._conversation.incoming.text.strip()
+        rest = conversation.passwords.masked(conversation.incoming.chat, text)
+        rest = without_stated_passwords(rest, conversation.state.username)
+        dialog = conversation.state.dialog
+        if rest in {MASK, text} or (len(text.split()) <= SHORT_WORDS_MAX and not (dialog and dialog.origin)):
+            return False
+        await self._runner.refuse(
+            _("Your message has a password in it, and is not saved. Here is the rest, to send again:")
+        )
+        await conversation.send(Reply(plain(rest)))
+        return True
 
     def button(self, reading: Reading) -> Button:
         return self._conversation.repeat_button(reading.label, self._dialog(reading))

@@ -76,8 +76,7 @@ async def prompt_for(conversation: ChatConversation, runner: DialogRunner) -> Pr
 def _keeping_text(earlier: Prompt, current: Prompt) -> Prompt | None:
     """A text for a quiz must not wait for a button, because the quiz can close. The user can remove it."""
     if earlier.call.endswith(KEEPS_TEXT):
-        is_same_quiz = earlier.call.split(":")[:2] == current.call.split(":")[:2]
-        return None if is_same_quiz else earlier
+        return earlier
     return current if current.call.endswith(KEEPS_TEXT) and not earlier.key else None
 
 

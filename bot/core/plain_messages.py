@@ -73,8 +73,8 @@ class PlainMessages:
             if not refusal:
                 return
         reading = await self._read_after_last(line)
-        if (expired or not expected) and (doubt := await self._awaited_elsewhere(reading, line)):
-            await self._ask_whether_answer(doubt, line)
+        if (expired or not expected) and (call := await self._awaited_elsewhere(reading)):
+            await self._starter.start(parser.parse_reply(call, line, self._registry.arg_names(call)))
         else:
             await self._follow(reading, line, expired, refusal)
 
@@ -122,15 +122,16 @@ class PlainMessages:
             await self._ask_whether_answer(bad, line)
         return "" if bad is None or isinstance(bad, MayBeAnswer) else str(bad)
 
-    async def _awaited_elsewhere(self, reading: Reading | None, line: str) -> MayBeAnswer | None:
-        """Whether a text that is no short question may be work that this chat has not asked for."""
-        is_question = self._incoming.ends_with_question_mark and is_short(line)
-        if reading is None or reading.sense not in {Sense.QUESTION, Sense.UNCLEAR} or is_question:
-            return None
+    async def _awaited_elsewhere(self, reading: Reading | None) -> str:
+        """The call for a text that may be work which this chat has not asked for."""
         for command in self._registry.for_roles(self._conversation.roles):
-            if command.awaits_text and (doubt := await command.awaits_text(self._conversation)):
-                return doubt
-        return None
+            if (
+                reading
+                and command.awaits_text
+                and (call := await command.awaits_text(self._conversation, reading))
+            ):
+                return call
+        return ""
 
     async def takes_with_slash(self, line: str) -> bool:
         """Whether a line that begins with a slash, and is no known command, was handled as an answer. A quiz
@@ -166,8 +167,6 @@ class PlainMessages:
         other = await self.read(line)
         if other and other.command and self._stands_alone(other, line, takes_text=False):
             readings.append(other)
-        elif other and other.question and not self._conversation.expected:
-            readings.append(other.question)
         await self._runner.send(str(doubt), *map(self.guesses.button, readings), refused=not doubt.label)
 
     async def during(self, dialog: Dialog, line: str) -> None:

@@ -89,8 +89,9 @@ class CommandStarter:
         await self._answers.fill(command, dialog, given.words)
         await self.resume_dialog()
 
-    async def repeat(self, request_id: str, replaced: str = "") -> None:
-        """Runs a repeatable dialog. The one with the tag `replaced` ends; its input stays as a draft."""
+    async def repeat(self, request_id: str, replaced: str = "", choice: str = "") -> None:
+        """Runs a repeatable dialog. The one with the tag `replaced` ends; its input stays as a draft.
+        `choice` is the key of a button of Conversation.choices."""
         state = self._conversation.state
         dialog = next((each for each in state.repeatable if each.request_id == request_id), None)
         if dialog is None or dialog.command not in self._commands:
@@ -109,6 +110,8 @@ class CommandStarter:
             state, repeatable=others, dialog=None if is_replaced else state.dialog
         )
         await self._suspend_dialog(command, dialog.words)
+        if choice:
+            dialog = replace(steps.with_prepared(dialog, choice), made_at=dialog.made_at, intent="")
         # The values of an offer have not been checked yet.
         given = [arg for arg in command.args if arg.name in dialog.words and dialog.is_offer]
         draft = Drafts(self._conversation).find(steps.tag(dialog))

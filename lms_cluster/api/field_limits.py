@@ -35,7 +35,7 @@ _NAMES = (
     *("object", "without_team", "without_work", "AddLearnersEntry.key", "AddLearnersEntry.value"),
 )
 _CODES = (
-    *("sha256", "code_sha256", "people_sha256", "staged_sha256", "token_sha256"),
+    *("sha256", "code_sha256", "people_sha256", "staged_sha256", "token_sha256", "undecided_sha256"),
     *("code", "nonce", "secret", "token", "tokens"),
 )
 _OF_CHATS = (

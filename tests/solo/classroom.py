@@ -27,6 +27,7 @@ from lms_cluster.config import DEFAULT_LIMITS, HourlyLimits, MailConfig, SignInC
 from lms_cluster.node.health import Alarms, DiskMonitor
 from lms_cluster.node.node import Services, UnregisteredMethods
 from lms_cluster.node.replication import new_command
+from lms_cluster.node.scheduler import scheduled_commands
 from protos import lms_pb2
 from protos.command_pb2 import (
     AddFirstAdministrator,
@@ -197,6 +198,15 @@ class SoloClassroom:
     def set_tutor(self, tutor: Tutor | None) -> None:
         """Send the tutor away, or let it return and answer what waited."""
         self._tutor.become(tutor)
+
+    def run_scheduled(self) -> None:
+        """Applies what is due, without waiting for the scheduler's next round."""
+        with self.reading():
+            due = scheduled_commands(int(1000 * self._time()))
+        for scheduled in due:
+            command = new_command("", b"")
+            command.MergeFrom(scheduled)
+            self._raft_node.apply(command)
 
     def _carry_out(self, token_sha256: bytes, **data: Message) -> None:
         """Raises ValueError for what the classroom refuses."""

@@ -18,6 +18,8 @@ from bot.core.messages import Button, Role
 from protos.limits import SENT_AGO_MAX
 from protos.shared.deadlines import has_passed
 
+WAITING_PER_READ = 50
+
 
 def sent_time(seconds: float | None, calendar: Calendar) -> datetime | None:
     """Converts a Unix time. Returns None if it is unknown, in the future, or too old to be accepted."""
@@ -105,7 +107,7 @@ def _acceptance(submission: Submission, calendar: Calendar) -> list[str]:
     if submission.held_unfinished:
         return [
             sent,
-            _("This attempt was not finished. It replaces the one before only if an instructor accepts it."),
+            _("This attempt was not finished. It counts only if an instructor accepts it."),
         ]
     if submission.held:
         return [sent, _("It arrived after the cut-off, and counts only if an instructor accepts it.")]
@@ -143,6 +145,18 @@ async def read_waiting(
         if not error.needs_upgrade:
             raise
         return Window((), 0)
+
+
+async def waiting_students(chat: Chat, assignment_id: str) -> set[str]:
+    """The usernames of those whose work waits to be accepted."""
+    total = (await read_waiting(chat, assignment_id)).total
+    found: list[Submission] = []
+    while len(found) < total:
+        part = Part(len(found), WAITING_PER_READ)
+        window = await chat.lms.submissions_part(part, assignment_id, "", sent_earlier=True)
+        found += window.items
+        total = window.total if window.items else 0
+    return {each.student for each in found}
 
 
 def headline(count: int) -> str:

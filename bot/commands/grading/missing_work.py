@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from bot.client import Assignment, ImportedGrade, LmsError
+from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignment_rules import refusal
 from bot.commands.assignments.assignments import (
     ASSIGNMENT,
@@ -74,7 +75,14 @@ async def preview_missing(chat: Chat, values: Values) -> Card:
         when = chat.calendar.absolute(assignment.everybodys_due)
         raise BadValue(_("{assignment} is not due until {when}.", assignment=title, when=when))
     names, extended = await _missing(chat, assignment)
-    students = [student for student in names if student not in extended]
+    waiting = await sent_earlier.waiting_students(chat, assignment.id) & names.keys()
+    students = [student for student in names if student not in extended and student not in waiting]
+    left_out = _(
+        "Left out, because they sent something before the close: {students}. See “Sent earlier” in /pending.",
+        students=phrases.excerpt(", ".join(sorted(names[student] for student in waiting)), 1_000),
+    )
+    if waiting and not students:
+        raise BadValue(left_out)
     if not students:
         raise BadValue(
             _(
@@ -97,6 +105,7 @@ async def preview_missing(chat: Chat, values: Values) -> Card:
         if assignment.rules.on_paper
         else _("Handed in nothing: {students}", students=", ".join(shown)),
         *phrases.and_more(len(students) - STUDENTS_SHOWN),
+        *([left_out] if waiting else []),
         *_still_with_time([names[student] for student in names if student in extended]),
         *(
             [_("It is extra credit, so it never counts as missing. Nobody needs 0 points for it.")]

@@ -32,10 +32,9 @@ from bot.commands.quiz_content.display import (
 from bot.commands.quiz_content.matching import parse_matches
 from bot.commands.quiz_content.quiz_text import parse_choices, with_unit
 from bot.commands.quiz_content.typed_answers import parse_answer_number, parse_text, without_backticks
-from bot.commands.quizzes import router, text_answers
+from bot.commands.quizzes import router, text_answers, undecided_texts
 from bot.commands.quizzes.practice import PRACTICE, Round, begin_practice, continue_practice
 from bot.commands.quizzes.results import results_card
-from bot.commands.quizzes.stated_passwords import without_stated_passwords
 from bot.commands.quizzes.text_answers import answer_call, excerpt
 from bot.commands.routing import Chat
 from bot.commands.submissions.submissions import essays_wait, grade_of, receipt_line
@@ -45,6 +44,8 @@ from bot.core.i18n import N_, AnyText, _, ngettext, words_in_all_languages
 from bot.core.known_passwords import MASK
 from bot.core.messages import Button, Poll, Reply, Role
 from bot.core.richtext import Text, bold, join, lines, plain, units
+from bot.core.stated_passwords import without_stated_passwords
+from bot.core.understanding import Reading
 from protos.errors import ERRORS
 from protos.limits import QUESTION_CHARACTERS_MAX
 from protos.shared.deadlines import has_passed, overdue
@@ -102,12 +103,11 @@ async def _name_of_question(chat: Chat, words: Mapping[str, str]) -> str:
     return _("question {number} of {quiz}", number=number, quiz=phrases.item_label(words["assignment"]))
 
 
-async def _open_question(chat: Chat) -> MayBeAnswer | None:
-    with suppress(LmsError):  # the next call reports an outage
-        found = await find_quizzes(chat) if chat.role is Role.STUDENT else []
-        open_ = [each for each in found if not assignment_rules.refusal(each, chat.calendar)]
-        return await text_answers.open_question(chat, open_)
-    return None
+async def _open_question(chat: Chat, reading: Reading) -> str:
+    if chat.role is Role.STUDENT and undecided_texts.may_be_work(chat, reading):
+        with suppress(LmsError):  # the next call reports an outage
+            return await undecided_texts.open_question(chat, await find_quizzes(chat), reading)
+    return ""
 
 
 @router.command(
@@ -170,22 +170,41 @@ async def take_quiz(chat: Chat, values: Values) -> Reply:
         return results_card(assignment, quiz)
     if values["question"] is None:
         return await _continue(chat, assignment, quiz)
+    return await _for_question(chat, assignment, quiz, values)
+
+
+# --- students ---
+async def _for_question(chat: Chat, assignment: Assignment, quiz: Quiz, values: Values) -> Reply:
     asked = values["question"]
     if values["draft"] and not values["ask"]:
         return await _press(chat, assignment, quiz, asked, values["draft"])
     if values["answer"] is None:
         # Begins another attempt.
         return await _continue(chat, assignment, quiz, again=asked[1] == quiz.attempt)
-    words = without_stated_passwords(values["answer"], chat.username) if values["ask"] else values["answer"]
-    is_draft = values["ask"] and values.get(PREPARED) != text_answers.SAVE
-    doubt = None
-    if is_draft and _may_be_in_time(chat, assignment):
-        is_essay = any(each.essay for each in quiz.questions[asked[0] : asked[0] + 1])
-        doubt = await text_answers.ask_first(chat, words, is_essay=is_essay)
-    return doubt or await (_keep_text if is_draft else _answer)(chat, assignment, quiz, asked, words)
+    if values["ask"]:
+        return await _plain_message(chat, assignment, quiz, values)
+    return await _answer(chat, assignment, quiz, asked, values["answer"])
 
 
-# --- students ---
+async def _plain_message(chat: Chat, assignment: Assignment, quiz: Quiz, values: Values) -> Reply:
+    """Handles a message that may be an answer, and the button that says what it is."""
+    asked, choice = values["question"], values.get(PREPARED)
+    words = without_stated_passwords(values["answer"], chat.username)
+    shown = quiz.questions[asked[0] : asked[0] + 1]
+    if choice == undecided_texts.USE and all(each.takes_text for each in shown):
+        return await _keep_text(chat, assignment, quiz, asked, words)
+    if choice in {undecided_texts.USE, text_answers.SAVE}:
+        return await _answer(chat, assignment, quiz, asked, words)
+    if choice:
+        return await undecided_texts.use_otherwise(chat, quiz, asked, words, choice)
+    if values["draft"] == text_answers.UNDECIDED or (
+        _may_be_in_time(chat, assignment)
+        and await undecided_texts.may_be_letter(chat, words, is_essay=any(each.essay for each in shown))
+    ):
+        return await undecided_texts.ask(chat, quiz, asked, words)
+    return await _keep_text(chat, assignment, quiz, asked, words)
+
+
 async def _practise(chat: Chat, round_: Round | None, words: str) -> Reply:
     """Without a topic, the unfinished quizzes of the course are offered too."""
     if round_ is not None:
@@ -247,6 +266,9 @@ async def _keep_text(
             raise
         if why_not and _closed_long_before(assignment, chat.calendar.now()):
             raise BadValue(why_not) from None
+        is_open = not has_passed(assignment.closes or assignment.due, chat.calendar.now())
+        if error.reason == "QUESTION_ANSWERED" or (error.reason == "ATTEMPT_FINISHED" and is_open):
+            return await undecided_texts.already_saved(chat, assignment, quiz, place, words)
         hint = _("I have not used this message. /quiz shows where you are, and /cancel leaves the quiz.")
         raise MayBeAnswer(f"{why_not or error.message}\n{hint}") from None
     if receipt.item is not None:
@@ -256,9 +278,10 @@ async def _keep_text(
     quiz = await chat.lms.quiz(assignment.id)
     if not quiz.drafts:
         return as_saved(await _continue(chat, assignment, quiz), receipt)
-    draft = quiz.drafts[-1]
-    other = await text_answers.other_meaning(chat, draft.text)
-    reply = text_answers.drafts_card(assignment, quiz, draft.question, other)
+    # A message that was undecided keeps its position.
+    draft = next((each for each in reversed(quiz.drafts) if each.text == words), quiz.drafts[-1])
+    others = {} if chat.incoming.press else await text_answers.other_meanings(chat, quiz.drafts[-1].text)
+    reply = text_answers.drafts_card(assignment, quiz, draft.question, others)
     if version != assignment.version:
         changed = _("The quiz was changed while you wrote. The question is now:")
         reply = replace(reply, text=lines(changed, heading(quiz.questions[draft.question]), "", reply.text))
@@ -279,6 +302,7 @@ async def _press(chat: Chat, assignment: Assignment, quiz: Quiz, asked: Sequence
     """Handles a button below the drafts."""
     place, attempt, *_version = asked
     action, _dash, tag = step.partition("-")
+    tag, _dash, meaning = tag.partition("-")
     find = text_answers.possible_answers if action == text_answers.SAVE else text_answers.messages
     text = next((each for each in find(quiz, place) if text_answers.tag_of(each) == tag), None)
     if text is None or attempt != quiz.attempt:
@@ -290,7 +314,7 @@ async def _press(chat: Chat, assignment: Assignment, quiz: Quiz, asked: Sequence
         chat.request_id, assignment.id, attempt, place, text=text, remove_draft=True
     )
     removed = _("Removed from your answer: “{text}”", text=excerpt(text))
-    if action == text_answers.INSTEAD and (other := await text_answers.other_meaning(chat, text)):
+    if action == text_answers.INSTEAD and (other := (await text_answers.meanings(chat, text)).get(meaning)):
         chat.follow(other)
     quiz = await chat.lms.quiz(assignment.id)
     return as_saved(await _continue(chat, assignment, quiz, [removed], again=True), receipt)
@@ -490,7 +514,7 @@ def _ask(
     introduction = lines(*remarks, *([""] if remarks else []), bold(number))
     text = lines(introduction, to_answer(question, quiz.questions))
     if text_answers.messages(quiz, place):
-        drafts = text_answers.drafts_card(assignment, quiz, place)
+        drafts = text_answers.drafts_card(assignment, quiz, place, {})
         return replace(drafts, text=lines(text, "", drafts.text))
     # Scripts rely on a reply being the whole essay.
     may_go_on = question.essay and chat.incoming.adapter not in {"console", "script"}

@@ -3,29 +3,30 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Sequence
+from collections.abc import Mapping
 from dataclasses import replace
 
 from bot.client import Assignment, Quiz, QuizQuestion
 from bot.commands.quiz_content.display import EXCERPT_CHARACTERS_MAX
 from bot.commands.routing import Chat
 from bot.core import phrases
-from bot.core.command import KEEPS_ESSAY, KEEPS_TEXT, MayBeAnswer
-from bot.core.distress import ESSAY_CHARACTERS_MIN, PERSONAL
+from bot.core.command import KEEPS_ESSAY, KEEPS_TEXT
+from bot.core.distress import PERSONAL
 from bot.core.i18n import AnyText, _, ngettext
 from bot.core.messages import Button, Reply
-from bot.core.plain_messages import SURE, VERY_SURE, WORK_CHARACTERS_MIN
+from bot.core.plain_messages import SURE
 from bot.core.richtext import bold, lines
 from bot.core.understanding import Reading, Sense
 from protos.limits import QUIZ_DRAFT_SEPARATOR, QUIZ_TEXT_CHARACTERS_MAX
 
 SAVE, REMOVE, INSTEAD = "save", "remove", "instead"
 """What a button does with a draft. Its argument adds the tag of the text, so it never acts on another one."""
-STEPS = frozenset({SAVE, REMOVE, INSTEAD, "add"})
-PROSE_WORDS_MIN = 5
+UNDECIDED = "undecided"
+"""The text becomes a draft only after a question."""
+STEPS = frozenset({SAVE, REMOVE, INSTEAD, UNDECIDED, "add"})
 
-_PRIVATE_COMMANDS = frozenset({PERSONAL, "moretime"})
-_LETTER_COMMANDS = _PRIVATE_COMMANDS | {"ask", "regrade"}
+PRIVATE_COMMANDS = frozenset({PERSONAL, "moretime"})
+LETTER_COMMANDS = PRIVATE_COMMANDS | {"ask", "regrade"}
 """These send a text, which may be anonymous or for other readers than the graders."""
 
 
@@ -62,8 +63,8 @@ def is_in_time(quiz: Quiz) -> bool:
     return has_begun and not any(each.late for each in quiz.answers)
 
 
-def drafts_card(assignment: Assignment, quiz: Quiz, place: int, other: Reading | None = None) -> Reply:
-    """For a question that has drafts. `other` is what else the last message can mean."""
+def drafts_card(assignment: Assignment, quiz: Quiz, place: int, others: Mapping[str, Reading]) -> Reply:
+    """For a question that has drafts. `others` are the other meanings of the last message."""
     texts, answer = messages(quiz, place), possible_answers(quiz, place)[-1]
     call, last = answer_call(assignment, place, quiz.attempt), tag_of(texts[-1])
     makes_late = quiz.drafts[-1].late and is_in_time(quiz)
@@ -100,7 +101,7 @@ def drafts_card(assignment: Assignment, quiz: Quiz, place: int, other: Reading |
     )
     buttons = [
         Button(save, f"{call}:draft={SAVE}-{tag_of(answer)}"),
-        *([Button(other.label, f"{call}:draft={INSTEAD}-{last}")] if other else []),
+        *(Button(each.label, f"{call}:draft={INSTEAD}-{last}-{key}") for key, each in others.items()),
         Button(
             _("Remove “{text}”", text=phrases.excerpt(excerpt(texts[-1]), 20)),
             f"{call}:draft={REMOVE}-{last}",
@@ -111,58 +112,23 @@ def drafts_card(assignment: Assignment, quiz: Quiz, place: int, other: Reading |
     return Reply(lines(*shown), rows, on_reply=keeps, next_message=keeps)
 
 
-async def ask_first(chat: Chat, text: str, *, is_essay: bool) -> Reply | None:
-    """The reply to a message that may be for an instructor, and which graders must not read unasked."""
+async def meanings(chat: Chat, text: str) -> dict[str, Reading]:
+    """What the message can mean outside a quiz, by keys that fit into a button."""
     understanding = chat.registry.understanding
-    if chat.was_held or chat.incoming.press or (is_essay and len(text) >= WORK_CHARACTERS_MIN):
-        return None
     reading = await understanding.read(chat, text) if understanding else None
-    # One word, such as "extension", is more often an answer.
-    if reading is None or reading.sense is not Sense.COMMAND or len(text.split()) < 2:
-        return None
-    is_long = is_essay and len(text) >= ESSAY_CHARACTERS_MIN
-    commands, floor = (_PRIVATE_COMMANDS, VERY_SURE) if is_long else (_LETTER_COMMANDS, SURE)
-    if reading.command not in commands or reading.probability < floor:
-        return None
-    doubt = _("Not saved: that looks like a request. If it is your answer, press the first button now.")
-    request = chat.instead(reading.label, reading.command, reading.words)
-    return Reply(lines(doubt), ((chat.hold(_("Use it for the quiz")),), (request,)))
+    found = [reading, *reading.others] if reading else []
+    return {tag_of(each.intent)[:4]: replace(each, others=()) for each in found if each.command}
 
 
-async def other_meaning(chat: Chat, text: str) -> Reading | None:
-    """The request, or the question for the tutor, that the message may be."""
-    understanding, asks = chat.registry.understanding, text.rstrip().endswith("?")
-    if understanding is None or (len(text) > QUIZ_TEXT_CHARACTERS_MAX and not asks):
-        return None
-    reading = await understanding.read(chat, text)
-    if reading is not None and reading.sense is Sense.COMMAND and reading.probability >= SURE:
-        return replace(reading, others=())
-    return reading.question if reading and (asks or len(text.split()) > 2) else None
-
-
-async def open_question(chat: Chat, assignments: Sequence[Assignment]) -> MayBeAnswer | None:
-    """Finds a question of these quizzes that may wait for the message, and of which the chat knows nothing:
-    it was shown on another device, by another bot, or in an earlier session."""
-    text = chat.incoming.text.strip()
-    # The nodes do not know who has seen a first question, so only what reads like an essay may be for one.
-    is_prose = len(text.split()) >= PROSE_WORDS_MIN or text.endswith(".")
-    is_prose &= len(text) >= ESSAY_CHARACTERS_MIN or not chat.incoming.ends_with_question_mark
-    found: list[tuple[tuple[bool, bool], MayBeAnswer]] = []
-    for assignment in assignments:
-        quiz = await chat.lms.quiz(assignment.id)
-        is_begun = not quiz.finished and bool(quiz.answers or quiz.drafts)
-        place = quiz.drafts[-1].question if quiz.drafts else quiz.next_question or 0
-        for question in quiz.questions[place : place + 1]:
-            if question.takes_text if is_begun else question.essay and is_prose:
-                doubt = _(
-                    "I have not used this message yet. It may be for question {number} of {quiz}.",
-                    number=place + 1,
-                    quiz=phrases.item_label(quiz.id, quiz.title),
-                )
-                label = _("Use it for a new attempt") if quiz.finished else _("Use it for the quiz")
-                call = as_draft(answer_call(assignment, place, quiz.attempt), question)
-                found.append(((is_begun, not quiz.finished), MayBeAnswer(doubt, label, call)))
-    return max(found, key=lambda each: each[0])[1] if found else None
+async def other_meanings(chat: Chat, text: str) -> dict[str, Reading]:
+    """The meanings that are worth a button if the message is most likely an answer."""
+    asks = text.rstrip().endswith("?")
+    if len(text) > QUIZ_TEXT_CHARACTERS_MAX and not asks:
+        return {}
+    found = (await meanings(chat, text)).items()
+    sure = {key: each for key, each in found if each.sense is Sense.COMMAND and each.probability >= SURE}
+    is_sentence = asks or len(text.split()) > 2
+    return sure or {key: each for key, each in found if is_sentence and each.command in LETTER_COMMANDS}
 
 
 def before_upgrade(chat: Chat, place: int, text: str) -> Reply:

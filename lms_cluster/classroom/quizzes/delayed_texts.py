@@ -12,6 +12,7 @@ from lms_cluster.classroom.deadlines.due_dates import DueDates
 from lms_cluster.classroom.quiz_content.quiz_questions import fix_marking_rules
 from lms_cluster.classroom.quizzes.drafts import ANSWER_COLUMNS, fitting_text, settle_drafts
 from lms_cluster.classroom.quizzes.quiz_grades import hold, sheets_of
+from lms_cluster.classroom.quizzes.undecided_texts import UNDECIDED_NOTE
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.limits import QUIZ_DRAFTS_MAX, SENT_AGO_MAX
@@ -43,7 +44,9 @@ def hold_text(
     waiting = [each for each in held if each.sent_ms and not each.arrived_ms and each.number > earlier]
     source = max((each.number for each in waiting or since_then), default=None)
     answers = QuizAnswer.select().where(
-        QuizAnswer.assignment == assignment.number, QuizAnswer.student == student
+        QuizAnswer.assignment == assignment.number,
+        QuizAnswer.student == student,
+        QuizAnswer.undecided_sha256 == "",
     )
     rows = [row for row in answers.order_by(QuizAnswer.number) if row.submission_id == source]
     if any(row.question == place and not row.is_draft for row in rows):
@@ -54,7 +57,8 @@ def hold_text(
     copies = [
         (row.question, row.answer, row.text, row.is_draft, row.answered_ms, row.received_ms) for row in rows
     ]
-    copies.append((place, "", fitting_text(quiz, place, data.text, rows), True, sent_ms, context.now_ms))
+    text = UNDECIDED_NOTE if data.undecided_sha256 else data.text
+    copies.append((place, "", fitting_text(quiz, place, text, rows), True, sent_ms, context.now_ms))
     fix_marking_rules(assignment, context.version)
     is_new = QuizAnswer.number >= next_number(QuizAnswer)
     insert_rows(ANSWER_COLUMNS, [(assignment.number, student, *each) for each in copies])

@@ -26,6 +26,7 @@ from lms_cluster.classroom.quiz_content.quiz_questions import (
     quiz_of,
 )
 from lms_cluster.classroom.quizzes.drafts import add_empty_drafts, settle_drafts
+from lms_cluster.classroom.quizzes.undecided_texts import note_undecided, take_undecided
 from lms_cluster.classroom.rules_versions import FAIR_POINTS_VERSION, QUIZ_DRAFTS_VERSION, STANDING_VERSION
 from lms_cluster.classroom.standing.grade_versions import is_newest
 from lms_cluster.classroom.standing.penalties import Penalties
@@ -339,6 +340,18 @@ def _closed_for(assignment: Assignment, students: Sequence[str], now_ms: int) ->
     return [student for student in students if extensions.dates(assignment, student).is_closed(now_ms)]
 
 
+def _settle_texts(
+    assignment: Assignment, quiz: lms.NewQuiz, attempts: Expression, context: ApplyContext
+) -> set[str]:
+    """Returns the students who have sent only undecided messages."""
+    if context.version < QUIZ_DRAFTS_VERSION:
+        return set()
+    undecided = take_undecided(assignment, attempts)
+    add_empty_drafts(assignment, quiz, attempts)
+    settle_drafts(assignment, quiz, attempts, marks=True)
+    return note_undecided(assignment, undecided)
+
+
 # Without `since`: there are quizzes only if all nodes know them.
 @command(
     "close_quiz",
@@ -365,9 +378,7 @@ def close_quiz(data: CloseQuiz, context: ApplyContext) -> lms.PostResponse:
     ):
         raise lms_error("NO_UNFINISHED_QUIZ", assignment=data.assignment_id)
     quiz, of_quiz = quiz_of(assignment), Submission.assignment == assignment.number
-    if context.version >= QUIZ_DRAFTS_VERSION:
-        add_empty_drafts(assignment, quiz, is_begun & among(QuizAnswer.student, students))
-    settle_drafts(assignment, quiz, is_begun & among(QuizAnswer.student, students), marks=True)
+    not_begun = _settle_texts(assignment, quiz, is_begun & among(QuizAnswer.student, students), context)
     begun = sheets_of(assignment, is_begun, QuizAnswer.student)
     newest = {each.student: each for each in load_attempts(of_quiz).values()}
     grades = newest_grades(of_quiz) if context.version >= FAIR_POINTS_VERSION else {}
@@ -376,6 +387,9 @@ def close_quiz(data: CloseQuiz, context: ApplyContext) -> lms.PostResponse:
     finished, discarded, held = [], [], []
     for student in students:
         sheet, earlier = begun[student], newest.get(student)
+        if student in not_begun:  # the message may ask for more time, so it must not use up an attempt
+            held.append(sheet)
+            continue
         if earlier is not None:
             # Unless the best attempt counts, this one replaces the earlier one, and must surely be better.
             parts, grade = marker.parts(sheet), grades.get(earlier.number)
@@ -405,7 +419,8 @@ def close_quiz(data: CloseQuiz, context: ApplyContext) -> lms.PostResponse:
     if held:
         held_ids = map(ids.SUBMISSION.id, hold(assignment, quiz, held, context))
         _hold.run(assignment.number, json.dumps([sheet.student for sheet in held]))
-        handed_in += zip(held_ids, (sheet.student for sheet in held), strict=True)
+        owners = zip(held_ids, (sheet.student for sheet in held), strict=True)
+        handed_in += [(id_, student) for id_, student in owners if student not in not_begun]
     context.notify_each(lms.EVENT_KIND_GRADE_RELEASED, graded)
     context.notify_each(lms.EVENT_KIND_QUIZ_HANDED_IN, handed_in)
     return context.accepted()

@@ -42,6 +42,7 @@ from lms_cluster.classroom.quiz_content.typed_answers import comparable
 from lms_cluster.classroom.quizzes.delayed_texts import hold_text, was_sent_in_time
 from lms_cluster.classroom.quizzes.drafts import delete_drafts, drafts_for, fitting_text, with_drafts
 from lms_cluster.classroom.quizzes.quiz_grades import Sheet, finish
+from lms_cluster.classroom.quizzes.undecided_texts import undecided_for
 from lms_cluster.classroom.submissions.counted_time import WorkTime, time_of_work
 from lms_cluster.classroom.submissions.submissions import (
     SubmissionStatus,
@@ -53,7 +54,7 @@ from lms_cluster.classroom.submissions.submissions import (
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
-from protos.limits import ANSWER_DELAY_MAX_MS, TEXT_CHARACTERS_MAX
+from protos.limits import ANSWER_DELAY_MAX_MS, QUIZ_DRAFTS_MAX, TEXT_CHARACTERS_MAX
 from protos.shared.deadlines import has_passed_ms
 from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
@@ -91,6 +92,7 @@ _receipt = CompiledSelect(
         "NewQuizAnswer.text": 9,
         "NewQuizAnswer.draft": 12,
         "NewQuizAnswer.remove_draft": 12,
+        "NewQuizAnswer.undecided_sha256": 12,
     },
     optional="version",
 )
@@ -101,12 +103,13 @@ def answer_quiz(data: lms.NewQuizAnswer, context: ApplyContext) -> lms.PostRespo
     quiz, student = quiz_of(assignment), context.author.username
     id_ = ids.ASSIGNMENT.id(assignment.number)
     attempt = 1 + attempt_count(assignment, student)
-    rows, dates = _unfinished(assignment, student), due_dates(assignment, student)
+    (rows, undecided), dates = _unfinished(assignment, student), due_dates(assignment, student)
     time = time_of_work(context, assignment, dates, rows[-1].answered_ms if rows else 0)
     is_delayed = dates.is_closed(time.counted_ms) and was_sent_in_time(assignment, dates, context)
     if data.draft and not data.remove_draft and is_delayed and 0 < data.attempt <= attempt:
         require_open(assignment, dates, data.attempt, context.made_ms)
         held = hold_text(assignment, quiz, data, _place_of_draft(assignment, quiz, data), context)
+        delete_drafts(undecided_for(data, undecided))
         (item,) = find_submissions(Search(context.author, own=True, now_ms=context.now_ms, keys=(held,)))
         record_action(context, "submit", item.id)
         return context.accepted(item)
@@ -117,7 +120,7 @@ def answer_quiz(data: lms.NewQuizAnswer, context: ApplyContext) -> lms.PostRespo
     if data.attempt != attempt:
         fields.wrong("attempt", "WRONG_VALUE", expected=attempt, sent=data.attempt)
     elif data.draft or data.remove_draft:
-        _change_drafts(assignment, quiz, data, rows, time, context)
+        _change_drafts(assignment, quiz, data, rows, undecided, time, context)
         return context.accepted()
     if data.question >= len(quiz.questions):
         fields.wrong("question", "UNKNOWN_QUESTION", count=len(quiz.questions))
@@ -135,7 +138,7 @@ def answer_quiz(data: lms.NewQuizAnswer, context: ApplyContext) -> lms.PostRespo
         # The button makes nobody late.
         last = max([confirmed, *answers], key=lambda row: row.answered_ms)
         time = time._replace(counted_ms=last.answered_ms, received_ms=last.received_ms)
-    delete_drafts(drafts)
+    delete_drafts([*drafts, *drafts_for(data.question, undecided)])
     fix_marking_rules(assignment, context.version)
     is_text = question.short_text or question.essay
     answers.append(
@@ -171,21 +174,35 @@ def _change_drafts(
     quiz: lms.NewQuiz,
     data: lms.NewQuizAnswer,
     rows: Sequence[QuizAnswer],
+    undecided: Sequence[QuizAnswer],
     time: WorkTime,
     context: ApplyContext,
 ) -> None:
     place = _place_of_draft(assignment, quiz, data)
     _require_unanswered(assignment, place, rows)
+    noted = undecided_for(data, drafts_for(place, undecided))
     if data.remove_draft:
-        delete_drafts([row for row in drafts_for(place, rows) if row.text == data.text][-1:])
+        delete_drafts(noted or [row for row in drafts_for(place, rows) if row.text == data.text][-1:])
         return
     fix_marking_rules(assignment, context.version)
+    if data.undecided_sha256 and not noted and len(undecided) >= QUIZ_DRAFTS_MAX:
+        return
+    text = "" if data.undecided_sha256 else fitting_text(quiz, place, data.text, rows)
+    if noted and text:
+        QuizAnswer.update(text=text, undecided_sha256="").where(
+            QuizAnswer.number == noted[0].number
+        ).execute()
+        return
+    if noted and due_dates(assignment, context.author.username).is_late(time.counted_ms):
+        return  # sending a message again does not make it late
+    delete_drafts(noted)
     QuizAnswer.create(
         assignment=assignment.number,
         student=context.author.username,
         question=place,
         answer="",
-        text=fitting_text(quiz, place, data.text, rows),
+        text=text,
+        undecided_sha256=data.undecided_sha256,
         answered_ms=time.counted_ms,
         received_ms=time.received_ms,
         is_draft=True,
@@ -196,7 +213,8 @@ def _place_of_draft(assignment: Assignment, quiz: lms.NewQuiz, data: lms.NewQuiz
     """Checks a draft, and returns the index of its question. That may have been moved or reworded while the
     student wrote, who can still remove the draft. Raises LmsError INVALID_FIELD, QUESTION_CHANGED."""
     fields = Fields()
-    fields.text("text", data.text, TEXT_CHARACTERS_MAX)
+    if not data.undecided_sha256:
+        fields.text("text", data.text, TEXT_CHARACTERS_MAX)
     fields.done()
     earlier = earlier_version(assignment, data.version) if data.HasField("version") else None
     before = (quiz if earlier is None else earlier.quiz).questions
@@ -236,9 +254,10 @@ def _require_as_shown(assignment: Assignment, quiz: lms.NewQuiz, data: lms.NewQu
         raise lms_error("QUESTION_CHANGED", assignment=ids.ASSIGNMENT.id(assignment.number))
 
 
-def _unfinished(assignment: Assignment, student: str) -> list[QuizAnswer]:
-    """Returns the answers of the student's unfinished attempt, in the order in which they were given."""
-    return list(_begun.rows(assignment.number, student))
+def _unfinished(assignment: Assignment, student: str) -> tuple[list[QuizAnswer], list[QuizAnswer]]:
+    """Returns the answers of the student's unfinished attempt and its undecided messages, oldest first."""
+    rows = list(_begun.rows(assignment.number, student))
+    return [row for row in rows if not row.undecided_sha256], [row for row in rows if row.undecided_sha256]
 
 
 # --- reading ---
@@ -274,7 +293,7 @@ def _for_student(assignment: Assignment, quiz: lms.NewQuiz, student: str, now_ms
     data.questions.extend(
         question if data.right_answers else without_right_answers(question) for question in quiz.questions
     )
-    answers, own_ms = _unfinished(assignment, student), extensions.due_ms(assignment, student)
+    answers, own_ms = _unfinished(assignment, student)[0], extensions.due_ms(assignment, student)
     if not answers:
         answers = _newest_finished(assignment, student)
         if answers:
@@ -311,6 +330,7 @@ def _has_closed(assignment: Assignment, dates: Sequence[DueDates], now_ms: int) 
 
 def _newest_finished(assignment: Assignment, student: str) -> list[QuizAnswer]:
     own = (QuizAnswer.assignment == assignment.number) & (QuizAnswer.student == student)
+    own &= without_index(QuizAnswer.submission).is_null(False)
     rows = list(QuizAnswer.select().where(own, is_not_held()).order_by(QuizAnswer.submission.desc()))
     return [row for row in rows if row.submission_id == rows[0].submission_id]
 

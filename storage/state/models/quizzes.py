@@ -47,6 +47,8 @@ class QuizAnswer(BaseModel):
     """When the answer reached the nodes. 0 before rules 10."""
     is_draft = since(11, BooleanField(default=False))
     """The student has not confirmed the text. An unfinished attempt can have several for one question."""
+    undecided_sha256 = since(11, written(TextField(default="")))
+    """Instead of a draft's text, until the student has said that the message is an answer."""
 
     class Meta:
         since = 7

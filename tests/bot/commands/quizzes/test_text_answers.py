@@ -9,8 +9,8 @@ from datetime import timedelta
 import pytest
 import pytest_asyncio
 
-from bot.commands.quizzes.stated_passwords import without_stated_passwords
 from bot.core.engine import Engine
+from bot.core.stated_passwords import without_stated_passwords
 from lms_cluster.node.replication import Proposer
 from tests.bot.commands.quizzes.test_quiz import CLOSES, publish
 from tests.bot.place import Chatting, as_shown
@@ -237,8 +237,8 @@ async def test_the_button_says_so_if_it_makes_a_timely_text_late(ada, clock):
 
 
 async def test_a_request_has_its_own_button(ada, stored):
-    (reply,) = await ada.say(MORE_TIME)
-    (reply,) = await ada.press(reply.rpartition("[")[2].rstrip("]"))
+    await ada.say(MORE_TIME)
+    _, reply = await ada.press("Ask for more time")
     assert "do you need more time?" in reply
     assert await stored() == ([], [])
 
