@@ -9,6 +9,7 @@ from datetime import timedelta
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import DueDates
+from lms_cluster.classroom.quiz_content.essays import is_not_held
 from lms_cluster.classroom.quiz_content.quiz_questions import fix_marking_rules
 from lms_cluster.classroom.quizzes.drafts import ANSWER_COLUMNS, fitting_text, settle_drafts
 from lms_cluster.classroom.quizzes.quiz_grades import hold, sheets_of
@@ -42,12 +43,15 @@ def hold_text(
     since_then = [each for each in work if each.attempt >= data.attempt]
     earlier = max((each.number for each in work if 0 < each.attempt < data.attempt), default=0)
     waiting = [each for each in held if each.sent_ms and not each.arrived_ms and each.number > earlier]
-    source = max((each.number for each in waiting or since_then), default=None)
     answers = QuizAnswer.select().where(
         QuizAnswer.assignment == assignment.number,
         QuizAnswer.student == student,
         QuizAnswer.undecided_sha256 == "",
     )
+    # After an extension, the student may have given answers that the waiting work lacks.
+    last_ms = max((row.answered_ms for row in answers.where(is_not_held())), default=0)
+    complete = [each for each in waiting if each.sent_ms >= last_ms]
+    source = max((each.number for each in complete or since_then), default=None)
     rows = [row for row in answers.order_by(QuizAnswer.number) if row.submission_id == source]
     if any(row.question == place and not row.is_draft for row in rows):
         raise lms_error(

@@ -74,6 +74,9 @@ class Chat:
     async def fetch(self, file: FileRef) -> bytes:
         return self.contents[file.handle]
 
+    def choices(self, labels, words):
+        return [self.again(label, key) for key, label in labels.items()]
+
     def again(self, label: AnyText, basis: str) -> Button:
         self.bases[str(label)] = basis
         return Button(str(label), "repeat:")

@@ -134,8 +134,9 @@ async def test_a_short_text_is_confirmed_kept_secret_and_graded_again(chat: Chat
     plain_message = {"assignment": "A1", "question": (0, 1), "ask": True, "answer": "thanks"}
     assert "I have “thanks”" in (await ada.run("quiz", **plain_message)).text.plain
     assert "Saved: the  Chief" in await answer(ada, 1, "the  Chief")
-    with pytest.raises(BadValue, match="already answered"):
-        await ada.run("quiz", **plain_message)
+    refusal = await ada.run("quiz", **plain_message)
+    assert refusal.refused
+    assert "already saved your answer to question 1" in refusal.text.plain
     with pytest.raises(BadValue, match="Type a number in ms"):
         await answer(ada, 2, "0.05 s")
     result = await answer(ada, 2, "55 ms")

@@ -69,6 +69,17 @@ async def test_a_press_just_before_the_nodes_close_the_quiz_leaves_one_submissio
     assert "1 submission was sent earlier" in await said(course, "grace: /pending")
 
 
+async def test_an_undecided_message_costs_no_attempt_and_no_answer_after_an_extension(course):
+    await course.play(f"ada: {MORE_TIME}")
+    close(course)
+    await course.play('grace: /extend A8 ada "2026-11-05 12:07" | [Confirm]')
+    await course.play(f"ada: /quiz Quorum | {FIRST} | [Save my answer] | {MORE_TIME}")
+    close(course)
+    await course.play(f"ada: [{USE}]")
+    text = (await lms(course, "grace").submission("S8")).text
+    assert (FIRST in text, MORE_TIME in text) == (True, True)
+
+
 async def test_texts_keep_their_order_and_are_not_late_after_the_due_date(course):
     await course.play("grace: /changeassignment A8 cutoff 2026-11-08 | [Confirm]")
     await course.play(f"ada: {NEW_SESSION}")
