@@ -13,7 +13,7 @@ import os
 import sqlite3
 from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 from contextlib import contextmanager
-from dataclasses import asdict, dataclass
+from dataclasses import dataclass
 from pathlib import Path
 from shutil import copytree, disk_usage, rmtree
 from tempfile import mkdtemp
@@ -27,6 +27,7 @@ from bot.history import History
 from bot.kept_files import KeptFiles
 from bot.private_files import make_private
 from protos.lms_pb2 import Problem
+from protos.shared.text_caches import clear_text_caches, text_cache
 
 REPLIES_KEPT_MAX = 200
 """For each chat."""
@@ -327,12 +328,7 @@ class BotStore:
 
     def load(self, chat: str) -> ChatState:
         row = self._row("chat", "token, username, role, state", chat=chat)
-        if row is None:
-            return ChatState()
-        token, username, role, state = row
-        document = json.loads(state)
-        session = _session(token, username, role, document) if token else None
-        return _state(session, document)
+        return ChatState() if row is None else _stored_state(*row)
 
     def username(self, chat: str) -> str:
         """The user who is signed in; empty if nobody is."""
@@ -341,15 +337,16 @@ class BotStore:
 
     def save(self, chat: str, state: ChatState) -> None:
         session = state.session or Session("", "", Role.ANYONE)
-        document = asdict(state)
+        document = _fields_of(state)
         del document["session"]
         document["dialogue"] = document.pop("dialog")
         document["administers"] = session.administers
         document["assistant"], document["permissions"] = session.assistant, session.permissions
+        written = json.dumps(document, default=_fields_of)
         self._database.execute(
             "INSERT OR REPLACE INTO chat (adapter, chat, token, username, role, state)"
             " VALUES (?, ?, ?, ?, ?, ?)",
-            (self._adapter, chat, session.token, session.username, session.role.value, json.dumps(document)),
+            (self._adapter, chat, session.token, session.username, session.role.value, written),
         )
         self.on_change(chat, state)
 
@@ -632,6 +629,7 @@ class BotStore:
 
     def finish_erasure(self, time_ms: int) -> None:
         """Leaves nothing of deleted rows in the files. Sent files go too: their keys have names."""
+        clear_text_caches()
         self._database.execute("DELETE FROM sent_file")
         for aside in self._database.path.parent.glob(f"{ASIDE_PREFIX}*"):
             rmtree(aside)
@@ -668,6 +666,18 @@ def _session(token: str, username: str, role: str, document: dict[str, Any]) -> 
         assistant=document.get("assistant", False),
         permissions=tuple(document.get("permissions", ())),
     )
+
+
+def _fields_of(value: Any) -> dict[str, Any]:
+    """The fields of a dataclass. `asdict` copies every value, which takes several times as long."""
+    return {name: getattr(value, name) for name in value.__dataclass_fields__}
+
+
+@text_cache(1_024)
+def _stored_state(token: str, username: str, role: str, state: str) -> ChatState:
+    """A chat's state is read about ten times for each change."""
+    document = json.loads(state)
+    return _state(_session(token, username, role, document) if token else None, document)
 
 
 def _state(session: Session | None, document: dict[str, Any]) -> ChatState:

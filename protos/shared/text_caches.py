@@ -1,5 +1,5 @@
-"""Caches whose keys or results have words that people wrote. Nodes and the tutor clear them all after an
-erasure."""
+"""Caches whose keys or results have words that people wrote. Nodes, bots and the tutor clear them all after
+an erasure."""
 
 from __future__ import annotations
 

@@ -10,6 +10,7 @@ from typing import NoReturn
 from bot.adapters.web import limits
 from bot.adapters.web.adapter import WebAdapter
 from bot.client import LmsError
+from protos.shared.text_caches import clear_text_caches
 
 log = logging.getLogger(__name__)
 
@@ -34,6 +35,7 @@ async def follow_erasures(adapter: WebAdapter) -> NoReturn:
         try:
             if (latest := adapter.store.last_erasure_ms()) != known:
                 known = latest
+                clear_text_caches()
                 adapter.timelines.reset_all()
         except OSError as error:
             log.warning("cannot check for erasures: %s", error)
