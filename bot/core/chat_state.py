@@ -178,7 +178,11 @@ class Prompt:
     """Identifies the work that a line would grade."""
     is_card: bool = False
     content: str = ""
-    """Identifies the user's input in the dialog."""
+    """Identifies the user's input in the dialog, or the state of the work's card."""
+    changed_at: float = 0.0
+    """When the work's card last changed."""
+    changed_by: str = ""
+    """The request id of that change."""
     version: str = ""
     """Identifies all that a "yes" would confirm."""
     message: int = 0

@@ -22,12 +22,12 @@ from bot.core.messages import Incoming, Moment, View
 from bot.core.vocabulary import confirms, is_button_word
 
 PROMPTS_MAX = 8
+SHOWN = "shown"
+"""The argument of a Reply.next_message that has the digest of what its card shows."""
 DATE_STEP_SECONDS = 1.0
 """Telegram's dates are whole seconds."""
 READING_SECONDS = 2.0
 """Nobody reads and answers a question faster."""
-CHARACTERS_PER_SECOND = 10
-"""Of a very fast typist."""
 
 NOTHING = Prompt()
 """A line is a new message."""
@@ -57,7 +57,9 @@ def after_message(
     is_same = (new.key, new.version) == (last.key, last.version)
     # After a mistyped "/grade Essay bne", the points for Ben must not reach the piece that is still open.
     if is_same and not (new.work and is_command and conversation.outcome.has_refused):
-        return known
+        if new.content != last.content:
+            last = replace(last, content=new.content, changed_at=now, changed_by=request_id)
+        return (*known[:-1], last)
     new = replace(new, message=conversation.outcome.last_shown, shown_at=now, cause=request_id)
     if new.is_card and last.is_card and new.content == last.content:
         new = replace(new, is_renewed=True)
@@ -87,7 +89,8 @@ def _open_prompt(registry: Registry, state: ChatState, expected: str) -> Prompt:
     if subject := command.subject:
         parts = (each.partition("=") for each in expected.split(":"))
         call = ":".join(name + sign + word for name, sign, word in parts if not sign or name in subject.args)
-    return Prompt(_digest(call), call=call, work=_work(command, words_of_call(command, call)))
+    words = words_of_call(command, expected)
+    return Prompt(_digest(call), call=call, work=_work(command, words), content=words.get(SHOWN, ""))
 
 
 def _of_dialog(command: Command, dialog: Dialog) -> Prompt:
@@ -198,5 +201,21 @@ def _rival(known: Sequence[Prompt], incoming: Incoming) -> Prompt | None:
     if not current.rival:
         return None
     rival = next((each for each in reversed(known) if each.key == current.rival), FORGOTTEN)
-    was_begun_earlier = len(incoming.text) > CHARACTERS_PER_SECOND * (seconds + DATE_STEP_SECONDS)
-    return rival if rival.is_abandoned or rival is FORGOTTEN or was_begun_earlier else None
+    return rival if rival.is_abandoned or rival is FORGOTTEN else None
+
+
+def may_be_unseen(known: Sequence[Prompt], incoming: Incoming) -> bool:
+    """Whether the line may have been begun at other work, or before another tab changed the open work's card.
+    Such a line can change that card, but must not save a grade."""
+    view, current = incoming.view, known[-1]
+    if view is None or incoming.reply_to or incoming.chosen_prompt is not None:
+        return False
+    if view.began is None:
+        return len(known) == PROMPTS_MAX or any(each.work not in {"", current.work} for each in known)
+    is_own_change = view.before is None or current.changed_by in view.before | view.meanwhile
+    if current.changed_at > view.began.time and not is_own_change:
+        return True
+    seen = next((each for each in reversed(known) if _was_shown(each, view.began)), FORGOTTEN)
+    return seen.key != current.key and any(
+        each.work not in {"", current.work} for each in (seen, *known[-2:])
+    )

@@ -14,11 +14,15 @@ from bot.commands.grading.graded_work import GRADED_WORK
 from bot.commands.grading.grading import grade_saved, ungraded_submissions
 from bot.commands.grading_queue import router, unapplied_lines
 from bot.commands.grading_queue.piece_cards import (
+    CHOSEN_CHARACTERS,
     COMMAND,
     COMMENTS_SHOWN,
+    chosen_lines,
+    comments_digest,
     describe,
     end_card,
     how_to_grade,
+    piece_label,
     points_card,
     typed_call,
     way_back,
@@ -35,6 +39,7 @@ from bot.core.effects import CONSENT, EffectsChanged, digest_in
 from bot.core.grader_words import asks_to_go_back, is_for_bot
 from bot.core.i18n import N_, LazyText, _, words_in_all_languages
 from bot.core.messages import Reply
+from bot.core.prompts import SHOWN, may_be_unseen
 from bot.core.richtext import lines, plain
 from protos.limits import CRITERION_CHARACTERS_MAX, FEEDBACK_CHARACTERS_MAX
 
@@ -52,6 +57,12 @@ def _then(word: str) -> str:
     if word.lower() not in {SKIP, STOP}:
         raise BadValue(phrases.not_a_choice(word))
     return word.lower()
+
+
+def _digest(word: str) -> int:
+    if not (word.isdecimal() and len(word) <= 20 and int(word) < 2**64):
+        raise BadValue(phrases.not_a_choice(word))
+    return int(word)
 
 
 def _option(name: str, prompt: LazyText, parse: Parse) -> Arg:
@@ -73,6 +84,7 @@ def _option(name: str, prompt: LazyText, parse: Parse) -> Arg:
     _option("then", N_("Leave it without a grade: skip or stop?"), _then),
     _option("criterion", N_("Which criterion?"), arguments.bounded(CRITERION_CHARACTERS_MAX)),
     PAGE,
+    _option(SHOWN, N_("Which comments did its card show? The bot fills this in."), _digest),
     _option("unapplied", N_("Which line was not applied? The bot fills this in."), str),
     _option("meaning", N_("Which meaning of that line? Its buttons name it."), arguments.bounded(8)),
     Arg(
@@ -111,10 +123,13 @@ async def grade_next(chat: Chat, values: Values) -> Reply:
         return await _changed_piece(chat, submission, assignment)
 
 
-async def _changed_piece(chat: Chat, submission: Submission, assignment: Assignment) -> Reply:
+async def _current_piece(chat: Chat, submission: Submission) -> Piece:
     with using(CONSENT, None):
-        piece = await chat.lms.claim(f"{chat.request_id}-again", submission.id)
-    reply = await points_card(chat, piece, submission, assignment, 1)
+        return await chat.lms.claim(f"{chat.request_id}-again", submission.id)
+
+
+async def _changed_piece(chat: Chat, submission: Submission, assignment: Assignment) -> Reply:
+    reply = await points_card(chat, await _current_piece(chat, submission), submission, assignment, 1)
     why = _(
         "Nothing was saved, because the comments or points have changed. Please check them, and save again."
     )
@@ -186,18 +201,24 @@ async def _comment_with(chat: Chat, words: str, assignment: Assignment) -> str:
 async def _handle_line(chat: Chat, values: Values, submission: Submission, assignment: Assignment) -> Reply:
     """Applies a typed line. It returns refusals as replies: after a BadValue, the core would look for another
     meaning of the line."""
-    line = values["text"]
+    line, shown = values["text"], values[SHOWN] or 0
     if reply := await _handle_order(chat, line, submission, assignment):
         return reply
     earlier = _doubt_about(unapplied_lines.unapplied_line(chat, submission), assignment)
     try:
         typed = _for_criterion(earlier, line, assignment) or read_line(line, assignment)
     except BadValue as bad:
-        return unapplied_lines.refusal(str(bad), submission)
+        return unapplied_lines.refusal(str(bad), submission, shown)
+    is_plain = not (chat.incoming.press or _was_command(chat) or _agreed_digest() is not None)
+    if is_plain and may_be_unseen(chat.prompts, chat.incoming):
+        doubt = _doubt_about(line, assignment)
+        meanings = typed.meanings if isinstance(typed, Doubt) else (typed,)
+        if doubt and any(isinstance(each, GivenGrade) for each in meanings):
+            return await _ask_with_piece(chat, doubt, line, submission, assignment)
     if isinstance(typed, Doubt):
         if chosen := _for_criterion(typed, values["criterion"] or "", assignment):
-            return await _apply(chat, chosen, submission, assignment)
-        return unapplied_lines.question(typed, line, submission, assignment)
+            return await _apply(chat, chosen, line, submission, assignment, shown)
+        return unapplied_lines.question(typed, line, submission, assignment, shown)
     is_meant = (
         submission.own_claim or chat.incoming.reply_to or chat.incoming.press or chat.incoming.chosen_prompt
     )
@@ -208,7 +229,23 @@ async def _handle_line(chat: Chat, values: Values, submission: Submission, assig
             _("Comment without a deduction"),
             typed_call(submission),
         )
-    return await _apply(chat, typed, submission, assignment)
+    return await _apply(chat, typed, line, submission, assignment, shown)
+
+
+async def _ask_with_piece(
+    chat: Chat, doubt: Doubt, line: str, submission: Submission, assignment: Assignment
+) -> Reply:
+    """Asks about a typed grade, below the student's name and the comments that it would include."""
+    piece = await _current_piece(chat, submission)
+    typed = _("“{text}”", text=phrases.excerpt(line, CHOSEN_CHARACTERS))
+    about = card(await piece_label(chat, submission), *chosen_lines(piece), typed, doubt.question)
+    reply = unapplied_lines.question(doubt, line, submission, assignment, comments_digest(piece))
+    return replace(reply, text=about.text)
+
+
+def _agreed_digest() -> int | None:
+    consent = CONSENT.get()
+    return consent.digest if consent else None
 
 
 async def _handle_order(
@@ -232,7 +269,10 @@ def _was_command(chat: Chat) -> bool:
 
 def _doubt_about(line: str, assignment: Assignment) -> Doubt | None:
     with suppress(BadValue):
-        if line and isinstance(typed := read_line(line, assignment), Doubt):
+        typed = read_line(line, assignment) if line else None
+        if isinstance(typed, GivenGrade):
+            return unapplied_lines.grade_to_check(typed)
+        if isinstance(typed, Doubt):
             return typed
     return None
 
@@ -253,9 +293,10 @@ async def _handle_unapplied_line(
 ) -> Reply | None:
     """Handles the choice of a meaning, and Save after a line that was not applied. None for other buttons."""
     line, key = unapplied_lines.unapplied_line(chat, submission), values["meaning"]
+    shown = unapplied_lines.shown_digest(chat, submission)
     if values["save"] is not None and line and key != unapplied_lines.WITHOUT_LINE:
         return unapplied_lines.save_question(
-            values["save"], digest_in(chat.incoming.press), line, submission, assignment
+            values["save"], digest_in(chat.incoming.press), line, submission, assignment, shown
         )
     if values["save"] is not None or not key:
         return None
@@ -263,18 +304,32 @@ async def _handle_unapplied_line(
     meaning = unapplied_lines.meanings_by_key(doubt, line).get(key) if doubt else None
     if meaning is None:
         raise BadValue(str(OLD_BUTTON))
-    return await _apply(chat, meaning, submission, assignment)
+    return await _apply(chat, meaning, line, submission, assignment, shown)
 
 
-async def _apply(chat: Chat, meaning: Meaning, submission: Submission, assignment: Assignment) -> Reply:
+async def _apply(
+    chat: Chat, meaning: Meaning, line: str, submission: Submission, assignment: Assignment, shown: int
+) -> Reply:
+    """`shown` is the `comments_digest` of the card that the line was typed for."""
     try:
         if isinstance(meaning, GivenGrade):
+            if (consent := CONSENT.get()) and consent.digest is None and not _was_command(chat):
+                consent.digest = shown
             return await _save(chat, submission.id, meaning, assignment)
         piece = await chat.lms.write_comment(chat.request_id, submission.id, meaning)
+    except EffectsChanged as changed:
+        has_others = any(each.reason != "SAVES_COMMENTS" for each in changed.preview.effects)
+        comments = changed.preview.effect("SAVES_COMMENTS")
+        if not isinstance(meaning, GivenGrade) or (
+            has_others and shown == (comments.digest if comments else 0)
+        ):
+            raise
+        doubt = unapplied_lines.grade_to_check(meaning)
+        return replace(await _ask_with_piece(chat, doubt, line, submission, assignment), refused=True)
     except LmsError as error:
         if not error.violations:
             raise
-        return unapplied_lines.refusal(error.message, submission)
+        return unapplied_lines.refusal(error.message, submission, shown)
     return await points_card(chat, piece, submission, assignment, 1)
 
 

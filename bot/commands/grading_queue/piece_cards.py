@@ -20,6 +20,7 @@ from bot.core import phrases
 from bot.core.effects import with_digest
 from bot.core.i18n import AnyText, _, ngettext
 from bot.core.messages import Button, Reply
+from bot.core.prompts import SHOWN
 from bot.core.richtext import italic
 
 COMMAND = "gradenext"
@@ -31,7 +32,7 @@ _FOLDERS_OF_LINE = re.compile(r"(?<!\S)[\w./-]{1,200}/(?=[\w.-]{1,100}:\d)")
 """Those of "src/sort.py:12" would fill a button."""
 
 
-async def _piece_label(chat: Chat, submission: Submission) -> str:
+async def piece_label(chat: Chat, submission: Submission) -> str:
     """The label of a team's submission names only the members who will get the grade."""
     team = await team_grades(chat, submission.id) if submission.team else []
     ungraded = tuple(each.member for each in team if each.is_newest and each.grade is None)
@@ -42,7 +43,7 @@ async def work_card(chat: Chat, submission: Submission, assignment: Assignment) 
     preview = await preview_of(chat, submission)
     run = await runs.run_of(chat, submission, assignment)
     return card(
-        await _piece_label(chat, submission),
+        await piece_label(chat, submission),
         *await circumstances(chat, submission, assignment),
         *preview.lines,
         *same_files(submission),
@@ -78,9 +79,9 @@ async def points_card(
 
     save = action(_("Save {points}", points=points), f"save={phrases.plain_points(piece.earned)}")
     reply = card(
-        f"{await _piece_label(chat, submission)}: {points}",
+        f"{await piece_label(chat, submission)}: {points}",
         *(rubric_line(each.criterion, each.earned, most.get(each.criterion)) for each in piece.rubric),
-        *(f"✓ {phrases.excerpt(describe(each), CHOSEN_CHARACTERS)}" for each in piece.comments),
+        *chosen_lines(piece),
         *essays_wait(submission, for_staff=True),
         _left(piece),
         *([italic(hint)] if hint else []),
@@ -92,13 +93,23 @@ async def points_card(
         pager=[action(_("Skip"), "then=skip"), action(_("Stop"), "then=stop")],
         document=work_document(submission, grading=True),
     )
-    typed = typed_call(submission)
+    typed = typed_call(submission, comments_digest(piece))
     return replace(reply, next_message=typed, on_reply=typed, free_text=True)
 
 
-def typed_call(submission: Submission) -> str:
-    """The command that gets the lines which are typed for this piece."""
-    return button("", COMMAND, submission.assignment_id, f"submission={submission.id}").data
+def chosen_lines(piece: Piece) -> list[str]:
+    return [f"✓ {phrases.excerpt(describe(each), CHOSEN_CHARACTERS)}" for each in piece.comments]
+
+
+def comments_digest(piece: Piece) -> int:
+    """The digest of the effects of a typed grade, whose feedback includes the chosen comments."""
+    return piece.effects_digest if piece.comments else 0
+
+
+def typed_call(submission: Submission, shown: int = 0) -> str:
+    """The command that gets the lines which are typed for this piece. `shown` is its `comments_digest`."""
+    call = button("", COMMAND, submission.assignment_id, f"submission={submission.id}").data
+    return f"{call}:{SHOWN}={shown}" if shown else call
 
 
 async def way_back(chat: Chat, submission: Submission) -> Reply:
@@ -113,9 +124,9 @@ async def way_back(chat: Chat, submission: Submission) -> Reply:
                 button(_("Change the grade of {student}", student=earlier.student_name), "grade", earlier.id)
             )
         else:
-            buttons.append(Button(_("Open {item}", item=await _piece_label(chat, earlier)), call))
+            buttons.append(Button(_("Open {item}", item=await piece_label(chat, earlier)), call))
     reply = card(
-        _("{work} is still open.", work=await _piece_label(chat, submission)),
+        _("{work} is still open.", work=await piece_label(chat, submission)),
         _("To take back a comment, press its button again. /grade changes a grade that you have saved."),
         buttons=buttons,
     )

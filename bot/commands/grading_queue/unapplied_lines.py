@@ -19,6 +19,7 @@ from bot.core import phrases
 from bot.core.effects import with_digest
 from bot.core.i18n import AnyText, _
 from bot.core.messages import Reply
+from bot.core.prompts import SHOWN
 from bot.core.richtext import plain
 
 WITHOUT_LINE = "none"
@@ -30,27 +31,38 @@ _REFUSED = "-"
 def unapplied_line(chat: Chat, submission: Submission) -> str:
     """The last line that was typed for this piece, or an empty text if it was applied."""
     before, _name, line = chat.expected.partition(":unapplied=")
-    return unquote(line) if before == typed_call(submission) else ""
+    return unquote(line) if before.partition(f":{SHOWN}=")[0] == typed_call(submission) else ""
 
 
-def _remembering_line(reply: Reply, submission: Submission, line: str) -> Reply:
-    call = typed_call(submission)
+def shown_digest(chat: Chat, submission: Submission) -> int:
+    """The `comments_digest` of this chat's last card for the piece."""
+    before, _name, rest = chat.expected.partition(f":{SHOWN}=")
+    return int(rest.partition(":")[0] or 0) if before == typed_call(submission) else 0
+
+
+def _remembering_line(reply: Reply, submission: Submission, line: str, shown: int) -> Reply:
+    call = typed_call(submission, shown)
     return replace(
         reply, next_message=f"{call}:unapplied={quote(line, safe='')}", on_reply=call, free_text=True
     )
 
 
-def refusal(reason: AnyText, submission: Submission) -> Reply:
-    return _remembering_line(Reply(plain(reason), refused=True), submission, _REFUSED)
+def refusal(reason: AnyText, submission: Submission, shown: int) -> Reply:
+    return _remembering_line(Reply(plain(reason), refused=True), submission, _REFUSED, shown)
 
 
-def question(doubt: Doubt, line: str, submission: Submission, assignment: Assignment) -> Reply:
-    piece = f"submission={submission.id}"
-    buttons = tuple(
-        (button(_label(meaning, doubt, assignment), COMMAND, piece, f"meaning={key}"),)
-        for key, meaning in meanings_by_key(doubt, line).items()
-    )
-    return _remembering_line(Reply(plain(doubt.question), buttons), submission, line)
+def question(doubt: Doubt, line: str, submission: Submission, assignment: Assignment, shown: int) -> Reply:
+    rows = []
+    for key, meaning in meanings_by_key(doubt, line).items():
+        choice = button(
+            _label(meaning, doubt, assignment), COMMAND, f"submission={submission.id}", f"meaning={key}"
+        )
+        rows.append((with_digest(choice, shown) if isinstance(meaning, GivenGrade) else choice,))
+    return _remembering_line(Reply(plain(doubt.question), tuple(rows)), submission, line, shown)
+
+
+def grade_to_check(given: GivenGrade) -> Doubt:
+    return Doubt(_("Not saved yet. Check the student and the feedback, and press the button."), (given,))
 
 
 def meanings_by_key(doubt: Doubt, line: str) -> dict[str, Meaning]:
@@ -60,6 +72,8 @@ def meanings_by_key(doubt: Doubt, line: str) -> dict[str, Meaning]:
 
 def _label(meaning: Meaning, doubt: Doubt, assignment: Assignment) -> str:
     if isinstance(meaning, GivenGrade):
+        if meaning.excused:
+            return _("Confirm")
         return _("Give {points}", points=_out_of(meaning.earned, assignment))
     if not meaning.deductions:
         return _("Comment without a deduction")
@@ -71,7 +85,7 @@ def _out_of(earned: int, assignment: Assignment) -> str:
 
 
 def save_question(
-    earned: int, digest: int, line: str, submission: Submission, assignment: Assignment
+    earned: int, digest: int, line: str, submission: Submission, assignment: Assignment, shown: int
 ) -> Reply:
     points = _out_of(earned, assignment)
     words = f"submission={submission.id}", f"save={phrases.plain_points(earned)}", f"meaning={WITHOUT_LINE}"
@@ -80,4 +94,4 @@ def save_question(
         _("Type it again, or save {points} without it.", points=points),
         buttons=[with_digest(button(_("Give {points}", points=points), COMMAND, *words), digest)],
     )
-    return _remembering_line(reply, submission, line)
+    return _remembering_line(reply, submission, line, shown)

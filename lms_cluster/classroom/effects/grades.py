@@ -80,8 +80,8 @@ def _grading_team(data: lms.NewTeamGrade, context: ApplyContext) -> Iterator[Eff
 
 @effects_of("grade_piece")
 def _saving(data: lms.NewPieceGrade, context: ApplyContext) -> Sequence[Effect]:
-    return (
-        [] if data.HasField("grade") else effects_of_saving(existing_submission(data.submission_id), context)
+    return effects_of_saving(
+        existing_submission(data.submission_id), context, is_typed=data.HasField("grade")
     )
 
 

@@ -17,24 +17,29 @@ GRADE = "7/20: The proof is missing."
 
 
 @pytest.mark.parametrize(
-    ("button", "seconds", "is_held"),
-    [("Skip", 300, True), ("", 300, True), ("Save 20 / 20", 1, True), ("Save 20 / 20", 9, False)],
+    ("button", "line", "question", "answer"),
+    [
+        ("Skip", "", HELD, "For Linus's Elections"),
+        ("", "skip", HELD, "For Linus's Elections"),
+        ("Save 20 / 20", "", "Not saved yet", "Give 7 / 20"),
+        ("", "12", "Not saved yet", "Give 7 / 20"),
+    ],
 )
-async def test_a_line_after_skip_or_save_may_be_for_the_student_before(
-    world: World, client: LmsClient, grace: Person, button: str, seconds: int, is_held: bool
+async def test_a_grade_for_the_next_student_needs_a_tap_or_a_reply(
+    world: World, client: LmsClient, grace: Person, button: str, line: str, question: str, answer: str
 ) -> None:
     async with world.bot(client) as bot:
         await set_assignment(grace)
         await hand_in(client)
         grace.say("/gradenext A1")
         card = await grace.hears("Ada's Elections: 20 / 20")
-        await bot.handled(grace.tap(card, button) if button else grace.say("skip"))
-        world.ahead += seconds
+        await bot.handled(grace.tap(card, button) if button else grace.say(line))
+        world.ahead += 300
         await bot.handled(grace.say(GRADE))
-        if is_held:
-            assert "linus" not in await points(client)
-            await bot.handled(grace.tap(await grace.hears(HELD), "For Linus's Elections"))
-        await bot.handled(grace.say("9/20: The next one needs no question."))
+        assert "linus" not in await points(client)
+        await bot.handled(grace.tap(await grace.hears(question), answer))
+        await bot.handled(grace.say("-1 A comment needs no question."))
+        await bot.handled(grace.say("9", await grace.hears("Edsger's Elections: 19 / 20")))
         assert (await points(client)).items() >= {"linus": 7, "edsger": 9}.items()
 
 

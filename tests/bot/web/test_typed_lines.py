@@ -82,7 +82,8 @@ async def test_the_button_of_a_held_line_keeps_its_student_and_works_once(room: 
 async def test_what_leaves_the_student_the_same_raises_no_question(room: Room, grace: Page) -> None:
     await grace.say("/gradenext A1")
     writer = Writer(grace)
-    for line in ("-1 Say why.", "3 tests fail", "/pending", "/grade S2", "5", "/gradenext A1"):
+    await writer.send("-1 Say why.")
+    for line in ("3 tests fail", "/pending", "/grade S2", "5", "/gradenext A1"):
         await grace.say(line)
     await writer.send("7")
     assert await points(room.classroom.client) == {"ada": 7, "linus": 5}
@@ -93,9 +94,55 @@ async def test_a_fast_typist_is_not_asked(room: Room, grace: Page) -> None:
     for line in ("/grade", "S3", "5", "/announce", "No lab.", "yes"):
         await writer.send(line, at_once=True)
     await grace.shows("Sent announcement")
-    for line in ("/gradenext A1", "7", "8"):
+    for line in ("/gradenext A1", "7"):
         await writer.send(line)
+    writer = Writer(grace)
+    for line in ("-1 Say why.", "8"):
+        await writer.send(line, at_once=True)
     assert await points(room.classroom.client) == {"ada": 7, "linus": 8, "edsger": 5}
+
+
+@pytest.mark.parametrize("line", ["8", "8/10: I meant eight.", "8 tests pass"])
+async def test_a_grade_that_was_begun_before_its_piece_appeared_names_the_student_first(
+    room: Room, grace: Page, line: str
+) -> None:
+    await grace.say("/gradenext A1")
+    writer = Writer(grace)
+    await writer.send("7")
+    assert "Linus's Essay" in text_of(await writer.send(line))
+    assert await points(room.classroom.client) == {"ada": 7}
+    await room.restart()
+    await grace.press("Give 8 / 10")
+    assert await points(room.classroom.client) == {"ada": 7, "linus": 8}
+
+
+@pytest.mark.parametrize("is_same_browser", [False, True])
+async def test_a_typed_grade_includes_no_unseen_comment(
+    room: Room, grace: Page, is_same_browser: bool
+) -> None:
+    other, phone = grace if is_same_browser else await room.open("grace"), await room.open("grace")
+    for page in (phone, other, grace):
+        await page.say("/gradenext A1")
+    writer = Writer(grace)
+    await other.say("-1 Say why.")
+    assert "Say why." in text_of(await writer.send("7 Well done."))
+    await phone.say("-1 Too long.")
+    assert "Too long." in text_of(await grace.press("Give 7 / 10"))
+    assert await points(room.classroom.client) == {}
+    await grace.press("Give 7 / 10")
+    assert await points(room.classroom.client) == {"ada": 7}
+
+
+async def test_a_held_line_outlasts_its_buttons(room: Room, grace: Page) -> None:
+    await grace.say("/gradenext A1")
+    writer, line = Writer(grace), "7/10:" + " The proof is missing." * 20
+    await grace.say("skip")
+    for_ada, _for_linus = buttons_of(await writer.send(line))
+    await room.restart()
+    await grace.post(press=for_ada["data"])
+    await grace.say("/whoami")
+    assert line in grace.texts
+    assert await points(room.classroom.client) == {}
 
 
 @pytest.mark.parametrize(("first", "graded"), [("7", {"ada": 7}), ("/grade S99", {})])
