@@ -19,7 +19,7 @@ from bot.understanding.values.exports import FORMS
 from bot.understanding.values.numbers import YESTERDAY
 from bot.understanding.values.source import Source
 from bot.understanding.vocabulary import synonyms
-from bot.understanding.wording import FILLERS, MARKS, wording
+from bot.understanding.wording import FILLERS, MARKS, is_qualifier, wording
 from protos.shared.words import Word, words_of
 
 FAMILIES_MIN = 8
@@ -74,6 +74,8 @@ def _ignored_in(
             continue
         if token.text in _CONDITIONS or _is_late_work(clause[at : at + 2]):
             places += [at, len(clause) - 1]
+        elif is_qualifier([each.text for each in clause], at, family(intent.name)):
+            places += [at, min(at + 1, len(clause) - 1)]
         elif _is_value(token, source, intent) or _is_foreign(clause, at, source, intent):
             places.append(at)
     return clause[places[0] - _follows_preposition(clause, places[0]) : max(places) + 1] if places else ()

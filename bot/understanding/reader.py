@@ -30,6 +30,7 @@ from bot.understanding.values import find_values
 from bot.understanding.values.source import Source
 from bot.understanding.values.texts import SENT_TEXTS, text_place
 from protos.shared.typed_text import has_code
+from protos.shared.words import words_of
 
 SECRET = "secret"  # noqa: S105
 ASSIGNMENTS = "assignments"
@@ -45,6 +46,9 @@ OFFERS_MAX = 2
 PERSONAL_MIN = 0.25
 """A message that is for the instructors with this probability may be personal. So the user is asked before it
 is stored as a question for the tutor."""
+DISPUTE_MIN = 0.01
+"""From this probability on, a student who writes of their own points is offered a regrade request. Terms of
+the subject make such a message look like a question."""
 REMARK_MIN = 0.5
 """Thanks and greetings start nothing. Below the floor, their reply offers the tutor."""
 CUTS_MAX = 4
@@ -62,6 +66,10 @@ _AND_THEN = re.compile(r"\s*(?:(?:and|then|und|dann) )+", re.IGNORECASE)
 _THEM = re.compile(r"^(?:\S+ ){1,3}(?:them|him|her|sie|ihnen)\b", re.IGNORECASE)
 _YOU = re.compile(r"\b(?:your?|du|dir|dich|dein\w*|ihre?\w?)\b", re.IGNORECASE)
 _WITHOUT_NAME = re.compile(r"\banonym|\bwithout my name|\bohne (meinen )?namen", re.IGNORECASE)
+_OWN = words_of("i im my me mine our ich mir mein meine meinen meiner unsere")
+_JUDGED = words_of("""
+    point points marks marked credit score graded deducted wrong incorrect punkt punkte abzug bewertet falsch
+""")
 _SENSES = {QUESTION: Sense.QUESTION, "cancel": Sense.CANCEL}
 
 
@@ -238,7 +246,9 @@ class _Message:
                 continue
             first, second = map(self._guess, halves)
             is_next_step = _AND_THEN.fullmatch(cut[0]) and _follows_grade(first, second)
-            if _sends_text(whole) and not (is_next_step or _stands_before_text(first, second, whole)):
+            # Staff send only a part's own text, so a cut would shorten it.
+            has_text = _sends_text(whole) or (_sends_text(first) and not self._has_tutor)
+            if has_text and not (is_next_step or _stands_before_text(first, second, whole)):
                 continue
             is_one_value = len(second.sentence.tokens) == 1  # "a week and two days"
             if is_one_value or _is_for_those_listed(first, second) or not _asks_for_something(first):
@@ -281,6 +291,9 @@ class _Message:
         """The tutor answers, and the likely commands are buttons."""
         opening = [] if parts else self._opening_for_staff(whole)
         offers = await self._offers(whole, opening or [each for each in parts if each.is_request])
+        is_unoffered = _may_be_dispute(whole) and all(each.intent != REGRADE for each in offers)
+        if is_unoffered and (regrade := await self._reading(whole, REGRADE, DISPUTE_MIN)) and regrade.intent:
+            offers.append(regrade)
         question = await self._question(whole)
         choices = (*offers, *([question] if question else []))
         is_letter = bool(opening) and family(whole.intent) != QUESTION
@@ -363,6 +376,11 @@ class _Message:
             values.words,
             values.unused,
         )
+
+
+def _may_be_dispute(guessed: Guess) -> bool:
+    words = {each.text for each in guessed.sentence.words}
+    return bool(words & _OWN and words & _JUDGED) and guessed.probability_of(REGRADE) >= DISPUTE_MIN
 
 
 def _may_have_password(guessed: Guess) -> bool:

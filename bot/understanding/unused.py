@@ -15,7 +15,7 @@ from bot.understanding.intents import QUESTION, Intent, family, value_names
 from bot.understanding.mentions import Kind
 from bot.understanding.values.source import REMARK, Source
 from bot.understanding.vocabulary import synonyms
-from bot.understanding.wording import FILLERS, MARKS, wording
+from bot.understanding.wording import FILLERS, MARKS, is_qualifier, wording
 from protos.shared.words import Word, words_of
 
 REMARK_WORDS_MIN = 3
@@ -46,7 +46,7 @@ def with_unused(
     if not intent.saves:
         is_question = family(intent.name) == QUESTION
         return Values(words, () if is_question else ignored_words(source, intent, more_wording))
-    places, ends_with_prose = _find(source, wording(family(intent.name)), more_wording)
+    places, ends_with_prose = _find(source, family(intent.name), more_wording)
     unused = tuple(text[place.start : place.stop].strip() for place in places)
     for arg, word in template.words.items():
         if REMARK in value_names(word) and ends_with_prose and arg not in source.words:
@@ -54,19 +54,25 @@ def with_unused(
     return Values(words, unused)
 
 
-def _find(source: Source, own: frozenset[str], more_wording: frozenset[str]) -> tuple[list[range], bool]:
+def _find(source: Source, name: str, more_wording: frozenset[str]) -> tuple[list[range], bool]:
     """The places of the unused words, and whether the last one can be a text: it follows all values, has
     words of its own, and names nobody.
 
     A clause with an unused word is unused as a whole, unless it is the one that asks for the command.
     """
-    known = own | more_wording
+    known = wording(name) | more_wording
     sentence = source.sentence
     taken = [word for word in sentence.words if any(word.start in place for place in source.taken)]
     named = [
         sentence.place(each)
         for each in sentence.mentions
         if not each.hidden and each.kind not in _EVERYDAY_KINDS
+    ]
+    texts = ["" if word in taken else word.text for word in sentence.words]
+    qualifiers = [
+        word
+        for at, word in enumerate(sentence.words)
+        if is_qualifier(texts, at, name) and word.text not in more_wording
     ]
 
     def is_wording(word: Word) -> bool:
@@ -77,7 +83,9 @@ def _find(source: Source, own: frozenset[str], more_wording: frozenset[str]) -> 
             word.text in _RESTRICTIONS - more_wording and bool(taken) and word.start > taken[0].start
         )
         is_filler = not _forms(source, word).isdisjoint(FILLERS)
-        return word.text[0].isalnum() and (is_restriction or not (is_filler or is_wording(word)))
+        return word.text[0].isalnum() and (
+            is_restriction or word in qualifiers or not (is_filler or is_wording(word))
+        )
 
     places: list[range] = []
     request_at = len(sentence.text)

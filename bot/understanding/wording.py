@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import re
+from collections.abc import Sequence
 from functools import cache
 
 from bot.understanding.intents import family, intents
 from bot.understanding.variation import AFTER, BEFORE, FILLINGS, PLACEHOLDER, TEXT
 from bot.understanding.vocabulary import synonyms
-from protos.shared.words import split, words_of
+from protos.shared.words import folded, split, words_of
 
 FILLERS = words_of("""
     a an the my our his her their me us him them i im id ive we you u it its this that is are be to for of on
@@ -17,6 +19,31 @@ FILLERS = words_of("""
 """) | {word.text for word in split(f"{BEFORE} {AFTER}".replace("|", " "))}
 """These say nothing without other words."""
 MARKS = words_of(", . ; : ! ? - ( )") | {"\n"}
+_QUALIFIERS = words_of("""
+    first last old older oldest new best worst top lowest highest other final previous earlier later past
+    closed graded answered released failed half some not back
+    erste ersten letzte letzten alte alten neue neuen beste besten andere anderen spaeter nicht zurueck
+""")
+"""Many examples have these words, but they can also narrow or reverse a request."""
+
+
+def is_qualifier(words: Sequence[str], at: int, name: str) -> bool:
+    """Whether the word changes the request: no example of the family `name` has it before the same word."""
+    if words[at] not in _QUALIFIERS:
+        return False
+    following = next((each for each in words[at + 1 : at + 2] if each.isalpha() and each not in FILLERS), "")
+    known = _words_after(name, words[at])
+    return synonyms().get(following, following) not in known
+
+
+@cache
+def _words_after(name: str, qualifier: str) -> frozenset[str]:
+    """The words that follow the qualifier in examples. It includes the empty text if any example has it."""
+    pattern = re.compile(rf"\b{qualifier}\b(?:(?:\|[^()]*)?\))? ?(\([^()]*\)|\w*)")
+    lines = (line for each in intents().values() if family(each.name) == name for line in each.examples)
+    found = [after for line in lines for after in pattern.findall(folded(line))]
+    words = {word for after in found for word in ("", *re.findall(r"\w+", after))}
+    return frozenset(synonyms().get(each, each) for each in words)
 
 
 @cache

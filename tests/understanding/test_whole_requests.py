@@ -39,6 +39,9 @@ async def test_an_export_has_the_form_that_was_asked_for(course: Course, message
         ("okonkwo", "who hasn't handed in hw1? remind them", "remind them"),
         ("okonkwo", "who hasn't handed in hw1 except freya", "except freya"),
         ("okonkwo", "export grades as pdf", "as pdf"),
+        ("okonkwo", "export the old grades", "old grades"),
+        ("okonkwo", "download the new submissions of hw1", "new submissions"),
+        ("amara", "what is not due this week", "not due"),
         ("okonkwo", "export anonymized grades", "anonymized"),
         ("okonkwo", "export grades for canvas and moodle", "moodle"),
         ("okonkwo", "export grades without drafts", "without drafts"),
@@ -145,6 +148,7 @@ async def test_a_request_after_a_grade_is_no_feedback(course: Course) -> None:
         "i got 0 on exercise 2 although i solved it",
         "the TA cut 5 marks for formatting, thats ridiculous",
         "my proof is valid and you gave me nothing for it",
+        "I should have 18 not 16",
         "meine skizze wurde nicht gewertet",
         "wieso krieg ich für nummer 4 nichts, das ergebnis passt",
     ],
@@ -164,3 +168,20 @@ async def test_staff_may_write_loosely(course: Course, message: str, command: st
     staff = await course.sign_in("okonkwo")
     await staff.say(message)
     assert (staff.state.dialog or course.begun[-1]).command == command
+
+
+async def test_a_dispute_in_the_terms_of_the_subject_is_offered_a_regrade(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    assert "[Request a regrade]" in await amara.say(
+        "the quiz says I'm wrong but the primary does answer the client"
+    )
+
+
+async def test_taking_grades_back_is_no_release(course: Course) -> None:
+    staff = await course.sign_in("okonkwo")
+    for message in ("Take back the grades", "undo the release of hw1", "nimm die noten für hw1 zurück"):
+        assert "A release cannot be undone" in await staff.say(message)
+    assert "I did not use" not in await staff.say("hand back hw1")
+    assert staff.state.dialog.command == "release"
+    await staff.say("/cancel")
+    assert "I did not use these words: “later”" in await staff.say("release the grades for hw1 later")
