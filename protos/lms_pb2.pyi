@@ -5313,6 +5313,7 @@ class NewTeamMembership(_message.Message):
     INVITED_FIELD_NUMBER: _builtins.int
     TEAM_ID_FIELD_NUMBER: _builtins.int
     LEAVE_FIELD_NUMBER: _builtins.int
+    RESOLVED_NAMES_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     """Invites students to the caller's team for this assignment, which is created if there is none."""
     team_id: _builtins.str
@@ -5323,6 +5324,10 @@ class NewTeamMembership(_message.Message):
     def invited(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Usernames, or names that only one student has."""
 
+    @_builtins.property
+    def resolved_names(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Set by the node, which ignores a client's value: `invited` with usernames in the place of other spellings."""
+
     def __init__(
         self,
         *,
@@ -5330,10 +5335,11 @@ class NewTeamMembership(_message.Message):
         invited: _abc.Iterable[_builtins.str] | None = ...,
         team_id: _builtins.str = ...,
         leave: _builtins.bool = ...,
+        resolved_names: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "invited", b"invited", "leave", b"leave", "team_id", b"team_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "invited", b"invited", "leave", b"leave", "resolved_names", b"resolved_names", "team_id", b"team_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -457,6 +457,8 @@ class Arg:
     BadValue."""
     check_with_others: Callable[[Values], None] | None = None
     """Checks the value against the other arguments as soon as it is given. Raises BadValue."""
+    is_name: bool = False
+    """The value is a name that the bot cannot look up, so it cannot tell where that begins."""
     people: People | None = None
     """Whose names it takes. The core replaces them by usernames, or asks."""
 

@@ -106,6 +106,14 @@ def without(dialog: Dialog, arg: Arg) -> Dialog:
     return replace(dialog, words=words, texts=() if arg.rest else dialog.texts)
 
 
+def without_rejected(dialog: Dialog, arg: Arg) -> Dialog:
+    """Of "A1 bne" the assignment stays, so that only the student is asked for."""
+    item, _space, name = dialog.words.get(arg.name, "").partition(" ")
+    if name and arg.people and arg.people.after_item:
+        return replace(dialog, words={**dialog.words, arg.name: item})
+    return without(dialog, arg)
+
+
 def with_name_question(dialog: Dialog, arg: Arg, question: NameQuestion | None) -> Dialog:
     """A question takes the place of the argument's value."""
     others = tuple(each for each in dialog.unclear if each.arg != arg.name)

@@ -262,7 +262,7 @@ class DialogRunner:
         """Returns also the first error and its argument."""
         for filled in given:
             if rejection := await self._check(command, dialog, filled):
-                dialog = steps.without(dialog, filled)
+                dialog = steps.without_rejected(dialog, filled)
                 error, arg = (error, arg) if arg is not None else (rejection, filled)
         return dialog, error, arg
 
@@ -301,7 +301,8 @@ class DialogRunner:
             await self.refuse(unclear.as_refusal() if unclear else error)
             return
         invalid = (dialog.refusals if dialog.asking == arg.name else 0) + 1 if error else 0
-        if invalid >= steps.INVALID_ANSWERS_MAX and not (dialog.files or dialog.origin):
+        has_feedback = command.grades and steps.has_text(command, dialog)
+        if invalid >= steps.INVALID_ANSWERS_MAX and not (dialog.files or dialog.origin or has_feedback):
             cancelled = _(
                 "Cancelled {command} after three invalid answers. Nothing was saved.",
                 command=f"/{command.name}",

@@ -67,6 +67,7 @@ LENGTHS: Mapping[str, int] = {
     "output": limits.TEST_OUTPUT_CHARACTERS_MAX,
     "path": limits.PATH_CHARACTERS_MAX,
     "quotes": limits.TEXT_CHARACTERS_MAX,
+    "resolved_names": limits.QUESTION_CHARACTERS_MAX,
     "reason": limits.REGRADE_REASON_CHARACTERS_MAX,
     "sourced_id": limits.SOURCED_ID_CHARACTERS_MAX,
     "stdout": limits.TEST_OUTPUT_CHARACTERS_MAX,
@@ -104,7 +105,7 @@ LENGTHS: Mapping[str, int] = {
 _SHORT_LISTS = (
     *("files", "rubric", "deductions", "questions", "choices", "right", "texts", "groups", "letters"),
     *("items", "sections", "members", "invited", "replaces", "allow", "forbid", "quotes"),
-    *("add_learners", "promote", "remove", "node_ids"),
+    *("add_learners", "promote", "remove", "node_ids", "resolved_names"),
 )
 _LONG_LISTS = (
     *("rows", "usernames", "teams", "approvals", "rejections"),

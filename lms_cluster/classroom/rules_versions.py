@@ -102,3 +102,5 @@ EFFECTS_VERSION: Final = 12
 """A command can require a digest of its effects, and a piece has the digest for saving it."""
 QUIZ_DRAFTS_VERSION: Final = 12
 """Unconfirmed texts count when a quiz closes, the close discards no essay, and essays can be longer."""
+PARTNER_NAMES_VERSION: Final = 12
+"""A partner's name may have any spelling. With a capital, it is not only the owner of that username."""

@@ -121,6 +121,17 @@ def whole_forms(name: str) -> set[str]:
     return {form for each in spellings for form in (*each.rotations(), " ".join(sorted(each.words)))}
 
 
+@text_cache(32_768)
+def searched_text(name: str) -> str:
+    """If typed words fit the name, this text contains one of their `last_words`. That is faster to test."""
+    return " ".join(2 * each.joined for each in _spellings(name))  # twice, for the rotations
+
+
+def last_words(typed: str) -> set[str]:
+    """The spellings of the last word; an empty text if there are only symbols."""
+    return {"".join(each.words[-1:]) for each in _spellings(typed[:CHARACTERS_MAX])}
+
+
 def has_accents(text: str) -> bool:
     return _ACCENTS.search(unicodedata.normalize("NFD", text)) is not None
 

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
-from protos.shared.name_search import Fit, best, fit, has_accents, word_spellings
+from protos.shared.name_search import Fit, best, fit, has_accents, last_words, searched_text, word_spellings
 from protos.shared.text_caches import text_cache
 from protos.shared.words import words_of
 
@@ -63,6 +63,15 @@ def person_fit(typed: str, username: str, name: str, other_ids: Iterable[str] = 
     return found
 
 
+def candidates(typed: str, names: Mapping[str, str]) -> set[str]:
+    """The usernames of all whose name or username can fit, and of a few others."""
+    lower = typed.strip().lower()
+    found = {username for username in names if lower in username or username in lower}
+    for word in last_words(typed):
+        found.update(username for username, name in names.items() if word in searched_text(name))
+    return found
+
+
 def people_called(
     typed: str, names: Mapping[str, str], other_ids: Mapping[str, Sequence[str]] | None = None
 ) -> Match:
@@ -70,7 +79,11 @@ def people_called(
     if typed in names:
         return Match([typed], Fit.EXACT)
     ids = other_ids or {}
-    fits = {each: person_fit(typed, each, name, ids.get(each, ())) for each, name in names.items()}
+    lower = typed.strip().lower()
+    possible = candidates(typed, names) | {each for each in ids if lower in " ".join(ids[each]).lower()}
+    fits = {
+        each: person_fit(typed, each, names[each], ids.get(each, ())) for each in names if each in possible
+    }
     top = max(fits.values(), default=Fit.NONE)
     full = [username for username, each in fits.items() if each >= Fit.ALL_WORDS]
     if top is Fit.EXACT and has_accents(typed):

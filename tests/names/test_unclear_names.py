@@ -6,7 +6,9 @@ import pytest
 
 from bot.client import User
 from bot.commands.common.student_rows import StudentRows
+from bot.core.messages import Moment, View
 from protos.shared.name_search import Fit, fit
+from protos.shared.person_names import candidates, person_fit
 from tests.names.roster import NAMES, USERNAMES, completions
 from tests.understanding.course import Course, Person
 
@@ -141,3 +143,65 @@ async def test_two_partners_do_not_become_a_third_student(course: Course) -> Non
     assert "Invited" not in await ben.say("/team A1 Ilka, Roth")
     await ben.say("/cancel")
     assert "Invited Ilka Roth" in await ben.say("/team A1 Ilka Roth")
+
+
+def test_the_fast_search_misses_nobody() -> None:
+    names = {username: name for name, username in USERNAMES.items()}
+    for name, spellings in NAMES.items():
+        for typed in (name, name[1:-1], f"{name} ({USERNAMES[name]})", USERNAMES[name][:2], "-", *spellings):
+            assert candidates(typed, names) >= {
+                each for each in names if person_fit(typed, each, names[each])
+            }
+
+
+@pytest.mark.parametrize("lines", [["/grade A1 ben 12 Fine"], ["/grade A1 nobody 12 Fine", "ben"]])
+async def test_a_person_who_types_a_username_is_asked_about_namesakes(
+    course: Course, lines: list[str]
+) -> None:
+    grace, view = await course.sign_in("grace"), View(now := Moment(10**9, 10.0**10), now)
+    shown = [await grace.say(line, view=view) for line in lines]
+    assert "Ben Cho (ben); Ben Stone (bstone)" in shown[-1]
+    assert await grades(grace) == {}
+    await grace.say("ben", view=view)
+    await grace.say("/grade A1 bstone 9", view=view)
+    assert await grades(grace) == {"ben": "Fine", "bstone": ""}
+    assert "Graded Ben Cho's" in await grace.say("/grade A2 ben 12")  # a script
+
+
+@pytest.mark.parametrize("answer", ["Ben Stone", "A1 bstone"])
+async def test_an_unknown_name_loses_no_feedback(course: Course, answer: str) -> None:
+    grace = await course.sign_in("grace")
+    for line in ("/grade A1 nobody 12 Nice work", "qqq", "qqqq", "qqqqq"):
+        assert "There is no student" in await grace.say(line)
+    await grace.say(answer)
+    assert await grades(grace) == {"bstone": "Nice work"}
+
+
+async def test_a_part_of_a_title_takes_no_word_of_a_name(course: Course) -> None:
+    grace, ben = await course.sign_in("grace"), await course.sign_in("ben")
+    await grace.say("/setteams A1 up to 3")
+    await grace.press("Confirm")
+    for person, line in ((ben, "/team clocks On Stone"), (grace, "/copyassignment clocks On fri 18:00")):
+        await person.say(line)
+        assert person.state.dialog.words == {"assignment": "A1"}
+    assert "“Second”" in await grace.say('/copyassignment clocks on "Second" fri 18:00')
+
+
+async def test_a_repeated_invitation_gets_its_outcome_after_the_class_has_changed(course: Course) -> None:
+    grace, ben = await course.sign_in("grace"), await course.sign_in("ben")
+    await grace.say("/setteams A1 up to 3")
+    await grace.press("Confirm")
+    lms = course.classroom.client.as_user(ben.state.session.token)
+    first = await lms.invite("the-same-request", "A1", ["obrien"])
+    course.classroom.seat("obrien", "Pat Miller", "student", "correct horse")
+    assert await lms.invite("the-same-request", "A1", ["obrien"]) == first
+
+
+async def test_a_partner_with_a_capital_is_a_name(course: Course) -> None:
+    course.classroom.seat("stone", "Pat Miller", "student", "correct horse")
+    grace, ben = await course.sign_in("grace"), await course.sign_in("ben")
+    await grace.say("/setteams A1 up to 3")
+    await grace.press("Confirm")
+    assert "2 students named Stone" in await ben.say("/team A1 Stone")
+    assert "Invited Ben Stone to" in await ben.say("Ben Stone")
+    assert "Pat Miller" in await ben.say("/team A1 stone")

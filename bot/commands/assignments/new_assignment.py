@@ -157,7 +157,7 @@ async def preview_copy(chat: Chat, values: Values) -> Card:
         parse=arguments.never_text(ASSIGNMENT.parse),
         choices=assignment_choices,
     ),
-    replace(TITLE, prompt=N_("What is the title of the new assignment?")),
+    replace(TITLE, prompt=N_("What is the title of the new assignment?"), is_name=True),
     _due_arg,
     opens_arg,
     confirm=preview_copy,

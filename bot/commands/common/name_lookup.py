@@ -6,11 +6,12 @@ import asyncio
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from itertools import compress, pairwise
+from itertools import pairwise
 
 from bot.client import Assignment, Material, User
 from bot.commands.common import arguments
 from bot.commands.common.people import all_users, unknown_users, user_label, users_of_all_terms
+from bot.commands.common.replies import all_pages
 from bot.commands.common.sections import all_sections, handle, sections_called
 from bot.commands.common.titles import items_called, items_of
 from bot.commands.routing import Chat
@@ -21,7 +22,7 @@ from bot.core.naming import NameQuestion, People, UnclearName
 from bot.core.questions import CHOICES_MAX
 from protos.limits import DISPLAY_NAME_CHARACTERS_MAX
 from protos.shared.name_search import Fit, fit
-from protos.shared.person_names import Match, people_called, person_fit
+from protos.shared.person_names import Match, candidates, people_called, person_fit
 
 NAME_WORDS_MAX = 10
 _WORD_IN_LIST = re.compile(r'[^\s,;+"“”„]+')
@@ -147,6 +148,8 @@ class NameLookup:
 
     async def _person(self, arg: Arg, people: People, typed: str, before: str = "", after: str = "") -> str:
         if owner := (await self.usernames(people, [typed])).get(typed):
+            if owner == typed and len(labels := await self._namesakes(people, owner)) > 1:
+                raise UnclearName(replace(_question(arg, typed, labels), before=before, after=after))
             return owner
         found = await self.match(people, typed)
         if not found.usernames:
@@ -166,6 +169,19 @@ class NameLookup:
             for each in (*found.usernames, *found.rivals)
         }
         raise UnclearName(replace(_question(arg, typed, labels), before=before, after=after))
+
+    async def _namesakes(self, people: People, username: str) -> dict[str, str]:
+        """The labels of all whom somebody may mean by "ben", if the command saves at once. In a script, a
+        button and the answer to this question, a username means its owner."""
+        chat, dialog = self._chat, self._chat.state.dialog
+        is_typed = chat.incoming.view is not None and username in _WORD_IN_LIST.findall(chat.incoming.text)
+        if not is_typed or (dialog and dialog.unclear) or people.harmless or self._command.always_confirms:
+            return {}
+        return {
+            each.username: user_label(each)
+            for each in await all_pages(lambda page: chat.lms.users(username, page=page))
+            if _is_among(each, people) and person_fit(username, each.username, each.display_name) >= Fit.WORDS
+        }
 
     async def _with_people(self, arg: Arg, people: People, text: str) -> str:
         """Keeps the separators, which also divide teams."""
@@ -197,12 +213,14 @@ class NameLookup:
         until_comma = sum("," not in run for run in runs)
         if all(word[0] in owners for word in words[:until_comma]):
             return 1
-        users, longest = [*(await self._everybody(people)).values()], 1
+        names = {username: each.display_name for username, each in (await self._everybody(people)).items()}
+        longest = 1
         for count, run in enumerate(runs, start=1):
-            fits = [person_fit(run, each.username, each.display_name) for each in users]
-            if max(fits, default=Fit.NONE) >= (Fit.ALL_WORDS if "," in run else Fit.WORDS):
+            fits = {each: person_fit(run, each, names[each]) for each in candidates(run, names)}
+            if max(fits.values(), default=Fit.NONE) >= (Fit.ALL_WORDS if "," in run else Fit.WORDS):
                 longest = count
-            users = [*compress(users, fits)] or (users if count == 1 else [])  # the first may be "Dr."
+            if count > 1 or any(fits.values()):  # the first word may be "Dr."
+                names = {each: names[each] for each in fits if fits[each]}
         # Without a card, an unknown "Ann Smith" must not become Ann Lee and Bob Smith.
         return longest if self._command.always_confirms else max(longest, until_comma)
 

@@ -178,7 +178,19 @@ class _Line:
         valid = [
             cut for cut in cuts if is_open_ended or self._is_valid(self._with(start, stand_in, cut), arg)
         ]
+        if following and following.is_name and len(cuts) > 1:
+            shorter, longer = (items_called(each.words, items) for each in cuts[-2:])
+            is_set_apart = QUOTED.match(self._body[cuts[-1].end :].lstrip())
+            # If the title does not need the last word, the name may begin with it.
+            if shorter == longer and not is_set_apart:
+                self._doubt_from(following)
+                return cuts[-1]
         return (valid or cuts)[-1] if cuts else None
+
+    def _doubt_from(self, first: Arg) -> None:
+        """All arguments that depend on their place may have moved by a word."""
+        later = self._command.args[self._command.args.index(first) :]
+        self._doubtful += [each.name for each in later if not (each.named or f"{each.name}=" in self._body)]
 
     async def _is_person(self, arg: Arg, word: str) -> bool:
         people = self._lookup.people_of(arg)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
+from contextlib import suppress
 
 from bot.client import Grade, Submission
 from bot.client import Part as ListPart
@@ -123,7 +124,11 @@ async def _next_question(chat: Chat, values: Values) -> Part | None:
     names = await student_names(chat.lms)
 
     def keep(answer: str) -> str:
+        if re.fullmatch(r"S\d+", answer) and answer.lower() not in names:
+            return answer
         if not people_called(answer.partition("@")[0], names).usernames:
+            with suppress(BadValue):
+                return parse_work(answer)  # "A3 ben"
             raise unknown_student(names, answer)
         return f"{work} {answer}"
 

@@ -399,7 +399,7 @@ async def pending(chat: Chat, values: Values) -> Reply:
 
 async def _ungraded(chat: Chat, values: Values) -> list[Choice]:
     waiting = await ungraded_submissions(chat)
-    if not waiting:
+    if not (waiting or values["points"] or values["feedback"] or values["files"]):
         raise BadValue(
             _("Nothing to grade. For work that was not handed in here, type /grade “Title” name points.")
         )

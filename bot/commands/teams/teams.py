@@ -130,6 +130,7 @@ async def _assignment_choices(chat: Chat, values: Values) -> list[Choice]:
         N_("Who hands in with you? Type their names or user names, with commas between them."),
         parse=arguments.bounded(QUESTION_CHARACTERS_MAX),
         rest=True,
+        is_name=True,
     ),
     lists=("assignments",),
     label=N_("Form a team"),

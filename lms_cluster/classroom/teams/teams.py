@@ -23,7 +23,11 @@ from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.people.accounts import enrolled_among, is_in_class
 from lms_cluster.classroom.permissions import INSTRUCTOR, STAFF, STUDENT
 from lms_cluster.classroom.quiz_content.quiz_questions import quizzes_of
-from lms_cluster.classroom.rules_versions import AMBIGUOUS_PARTNER_VERSION, SEPARATE_WORK_VERSION
+from lms_cluster.classroom.rules_versions import (
+    AMBIGUOUS_PARTNER_VERSION,
+    PARTNER_NAMES_VERSION,
+    SEPARATE_WORK_VERSION,
+)
 from lms_cluster.classroom.submissions.submissions import can_submit
 from lms_cluster.classroom.teams.team_submissions import (
     gets_new_work,
@@ -57,7 +61,9 @@ TEAMS_MAX = 500
 
 def _resolve_names(data: lms.NewTeamMembership, zone: ZoneInfo) -> lms.PostResponse:
     """Puts usernames in the place of names that the fixed rules of apply would not find. Only whole words
-    count, so that a student cannot search the class."""
+    count, so that a student cannot search the class. `invited` stays as typed, so a retry is the same request
+    after a change of the class."""
+    del data.resolved_names[:]
     if not 1 <= len(data.invited) <= 2 * TEAM_SIZE_MAX:
         return lms.PostResponse()
     students, left, invited = _names_in_class(), list(data.invited), []
@@ -71,7 +77,8 @@ def _resolve_names(data: lms.NewTeamMembership, zone: ZoneInfo) -> lms.PostRespo
             if found.is_sure and found.usernames != _with_name(words, students):
                 words = found.usernames[0]
         invited.append(words)
-    data.invited[:] = invited
+    if invited != list(data.invited):
+        data.resolved_names[:] = invited
     return lms.PostResponse()
 
 
@@ -92,6 +99,8 @@ def _is_one_name(first: str, second: str, students: Mapping[str, str]) -> bool:
     label="a student changes a team",
     prepare=_resolve_names,
     since=8,
+    new_fields={"NewTeamMembership.resolved_names": PARTNER_NAMES_VERSION},
+    optional="resolved_names",
 )
 def change_membership(data: lms.NewTeamMembership, context: ApplyContext) -> lms.PostResponse:
     _require_few_changes(context)
@@ -99,7 +108,7 @@ def change_membership(data: lms.NewTeamMembership, context: ApplyContext) -> lms
         team = own_team(data.team_id, context.author.username)
         require_changeable(team.assignment)
         return _leave(team, context) if data.leave else _join(team, context)
-    return _invite(_assignment_for_teams(data.assignment_id), data.invited, context)
+    return _invite(_assignment_for_teams(data.assignment_id), data.resolved_names or data.invited, context)
 
 
 def _require_few_changes(context: ApplyContext) -> None:
@@ -338,6 +347,15 @@ def _students_called(called: Sequence[str], author: str, version: int) -> list[s
             if len(found) > 1:
                 if version < AMBIGUOUS_PARTNER_VERSION:
                     raise TypeError("earlier releases failed here, and the history hash covers that outcome")
+                fields.wrong("invited", "SEVERAL_STUDENTS", count=len(found), name=words)
+        elif (
+            version >= PARTNER_NAMES_VERSION
+            and found != words.split()
+            and (named := _with_name(words, students))
+        ):
+            # With a capital, "Ben" is any Ben, and "Ben Stone" is not the users ben and stone.
+            found = sorted({*named, *found}) if len(found) == 1 else named
+            if len(found) > 1:
                 fields.wrong("invited", "SEVERAL_STUDENTS", count=len(found), name=words)
         if not found:
             fields.wrong("invited", "NO_SUCH_STUDENT", student=words)
