@@ -47,8 +47,7 @@ PERSONAL_MIN = 0.25
 """A message that is for the instructors with this probability may be personal. So the user is asked before it
 is stored as a question for the tutor."""
 DISPUTE_MIN = 0.01
-"""From this probability on, a student who writes of their own points is offered a regrade request. Terms of
-the subject make such a message look like a question."""
+"""From this probability on, a message with a number is offered a regrade request: "18, not 16"."""
 REMARK_MIN = 0.5
 """Thanks and greetings start nothing. Below the floor, their reply offers the tutor."""
 CUTS_MAX = 4
@@ -67,9 +66,9 @@ _THEM = re.compile(r"^(?:\S+ ){1,3}(?:them|him|her|sie|ihnen)\b", re.IGNORECASE)
 _YOU = re.compile(r"\b(?:your?|du|dir|dich|dein\w*|ihre?\w?)\b", re.IGNORECASE)
 _WITHOUT_NAME = re.compile(r"\banonym|\bwithout my name|\bohne (meinen )?namen", re.IGNORECASE)
 _OWN = words_of("i im my me mine our ich mir mein meine meinen meiner unsere")
-_JUDGED = words_of("""
-    point points marks marked credit score graded deducted wrong incorrect punkt punkte abzug bewertet falsch
-""")
+_POINTS = words_of("points marks marked credit deducted docked punkte abzug abgezogen")
+_WRONG = words_of("wrong incorrect falsch")
+_JUDGED = words_of("quiz answer grade score grader antwort note")
 _SENSES = {QUESTION: Sense.QUESTION, "cancel": Sense.CANCEL}
 
 
@@ -291,8 +290,12 @@ class _Message:
         """The tutor answers, and the likely commands are buttons."""
         opening = [] if parts else self._opening_for_staff(whole)
         offers = await self._offers(whole, opening or [each for each in parts if each.is_request])
-        is_unoffered = _may_be_dispute(whole) and all(each.intent != REGRADE for each in offers)
-        if is_unoffered and (regrade := await self._reading(whole, REGRADE, DISPUTE_MIN)) and regrade.intent:
+        is_unoffered = (
+            self._chat.role is Role.STUDENT
+            and _may_be_dispute(whole)
+            and all(each.intent != REGRADE for each in offers)
+        )
+        if is_unoffered and (regrade := await self._reading(whole, REGRADE, DISPUTE_MIN)):
             offers.append(regrade)
         question = await self._question(whole)
         choices = (*offers, *([question] if question else []))
@@ -379,8 +382,12 @@ class _Message:
 
 
 def _may_be_dispute(guessed: Guess) -> bool:
+    """Terms of the subject make a dispute look like a question to the model. A needless offer is only a
+    button."""
     words = {each.text for each in guessed.sentence.words}
-    return bool(words & _OWN and words & _JUDGED) and guessed.probability_of(REGRADE) >= DISPUTE_MIN
+    if words & _OWN and (words & _POINTS or (words & _WRONG and words & _JUDGED)):
+        return True
+    return any(map(str.isdecimal, words)) and guessed.probability_of(REGRADE) >= DISPUTE_MIN
 
 
 def _may_have_password(guessed: Guess) -> bool:

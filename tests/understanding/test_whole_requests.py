@@ -148,7 +148,6 @@ async def test_a_request_after_a_grade_is_no_feedback(course: Course) -> None:
         "i got 0 on exercise 2 although i solved it",
         "the TA cut 5 marks for formatting, thats ridiculous",
         "my proof is valid and you gave me nothing for it",
-        "I should have 18 not 16",
         "meine skizze wurde nicht gewertet",
         "wieso krieg ich für nummer 4 nichts, das ergebnis passt",
     ],
@@ -172,9 +171,12 @@ async def test_staff_may_write_loosely(course: Course, message: str, command: st
 
 async def test_a_dispute_in_the_terms_of_the_subject_is_offered_a_regrade(course: Course) -> None:
     amara = await course.sign_in("amara")
-    assert "[Request a regrade]" in await amara.say(
-        "the quiz says I'm wrong but the primary does answer the client"
-    )
+    for message in (
+        "the quiz says I'm wrong but the primary does answer the client",
+        "how is a majority of 3 wrong? that cost me two points",
+    ):
+        assert "[Request a regrade]" in await amara.say(message)
+    assert "regrade" not in await amara.say("what is wrong with my vector clock?")
 
 
 async def test_taking_grades_back_is_no_release(course: Course) -> None:
