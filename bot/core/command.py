@@ -288,6 +288,9 @@ class Conversation(Protocol[Client_co]):
 
     async def fetch(self, file: FileRef) -> bytes: ...
 
+    def asks_about_name(self) -> bool:
+        """Whether the open dialog has a question about an unclear name."""
+
     def again(self, label: AnyText, prepared: str) -> Button:
         """A button that runs this command again with the same arguments and other `prepared` input, as a
         new request. If that is empty, it shows the command's card again.

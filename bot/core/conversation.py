@@ -334,6 +334,9 @@ class ChatConversation:
             return replace(dialog, files_done=True, confirmed=True)  # the bot asks nothing in a group
         return replace(dialog, username=self.state.username, origin=request_id if command.collects else "")
 
+    def asks_about_name(self) -> bool:
+        return bool(self.state.dialog and self.state.dialog.unclear)
+
     def again(self, label: AnyText, prepared: str) -> Button:
         dialog = steps.with_prepared(self._running, prepared)
         if self.dry_run:  # the button is on a card, which it answers

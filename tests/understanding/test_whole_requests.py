@@ -186,4 +186,6 @@ async def test_taking_grades_back_is_no_release(course: Course) -> None:
     assert "I did not use" not in await staff.say("hand back hw1")
     assert staff.state.dialog.command == "release"
     await staff.say("/cancel")
-    assert "I did not use these words: “later”" in await staff.say("release the grades for hw1 later")
+    shown = await staff.say("release the grades for hw1 later")
+    card = shown if staff.state.dialog else await staff.press("Release grades")
+    assert "I did not use these words: “later”" in card

@@ -173,9 +173,9 @@ class NameLookup:
     async def _namesakes(self, people: People, username: str) -> dict[str, str]:
         """The labels of all whom somebody may mean by "ben", if the command saves at once. In a script, a
         button and the answer to this question, a username means its owner."""
-        chat, dialog = self._chat, self._chat.state.dialog
+        chat = self._chat
         is_typed = chat.incoming.view is not None and username in _WORD_IN_LIST.findall(chat.incoming.text)
-        if not is_typed or (dialog and dialog.unclear) or people.harmless or self._command.always_confirms:
+        if not is_typed or chat.asks_about_name() or people.harmless or self._command.always_confirms:
             return {}
         return {
             each.username: user_label(each)
