@@ -21,6 +21,7 @@ from bot.core.known_passwords import MASK
 from bot.core.messages import AMBIGUOUS, NOTIFICATION_MARK, Button, Role
 from bot.core.parser import BadLine, Call
 from bot.core.plain_messages import EXPIRED, PlainMessages
+from bot.core.prompts import call_as_shown
 from bot.core.starter import CommandStarter
 from bot.core.suggestions import suggest
 from bot.core.understanding import Sense
@@ -241,7 +242,7 @@ class Dispatcher:
             await self._starter.resume_dialog()
         elif prompt.call and not self._incoming.files:
             await self._starter.start(
-                parser.parse_reply(prompt.call, line, self._registry.arg_names(prompt.call))
+                parser.parse_reply(call_as_shown(prompt), line, self._registry.arg_names(prompt.call))
             )
         else:
             self._conversation.expected = ""

@@ -59,7 +59,9 @@ def asks_to_go_back(line: str) -> bool:
 
 
 def _names_earlier_work(line: str) -> bool:
-    return _BACK_TO.fullmatch(" ".join(_words(line))) is not None
+    words = _words(line)
+    rest = [word for word in words if word not in _BACK | {"sorry"}]
+    return any(_BACK_TO.fullmatch(" ".join(each)) for each in (words, rest))
 
 
 def _words(line: str) -> list[str]:

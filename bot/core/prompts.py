@@ -74,6 +74,13 @@ def after_message(
     return (*known[:-1], last, new)[-PROMPTS_MAX:]
 
 
+def call_as_shown(prompt: Prompt) -> str:
+    """The call with its card's digest. If the card has changed, it is unknown which version a writer saw."""
+    return (
+        f"{prompt.call}:{SHOWN}={prompt.content}" if prompt.content and not prompt.changed_at else prompt.call
+    )
+
+
 def words_of_call(command: Command, call: str) -> dict[str, str]:
     body = parser.parse_button(call, [arg.name for arg in command.args]).body
     return parser.parse_arguments(body, command.args).words

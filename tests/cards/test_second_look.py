@@ -151,3 +151,23 @@ async def test_the_new_card_names_the_teams_work_and_speaks_of_time_only_near_th
         (card,) = await course.play(f"{wait}\nada: rough.txt /submit A3\n{TEAM_WORK}\nada: [Hand in]")
         assert "This replaces your team's attempt 1 (final.txt)" in card.text.plain
         assert ("You pressed in time." in card.text.plain) is reassures
+
+
+async def test_typed_points_are_not_saved_out_of_another_maximum():
+    async with mid_term() as course:
+        await course.play("ada: /submit A7 Mine. | [Hand in]\ngrace: /gradenext A7 others=yes")
+        await course.play("alan: /changeassignment A7 points 100 | [Confirm]")
+        before = course.rows()
+        for line in ("oops wrong student", "4 Good."):
+            await course.play(f"grace: {line}")
+        assert not course.change_since(before)
+        saved, *_ = await course.play("grace: [Give 4 / 100]")
+        assert saved.saved
+
+
+async def test_save_names_the_member_whom_a_colleague_has_graded():
+    async with mid_term() as course:
+        await course.play(f"{TEAM_WORK}\ngrace: /gradenext A3 others=yes\nalan: /grade S6 5 replaces=v0.-")
+        assert course.button("alan", "Release it").label == "Release it to Linus"
+        (card,) = await course.play("grace: [Save]")
+        assert "Already graded: Linus." in card.text.plain.splitlines()[0]

@@ -37,6 +37,7 @@ from bot.commands.grading.rubric_input import points_arg, put_grade, scored
 from bot.commands.grading.shares import DIVIDE, divide, shares_of
 from bot.commands.grading.team_grades import (
     MemberGrade,
+    Recipients,
     describe_grades,
     parse_version,
     parse_versions,
@@ -99,12 +100,12 @@ async def drafts_of(chat: Chat, assignment: Assignment) -> int:
     return sum(not each.released for each in {grade.student: grade for grade in grades}.values())
 
 
-async def after_grading(chat: Chat, grade: Grade, everybody: str) -> list[Button]:
+async def after_grading(chat: Chat, grade: Grade, graded: Recipients) -> list[Button]:
     """The buttons after a grade was saved. They carry its version, so that they never apply to a later grade.
-    Buttons whose data cannot be read now are left out. `everybody`: the names of those who have handed in."""
+    Buttons whose data cannot be read now are left out."""
     buttons = []
     if not grade.released:
-        buttons.append(release_one_button(grade, everybody))
+        buttons.append(release_one_button(grade, graded.with_drafts or graded.names))
     if not (grade.feedback or grade.files):
         buttons.append(button(_("Add feedback"), "feedback", grade.id, f"replaces={version_word(grade)}"))
     try:
@@ -310,7 +311,7 @@ async def _feedback_card(chat: Chat, receipt: Receipt[Grade], *, with_points: bo
         *grade_details(grade),
         *graded.others,
         NOT_YET_RELEASED,
-        buttons=await after_grading(chat, grade, graded.everybody),
+        buttons=await after_grading(chat, grade, graded),
     )
 
 
@@ -456,7 +457,7 @@ async def give_grade(chat: Chat, values: Values) -> Reply:
         *([_another_counts(better)] if grade.outdone else []),
         *([_("It was not handed in here.")] if grade.recorded else []),
         NOT_YET_RELEASED,
-        buttons=[*offers, *await after_grading(chat, grade, graded.everybody)],
+        buttons=[*offers, *await after_grading(chat, grade, graded)],
     )
 
 

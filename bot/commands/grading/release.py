@@ -152,6 +152,6 @@ async def _release_one(chat: Chat, values: Values) -> Reply:
         *graded.others,
         buttons=[
             *await buttons_to_close_regrade(chat, grade),
-            *await after_grading(chat, grade, graded.everybody),
+            *await after_grading(chat, grade, graded),
         ],
     )

@@ -123,6 +123,8 @@ class Recipients:
     """The whole team."""
     others: Sequence[str] = ()
     """A line for each member with another grade, and for each excuse that the grade replaces."""
+    with_drafts: str = ""
+    """The members whose grades a release would include."""
 
 
 async def recipients(chat: Chat, grade: Grade) -> Recipients:
@@ -143,7 +145,8 @@ def recipients_in(team: Sequence[MemberGrade], grade: Grade) -> Recipients:
     given = grade_points(grade), grade.feedback
     alike = [each for each in team if each.grade and (each.points, each.grade.feedback) == given]
     others = [f"{each.member.display_name}: {each.points}" for each in team if each not in alike]
-    return Recipients(_names(alike), _names(team), others)
+    drafts = [each for each in team if each.grade and not each.grade.released]
+    return Recipients(_names(alike), _names(team), others, _names(drafts) if drafts else "")
 
 
 def _names(team: Sequence[MemberGrade]) -> str:

@@ -12,13 +12,13 @@ from bot.commands.common.grade_lines import grade_points
 from bot.commands.common.replies import PAGE, all_pages, button, card, menu_button, saved_card
 from bot.commands.grading.graded_work import GRADED_WORK
 from bot.commands.grading.grading import grade_saved, ungraded_submissions
+from bot.commands.grading.team_grades import team_grades
 from bot.commands.grading_queue import router, unapplied_lines
 from bot.commands.grading_queue.piece_cards import (
     CHOSEN_CHARACTERS,
     COMMAND,
     COMMENTS_SHOWN,
     chosen_lines,
-    comments_digest,
     describe,
     end_card,
     how_to_grade,
@@ -133,6 +133,11 @@ async def _changed_piece(chat: Chat, submission: Submission, assignment: Assignm
     why = _(
         "Nothing was saved, because the comments or points have changed. Please check them, and save again."
     )
+    if graded := [each.member for each in await team_grades(chat, submission.id) if each.grade]:
+        why = _(
+            "Nothing was saved. Already graded: {names}. Please check this card, and save again.",
+            names=phrases.names_together([each.display_name for each in graded]),
+        )
     return replace(reply, text=lines(why, reply.text), refused=True)
 
 
@@ -227,7 +232,7 @@ async def _handle_line(chat: Chat, values: Values, submission: Submission, assig
         raise MayBeAnswer(
             _("Is that a comment on the work that you were grading? If you have finished, type stop."),
             _("Comment without a deduction"),
-            typed_call(submission),
+            typed_call(submission, shown),
         )
     return await _apply(chat, typed, line, submission, assignment, shown)
 
@@ -239,7 +244,7 @@ async def _ask_with_piece(
     piece = await _current_piece(chat, submission)
     typed = _("“{text}”", text=phrases.excerpt(line, CHOSEN_CHARACTERS))
     about = card(await piece_label(chat, submission), *chosen_lines(piece), typed, doubt.question)
-    reply = unapplied_lines.question(doubt, line, submission, assignment, comments_digest(piece))
+    reply = unapplied_lines.question(doubt, line, submission, assignment, piece.effects_digest)
     return replace(reply, text=about.text)
 
 
@@ -310,7 +315,7 @@ async def _handle_unapplied_line(
 async def _apply(
     chat: Chat, meaning: Meaning, line: str, submission: Submission, assignment: Assignment, shown: int
 ) -> Reply:
-    """`shown` is the `comments_digest` of the card that the line was typed for."""
+    """`shown` is the Piece.effects_digest of the card that the line was typed for."""
     try:
         if isinstance(meaning, GivenGrade):
             if (consent := CONSENT.get()) and consent.digest is None and not _was_command(chat):

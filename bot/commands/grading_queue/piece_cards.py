@@ -93,7 +93,7 @@ async def points_card(
         pager=[action(_("Skip"), "then=skip"), action(_("Stop"), "then=stop")],
         document=work_document(submission, grading=True),
     )
-    typed = typed_call(submission, comments_digest(piece))
+    typed = typed_call(submission, piece.effects_digest)
     return replace(reply, next_message=typed, on_reply=typed, free_text=True)
 
 
@@ -101,13 +101,8 @@ def chosen_lines(piece: Piece) -> list[str]:
     return [f"✓ {phrases.excerpt(describe(each), CHOSEN_CHARACTERS)}" for each in piece.comments]
 
 
-def comments_digest(piece: Piece) -> int:
-    """The digest of the effects of a typed grade, whose feedback includes the chosen comments."""
-    return piece.effects_digest if piece.comments else 0
-
-
 def typed_call(submission: Submission, shown: int = 0) -> str:
-    """The command that gets the lines which are typed for this piece. `shown` is its `comments_digest`."""
+    """The command that gets the lines which are typed for this piece. `shown` is its Piece.effects_digest."""
     call = button("", COMMAND, submission.assignment_id, f"submission={submission.id}").data
     return f"{call}:{SHOWN}={shown}" if shown else call
 

@@ -35,7 +35,7 @@ def unapplied_line(chat: Chat, submission: Submission) -> str:
 
 
 def shown_digest(chat: Chat, submission: Submission) -> int:
-    """The `comments_digest` of this chat's last card for the piece."""
+    """The Piece.effects_digest of this chat's last card for the piece."""
     before, _name, rest = chat.expected.partition(f":{SHOWN}=")
     return int(rest.partition(":")[0] or 0) if before == typed_call(submission) else 0
 
@@ -62,7 +62,9 @@ def question(doubt: Doubt, line: str, submission: Submission, assignment: Assign
 
 
 def grade_to_check(given: GivenGrade) -> Doubt:
-    return Doubt(_("Not saved yet. Check the student and the feedback, and press the button."), (given,))
+    return Doubt(
+        _("Not saved yet. Check the student, the points and the feedback, and press the button."), (given,)
+    )
 
 
 def meanings_by_key(doubt: Doubt, line: str) -> dict[str, Meaning]:

@@ -80,9 +80,7 @@ def _grading_team(data: lms.NewTeamGrade, context: ApplyContext) -> Iterator[Eff
 
 @effects_of("grade_piece")
 def _saving(data: lms.NewPieceGrade, context: ApplyContext) -> Sequence[Effect]:
-    return effects_of_saving(
-        existing_submission(data.submission_id), context, is_typed=data.HasField("grade")
-    )
+    return effects_of_saving(existing_submission(data.submission_id), context)
 
 
 @effects_of("release")

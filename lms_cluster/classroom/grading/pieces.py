@@ -106,12 +106,10 @@ class _Queue:
         return Effect("SAVES_COMMENTS", details, points=points, points_max=most)
 
 
-def effects_of_saving(submission: Submission, context: ApplyContext, *, is_typed: bool) -> list[Effect]:
-    """The effects of the chosen comments. Typed points replace their deductions, but keep their texts."""
+def effects_of_saving(submission: Submission, context: ApplyContext) -> list[Effect]:
+    """Also of typed points: they are meant out of the shown maximum, and keep the chosen comments' texts."""
     queue, piece = _Queue(submission.assignment, context), claims.piece_of(submission)
-    if piece not in queue.ungraded or (is_typed and not comments.chosen_comments(piece)):
-        return []
-    return [queue.effect_of_saving(piece, queue.describe(piece))]
+    return [queue.effect_of_saving(piece, queue.describe(piece))] if piece in queue.ungraded else []
 
 
 def _rubric_scores(scores: Mapping[str, int]) -> list[lms.RubricScore]:
