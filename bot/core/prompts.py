@@ -128,7 +128,7 @@ def _work_before(known: Sequence[Prompt], new: Prompt) -> str:
     for each in reversed(known):
         if each.work:
             is_recent = new.shown_at - left_at < steps.LIFETIME_SECONDS
-            is_left = each is known[-1] or (each.is_abandoned and is_recent)
+            is_left = each is known[-1] or (is_recent and (each.is_abandoned or bool(new.dialog)))
             return each.key if is_left and each.work != new.work else ""
         left_at = each.shown_at
     return ""
@@ -208,7 +208,8 @@ def _rival(known: Sequence[Prompt], incoming: Incoming) -> Prompt | None:
     if not current.rival:
         return None
     rival = next((each for each in reversed(known) if each.key == current.rival), FORGOTTEN)
-    return rival if rival.is_abandoned or rival is FORGOTTEN else None
+    # Without a dialog, the command itself asks before it saves a grade: see `may_be_unseen`.
+    return rival if rival.is_abandoned or current.dialog or rival is FORGOTTEN else None
 
 
 def may_be_unseen(known: Sequence[Prompt], incoming: Incoming) -> bool:

@@ -58,6 +58,23 @@ async def test_points_do_not_follow_a_question_to_another_student(
         assert await points(client) == {}
 
 
+@pytest.mark.parametrize("as_reply", [False, True])
+async def test_after_a_finished_question_points_for_the_next_student_need_a_tap_or_a_reply(
+    world: World, client: LmsClient, grace: Person, as_reply: bool
+) -> None:
+    async with world.bot(client) as bot:
+        await set_assignment(grace)
+        await hand_in(client)
+        for line in ("/grade S1", "12", "/grade S2"):
+            await bot.handled(grace.say(line))
+        await grace.hears("Graded Ada")
+        await bot.handled(grace.say("7", await grace.hears("How many points") if as_reply else None))
+        if not as_reply:
+            assert await points(client) == {"ada": 12}
+            await bot.handled(grace.tap(await grace.hears(HELD), "For Linus's Elections"))
+        assert await points(client) == {"ada": 12, "linus": 7}
+
+
 async def test_lines_that_have_waited_for_the_bot_grade_nobody_unseen(
     world: World, client: LmsClient, grace: Person
 ) -> None:
