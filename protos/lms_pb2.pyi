@@ -2577,7 +2577,9 @@ class Submission(_message.Message):
     Filter.sent_earlier have it. Accepting it creates an attempt with the same content and another id.
     """
     held_unfinished: _builtins.bool
-    """It is held although it arrived in time: an unfinished attempt at a quiz, which would replace an earlier one."""
+    """It is held although it arrived in time: an unfinished attempt at a quiz, which would replace an earlier one, or has only
+    an undecided message.
+    """
     late_days: _builtins.int
     """The free late days that the work takes."""
     claimed_by: _builtins.str
@@ -5315,6 +5317,7 @@ class NewTeamMembership(_message.Message):
     INVITED_FIELD_NUMBER: _builtins.int
     TEAM_ID_FIELD_NUMBER: _builtins.int
     LEAVE_FIELD_NUMBER: _builtins.int
+    RESOLVED_NAMES_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     """Invites students to the caller's team for this assignment, which is created if there is none."""
     team_id: _builtins.str
@@ -5325,6 +5328,10 @@ class NewTeamMembership(_message.Message):
     def invited(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Usernames, or names that only one student has."""
 
+    @_builtins.property
+    def resolved_names(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Set by the node, which ignores a client's value: `invited` with usernames in the place of other spellings."""
+
     def __init__(
         self,
         *,
@@ -5332,10 +5339,11 @@ class NewTeamMembership(_message.Message):
         invited: _abc.Iterable[_builtins.str] | None = ...,
         team_id: _builtins.str = ...,
         leave: _builtins.bool = ...,
+        resolved_names: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "invited", b"invited", "leave", b"leave", "team_id", b"team_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "invited", b"invited", "leave", b"leave", "resolved_names", b"resolved_names", "team_id", b"team_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -5468,6 +5476,7 @@ class NewQuizAnswer(_message.Message):
     VERSION_FIELD_NUMBER: _builtins.int
     DRAFT_FIELD_NUMBER: _builtins.int
     REMOVE_DRAFT_FIELD_NUMBER: _builtins.int
+    UNDECIDED_SHA256_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     attempt: _builtins.int
     """Quiz.attempt."""
@@ -5489,6 +5498,10 @@ class NewQuizAnswer(_message.Message):
     """
     remove_draft: _builtins.bool
     """Deletes the newest draft with this `text` instead."""
+    undecided_sha256: _builtins.str
+    """With `draft`, instead of `text`: the SHA-256, in lower-case hex, of a message that may be no answer. A later draft with that text
+    gets its time and position. If none comes before the close, the submission says that there was a message.
+    """
     @_builtins.property
     def choices(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]: ...
     def __init__(
@@ -5503,10 +5516,11 @@ class NewQuizAnswer(_message.Message):
         version: _builtins.int | None = ...,
         draft: _builtins.bool = ...,
         remove_draft: _builtins.bool = ...,
+        undecided_sha256: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_version", b"_version", "version", b"version"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_version", b"_version", "assignment_id", b"assignment_id", "attempt", b"attempt", "choices", b"choices", "draft", b"draft", "number", b"number", "question", b"question", "remove_draft", b"remove_draft", "text", b"text", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_version", b"_version", "assignment_id", b"assignment_id", "attempt", b"attempt", "choices", b"choices", "draft", b"draft", "number", b"number", "question", b"question", "remove_draft", b"remove_draft", "text", b"text", "undecided_sha256", b"undecided_sha256", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__version: _TypeAlias = _typing.Literal["version"]  # noqa: Y015
     _WhichOneofArgType__version: _TypeAlias = _typing.Literal["_version", b"_version"]  # noqa: Y015

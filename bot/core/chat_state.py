@@ -120,7 +120,7 @@ class Dialog:
     first_sent: float = 0.0
     """When the request was first sent, if it may have to be sent again. In seconds since the epoch."""
     made_at: float = 0.0
-    """When the user made the request, less `waited`. It is set together with `first_sent`."""
+    """When the user made the request, less `waited`. It is set with `first_sent`, or by an offer."""
     pressed_at: float = 0.0
     """When the user first confirmed the draft, if they had to check it again."""
     waited: int = 0
@@ -178,7 +178,11 @@ class Prompt:
     """Identifies the work that a line would grade."""
     is_card: bool = False
     content: str = ""
-    """Identifies the user's input in the dialog."""
+    """Identifies the user's input in the dialog, or the state of the work's card."""
+    changed_at: float = 0.0
+    """When the work's card last changed."""
+    changed_by: str = ""
+    """The request id of that change."""
     version: str = ""
     """Identifies all that a "yes" would confirm."""
     message: int = 0

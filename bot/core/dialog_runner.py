@@ -262,7 +262,7 @@ class DialogRunner:
         """Returns also the first error and its argument."""
         for filled in given:
             if rejection := await self._check(command, dialog, filled):
-                dialog = steps.without(dialog, filled)
+                dialog = steps.without_rejected(dialog, filled)
                 error, arg = (error, arg) if arg is not None else (rejection, filled)
         return dialog, error, arg
 
@@ -301,7 +301,8 @@ class DialogRunner:
             await self.refuse(unclear.as_refusal() if unclear else error)
             return
         invalid = (dialog.refusals if dialog.asking == arg.name else 0) + 1 if error else 0
-        if invalid >= steps.INVALID_ANSWERS_MAX and not (dialog.files or dialog.origin):
+        has_feedback = command.grades and steps.has_text(command, dialog)
+        if invalid >= steps.INVALID_ANSWERS_MAX and not (dialog.files or dialog.origin or has_feedback):
             cancelled = _(
                 "Cancelled {command} after three invalid answers. Nothing was saved.",
                 command=f"/{command.name}",
@@ -476,7 +477,7 @@ class DialogRunner:
         pressed_at = min(self._now, self._conversation.incoming.sent_at or self._now)
         made_at = max(pressed_at - dialog.waited, min(pressed_at, steps.sent_at(dialog)))
         made_at = min(made_at, steps.first_confirmed_at(dialog) or made_at)
-        return replace(dialog, first_sent=self._now, made_at=made_at)
+        return replace(dialog, first_sent=self._now, made_at=dialog.made_at or made_at)
 
     async def _continue_waiting(self) -> None:
         """Continue the dialog that was open when the session ended, if the same user is back."""

@@ -21,10 +21,10 @@ from bot.core.known_passwords import MASK
 from bot.core.messages import AMBIGUOUS, NOTIFICATION_MARK, Button, Role
 from bot.core.parser import BadLine, Call
 from bot.core.plain_messages import EXPIRED, PlainMessages
+from bot.core.prompts import call_as_shown
 from bot.core.starter import CommandStarter
 from bot.core.suggestions import suggest
 from bot.core.understanding import Sense
-from bot.core.vocabulary import is_short
 
 _CANCEL = "cancel"
 _LOGIN = "login"
@@ -216,8 +216,9 @@ class Dispatcher:
             await self._plain.guesses.refuse_password()
             return
         await self._route(None, rest, None)
-        if conversation.outcome.has_saved or is_short(line):  # otherwise the chat has the only copy
-            await conversation.delete_incoming()
+        if not conversation.outcome.has_saved:
+            await self._plain.guesses.return_other_words()
+        await conversation.delete_incoming()
 
     async def _answer(self, prompt: Prompt, line: str, expired: Dialog | None, *, has_slash: bool) -> None:
         """Handles a message that gets its meaning from the prompt."""
@@ -241,7 +242,7 @@ class Dispatcher:
             await self._starter.resume_dialog()
         elif prompt.call and not self._incoming.files:
             await self._starter.start(
-                parser.parse_reply(prompt.call, line, self._registry.arg_names(prompt.call))
+                parser.parse_reply(call_as_shown(prompt), line, self._registry.arg_names(prompt.call))
             )
         else:
             self._conversation.expected = ""
@@ -313,7 +314,7 @@ class Dispatcher:
             await self._press_draft(draft, kind, rest)
             return
         if kind == "repeat":
-            await self._starter.repeat(tag)
+            await self._starter.repeat(tag, choice=rest)
         elif kind == steps.INSTEAD:
             await self._starter.repeat(rest, replaced=tag)
         elif kind == distress.WRITE and state.session is None:

@@ -35,7 +35,7 @@ _NAMES = (
     *("object", "without_team", "without_work", "AddLearnersEntry.key", "AddLearnersEntry.value"),
 )
 _CODES = (
-    *("sha256", "code_sha256", "people_sha256", "staged_sha256", "token_sha256"),
+    *("sha256", "code_sha256", "people_sha256", "staged_sha256", "token_sha256", "undecided_sha256"),
     *("code", "nonce", "secret", "token", "tokens"),
 )
 _OF_CHATS = (
@@ -67,6 +67,7 @@ LENGTHS: Mapping[str, int] = {
     "output": limits.TEST_OUTPUT_CHARACTERS_MAX,
     "path": limits.PATH_CHARACTERS_MAX,
     "quotes": limits.TEXT_CHARACTERS_MAX,
+    "resolved_names": limits.QUESTION_CHARACTERS_MAX,
     "reason": limits.REGRADE_REASON_CHARACTERS_MAX,
     "sourced_id": limits.SOURCED_ID_CHARACTERS_MAX,
     "stdout": limits.TEST_OUTPUT_CHARACTERS_MAX,
@@ -104,7 +105,7 @@ LENGTHS: Mapping[str, int] = {
 _SHORT_LISTS = (
     *("files", "rubric", "deductions", "questions", "choices", "right", "texts", "groups", "letters"),
     *("items", "sections", "members", "invited", "replaces", "allow", "forbid", "quotes"),
-    *("add_learners", "promote", "remove", "node_ids"),
+    *("add_learners", "promote", "remove", "node_ids", "resolved_names"),
 )
 _LONG_LISTS = (
     *("rows", "usernames", "teams", "approvals", "rejections"),

@@ -107,3 +107,5 @@ MAIL_CAUSES_VERSION: Final = 12
 """The record of a refused mail says what the server has refused."""
 QUIZ_DRAFTS_VERSION: Final = 12
 """Unconfirmed texts count when a quiz closes, the close discards no essay, and essays can be longer."""
+PARTNER_NAMES_VERSION: Final = 12
+"""A partner's name may have any spelling. With a capital, it is not only the owner of that username."""

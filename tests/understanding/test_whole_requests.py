@@ -39,6 +39,9 @@ async def test_an_export_has_the_form_that_was_asked_for(course: Course, message
         ("okonkwo", "who hasn't handed in hw1? remind them", "remind them"),
         ("okonkwo", "who hasn't handed in hw1 except freya", "except freya"),
         ("okonkwo", "export grades as pdf", "as pdf"),
+        ("okonkwo", "export the old grades", "old grades"),
+        ("okonkwo", "download the new submissions of hw1", "new submissions"),
+        ("amara", "what is not due this week", "not due"),
         ("okonkwo", "export anonymized grades", "anonymized"),
         ("okonkwo", "export grades for canvas and moodle", "moodle"),
         ("okonkwo", "export grades without drafts", "without drafts"),
@@ -164,3 +167,25 @@ async def test_staff_may_write_loosely(course: Course, message: str, command: st
     staff = await course.sign_in("okonkwo")
     await staff.say(message)
     assert (staff.state.dialog or course.begun[-1]).command == command
+
+
+async def test_a_dispute_in_the_terms_of_the_subject_is_offered_a_regrade(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    for message in (
+        "the quiz says I'm wrong but the primary does answer the client",
+        "how is a majority of 3 wrong? that cost me two points",
+    ):
+        assert "[Request a regrade]" in await amara.say(message)
+    assert "regrade" not in await amara.say("what is wrong with my vector clock?")
+
+
+async def test_taking_grades_back_is_no_release(course: Course) -> None:
+    staff = await course.sign_in("okonkwo")
+    for message in ("Take back the grades", "undo the release of hw1", "nimm die noten für hw1 zurück"):
+        assert "A release cannot be undone" in await staff.say(message)
+    assert "I did not use" not in await staff.say("hand back hw1")
+    assert staff.state.dialog.command == "release"
+    await staff.say("/cancel")
+    shown = await staff.say("release the grades for hw1 later")
+    card = shown if staff.state.dialog else await staff.press("Release grades")
+    assert "I did not use these words: “later”" in card

@@ -107,7 +107,7 @@ class _Queue:
 
 
 def effects_of_saving(submission: Submission, context: ApplyContext) -> list[Effect]:
-    """The effects of a grade that follows from the chosen comments."""
+    """Also of typed points: they are meant out of the shown maximum, and keep the chosen comments' texts."""
     queue, piece = _Queue(submission.assignment, context), claims.piece_of(submission)
     return [queue.effect_of_saving(piece, queue.describe(piece))] if piece in queue.ungraded else []
 

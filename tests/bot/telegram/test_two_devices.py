@@ -17,24 +17,29 @@ GRADE = "7/20: The proof is missing."
 
 
 @pytest.mark.parametrize(
-    ("button", "seconds", "is_held"),
-    [("Skip", 300, True), ("", 300, True), ("Save 20 / 20", 1, True), ("Save 20 / 20", 9, False)],
+    ("button", "line", "question", "answer"),
+    [
+        ("Skip", "", HELD, "For Linus's Elections"),
+        ("", "skip", HELD, "For Linus's Elections"),
+        ("Save 20 / 20", "", "Not saved yet", "Give 7 / 20"),
+        ("", "12", "Not saved yet", "Give 7 / 20"),
+    ],
 )
-async def test_a_line_after_skip_or_save_may_be_for_the_student_before(
-    world: World, client: LmsClient, grace: Person, button: str, seconds: int, is_held: bool
+async def test_a_grade_for_the_next_student_needs_a_tap_or_a_reply(
+    world: World, client: LmsClient, grace: Person, button: str, line: str, question: str, answer: str
 ) -> None:
     async with world.bot(client) as bot:
         await set_assignment(grace)
         await hand_in(client)
         grace.say("/gradenext A1")
         card = await grace.hears("Ada's Elections: 20 / 20")
-        await bot.handled(grace.tap(card, button) if button else grace.say("skip"))
-        world.ahead += seconds
+        await bot.handled(grace.tap(card, button) if button else grace.say(line))
+        world.ahead += 300
         await bot.handled(grace.say(GRADE))
-        if is_held:
-            assert "linus" not in await points(client)
-            await bot.handled(grace.tap(await grace.hears(HELD), "For Linus's Elections"))
-        await bot.handled(grace.say("9/20: The next one needs no question."))
+        assert "linus" not in await points(client)
+        await bot.handled(grace.tap(await grace.hears(question), answer))
+        await bot.handled(grace.say("-1 A comment needs no question."))
+        await bot.handled(grace.say("9", await grace.hears("Edsger's Elections: 19 / 20")))
         assert (await points(client)).items() >= {"linus": 7, "edsger": 9}.items()
 
 
@@ -51,6 +56,23 @@ async def test_points_do_not_follow_a_question_to_another_student(
         await bot.handled(grace.say("7", question if as_reply else None))
         await grace.hears(HELD)
         assert await points(client) == {}
+
+
+@pytest.mark.parametrize("as_reply", [False, True])
+async def test_after_a_finished_question_points_for_the_next_student_need_a_tap_or_a_reply(
+    world: World, client: LmsClient, grace: Person, as_reply: bool
+) -> None:
+    async with world.bot(client) as bot:
+        await set_assignment(grace)
+        await hand_in(client)
+        for line in ("/grade S1", "12", "/grade S2"):
+            await bot.handled(grace.say(line))
+        await grace.hears("Graded Ada")
+        await bot.handled(grace.say("7", await grace.hears("How many points") if as_reply else None))
+        if not as_reply:
+            assert await points(client) == {"ada": 12}
+            await bot.handled(grace.tap(await grace.hears(HELD), "For Linus's Elections"))
+        assert await points(client) == {"ada": 12, "linus": 7}
 
 
 async def test_lines_that_have_waited_for_the_bot_grade_nobody_unseen(
