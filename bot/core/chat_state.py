@@ -144,6 +144,8 @@ class Dialog:
     """The draft was opened again after an interruption, and nothing was added since."""
     resumed_card: str = ""
     """The last card that has shown the draft while it was `resumed`."""
+    may_lack_parts: bool = False
+    """The draft may have grown with another bot, which can have died before it saved a copy."""
     joins: str = ""
     """The origin of the draft to which the user has chosen to add this one."""
     unclear: tuple[NameQuestion, ...] = ()

@@ -377,6 +377,8 @@ class DialogRunner:
         rows = (*own, answers, *((removals,) if removals else ()))
         await self.suspended.drop()
         card = _with_unused(card, dialog)
+        if dialog.may_lack_parts:
+            card = card.with_line(_("Please check that your draft has every part that you sent."))
         if dialog.resumed:
             card = card.with_line(_("This is your earlier draft. What you send now is added to it."))
         if error:

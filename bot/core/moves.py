@@ -10,7 +10,7 @@ from bot.core.conversation import ChatConversation
 from bot.core.i18n import N_, _
 from bot.core.last_message import GO_ON, Held
 from bot.core.messages import Button, Reply
-from bot.core.richtext import lines, plain
+from bot.core.richtext import plain
 
 NOTICE_SECONDS = 3600.0
 """A later message is not about anything that was open."""
@@ -39,12 +39,7 @@ async def holds(conversation: ChatConversation, now: float, *, may_be_answer: bo
     if not moved_at or now > moved_at + NOTICE_SECONDS:
         return False
     if not conversation.has_history:  # a history has the notice already
-        check = (
-            [_("Please check that your draft has the last part that you sent.")]
-            if conversation.drafts
-            else []
-        )
-        await conversation.send(Reply(lines(notice(), *check)))
+        await conversation.send(Reply(plain(notice())))
     if not may_be_answer or conversation.was_held:
         return False
     tag = steps.request_id_of(conversation.incoming)[:8]

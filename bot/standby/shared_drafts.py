@@ -167,9 +167,9 @@ class SharedDrafts:
         if not (outdated or (is_arrival and found)):
             return
         kept = [
-            replace(own[each.origin], expires_at=each.expires_at)
+            replace(own[each.origin], expires_at=each.expires_at, may_lack_parts=True)
             if each.origin in same
-            else replace(each, card="")
+            else replace(each, card="", may_lack_parts=True)
             for each in drafts
         ]
         of_others = [each for each in before.drafts if each.origin not in own]

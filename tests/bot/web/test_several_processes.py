@@ -489,3 +489,20 @@ async def test_another_process_takes_from_the_browser_only_what_the_first_one_ha
     for served in (other, room.served):
         await save(served)
     assert "Draft for" not in text_of(await (await room.open("ada")).say("/submissions"))
+
+
+@pytest.mark.parametrize("browser", ["another", "same", "returning"])
+async def test_every_card_of_a_draft_that_can_lack_a_part_asks_to_check_it(
+    room: Room, other: Served, writer: Page, browser: str
+) -> None:
+    check = "check that your draft has every part"
+    assert check not in text_of(writer.last)
+    if browser == "returning":
+        await move(writer, other)
+    await writer.say(TWO)
+    if browser == "another":
+        writer = await room.open("ada")
+    else:
+        await move(writer, other if browser == "same" else room.served)
+    for card in (text_of(writer.last), text_of(await writer.say(THREE))):
+        assert (ONE in card, TWO in card, check in card) == (True, False, True)
