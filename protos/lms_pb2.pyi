@@ -1530,6 +1530,7 @@ class User(_message.Message):
     PERMISSIONS_FIELD_NUMBER: _builtins.int
     SECTIONS_FIELD_NUMBER: _builtins.int
     DUE_FIELD_NUMBER: _builtins.int
+    HAS_BEGUN_FIELD_NUMBER: _builtins.int
     EMAIL_FIELD_NUMBER: _builtins.int
     UNUSED_FIELD_NUMBER: _builtins.int
     CONNECTED_FIELD_NUMBER: _builtins.int
@@ -1551,6 +1552,8 @@ class User(_message.Message):
     """Only if somebody else has the same display name: "Ben Lee (ben)"."""
     assistant: _builtins.bool
     """With ROLE_INSTRUCTOR: an assistant."""
+    has_begun: _builtins.bool
+    """Only with Filter.without_work: has an unfinished attempt at that quiz, which becomes a submission at the close."""
     email: _builtins.str
     """From the roster; may be empty."""
     unused: _builtins.bool
@@ -1598,6 +1601,7 @@ class User(_message.Message):
         permissions: _abc.Iterable[Global___Permission.ValueType] | None = ...,
         sections: _abc.Iterable[_builtins.str] | None = ...,
         due: _timestamp_pb2.Timestamp | None = ...,
+        has_begun: _builtins.bool = ...,
         email: _builtins.str = ...,
         unused: _builtins.bool = ...,
         connected: _builtins.bool = ...,
@@ -1606,7 +1610,7 @@ class User(_message.Message):
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["created_at", b"created_at", "due", b"due"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["administers", b"administers", "assistant", b"assistant", "connected", b"connected", "created_at", b"created_at", "disabled", b"disabled", "display_name", b"display_name", "distinct_name", b"distinct_name", "due", b"due", "email", b"email", "former_usernames", b"former_usernames", "left", b"left", "permissions", b"permissions", "role", b"role", "sections", b"sections", "sourced_id", b"sourced_id", "unsubscribed", b"unsubscribed", "unused", b"unused", "username", b"username", "without_password", b"without_password"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["administers", b"administers", "assistant", b"assistant", "connected", b"connected", "created_at", b"created_at", "disabled", b"disabled", "display_name", b"display_name", "distinct_name", b"distinct_name", "due", b"due", "email", b"email", "former_usernames", b"former_usernames", "has_begun", b"has_begun", "left", b"left", "permissions", b"permissions", "role", b"role", "sections", b"sections", "sourced_id", b"sourced_id", "unsubscribed", b"unsubscribed", "unused", b"unused", "username", b"username", "without_password", b"without_password"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

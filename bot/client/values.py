@@ -1296,6 +1296,7 @@ class UserFields:
     permissions: tuple[str, ...] = ()
     sections: tuple[str, ...] = ()
     due: datetime | None = None
+    has_begun: bool = False
     email: str = ""
     unused: bool = False
     connected: bool = False

@@ -166,15 +166,16 @@ class Guesses:
             await self._conversation.delete_incoming()
             await self._runner.refuse(LOOKS_LIKE_PASSWORD)
         else:  # the chat has the only copy, and nothing says which word to hide
-            await self._runner.refuse(
-                _("I have not used that message, because it may have a password. If so, change the password.")
+            text = _(
+                "I have not used that message, because it may have a password. If so, change the password."
             )
+            await self._conversation.send(Reply(plain(text), refused=True, transient=True))
         if incoming.files:
             await self._runner.refuse(_("Please send the files of that message again."))
 
     async def return_other_words(self) -> bool:
-        """Sends the message back without its password, and returns whether it did. A short one may have a
-        second password, so it is sent back only during a hand-in."""
+        """Sends the message back without its password, and returns whether it did. It may have a second
+        password, so no history stores it, and a short one is sent back only during a hand-in."""
         conversation, text = self._conversation, self._conversation.incoming.text.strip()
         rest = conversation.passwords.masked(conversation.incoming.chat, text)
         rest = without_stated_passwords(rest, conversation.state.username)
@@ -184,7 +185,7 @@ class Guesses:
         await self._runner.refuse(
             _("Your message has a password in it, and is not saved. Here is the rest, to send again:")
         )
-        await conversation.send(Reply(plain(rest)))
+        await conversation.send(Reply(plain(rest), transient=True))
         return True
 
     def button(self, reading: Reading) -> Button:

@@ -97,9 +97,10 @@ async def _ask(conversation: ChatConversation, runner: DialogRunner, earlier: Pr
         Button(await _label(conversation, each), f"{USE_LINE}:{_tag(incoming)}:{key}")
         for key, each in choices.items()
     ]
+    line = conversation.passwords.masked(incoming.chat, incoming.text.strip())
     text = _(
         "I have not used “{text}” yet, because the chat may have moved on while you wrote it.",
-        text=shorten(incoming.text.strip() or ", ".join(file.name for file in incoming.files)),
+        text=shorten(line or ", ".join(file.name for file in incoming.files)),
     )
     # A question would invite a typed answer, which the open prompt would get.
     next_step = _("Press a button to use it.")

@@ -7,7 +7,9 @@ import re
 
 from bot.core.known_passwords import MASK
 
-_NAME = r"(?:pass(?:word|wort|wd)?|pwd?|kennwort)"
+_CLEAR_NAME = r"(?:passwor[dt]|pw|kennwort)"
+_NAME = rf"(?:{_CLEAR_NAME}|pass|passwd|pwd)"
+"""The last three are also commands, which an answer can explain."""
 _MINE = rf"\b(?:my|mein) (?:new |neues )?{_NAME}"
 _IS = r"(?: (?:is|to|ist|lautet|zu|auf):? |: ?| = )"
 _ODD_WORD = r"(?=[^\s`]{0,64}[\d@#$%^&*+~])[^\s`]{6,64}"
@@ -15,10 +17,10 @@ _LAST_WORDS = r"[^\s`]+(?: [^\s`]+){0,4}$"
 _SIGN_IN = r"^(?:(?:log|sign) ?(?:me )?in|anmelden|user(?:name)?) (?:al?s )?"
 _CODE = r"```[\s\S]*?```|`[^`\n]*`"
 _STATEMENTS = (
-    rf"(?:^(?:change |set |ändere )?{_MINE}{_IS}|^{_NAME}: )({_LAST_WORDS})",
+    rf"(?:^(?:change |set |ändere )?{_MINE}{_IS}|^{_CLEAR_NAME}: )({_LAST_WORDS})",
     rf"{_MINE}(?:{_IS}| )({_ODD_WORD})",
     rf"(?<!\S)({_ODD_WORD}) ist? {_MINE}\b",
-    rf"^{_NAME} ({_ODD_WORD})$",
+    rf"^{_NAME}:? ({_ODD_WORD})$",
     rf"{_SIGN_IN}\S+ (?:with )?(?:{_NAME} )?({_ODD_WORD})$",
 )
 """The group of each is the password."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from bot.client import Assignment, ImportedGrade, LmsError
@@ -45,7 +45,7 @@ async def list_outstanding(chat: Chat, values: Values) -> Reply:
     if assignment.rules.on_paper:
         return card(refusal(assignment, chat.calendar), buttons=[button(_("Gradebook"), "gradebook")])
     label = phrases.item_label(assignment.id, assignment.title)
-    names, extended = await _missing(chat, assignment, with_zeros=True)
+    names, extended, _begun = await _missing(chat, assignment, with_zeros=True)
     submissions = menu_button("submissions", assignment.id)
     if not names:
         return card(_("Everybody has handed in {assignment}.", assignment=label), buttons=[submissions])
@@ -74,15 +74,13 @@ async def preview_missing(chat: Chat, values: Values) -> Card:
     if not has_passed(assignment.everybodys_due, chat.calendar.now()):
         when = chat.calendar.absolute(assignment.everybodys_due)
         raise BadValue(_("{assignment} is not due until {when}.", assignment=title, when=when))
-    names, extended = await _missing(chat, assignment)
+    names, extended, begun = await _missing(chat, assignment)
     waiting = await sent_earlier.waiting_students(chat, assignment.id) & names.keys()
-    students = [student for student in names if student not in extended and student not in waiting]
-    left_out = _(
-        "Left out, because they sent something before the close: {students}. See “Sent earlier” in /pending.",
-        students=phrases.excerpt(", ".join(sorted(names[student] for student in waiting)), 1_000),
-    )
-    if waiting and not students:
-        raise BadValue(left_out)
+    spared = extended | begun | waiting
+    students = [student for student in names if student not in spared]
+    left_out = _left_out(names, waiting, begun - extended)
+    if left_out and not students:
+        raise BadValue("\n".join(left_out))
     if not students:
         raise BadValue(
             _(
@@ -105,7 +103,7 @@ async def preview_missing(chat: Chat, values: Values) -> Card:
         if assignment.rules.on_paper
         else _("Handed in nothing: {students}", students=", ".join(shown)),
         *phrases.and_more(len(students) - STUDENTS_SHOWN),
-        *([left_out] if waiting else []),
+        *left_out,
         *_still_with_time([names[student] for student in names if student in extended]),
         *(
             [_("It is extra credit, so it never counts as missing. Nobody needs 0 points for it.")]
@@ -157,9 +155,9 @@ async def grade_missing_work(chat: Chat, values: Values) -> Reply:
 
 async def _missing(
     chat: Chat, assignment: Assignment, *, with_zeros: bool = False
-) -> tuple[dict[str, str], set[str]]:
-    """Returns the names of the students without a submission or grade, by username, and the usernames of
-    those whose own, later due date has not passed."""
+) -> tuple[dict[str, str], set[str], set[str]]:
+    """Returns the names of the students without a submission or grade, by username, the usernames of those
+    whose own, later due date has not passed, and of those with an unfinished attempt at the quiz."""
     users = await all_pages(
         lambda page: chat.lms.students_without_work(assignment.id, with_zeros=with_zeros, page=page)
     )
@@ -169,7 +167,20 @@ async def _missing(
         dates = {student: each.due for student, each in (await active_extensions(chat, assignment)).items()}
     later = {student: due for student, due in dates.items() if due > assignment.everybodys_due}
     names = {user.username: user.name for user in users}
-    return names, {student for student, due in later.items() if not has_passed(due, chat.calendar.now())}
+    extended = {student for student, due in later.items() if not has_passed(due, chat.calendar.now())}
+    return names, extended, {user.username for user in users if user.has_begun}
+
+
+def _left_out(names: Mapping[str, str], waiting: set[str], begun: set[str]) -> list[str]:
+    def listed(students: set[str]) -> str:
+        return phrases.excerpt(", ".join(sorted(names[student] for student in students)), 1_000)
+
+    sent = _(
+        "Left out, because they sent something before the close: {students}. See “Sent earlier” in /pending.",
+        students=listed(waiting),
+    )
+    unfinished = _("Left out, because they have begun the quiz: {students}.", students=listed(begun))
+    return [line for line, students in ((sent, waiting), (unfinished, begun)) if students]
 
 
 def _still_with_time(students: Sequence[str]) -> list[str]:

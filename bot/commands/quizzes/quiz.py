@@ -246,8 +246,7 @@ async def _keep_text(
     """Stores a plain message as a draft. It may be only a part of the answer, or mean something else."""
     place, attempt, *shown = asked
     version = shown[0] if shown else assignment.version
-    if any(question.short_text for question in quiz.questions[place : place + 1]):
-        words = without_backticks(words.strip())
+    words = text_answers.as_stored(quiz, place, words)
     try:
         receipt = await chat.lms.answer_quiz(
             f"{chat.request_id}-draft",

@@ -8,6 +8,7 @@ from dataclasses import replace
 
 from bot.client import Assignment, Quiz, QuizQuestion
 from bot.commands.quiz_content.display import EXCERPT_CHARACTERS_MAX
+from bot.commands.quiz_content.typed_answers import without_backticks
 from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import KEEPS_ESSAY, KEEPS_TEXT
@@ -51,6 +52,12 @@ def possible_answers(quiz: Quiz, place: int) -> list[str]:
     """The messages of an essay are one answer. Each short text is one of its own."""
     texts = messages(quiz, place)
     return [QUIZ_DRAFT_SEPARATOR.join(texts)] if texts and quiz.questions[place].essay else texts
+
+
+def as_stored(quiz: Quiz, place: int, text: str) -> str:
+    """The text of the draft that the message becomes."""
+    is_short = any(question.short_text for question in quiz.questions[place : place + 1])
+    return without_backticks(text.strip()) if is_short else text
 
 
 def excerpt(text: str) -> str:

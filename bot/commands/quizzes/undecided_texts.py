@@ -16,6 +16,7 @@ from bot.commands.quizzes.text_answers import (
     PRIVATE_COMMANDS,
     UNDECIDED,
     answer_call,
+    as_stored,
     excerpt,
     meanings,
     other_meanings,
@@ -151,5 +152,5 @@ async def _note(chat: Chat, quiz: Quiz, asked: Sequence[int], text: str, *, remo
             version=shown[0] if shown else None,
             draft=True,
             remove_draft=remove,
-            undecided_sha256=sha256(text.encode()).hexdigest(),
+            undecided_sha256=sha256(as_stored(quiz, place, text).encode()).hexdigest(),
         )

@@ -33,9 +33,10 @@ from protos.shared.person_names import person_fit
 from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
 from storage.state.models.people import FormerUsername, User
+from storage.state.models.quizzes import QuizAnswer
 from storage.state.models.submissions import Submission
 from storage.state.models.teams import Team, TeamMember
-from storage.state.sets import records
+from storage.state.sets import records, values
 
 _ROLE_WORDS = {role_name(role) + plural: role for role in EVERYONE for plural in ("", "s")}
 
@@ -125,13 +126,18 @@ def _items(rows: Sequence[User], past_term: int, search: Search) -> list[lms.Ite
             # As they were in that term.
             item.user.disabled = item.user.left = False
     if search.filter.without_work:
-        _add_due_dates(items, existing_assignment(search.filter.without_work))
+        _describe_missing_work(items, existing_assignment(search.filter.without_work))
     return items
 
 
-def _add_due_dates(items: Sequence[lms.Item], assignment: Assignment) -> None:
+def _describe_missing_work(items: Sequence[lms.Item], assignment: Assignment) -> None:
     extensions = Extensions([assignment.number])
+    unfinished = QuizAnswer.select(QuizAnswer.student).where(
+        QuizAnswer.assignment == assignment.number, QuizAnswer.submission.is_null()
+    )
+    begun = set(values(unfinished))
     for item in items:
+        item.user.has_begun = item.id in begun
         item.user.due.CopyFrom(timestamp(extensions.dates(assignment, item.id).due_ms))
 
 

@@ -154,6 +154,17 @@ async def test_a_password_never_enters_the_history(room: Room, lines: list[str])
     assert room.stored_markers() == set()
 
 
+async def test_a_long_message_with_a_password_can_be_copied_but_is_not_stored(room: Room) -> None:
+    line = f"I have used {PASSWORD} for many years now, and from today on it should be Zqxother"
+    room.classroom.seat("zed", "Zed", "student", PASSWORD)
+    page = await room.open()
+    for each in ("/login zed", PASSWORD, line):
+        await page.say(each)
+    assert any(" a password" in text for text in page.texts[-2:])
+    assert any("Zqxother" in text for text in page.texts)
+    assert room.stored_markers() == set()
+
+
 async def test_a_password_for_a_question_that_has_ended_is_ignored(room: Room) -> None:
     page = await room.open("ada")
     await page.say("/password")

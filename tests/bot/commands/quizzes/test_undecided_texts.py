@@ -162,3 +162,35 @@ async def test_the_words_around_a_password_are_given_back(course, before):
     assert text in await said(course, "ada: " + text.replace("•••", "correct horse"))
     assert len(course.place.deleted) == deleted + 1
     assert "correct horse" not in repr((course.place.said, course.store.load("ada"), course.rows()))
+
+
+async def test_the_question_about_a_held_line_does_not_quote_its_password(course):
+    await course.play(f"ada: {NEW_SESSION} | /personal")
+    now = course.clock().timestamp()
+    view = View(
+        Moment(10**6, now + 60), Moment(course.store.load("ada").prompts[-1].message, now), frozenset()
+    )
+    await course.play("clock: 1\nada: /cancel | /quiz Quorum")
+    question, *_ = await course._send("ada", text="It is correct horse", view=view)
+    assert "I have not used “It is •••”" in question.text.plain
+    await course.press("ada", question.buttons[-1][0])
+    assert await drafts(course) == [(0, "It is •••")]
+    assert "correct horse" not in repr((course.place.said, course.store.load("ada"), course.rows()))
+
+
+@pytest.mark.parametrize("sent", [FIRST, f"{FIRST} | [Save my answer]", MORE_TIME])
+async def test_a_student_who_has_begun_is_offered_no_zero_before_the_nodes_close_the_quiz(course, sent):
+    card = await said(course, f"ada: {sent}\nclock: 5\ngrace: /missing A8")
+    assert ("have begun the quiz: Ada." in card, card.count("Ada")) == (True, 1)
+    await course.play("grace: [Give 0 points]")
+    without_grade = await lms(course, "grace").students_without_work("A8")
+    assert [each.username for each in without_grade.items] == ["ada"]
+
+
+async def test_a_short_answer_between_backticks_keeps_its_time_too(course, monkeypatch):
+    monkeypatch.setitem(FILES, "short.txt", b"Who elects?\n= most servers\n")
+    await course.play('grace: short.txt /newquiz Short "2026-11-05 12:30" | [Confirm]')
+    await course.play("grace: /changeassignment A9 cutoff 2026-11-08 | [Confirm]")
+    await course.play(f"clock: 5\nada.2: `most servers`\nclock: 40\nada.2: [{USE}]")
+    (draft,) = (await lms(course, "ada").quiz("A9")).drafts
+    assert (draft.text, draft.late) == ("most servers", False)
