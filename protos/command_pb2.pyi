@@ -1679,6 +1679,7 @@ class Refusal(_message.Message):
     VIOLATIONS_FIELD_NUMBER: _builtins.int
     RETRY_AFTER_MS_FIELD_NUMBER: _builtins.int
     PRESSED_MS_FIELD_NUMBER: _builtins.int
+    PRESSED_FOR_FIELD_NUMBER: _builtins.int
     code: _builtins.int
     """google.rpc.Code."""
     reason: _builtins.str
@@ -1688,6 +1689,8 @@ class Refusal(_message.Message):
     """For RESOURCE_EXHAUSTED: when to try again."""
     pressed_ms: _builtins.int
     """Stored for EFFECTS_CHANGED of a submission: the time from which the work would have counted, in Unix milliseconds."""
+    pressed_for: _builtins.int
+    """With `pressed_ms`: the number of the assignment."""
     @_builtins.property
     def violations(self) -> _containers.RepeatedCompositeFieldContainer[Global___FieldViolation]: ...
     def __init__(
@@ -1699,10 +1702,11 @@ class Refusal(_message.Message):
         violations: _abc.Iterable[Global___FieldViolation] | None = ...,
         retry_after_ms: _builtins.int = ...,
         pressed_ms: _builtins.int = ...,
+        pressed_for: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["code", b"code", "message", b"message", "pressed_ms", b"pressed_ms", "reason", b"reason", "retry_after_ms", b"retry_after_ms", "violations", b"violations"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["code", b"code", "message", b"message", "pressed_for", b"pressed_for", "pressed_ms", b"pressed_ms", "reason", b"reason", "retry_after_ms", b"retry_after_ms", "violations", b"violations"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

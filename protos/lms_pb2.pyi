@@ -7310,7 +7310,8 @@ class PostRequest(_message.Message):
     """
     refused_request_id: _builtins.str
     """For a submission and its preview: the request that was refused with EFFECTS_CHANGED, within the last day. If that had the same
-    work, its time replaces `made_at`. If it was the student's last such request, nothing that was published since makes it late.
+    work, its time replaces `made_at`. If it was the student's last such request for the assignment, nothing that was published
+    since makes it late.
     """
     @_builtins.property
     def material(self) -> Global___NewMaterial: ...

@@ -41,7 +41,7 @@ class ApplyContext:
     pressed_ms: int = 0
     """The time of the same request that was refused because its effects had changed; 0 if there is none."""
     is_last_press: bool = False
-    """Whether no other work of the author was refused in this way since."""
+    """Whether no other work of the author for that assignment was refused in this way since."""
     detail: str = ""
     """Details for the audit record."""
     object: str = ""

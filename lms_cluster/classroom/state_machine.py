@@ -91,11 +91,11 @@ def _refused_press(command: Command, declared: CommandType, context: ApplyContex
         command.preview_effects or refused.fingerprint == _fingerprint(declared, data)
     ):
         return 0, False
-    pressed_ms = Outcome.FromString(refused.outcome).refused.pressed_ms
-    if context.now_ms - pressed_ms > SECOND_LOOK_MAX_MS:
+    refusal = Outcome.FromString(refused.outcome).refused
+    if context.now_ms - refusal.pressed_ms > SECOND_LOOK_MAX_MS:
         return 0, False
     later = later_outcomes(_username(context), refused)
-    return pressed_ms, not any(each.refused.pressed_ms for each in later)
+    return refusal.pressed_ms, all(each.refused.pressed_for != refusal.pressed_for for each in later)
 
 
 def _only_effects(command: Command, declared: CommandType, context: ApplyContext) -> Outcome:
@@ -135,7 +135,8 @@ def _run_once(command: Command, declared: CommandType, context: ApplyContext) ->
             is_short = context.version >= SHORT_REFUSALS_VERSION
             refusal = error.stored_short() if is_short else error.stored()
             if error.reason == "EFFECTS_CHANGED" and command.HasField("submit"):
-                refusal.pressed_ms = plan_attempt(command.submit, context).time.counted_ms
+                planned = plan_attempt(command.submit, context)
+                refusal.pressed_ms, refusal.pressed_for = planned.time.counted_ms, planned.assignment.number
             store(Outcome(refused=refusal))
             raise
         store(outcome)

@@ -83,6 +83,8 @@ def test_after_a_solution_only_the_last_refused_work_is_in_time(course, chosen, 
     new = lms.NewSubmission(assignment_id=course.assignment(due_ms=course.now_ms + MINUTE_MS))
     for new.text in ("version-one", "version-two"):
         course.refused("ann", new.text, submit=new, effects_digest=1)
+    other = lms.NewSubmission(assignment_id=course.assignment(), text="Other work.")
+    assert course.refused("ann", submit=other, effects_digest=1).reason == "EFFECTS_CHANGED"
     course.now_ms += 30 * MINUTE_MS
     course.accepted("grace", announce=lms.NewAnnouncement(text="The solution is one."))
     new.text = chosen
