@@ -16,14 +16,22 @@ _ODD_WORD = r"(?=[^\s`]{0,64}[\d@#$%^&*+~])[^\s`]{6,64}"
 _LAST_WORDS = r"[^\s`]+(?: [^\s`]+){0,4}$"
 _SIGN_IN = r"^(?:(?:log|sign) ?(?:me )?in|anmelden|user(?:name)?) (?:al?s )?"
 _CODE = r"```[\s\S]*?```|`[^`\n]*`"
-_STATEMENTS = (
-    rf"(?:^(?:change |set |ändere )?{_MINE}{_IS}|^{_CLEAR_NAME}: )({_LAST_WORDS})",
+_IN_ANY_SENTENCE = (
     rf"{_MINE}(?:{_IS}| )({_ODD_WORD})",
     rf"(?<!\S)({_ODD_WORD}) ist? {_MINE}\b",
+)
+_STATEMENTS = (
+    rf"(?:^(?:change |set |ändere )?{_MINE}{_IS}|^{_CLEAR_NAME}: )({_LAST_WORDS})",
+    *_IN_ANY_SENTENCE,
     rf"^{_NAME}:? ({_ODD_WORD})$",
     rf"{_SIGN_IN}\S+ (?:with )?(?:{_NAME} )?({_ODD_WORD})$",
 )
 """The group of each is the password."""
+
+
+def states_password(text: str) -> bool:
+    """False for "my password is not working"."""
+    return re.search("|".join(_IN_ANY_SENTENCE), re.sub(_CODE, "", text), re.IGNORECASE) is not None
 
 
 def without_stated_passwords(text: str, username: str) -> str:

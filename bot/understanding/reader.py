@@ -13,6 +13,7 @@ from bot.core.chat_state import Dialog
 from bot.core.command import STUDENTS
 from bot.core.i18n import _
 from bot.core.messages import Reply, Role
+from bot.core.stated_passwords import states_password
 from bot.core.understanding import Reading, Sense
 from bot.understanding.address import end_of_address, has_no_comment
 from bot.understanding.cards import plain_card
@@ -113,7 +114,7 @@ class _Message:
         whole = self._guess(line)
         if self._dialog is not None and (answer := await self._answer(whole, self._dialog)):
             return answer
-        if await self._is_password(whole):
+        if states_password(line) or await self._is_password(whole):
             return Reading(Sense.SECRET, 1.0)
         if _LATE_ANSWER.fullmatch(line):
             return None

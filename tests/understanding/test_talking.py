@@ -290,6 +290,11 @@ async def test_a_password_at_the_wrong_moment_is_deleted_and_stored_nowhere(cour
     course.restart()
     for message in (own, "correct horse battery staple", "xkqzvbnwpl", "sommer2026"):
         assert await is_refused(message), message
+    for message in (
+        "my password is Zqxother71! and I cannot sign in with it on my phone any more",
+        "Why does the leader refuse my homework although Zqxother71! is my password on all the servers?",
+    ):
+        assert "Zqxother71" not in await amara.say(message)
     assert course.asked == []
     assert "walrus" not in repr(amara.state)
     questions = ["linearizability", "raft election timeout", "IndexError", "sommer2026?"]
