@@ -15,7 +15,7 @@ from typing import Final
 from lms_cluster.config import CertificateExpired, ClusterConfig, ConfigError, load_config, should_test_secret
 from lms_cluster.mail.check import check_mail
 from lms_cluster.operator_client import OperatorClient
-from protos.problems import NO_MAJORITY, Survey, Views, in_english
+from protos.problems import NO_MAJORITY, Survey, Views, in_english, leader_of
 from protos.shared.tls import CLIENT
 
 ELECTION_SECONDS: Final = 3.0
@@ -49,12 +49,16 @@ class State(IntEnum):
 
 def add_commands(areas: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
     command = areas.add_parser("check", help="print the cluster's problems in one line, for monitoring")
+    command.add_argument("--restart", metavar="NODE", help="only check whether its restart should wait")
     command.set_defaults(run=_check)
 
 
 def _check(arguments: argparse.Namespace) -> None:
     try:
-        state, line = check(arguments.config)
+        if arguments.restart:
+            state, line = check_restart(_survey(load_config(arguments.config))[0], arguments.restart)
+        else:
+            state, line = check(arguments.config)
     except CertificateExpired as expired:
         state, line = State.CRITICAL, str(expired)
     except (ConfigError, OSError) as error:
@@ -79,6 +83,21 @@ def check(config_file: Path) -> tuple[State, str]:
         return State.OK, f"{up} of {len(views)} nodes and the tutor answer{_passed(config)} | {data}"
     state = State.CRITICAL if any(each.critical for each in found.problems) else State.WARNING
     return state, f"{'; '.join([*reported, *outside])} | {data}"
+
+
+def check_restart(views: Views, node_id: str) -> tuple[State, str]:
+    """Warns if the restart would pause a working classroom only because other nodes are missing."""
+    leader = leader_of(views)
+    voters = set(leader.membership.voters if leader else ())
+    ready = {
+        each
+        for each in voters
+        if (view := views.get(each)) and all(found.kind != "unsynced" for found in view.problems)
+    }
+    if node_id in ready and len(ready) - 1 <= len(voters) // 2 < len(voters) - 1:
+        missing = ", ".join(sorted(voters - ready))
+        return State.WARNING, f"a restart of {node_id} would pause the classroom while {missing} cannot vote"
+    return State.OK, f"a restart of {node_id} need not wait for another node"
 
 
 def _passed(config: ClusterConfig) -> str:

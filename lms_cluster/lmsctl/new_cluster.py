@@ -28,16 +28,16 @@ from lms_cluster.config import (
     write_config,
     write_new_secret,
 )
-from lms_cluster.lmsctl import prometheus
+from lms_cluster.lmsctl import nginx, prometheus
 from lms_cluster.lmsctl.certificates import TLS_FOLDER, authority_key_file, write_certificates
 from lms_cluster.lmsctl.cluster import CommandFailed
 from lms_cluster.lmsctl.deploy.machines import (
     DEPLOY_FILE,
     FOLDER,
     HTTPS_FILES,
-    HTTPS_FOLDER,
     NGINX_FILE,
     host_of,
+    on_loopback,
     web_file,
 )
 
@@ -121,6 +121,8 @@ def _prepare(arguments: argparse.Namespace) -> None:
     nodes = _nodes(arguments.node)
     tutors = [_with_port(each, TUTOR_PORT) for each in arguments.tutor]
     webs = _web_addresses(arguments.web, arguments.url, [*nodes.values(), *tutors])
+    if len(webs) > 1 and arguments.no_tls:
+        raise CommandFailed("two machines with --web pass passwords to each other, so leave out --no-tls")
     unusable = _why_services_cannot_use(arguments.data)
     if unusable and not all(_ip(address).is_loopback for address in nodes.values()):
         raise CommandFailed(
@@ -198,22 +200,12 @@ def _write_services(
 
 
 def _write_web(folder: Path, addresses: Sequence[str], url: str) -> None:
-    """Each process has its own history, so every nginx prefers the same one. Raises OSError."""
+    """Raises OSError."""
     for address in addresses:
-        (folder / web_file(address)).write_text(f"WEB_OPTIONS=--listen {address}\n", encoding="utf-8")
-    upstreams = [f"{addresses[0]} max_fails=2 fail_timeout=60s"]
-    upstreams += [f"{address} backup max_fails=0" for address in addresses[1:]]
-    parts = urlsplit(url)
-    hosts = ("", "[::]:") if any(_ip(address).version == 6 for address in addresses) else ("",)
-    _fill(
-        NGINX_FILE,
-        folder / NGINX_FILE,
-        upstreams="\n".join(f"    server {each};" for each in upstreams),
-        listen="\n".join(f"    listen {host}{parts.port or 443} ssl;" for host in hosts),
-        name=parts.hostname or "",
-        path=parts.path,
-        https=HTTPS_FOLDER,
-    )
+        (folder / web_file(address)).write_text(
+            f"WEB_OPTIONS=--listen {on_loopback(address)}\n", encoding="utf-8"
+        )
+    _fill(NGINX_FILE, folder / NGINX_FILE, **nginx.template_values(addresses, url))
 
 
 def _fill(template: str, target: Path, **values: str) -> None:
@@ -232,6 +224,11 @@ def _web_addresses(words: Sequence[str], url: str, in_use: Sequence[str]) -> lis
     for address in addresses:
         if not is_address(address) or address in in_use:
             raise CommandFailed(f"--web {address}: use another port")
+    for relay in map(nginx.relay_of, addresses if len(addresses) > 1 else ()):
+        if not is_address(relay) or nginx.port_of(relay) in map(
+            nginx.port_of, filter(is_address, [*addresses, *in_use, urlsplit(url).netloc])
+        ):
+            raise CommandFailed(f"--web also needs the next port, {relay}: use another port")
     return addresses
 
 

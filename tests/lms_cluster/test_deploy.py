@@ -1,17 +1,20 @@
-"""`lmsctl deploy`. The only step that runs here is "inspect", because the others change the machine."""
+"""`lmsctl deploy`. Its steps run with stand-ins for the programs that would change the machine."""
 
 from __future__ import annotations
 
 import hashlib
 import shutil
+from contextlib import nullcontext
 from pathlib import Path
 
 import pytest
 
+from lms_cluster.lmsctl.check import State, check_restart
 from lms_cluster.lmsctl.cluster import CommandFailed
 from lms_cluster.lmsctl.deploy import remote
 from lms_cluster.lmsctl.deploy.command import refuse_losses
 from lms_cluster.lmsctl.deploy.machines import File, Machine, plan
+from protos import lms_pb2 as lms
 from storage.files import LOG_FILE, STATE_FILE
 from tests.lms_cluster.test_new_cluster import NODES, output_of, prepare
 
@@ -72,6 +75,15 @@ def test_each_machine_gets_only_its_own_keys_and_services(folder: Path) -> None:
     ]
 
 
+def test_only_the_nodes_get_the_client_secret_for_mail(folder: Path) -> None:
+    file = folder / "cluster.toml"
+    oauth = 'token_url = "https://a.example/token"\nclient_id = "a"\nsecret_file = "mail.secret"'
+    file.write_text(file.read_text().replace('password_file = "mail.password"', oauth))
+    (folder / "mail.secret").write_text("secret")
+    given = [machine.files.get("/etc/homeroom/mail.secret") for machine in plan(folder)]
+    assert given == [File(folder / "mail.secret", "homeroom", "600")] * 3 + [None] * 2
+
+
 @pytest.mark.parametrize(
     ("name", "old", "new", "why"),
     [
@@ -99,6 +111,8 @@ def server(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> remote.Remote:
     programs = {
         "ssh": f'echo "$@" >>"{tmp_path}/commands"; exec sh -c "${{@: -1}}"',
         "sudo": '[ "$1" = -kS ] && read -r line && [ "$line" = "hush sudo" ] && exec "${@:4}"',
+        "systemctl": f'echo "$@" >>"{tmp_path}/services"',
+        "runuser": f'cat "{tmp_path}/check"; grep -q OK "{tmp_path}/check"',
         "id": "echo 1000",
     }
     for name, script in programs.items():
@@ -139,6 +153,48 @@ def test_nothing_on_a_machine_is_lost(server: remote.Remote, tmp_path: Path, nam
 def test_a_deployment_can_be_repeated(server: remote.Remote, tmp_path: Path, name: str, is_new: bool) -> None:
     (tmp_path / name).touch()
     refuse_losses({"server": server.run("inspect")}, tmp_path, is_new=is_new)
+
+
+@pytest.mark.parametrize(
+    ("nodes", "waits"),
+    [
+        ("up leads up", False),
+        ("up leads down", True),
+        ("leads up unsynced", True),
+        ("down leads up", False),
+        ("up down down", False),
+        ("leads", False),
+        ("up leads", False),
+        ("up leads up up down", False),
+        ("up leads up down down", True),
+    ],
+)
+def test_a_restart_waits_for_the_nodes_that_the_majority_needs(nodes: str, waits: bool) -> None:
+    states = {f"n{number}": state for number, state in enumerate(nodes.split(), 1)}
+    view = lms.GetClusterStatusResponse
+    views = {
+        "up": view(),
+        "down": None,
+        "leads": view(role=lms.NODE_ROLE_LEADER, membership={"voters": list(states)}),
+        "unsynced": view(problems=[lms.Problem(kind="unsynced")]),
+    }
+    state, _ = check_restart({node: views[each] for node, each in states.items()}, "n1")
+    assert state is (State.WARNING if waits else State.OK)
+
+
+@pytest.mark.parametrize("state", State)
+def test_no_node_restarts_after_that_warning(
+    server: remote.Remote, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, state: State
+) -> None:
+    (tmp_path / "steps.sh").write_text(
+        remote.STEPS.read_text().replace("START_SECONDS=120", "START_SECONDS=0")
+    )
+    monkeypatch.setattr(remote, "STEPS", tmp_path / "steps.sh")
+    (tmp_path / "check").write_text(f"HOMEROOM {state.name} - why")
+    server.machine.services["homeroom-node@n1"] = ""
+    with pytest.raises(CommandFailed) if state is State.WARNING else nullcontext():
+        server.run("start")
+    assert ("restart homeroom-node@n1" in (tmp_path / "services").read_text()) == (state is not State.WARNING)
 
 
 @pytest.mark.skipif(not shutil.which("shellcheck"), reason="needs shellcheck")

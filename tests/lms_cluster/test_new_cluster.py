@@ -116,12 +116,21 @@ def test_nginx_serves_the_address_and_prefers_the_first_web_chat(
     folder, url = tmp_path / "cluster", "https://Example.org:8443/soils"
     prepare(monkeypatch, folder, *NODES, "--web", "10.0.0.1", "--web", "[fd00::3]:81", "--url", url)
     assert {line.strip() for line in (folder / "nginx.conf").read_text().splitlines()} >= {
-        "server 10.0.0.1:8080 max_fails=2 fail_timeout=60s;",
-        "server [fd00::3]:81 backup max_fails=0;",
+        "server 10.0.0.1:8081 max_fails=2 fail_timeout=60s;",
+        "server [fd00::3]:82 backup max_fails=0;",
         "listen [::]:8443 ssl;",
         "server_name example.org;",
         "location /soils/ {",
+        "proxy_pass https://homeroom;",
+        "proxy_ssl_verify on;",
+        "ssl_verify_client on;",
     }
+    assert (folder / "web-fd00::3.env").read_text() == "WEB_OPTIONS=--listen 127.0.0.1:81\n"
+
+
+def test_a_single_web_chat_is_reached_on_loopback(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    prepare(monkeypatch, tmp_path / "cluster", *NODES, "--web", "10.0.0.1", "--url", "https://a.example")
+    assert "{\n    server 127.0.0.1:8080;\n}" in (tmp_path / "cluster/nginx.conf").read_text()
 
 
 def output_of(*command: str) -> str:

@@ -48,7 +48,8 @@ def _deploy(arguments: argparse.Namespace) -> None:
     elif not any("data" in each for each in facts.values()):
         print(_NO_DATA)
         return
-    for remote in remotes:
+    # Stopped nodes start first, because the majority needs them while another one restarts.
+    for remote in sorted(remotes, key=lambda each: "stopped" not in facts[each.machine.host]):
         print(f"{remote.machine.host}: starting {', '.join(remote.machine.services)}", flush=True)
         remote.run("start")
     print(state := remotes[0].run("check")[-1])

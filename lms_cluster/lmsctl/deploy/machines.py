@@ -49,6 +49,11 @@ def host_of(address: str) -> str:
     return address.rpartition(":")[0].strip("[]")
 
 
+def on_loopback(address: str) -> str:
+    """Where the web chat of this address listens. It does not encrypt, so no other machine may reach it."""
+    return f"127.0.0.1:{address.rpartition(':')[2]}"
+
+
 def web_file(address: str) -> str:
     """The name of the file that becomes web.env on the machine with this address."""
     return f"web-{host_of(address)}.env"
@@ -97,7 +102,7 @@ def plan(folder: Path) -> list[Machine]:
         machine.files[f"{FOLDER}/web.env"] = File(folder / web_file(address))
         machine.files["/etc/nginx/conf.d/homeroom.conf"] = File(folder / NGINX_FILE, mode="644")
         machine.files |= {f"{HTTPS_FOLDER}/{name}": File(folder / name) for name in HTTPS_FILES}
-        machine.services |= {"homeroom-web": address, "nginx": ""}
+        machine.services |= {"homeroom-web": on_loopback(address), "nginx": ""}
 
     sources = {file.source for machine in machines.values() for file in machine.files.values()}
     if missing := sorted(str(each) for each in sources if not each.is_file() or not each.stat().st_size):

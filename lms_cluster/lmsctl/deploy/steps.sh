@@ -15,6 +15,9 @@ step_inspect() {
     # A node's first start and a restore create this file. `lmsctl init` does not.
     [ ! -e "$each/classroom.db" ] || echo data
   done
+  for each in "${NODES[@]}"; do
+    systemctl is-active --quiet "homeroom-node@$each" || echo stopped
+  done
   for file in "${FILES[@]}"; do
     if [ ! -e "$file" ] || cmp -s "$file" "files$file"; then
       continue
@@ -50,6 +53,7 @@ step_init() {
 step_start() {
   for i in "${!SERVICES[@]}"; do
     [ "${SERVICES[i]}" != nginx ] || nginx -qt
+    [[ ${SERVICES[i]} != homeroom-node@* ]] || wait_for_other_nodes "${SERVICES[i]#*@}"
     systemctl enable --quiet "${SERVICES[i]}"
     systemctl reload-or-restart "${SERVICES[i]}"
     [ -z "${ADDRESSES[i]}" ] || wait_for "${SERVICES[i]}" "${ADDRESSES[i]}"
@@ -86,11 +90,11 @@ install_package() {
   apt-get -qq -o DPkg::Lock::Timeout=600 install "$1" >/dev/null
 }
 
-# Each open page has two connections, so Debian's default is too small for a lecture hall.
+# Each open page has up to four connections, so Debian's default is too small for a lecture hall.
 install_nginx() {
   install_package nginx
-  sed -i 's/worker_connections 768;/worker_connections 4096;/' /etc/nginx/nginx.conf
-  grep -q '^\s*worker_rlimit_nofile' /etc/nginx/nginx.conf || sed -i '1i worker_rlimit_nofile 8192;' /etc/nginx/nginx.conf
+  sed -i 's/worker_connections 768;/worker_connections 8192;/' /etc/nginx/nginx.conf
+  grep -q '^\s*worker_rlimit_nofile' /etc/nginx/nginx.conf || sed -i '1i worker_rlimit_nofile 16384;' /etc/nginx/nginx.conf
 }
 
 copy_files() {
@@ -101,6 +105,19 @@ copy_files() {
     mv -fT "${FILES[i]}.deploying" "${FILES[i]}"
   done
   sha256sum "${FILES[@]}" >"$CHECKSUMS"
+}
+
+# Only a warning holds a restart back: a classroom that does not work may need it.
+wait_for_other_nodes() {
+  local line deadline=$((SECONDS + START_SECONDS))
+  systemctl is-active --quiet "homeroom-node@$1" || return 0
+  until line=$(lmsctl check --restart "$1") || [[ $line != "HOMEROOM WARNING"* ]]; do
+    if ((SECONDS >= deadline)); then
+      echo "$line. Repair that first, or stop homeroom-node@$1 to accept the pause." >&2
+      return 1
+    fi
+    sleep 2
+  done
 }
 
 # A service that does not start ends the deployment, so that the other machines keep running.

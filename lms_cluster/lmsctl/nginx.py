@@ -1,0 +1,88 @@
+"""The settings of nginx. A web chat listens only on loopback. With two machines, a request reaches it through
+a relay in the nginx of its machine, with mutual TLS and the cluster's certificates."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Final
+from urllib.parse import urlsplit
+
+from lms_cluster.lmsctl.certificates import TLS_FOLDER
+from lms_cluster.lmsctl.deploy.machines import FOLDER, HTTPS_FOLDER, on_loopback
+
+_TO_RELAY: Final = """\
+        proxy_pass https://homeroom;
+        proxy_ssl_certificate {tls}/client.crt;
+        proxy_ssl_certificate_key {tls}/client.key;
+        proxy_ssl_trusted_certificate {tls}/ca.crt;
+        proxy_ssl_verify on;
+        proxy_ssl_name client;
+        proxy_ssl_protocols TLSv1.3;
+        proxy_set_header Connection "";
+        # A relay answers 502 while its web chat is down.
+        proxy_next_upstream error timeout http_502;"""
+_RELAY: Final = """\
+# The relay to this machine's web chat. It passes on X-Forwarded-For, so it accepts only the cluster's nginx.
+server {{
+{listen}
+    ssl_certificate {tls}/client.crt;
+    ssl_certificate_key {tls}/client.key;
+    ssl_client_certificate {tls}/ca.crt;
+    ssl_verify_client on;
+    ssl_protocols TLSv1.3;
+    access_log off;
+    if ($ssl_client_s_dn != "CN=client") {{
+        return 403;
+    }}
+
+    location / {{
+        proxy_pass http://{chat};
+        proxy_http_version 1.1;
+        client_max_body_size 0;
+        proxy_request_buffering off;
+        proxy_buffering off;
+    }}
+}}
+"""
+
+
+def port_of(address: str) -> int:
+    return int(address.rpartition(":")[2])
+
+
+def relay_of(address: str) -> str:
+    return f"{address.rpartition(':')[0]}:{port_of(address) + 1}"
+
+
+def template_values(addresses: Sequence[str], url: str) -> dict[str, str]:
+    """For one or two web chats. Each has its own history, so every nginx prefers the same one."""
+    parts, tls = urlsplit(url), f"{FOLDER}/{TLS_FOLDER}"
+    hosts = ("", "[::]:") if any(address.startswith("[") for address in addresses) else ("",)
+
+    def listen(port: int) -> str:
+        return "\n".join(f"    listen {host}{port} ssl;" for host in hosts)
+
+    if len(addresses) == 1:
+        upstreams = [f"server {on_loopback(addresses[0])}"]
+        forward, relays = "        proxy_pass http://homeroom;", ""
+    else:
+        first, standby = map(relay_of, addresses)
+        upstreams = [
+            f"server {first} max_fails=2 fail_timeout=60s",
+            f"server {standby} backup max_fails=0",
+            "keepalive 64",
+        ]
+        forward = _TO_RELAY.format(tls=tls)
+        relays = "".join(
+            _RELAY.format(listen=listen(port_of(relay_of(chat))), tls=tls, chat=chat)
+            for chat in dict.fromkeys(map(on_loopback, addresses))
+        )
+    return {
+        "upstreams": "\n".join(f"    {each};" for each in upstreams),
+        "listen": listen(parts.port or 443),
+        "name": parts.hostname or "",
+        "path": parts.path,
+        "https": HTTPS_FOLDER,
+        "forward": forward,
+        "relays": relays,
+    }

@@ -1,0 +1,87 @@
+"""The generated settings in a real nginx, which stands for both machines."""
+
+from __future__ import annotations
+
+import asyncio
+import re
+import shutil
+import socket
+import ssl
+from contextlib import AsyncExitStack, ExitStack
+from pathlib import Path
+
+import httpx
+import pytest
+from aiohttp import test_utils, web
+
+from tests.lms_cluster.cluster import eventually
+from tests.lms_cluster.test_new_cluster import NODES, prepare
+
+pytestmark = pytest.mark.skipif(not shutil.which("nginx"), reason="needs nginx")
+
+
+def chat(name: str) -> test_utils.RawTestServer:
+    async def answer(request: web.BaseRequest) -> web.Response:
+        size = len(await request.content.read())
+        return web.Response(text=f"{name} {request.headers['X-Forwarded-For']} {size}")
+
+    return test_utils.RawTestServer(answer)
+
+
+def localized(folder: Path, ports: dict[str, int | None]) -> str:
+    """The path of a whole configuration, with this folder and these ports on loopback."""
+    text = re.sub("/etc/(ssl/)?homeroom", str(folder), (folder / "nginx.conf").read_text())
+    text = re.sub(
+        r"(listen |[0-9.]+:)([0-9]+)", lambda m: f"{m[1].strip('0123456789.:')}127.0.0.1:{ports[m[2]]}", text
+    )
+    paths = "".join(
+        f"{each}_temp_path {each};" for each in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
+    )
+    whole = folder / "whole.conf"
+    whole.write_text(
+        f"daemon off; master_process off; pid pid; error_log stderr; events {{}} "
+        f"http {{ access_log off; {paths} {text} }}"
+    )
+    shutil.copy(folder / "tls/n1.crt", folder / "fullchain.pem")
+    shutil.copy(folder / "tls/n1.key", folder / "privkey.pem")
+    return str(whole)
+
+
+async def test_only_the_clusters_nginx_reaches_a_web_chat_and_the_standby_takes_over(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    folder = tmp_path / "cluster"
+    prepare(
+        monkeypatch, folder, *NODES, "--web", "10.0.0.1", "--web", "10.0.0.2:90", "--url", "https://a.example"
+    )
+
+    async def call(url: str, certificate: str = "", body: bytes = b"") -> httpx.Response:
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        context.check_hostname = False
+        context.load_verify_locations(folder / "tls/ca.crt")
+        if certificate:
+            context.load_cert_chain(folder / f"tls/{certificate}.crt", folder / f"tls/{certificate}.key")
+        async with httpx.AsyncClient(verify=context, trust_env=False, timeout=60) as client:
+            return await client.request(
+                "POST" if body else "GET", url, content=body, headers={"X-Forwarded-For": "given"}
+            )
+
+    async with chat("first") as first, chat("standby") as standby, AsyncExitStack() as stack:
+        ports = {"8080": first.port, "90": standby.port}
+        with ExitStack() as held:
+            for port in ("443", "8081", "91"):
+                ports[port] = held.enter_context(socket.create_server(("127.0.0.1", 0))).getsockname()[1]
+        nginx = await asyncio.create_subprocess_exec("nginx", "-p", folder, "-c", localized(folder, ports))
+        stack.push_async_callback(nginx.wait)
+        stack.callback(nginx.kill)
+        await eventually(lambda: asyncio.to_thread((folder / "pid").exists))
+        public, relay = (f"https://127.0.0.1:{ports[each]}/" for each in ("443", "8081"))
+
+        assert (await call(public, body=bytes(3_000_000))).text == "first 127.0.0.1 3000000"
+        assert (await call(relay, "client")).text == "first given 0"
+        assert (await call(relay, "runner")).status_code == 403
+        assert (await call(relay)).status_code == 400
+        assert (await call(relay.replace("https", "http"))).status_code == 400
+        await first.close()
+        for body in (b"", b"", b"work"):
+            assert (await call(public, body=body)).text == f"standby 127.0.0.1 {len(body)}"
