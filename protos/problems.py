@@ -31,6 +31,7 @@ SIGN_IN: Final = "sign_in"
 MAIL: Final = "mail"
 """Also the subject of these problems."""
 MAIL_CONTENT: Final = "mail_content"
+MAIL_GIVEN_UP: Final = "mail_given_up"
 MAIL_UNDELIVERED: Final = "mail_undelivered"
 
 
@@ -50,6 +51,7 @@ KINDS: Final[Mapping[str, Kind]] = {
     SIGN_IN: Kind(True, 30),
     MAIL: Kind(False, 120),
     MAIL_CONTENT: Kind(False, 600),
+    MAIL_GIVEN_UP: Kind(False, 30),
     MAIL_UNDELIVERED: Kind(False, 600),
     "unsynced": Kind(False, 600),
     "clock_wrong": Kind(False, 30),

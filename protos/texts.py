@@ -100,6 +100,10 @@ TEXTS: Mapping[str, str] = {
         "the server refuses the content of some mails ({reply}), which are repeated for {days} days: ask its"
         " operator to let them through the filter"
     ),
+    "MAIL_GIVEN_UP": (
+        "some invitations were refused for days and are no longer repeated: /status shows for whom, and "
+        "/mailinvite sends new ones"
+    ),
     "MAIL_RECIPIENT": (
         "the server refuses some recipients ({reply}), whose mails are repeated for {days} days: /status "
         "shows their addresses"

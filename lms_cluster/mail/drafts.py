@@ -25,7 +25,7 @@ class Draft:
 def draft_of(number: int, link_code: str, config: MailConfig, now_ms: int) -> Draft | None:
     """None if the mail is not owed, or nothing is left to say in it. Call it within a read."""
     mail: OwedMail | None = OwedMail.get_or_none(OwedMail.number == number)
-    if mail is None:
+    if mail is None or mail.is_given_up:
         return None
     user, has_link = mail.user, mail.kind != MailKind.NOTIFICATIONS
     language = known_language(recipient_of(user.username).settings.language, mail.language)

@@ -1,7 +1,7 @@
 """Sends the owed mails. Only the leader does.
 
 A mail is recorded after the server has accepted it. So none is lost, and only a leader that fails in between
-repeats one.
+repeats one. A mail that the server is slow to answer keeps its connection, and the others get a new one.
 """
 
 from __future__ import annotations
@@ -14,6 +14,7 @@ import time
 from collections.abc import Callable, Coroutine, Sequence
 from concurrent.futures import Future
 from contextlib import suppress
+from dataclasses import dataclass
 from functools import partial
 from typing import Any, Final, TypeVar
 
@@ -21,12 +22,18 @@ import structlog
 
 from lms_cluster.api.auth import digest, new_token
 from lms_cluster.api.limits import Deadline
-from lms_cluster.classroom.mail.outbox import REFUSED_DAYS, due_mails, mailed_since, refusal_codes
+from lms_cluster.classroom.mail.outbox import (
+    REFUSED_DAYS,
+    due_mails,
+    has_given_up,
+    mailed_since,
+    refusal_codes,
+)
 from lms_cluster.classroom.rules_versions import MAIL_CAUSES_VERSION, MAIL_VERSION
 from lms_cluster.config import MailConfig
 from lms_cluster.errors import LmsError, translatable
 from lms_cluster.mail.credentials import Credentials
-from lms_cluster.mail.drafts import draft_of
+from lms_cluster.mail.drafts import Draft, draft_of
 from lms_cluster.mail.problems import ServerProblem, refusal_problems
 from lms_cluster.mail.smtp import Connection, ConnectionSpent, MailRefused
 from lms_cluster.mail.unseen import UnseenEvents
@@ -50,9 +57,19 @@ FINISH_SECONDS: Final = 3.0
 """A node that stops waits this long for the mail that it is sending."""
 MAILS_AT_ONCE: Final = 20
 """Over one connection. A sign-in link waits for no more than these."""
+SLOW_SECONDS = 3.0
+"""How long the other mails wait for the server's reply to one."""
+CONNECTIONS_MAX: Final = 3
+"""The limit of Microsoft 365."""
 
 _T = TypeVar("_T")
 _log = structlog.get_logger(__name__)
+
+
+@dataclass(frozen=True, slots=True)
+class _Attempt:
+    owed: OwedMail
+    refusal: asyncio.Task[MailRefused | None]
 
 
 class Mailer:
@@ -66,6 +83,8 @@ class Mailer:
         self._credentials = Credentials()
         self._unrecorded: RecordMail | None = None
         """Nothing else is sent until this is recorded, also without a quorum or with a full disk."""
+        self._attempts: dict[Connection, _Attempt] = {}
+        """The mails whose reply has not been handled yet."""
         self._begin_to_lead()
 
     def _begin_to_lead(self) -> None:
@@ -83,9 +102,29 @@ class Mailer:
         return [problem(MAIL, MAIL, self._failure), *(each for each in self._refusals if each.kind != MAIL)]
 
     async def run(self) -> None:
+        try:
+            await self._run()
+        finally:
+            await self._end_attempts()
+
+    async def _end_attempts(self) -> None:
+        try:
+            with suppress(TimeoutError, LmsError):
+                async with asyncio.timeout(FINISH_SECONDS):
+                    while replies := [each.refusal for each in self._attempts.values()]:
+                        await asyncio.wait(replies, return_when=asyncio.FIRST_COMPLETED)
+                        await self._record_late_replies()
+        finally:
+            for connection, attempt in self._attempts.items():
+                attempt.refusal.cancel()
+                connection.abort()
+            await asyncio.gather(*(_in_thread(each.close) for each in self._attempts))
+            self._attempts.clear()
+
+    async def _run(self) -> None:
         while True:
             try:
-                await self._record()
+                await _finish(self._record_late_replies())
                 if not self._leads():
                     self._begin_to_lead()
                 elif self._config is None:
@@ -115,7 +154,7 @@ class Mailer:
         if time.monotonic() >= self._look_at:
             await self._queue_unseen(mail)
             self._look_at = time.monotonic() + UNSEEN_SECONDS
-        if time.monotonic() < self._retry_at:
+        if time.monotonic() < self._retry_at or len(self._attempts) >= CONNECTIONS_MAX:
             return False
         due = await self._due(mail)
         if due or time.monotonic() >= self._check_at:
@@ -124,9 +163,17 @@ class Mailer:
 
     async def _due(self, mail: MailConfig) -> list[OwedMail]:
         now_ms = self._reader.now_ms()
-        due, codes = await self._reader.read(lambda: (due_mails(now_ms), refusal_codes()))
-        self._refusals = refusal_problems(mail, codes, REFUSED_DAYS)
-        return due
+        due, codes, gave_up = await self._reader.read(
+            lambda: (due_mails(now_ms), refusal_codes(), has_given_up())
+        )
+        self._refusals = refusal_problems(mail, codes, REFUSED_DAYS, has_given_up=gave_up)
+        # Mails that got no reply before are repeated one at a time, so that they cannot use all connections.
+        waiting = {each.owed.number for each in self._attempts.values()}
+        return [
+            each
+            for each in due
+            if each.number not in waiting and not (waiting and each.refusals and not each.reply_code)
+        ]
 
     async def _queue_unseen(self, mail: MailConfig) -> None:
         queue = await self._reader.read(partial(self._unseen.due, self._reader.now_ms(), mail.after_minutes))
@@ -146,14 +193,16 @@ class Mailer:
             self._failure, self._check_at = failure.text, 0.0
             self._back_off()
         except BaseException:
-            connection.abort()
+            if connection not in self._attempts:
+                connection.abort()
             self._back_off()
             raise
         else:
             self._retry_seconds = 0.0
             self._check_at = time.monotonic() + RETRY_SECONDS_MAX if self._failure else math.inf
         finally:
-            await _in_thread(connection.close)
+            if connection not in self._attempts:
+                await _in_thread(connection.close)
 
     def _back_off(self) -> None:
         self._retry_seconds = min(max(2 * self._retry_seconds, RETRY_SECONDS_MIN), RETRY_SECONDS_MAX)
@@ -162,37 +211,55 @@ class Mailer:
     async def _send_some(self, connection: Connection, mail: MailConfig, due: Sequence[OwedMail]) -> None:
         with suppress(ConnectionSpent):
             for _ in range(MAILS_AT_ONCE):
-                if not (due and connection.is_open and self._leads()):
+                if connection in self._attempts or not (due and connection.is_open and self._leads()):
                     return
                 is_done = await _finish(self._send(connection, mail, due[0]))
                 due = due[1:] if is_done else await self._due(mail)
 
     async def _send(self, connection: Connection, mail: MailConfig, owed: OwedMail) -> bool:
-        """Returns False after a refusal. Raises ServerProblem, ConnectionSpent and LmsError."""
+        """Returns False if the mail is still owed. Raises ServerProblem, ConnectionSpent and LmsError."""
         # An earlier leader may have recorded it.
         await self._reader.barrier(Deadline.after(PROPOSE_SECONDS))
-        code, record = new_token(), RecordMail(number=owed.number)
+        code = new_token()
         draft = await self._reader.read(partial(draft_of, owed.number, code, mail, self._reader.now_ms()))
-        if draft is not None:
-            if draft.has_link:
-                link = IssueMailLink(number=owed.number, code_sha256=digest(code))
-                await self._propose(Command(issue_mail_link=link))
+        if draft is None:
+            self._unrecorded = RecordMail(number=owed.number)
+            await self._record()
+            return True
+        if draft.has_link:
+            link = IssueMailLink(number=owed.number, code_sha256=digest(code))
+            await self._propose(Command(issue_mail_link=link))
+        await _in_thread(connection.begin)
+        refusal = asyncio.create_task(_refusal_of(connection, draft))
+        self._attempts[connection] = _Attempt(owed, refusal)
+        await asyncio.wait([refusal], timeout=SLOW_SECONDS)
+        return refusal.done() and await self._record_reply(self._attempts.pop(connection))
+
+    async def _record_late_replies(self) -> None:
+        await self._record()
+        for connection in [each for each, attempt in self._attempts.items() if attempt.refusal.done()]:
             try:
-                await _in_thread(partial(connection.send, draft.recipient, draft.message))
-            except MailRefused as refusal:
-                _log.warning(
-                    "mail refused",
-                    number=owed.number,
-                    kind=owed.kind,
-                    code=refusal.code,
-                    cause=refusal.cause.value,
-                )
-                record.refusal, record.reply_code = owed.refusals + 1, refusal.code
-                if self._proposer.rules_version() >= MAIL_CAUSES_VERSION:
-                    record.cause = refusal.cause.value
-            else:
-                _log.info("mail sent", number=owed.number, kind=owed.kind)
-                self._failure, self._retry_seconds = None, 0.0
+                await self._record_reply(self._attempts.pop(connection))
+            finally:
+                await _in_thread(connection.close)
+
+    async def _record_reply(self, attempt: _Attempt) -> bool:
+        """Returns False for a refusal."""
+        owed, record = attempt.owed, RecordMail(number=attempt.owed.number)
+        if refusal := attempt.refusal.result():
+            _log.warning(
+                "mail refused",
+                number=owed.number,
+                kind=owed.kind,
+                code=refusal.code,
+                cause=refusal.cause.value,
+            )
+            record.refusal, record.reply_code = owed.refusals + 1, refusal.code
+            if self._proposer.rules_version() >= MAIL_CAUSES_VERSION:
+                record.cause = refusal.cause.value
+        else:
+            _log.info("mail sent", number=owed.number, kind=owed.kind)
+            self._failure, self._retry_seconds = None, 0.0
         self._unrecorded = record
         await self._record()
         return not record.refusal
@@ -204,6 +271,15 @@ class Mailer:
 
     async def _propose(self, command: Command) -> None:
         await self._proposer.propose_new(command, b"", Deadline.after(PROPOSE_SECONDS))
+
+
+async def _refusal_of(connection: Connection, draft: Draft) -> MailRefused | None:
+    """Sends the mail."""
+    try:
+        await _in_thread(partial(connection.send, draft.recipient, draft.message))
+    except MailRefused as refusal:
+        return refusal
+    return None
 
 
 async def _in_thread(call: Callable[[], _T]) -> _T:

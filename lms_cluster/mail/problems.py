@@ -10,7 +10,7 @@ from lms_cluster.errors import translatable
 from lms_cluster.mail.replies import Reply
 from lms_cluster.mail_causes import Cause
 from protos.lms_pb2 import Problem, Text
-from protos.problems import MAIL, MAIL_CONTENT, MAIL_UNDELIVERED, problem
+from protos.problems import MAIL, MAIL_CONTENT, MAIL_GIVEN_UP, MAIL_UNDELIVERED, problem
 
 CODES_SHOWN_MAX: Final = 5
 _PASSWORDS_OFF: Final = "5.7.30"
@@ -33,7 +33,9 @@ def server_problem(config: MailConfig, reply: Reply) -> ServerProblem:
     return _explained(config, reply.cause(config.sender), shown)
 
 
-def refusal_problems(config: MailConfig, codes: Mapping[Cause, Sequence[str]], days: int) -> list[Problem]:
+def refusal_problems(
+    config: MailConfig, codes: Mapping[Cause, Sequence[str]], days: int, *, has_given_up: bool
+) -> list[Problem]:
     """For the refusals of owed mails, which are repeated for `days`. At most one problem of each kind."""
 
     def listed(*causes: Cause) -> str:
@@ -48,6 +50,8 @@ def refusal_problems(config: MailConfig, codes: Mapping[Cause, Sequence[str]], d
     if reply := listed(Cause.RECIPIENT, Cause.UNKNOWN):
         reason = "MAIL_UNDELIVERED" if Cause.UNKNOWN in codes else "MAIL_RECIPIENT"
         texts[MAIL_UNDELIVERED] = translatable(reason, reply=reply, days=days)
+    if has_given_up:
+        texts[MAIL_GIVEN_UP] = translatable("MAIL_GIVEN_UP")
     return [problem(kind, MAIL, text) for kind, text in texts.items()]
 
 

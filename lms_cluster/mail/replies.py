@@ -29,20 +29,26 @@ _SIGNS: Final = (
     (Cause.RECIPIENT, r"receiving mail|receive limit|gr[ae]y-?list|rcpt domain|^... .\.2\.12[12]\b"),
     (
         Cause.RATE,
-        r"\brate\b|ratelimit|throttl|too much mail|too many (concurrent|connections|messages|e?-?mails|login)"
-        r"|(sending|submission|relay|thread|connections?|daily|hourly) ?(limit|quota)|per (minute|hour|day)"
+        r"\brate\b|ratelimit|throttl|too much mail|too (fast|quickly|frequent)|frequency"
+        r"|too many (concurrent|connections|messages|e?-?mails|login|requests)"
+        r"|(send(ing)?|outgoing|outbound|submission|relay|thread|connections?|daily|day|hour(ly)?|monthly)"
+        r" ?(e?-?mails? |messages? )?(limit|quota)|per (second|minute|hour|day|month)"
         r"|^... .\.(4\.5|1\.90|7\.28)\b",
     ),
     (
         Cause.LOGIN,
-        r"^53[0458]\b|^... .\.7\.(57|139)\b|authentication (is )?required|without authentication"
+        r"^53[0458]\b|^... .\.7\.(57|139)\b|auth(entication)? (is )?(required|needed)"
+        r"|(without|requires?|turn on) (smtp )?auth|(must|please) (be )?authenticate|unauthenticated sender"
         rf"|not logged in|{_NO_PASSWORDS.pattern}",
     ),
     (
         Cause.SENDER,
         r"^... .\.(1\.[78]|2\.252|7\.(60|2[3-7]|30))\b|sender (address rejected|verify)|send ?as ?denied"
         r"|client host|helo command rejected|outboundspam|sending (paused|suspended)"
-        r"|not authorized to perform|storedrv.*(quotaexceeded|mailbox ?full)",
+        r"|not authorized to perform|storedrv.*(quotaexceeded|mailbox ?full)"
+        r"|\b(from|sender)[ :]+(address|domain|header|identity)"
+        # The address of the machine that sends.
+        r"|\b(rbl|dnsbl|ptr|rdns|spf|dkim|dmarc)\b|reverse dns|blocked using|(your|sending|client) ip\b",
     ),
     (
         Cause.RECIPIENT,
@@ -51,6 +57,12 @@ _SIGNS: Final = (
     (Cause.CONTENT, r"^... .\.(6\.[0-9]+|2\.3|3\.4)\b"),
 )
 """The first that fits counts."""
+_OF_CONTENT = re.compile(r"content|spam|virus|phish|attachment|size")
+_PARTIES: Final = (
+    (Cause.SENDER, r"\bsender|\byour (account|mailbox|domain)"),
+    (Cause.RECIPIENT, r"\b(recipient|mailbox|loop|(this|no such|unknown) (user|account))\b"),
+)
+"""Weaker signs: a refusal after DATA that names a party, and nothing in the mail, is about that party."""
 _USUAL: Final[dict[Step, Cause]] = {
     "AUTH": Cause.LOGIN,
     "MAIL": Cause.SENDER,
@@ -105,11 +117,15 @@ class Reply:
         for cause, signs in _SIGNS:
             if self._can_refuse(cause) and re.search(signs, text):
                 return cause
+        if self.step == "DATA" and self.number >= 500 and not _OF_CONTENT.search(text):
+            for cause, words in _PARTIES:
+                if re.search(words, text):
+                    return cause
         is_about_step = self.number >= 500 or (self.step, self.number) == ("RCPT", 450)
         return _USUAL.get(self.step, Cause.UNKNOWN) if is_about_step else Cause.UNKNOWN
 
     def _can_refuse(self, cause: Cause) -> bool:
         """Whether the server has been told it yet."""
-        if self.step in ("CONNECT", "AUTH"):
+        if self.step == "AUTH":
             return cause in (Cause.LOGIN, Cause.RATE)
-        return cause.is_shared or self.step == "DATA" or cause is _USUAL[self.step]
+        return cause.is_shared or self.step == "DATA" or cause is _USUAL.get(self.step)

@@ -42,7 +42,7 @@ class ConnectionSpent(Exception):
 
 
 class Connection:
-    """Call `open`, then `send` or `check_sender`, then `close`."""
+    """Call `open`, then `begin` and `send` for each mail, or `check_sender`, then `close`."""
 
     def __init__(self, config: MailConfig, credentials: Credentials, seconds: float = STEP_SECONDS) -> None:
         """Each call may take `seconds`."""
@@ -69,11 +69,14 @@ class Connection:
         except OSError as error:
             raise self._problem(error) from None
 
-    def send(self, recipient: str, message: bytes) -> None:
-        """Raises ServerProblem or ConnectionSpent before the server knows anything of this mail, and only
-        MailRefused afterwards. So no mail can stop the others, whatever the server says about it."""
+    def begin(self) -> None:
+        """Names the sender. Raises ServerProblem and ConnectionSpent."""
         with self._limited(self._seconds):
             self._begin_mail()
+
+    def send(self, recipient: str, message: bytes) -> None:
+        """Raises only MailRefused. So no mail can stop the others, whatever the server says about it."""
+        with self._limited(self._seconds):
             try:
                 reply = self._command("RCPT", f"RCPT TO:<{recipient}>")
                 if reply.is_positive:

@@ -14,7 +14,7 @@ from bot.core.command import ADMINISTRATORS, EVERYONE, Arg, BadValue, Values
 from bot.core.i18n import N_, _, ngettext, percentage
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import code
-from protos.problems import MAIL_CONTENT, MAIL_UNDELIVERED, NO_MAJORITY
+from protos.problems import MAIL_CONTENT, MAIL_GIVEN_UP, MAIL_UNDELIVERED, NO_MAJORITY
 
 _NODE_ROLES = {
     "leader": N_("leader"),
@@ -56,7 +56,7 @@ async def status(chat: Chat, values: Values) -> Reply:
         *_tutor_lines(nodes),
         *(f"⚠ {line}" for line in problem_lines(further)),
     ]
-    if any(each.kind in (MAIL_CONTENT, MAIL_UNDELIVERED) for each in problems):
+    if any(each.kind in (MAIL_CONTENT, MAIL_GIVEN_UP, MAIL_UNDELIVERED) for each in problems):
         details += await _refused_mail_lines(chat)
     return card(_headline(nodes), *details, buttons=[refresh, menu_button("cluster")])
 

@@ -58,7 +58,9 @@ def mail_invitations(data: lms.NewMailInvitations, context: ApplyContext) -> lms
 
 
 def uninvited(now_ms: int) -> list[str]:
-    owed = OwedMail.select(OwedMail.user).where(OwedMail.kind == MailKind.INVITATION.value)
+    owed = OwedMail.select(OwedMail.user).where(
+        OwedMail.kind == MailKind.INVITATION.value, ~OwedMail.is_given_up
+    )
     # A link that somebody has requested has no author or its own user, and is no invitation.
     sent = with_valid_link(now_ms).where(LinkCode.mail != 0, LinkCode.author != LinkCode.user)
     left = cannot_sign_in() & User.username.not_in(owed) & User.username.not_in(sent)

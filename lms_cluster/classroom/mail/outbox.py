@@ -31,6 +31,8 @@ REFUSALS_MAX: Final = 43
 """With the pauses of `due_mails`, they take REFUSED_DAYS. Time in which the server is down does not count."""
 SHARED_MS_MAX: Final = 14 * 24 * HOUR_MS
 """A mail of this age is given up after a refusal with a shared cause."""
+GIVEN_UP_MS: Final = 7 * 24 * HOUR_MS
+"""How long an invitation that was given up is reported. Then it is due, and recorded without being sent."""
 
 
 class MailKind(StrEnum):
@@ -101,11 +103,13 @@ def record_mail(data: RecordMail, context: ApplyContext) -> lms.PostResponse:
         is_given_up = context.now_ms - mail.created_ms >= SHARED_MS_MAX
     else:
         is_given_up = data.refusal - mail.shared_refusals >= REFUSALS_MAX
-    if not data.refusal or is_given_up:
+    # Notifications are also in the chat, but an invitation can be a person's only way in.
+    is_reported = mail.kind == MailKind.INVITATION and context.version >= MAIL_CAUSES_VERSION
+    if not data.refusal or (is_given_up and not is_reported):
         mail.delete_instance()
     else:
         mail.refusals, mail.reply_code, mail.refused_ms = data.refusal, data.reply_code, context.now_ms
-        mail.cause = data.cause
+        mail.cause, mail.is_given_up = data.cause, is_given_up
         mail.save()
     return context.accepted()
 
@@ -118,7 +122,10 @@ def due_mails(now_ms: int) -> list[OwedMail]:
     groups: defaultdict[tuple[str, str], list[OwedMail]] = defaultdict(list)
     for mail in records(OwedMail.select().order_by(OwedMail.refused_ms, OwedMail.number)):
         own_refusals = mail.refusals - mail.shared_refusals
-        if mail.cause in SHARED_CAUSES:
+        if mail.is_given_up:
+            if now_ms >= mail.refused_ms + GIVEN_UP_MS:
+                due.append(mail)
+        elif mail.cause in SHARED_CAUSES:
             groups[mail.kind, mail.cause].append(mail)
         elif not own_refusals or now_ms >= mail.refused_ms + _pause_ms(own_refusals):
             due.append(mail)
@@ -140,16 +147,22 @@ def _rank(mail: OwedMail) -> tuple[bool, bool, int]:
 
 def refusal_codes() -> dict[Cause, list[str]]:
     """The different replies with which the server has refused owed mails."""
-    refused = OwedMail.select(OwedMail.cause, OwedMail.reply_code).where(OwedMail.refusals > 0)
+    refused = OwedMail.select(OwedMail.cause, OwedMail.reply_code).where(
+        OwedMail.refusals > 0, ~OwedMail.is_given_up
+    )
     codes: dict[Cause, list[str]] = {}
     for cause, code in tuples(refused.distinct().order_by(OwedMail.reply_code)):
         codes.setdefault(Cause(cause), []).append(code)
     return codes
 
 
+def has_given_up() -> bool:
+    return bool(OwedMail.select().where(OwedMail.is_given_up).exists())
+
+
 def has_refused_mail() -> Expression:
-    """A condition on User. Nobody is named for a refusal that would have met any mail."""
+    """A condition on User. A refusal with a shared cause names nobody until the mail is given up."""
     is_own = OwedMail.cause.not_in([each.value for each in SHARED_CAUSES])
-    refused = OwedMail.select(OwedMail.user).where(OwedMail.refusals > 0, is_own)
+    refused = OwedMail.select(OwedMail.user).where(OwedMail.refusals > 0, is_own | OwedMail.is_given_up)
     condition: Expression = User.username.in_(refused)
     return condition

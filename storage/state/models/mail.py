@@ -70,6 +70,8 @@ class OwedMail(BaseModel):
     """The Cause of the latest refusal."""
     shared_refusals = since(11, IntegerField(default=0))
     """How many of the refusals were about the login, the sender or a rate."""
+    is_given_up = since(11, BooleanField(default=False))
+    """The invitation is not sent any more. It stays for a while, so that administrators learn of it."""
 
     class Meta:
         since = 10

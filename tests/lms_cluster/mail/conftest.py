@@ -14,6 +14,7 @@ from tests.mail_server import SECONDS, MailServer, mail_server
 @pytest.fixture(autouse=True)
 def patient(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(check, "STEP_SECONDS", SECONDS)
+    monkeypatch.setattr(mailer, "SLOW_SECONDS", SECONDS)
 
 
 @pytest.fixture

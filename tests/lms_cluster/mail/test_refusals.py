@@ -12,6 +12,7 @@ from typing import Any, cast
 import pytest
 
 from bot.client import RosterRow
+from lms_cluster.classroom.mail import outbox
 from lms_cluster.mail import mailer
 from lms_cluster.mail.replies import Reply, Step
 from lms_cluster.node.replication import Proposer
@@ -115,3 +116,38 @@ async def test_no_cause_is_recorded_while_a_node_has_the_old_rules(
         await office.invite("ann", "bob")
         await server.next_mail()
         await office.reports("mail_undelivered", "has not accepted some mails (550 5.1.1)")
+
+
+async def test_a_mail_without_a_reply_holds_no_other_and_is_sent_once(
+    server: MailServer, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(mailer, "SLOW_SECONDS", 0.01)
+    server.confirms.clear()
+    async with inviting(server) as office:
+        await office.invite("ann", "bob", "cleo")
+        assert len({(await server.next_mail()).recipients[0] for _ in range(3)}) == 3
+        assert not office.classroom.kinds["record_mail"]
+        server.confirms.set()
+        await eventually(lambda: asyncio.sleep(0, office.classroom.kinds["record_mail"] == 3))
+        assert len(server.mails) == 3
+
+
+@pytest.mark.parametrize("reply", ["550 5.1.1 Unknown", "553 5.7.1 Sender address rejected"])
+async def test_an_invitation_that_is_given_up_is_reported_for_a_while(
+    server: MailServer, monkeypatch: pytest.MonkeyPatch, reply: str
+) -> None:
+    monkeypatch.setattr(outbox, "REFUSALS_MAX", 1)
+    monkeypatch.setattr(outbox, "SHARED_MS_MAX", 0)
+    server.replies[ANN] = reply
+    async with inviting(server) as office:
+        await office.invite("ann")
+        await office.reports("mail_given_up", "no longer repeated")
+        assert [each.username for each in (await office.root.users_with_refused_mail()).items] == ["ann"]
+        server.replies.clear()
+        monkeypatch.setattr(outbox, "GIVEN_UP_MS", 0)
+
+        async def is_forgotten() -> bool:
+            return not (await office.root.users_with_refused_mail()).items
+
+        await eventually(is_forgotten)
+        assert not server.mails

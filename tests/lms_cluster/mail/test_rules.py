@@ -318,6 +318,8 @@ def test_a_refused_sender_uses_up_no_attempts_of_a_mail_which_waits_for_two_week
         office.course.now_ms += 24 * HOUR_MS
         days += bool(office.due())
     assert days == 14
+    office.course.accepted("root", mail_invitations={"newcomers": True})
+    assert ("cleo", 0) in [(each.user_id, each.refusals) for each in office.due()]
 
 
 # --- links ---

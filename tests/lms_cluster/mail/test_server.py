@@ -43,6 +43,7 @@ async def send(config: MailConfig, *recipients: str, credentials: Credentials | 
             connection.open()
             for recipient in recipients:
                 try:
+                    connection.begin()
                     connection.send(recipient, MAIL)
                     results.append("sent")
                 except MailRefused as refusal:
