@@ -725,12 +725,17 @@ Global___CreateSession: _TypeAlias = CreateSession  # noqa: Y015
 class EndSession(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 
+    OTHERS_FIELD_NUMBER: _builtins.int
+    others: _builtins.bool
+    """See lms.v1.LogoutRequest."""
     def __init__(
         self,
+        *,
+        others: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["others", b"others"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -782,6 +787,10 @@ class ProviderIdentity(_message.Message):
     HAS_UNVERIFIED_EMAIL_FIELD_NUMBER: _builtins.int
     PROFILE_SHA256_FIELD_NUMBER: _builtins.int
     AUTHENTICATED_MS_FIELD_NUMBER: _builtins.int
+    ISSUED_MS_FIELD_NUMBER: _builtins.int
+    ADDRESSES_FIELD_NUMBER: _builtins.int
+    MAIL_DOMAIN_FIELD_NUMBER: _builtins.int
+    DISPLAY_NAME_FIELD_NUMBER: _builtins.int
     issuer: _builtins.str
     subject_sha256: _builtins.bytes
     """SHA-256 of the issuer and the subject."""
@@ -793,6 +802,15 @@ class ProviderIdentity(_message.Message):
     """SHA-256 of the claim, the name and the e-mail address. Empty without a usable claim."""
     authenticated_ms: _builtins.int
     """The claim auth_time; 0 if the provider does not tell."""
+    issued_ms: _builtins.int
+    """The claim iat, which shows how far the provider's clock is off."""
+    mail_domain: _builtins.str
+    """Of the claim email, verified or not. It and the name may be empty."""
+    display_name: _builtins.str
+    @_builtins.property
+    def addresses(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """In lower case: the verified e-mail address, and the claim if it is an address."""
+
     def __init__(
         self,
         *,
@@ -804,10 +822,14 @@ class ProviderIdentity(_message.Message):
         has_unverified_email: _builtins.bool = ...,
         profile_sha256: _builtins.bytes = ...,
         authenticated_ms: _builtins.int = ...,
+        issued_ms: _builtins.int = ...,
+        addresses: _abc.Iterable[_builtins.str] | None = ...,
+        mail_domain: _builtins.str = ...,
+        display_name: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["claim", b"claim", "email", b"email", "has_unverified_email", b"has_unverified_email", "sourced_id", b"sourced_id", "username", b"username"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["authenticated_ms", b"authenticated_ms", "claim", b"claim", "email", b"email", "has_unverified_email", b"has_unverified_email", "issuer", b"issuer", "profile_sha256", b"profile_sha256", "sourced_id", b"sourced_id", "subject_sha256", b"subject_sha256", "username", b"username"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["addresses", b"addresses", "authenticated_ms", b"authenticated_ms", "claim", b"claim", "display_name", b"display_name", "email", b"email", "has_unverified_email", b"has_unverified_email", "issued_ms", b"issued_ms", "issuer", b"issuer", "mail_domain", b"mail_domain", "profile_sha256", b"profile_sha256", "sourced_id", b"sourced_id", "subject_sha256", b"subject_sha256", "username", b"username"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType_claim: _TypeAlias = _typing.Literal["username", "email", "sourced_id", "has_unverified_email"]  # noqa: Y015
     _WhichOneofArgType_claim: _TypeAlias = _typing.Literal["claim", b"claim"]  # noqa: Y015

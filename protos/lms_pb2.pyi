@@ -556,6 +556,8 @@ class _EventKindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_EventKind.V
     """The receiver's section has got another due date. The item is the assignment."""
     EVENT_KIND_ACCOUNT_CHANGED: _EventKind.ValueType  # 121
     """The receiver's sections, role or permissions have changed. The item is their account."""
+    EVENT_KIND_DEVICE_ADDED: _EventKind.ValueType  # 1100
+    """To a user whose NewOwnLink was opened."""
     EVENT_KIND_LATE_DAYS_CHANGED: _EventKind.ValueType  # 170
     """The item is CourseRules. The same is true of the next one."""
     EVENT_KIND_LETTERS_CHANGED: _EventKind.ValueType  # 172
@@ -647,6 +649,8 @@ EVENT_KIND_SECTION_DUE_CHANGED: EventKind.ValueType  # 120
 """The receiver's section has got another due date. The item is the assignment."""
 EVENT_KIND_ACCOUNT_CHANGED: EventKind.ValueType  # 121
 """The receiver's sections, role or permissions have changed. The item is their account."""
+EVENT_KIND_DEVICE_ADDED: EventKind.ValueType  # 1100
+"""To a user whose NewOwnLink was opened."""
 EVENT_KIND_LATE_DAYS_CHANGED: EventKind.ValueType  # 170
 """The item is CourseRules. The same is true of the next one."""
 EVENT_KIND_LETTERS_CHANGED: EventKind.ValueType  # 172
@@ -1155,12 +1159,17 @@ Global___FinishProviderSignInResponse: _TypeAlias = FinishProviderSignInResponse
 class LogoutRequest(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 
+    OTHERS_FIELD_NUMBER: _builtins.int
+    others: _builtins.bool
+    """Keeps this session. Ends the user's other ones, their own links, and a connection to the OpenID provider that no claim has matched."""
     def __init__(
         self,
+        *,
+        others: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["others", b"others"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1539,6 +1548,7 @@ class User(_message.Message):
     UNUSED_FIELD_NUMBER: _builtins.int
     CONNECTED_FIELD_NUMBER: _builtins.int
     UNSUBSCRIBED_FIELD_NUMBER: _builtins.int
+    EMAIL_UNPROVED_FIELD_NUMBER: _builtins.int
     CREATED_AT_FIELD_NUMBER: _builtins.int
     username: _builtins.str
     display_name: _builtins.str
@@ -1566,6 +1576,8 @@ class User(_message.Message):
     """Signs in with the OpenID provider. False from a NewReconnection until the next sign-in there."""
     unsubscribed: _builtins.bool
     """Only in KIND_ACCOUNT: has turned off notifications by e-mail."""
+    email_unproved: _builtins.bool
+    """Only in KIND_ACCOUNT: a roster has added the address to the account in use, so it gets no sign-in link on request."""
     @_builtins.property
     def former_usernames(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Earlier usernames, which nobody else can get."""
@@ -1610,11 +1622,12 @@ class User(_message.Message):
         unused: _builtins.bool = ...,
         connected: _builtins.bool = ...,
         unsubscribed: _builtins.bool = ...,
+        email_unproved: _builtins.bool = ...,
         created_at: _timestamp_pb2.Timestamp | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["created_at", b"created_at", "due", b"due"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["administers", b"administers", "assistant", b"assistant", "connected", b"connected", "created_at", b"created_at", "disabled", b"disabled", "display_name", b"display_name", "distinct_name", b"distinct_name", "due", b"due", "email", b"email", "former_usernames", b"former_usernames", "has_begun", b"has_begun", "left", b"left", "permissions", b"permissions", "role", b"role", "sections", b"sections", "sourced_id", b"sourced_id", "unsubscribed", b"unsubscribed", "unused", b"unused", "username", b"username", "without_password", b"without_password"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["administers", b"administers", "assistant", b"assistant", "connected", b"connected", "created_at", b"created_at", "disabled", b"disabled", "display_name", b"display_name", "distinct_name", b"distinct_name", "due", b"due", "email", b"email", "email_unproved", b"email_unproved", "former_usernames", b"former_usernames", "has_begun", b"has_begun", "left", b"left", "permissions", b"permissions", "role", b"role", "sections", b"sections", "sourced_id", b"sourced_id", "unsubscribed", b"unsubscribed", "unused", b"unused", "username", b"username", "without_password", b"without_password"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

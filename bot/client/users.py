@@ -64,6 +64,14 @@ class UserCalls(Calls):
         )
         return from_message(Session, response)
 
+    async def logout_others(self) -> None:
+        request = lms_pb2.LogoutRequest(others=True)
+        await self._nodes.call(
+            lambda stub, seconds: stub.Logout(request, timeout=seconds, metadata=self._bearer),
+            WRITE_SECONDS,
+            writes=True,
+        )
+
     async def logout(self) -> None:
         attempts = 0
 

@@ -1302,4 +1302,5 @@ class UserFields:
     unused: bool = False
     connected: bool = False
     unsubscribed: bool = False
+    email_unproved: bool = False
     created_at: datetime | None = None

@@ -231,14 +231,18 @@ class Sessions:
             time_zone=self._reader.time_zone.key,
         )
 
-    async def logout(self, token_sha256: bytes, deadline: Deadline) -> lms.LogoutResponse:
-        """Afterwards every node refuses the token. Raises LmsError SESSION_ENDED."""
+    async def logout(
+        self, token_sha256: bytes, deadline: Deadline, *, others: bool = False
+    ) -> lms.LogoutResponse:
+        """Afterwards every node refuses the token, or the user's others. Raises LmsError SESSION_ENDED."""
         await self._reader.principal(token_sha256, deadline)
         try:
-            await self._proposer.propose_new(Command(end_session=EndSession()), token_sha256, deadline)
+            await self._proposer.propose_new(
+                Command(end_session=EndSession(others=others)), token_sha256, deadline
+            )
         except LmsError as refused:
             # The session existed just before: an earlier attempt of this proposal has ended it.
-            if refused.reason != "SESSION_ENDED":
+            if others or refused.reason != "SESSION_ENDED":
                 raise
         _log.info("logged out")
         return lms.LogoutResponse()

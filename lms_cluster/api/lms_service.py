@@ -107,7 +107,9 @@ class LmsService(LmsServiceServicer):
     @unary
     async def Logout(self, request: lms.LogoutRequest, context: Context) -> lms.LogoutResponse:  # noqa: N802
         with self._admission.admitted():
-            return await self._sessions.logout(_token_sha256(context), _call_deadline(context, POST_SECONDS))
+            return await self._sessions.logout(
+                _token_sha256(context), _call_deadline(context, POST_SECONDS), others=request.others
+            )
 
     @unary
     async def BeginProviderSignIn(  # noqa: N802

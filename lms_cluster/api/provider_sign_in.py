@@ -29,12 +29,11 @@ from lms_cluster.node.replication import Proposer, Reader, new_command
 from lms_cluster.openid.attempt import Attempt, ProviderError
 from lms_cluster.openid.claims import (
     Claims,
-    authentication_ms,
+    details_in,
     identity_in,
     introduction_in,
     lacks_claim,
     name_in,
-    profile_in,
 )
 from protos import lms_pb2 as lms
 from protos.command_pb2 import AskToJoin, Command
@@ -127,8 +126,7 @@ class ProviderSignIn:
         """Raises LmsError for a sign-in that apply would refuse, and at the limit."""
         identity, version = identity_in(claims, config), self._proposer.rules_version()
         if version >= PROOF_VERSION:
-            identity.profile_sha256 = profile_in(claims, config)
-            identity.authenticated_ms = authentication_ms(claims, config)
+            identity.MergeFrom(details_in(claims, config))
         subject = identity.subject_sha256.hex()
         if seconds := self._by_subject.seconds_until(subject, 1):
             raise lms_error("TOO_MANY_SIGN_INS", retry_seconds=max(1.0, seconds))

@@ -49,6 +49,22 @@ def authentication_ms(claims: Claims, config: SignInConfig) -> int:
     return 0 if config.issuer == GOOGLE else int(cast("float", claims.get("auth_time") or 0) * 1000)
 
 
+def details_in(claims: Claims, config: SignInConfig) -> ProviderIdentity:
+    """The fields that release 0.5.0 does not know."""
+    email = _lower(_line(claims.get("email")))[:EMAIL_CHARACTERS_MAX]
+    vouched = [email] if _has_verified_email(claims, config) else []
+    if config.claim != "email" and (value := _roster_value(claims, config)):
+        vouched.append(_lower(config.pattern.replace("{}", value)))
+    return ProviderIdentity(
+        profile_sha256=profile_in(claims, config),
+        authenticated_ms=authentication_ms(claims, config),
+        issued_ms=int(cast("float", claims["iat"]) * 1000),
+        addresses=[each for each in vouched if "@" in each],
+        mail_domain=email.partition("@")[2],
+        display_name=name_in(claims),
+    )
+
+
 def name_in(claims: Claims) -> str:
     """May be empty. At many providers, people choose it themselves."""
     parts = (_line(claims.get("given_name")), _line(claims.get("family_name")))

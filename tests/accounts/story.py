@@ -337,6 +337,7 @@ def id_token(identity: Identity, authenticated_ms: int) -> dict[str, Any]:
         "subject_sha256": digest(identity),
         "profile_sha256": digest(identity.person),
         "username": identity.claim,
+        "addresses": [f"{identity.claim}@example.org"],
         "authenticated_ms": authenticated_ms,
     }
 

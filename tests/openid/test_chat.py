@@ -317,5 +317,9 @@ async def test_a_guest_without_a_password_adds_a_device(room: Room) -> None:
     root, laptop, phone = await room.open("root"), await room.open(), await room.open()
     await laptop.say("/start " + re.findall(r"#start=(\S+)", text_of(await root.say("/linkcode ada")))[0])
     await phone.say("/start " + re.findall(r"#start=(\S+)", text_of(await laptop.press("Add a device")))[0])
+    await laptop.shows("A new device has signed in")
     for page in laptop, phone:
         assert "Signed in as ada" in text_of(await page.say("/whoami"))
+    assert "signed out everywhere else" in text_of(await laptop.say("/whoami unlink"))
+    assert "Signed in as ada" in text_of(await laptop.say("/whoami"))
+    assert "Signed in as ada" not in text_of(await phone.say("/whoami"))

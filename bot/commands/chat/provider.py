@@ -14,6 +14,7 @@ from bot.core.messages import Button, Reply
 from bot.core.richtext import Text, code, join
 
 LINK = "link"
+UNLINK = "unlink"
 # The page of the web chat handles these buttons itself, because they leave it.
 SIGN_IN = "start:provider"
 CONNECT = "start:connect"

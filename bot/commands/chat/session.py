@@ -375,7 +375,7 @@ async def _is_disconnected(chat: Chat) -> bool:
 
 def _has_other_way(chat: Chat, user: User) -> bool:
     gets_links = chat.ways.mails_links and is_mailable(user.email) and Role.ADMINISTRATOR not in chat.roles
-    return provider.is_connected(chat, user) or gets_links
+    return provider.is_connected(chat, user) or (gets_links and not user.email_unproved)
 
 
 async def _warn_without_password(chat: Chat, values: Values) -> Reply | None:
@@ -441,8 +441,20 @@ async def _withdraw_request(chat: Chat) -> Reply:
     return card(_("Signed out."), outcome)
 
 
+async def _sign_out_elsewhere(chat: Chat) -> Reply:
+    was_connected = provider.is_connected(chat, await chat.lms.account())
+    await chat.lms.logout_others()
+    # A node of 0.5.0 ends this session instead. Then this call fails, and nothing wrong is claimed.
+    user = await chat.lms.account()
+    return card(
+        _("You have been signed out everywhere else."),
+        *([_DISCONNECTED] if was_connected and not user.connected else []),
+        buttons=provider.account_buttons(chat, user),
+    )
+
+
 def _export_or_link(word: str) -> str:
-    if word.strip().lower() not in {EXPORT, provider.LINK}:
+    if word.strip().lower() not in {EXPORT, provider.LINK, provider.UNLINK}:
         raise BadValue(phrases.not_a_choice(word))
     return word.strip().lower()
 
@@ -460,6 +472,8 @@ async def whoami(chat: Chat, values: Values) -> Reply:
         return card(_("Nobody is signed in here."), buttons=[menu_button("login")])
     if values["export"] == provider.LINK:
         return await provider.own_link(chat)
+    if values["export"] == provider.UNLINK:
+        return await _sign_out_elsewhere(chat)
     if values["export"]:
         return await export(chat)
     user = await chat.lms.account()

@@ -15,3 +15,14 @@ def renamed(event: Event, user: User, calendar: Calendar) -> Notice:
     headline = _("Your name in this course is now {name}", name=user.display_name)
     details = _("Your user name is {username}. Use it when you sign in.", username=user.username)
     return Notice(headline, details)
+
+
+@router.notification(User, lms.EVENT_KIND_DEVICE_ADDED)
+def device_added(event: Event, user: User, calendar: Calendar) -> Notice:
+    return Notice(
+        _("A new device has signed in to your account"),
+        _(
+            "It used a link from one of your chats. "
+            "If that was not you, type /whoami unlink to sign out everywhere else."
+        ),
+    )

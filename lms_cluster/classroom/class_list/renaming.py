@@ -147,7 +147,7 @@ def _move_rows(new: Mapping[str, str]) -> None:
 def _rename_in_records(new: Mapping[str, str]) -> None:
     """Replaces the usernames in the item ids of events and in the lists of audit records."""
     # They are the recipients of these events, which have the new username already.
-    kinds = lms.EVENT_KIND_USER_RENAMED, lms.EVENT_KIND_ACCOUNT_CHANGED
+    kinds = lms.EVENT_KIND_USER_RENAMED, lms.EVENT_KIND_ACCOUNT_CHANGED, lms.EVENT_KIND_DEVICE_ADDED
     about_user = Event.kind.in_(kinds) & among(Event.username, new.values())
     Event.update(item_id=Event.username).where(about_user).execute()
     # Other details can be texts that somebody wrote.

@@ -11,6 +11,7 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.context import Search, without_index
 from lms_cluster.classroom.deadlines.due_dates import Extensions
+from lms_cluster.classroom.mail.addresses import is_unproved
 from lms_cluster.classroom.mail.notifications import is_unsubscribed
 from lms_cluster.classroom.mail.outbox import has_refused_mail
 from lms_cluster.classroom.operations import COLLECTIONS, COMMANDS, collection
@@ -47,7 +48,7 @@ _account = CompiledSelect(User.select().where(User.username == PARAMETER))
     lms.KIND_ACCOUNT,
     noun="user",
     see_own=EVERYONE,
-    events=[lms.EVENT_KIND_USER_RENAMED, lms.EVENT_KIND_ACCOUNT_CHANGED],
+    events=[lms.EVENT_KIND_USER_RENAMED, lms.EVENT_KIND_ACCOUNT_CHANGED, lms.EVENT_KIND_DEVICE_ADDED],
 )
 def find_account(search: Search) -> list[lms.Item]:
     """Finds the reader's own account, with a compiled query because clients read it often."""
@@ -56,6 +57,7 @@ def find_account(search: Search) -> list[lms.Item]:
     items = [user_item(row) for row in _account.rows(search.principal.username) if row.role != lms.ROLE_GROUP]
     for item in items:
         item.user.unsubscribed = is_unsubscribed(item.id)
+        item.user.email_unproved = bool(item.user.email) and is_unproved(item.id)
     return items
 
 

@@ -17,7 +17,7 @@ from lms_cluster.classroom.people.arrivals import is_former_student, is_unused
 from lms_cluster.classroom.people.provider_accounts import connect
 from lms_cluster.classroom.people.sign_in_links import has_unused_link, revoke_access
 from lms_cluster.classroom.permissions import ADMINISTRATOR, ASSISTANT, CLUSTER, STAFF
-from lms_cluster.classroom.rules_versions import RIGHTS_VERSION
+from lms_cluster.classroom.rules_versions import PROOF_VERSION, RIGHTS_VERSION
 from lms_cluster.classroom.times import DAY_MS, timestamp
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
@@ -189,7 +189,8 @@ def _approve(approvals: Sequence[lms.JoinApproval], context: ApplyContext) -> li
     User.update(arrived=True, disabled=False, left_term=0).where(among(User.username, usernames)).execute()
     new.store(context)
     connect(
-        (name, row.issuer, row.subject_sha256) for row, name in _owners(admitted, signed_out) if row.issuer
+        ((name, row.issuer, row.subject_sha256) for row, name in _owners(admitted, signed_out) if row.issuer),
+        signed_out_ms=context.now_ms if context.version >= PROOF_VERSION else 0,
     )
     _open_sessions(_owners(admitted, signed_out), context.now_ms)
     JoinRequest.delete().where(among(JoinRequest.number, (row.number for row, _ in admitted))).execute()

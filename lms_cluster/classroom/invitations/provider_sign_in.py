@@ -7,6 +7,7 @@ from lms_cluster.classroom.invitations.invitation import count_waiting, is_turne
 from lms_cluster.classroom.invitations.join_requests import add_request
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import is_person, open_session
+from lms_cluster.classroom.people.namesakes import is_named_after_foreign_address
 from lms_cluster.classroom.people.provider_accounts import (
     IDENTITY_FIELDS,
     connect,
@@ -17,6 +18,7 @@ from lms_cluster.classroom.people.provider_accounts import (
 )
 from lms_cluster.classroom.people.sign_in_links import confirm_mailbox, revoke_access
 from lms_cluster.classroom.permissions import CLUSTER
+from lms_cluster.classroom.rules_versions import PROOF_VERSION
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import ProviderIdentity, SignInByProvider
@@ -50,7 +52,8 @@ def sign_in_by_provider(data: SignInByProvider, context: ApplyContext) -> lms.Po
         response.changed = int(has_session or bool(user.password_hash))
         revoke_access([user.username])
         connect([(user.username, identity.issuer, identity.subject_sha256)])
-        confirm_mailbox(user.username)
+        if context.version < PROOF_VERSION or not is_named_after_foreign_address(user, identity):
+            confirm_mailbox(user.username)
     update_connection(user.username, identity)
     open_session(data.request.token_sha256, user.username, context.now_ms)
     User.update(arrived=True).where(User.username == user.username, ~User.arrived).execute()

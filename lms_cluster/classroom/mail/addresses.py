@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable
+from collections.abc import Sequence
 
-from lms_cluster.classroom.rules_versions import MAIL_VERSION
+from lms_cluster.classroom.mail.outbox import add_mailboxes
+from lms_cluster.classroom.people.arrivals import has_arrived
+from lms_cluster.classroom.people.identities import plain_number
+from lms_cluster.classroom.rules_versions import MAIL_VERSION, PROOF_VERSION
 from protos import lms_pb2 as lms
 from protos.shared import fixed_unicode
 from protos.shared.mail_addresses import is_mailable
@@ -33,9 +36,18 @@ def has_own_address(user: User) -> bool:
     return bool(owner_of_address(user.email))
 
 
-def note_new_addresses(changes: Iterable[tuple[User, lms.RosterRow]], version: int) -> None:
+def is_unproved(username: str) -> bool:
+    return bool(Mailbox.select().where(Mailbox.user == username, Mailbox.is_unproved).exists())
+
+
+def note_new_addresses(changes: Sequence[tuple[User, lms.RosterRow]], version: int) -> None:
     """Nothing that was meant for the old address works any more. The first link to the new one ends the
     account's sessions, like any link of an administrator, so nobody can read along unnoticed."""
+    if version >= PROOF_VERSION:
+        doubtful = among(User.username, [user.username for user, row in changes if _adds_by_name(row, user)])
+        unproved = values(User.select(User.username).where(doubtful, has_arrived()).order_by(User.username))
+        add_mailboxes(unproved)
+        Mailbox.update(is_unproved=True).where(among(Mailbox.user, unproved)).execute()
     usernames = [
         user.username
         for user, row in changes
@@ -47,3 +59,13 @@ def note_new_addresses(changes: Iterable[tuple[User, lms.RosterRow]], version: i
     OwedMail.delete().where(among(OwedMail.user, usernames)).execute()
     renewed = {"is_confirmed": False, "unsubscribe_code": "", "links_asked": 0, "mailed_index": 0}
     Mailbox.update(**renewed).where(among(Mailbox.user, usernames)).execute()
+
+
+def _adds_by_name(row: lms.RosterRow, user: User) -> bool:
+    """Whether the row has an address or a number, and the account has neither of them. A number counts
+    because the next roster could add an address with it."""
+    if row.sourced_id and user.sourced_id and plain_number(row.sourced_id) == plain_number(user.sourced_id):
+        return False
+    if row.email:
+        return fixed_unicode.lower(row.email) != fixed_unicode.lower(user.email)
+    return bool(row.sourced_id and not user.email)

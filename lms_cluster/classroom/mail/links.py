@@ -38,13 +38,16 @@ EARLIER_LINKS_MAX: Final = 5
     since=11,
 )
 def mail_invitations(data: lms.NewMailInvitations, context: ApplyContext) -> lms.PostResponse:
-    """An invitation replaces the links that were mailed to the person before."""
+    """An invitation replaces the links that were mailed to the person before. An unproved address gets one
+    only by name, which is a decision about that account."""
     require_mail()
     if data.newcomers:
         usernames = uninvited(context.now_ms)
     else:
         usernames = [user.username for user in enabled_users(data.usernames)]
     reachable = set(owners_of_addresses().values())
+    if data.newcomers:
+        reachable -= set(values(Mailbox.select(Mailbox.user).where(Mailbox.is_unproved)))
     invited = [each for each in usernames if each in reachable]
     skipped = [each for each in usernames if each not in reachable]
     LinkCode.delete().where(among(LinkCode.user, invited), LinkCode.mail != 0).execute()
@@ -99,6 +102,8 @@ def number_of_request(username: str, now_ms: int) -> int:
     if user is None or roles_of(user.role, user.teaching_since) & ADMINISTRATOR:
         return 0
     mailbox: Mailbox = Mailbox.get_or_none(Mailbox.user == username) or Mailbox()
+    if mailbox.is_unproved:
+        return 0
     pause_ms = now_ms - mailbox.link_asked_ms
     asked = mailbox.links_asked if pause_ms < REQUESTED_LINK_MS else 0
     return asked + 1 if not asked or (asked < MAILED_LINKS_MAX and pause_ms >= MINUTE_MS) else 0

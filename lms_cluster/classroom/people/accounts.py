@@ -163,12 +163,27 @@ def open_session(token_sha256: bytes, username: str, now_ms: int) -> None:
     label="somebody signs out",
     audit=AuditPolicy.NOT,
     once=False,
+    new_fields={"EndSession.others": PROOF_VERSION},
 )
-def end_session(_: EndSession, context: ApplyContext) -> lms.PostResponse:
+def end_session(data: EndSession, context: ApplyContext) -> lms.PostResponse:
+    if data.others:
+        sign_out_elsewhere(context, disconnects=True)
+        return context.accepted()
     Session.delete().where(Session.token_sha256 == context.token_sha256).execute()
     if context.version >= PROOF_VERSION:
         note_sign_out(context.author.username, context.now_ms)
     return context.accepted()
+
+
+def sign_out_elsewhere(context: ApplyContext, *, disconnects: bool) -> None:
+    """Ends the author's other sessions, and the ways into the account that these could have added."""
+    username = context.author.username
+    if disconnects:
+        ProviderAccount.delete().where(ProviderAccount.user == username, ProviderAccount.by_session).execute()
+    end_sessions(username, except_for=context.token_sha256)
+    LinkCode.delete().where(LinkCode.user == username, LinkCode.author == username).execute()
+    if context.version >= PROOF_VERSION:
+        note_sign_out(username, context.now_ms)
 
 
 def end_sessions(username: str, except_for: bytes = b"") -> None:

@@ -12,37 +12,41 @@ from storage.state.models.people import ProviderAccount
 
 LEEWAY_MS: Final = 120_000
 """How far the provider's clock may be behind."""
+ROUNDING_MS: Final = 1_000
+"""An ID token has whole seconds."""
 RECENT_MS: Final = 600_000
 
 
 def note_sign_out(username: str, now_ms: int) -> None:
     """The authentication of the latest sign-in ends whatever the clocks say."""
-    ended = fn.MAX(ProviderAccount.authenticated_ms, now_ms - LEEWAY_MS)
-    ProviderAccount.update(signed_out_ms=ended).where(ProviderAccount.user == username).execute()
+    ended = ProviderAccount.update(signed_out_ms=now_ms, ended_ms=ProviderAccount.authenticated_ms)
+    ended.where(ProviderAccount.user == username).execute()
 
 
 def note_sign_in(username: str, identity: ProviderIdentity) -> None:
     """The first one of a connection, or after a restore, ends all earlier authentications: their sign-outs
     are unknown."""
     is_first = ProviderAccount.is_restored | (ProviderAccount.authenticated_ms == 0)
-    until_ms = fn.MAX(ProviderAccount.signed_out_ms, identity.authenticated_ms - 1)
-    ended = ProviderAccount.update(signed_out_ms=until_ms, is_restored=False)
+    until_ms = fn.MAX(ProviderAccount.ended_ms, identity.authenticated_ms - 1)
+    ended = ProviderAccount.update(ended_ms=until_ms, is_restored=False)
     ended.where(ProviderAccount.user == username, is_first).execute()
 
 
 def require_new_authentication(account: ProviderAccount, identity: ProviderIdentity, now_ms: int) -> None:
-    """A provider that has told the time before must tell it again, because a visitor can remove the request
-    for it from the address. Raises LmsError."""
+    """A provider that has told the time for anybody must tell it again, because a visitor can remove the
+    request for it from the address. Raises LmsError."""
+    if not identity.authenticated_ms:
+        has_told = (ProviderAccount.issuer == identity.issuer) & (ProviderAccount.authenticated_ms != 0)
+        if ProviderAccount.select().where(has_told).exists():
+            raise lms_error("CLAIM_MISSING", claim="auth_time")
+        return
     if not account.authenticated_ms:
         require_recent_authentication(identity, now_ms)
-    signed_out_ms = account.signed_out_ms
-    if account.is_restored:
-        signed_out_ms = max(account.authenticated_ms, now_ms - LEEWAY_MS)
-    if 0 < identity.authenticated_ms <= signed_out_ms:
+    ended_ms = max(account.authenticated_ms, now_ms - LEEWAY_MS) if account.is_restored else account.ended_ms
+    # The token was issued just now, which shows how far the provider's clock is behind ours.
+    behind_ms = min(now_ms - identity.issued_ms + ROUNDING_MS, LEEWAY_MS)
+    if identity.authenticated_ms <= max(ended_ms, account.signed_out_ms - behind_ms):
         raise lms_error("NOT_AUTHENTICATED_ANEW")
-    has_told = account.authenticated_ms and account.issuer == identity.issuer
-    if signed_out_ms and has_told and not identity.authenticated_ms:
-        raise lms_error("CLAIM_MISSING", claim="auth_time")
 
 
 def require_recent_authentication(identity: ProviderIdentity, now_ms: int) -> None:

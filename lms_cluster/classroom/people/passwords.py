@@ -7,9 +7,9 @@ from collections.abc import Sequence
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.people.accounts import (
-    end_sessions,
     existing_user,
     people_among,
+    sign_out_elsewhere,
     user_item,
     without_password,
 )
@@ -25,7 +25,7 @@ from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import CreateLinkCodes, LinkCodeDigest, ResetPassword, SetPassword
 from protos.limits import LINK_CODES_MAX
-from storage.state.models.people import LinkCode, ProviderAccount, User
+from storage.state.models.people import User
 
 
 @command(
@@ -37,17 +37,11 @@ from storage.state.models.people import LinkCode, ProviderAccount, User
     fingerprint=without_password,
 )
 def set_password(data: SetPassword, context: ApplyContext) -> lms.PostResponse:
-    """Ends the user's other sessions, and the ways into the account that these could have added: somebody
-    else may know the old password."""
+    """Somebody else may know the old password, so the other sessions end."""
     user = existing_user(context.author.username)
-    if user.password_hash:
-        ProviderAccount.delete().where(
-            ProviderAccount.user == user.username, ProviderAccount.by_session
-        ).execute()
+    sign_out_elsewhere(context, disconnects=bool(user.password_hash))
     user.password_hash = data.password_hash
     user.save()
-    end_sessions(user.username, except_for=context.token_sha256)
-    LinkCode.delete().where(LinkCode.user == user.username, LinkCode.author == user.username).execute()
     return context.accepted(user_item(user))
 
 

@@ -18,6 +18,7 @@ from lms_cluster.classroom.people.authentications import (
     require_recent_authentication,
 )
 from lms_cluster.classroom.people.identities import plain_number
+from lms_cluster.classroom.people.namesakes import may_be_namesake, vouches_for_address
 from lms_cluster.classroom.people.reconnection import earlier_connection
 from lms_cluster.classroom.people.sign_in_links import link_item, store_links
 from lms_cluster.classroom.permissions import ADMINISTRATOR, EVERYONE, STAFF, roles_of
@@ -26,10 +27,21 @@ from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import ConnectProvider, CreateOwnLink, LinkCodeDigest, ProviderIdentity
 from storage.state.models.invitations import JoinRequest
+from storage.state.models.mail import Mailbox
 from storage.state.models.people import LinkCode, ProviderAccount, Session, User
 from storage.state.sets import among, insert_rows
 
-IDENTITY_FIELDS: Final = {"ProviderIdentity.profile_sha256": 12, "ProviderIdentity.authenticated_ms": 12}
+IDENTITY_FIELDS: Final = {
+    f"ProviderIdentity.{name}": PROOF_VERSION
+    for name in (
+        "profile_sha256",
+        "authenticated_ms",
+        "issued_ms",
+        "addresses",
+        "mail_domain",
+        "display_name",
+    )
+}
 
 
 def _connection(identity: ProviderIdentity) -> ProviderAccount | None:
@@ -84,7 +96,7 @@ def _claimed_user(identity: ProviderIdentity, version: int) -> User | None:
     if (user := matching_user(identity)) is None:
         return None
     if version >= PROOF_VERSION:
-        is_free = _is_prepared(user)
+        is_free = _is_prepared(user, identity)
     else:
         _require_not_connected(user.username, identity)
         is_free = user.role not in STAFF or bool(identity.email) or not _signs_in_without_provider(user)
@@ -95,9 +107,11 @@ def _claimed_user(identity: ProviderIdentity, version: int) -> User | None:
     return user if is_free else None
 
 
-def _is_prepared(user: User) -> bool:
-    """Whether nobody has used the account. Staff hand in no work that would show a sign-in from before
-    `User.arrived`, so their password counts as use."""
+def _is_prepared(user: User, identity: ProviderIdentity) -> bool:
+    """Whether the account is meant for this person, and nobody has used it. Staff hand in no work that would
+    show a sign-in from before `User.arrived`, so their password counts as use."""
+    if may_be_namesake(identity, user):
+        return False
     is_used = has_arrived() | User.username.in_(ProviderAccount.select(ProviderAccount.user))
     is_used |= (User.role != lms.ROLE_STUDENT) & (User.password_hash != "")
     return not User.select().where(User.username == user.username, is_used).exists()
@@ -115,19 +129,23 @@ def _require_not_connected(username: str, identity: ProviderIdentity) -> None:
         raise lms_error("OTHER_SUBJECT")
 
 
-def connect(accounts: Iterable[tuple[str, str, bytes]], *, by_session: bool = False) -> None:
+def connect(
+    accounts: Iterable[tuple[str, str, bytes]], *, by_session: bool = False, signed_out_ms: int = 0
+) -> None:
     """Stores (username, issuer, digest of the subject), in the place of earlier rows with that user or that
     subject."""
-    rows = [(*account, by_session) for account in accounts]
+    rows = [(*account, by_session, signed_out_ms) for account in accounts]
     ProviderAccount.delete().where(among(ProviderAccount.user, (row[0] for row in rows))).execute()
     ProviderAccount.delete().where(ProviderAccount.subject_sha256.in_([row[2] for row in rows])).execute()
     columns = ProviderAccount.user, ProviderAccount.issuer, ProviderAccount.subject_sha256
-    insert_rows((*columns, ProviderAccount.by_session), rows)
+    insert_rows((*columns, ProviderAccount.by_session, ProviderAccount.signed_out_ms), rows)
 
 
 def update_connection(username: str, identity: ProviderIdentity) -> None:
     """Stores what the provider has just said about a connected user."""
     note_sign_in(username, identity)
+    if vouches_for_address(identity, User.get_by_id(username)):
+        Mailbox.update(is_unproved=False).where(Mailbox.user == username).execute()
     ProviderAccount.update(
         issuer=identity.issuer,
         subject_sha256=identity.subject_sha256,
@@ -150,7 +168,9 @@ def connect_provider(data: ConnectProvider, context: ApplyContext) -> lms.PostRe
     identity, username = data.identity, context.author.username
     require_recent_authentication(identity, context.now_ms)
     connected, matching = connected_user(identity), matching_user(identity)
-    is_namesake = matching is not None and matching.username != username and not _is_prepared(matching)
+    is_namesake = (
+        matching is not None and matching.username != username and not _is_prepared(matching, identity)
+    )
     if is_namesake and context.version >= PROOF_VERSION:
         matching = None
     if (owner := connected or matching) is not None and owner.username != username:

@@ -7,11 +7,12 @@ from collections.abc import Collection, Sequence
 from peewee import Expression, ModelSelect, fn
 
 from lms_cluster.classroom.context import ApplyContext
-from lms_cluster.classroom.rules_versions import RIGHTS_VERSION
+from lms_cluster.classroom.rules_versions import PROOF_VERSION, RIGHTS_VERSION
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import LinkCodeDigest
+from storage.state.events import Audience
 from storage.state.models.mail import Mailbox, OwedMail
 from storage.state.models.people import LinkCode, ProviderAccount, Session, User
 from storage.state.sets import among, delete_rows, insert_rows, values
@@ -35,9 +36,10 @@ def has_unused_link(now_ms: int) -> Expression:
 
 def cannot_sign_in() -> Expression:
     """A condition on User: an enabled person of the current term without a password, a session and an
-    account at the provider."""
+    account at the provider. An outdated one that cannot be reconnected does not count."""
     condition: Expression = (User.password_hash == "") & User.username.not_in(Session.select(Session.user))
-    condition &= User.username.not_in(ProviderAccount.select(ProviderAccount.user))
+    may_work = (ProviderAccount.outdated_ms == 0) | (ProviderAccount.profile_sha256 != b"")
+    condition &= User.username.not_in(ProviderAccount.select(ProviderAccount.user).where(may_work))
     condition &= ~User.disabled & (User.left_term == 0) & (User.role != lms.ROLE_GROUP)
     return condition
 
@@ -68,7 +70,7 @@ def revoke_access(usernames: Collection[str]) -> None:
 def confirm_mailbox(username: str) -> None:
     """From now on, a link that is requested for the user's address ends no other way into the account."""
     Mailbox.insert(user=username).on_conflict_ignore().execute()
-    Mailbox.update(is_confirmed=True).where(Mailbox.user == username).execute()
+    Mailbox.update(is_confirmed=True, is_unproved=False).where(Mailbox.user == username).execute()
 
 
 def store_links(codes: Sequence[LinkCodeDigest], expires_ms: int, context: ApplyContext) -> None:
@@ -99,6 +101,8 @@ def redeem_link(code_sha256: bytes, token_sha256: bytes, context: ApplyContext) 
     LinkCode.delete().where(LinkCode.code_sha256 == code_sha256).execute()
     if context.version >= RIGHTS_VERSION and link.author_id != link.user_id:
         revoke_access([link.user_id])
+    if link.token_sha256 and context.version >= PROOF_VERSION:
+        context.notify(lms.EVENT_KIND_DEVICE_ADDED, link.user_id, Audience.PERSON, link.user_id)
     if link.mail:
         # A mail that was sent twice has two links.
         LinkCode.delete().where(LinkCode.user == link.user_id, LinkCode.mail != 0).execute()

@@ -39,6 +39,8 @@ class Mailbox(BaseModel):
     link_asked_ms = PastTimeField(default=0)
     is_confirmed = BooleanField(default=False)
     """The account's owner got it through this address, or through a claim of the OpenID provider."""
+    is_unproved = since(11, BooleanField(default=False))
+    """A row of a roster has matched the account in use by names alone, so the address may be a namesake's."""
 
     class Meta:
         since = 10

@@ -101,7 +101,9 @@ class ProviderAccount(BaseModel):
     authenticated_ms = since(11, PastTimeField(default=0))
     """When the provider last authenticated the person for a sign-in; 0 if it does not tell."""
     signed_out_ms = since(11, PastTimeField(default=0))
-    """An authentication up to this time was followed by a sign-out, and opens no session."""
+    """The latest sign-out, or the approval of the request to join. Earlier authentications open nothing."""
+    ended_ms = since(11, PastTimeField(default=0))
+    """By the provider's clock: the latest authentication that is known to have ended."""
     is_restored = since(11, BooleanField(default=False))
     """A restore may have lost a sign-out. False after the next sign-in."""
     outdated_ms = since(11, PastTimeField(default=0))

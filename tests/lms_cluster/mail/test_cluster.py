@@ -98,14 +98,14 @@ async def test_requests_look_alike_and_a_leader_without_a_server_turns_mail_off(
     cluster: RunningCluster, server: MailServer, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     root = (await enroll(cluster))["root"]
-    for address in ("ada@example.org", "nobody@example.org"):
+    for address in ("ann@example.org", "nobody@example.org"):
         request, chat = lms.MailSignInLinkRequest(email=address), (("homeroom-chat", address),)
         for _ in range(REQUESTS_PER_CHAT_MAX):
             response = await cluster.lms("n1").MailSignInLink(request, metadata=chat, timeout=SECONDS)
             assert response == lms.MailSignInLinkResponse()
         refused = await refusal(cluster.lms("n1").MailSignInLink(request, metadata=chat, timeout=SECONDS))
         assert refused.reason == "TOO_MANY_MAIL_REQUESTS"
-    assert (await server.next_mail()).recipients == ["ada@example.org"]
+    assert (await server.next_mail()).recipients == ["ann@example.org"]
 
     cluster.config = replace(cluster.config, mail=None)
     for node in list(cluster.nodes):

@@ -11,6 +11,7 @@ import pytest
 from lms_cluster.classroom.mail.addresses import owner_of_address
 from lms_cluster.classroom.mail.notifications import owner_of_unsubscribe_code
 from lms_cluster.classroom.mail.outbox import HOUR_MS, REFUSED_DAYS, due_mails
+from lms_cluster.classroom.rules_versions import RULES_VERSION
 from lms_cluster.config import MailConfig
 from lms_cluster.errors import LmsError
 from lms_cluster.mail.drafts import draft_of
@@ -21,6 +22,7 @@ from tests.lms_cluster.course import MINUTE_MS, PEOPLE, Course, at, token
 from tests.mail_server import HOST, SENDER, WEB_URL, Received
 
 CONFIG = MailConfig(f"{HOST}:1", SENDER, "Raft", WEB_URL)
+IDENTITY = {"issuer": "https://example.edu", "subject_sha256": token("one")}
 
 
 class Office:
@@ -31,7 +33,7 @@ class Office:
         self.unseen = UnseenEvents(ZoneInfo("UTC"))
         self.codes: list[str] = []
 
-    def addresses(self, **addresses: str) -> None:
+    def addresses(self, version: int = RULES_VERSION, **addresses: str) -> None:
         rows = [
             {
                 "username": name,
@@ -41,7 +43,7 @@ class Office:
             }
             for name, email in addresses.items()
         ]
-        self.course.accepted("root", import_roster={"rows": rows})
+        self.course.accepted("root", version=version, import_roster={"rows": rows})
 
     def chat(self, username: str, **record: Any) -> None:
         chat = {"token_sha256": token(username), "record": {"service": "web", **record}}
@@ -377,17 +379,45 @@ def test_a_requested_link_shares_the_account_only_with_a_confirmed_owner(office:
     assert is_signed_in(course, "ann") == is_confirmed
 
 
-def test_a_requested_link_ends_nothing_of_an_owner_who_came_through_the_provider(office: Office) -> None:
-    course = office.course
-    row = {"username": "noor", "display_name": "Noor", "role": lms.ROLE_STUDENT, "email": "noor@example.org"}
-    course.accepted("root", import_roster={"rows": [row]})
-    identity = {"issuer": "https://example.edu", "subject_sha256": token("one"), "username": "noor"}
-    request = {"token_sha256": token("noor")}
-    course.accepted("", sign_in_by_provider={"identity": identity, "request": request})
+@pytest.mark.parametrize("verified", [["noor@example.org"], []])
+def test_a_requested_link_shares_an_account_only_if_the_provider_knows_the_address(
+    office: Office, verified: list[str]
+) -> None:
+    office.addresses(noor="noor@example.org")
+    identity = IDENTITY | {"username": "noor", "display_name": "Noor", "addresses": verified}
+    office.course.accepted(
+        "", sign_in_by_provider={"identity": identity, "request": {"token_sha256": token("noor")}}
+    )
+    assert is_signed_in(office.course, "noor")
     office.request("noor@example.org")
-    assert "Sitzungen" not in office.send()["noor"].text
+    assert ("Sitzungen" in office.send()["noor"].text) != bool(verified)
     assert office.open(office.codes[-1]) == "noor"
-    assert is_signed_in(course, "noor")
+    assert is_signed_in(office.course, "noor") == bool(verified)
+
+
+@pytest.mark.parametrize("proof", ["invitation", "provider"])
+@pytest.mark.parametrize(("name", "number"), [("ann", ""), ("bob", ""), ("bob", "4711")])
+def test_an_address_that_a_roster_adds_by_name_opens_no_used_account(
+    office: Office, name: str, number: str, proof: str
+) -> None:
+    course, address = office.course, "namesake@example.edu"
+    row = {"username": name, "display_name": name.title(), "role": lms.ROLE_STUDENT, "sourced_id": number}
+    for email in "", address, address:
+        course.accepted("root", import_roster={"rows": [row | {"email": email}]})
+    code = {"username": name, "code_sha256": token("on paper")}
+    course.accepted("root", reset_password={"code": code, "lifetime_ms": HOUR_MS})
+    office.request(address)
+    course.accepted("root", mail_invitations={"newcomers": True})
+    assert not office.due()
+    if proof == "invitation":
+        course.accepted("root", mail_invitations={"usernames": [name]})
+        office.send()
+        office.open(office.codes[-1])
+    else:
+        course.sign_in(name)
+        course.accepted(name, connect_provider={"identity": IDENTITY | {"addresses": [address]}})
+    office.request(address)
+    assert office.send()[name].recipients == [address]
 
 
 def test_an_address_of_a_past_term_may_be_somebody_elses_now(office: Office) -> None:
@@ -414,7 +444,9 @@ def test_no_link_is_mailed_on_request_to_an_administrator_a_shared_address_or_a_
     office: Office,
 ) -> None:
     shared = "family@example.org"
-    office.addresses(root="root@example.org", bob=shared, cleo=shared.upper(), alan="alan@example.org")
+    office.addresses(
+        root="root@example.org", bob=shared, cleo=shared.upper(), alan="alan@example.org", version=11
+    )
     office.course.accepted("root", set_disabled={"username": "alan", "disabled": True})
     for address in ("root@example.org", shared, "alan@example.org", "nobody@example.org", ""):
         office.request(address)
@@ -434,7 +466,8 @@ def test_a_new_address_ends_the_old_one_s_links_and_its_first_link_ends_the_sess
     office.send(records=False)
     row = {"username": "ann", "display_name": "Ann", "role": lms.ROLE_STUDENT, "email": "eve@example.org"}
     assert course.refused("grace", import_roster={"rows": [row]}).reason == "WRONG_ROLE"
-    office.addresses(ann="eve@example.org")
+    for email in "ann@example.org", "eve@example.org":
+        course.accepted("root", import_roster={"rows": [row | {"email": email, "sourced_id": "4711"}]})
     assert (office.open(office.codes[0]), office.due()) == ("LINK_USED", [])
     with course.classroom.reading(), pytest.raises(LmsError):
         owner_of_unsubscribe_code(unsubscribe_code)

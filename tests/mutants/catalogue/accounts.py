@@ -58,7 +58,7 @@ ACCOUNTS = (
     Mutant(REVOCATION, "is_restored=True, ", "", "a restore undoes a sign-out at a shared computer", MODEL),
     Mutant(
         f"{PEOPLE}/provider_accounts.py",
-        "is_free = _is_prepared(user)",
+        "is_free = _is_prepared(user, identity)",
         "is_free = True",
         "an equal username opens an account in use",
         MODEL,
@@ -79,7 +79,7 @@ ACCOUNTS = (
     ),
     Mutant(
         f"{PEOPLE}/authentications.py",
-        "update(signed_out_ms=ended)",
+        "update(signed_out_ms=now_ms, ended_ms=ProviderAccount.authenticated_ms)",
         "update(signed_out_ms=0)",
         "the university's session outlasts a sign-out",
         MODEL,

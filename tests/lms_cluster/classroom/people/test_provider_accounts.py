@@ -290,3 +290,75 @@ def test_a_connection_without_a_profile_is_given_to_nobody(course: Course) -> No
     course.accepted("bob", connect_provider={"identity": identity("one", username="bob")})
     assert [each.id for each in course.accepted("root", allow_reconnection={}).items] == ["bob"]
     assert sign_in(course, "two", username="bob") == "J1"
+
+
+@pytest.mark.parametrize(
+    ("address", "claims", "expected"),
+    [
+        ("lee@mail.org", {}, "J1"),
+        ("lee@mail.org", {"display_name": "Tom Lee"}, "J1"),
+        ("lee@mail.org", {"display_name": "Tom Lee", "mail_domain": "mail.org"}, "J1"),
+        ("Lee@mail.org", {"display_name": "Gina Lee", "mail_domain": "example.edu"}, "J1"),
+        ("lee@ample.edu", {}, "J1"),
+        ("Lee@mail.org", {"addresses": ["lee@mail.org"]}, "lee"),
+        ("lee@students.campus.edu", {"display_name": "Gina Lee", "mail_domain": "campus.edu"}, "lee"),
+        ("lee@example.edu", {}, "lee"),
+        ("gina@mail.org", {}, "lee"),
+    ],
+)
+def test_a_username_from_a_foreign_address_needs_a_second_sign(
+    course: Course, address: str, claims: dict[str, Any], expected: str
+) -> None:
+    enroll(course, "lee", display_name="Gina Lee", email=address)
+    assert sign_in(course, "one", username="lee", **claims) == expected
+
+
+@pytest.mark.parametrize("end", ["sign-out", "elsewhere", "password", "approval"])
+@pytest.mark.parametrize("offset_ms", [-90_000, 0, 90_000])
+def test_an_authentication_from_just_before_the_end_opens_nothing(
+    course: Course, end: str, offset_ms: int
+) -> None:
+    def aged(seconds: int) -> dict[str, Any]:
+        issued_ms = course.now_ms + offset_ms
+        return {"authenticated_ms": issued_ms - seconds * 1000, "issued_ms": issued_ms}
+
+    course.accepted("ann", connect_provider={"identity": identity("ann's", **aged(0))})
+    if end == "approval":
+        approval = {"id": sign_in(course, "one", **aged(5)), "username": "bob", "take_over": True}
+        course.accepted("root", decide_join_requests={"approvals": [approval]})
+    else:
+        course.accepted("bob", connect_provider={"identity": identity("one", username="bob", **aged(300))})
+        if end == "password":
+            course.accepted("bob", set_password={"password_hash": HASH})
+        else:
+            course.accepted("bob", end_session={"others": end == "elsewhere"})
+    course.now_ms += 20_000
+    for claims, reason in (aged(25), "NOT_AUTHENTICATED_ANEW"), ({}, "CLAIM_MISSING"):
+        assert (
+            course.refused("", sign_in_by_provider={"identity": identity("one", **claims)}).reason == reason
+        )
+    assert sign_in(course, "one", **aged(0)) == "bob"
+
+
+def test_the_owner_learns_of_an_added_device_and_ends_all_that_it_has_added(course: Course) -> None:
+    enroll(course, "tom")
+    open_link(course)
+    course.accepted("tom", create_own_link={"code_sha256": token("own"), "lifetime_ms": 600_000})
+    course.accepted("", create_session={"link_code_sha256": token("own"), "token_sha256": token("phone")})
+    course.accepted("phone", connect_provider={"identity": identity("other")})
+    assert course.events("tom")[-1].kind == lms.EVENT_KIND_DEVICE_ADDED
+    course.accepted("tom", end_session={"others": True})
+    assert (status(course, "tom"), status(course, "phone"), sign_in(course, "other")) == ("tom", "", "J1")
+
+
+def test_those_whom_a_reconnection_cannot_recognise_get_links_as_newcomers(course: Course) -> None:
+    for name, profile in ("tom", b""), ("noor", token("profile")):
+        enroll(course, name)
+        sign_in(course, name, username=name, profile_sha256=profile)
+        course.accepted(name, end_session={})
+    course.accepted("root", allow_reconnection={})
+    with course.classroom.reading():
+        assert users_without_access(course.now_ms) == ["tom"]
+    open_link(course)
+    course.accepted("tom", connect_provider={"identity": identity("new", username="tom")})
+    assert sign_in(course, "new") == "tom"

@@ -1,0 +1,35 @@
+"""A roster makes the username smith from smith@example.org. At the university, smith may be somebody else."""
+
+from __future__ import annotations
+
+from protos.command_pb2 import ProviderIdentity
+from protos.shared import fixed_unicode
+from protos.texts import is_same_name
+from storage.state.models.people import User
+
+
+def vouches_for_address(identity: ProviderIdentity, user: User) -> bool:
+    """Whether the provider has verified the user's address, or that is its username in its own domain."""
+    address = fixed_unicode.lower(user.email)
+    name, _, domain = address.partition("@")
+    host = identity.issuer.partition("//")[2].partition("/")[0].partition(":")[0]
+    return address in identity.addresses or (name == identity.username and _is_within(host, domain))
+
+
+def is_named_after_foreign_address(user: User, identity: ProviderIdentity) -> bool:
+    is_named = fixed_unicode.lower(user.email).startswith(f"{identity.username}@")
+    return is_named and not vouches_for_address(identity, user)
+
+
+def may_be_namesake(identity: ProviderIdentity, user: User) -> bool:
+    """Such a username needs the same name too, and no address in another domain."""
+    if not is_named_after_foreign_address(user, identity):
+        return False
+    ours, theirs = fixed_unicode.lower(user.email).partition("@")[2], identity.mail_domain
+    if theirs and not (_is_within(ours, theirs) or _is_within(theirs, ours)):
+        return True
+    return not (identity.display_name and is_same_name(identity.display_name, user.display_name))
+
+
+def _is_within(host: str, domain: str) -> bool:
+    return bool(domain) and f".{host}".endswith(f".{domain}")
