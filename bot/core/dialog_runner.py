@@ -315,12 +315,17 @@ class DialogRunner:
         question = plain(prompt)
         if error:
             question = lines(error, prompt) if repeats_question else plain(str(error))
+        graded = command.subject if command.grades and dialog.unused and not error else None
+        if graded and (name := await graded.name(self._conversation, dialog.words)):
+            question = lines(_("For {subject}", subject=name), question)
         if command.collects and not arg.files:
             question = lines(question, *_collected(command, dialog))
         await self.suspended.drop()
         reply = Reply(question, buttons, secret_next=arg.secret, free_text=arg.rest, refused=bool(error))
-        # Before the card, these words matter where the user can still send them.
-        self._store(await self._show(dialog, _with_unused(reply, dialog) if arg.rest or arg.files else reply))
+        # Before the card, these words matter where the user can still send them, or repeat them: "lost 3".
+        has_number = any(map(str.isdigit, "".join(dialog.unused)))
+        shows_unused = arg.rest or arg.files or command.grades or has_number
+        self._store(await self._show(dialog, _with_unused(reply, dialog) if shows_unused else reply))
 
     async def _ask_first(self, dialog: Dialog, question: Reply, error: AnyText) -> None:
         if error:

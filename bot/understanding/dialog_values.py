@@ -7,6 +7,7 @@ from dataclasses import replace
 
 from bot.core.chat_state import Dialog
 from bot.understanding.intents import Intent, intents, value_names
+from bot.understanding.mentions import Kind
 from bot.understanding.sentence import Sentence
 from bot.understanding.unused import Values, with_unused
 from bot.understanding.values import find_values
@@ -61,8 +62,11 @@ async def _new_values(source: Source, dialog: Dialog, more_wording: frozenset[st
     if intent is None:
         return Values({})
     sentence = source.sentence
-    source.take(*(each for each in sentence.mentions if _is_negated(source, each.start)))
-    meant = [each for each in sentence.mentions if not _is_negated(source, each.start)]
+    negated = [each for each in sentence.mentions if _is_negated(source, each.start)]
+    meant = [each for each in sentence.mentions if each not in negated]
+    # In "hw2, but not Ada" nobody replaces Ada, so her name stays unused.
+    names_person = any(each.kind is Kind.PERSON for each in meant)
+    source.take(*(each for each in negated if names_person or each.kind is not Kind.PERSON))
     source = replace(source, sentence=replace(sentence, mentions=meant), words=dict(dialog.words))
     found = await find_values(intent.templates[0], source, with_texts=False)
     new = {arg: word for arg, word in found.items() if dialog.words.get(arg) != word}

@@ -72,7 +72,9 @@ def _ignored_in(
     for at, token in enumerate(clause):
         if token not in free or token.text in more_wording:
             continue
-        if token.text in _CONDITIONS or _is_late_work(clause[at : at + 2]):
+        if source.sentence.excludes(token.start):
+            places.append(at)
+        elif token.text in _CONDITIONS or _is_late_work(clause[at : at + 2]):
             places += [at, len(clause) - 1]
         elif is_qualifier([each.text for each in clause], at, family(intent.name)):
             places += [at, min(at + 1, len(clause) - 1)]

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from dataclasses import replace
-from itertools import islice, takewhile
+from itertools import islice, pairwise, takewhile
 
 from bot.commands.common.titles import id_of
 from bot.commands.routing import Chat
@@ -22,7 +22,8 @@ from bot.understanding.current_model import load_model
 from bot.understanding.dialog_values import answered_values, corrected_values
 from bot.understanding.guess import FLOOR, FOR_INSTRUCTORS, Guess, guess, respelled
 from bot.understanding.ignored import orders_an_action
-from bot.understanding.intents import QUESTION, family, intents
+from bot.understanding.intents import NONE, QUESTION, family, intents
+from bot.understanding.mentions import Kind
 from bot.understanding.model import Model
 from bot.understanding.passwords import has_form_of_password, may_be_passphrase
 from bot.understanding.sentence import read_sentence
@@ -70,6 +71,10 @@ _OWN = words_of("i im my me mine our ich mir mein meine meinen meiner unsere")
 _POINTS = words_of("points marks marked credit deducted docked punkte abzug abgezogen")
 _WRONG = words_of("wrong incorrect falsch")
 _JUDGED = words_of("quiz answer grade score grader antwort note")
+_CLAIM = re.compile(
+    r"\b(?:(?:my|our|meine|unsere) (?:points|marks|punkte)|(?:i|we) deserved?|verdien[et])\b", re.IGNORECASE
+)
+_BETWEEN_NAMES = re.compile(r",? (?:and|und|&) (?:for |für )?|, ?", re.IGNORECASE)
 _SENSES = {QUESTION: Sense.QUESTION, "cancel": Sense.CANCEL}
 
 
@@ -125,7 +130,8 @@ class _Message:
         return await self._request(whole if self._has_tutor else respelled(self._model, whole, self._allowed))
 
     async def _request(self, whole: Guess) -> Reading | None:
-        parts = self._parts(whole)
+        whole = self._without_addition(whole)
+        parts = () if whole.sentence.exclusions else self._for_each_person(whole) or self._parts(whole)
         requests = [family(each.intent) for each in parts if each.is_request]
         is_remark = bool(intents()[whole.intent].reply) and whole.probability >= REMARK_MIN
         if is_remark and not whole.is_request and (last := self._question_at_end(whole)):
@@ -148,7 +154,44 @@ class _Message:
         question = await self._question(whole) if self._has_tutor or offers_search else None
         return replace(reading, others=(*offers, *([question] if question and question.intent else [])))
 
+    def _without_addition(self, whole: Guess) -> Guess:
+        """An addition can hide a request of the staff from the model: "… and tell nobody", "… except Ada".
+        The words before it then give the intent. The sentence stays whole, so the reply names the rest."""
+        text, exclusions = whole.sentence.text, whole.sentence.exclusions
+        if self._has_tutor or not (exclusions or whole.intent == NONE) or _sends_text(whole):
+            return whole
+        ends = [each.start for each in exclusions] or [
+            each.start() for each in _BETWEEN_REQUESTS.finditer(text)
+        ]
+        for end in ends[:CUTS_MAX]:
+            if len(text[:end].split()) > 1:
+                head = self._guess(text[:end].rstrip(",; "))
+                if head.is_request and _asks_for_something(head) and not _sends_text(head):
+                    return replace(head, sentence=whole.sentence)
+        return whole
+
+    def _for_each_person(self, whole: Guess) -> tuple[Guess, ...]:
+        """A command takes one person, so "for Ada and Bob" is one request for each."""
+        sentence, intent = whole.sentence, intents()[whole.intent]
+        if not (
+            whole.is_request and intent.saves and intent.templates[0].value_names & {"student", "person"}
+        ):
+            return ()
+        text, people = sentence.text, self._source(whole).mentions(Kind.PERSON)
+        names = list(dict.fromkeys(map(sentence.place, people)))
+        gaps = [text[one.stop : other.start] for one, other in pairwise(names)]
+        if not (0 < len(gaps) < PARTS_MAX and all(map(_BETWEEN_NAMES.fullmatch, gaps))):
+            return ()
+        before, after = text[: names[0].start], text[names[-1].stop :]
+        # In "two days for Ada and Bob gets three days", the names belong to different requests.
+        if sum(each.text in {Kind.DATE.value, Kind.PERIOD.value} for each in sentence.tokens) > 1:
+            return ()
+        parts = [self._guess(before + text[each.start : each.stop] + after) for each in names]
+        return tuple(replace(whole, sentence=each.sentence) for each in parts)
+
     def _is_sure(self, whole: Guess, parts: Sequence[Guess]) -> bool:
+        if self._refusal(whole, whole.intent) and not self._has_tutor:
+            return True
         if whole.is_request:
             return not self._asks_about_missing_work(whole)
         return whole.is_likely_look_up and not (self._has_tutor or parts or _may_have_password(whole))
@@ -302,7 +345,7 @@ class _Message:
         choices = (*offers, *([question] if question else []))
         is_letter = bool(opening) and family(whole.intent) != QUESTION
         for_staff = whole.probability_of(FOR_INSTRUCTORS) + whole.probability_of(REGRADE)
-        may_be_personal = is_letter or for_staff >= PERSONAL_MIN
+        may_be_personal = is_letter or for_staff >= PERSONAL_MIN or _CLAIM.search(whole.sentence.text)
         if self._chat.role is Role.STUDENT and may_be_personal:
             likelihood = for_staff + whole.probability_of(QUESTION)
             return Reading(Sense.UNCLEAR, likelihood, label=_("Who is this for?"), others=choices)
@@ -345,6 +388,22 @@ class _Message:
     async def _question(self, whole: Guess) -> Reading | None:
         return await self._reading(whole, QUESTION, whole.probability_of(QUESTION))
 
+    def _refusal(self, guessed: Guess, name: str) -> Reading | None:
+        """No command can leave somebody out, and one that saves must not do more than was asked for."""
+        sentence, intent = guessed.sentence, intents()[name]
+        if not (sentence.exclusions and intent.saves) or self._is_for_staff(name, guessed):
+            return None
+        text = text_place(self._model, sentence, name, intent.templates[0])
+        place = next((each for each in sentence.exclusions if each[-1] not in text), None)
+        if place is None:
+            return None
+        reply = _(
+            "I cannot make an exception (“{words}”), so nothing has changed. Please name only the people or "
+            "items that you mean, one at a time.",
+            words=sentence.text[place.start : place.stop],
+        )
+        return Reading(Sense.UNCLEAR, 1.0, label=reply)
+
     async def _reading(self, guessed: Guess, name: str, probability: float) -> Reading | None:
         if family(name) == FOR_INSTRUCTORS and _WITHOUT_NAME.search(guessed.sentence.text):
             name = ANONYMOUSLY  # however personal the matter is
@@ -371,7 +430,7 @@ class _Message:
         if is_search and not values.words:
             return None
         label = _("Search the materials") if is_search else _(intent.label)
-        return Reading(
+        return self._refusal(guessed, name) or Reading(
             _SENSES.get(family(name), Sense.COMMAND),
             probability,
             intent.name,
@@ -386,6 +445,8 @@ def _may_be_dispute(guessed: Guess) -> bool:
     """Terms of the subject make a dispute look like a question to the model. A needless offer is only a
     button."""
     words = {each.text for each in guessed.sentence.words}
+    if _CLAIM.search(guessed.sentence.text):
+        return True
     if words & _OWN and (words & _POINTS or (words & _WRONG and words & _JUDGED)):
         return True
     return any(map(str.isdecimal, words)) and guessed.probability_of(REGRADE) >= DISPUTE_MIN

@@ -6,6 +6,7 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from bot.understanding.exclusions import find_exclusions
 from bot.understanding.mentions import Kind, Mention
 from bot.understanding.names import Names, find_names
 from bot.understanding.times import find_times
@@ -34,6 +35,11 @@ class Sentence:
     mentions: Sequence[Mention]
     tokens: Sequence[Word]
     """The words without typos, and placeholders. The last one reaches to the end of the text."""
+    exclusions: Sequence[range] = ()
+    """The characters of phrases such as "except Ada". The names in them are no values."""
+
+    def excludes(self, character: int) -> bool:
+        return any(character in each for each in self.exclusions)
 
     def place(self, mention: Mention) -> range:
         """Returns the indexes of the mention's characters in the text."""
@@ -58,7 +64,7 @@ def read_sentence(text: str, names: Names, vocabulary: Vocabulary) -> Sentence:
         tokens.append(Word(token, word.start, words[at - 1].end if at < len(words) else len(text)))
     # "Clocks" in "Clocks on paper" does not mention the material "Time and clocks".
     free = [each for each in mentions if not any(_is_within(each, other) for other in shown.values())]
-    return Sentence(text, words, free, tokens)
+    return Sentence(text, words, free, tokens, find_exclusions(words, free))
 
 
 def _with_shorthand(text: str, words: Sequence[Word]) -> list[Word]:

@@ -161,7 +161,12 @@ async def test_a_dispute_is_offered_a_regrade_and_not_sent_to_the_tutor(course: 
 
 @pytest.mark.parametrize(
     ("message", "command"),
-    [("hw1 summary", "stats"), ("all my assignments", "assignments"), ("new quzi", "newquiz")],
+    [
+        ("hw1 summary", "stats"),
+        ("all my assignments", "assignments"),
+        ("new quzi", "newquiz"),
+        ("show me Amara's grades", "progress"),
+    ],
 )
 async def test_staff_may_write_loosely(course: Course, message: str, command: str) -> None:
     staff = await course.sign_in("okonkwo")
@@ -189,3 +194,67 @@ async def test_taking_grades_back_is_no_release(course: Course) -> None:
     shown = await staff.say("release the grades for hw1 later")
     card = shown if staff.state.dialog else await staff.press("Release grades")
     assert "I did not use these words: “later”" in card
+
+
+async def test_a_write_with_an_exception_is_not_started(course: Course) -> None:
+    staff = await course.sign_in("okonkwo")
+    for message in (
+        "release the hw1 grades except Bilal's",
+        "release the hw1 grades, but not Bilal's",
+        "release hw1, not Bilal's",
+        "release hw1 but don't release Bilal's grade",
+        "release the hw1 grades other than S2",
+        "release hw1 without Amara and Bilal's grade",
+        "release hw1 except for section b",
+        "release all grades apart from hw1",
+        "extend hw2 by two days for everyone but Bilal",
+        "give everyone except Dmitri 12 points for hw1",
+        "gib die noten für hw1 frei außer die von Bilal",
+        "gib die noten für hw1 frei, aber die von Bilal nicht",
+    ):
+        assert "I cannot make an exception" in await staff.say(message), message
+        assert not (staff.state.dialog or staff.state.repeatable), message
+    await staff.say("give dmitri 12 for hw1: all good except the clocks")
+    assert staff.state.dialog.words["feedback"] == "all good except the clocks"
+
+
+async def test_a_list_is_not_about_the_one_who_is_left_out(course: Course) -> None:
+    staff = await course.sign_in("okonkwo")
+    assert f"{NOT_DONE}“apart from Bilal" in await staff.say(
+        "show the submissions for hw1 apart from Bilal's"
+    )
+    assert course.begun[-1].words == {"assignment": "A1"}
+
+
+async def test_the_question_for_points_names_the_unused_difference(course: Course) -> None:
+    staff = await course.sign_in("okonkwo")
+    shown = await staff.say("Dmitri lost 3 points on hw1")
+    assert "I did not use these words: “lost 3" in shown
+    assert shown.startswith("For Dmitri")
+
+
+async def test_an_addition_does_not_hide_the_request(course: Course) -> None:
+    staff = await course.sign_in("okonkwo")
+    assert "don't notify anyone”" in await staff.say("move logs to next Friday and don't notify anyone")
+    assert staff.state.dialog.intent == "move_due"
+
+
+async def test_each_of_two_students_gets_the_extension(course: Course) -> None:
+    staff = await course.sign_in("okonkwo")
+    await staff.say("extend hw2 for Amara and Bilal by two days")
+    assert [each.words for each in (staff.state.dialog, *staff.state.repeatable)] == [
+        {"assignment": "A2", "student": name, "due": "2026-11-12 18:00"} for name in ("amara", "bilal")
+    ]
+    await staff.press("Confirm")
+    assert "To take an extension back" in await staff.say("take back Amara's extension for hw2")
+    await staff.say('/extend A2 amara "10 nov 18:00"')
+    assert "10 Nov" in await staff.press("Confirm")
+    assert not staff.replies[-1].refused
+
+
+async def test_a_claim_to_points_does_not_go_to_the_tutor_unasked(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    for message in "my points dont add up", "I put a lot of effort into this project, I deserve more than 10":
+        assert "regrade" in await amara.say(message)
+        await amara.say("/cancel")
+    assert course.asked == []

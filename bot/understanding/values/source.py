@@ -57,10 +57,12 @@ class Source:
         self.take(*(each for each in mentions if found and each.value == found))
         return found
 
+    def may_read(self, character: int) -> bool:
+        """Whether a name or a date at this place can be a value."""
+        return character not in self.text and not self.sentence.excludes(character)
+
     def mentions(self, *kinds: Kind) -> list[Mention]:
-        outside = (
-            each for each in self.sentence.mentions if self.sentence.place(each).start not in self.text
-        )
+        outside = (each for each in self.sentence.mentions if self.may_read(self.sentence.place(each).start))
         return sorted((each for each in outside if each.kind in kinds), key=lambda each: each.start)
 
     def word(self, at: int) -> str:
@@ -71,13 +73,16 @@ class Source:
 
     def assignments_named(self, ignored: Container[Word] = (), implied: str = "") -> list[Name]:
         """`ignored` are words that mean something else. `implied` is passed to `name_assignments`."""
-        words = [replace(word, text="|") if word in ignored else word for word in self.sentence.words]
+        words = [
+            replace(word, text="|") if word in ignored or self.sentence.excludes(word.start) else word
+            for word in self.sentence.words
+        ]
         items = self.course.names(self.chat).assignments
         return name_assignments(self.sentence.text, words, items, spelling_of(self.vocabulary), implied)
 
     def unknown_words(self) -> list[str]:
         """Returns the terms of the subject and the names in the sentence, as they were typed."""
-        tokens = (each for each in self.sentence.tokens if each.start not in self.text)
+        tokens = (each for each in self.sentence.tokens if self.may_read(each.start))
         terms = {kind.value for kind in (Kind.TITLE, Kind.TOPIC, Kind.EITHER, Kind.ASSIGNMENT, Kind.QUIZ)}
         return [
             self.sentence.text[each.start : each.end][:60]

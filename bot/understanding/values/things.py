@@ -115,9 +115,7 @@ def _username_or_name(source: Source, mentions: list[Mention]) -> str:
 @value
 async def find_section(source: Source) -> str:
     """The words after "section". "Lab 1" alone could be an assignment."""
-    found = (
-        each for each in _AFTER_SECTION.finditer(source.sentence.text) if each.start() not in source.text
-    )
+    found = (each for each in _AFTER_SECTION.finditer(source.sentence.text) if source.may_read(each.start()))
     match = next(found, None)
     if match is None or source.chat.role is Role.STUDENT:
         return ""
