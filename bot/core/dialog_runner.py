@@ -315,9 +315,10 @@ class DialogRunner:
         question = plain(prompt)
         if error:
             question = lines(error, prompt) if repeats_question else plain(str(error))
-        graded = command.subject if command.grades and dialog.unused and not error else None
-        if graded and (name := await graded.name(self._conversation, dialog.words)):
-            question = lines(_("For {subject}", subject=name), question)
+        if command.subject and command.grades and dialog.unused and not error:
+            with suppress(BadValue, LmsError):
+                if name := await command.subject.name(self._conversation, dialog.words):
+                    question = lines(_("For {subject}", subject=name), question)
         if command.collects and not arg.files:
             question = lines(question, *_collected(command, dialog))
         await self.suspended.drop()

@@ -8,7 +8,8 @@ from itertools import islice
 
 from bot.core.i18n import _
 from bot.understanding.address import end_of_address
-from bot.understanding.intents import NONE, QUESTION, family, intents
+from bot.understanding.intents import NONE, QUESTION, Intent, family, intents
+from bot.understanding.mentions import Kind
 from bot.understanding.model import Model
 from bot.understanding.sentence import Sentence
 from protos.shared.words import split
@@ -49,10 +50,8 @@ class Guess:
     @property
     def is_likely_look_up(self) -> bool:
         """Whether it probably asks for a command that only reads, and nothing else is half as likely."""
-        intent = intents()[self.intent]
-        only_reads = bool(intent.templates) and not intent.saves and family(intent.name) not in _NO_LOOK_UPS
         rival = max((share for _name, share in self.ranked[1:]), default=0.0)
-        return only_reads and self.probability >= max(LOOK_UP_FLOOR, 2 * rival)
+        return _only_reads(intents()[self.intent]) and self.probability >= max(LOOK_UP_FLOOR, 2 * rival)
 
     def probability_of(self, name: str) -> float:
         return next((share for each, share in self.ranked if family(each) == name), 0.0)
@@ -87,6 +86,23 @@ def respelled(model: Model, first: Guess, allowed: Collection[str]) -> Guess:
         if intents()[each.intent].templates and family(each.intent) not in _NO_LOOK_UPS
     )
     return max(commands, key=lambda each: each.probability, default=first)
+
+
+def about_person(guessed: Guess) -> Guess:
+    """If the model wavers between two look-ups, the one that can use the named student gets both shares."""
+    names_person = any(each.text == Kind.PERSON.value for each in guessed.sentence.tokens)
+    best = [intents()[name] for name, share in guessed.ranked[:2] if 2 * share > guessed.probability]
+    look_ups = [each for each in best if _only_reads(each)]
+    fitting = [each.name for each in look_ups if "student" in each.templates[0].value_names]
+    if not (names_person and len(look_ups) == 2 and len(fitting) == 1):
+        return guessed
+    return replace(
+        guessed, ranked=[(fitting[0], guessed.probability + guessed.ranked[1][1]), *guessed.ranked[2:]]
+    )
+
+
+def _only_reads(intent: Intent) -> bool:
+    return bool(intent.templates) and not intent.saves and family(intent.name) not in _NO_LOOK_UPS
 
 
 def _is_label(sentence: Sentence, intent: str) -> bool:

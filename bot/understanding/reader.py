@@ -20,7 +20,7 @@ from bot.understanding.cards import plain_card
 from bot.understanding.course import Course, read_course
 from bot.understanding.current_model import load_model
 from bot.understanding.dialog_values import answered_values, corrected_values
-from bot.understanding.guess import FLOOR, FOR_INSTRUCTORS, Guess, guess, respelled
+from bot.understanding.guess import FLOOR, FOR_INSTRUCTORS, Guess, about_person, guess, respelled
 from bot.understanding.ignored import orders_an_action
 from bot.understanding.intents import NONE, QUESTION, family, intents
 from bot.understanding.mentions import Kind
@@ -127,7 +127,9 @@ class _Message:
         if material:
             return await self._opening(material, whole)
         # In a student's message, an unknown word is more often a term of the subject than a typo.
-        return await self._request(whole if self._has_tutor else respelled(self._model, whole, self._allowed))
+        return await self._request(
+            whole if self._has_tutor else respelled(self._model, about_person(whole), self._allowed)
+        )
 
     async def _request(self, whole: Guess) -> Reading | None:
         whole = self._without_addition(whole)

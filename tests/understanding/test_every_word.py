@@ -102,7 +102,6 @@ async def test_the_card_shows_unused_words_and_only_these(course: Course) -> Non
     staff = await course.sign_in("okonkwo")
     for message, unused in (
         ("give bilal two more days for hw3 because he was in hospital", "because he was in hospital"),
-        ("release the grades for hw1 except the late ones", "except"),
         ("withdraw hw3, it has a mistake", "it has a mistake"),
         ("give dmitri 12 out of 15 for hw1", "15"),
         ("could you please give bilal two more days for hw3, thanks", ""),
