@@ -17,7 +17,8 @@ _NAMES = rf"{_NAME}(?:(?:grades? |noten? |work )?(?:, (?:{_AND})?|{_AND}){_LINKS
 _NOT = r"(?:not|nicht) "
 _END = r"(?=[,.;!?)]|please|bitte|$)"
 _EXCEPT = (
-    r"(?:except\w*|exept|excpet|excl|exclud\w+|apart from|aside from|other than|save for|not including"
+    r"(?:(?<!\bas an )except(?!ional)\w*"
+    r"|exept|excpet|excl|exclud\w+|apart from|aside from|other than|save for|not including"
     r"|leav\w+ out|hold back|withhold|omit\w*|ausser|ausgenommen|abgesehen von|mit ausnahme"
     r"|(?:but|aber) (?:do |please |bitte |noch )?(?:not|nicht|dont|leave|keep|hold|skip)) "
 )

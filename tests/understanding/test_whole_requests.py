@@ -258,3 +258,12 @@ async def test_a_claim_to_points_does_not_go_to_the_tutor_unasked(course: Course
         assert "regrade" in await amara.say(message)
         await amara.say("/cancel")
     assert course.asked == []
+
+
+async def test_a_favour_that_is_called_an_exception_leaves_nobody_out(course: Course) -> None:
+    staff = await course.sign_in("okonkwo")
+    for opening in ("as an exception", "exceptionally"):
+        shown = await staff.say(f"{opening} give Bilal two more days for hw2")
+        assert "I cannot make an exception" not in shown
+        assert staff.state.dialog.words["student"] == "bilal"
+        await staff.say("/cancel")
