@@ -552,7 +552,11 @@ class BotStore:
             rmtree(aside)
             raise
         with self.transaction():
-            to_tell = {chat: _after_restore(self.load(chat), session) for chat, session in self.sessions()}
+            # A browser that has noticed the end of its session has moved its drafts out of its chat.
+            authors = {draft.username for chat in self.chats() for draft in self.load(chat).drafts}
+            to_tell = {
+                chat: _after_restore(self.load(chat), session, authors) for chat, session in self.sessions()
+            }
             for table in self._tables_with("adapter") - {"cluster_number", "browser"}:
                 self._delete(table)
             self._database.execute("UPDATE browser SET username = '' WHERE adapter = ?", (self._adapter,))
@@ -657,9 +661,11 @@ def _unfinished(document: dict[str, Any]) -> Reply:
     return Reply(text, buttons, unfinished=Unfinished(document["item"], part))
 
 
-def _after_restore(state: ChatState, session: Session) -> ChatState:
+def _after_restore(state: ChatState, session: Session, draft_authors: set[str]) -> ChatState:
     language = state.settings.language or state.language
-    return ChatState(language=language, lost_role=session.role.name, has_lost_draft=bool(state.drafts))
+    return ChatState(
+        language=language, lost_role=session.role.name, has_lost_draft=session.username in draft_authors
+    )
 
 
 def _session(token: str, username: str, role: str, document: dict[str, Any]) -> Session:

@@ -15,6 +15,8 @@ from bot.adapters.telegram import rate_limits
 from bot.adapters.web.settings import WebSettings
 from bot.client import LmsClient
 from bot.config import Config, TelegramSettings
+from bot.core.chat_state import ChatState, Dialog, Session
+from bot.core.messages import Role
 from bot.store import ASIDE_PREFIX, BotStore
 from lms_cluster.dev_cluster.cluster import LocalCluster
 from lms_cluster.dev_cluster.process import free_ports, is_listening
@@ -93,3 +95,12 @@ async def test_a_running_and_a_stopped_bot_ask_for_a_sign_in_skip_no_notificatio
     with closing(BotStore(state / app.STORE_FILE, "web")) as store:
         store.finish_erasure(1)
     assert markers_below(state) == {}
+
+
+def test_a_draft_that_has_left_its_chat_is_reported_to_its_author_only(tmp_path: Path) -> None:
+    with closing(BotStore(tmp_path / app.STORE_FILE, "web")) as store:
+        for name in ("ada", "linus"):
+            store.save(name, ChatState(Session(f"token-{name}", name, Role.STUDENT)))
+        store.save("away:ada", ChatState(drafts=(Dialog("submit", "request", "ada", 0.0),)))
+        store.set_aside()
+        assert [chat for chat in store.chats() if store.load(chat).has_lost_draft] == ["ada"]
