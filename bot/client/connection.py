@@ -216,6 +216,8 @@ class Nodes:
         self._memory = MemoryBudget()
         self._channels: dict[str, grpc.aio.Channel] = {}
         self._stubs: dict[str, LmsServiceAsyncStub] = {}
+        self._cluster_numbers: dict[str, frozenset[str]] = {}
+        self._replaced_numbers: set[str] = set()
         self._order = list(addresses)
         random.shuffle(self._order)
 
@@ -293,6 +295,14 @@ class Nodes:
         if self._order[0] == node_id:
             self._order.append(self._order.pop(0))
 
+    def note_cluster(self, node_id: str, status: lms_pb2.GetClusterStatusResponse) -> None:
+        self._cluster_numbers[node_id] = frozenset(status.cluster_numbers)
+        self._replaced_numbers.update(status.replaced_numbers)
+
+    def is_replaced(self, node_id: str) -> bool:
+        """Whether the node has data from before a recovery, so that writes to it would be lost."""
+        return not self._replaced_numbers.isdisjoint(self._cluster_numbers.get(node_id, ()))
+
     @property
     def preferred(self) -> str:
         return self._order[0]
@@ -300,6 +310,8 @@ class Nodes:
     async def connected(self, node_id: str) -> LmsServiceAsyncStub:
         """Connect first, so that any later failure means that the request was sent. Raises Unreachable."""
         channel = self._channel(node_id)
+        if self.is_replaced(node_id):
+            raise Unreachable(node_id)
         if channel.get_state() is not grpc.ChannelConnectivity.READY:
             await _connect(channel, node_id)
         return self._stubs[node_id]

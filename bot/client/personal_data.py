@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
+import asyncio
 import json
-from collections.abc import Callable
-from contextlib import suppress
 from typing import Any
 
 import grpc
 
-from bot.client.connection import Unreachable
 from bot.client.coursework import CourseworkCalls
 from bot.client.types import Receipt, from_message
 from bot.client.values import Erasure
@@ -53,21 +51,37 @@ class PersonalDataCalls(CourseworkCalls):
 
     async def last_erasure_ms(self) -> int:
         """The time of the last erasure. 0 if there was none, or no node answers."""
-        return (await self._first_status(lambda status: True)).last_erasure_ms
+        for node_id in self._preferred_first():
+            if not self._nodes.is_replaced(node_id) and (status := await self._public_status(node_id)):
+                return status.last_erasure_ms
+        return 0
 
     async def origin(self) -> tuple[frozenset[str], bool]:
-        """The cluster's numbers, and whether it began with a backup. No numbers if no node can tell."""
-        status = await self._first_status(lambda status: bool(status.cluster_numbers))
-        return frozenset(status.cluster_numbers), status.restored
+        """The cluster's numbers, and whether it was restored or recovered. No numbers if no node can tell.
 
-    async def _first_status(
-        self, is_useful: Callable[[lms_pb2.GetClusterStatusResponse], bool]
-    ) -> lms_pb2.GetClusterStatusResponse:
-        for node_id in dict.fromkeys([self._nodes.preferred, *self._nodes.addresses]):
-            with suppress(Unreachable, grpc.aio.AioRpcError):
-                await self._nodes.connected(node_id)
-                request = lms_pb2.GetClusterStatusRequest()
-                status = await self._nodes.admin(node_id).GetClusterStatus(request, timeout=STATUS_SECONDS)
-                if is_useful(status):
-                    return status
-        return lms_pb2.GetClusterStatusResponse()
+        It asks all nodes, because old ones that cannot reach a recovered node still serve. They get no
+        further calls."""
+        node_ids = self._preferred_first()
+        answers = zip(node_ids, await asyncio.gather(*map(self._public_status, node_ids)), strict=True)
+        # A recovered node without a leader may still refuse to start.
+        statuses = {
+            node_id: status
+            for node_id, status in answers
+            if status and (status.leader_id or not status.replaced_numbers)
+        }
+        for node_id, status in statuses.items():
+            self._nodes.note_cluster(node_id, status)
+        for node_id, status in statuses.items():
+            if status.cluster_numbers and not self._nodes.is_replaced(node_id):
+                return frozenset(status.cluster_numbers), status.restored
+        return frozenset(), False
+
+    def _preferred_first(self) -> list[str]:
+        return list(dict.fromkeys([self._nodes.preferred, *self._nodes.addresses]))
+
+    async def _public_status(self, node_id: str) -> lms_pb2.GetClusterStatusResponse | None:
+        request = lms_pb2.GetClusterStatusRequest()
+        try:
+            return await self._nodes.admin(node_id).GetClusterStatus(request, timeout=STATUS_SECONDS)
+        except grpc.aio.AioRpcError:
+            return None

@@ -23,7 +23,7 @@ class ClusterId:
     Instead each draws a random number, and all numbers together are the id. A node starts with its own number
     and learns the others from its peers; a node that joins later learns all of them. Two nodes are of
     different clusters if they know different numbers of the same node, or different founders, or if their
-    founders began with different states.
+    founders began with different states, or if one id replaces the other.
     """
 
     founders: tuple[NodeId, ...] = ()
@@ -46,6 +46,8 @@ class ClusterId:
         return any(number in numbers for _node, number in self.numbers)
 
     def contradicts(self, other: ClusterId) -> bool:
+        if self.is_among(other.replaced) or other.is_among(self.replaced):
+            return True
         if len({number.partition(BEGINS_WITH)[2] for _node, number in self.numbers + other.numbers}) > 1:
             return True
         known = dict(self.numbers)
@@ -72,10 +74,12 @@ class ClusterId:
             return cls()
         try:
             founders, numbers, *replaced = json.loads(text)
+            if not all(isinstance(number, str) for number in replaced):
+                raise ValueError("not a cluster id: a replaced number is no text")
             return cls(
                 tuple(str(node) for node in founders),
                 tuple(sorted((str(node), str(number)) for node, number in numbers.items())),
-                tuple(map(str, replaced)),
+                tuple(replaced),
             )
         except (TypeError, AttributeError, RecursionError) as error:
             raise ValueError(f"not a cluster id: {error}") from error

@@ -4,10 +4,14 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import AsyncIterator
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
+from bot.client import LmsClient
+from bot.client.connection import Unreachable
+from lms_cluster.dev_cluster.process import free_ports
 from lms_cluster.node import fencing, node
 from lms_cluster.node.data_dir import DataDirError, recover_alone
 from protos import lms_pb2 as lms
@@ -82,3 +86,31 @@ async def test_the_recovered_node_does_not_serve_beside_a_leader_that_does_not_s
     monkeypatch.setattr(fencing, "OLD_LEADER_SECONDS_MAX", 0.0)
     await start_old_majority(recovered)
     await refused(recovered, "n1", "still leads")
+
+
+@pytest.mark.long
+async def test_a_bot_that_reaches_both_clusters_uses_only_the_recovered_one(
+    recovered: RunningCluster,
+) -> None:
+    await start_old_majority(recovered)
+    old = recovered.config
+    moved = replace(old.node("n1"), address=f"127.0.0.1:{free_ports(1)[0]}")
+    recovered.config = replace(old, nodes=(moved,))  # neither cluster has an address of the other
+    await recovered.start_node("n1")
+    client = LmsClient({**old.addresses, "n1": moved.address})
+
+    async def notices() -> bool:
+        client._nodes.avoid("n1")
+        return (await client.origin())[1]
+
+    try:
+        await eventually(notices)
+        await client._nodes.connected("n1")
+        await recovered.stop_node("n1")
+        assert await client.origin() == (frozenset(), False)
+        for node_id in ("n2", "n3"):
+            assert not recovered.nodes[node_id].ended.done()
+            with pytest.raises(Unreachable):
+                await client._nodes.connected(node_id)
+    finally:
+        await client.close()

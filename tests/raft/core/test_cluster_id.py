@@ -59,3 +59,12 @@ def test_an_id_is_encoded_as_printable_ascii(id_: ClusterId) -> None:
 def test_other_texts_are_no_ids(text: str) -> None:
     with pytest.raises(ValueError, match=r".*"):
         ClusterId.decode(text)
+
+
+def test_a_recovered_id_contradicts_the_one_it_replaces_without_a_common_node_or_known_founders() -> None:
+    old = ClusterId(numbers=(("n1", "a"), ("n2", "b")))
+    recovered = ClusterId(("n4",), (("n4", "c"),), replaced=("a", "b"))
+    assert old.contradicts(recovered)
+    assert recovered.contradicts(old)
+    assert not recovered.contradicts(recovered)
+    assert not recovered.contradicts(ClusterId())
