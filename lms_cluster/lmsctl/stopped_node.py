@@ -52,7 +52,8 @@ All sessions, sign-in links, invitations and runners' tokens have ended.
 {passwords}
 When the nodes run:
   - an administrator who cannot sign in gets a link with: lmsctl administrator reset USER
-  - others who cannot get one with /mailinvite newcomers or /linkcode newcomers
+  - an administrator imports the current roster, which turns /maillogin on again, and repeats any /disable
+  - others who cannot sign in get a link with /mailinvite newcomers or /linkcode newcomers
   - each runner gets a new token with: lmsctl runners add"""
 
 HIDDEN = frozenset({"password_hash"})

@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from lms_cluster.classroom.chats.records import chats_with_key, ended_chats
+from lms_cluster.classroom.mail.outbox import MailKind
 from protos import lms_pb2 as lms
 from raft import ClusterId
 from storage.state.models import all_columns
@@ -100,3 +101,27 @@ def test_nodes_that_were_restored_differently_refuse_each_other(site: Site) -> N
     assert not first.contradicts(founder("n2", later, False))
     assert first.contradicts(founder("n2", later, True))
     assert first.contradicts(founder("n2", earlier, False))
+
+
+@pytest.mark.parametrize("recovers", [False, True])
+def test_a_restored_address_gets_no_link_until_an_administrator_uses_it(site: Site, recovers: bool) -> None:
+    def gets_link(name: str) -> bool:
+        site.send(request_mail_link={"username": name})
+        with site.classroom.reading():
+            owed = OwedMail.select().where(OwedMail.user == name, OwedMail.kind == MailKind.SIGN_IN.value)
+            return bool(owed.exists())
+
+    names = ("dee", "eli", "fay")
+    rows = [
+        {"username": name, "display_name": name, "role": lms.ROLE_STUDENT, "email": f"{name}@example.org"}
+        for name in names
+    ]
+    assert site.send(ROOT, import_roster={"rows": rows})
+    site.go_back(site.back_up(), recovers=recovers)
+    assert not any(map(gets_link, names))
+    site.send(create_session={"username": "root", "token_sha256": ROOT})
+    imported = site.send(ROOT, import_roster={"rows": [rows[0], {**rows[2], "email": ""}]})
+    assert imported
+    assert imported.changed == 1  # the chat refuses an import that changes nothing
+    assert site.send(ROOT, mail_invitations={"usernames": ["eli"]})
+    assert list(filter(gets_link, names)) == ["dee", "eli"]

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence, Set
 
 from lms_cluster.classroom.class_list.sections import put_into_sections
 from lms_cluster.classroom.context import ApplyContext
-from lms_cluster.classroom.mail.addresses import note_new_addresses
+from lms_cluster.classroom.mail.addresses import accept_restored_addresses, note_new_addresses
 from lms_cluster.classroom.people.accounts import check_new_username, former_owners, known_roles
 from lms_cluster.classroom.people.erased_users import erased_usernames
 from lms_cluster.classroom.people.identities import (
@@ -49,7 +49,8 @@ def import_roster(data: lms.NewRoster, context: ApplyContext, renamed: Set[str])
     moved = put_into_sections(
         {row.username: own for row, own in zip(data.rows, sections, strict=True) if own}, context
     )
-    changed = {*updated, *moved, *renamed}
+    accepted = accept_restored_addresses([row.username for row in data.rows if row.email])
+    changed = {*updated, *moved, *renamed, *accepted}
     touched = [name for row in data.rows if (name := row.username) not in known or name in changed]
     response = context.accepted()
     response.added, response.changed = len(new), len(touched) - len(new)

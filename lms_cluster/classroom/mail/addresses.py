@@ -37,7 +37,21 @@ def has_own_address(user: User) -> bool:
 
 
 def is_unproved(username: str) -> bool:
-    return bool(Mailbox.select().where(Mailbox.user == username, Mailbox.is_unproved).exists())
+    is_doubtful = Mailbox.is_unproved | Mailbox.is_restored
+    return bool(Mailbox.select().where(Mailbox.user == username, is_doubtful).exists())
+
+
+def mark_addresses_restored() -> None:
+    add_mailboxes(values(User.select(User.username).where(User.email != "").order_by(User.username)))
+    Mailbox.update(is_restored=True).execute()
+
+
+def accept_restored_addresses(usernames: Sequence[str]) -> list[str]:
+    """An administrator has used the addresses of these users again. Returns those that were in doubt."""
+    is_restored = among(Mailbox.user, usernames) & Mailbox.is_restored
+    accepted: list[str] = values(Mailbox.select(Mailbox.user).where(is_restored).order_by(Mailbox.user))
+    Mailbox.update(is_restored=False).where(is_restored).execute()
+    return accepted
 
 
 def note_new_addresses(changes: Sequence[tuple[User, lms.RosterRow]], version: int) -> None:

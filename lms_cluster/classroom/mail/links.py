@@ -9,7 +9,11 @@ from collections.abc import Sequence
 from typing import Final
 
 from lms_cluster.classroom.context import ApplyContext
-from lms_cluster.classroom.mail.addresses import has_own_address, owners_of_addresses
+from lms_cluster.classroom.mail.addresses import (
+    accept_restored_addresses,
+    has_own_address,
+    owners_of_addresses,
+)
 from lms_cluster.classroom.mail.outbox import MINUTE_MS, MailKind, add_mailboxes, owe, require_mail
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import people_among, user_items
@@ -51,6 +55,7 @@ def mail_invitations(data: lms.NewMailInvitations, context: ApplyContext) -> lms
     invited = [each for each in usernames if each in reachable]
     skipped = [each for each in usernames if each not in reachable]
     LinkCode.delete().where(among(LinkCode.user, invited), LinkCode.mail != 0).execute()
+    accept_restored_addresses(invited)
     rows = [(username, context.author.username, data.language) for username in invited]
     owe(MailKind.INVITATION, (OwedMail.author, OwedMail.language), rows, context.now_ms)
     context.detail = ", ".join(invited)
@@ -102,7 +107,7 @@ def number_of_request(username: str, now_ms: int) -> int:
     if user is None or roles_of(user.role, user.teaching_since) & ADMINISTRATOR:
         return 0
     mailbox: Mailbox = Mailbox.get_or_none(Mailbox.user == username) or Mailbox()
-    if mailbox.is_unproved:
+    if mailbox.is_unproved or mailbox.is_restored:
         return 0
     pause_ms = now_ms - mailbox.link_asked_ms
     asked = mailbox.links_asked if pause_ms < REQUESTED_LINK_MS else 0

@@ -4,6 +4,7 @@ may have been used or revoked in those writes. Each secret column declares what 
 from __future__ import annotations
 
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.mail.addresses import mark_addresses_restored
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.permissions import CLUSTER
 from protos import lms_pb2 as lms
@@ -38,6 +39,7 @@ def revoke_all(*, resets_passwords: bool) -> None:
         ProviderAccount.delete().execute()
         Mailbox.update(is_confirmed=False).execute()
     ProviderAccount.update(is_restored=True, outdated_ms=0).execute()
+    mark_addresses_restored()
     for column in all_columns():
         if on_restore(column) is OnRestore.ROW_DELETED:
             column.model.delete().execute()

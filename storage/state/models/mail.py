@@ -41,6 +41,8 @@ class Mailbox(BaseModel):
     """The account's owner got it through this address, or through a claim of the OpenID provider."""
     is_unproved = since(11, BooleanField(default=False))
     """A row of a roster has matched the account in use by names alone, so the address may be a namesake's."""
+    is_restored = since(11, BooleanField(default=False))
+    """A restore may have undone a correction of the address. False after an import or an invitation."""
 
     class Meta:
         since = 10
