@@ -255,7 +255,10 @@ async def _sign_in_by_provider(chat: Chat, secret: str) -> Reply:
                 "Your request has the number {id}. Sign in again when an instructor has approved it.",
                 id=done.status.id,
             ),
-            _("If you have an account here already, sign in as before and press Connect in /whoami."),
+            _(
+                "If you have an account here already, sign in as before or with a link, "
+                "and press Connect in /whoami."
+            ),
             buttons=[*_ways_in(chat), provider.sign_out_button(chat)],
         )
     if done.connected:
