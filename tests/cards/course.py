@@ -148,7 +148,10 @@ class Course:
 
     async def _send(self, chat, **content):
         if chat not in self._signed_in:
-            token = self.classroom.open_session(chat.partition(".")[0])
+            try:
+                token = self.classroom.open_session(chat.partition(".")[0])
+            except ValueError as refusal:
+                raise LookupError(f"{chat} cannot sign in") from refusal
             account = await self.classroom.client.as_user(token).account()
             self.store.save(chat, ChatState(session=Session.of(account, token, "")))
             self._signed_in.add(chat)

@@ -82,7 +82,11 @@ async def preview_decision(chat: Chat, values: Values) -> Reply | NoCard:
     warnings = extends and await extension_warnings(
         chat, await chat.lms.assignment(request.assignment_id), query.student, due
     )
-    teams = await chat.lms.teams_of(request.assignment_id, [query.student]) if extends else []
+    teams = (
+        await chat.lms.teams_of(request.assignment_id, [query.student])
+        if extends and chat.incoming.press
+        else []
+    )
     if not (warnings or is_other_date or chat.began_plainly or any(len(each.joined) > 1 for each in teams)):
         return NoCard("")
     if not extends:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from peewee import BigIntegerField, CompositeKey, ForeignKeyField, TextField
 
+from storage.state.columns import PastTimeField
 from storage.state.connection import BaseModel
 from storage.state.models.files import StoredFile
 from storage.state.models.people import User
@@ -17,7 +18,7 @@ class SavedDrafts(BaseModel):
     user_id: str
     version = BigIntegerField()
     document = verbatim(TextField())
-    saved_ms = BigIntegerField(index=True)
+    saved_ms = PastTimeField(index=True)
 
     class Meta:
         table_name = "saved_drafts"

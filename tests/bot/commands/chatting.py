@@ -15,6 +15,7 @@ from bot.core.errors import LmsError, NotSignedIn
 from bot.core.i18n import AnyText
 from bot.core.known_passwords import KnownPasswords
 from bot.core.messages import Button, FileRef, Incoming, Reply, Role, StreamedReply
+from bot.core.prompts import NOTHING
 from bot.core.richtext import plain
 from tests.world import PEOPLE
 
@@ -41,6 +42,7 @@ class Chat:
         self.has_history = self.follows_links = False
         self.began_plainly = False
         self.expected = ""
+        self.prompts = (NOTHING,)
         self.opened_id = ""
         self.was_held = False
         self.passwords = KnownPasswords()
