@@ -12,6 +12,7 @@ LISTED: Mapping[str, str] = {
     "REPLACES_SECTION_DUE": "This replaces the due date of {section}: {when}.",
     "HAS_TIME": "{student} already has until {when}.",
     "SKIPS_USED_ACCOUNT": "The account of {student} is in use, so the request for it is not approved.",
+    "SKIPS_REVOKED_REQUEST": "{request} is from before a restore and is not approved. They must ask again.",
     "REPLACES_TIME_REQUEST": "It replaces your request for {when}.",
     "REPLACES_SEPARATE_WORK": "This replaces attempt {attempt} of {student}, who has handed in without you.",
     "REPLACES_WEIGHTS": "This replaces the course total: {groups}.",

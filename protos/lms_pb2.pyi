@@ -1312,6 +1312,7 @@ class Invitation(_message.Message):
     WAITING_FIELD_NUMBER: _builtins.int
     STUDENTS_FIELD_NUMBER: _builtins.int
     NOT_ARRIVED_FIELD_NUMBER: _builtins.int
+    REVOKED_FIELD_NUMBER: _builtins.int
     code: _builtins.str
     off: _builtins.bool
     admission: Global___Admission.ValueType
@@ -1320,6 +1321,8 @@ class Invitation(_message.Message):
     students: _builtins.int
     """The size of the class, and how many of its students have never signed in."""
     not_arrived: _builtins.int
+    revoked: _builtins.bool
+    """A restore or a recovery has ended the code. The next NewInvitation replaces it."""
     @_builtins.property
     def expires(self) -> _timestamp_pb2.Timestamp: ...
     def __init__(
@@ -1332,10 +1335,11 @@ class Invitation(_message.Message):
         waiting: _builtins.int = ...,
         students: _builtins.int = ...,
         not_arrived: _builtins.int = ...,
+        revoked: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["expires", b"expires"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["admission", b"admission", "code", b"code", "expires", b"expires", "not_arrived", b"not_arrived", "off", b"off", "students", b"students", "waiting", b"waiting"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["admission", b"admission", "code", b"code", "expires", b"expires", "not_arrived", b"not_arrived", "off", b"off", "revoked", b"revoked", "students", b"students", "waiting", b"waiting"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

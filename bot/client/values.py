@@ -574,6 +574,7 @@ class Invitation:
     waiting: int = 0
     students: int = 0
     not_arrived: int = 0
+    revoked: bool = False
 
 
 class JoinMatch(Enum):

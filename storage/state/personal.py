@@ -44,6 +44,8 @@ class OnRestore(Enum):
 
     ROW_DELETED = auto()
     EMPTIED = auto()
+    REVOKED = auto()
+    """The row stays for staff to read, and its column `is_revoked` is set."""
     KEPT = auto()
     """The column's docstring says why."""
 

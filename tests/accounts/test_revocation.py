@@ -72,9 +72,32 @@ def test_no_secret_that_gives_access_is_left(site: Site, recovers: bool, resets:
     assert stored_secrets(site) == set(SECRETS), "give the new secret a value in the fixture"
     site.go_back(site.back_up(), recovers=recovers, resets_passwords=resets)
     passwords = set() if resets else {"User.password_hash"}
-    assert stored_secrets(site) == {"Chat.token_sha256", "Lease.key_sha256", *passwords}
+    revoked = {"Invitation.code", "JoinRequest.token_sha256"}  # the next test tries them
+    assert stored_secrets(site) == {"Chat.token_sha256", "Lease.key_sha256", *revoked, *passwords}
     assert sign_in_at_provider(site, "ann") is not resets
     list(site.classroom.verification())
+
+
+@pytest.mark.parametrize("recovers", [False, True])
+def test_the_invitation_and_requests_can_be_read_but_admit_nobody(site: Site, recovers: bool) -> None:
+    site.send(ROOT, set_invitation={})
+    site.go_back(site.back_up(), recovers=recovers)
+    site.send(create_session={"username": "root", "token_sha256": ROOT})
+    (old,) = site.items(ROOT, kind=lms.KIND_INVITATION)
+    (request,) = site.items(ROOT, kind=lms.KIND_JOIN_REQUEST)
+    assert old.invitation.revoked
+    approved = site.send(ROOT, decide_join_requests={"approvals": [{"id": request.id}]})
+    assert approved
+    assert approved.added == 0
+    again = {
+        "token_sha256": token("cem"),
+        **dict.fromkeys(("introduction", "display_name", "username"), "cem"),
+    }
+    assert not site.send(ask_to_join={"code": old.invitation.code, **again})
+    new = site.send(ROOT, set_invitation={})
+    assert new
+    assert not site.send(ask_to_join={"code": old.invitation.code, **again})
+    assert site.send(ask_to_join={"code": new.item.invitation.code, **again})
 
 
 def test_settings_notifications_a_closed_invitation_and_the_use_of_an_account_remain(site: Site) -> None:

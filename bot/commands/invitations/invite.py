@@ -66,7 +66,7 @@ async def invite(chat: Chat, values: Values) -> Reply:
         if action == "missing":
             return await _not_arrived(chat)
         invitation = await chat.lms.invitation()
-    if invitation and action is until is approval is None:
+    if invitation and not invitation.revoked and action is until is approval is None:
         return _card(chat, invitation)
     receipt = await chat.lms.set_invitation(
         chat.request_id,

@@ -71,6 +71,11 @@ def _approving(data: lms.NewJoinDecisions, context: ApplyContext) -> Iterator[Ef
     used = User.select(User.username).where(among(User.username, wanted), is_in_class(), ~is_unused())
     for username in sorted(values(used)):
         yield Effect("SKIPS_USED_ACCOUNT", student=username)
+    revoked = map(
+        JOIN_REQUEST.id, values(JoinRequest.select(JoinRequest.number).where(JoinRequest.is_revoked))
+    )
+    for id_ in sorted(waiting.intersection(revoked, (each.id for each in data.approvals))):
+        yield Effect("SKIPS_REVOKED_REQUEST", request=id_)
 
 
 @effects_of("mail_invitations")

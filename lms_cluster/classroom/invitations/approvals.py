@@ -165,7 +165,7 @@ def _approve(approvals: Sequence[lms.JoinApproval], context: ApplyContext) -> li
     revoked = []
     for approval in approvals:
         row, username = waiting.get(JOIN_REQUEST.number(approval.id) or 0), approval.username
-        if row is None:
+        if row is None or row.is_revoked:
             continue
         returns = approval.take_over and approval.bring_back and username in former
         if not username:

@@ -45,8 +45,8 @@ def set_invitation(data: lms.NewInvitation, context: ApplyContext) -> lms.PostRe
     row = Invitation.get_or_none() or Invitation.create(
         number=1, code="", author=context.author.username, expires_ms=0, admission=lms.ADMISSION_APPROVAL
     )
-    if data.new_code or not row.code:
-        row.code = _new_code(context)
+    if data.new_code or row.is_revoked or not row.code:
+        row.code, row.is_revoked = _new_code(context), False
     if expires_ms is not None:
         row.expires_ms = expires_ms
     elif row.expires_ms <= context.now_ms and not data.off:
@@ -75,7 +75,7 @@ def current_invitation() -> Invitation | None:
 
 
 def is_turned_off() -> bool:
-    """Also after a restore, which deletes the code. The end of a term deletes the expiry too."""
+    """False after the end of a term, which deletes the expiry."""
     return bool(Invitation.select().where(Invitation.off, Invitation.expires_ms != 0).exists())
 
 
@@ -88,7 +88,7 @@ def invitation_of_requests() -> Invitation | None:
 def valid_invitation(code: str, now_ms: int) -> Invitation:
     """Raises LmsError INVITATION_UNKNOWN, INVITATION_CLOSED."""
     row = current_invitation()
-    if row is None or not hmac.compare_digest(row.code.encode(), code.encode()):
+    if row is None or row.is_revoked or not hmac.compare_digest(row.code.encode(), code.encode()):
         raise lms_error("INVITATION_UNKNOWN")
     if row.off or row.expires_ms <= now_ms:
         raise lms_error("INVITATION_CLOSED")
@@ -139,6 +139,7 @@ def _item(row: Invitation) -> lms.Item:
         code=row.code,
         expires=timestamp(row.expires_ms),
         off=row.off,
+        revoked=row.is_revoked,
         admission=admission_of(row),
         waiting=count_waiting(),
         students=class_list().count(),

@@ -86,7 +86,10 @@ def is_repeated(data: AskToJoin) -> bool:
     """Whether the same request waits, or was approved."""
     same = (JoinRequest.token_sha256 == data.token_sha256) & (JoinRequest.introduction == data.introduction)
     session = Session.select().where(Session.token_sha256 == data.token_sha256)
-    return bool(JoinRequest.select().where(same & ~JoinRequest.rejected).exists() or session.exists())
+    return bool(
+        JoinRequest.select().where(same, ~JoinRequest.rejected, ~JoinRequest.is_revoked).exists()
+        or session.exists()
+    )
 
 
 def checked_invitation(data: AskToJoin, now_ms: int) -> Invitation:
@@ -149,7 +152,9 @@ def withdraw_join_request(data: WithdrawJoinRequest, context: ApplyContext) -> l
 
 def join_statuses(tokens_sha256: Sequence[bytes]) -> list[lms.JoinStatus]:
     statuses = {}
-    for row in JoinRequest.select().where(JoinRequest.token_sha256.in_(tokens_sha256)):
+    for row in JoinRequest.select().where(
+        JoinRequest.token_sha256.in_(tokens_sha256), ~JoinRequest.is_revoked
+    ):
         waiting = lms.JoinStatus(state=lms.JOIN_STATE_WAITING, id=JOIN_REQUEST.id(row.number))
         rejected = lms.JoinStatus(state=lms.JOIN_STATE_REJECTED)
         statuses[bytes(row.token_sha256)] = rejected if row.rejected else waiting

@@ -45,6 +45,8 @@ def revoke_all(*, resets_passwords: bool) -> None:
             column.model.delete().execute()
         elif on_restore(column) is OnRestore.EMPTIED:
             column.model.update({column: ""}).execute()
+        elif on_restore(column) is OnRestore.REVOKED:
+            column.model.update(is_revoked=True).execute()
     RunnerEnvironment.delete().execute()
     _cancel_owed_mail()
 

@@ -14,8 +14,8 @@ class Invitation(BaseModel):
     """At most one row."""
 
     number = IntegerField(primary_key=True)
-    code = secret(TextField(), OnRestore.EMPTIED)
-    """Not hashed, because staff show it again. Empty after the term has ended, after a restore, and if the
+    code = secret(TextField(), OnRestore.REVOKED)
+    """Not hashed, because staff show it again. Empty after the term has ended, and if the
     row only numbers the requests of people from the OpenID provider."""
     author = ForeignKeyField(User, column_name="author")
     author_id: str
@@ -28,6 +28,8 @@ class Invitation(BaseModel):
     """How many there have been, so that no number is used twice."""
     notified_ms = PastTimeField(default=0)
     """When staff were notified of waiting requests; 0 if they have decided on some since."""
+    is_revoked = since(11, BooleanField(default=False))
+    """The code admits nobody, and the next change replaces it."""
 
     class Meta:
         since = 8
@@ -39,7 +41,7 @@ class JoinRequest(BaseModel):
     row."""
 
     number = IntegerField(primary_key=True)
-    token_sha256 = secret(BlobField(unique=True), OnRestore.ROW_DELETED)
+    token_sha256 = secret(BlobField(unique=True), OnRestore.REVOKED)
     introduction = written(TextField())
     display_name = written(TextField())
     username = written(TextField())
@@ -50,6 +52,8 @@ class JoinRequest(BaseModel):
     issuer = since(10, impersonal(TextField(default="")))
     subject_sha256 = since(10, impersonal(BlobField(default=b"")))
     """As in ProviderAccount, if the person has signed in at the OpenID provider."""
+    is_revoked = since(11, BooleanField(default=False))
+    """It cannot be approved, and its token is unknown."""
 
     class Meta:
         since = 8
