@@ -1357,6 +1357,7 @@ class JoinRequest(_message.Message):
     NAME_FIELD_NUMBER: _builtins.int
     HAS_LINK_FIELD_NUMBER: _builtins.int
     FROM_PROVIDER_FIELD_NUMBER: _builtins.int
+    REVOKED_FIELD_NUMBER: _builtins.int
     introduction: _builtins.str
     """Who the person says they are, as typed."""
     match: Global___JoinMatch.ValueType
@@ -1368,6 +1369,8 @@ class JoinRequest(_message.Message):
     """
     from_provider: _builtins.bool
     """The introduction has the name and the claim from the OpenID provider. The approval connects the account."""
+    revoked: _builtins.bool
+    """From before a restore or a recovery. An approval skips it."""
     @_builtins.property
     def asked_at(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
@@ -1389,10 +1392,11 @@ class JoinRequest(_message.Message):
         name: _builtins.str = ...,
         has_link: _builtins.bool = ...,
         from_provider: _builtins.bool = ...,
+        revoked: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["asked_at", b"asked_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["asked_at", b"asked_at", "candidates", b"candidates", "from_provider", b"from_provider", "has_link", b"has_link", "introduction", b"introduction", "match", b"match", "name", b"name", "rivals", b"rivals"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["asked_at", b"asked_at", "candidates", b"candidates", "from_provider", b"from_provider", "has_link", b"has_link", "introduction", b"introduction", "match", b"match", "name", b"name", "revoked", b"revoked", "rivals", b"rivals"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

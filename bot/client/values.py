@@ -598,6 +598,7 @@ class JoinRequest:
     name: str = ""
     has_link: bool = False
     from_provider: bool = False
+    revoked: bool = False
 
 
 class JoinState(Enum):

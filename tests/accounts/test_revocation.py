@@ -100,6 +100,26 @@ def test_the_invitation_and_requests_can_be_read_but_admit_nobody(site: Site, re
     assert site.send(ask_to_join={"code": new.item.invitation.code, **again})
 
 
+def test_a_revoked_request_does_not_contest_the_students_new_one(site: Site) -> None:
+    def ask(chat: str) -> None:
+        invited = site.send(ROOT, set_invitation={})
+        assert invited
+        names = dict.fromkeys(("introduction", "display_name", "username"), "dee")
+        assert site.send(
+            ask_to_join={"code": invited.item.invitation.code, "token_sha256": token(chat), **names}
+        )
+
+    site.send(
+        ROOT, import_roster={"rows": [{"username": "dee", "display_name": "dee", "role": lms.ROLE_STUDENT}]}
+    )
+    ask("before")
+    site.go_back(site.back_up(), recovers=False)
+    site.send(create_session={"username": "root", "token_sha256": ROOT})
+    ask("after")
+    *_, old, new = (each.join_request for each in site.items(ROOT, kind=lms.KIND_JOIN_REQUEST))
+    assert (old.revoked, new.revoked, new.match) == (True, False, lms.JOIN_MATCH_EXACT)
+
+
 def test_settings_notifications_a_closed_invitation_and_the_use_of_an_account_remain(site: Site) -> None:
     site.go_back(site.back_up(), recovers=False)
     assert not sign_in_at_provider(site, "stranger")

@@ -15,6 +15,7 @@ from bot.commands.invitations import router
 from bot.commands.invitations.requests import (
     CLEAR,
     LIST,
+    REVOKED,
     approvable_in_bulk,
     as_file,
     describe,
@@ -67,6 +68,8 @@ async def _approval_card(chat: Chat, values: Values) -> Card | NoCard | None:
     if values["request"] == LIST or not (values["student"] or values["new"]):
         return None
     request = await require_request(chat, values["request"])
+    if request.revoked:
+        raise BadValue(str(REVOKED))
     if values["new"]:
         return NoCard(_prepared([(request.id, "")]))
     with current_term():

@@ -21,6 +21,7 @@ CLEAR = frozenset({JoinMatch.EXACT, JoinMatch.SIMILAR, JoinMatch.NEW})
 ONLY_NEW_ACCOUNTS = N_(
     "Assistants can only approve new accounts. Ask an instructor to approve students on the roster."
 )
+REVOKED = N_("This request is from before a restore. The person must ask again.")
 TYPED_CHARACTERS_MAX = 80
 
 
@@ -47,6 +48,8 @@ def describe(request: JoinRequest) -> str:
 
 
 def _verdict(request: JoinRequest) -> str:
+    if request.revoked:
+        return str(REVOKED)
     students = ", ".join(map(user_label, request.candidates))
     match request.match:
         case JoinMatch.EXACT | JoinMatch.SIMILAR:
@@ -92,7 +95,7 @@ def as_file(requests: Sequence[JoinRequest]) -> OutgoingFile:
 
 def approvable_in_bulk(chat: Chat, requests: Sequence[JoinRequest]) -> list[JoinRequest]:
     matches = {JoinMatch.NEW} if chat.roles & ASSISTANTS else CLEAR
-    return [each for each in requests if each.match in matches]
+    return [each for each in requests if each.match in matches and not each.revoked]
 
 
 def request_list(chat: Chat, requests: Sequence[JoinRequest], page: int | None) -> Reply:

@@ -51,7 +51,8 @@ def find_join_requests(search: Search) -> list[lms.Item]:
     matches = {number: find_student(introduction) for number, introduction in tuples(typed)}
     named = among(User.username, {name for row in rows for name in matches[row.number].usernames})
     students = {item.id: item.user for item in user_items(records(User.select().where(named)))}
-    rivals, unused = _rivals(matches, has_roster), _usernames(is_unused())
+    valid = values(typed.select(JoinRequest.number).where(~JoinRequest.is_revoked))
+    rivals, unused = _rivals({each: matches[each] for each in valid}, has_roster), _usernames(is_unused())
     with_link = unused & _usernames(has_unused_link(search.now_ms))
     if not search.principal.roles & ADMINISTRATOR:
         unused -= with_link
@@ -65,6 +66,7 @@ def find_join_requests(search: Search) -> list[lms.Item]:
             candidates=[students[username] for username in match.usernames],
             rivals=map(JOIN_REQUEST.id, others),
             name=row.display_name,
+            revoked=row.is_revoked,
             has_link=_names_one(match, has_roster) and match.usernames[0] in with_link,
         )
         request.from_provider = bool(row.issuer)

@@ -105,7 +105,8 @@ def _expects_students() -> bool:
 
 
 def count_waiting() -> int:
-    return int(JoinRequest.select().where(~JoinRequest.rejected).count())
+    """The requests that can still be approved."""
+    return int(JoinRequest.select().where(~JoinRequest.rejected, ~JoinRequest.is_revoked).count())
 
 
 def end_invitation() -> None:
@@ -141,7 +142,7 @@ def _item(row: Invitation) -> lms.Item:
         off=row.off,
         revoked=row.is_revoked,
         admission=admission_of(row),
-        waiting=count_waiting(),
+        waiting=JoinRequest.select().where(~JoinRequest.rejected).count(),
         students=class_list().count(),
         not_arrived=class_list().where(~has_arrived()).count(),
     )
