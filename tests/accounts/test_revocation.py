@@ -104,13 +104,14 @@ def test_a_revoked_request_does_not_contest_the_students_new_one(site: Site) -> 
     def ask(chat: str) -> None:
         invited = site.send(ROOT, set_invitation={})
         assert invited
-        names = dict.fromkeys(("introduction", "display_name", "username"), "dee")
+        names = {"introduction": "Dee Dunn", "display_name": "Dee Dunn", "username": "dee.dunn"}
         assert site.send(
             ask_to_join={"code": invited.item.invitation.code, "token_sha256": token(chat), **names}
         )
 
     site.send(
-        ROOT, import_roster={"rows": [{"username": "dee", "display_name": "dee", "role": lms.ROLE_STUDENT}]}
+        ROOT,
+        import_roster={"rows": [{"username": "dee", "display_name": "Dee Dunn", "role": lms.ROLE_STUDENT}]},
     )
     ask("before")
     site.go_back(site.back_up(), recovers=False)

@@ -50,6 +50,10 @@ def describe(request: JoinRequest) -> str:
 def _verdict(request: JoinRequest) -> str:
     if request.revoked:
         return str(REVOKED)
+    return _matched_student(request)
+
+
+def _matched_student(request: JoinRequest) -> str:
     students = ", ".join(map(user_label, request.candidates))
     match request.match:
         case JoinMatch.EXACT | JoinMatch.SIMILAR:
