@@ -11,7 +11,7 @@ from contextlib import closing
 from itertools import islice
 from pathlib import Path
 
-from protos.shared.process_limits import limit_resources
+from documents.worker.limits import limit_resources
 
 PAGES = 3
 CHARACTERS_MAX = 20_000

@@ -17,12 +17,12 @@ from bot.commands.folders.folder import read_archive
 from bot.commands.people.roster_files import read_roster
 from bot.commands.quizzes.quiz_files import read_quiz_file
 from bot.core.command import BadFiles
-from lms_cluster.text_extraction import ExtractionError
-from lms_cluster.text_extraction.__main__ import extract
+from documents import text_files
+from documents.archives import Archive, ArchiveError
+from documents.model import ExtractionError
+from documents.passages import extract
+from documents.student_copy import CannotCheck, student_file
 from protos.material_formats import Format
-from protos.shared import text_files
-from protos.shared.archives import Archive, ArchiveError
-from protos.shared.hidden_parts import CannotCheck, student_file
 from tests.lms_cluster.course_files import repacked, slides, zipped
 
 MB = 1024 * 1024

@@ -11,9 +11,9 @@ from typing import Any
 
 import pytest
 
+from documents.archives import MEMBERS_MAX, Archive
+from documents.student_copy import CannotCheck, Part, student_file, student_text
 from protos.material_formats import Format
-from protos.shared.archives import MEMBERS_MAX, Archive
-from protos.shared.hidden_parts import CannotCheck, Part, student_file, student_text
 
 HIDDEN = {
     Format.MARKDOWN: [

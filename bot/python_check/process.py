@@ -12,7 +12,7 @@ from pathlib import Path
 from subprocess import DEVNULL, PIPE
 
 from bot.python_check.faults import Fault, faults_in_file, faults_in_message
-from protos.shared.process_limits import limit_resources
+from documents.worker.limits import limit_resources
 
 BYTES_MAX = 100_000
 CPU_SECONDS_MAX = 2

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from pathlib import PurePosixPath
 
+from documents.archives import Archive, ArchiveError
 from protos.command_pb2 import TestArchive
-from protos.shared.archives import Archive, ArchiveError
 from protos.shared.pytest_files import PYTEST_FILE
 from storage.state import blobs
 

@@ -9,6 +9,7 @@ from functools import partial
 from hashlib import sha256
 from itertools import chain
 
+from lms_cluster.api.extractor import Limits
 from lms_cluster.api.limits import Admission, Deadline, HourlyUse
 from lms_cluster.api.page_pictures import PagePictures
 from lms_cluster.api.student_files import StudentFiles
@@ -19,7 +20,6 @@ from lms_cluster.classroom.queries import file_of, visible_files
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field, lms_error, violation
 from lms_cluster.node.replication import Proposer, Reader
-from lms_cluster.text_extraction.sandbox import Limits
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Command, PutChunk, PutFile
 from protos.limits import FILE_BYTES_MAX, UPLOADS_MAX

@@ -7,14 +7,14 @@ import json
 from collections import OrderedDict
 from collections.abc import Awaitable, Callable
 
+from documents.model import ExtractionError
+from lms_cluster.api.extractor import TOO_SLOW, WAITING_MAX, Limits, run_process
 from lms_cluster.api.limits import Admission
 from lms_cluster.errors import invalid_field
-from lms_cluster.text_extraction import ExtractionError
-from lms_cluster.text_extraction.sandbox import TOO_SLOW, WAITING_MAX, Limits, run_process
 from protos import lms_pb2 as lms
 from protos.material_formats import Format, format_of
 
-MODULE = "lms_cluster.text_extraction.pdf.page_picture"
+MODULE = "documents.formats.pdf.page_picture"
 PICTURE_BYTES_MAX = 4 * 1024 * 1024
 PICTURES_KEPT = 16
 """The latest pictures are cached, because the students of a class open the same quotes."""

@@ -21,18 +21,18 @@ from threading import Lock
 
 from peewee import fn
 
+from documents.model import EXTRACTION_VERSION
+from documents.student_copy import student_text
 from lms_cluster.api.limits import Admission, Deadline
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.deadlines.opening import has_opened
 from lms_cluster.classroom.people.erased_users import last_erasure
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.node.replication import Reader
-from lms_cluster.text_extraction import EXTRACTION_VERSION
 from lms_cluster.tutor_client.client import TutorClient, TutorUnavailable
 from lms_cluster.tutor_client.meaning_search import Read
 from protos import lms_pb2 as lms
 from protos.limits import QUESTION_CHARACTERS_MAX
-from protos.shared.hidden_parts import student_text
 from protos.shared.typed_text import SHORTHAND
 from protos.shared.words import one_edit_away
 from storage.state.history import applied_index

@@ -17,18 +17,18 @@ from typing import Any
 
 from google.protobuf.message import Message
 
-from lms_cluster.errors import LmsError, lms_error
-from lms_cluster.node.replication import Reader
-from lms_cluster.text_extraction.sandbox import ExtractorBusy
-from lms_cluster.text_extraction.student_copies import (
+from documents.student_copy import CannotCheck, can_hide_parts
+from lms_cluster.api.extractor import ExtractorBusy
+from lms_cluster.api.student_copies import (
     IN_PROCESS_BYTES_MAX,
     WAITING_MAX,
     StudentCopies,
     StudentCopy,
 )
+from lms_cluster.errors import LmsError, lms_error
+from lms_cluster.node.replication import Reader
 from protos import lms_pb2 as lms
 from protos.material_formats import Format, format_of
-from protos.shared.hidden_parts import CannotCheck, can_hide_parts
 from storage.state.blobs import public_digests
 
 DIGESTS_KEPT = 20_000

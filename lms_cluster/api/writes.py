@@ -10,9 +10,11 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from functools import partial
 
+from documents.model import Extracted, ExtractionError
 from lms_cluster.api.account_writes import AccountWrites, has_stored_outcome
 from lms_cluster.api.auth import require_permission
 from lms_cluster.api.autograder_archives import stored_archive
+from lms_cluster.api.extractor import Extractor, ExtractorBusy
 from lms_cluster.api.limits import Deadline
 from lms_cluster.classroom.operations import POSTS, CommandType
 from lms_cluster.classroom.permissions import principal_of
@@ -22,8 +24,6 @@ from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field, lms_error, violation
 from lms_cluster.node.previews import Previews
 from lms_cluster.node.replication import Proposer, Reader
-from lms_cluster.text_extraction import Extracted, ExtractionError
-from lms_cluster.text_extraction.sandbox import Extractor, ExtractorBusy
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Command, PublishMaterial
 from storage.state import blobs

@@ -10,10 +10,10 @@ from collections.abc import Sequence
 from hashlib import sha256
 from urllib.parse import unquote
 
+from documents.student_copy import student_text
 from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.times import timestamp
 from protos import lms_pb2 as lms
-from protos.shared.hidden_parts import student_text
 from storage.state.connection import LIST_PARAMETER, CompiledSelect
 from storage.state.models.files import StoredFile
 from storage.state.models.sync import EmbeddedFile, Origin

@@ -24,6 +24,7 @@ from lms_cluster.api.auth import PasswordCheck, Passwords, Sessions
 from lms_cluster.api.backups import Backups
 from lms_cluster.api.chats import Chats
 from lms_cluster.api.events import EventFeed, EventStreams
+from lms_cluster.api.extractor import Extractor
 from lms_cluster.api.files import FileTransfers
 from lms_cluster.api.joining import Joining
 from lms_cluster.api.link_cuts import LinkCuts
@@ -72,7 +73,6 @@ from lms_cluster.node.replication import Proposer, Reader
 from lms_cluster.node.scheduler import ReminderScheduler
 from lms_cluster.node.upload_cleaner import UploadCleaner
 from lms_cluster.operator_client import TRY_SECONDS, OperatorClient
-from lms_cluster.text_extraction.sandbox import Extractor
 from lms_cluster.tutor_client.client import TutorClient
 from lms_cluster.tutor_client.dispatcher import DelayReporter, TutorDispatcher
 from lms_cluster.tutor_client.meaning_search import IndexKeeper, MeaningSearch

@@ -7,7 +7,11 @@ from functools import partial
 
 import structlog
 
+from documents.model import EXTRACTION_VERSION, ExtractionError
+from documents.student_copy import CannotCheck
+from lms_cluster.api.extractor import TOO_SLOW, Extractor, ExtractorBusy
 from lms_cluster.api.limits import Deadline
+from lms_cluster.api.student_copies import StudentCopies
 from lms_cluster.classroom.materials.reextraction import (
     StoredMaterial,
     differs_only_in_markup,
@@ -17,12 +21,8 @@ from lms_cluster.classroom.materials.reextraction import (
 from lms_cluster.classroom.rules_versions import UNCLEAR_PARTS_VERSION
 from lms_cluster.errors import LmsError
 from lms_cluster.node.replication import Proposer, Reader, new_command
-from lms_cluster.text_extraction import EXTRACTION_VERSION, ExtractionError
-from lms_cluster.text_extraction.sandbox import TOO_SLOW, Extractor, ExtractorBusy
-from lms_cluster.text_extraction.student_copies import StudentCopies
 from protos.command_pb2 import ReextractMaterial, Section
 from protos.material_formats import Format, format_of
-from protos.shared.hidden_parts import CannotCheck
 from raft import Role
 from raft.runtime.raft_node import RaftNode
 

@@ -10,7 +10,7 @@ from functools import cached_property
 from pathlib import PurePosixPath
 from typing import Final, NamedTuple
 
-from protos.shared.archives import MEMBERS_MAX, Archive, ArchiveError, Fault
+from documents.archives import MEMBERS_MAX, Archive, ArchiveError, Fault
 from protos.shared.pytest_files import PYTEST_FILE
 
 Files = Mapping[str, bytes]

@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from threading import Event
 from typing import Final
 
+from documents.archives import ArchiveError, Fault
 from lms_cluster.runner import causes, gradescope, junit, plain_pytest
 from lms_cluster.runner.inputs import Files, Suite, in_package, unpack_submission, unpack_tests
 from lms_cluster.runner.limits import Limits
@@ -14,7 +15,6 @@ from lms_cluster.runner.reports import BrokenTests, failed_step, failure, findin
 from lms_cluster.runner.sandbox import Outcome, Sandbox, SandboxError, Task
 from protos import lms_pb2 as lms
 from protos.runner_pb2 import Run
-from protos.shared.archives import ArchiveError, Fault
 
 _ARCHIVE_FAULTS: Final = {
     Fault.ENCRYPTED: "has a password",

@@ -9,12 +9,12 @@ from pathlib import Path
 import pytest
 from PIL import Image, ImageChops
 
+from documents.formats import pdf
+from documents.formats.pdf.page_picture import SIDE_PIXELS, page_picture
+from documents.passages import extract
+from lms_cluster.api.extractor import Limits
 from lms_cluster.api.page_pictures import PagePictures
 from lms_cluster.errors import LmsError
-from lms_cluster.text_extraction import pdf
-from lms_cluster.text_extraction.__main__ import extract
-from lms_cluster.text_extraction.pdf.page_picture import SIDE_PIXELS, page_picture
-from lms_cluster.text_extraction.sandbox import Limits
 from protos import lms_pb2 as lms
 from protos.material_formats import DOUBTFUL, Format
 from tests.lms_cluster.drawn_pdf import BOLD, TOP, document, rules, text

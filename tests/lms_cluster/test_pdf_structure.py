@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from lms_cluster.text_extraction import Section
-from lms_cluster.text_extraction.__main__ import extract
+from documents.model import Section
+from documents.passages import extract
 from protos.material_formats import Format
 from tests.lms_cluster.drawn_pdf import (
     BOLD,

@@ -10,10 +10,11 @@ from pathlib import Path
 
 import pytest
 
-from lms_cluster.text_extraction import ExtractionError, Section, format_named, sandbox
-from lms_cluster.text_extraction.__main__ import extract
-from lms_cluster.text_extraction.markdown import markdown_sections
-from lms_cluster.text_extraction.sandbox import Extractor, ExtractorBusy, Limits
+from documents.formats.markdown.passages import markdown_sections
+from documents.model import ExtractionError, Section, format_named
+from documents.passages import extract
+from lms_cluster.api import extractor as sandbox
+from lms_cluster.api.extractor import Extractor, ExtractorBusy, Limits
 from tests.lms_cluster import course_files
 
 
@@ -239,7 +240,7 @@ def getrusage(who):
 
 resource.setrlimit = setrlimit
 if sys.platform == "linux":
-    import protos.shared.process_limits as limits
+    import documents.worker.limits as limits
     resource.getrusage, limits.sys = getrusage, types.SimpleNamespace(platform="{platform}")
 """
 

@@ -9,8 +9,8 @@ import docx
 import pptx
 import pytest
 
-from lms_cluster.text_extraction import ExtractionError, Section
-from lms_cluster.text_extraction.__main__ import extract
+from documents.model import ExtractionError, Section
+from documents.passages import extract
 from protos.material_formats import Format
 from storage.state.search import split_passages
 

@@ -20,6 +20,7 @@ from tests.mutants.mutant import Mutant
 ROOT: Final = Path(__file__).parents[2]
 COPIED: Final = (
     "raft",
+    "documents",
     "storage",
     "protos",
     "lms_cluster",

@@ -34,19 +34,19 @@ from bot.core.dates import Calendar
 from bot.core.messages import OutgoingFile
 from bot.core.parser import LINE_CHARACTERS_MAX, BadLine, parse_arguments
 from bot.python_check.pasted import find_python, last_line_of_traceback
+from documents.formulas.latex import formula_as_text
+from documents.model import ExtractionError
+from documents.passages import extract
+from documents.student_copy import CannotCheck, student_file
 from lms_cluster.api.autograder_archives import archive_of
 from lms_cluster.classroom.invitations.introductions import read_introduction
 from lms_cluster.mail.replies import Reply
 from lms_cluster.runner import gradescope, junit
 from lms_cluster.runner.plain_pytest import Progress
 from lms_cluster.runner.reports import BrokenTests
-from lms_cluster.text_extraction import ExtractionError
-from lms_cluster.text_extraction.__main__ import extract
 from protos.limits import INTRODUCTION_CHARACTERS_MAX, QUESTION_CHARACTERS_MAX
 from protos.material_formats import Format
 from protos.shared import names, words
-from protos.shared.hidden_parts import CannotCheck, student_file
-from protos.shared.latex_formulas import formula_as_text
 from protos.shared.person_names import people_called
 from tests.bot.commands.gradebook.test_gradebook import BOOK, NOW
 from tests.bot.commands.quizzes import test_quiz_files as quizzes

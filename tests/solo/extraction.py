@@ -8,8 +8,8 @@ from typing import Any
 
 import pytest
 
-from lms_cluster.text_extraction import sandbox
-from lms_cluster.text_extraction.__main__ import answer_for
+from documents.passages import answer_for
+from lms_cluster.api import extractor as sandbox
 from protos.material_formats import Format
 
 BYTES_MAX = 20_000

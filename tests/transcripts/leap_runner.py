@@ -9,10 +9,10 @@ from contextlib import asynccontextmanager
 from types import ModuleType
 from unittest.mock import patch
 
+from documents.archives import Archive
 from protos import lms_pb2 as lms
 from protos import runner_pb2
 from protos.limits import SCORE_UNIT
-from protos.shared.archives import Archive
 from tests.solo.classroom import SoloClassroom
 from tests.solo.runner import SECONDS, PlayedRunner
 from tests.world import sign_in

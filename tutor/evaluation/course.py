@@ -12,15 +12,15 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TypeVar
 
+from documents.formats.markdown.passages import read_markdown
+from documents.model import ExtractionError
+from documents.model import Section as Extracted
+from documents.text import clean
+from lms_cluster.api.extractor import Extractor
 from lms_cluster.api.limits import Deadline
 from lms_cluster.api.spelling import SpellingCorrector
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.questions.tutoring import passages_for
-from lms_cluster.text_extraction import ExtractionError
-from lms_cluster.text_extraction import Section as Extracted
-from lms_cluster.text_extraction.markdown import read_markdown
-from lms_cluster.text_extraction.sandbox import Extractor
-from lms_cluster.text_extraction.text import clean
 from lms_cluster.tutor_client.client import TutorClient
 from lms_cluster.tutor_client.meaning_search import MeaningSearch
 from protos import tutor_pb2

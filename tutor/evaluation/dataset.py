@@ -9,8 +9,8 @@ from functools import cache
 from pathlib import Path, PurePosixPath
 from typing import Any, TypeVar
 
-from lms_cluster.text_extraction.markdown import read_markdown
-from lms_cluster.text_extraction.text import clean
+from documents.formats.markdown.passages import read_markdown
+from documents.text import clean
 from tutor.errors import SetupError
 from tutor.evaluation.course import Course
 from tutor.text import sentences

@@ -29,7 +29,6 @@ from bot.commands.common.replies import (
     menu_button,
     paginate,
 )
-from bot.commands.reading.display import ShownPage, assignment_document, shown_instructions
 from bot.commands.reading.student_view import PREVIEW, preview_assignment, preview_button
 from bot.commands.routing import Chat
 from bot.core import phrases
@@ -38,9 +37,10 @@ from bot.core.dates import Calendar
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Text, quote
+from bot.reading.display import ShownPage, assignment_document, shown_instructions
+from documents.student_copy import student_text
 from protos.limits import FILES_MAX, TITLE_CHARACTERS_MAX
 from protos.shared.deadlines import has_passed
-from protos.shared.hidden_parts import student_text
 from protos.shared.name_search import fit
 
 CHANGES_SHOWN = 5

@@ -16,7 +16,7 @@ from typing import TypeVar
 from bot.core.command import BadFiles
 from bot.core.i18n import _, megabytes
 from bot.core.phrases import shorten
-from protos.shared.archives import MEMBERS_MAX, Archive, ArchiveError, Fault, Member
+from documents.archives import MEMBERS_MAX, Archive, ArchiveError, Fault, Member
 
 ARCHIVE_BYTES_MAX = 48 * 1024 * 1024
 """Telegram accepts files of 50 MB from bots."""

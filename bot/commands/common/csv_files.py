@@ -1,6 +1,6 @@
 """Tables as spreadsheets write and read them: CSV files and workbooks.
 
-`protos.shared.text_files` finds the encoding and the delimiter. Sizes are bounded, because the file comes
+`documents.text_files` finds the encoding and the delimiter. Sizes are bounded, because the file comes
 from a chat. Writes UTF-8 with a byte order mark, so that Excel recognises it.
 """
 
@@ -19,9 +19,9 @@ from bot.core import phrases
 from bot.core.command import BadFiles
 from bot.core.i18n import AnyText, _, ngettext
 from bot.core.richtext import without_control_characters
+from documents import text_files
+from documents.text_files import COLUMNS_MAX
 from protos.limits import ROSTER_ROWS_MAX, TEXT_CHARACTERS_MAX
-from protos.shared import text_files
-from protos.shared.text_files import COLUMNS_MAX
 
 FILE_BYTES_MAX = 2 * 1024 * 1024
 PART_BYTES_MAX = FILE_BYTES_MAX // 2

@@ -11,9 +11,9 @@ from bot.commands.routing import Chat
 from bot.core.i18n import _
 from bot.core.messages import FileRef
 from bot.core.phrases import and_more, shorten
-from protos.material_formats import Format, format_of
-from protos.shared.archives import Archive, ArchiveError
-from protos.shared.hidden_parts import (
+from documents.archives import Archive, ArchiveError
+from documents.hidden.markers import marker_in_any_text
+from documents.student_copy import (
     ARCHIVE_DEPTH_MAX,
     UNPACKED_BYTES_MAX,
     CannotCheck,
@@ -21,7 +21,7 @@ from protos.shared.hidden_parts import (
     member_format,
     student_file,
 )
-from protos.shared.hidden_parts.markers import marker_in_any_text
+from protos.material_formats import Format, format_of
 
 DOUBTS_SHOWN = 3
 QUOTE_CHARACTERS_MAX = 60

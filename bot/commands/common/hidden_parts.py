@@ -8,8 +8,8 @@ import logging
 from bot.client import Assignment, File, LmsError
 from bot.commands.routing import Chat
 from bot.core.i18n import _, ngettext
+from documents.student_copy import CannotCheck, Part, can_hide_parts, student_file
 from protos.material_formats import Format, format_of
-from protos.shared.hidden_parts import CannotCheck, Part, can_hide_parts, student_file
 
 log = logging.getLogger(__name__)
 

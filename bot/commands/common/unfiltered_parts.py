@@ -9,7 +9,7 @@ from contextlib import suppress
 from pathlib import PurePosixPath
 
 from bot.core.i18n import N_, LazyText
-from protos.shared.archives import Archive
+from documents.archives import Archive
 
 XML_BYTES_MAX = 50 * 1024 * 1024
 

@@ -13,8 +13,8 @@ from itertools import islice
 from bot.core.command import BadFiles
 from bot.core.i18n import _
 from bot.core.richtext import without_control_characters
-from protos.shared import text_files
-from protos.shared.archives import Archive, ArchiveError, Fault, has_member
+from documents import text_files
+from documents.archives import Archive, ArchiveError, Fault, has_member
 
 MEDIA_TYPE = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 UNPACKED_BYTES_MAX = 32 * 1024 * 1024

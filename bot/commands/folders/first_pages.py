@@ -12,11 +12,11 @@ from pathlib import PurePosixPath
 
 from bot.commands.folders.folder import FolderFile
 from bot.pdf_first_pages import CHARACTERS_MAX, PAGES, read_first_pages
+from documents import text_files
+from documents.archives import Archive, ArchiveError
+from documents.student_copy import UNPACKED_BYTES_MAX, CannotCheck, student_file
 from protos.limits import FILE_BYTES_MAX
 from protos.material_formats import Format, format_of
-from protos.shared import text_files
-from protos.shared.archives import Archive, ArchiveError
-from protos.shared.hidden_parts import UNPACKED_BYTES_MAX, CannotCheck, student_file
 from protos.shared.text_caches import text_cache
 
 PDF_SECONDS_MAX = 120

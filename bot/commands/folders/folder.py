@@ -17,8 +17,8 @@ from bot.commands.folders.weeks import week_in
 from bot.core.command import BadFiles, BadValue
 from bot.core.i18n import _
 from bot.core.phrases import shorten, too_long
+from documents.archives import MEMBERS_MAX
 from protos.limits import PATH_CHARACTERS_MAX
-from protos.shared.archives import MEMBERS_MAX
 
 COURSE_FILE = "course.toml"
 _COURSE_FILES = (COURSE_FILE, f"{COURSE_FILE}.txt")

@@ -16,8 +16,8 @@ from bot.commands.folders.first_pages import MARKUP_BYTES_MAX, first_pages
 from bot.commands.folders.folder import FolderFile
 from bot.core.i18n import _
 from bot.core.phrases import shorten
+from documents.student_copy import CannotCheck, student_file
 from protos.material_formats import Format, format_of
-from protos.shared.hidden_parts import CannotCheck, student_file
 
 TITLE_LINES = 6
 TITLE_WORDS_MAX = 12

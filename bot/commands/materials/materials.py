@@ -33,10 +33,6 @@ from bot.commands.materials import router
 from bot.commands.materials.overview import course_list, material_row, topic_list, week_list
 from bot.commands.materials.replacement import replaces_arg, uploaded_material
 from bot.commands.materials.scheduled import at_arg, scheduled_card
-from bot.commands.reading.addresses import PHOTOS
-from bot.commands.reading.blocks import Block, missing_files
-from bot.commands.reading.display import Display, material_document
-from bot.commands.reading.reading import WITH_PICTURES
 from bot.commands.reading.student_view import PREVIEW, preview_button, preview_material
 from bot.commands.routing import Chat
 from bot.core import phrases
@@ -52,6 +48,10 @@ from bot.core.command import (
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, OutgoingFile, Reply, Role
 from bot.core.richtext import italic
+from bot.reading.addresses import PHOTOS
+from bot.reading.blocks import Block, missing_files
+from bot.reading.display import Display, material_document
+from bot.reading.reading import WITH_PICTURES
 from protos.limits import TITLE_CHARACTERS_MAX
 from protos.material_formats import Format, format_of
 

@@ -7,11 +7,11 @@ from pathlib import PurePath
 
 from bot.client import File, Material, NewMaterial
 from bot.commands.common import arguments
-from bot.commands.reading.display import published_materials
 from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import Arg, Choice, Part, Values
 from bot.core.i18n import N_, _
+from bot.reading.display import published_materials
 from protos.limits import TITLE_CHARACTERS_MAX
 from protos.material_formats import Format, format_of
 

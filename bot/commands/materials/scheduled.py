@@ -20,7 +20,6 @@ from bot.commands.common.replies import (
 )
 from bot.commands.common.sections import describe_sections
 from bot.commands.materials import router
-from bot.commands.reading.display import material_document
 from bot.commands.reading.student_view import PREVIEW, preview_button, preview_material
 from bot.commands.routing import Chat, Notice
 from bot.core import phrases
@@ -29,6 +28,7 @@ from bot.core.dates import Calendar, continues_date, date_arg
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import Reply
 from bot.core.richtext import Text, quote
+from bot.reading.display import material_document
 from protos import lms_pb2 as lms
 
 NOW, CANCEL = "now", "cancel"

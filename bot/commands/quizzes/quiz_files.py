@@ -35,8 +35,8 @@ from bot.core.command import BadValue
 from bot.core.i18n import _
 from bot.core.messages import file_too_large
 from bot.core.richtext import without_control_characters
+from documents import text_files
 from protos.limits import QUIZ_ESSAYS_MAX, QUIZ_QUESTIONS_MAX
-from protos.shared import text_files
 
 TEXT_BYTES_MAX = 500_000
 XML_BYTES_MAX = 10 * 1024 * 1024

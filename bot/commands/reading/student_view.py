@@ -9,13 +9,13 @@ from bot.commands.common import arguments
 from bot.commands.common.hidden_parts import removed_from_assignment, removed_from_stored
 from bot.commands.common.replies import SENT_TOGETHER_BYTES_MAX, button, card, download_file, paginate
 from bot.commands.quiz_content.display import to_answer
-from bot.commands.reading.display import Display, assignment_document, material_document, shown_instructions
 from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import Arg, BadValue
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, OutgoingFile, Reply
 from bot.core.richtext import Text, bold, lines, plain
+from bot.reading.display import Display, assignment_document, material_document, shown_instructions
 
 PREVIEW = Arg(
     "preview",

@@ -17,7 +17,7 @@ from bot.core.command import BadFiles
 from bot.core.i18n import _
 from bot.core.messages import Document, OutgoingFile
 from bot.core.richtext import Text, bold, code, quote, without_control_characters
-from protos.shared.text_files import decode
+from documents.text_files import decode
 
 SHOWN_CHARACTERS = 7_000
 """The limit for all texts together: two messages in Telegram."""

@@ -16,7 +16,7 @@ from bot.core import phrases
 from bot.core.command import BadFiles, BadValue
 from bot.core.i18n import _
 from bot.core.messages import file_too_large
-from protos.shared import text_files
+from documents import text_files
 
 T = TypeVar("T")
 

@@ -19,9 +19,9 @@ from bot.commands.folders.held_back import answer_in, any_of, is_private, words_
 from bot.commands.sync.gaps import REQUEST, Gaps, gaps_in
 from bot.commands.sync.kinds import Kind, is_for_data, kind_of
 from bot.core.i18n import _
+from documents.archives import Archive, ArchiveError
+from documents.student_copy import UNPACKED_BYTES_MAX
 from protos.material_formats import Format, format_of
-from protos.shared.archives import Archive, ArchiveError
-from protos.shared.hidden_parts import UNPACKED_BYTES_MAX
 
 WORDS_PER_REQUEST_MAX = 200
 OUTPUTS_PER_GAP_MAX = 3

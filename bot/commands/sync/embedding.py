@@ -19,9 +19,13 @@ from bot.client import Placement
 from bot.commands.folders.folder import Folder, FolderFile
 from bot.commands.folders.held_back import is_private, solutions_by_links
 from bot.commands.folders.weeks import Weeks, week_in
-from bot.commands.reading.addresses import FIGURES, find_by_path, is_picture, path_key
-from bot.commands.reading.blocks import Block, Kind, missing_files
-from bot.commands.reading.reading import (
+from bot.commands.sync.choices import Choices
+from bot.commands.sync.screening import Screening
+from bot.core.command import BadValue
+from bot.core.i18n import _
+from bot.reading.addresses import FIGURES, find_by_path, is_picture, path_key
+from bot.reading.blocks import Block, Kind, missing_files
+from bot.reading.reading import (
     INCLUDE_DEPTH_MAX,
     INCLUDED_BYTES_MAX,
     WITH_PICTURES,
@@ -31,10 +35,6 @@ from bot.commands.reading.reading import (
     read_blocks,
     shown_text,
 )
-from bot.commands.sync.choices import Choices
-from bot.commands.sync.screening import Screening
-from bot.core.command import BadValue
-from bot.core.i18n import _
 from protos.limits import EMBEDDED_FILES_MAX, FILE_BYTES_MAX
 from protos.material_formats import format_of
 

@@ -20,10 +20,10 @@ from bot.commands.sync.screening import names_exactly
 from bot.core.command import BadValue
 from bot.core.i18n import _
 from bot.core.phrases import quoted, shorten
+from documents import text_files
+from documents.student_copy import student_text
 from protos.limits import TITLE_CHARACTERS_MAX
 from protos.material_formats import Format, format_of
-from protos.shared import text_files
-from protos.shared.hidden_parts import student_text
 
 _CONTROL = re.compile(r"[\x00-\x1f\x7f\u2028\u2029]")
 _UNDERLINE = re.compile(r"=+[ \t]*(?:\n|$)")

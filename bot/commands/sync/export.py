@@ -33,13 +33,13 @@ from bot.commands.common.replies import all_pages
 from bot.commands.folders.folder import COURSE_FILE, folder_name
 from bot.commands.folders.weeks import NOW, WEEK, Weeks, week_in
 from bot.commands.quiz_content.quiz_text import source
-from bot.commands.reading.reading import WITH_PICTURES
 from bot.commands.syllabus.letter_scales import scale_text
 from bot.commands.sync.choices import MATERIALS
 from bot.commands.sync.folder_tests import TEST_KEYS
 from bot.commands.sync.origins import digest
 from bot.commands.sync.plan_assignments import existing_assignments
 from bot.core.dates import Calendar
+from bot.reading.reading import WITH_PICTURES
 from protos.material_formats import Format, format_of
 
 READS_MAX = 3

@@ -36,6 +36,7 @@ from bot.core.command import BadValue
 from bot.core.i18n import _
 from bot.core.messages import file_too_large
 from bot.core.phrases import quoted
+from documents.student_copy import student_text
 from protos.limits import (
     ATTEMPTS_MAX,
     FILE_BYTES_MAX,
@@ -45,7 +46,6 @@ from protos.limits import (
     TEXT_CHARACTERS_MAX,
 )
 from protos.material_formats import Format, format_of
-from protos.shared.hidden_parts import student_text
 
 _SHARED_KEYS = (
     *("file", "title", "instructions", "files", "week", "opens", "due", "cutoff", "attempts", "late", "min"),

@@ -14,8 +14,6 @@ from bot.commands.common import arguments
 from bot.commands.folders.folder import Folder, FolderFile
 from bot.commands.folders.held_back import is_solution
 from bot.commands.folders.weeks import Weeks, numbered_week, readable
-from bot.commands.reading.addresses import is_picture
-from bot.commands.reading.reading import shown_text
 from bot.commands.sync.choices import MATERIALS, Choice, Choices
 from bot.commands.sync.course_file import CourseFile, Table
 from bot.commands.sync.coursework import not_understood
@@ -35,6 +33,8 @@ from bot.commands.sync.screening import Screening, is_meant_by, names_exactly
 from bot.commands.sync.staff_files import personal_or_secret
 from bot.core.i18n import _
 from bot.core.messages import file_too_large
+from bot.reading.addresses import is_picture
+from bot.reading.reading import shown_text
 from protos.limits import FILE_BYTES_MAX, TITLE_CHARACTERS_MAX
 from protos.material_formats import Format, format_of
 

@@ -10,8 +10,8 @@ from typing import NamedTuple
 
 from bot.commands.folders.first_pages import MARKUP_BYTES_MAX
 from bot.commands.folders.folder import FolderFile
+from documents.student_copy import CannotCheck, student_file
 from protos.material_formats import Format, format_of
-from protos.shared.hidden_parts import CannotCheck, student_file
 
 LINE_CHARACTERS_MAX = 500
 

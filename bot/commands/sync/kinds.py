@@ -7,8 +7,8 @@ from collections.abc import Collection
 from enum import Enum, auto
 from pathlib import PurePosixPath
 
-from bot.commands.reading.addresses import is_picture
 from bot.core.i18n import ngettext
+from bot.reading.addresses import is_picture
 from protos.material_formats import Format, format_of
 
 

@@ -13,7 +13,6 @@ from bot.commands.common.archives import portable_name
 from bot.commands.common.hidden_parts import removed_from_file
 from bot.commands.folders.first_pages import first_pages
 from bot.commands.folders.folder import FolderFile
-from bot.commands.reading.reading import WITH_PICTURES
 from bot.commands.sync.answers import Verb
 from bot.commands.sync.embedding import Embedded
 from bot.commands.sync.folder_materials import FolderMaterial
@@ -24,6 +23,7 @@ from bot.commands.sync.steps import Plan, overwritten
 from bot.core.i18n import N_, _
 from bot.core.phrases import quoted, title_among
 from bot.core.rehearsal import REHEARSING
+from bot.reading.reading import WITH_PICTURES
 from protos.material_formats import Format, format_of
 
 _LABELS = {

@@ -9,9 +9,9 @@ from bot.commands.folders.folder import FolderFile
 from bot.commands.folders.held_back import any_of, words_of
 from bot.commands.sync.kinds import Kind
 from bot.core.i18n import _
+from documents.archives import Archive, ArchiveError
+from documents.student_copy import UNPACKED_BYTES_MAX
 from protos.material_formats import Format, format_of
-from protos.shared.archives import Archive, ArchiveError
-from protos.shared.hidden_parts import UNPACKED_BYTES_MAX
 
 BYTES_READ = 100_000
 COLUMN_WORDS_MAX = 4

@@ -9,9 +9,9 @@ from bot.commands.folders.folder import Folder
 from bot.commands.sync.entries import described
 from bot.core.i18n import _
 from bot.core.messages import OutgoingFile, file_too_large
+from documents.student_copy import CannotCheck, student_file
 from protos.limits import FILE_BYTES_MAX
 from protos.material_formats import format_of
-from protos.shared.hidden_parts import CannotCheck, student_file
 
 
 def student_view(folder: Folder, path: str) -> tuple[str, OutgoingFile | None]:

@@ -11,6 +11,7 @@ from typing import Any
 from google.protobuf.timestamp_pb2 import Timestamp
 from peewee import fn
 
+from documents.student_copy import student_text
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignment_versions import (
     changes_of,
@@ -51,7 +52,6 @@ from protos.limits import (
     TEXT_CHARACTERS_MAX,
     TITLE_CHARACTERS_MAX,
 )
-from protos.shared.hidden_parts import student_text
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.events import Audience
 from storage.state.models.assignments import Assignment, AssignmentFile, Extension, ExtraAttempt, RubricLine

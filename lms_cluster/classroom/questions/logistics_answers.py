@@ -14,6 +14,7 @@ from dataclasses import replace
 from functools import cached_property
 from itertools import chain, islice, product
 
+from documents.student_copy import student_text
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignment_versions import rubrics_of
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions
@@ -41,7 +42,6 @@ from lms_cluster.classroom.times import written
 from lms_cluster.errors import translatable
 from protos import lms_pb2 as lms
 from protos.shared.deadlines import last_ms
-from protos.shared.hidden_parts import student_text
 from protos.shared.names import Form, Item
 from protos.shared.names_nouns import NOUNS
 from storage.state.models.assignments import Assignment

@@ -11,7 +11,7 @@ import re
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
-PACKAGES = ("lms_cluster", "storage", "protos")
+PACKAGES = ("lms_cluster", "documents", "storage", "protos")
 ROOTS = ("lms_cluster.classroom.state_machine.apply_command", "storage.state.classroom._Batch")
 FIXED = "protos.shared.fixed_unicode."
 READ_DECORATORS = {"collection", "event_items"}

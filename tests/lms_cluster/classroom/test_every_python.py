@@ -95,7 +95,7 @@ def test_a_new_capital_does_not_make_two_names_equal(course: Course) -> None:
 def test_no_pattern_repeats_a_group_possessively() -> None:
     """Python 3.11.2, which Debian 12 has, matches these wrongly. Write `(?>(?:…)*)` instead."""
     root = Path(__file__).parents[3]
-    packages = "bot", "lms_cluster", "protos", "storage", "tutor"
+    packages = "bot", "documents", "lms_cluster", "protos", "storage", "tutor"
     files = [path for name in packages for path in (root / name).rglob("*.py") if "_pb2" not in path.name]
     assert files
     possessive = re.compile(r"(?<!\\)\)([*+?]|\{[\d,]+\})\+")

@@ -14,6 +14,7 @@ import pytest
 from bot.client import RunFinding
 from bot.client.types import from_message
 from bot.commands.autograder import findings
+from documents.archives import ArchiveError, Fault
 from lms_cluster.classroom.autograding.reports import score_of
 from lms_cluster.classroom.autograding.visibility import shown_report
 from lms_cluster.runner.causes import missing_file
@@ -24,7 +25,6 @@ from lms_cluster.runner.sandbox import Sandbox
 from protos import lms_pb2 as lms
 from protos.limits import RUN_LIMITS_DEFAULT
 from protos.runner_pb2 import Run
-from protos.shared.archives import ArchiveError, Fault
 from tests.lms_cluster.course_files import zipped
 from tests.sandboxes import require_sandbox
 

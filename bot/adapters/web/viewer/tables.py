@@ -15,7 +15,7 @@ from lxml import etree, html
 from bot.adapters.web.viewer.elements import Element, element
 from bot.commands.common import workbooks
 from bot.core.phrases import excerpt
-from protos.shared import text_files
+from documents import text_files
 
 ROWS_MAX = 5_000
 COLUMNS_MAX = 200

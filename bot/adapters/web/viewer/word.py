@@ -15,8 +15,8 @@ from bot.adapters.web.viewer.elements import Element, Node, element, note
 from bot.commands.common.workbooks import UNPACKED_BYTES_MAX
 from bot.core.i18n import _
 from bot.core.richtext import without_control_characters
-from protos.shared.archives import Archive
-from protos.shared.markup_formulas import formula_text
+from documents.archives import Archive
+from documents.formulas.markup import formula_text
 
 COLUMNS_MAX = 63
 """Word's own limit."""

@@ -16,9 +16,9 @@ from PIL import Image
 from bot.adapters.web.viewer.formats import show
 from bot.adapters.web.viewer.highlighting import lexer_of
 from bot.adapters.web.viewer.workers import CPU_SECONDS_MAX, JOB_SECONDS_MAX, MEMORY_BYTES_MAX, SIZES
-from bot.commands.reading.markdown import Markdown
 from bot.core.i18n import set_language
-from protos.shared.process_limits import limit_resources
+from bot.reading.markdown import Markdown
+from documents.worker.limits import limit_resources
 
 
 def serve() -> None:

@@ -26,7 +26,7 @@ from bot.commands.quizzes.formats.imported import (
 from bot.core import phrases
 from bot.core.command import BadValue
 from bot.core.i18n import _
-from protos.shared.text_files import COLUMNS_MAX, TITLE_ROWS_MAX
+from documents.text_files import COLUMNS_MAX, TITLE_ROWS_MAX
 
 _COLUMNS = {
     "kind": r"(question |frage)?(type|typ)$",

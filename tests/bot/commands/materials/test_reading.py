@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from bot.commands.reading.blocks import PAGE_UNITS, Block, Kind, pages, text_of
-from bot.commands.reading.reading import read_blocks
 from bot.core.richtext import Span, Style, bold, units
-from lms_cluster.text_extraction.__main__ import extract
+from bot.reading.blocks import PAGE_UNITS, Block, Kind, pages, text_of
+from bot.reading.reading import read_blocks
+from documents.passages import extract
 from protos.material_formats import Format
 
 MARKDOWN = b"""# Clocks

@@ -9,10 +9,10 @@ from hashlib import sha256
 import pytest
 
 from bot.client import AssignmentContent, AssignmentRules, LmsError, QuizQuestion, assignment_change
+from lms_cluster.api.student_copies import IN_PROCESS_BYTES_MAX
 from lms_cluster.api.student_files import StudentFiles
 from lms_cluster.classroom.rules_versions import FOURTH_RULES_VERSION
 from lms_cluster.node.replication import Proposer
-from lms_cluster.text_extraction.student_copies import IN_PROCESS_BYTES_MAX
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
 from tests.solo.classroom import SoloClassroom

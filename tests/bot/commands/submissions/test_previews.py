@@ -11,7 +11,7 @@ from bot.commands.common.archives import ArchiveWriter
 from bot.commands.submissions.previews import SHOWN_CHARACTERS, Preview
 from bot.core.messages import OutgoingFile
 from bot.core.richtext import Style, lines
-from protos.shared.archives import MEMBERS_MAX
+from documents.archives import MEMBERS_MAX
 
 PNG = b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR"
 

@@ -16,7 +16,7 @@ from bot.commands.folders.weeks import Weeks, week_in
 from bot.commands.sync.contents import Contents, read_contents
 from bot.core.command import BadFiles
 from bot.core.dates import Calendar
-from protos.shared.hidden_parts import student_text
+from documents.student_copy import student_text
 
 BERLIN = ZoneInfo("Europe/Berlin")
 START = "start = 2027-03-15\n"

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from bot.core.command import BadFiles
-from protos.shared.archives import Archive
+from documents.archives import Archive
 from tests.bot.commands.sync.syncing import check_export, synced
 from tests.bot.commands.sync.test_contents import read, zipped
 

@@ -7,7 +7,7 @@ import pytest
 from bot.commands.sync.cards import summary_card
 from bot.commands.sync.lines import Section
 from bot.commands.sync.report import targets_of
-from protos.shared.archives import Archive
+from documents.archives import Archive
 from tests.bot.commands.sync.syncing import planned, synced
 from tests.bot.commands.sync.test_contents import START, read
 

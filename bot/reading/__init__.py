@@ -1,0 +1,1 @@
+"""Turns materials and instructions into pages of the chat."""

@@ -1,0 +1,148 @@
+"""LaTeX: a section for each heading or slide, formulas as text, and code as written."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from typing import Any
+
+from pylatexenc.latex2text import LatexNodes2Text
+from pylatexenc.latexwalker import LatexToken, LatexWalker
+
+from documents.formats.latex.commands import (
+    HEADING_END,
+    HEADING_START,
+    ITEM,
+    NEW_LINE,
+    text_context,
+    walker_context,
+)
+from documents.formulas.latex import formula_as_text
+from documents.model import Section, numbered_sections
+from documents.text import code, decode
+
+_CODE = "\ue005"
+_MARKS = re.compile("[\ue001-\ue005]")
+_AROUND_NEW_LINE = re.compile(rf"(?:(?<!\s)\s++)?{NEW_LINE}\s*")
+_INDENTATION = re.compile(r"^[ \t]+", re.MULTILINE)
+
+_LISTING = re.compile(
+    r"\\begin\{(verbatim|lstlisting|minted|Verbatim)(\*?)\}(?:\[[^\]]*\])?(?:\{\w+\})?"
+    r"((?:(?!\\begin\{\1\2\}).)*?)\\end\{\1\2\}",
+    re.DOTALL,
+)
+_INLINE_CODE = re.compile(
+    r"\\(?:lstinline|verb|mintinline\{\w+\})\*?(?:\[[^\]\n]{0,200}\])?(?:\{([^{}\n]*)\}|([^\w\s{*\[])(.*?)\2)"
+)
+_STRAY_DOLLAR = re.compile(r"(\\.|\$\$.*?\$\$|\$(?>(?:[^$\\\n]|\\.|\n(?![ \t]*\n))*)\$)|\$", re.DOTALL)
+"""Matches without its group a dollar sign that no other closes in the same paragraph."""
+_FRAME = re.compile(
+    r"\\begin\{frame\}(?:<[^<>]*>)?(?:\[[^\]]*\])?(?:\s*\{((?:[^{}]|\{[^{}]*\})*)\})?|\\end\{frame\}"
+)
+_OVERLAY = re.compile(r"(\\[A-Za-z]+)<(?:[\d ,+.()|:@-]|handout|beamer|presentation|article|alert)+>")
+"""A command with Beamer's overlay, which says on which steps of a slide it is seen."""
+_TABLE = re.compile(r"\\begin\{(tabular[xy*]?|longtable)\}.*?(?:\\end\{\1\}|\Z)", re.DOTALL)
+_CELL_END = re.compile(r"(?<!\\)&")
+_PLAIN = re.compile(r"(?>(?:[^\s\\%{}\[\]()<>$&~#_^`'!?*-]++(?: |\n(?!\s))?)+)")
+_ENVIRONMENT = re.compile(r"([ \t]*+\n?[ \t]*+)(\\(begin|end)[ \t]*\{([\w* ._-]+)\})")
+_BRACED = r"(?>(?:\\.|[^{}\\])*)"
+for _ in range(6):  # groups in groups
+    _BRACED = rf"(?>(?:\\.|[^{{}}\\]|\{{{_BRACED}\}})*)"
+_GROUP = re.compile(rf"\s*(?:\{{({_BRACED})\}}|(\\[A-Za-z]+|[^\s\\{{}}]))", re.DOTALL)
+"""An argument: a group, a command or a character."""
+_DEFINITION = re.compile(
+    r"\\(?:newcommand|renewcommand|providecommand|DeclareMathOperator|def)\*?\s*\{?\\([A-Za-z]+)\}?\s*+"
+    rf"(?:\[([1-9])\]|((?:#[1-9])+))?\s*\{{({_BRACED})\}}",
+    re.DOTALL,
+)
+_COMMAND = re.compile(r"\\([A-Za-z]+)")
+EXPANSIONS_DEEP_MAX = 5
+_BODY = re.compile(r"\\begin\{document\}(.*?)(?:\\end\{document\}|$)", re.DOTALL)
+
+
+class _Walker(LatexWalker):  # type: ignore[misc]
+    """A faster tokenizer: the library's reads by character, and copies the file for each environment."""
+
+    def get_token(self, pos: int, *arguments: Any, environments: bool = True, **named: Any) -> Any:
+        if environments:
+            if plain := _PLAIN.match(self.s, pos):
+                return LatexToken("char", plain[0], pos, len(plain[0]), pre_space="")
+            if found := _ENVIRONMENT.match(self.s, pos):
+                space, markup, border, name = found.groups()
+                kind = f"{border}_environment"
+                return LatexToken(kind, name, pos + len(space), len(markup), pre_space=space)
+        return super().get_token(pos, *arguments, environments=environments, **named)
+
+
+class _Converter(LatexNodes2Text):  # type: ignore[misc]
+    def math_node_to_text(self, node: Any) -> str:
+        """The library drops what it does not know, and the braces that hold terms together."""
+        text = formula_as_text("".join(each.latex_verbatim() for each in node.nodelist))
+        return text if getattr(node, "displaytype", "") == "inline" else f"\n{text}\n"
+
+
+def read_latex(content: bytes) -> list[Section]:
+    """Raises ExtractionError."""
+    text = _MARKS.sub("", decode(content))
+    commands = _own_commands(text)
+    body = _BODY.search(text)
+    listings: list[str] = []
+
+    def keep(listing: re.Match[str]) -> str:
+        listings.append(code(listing[3].strip("\n")))
+        return f"\n\n{_CODE}{len(listings) - 1}{_CODE}\n\n"
+
+    def keep_inline(source: re.Match[str]) -> str:
+        listings.append(source[1] or source[3] or "")
+        return f"{_CODE}{len(listings) - 1}{_CODE}"
+
+    text = _INLINE_CODE.sub(keep_inline, _LISTING.sub(keep, body[1] if body else text))
+    text = _expanded(_DEFINITION.sub("", text), commands)
+    text = text.replace(r"\^{}", r"\textasciicircum{}").replace(r"\~{}", r"\textasciitilde{}")
+    text = _STRAY_DOLLAR.sub(lambda found: found[1] or r"\$", text)
+    text = _FRAME.sub(lambda frame: f"\\frametitle{{{frame[1]}}}" if frame[1] else "\n\n", text)
+    text = _TABLE.sub(lambda table: _CELL_END.sub("|", table[0]), _OVERLAY.sub(r"\1", text))
+    plain = _as_text(text)
+    plain = re.sub(f"{_CODE}(\\d+){_CODE}", lambda mark: listings[int(mark[1])], plain)
+    first, *others = plain.split(HEADING_START)
+    parts = [("", first), *(tuple(other.split(HEADING_END, 1)) for other in others)]
+    found = [(" ".join(heading.split()), body) for heading, body in parts if heading.strip() or body.strip()]
+    return numbered_sections(found)
+
+
+def _as_text(source: str) -> str:
+    nodes, _, _ = _Walker(source, latex_context=walker_context(), tolerant_parsing=True).get_latex_nodes()
+    text = str(_Converter(latex_context=text_context()).nodelist_to_text(nodes))
+    return _INDENTATION.sub("", _AROUND_NEW_LINE.sub("\n", text.replace(ITEM, NEW_LINE)))
+
+
+def _own_commands(text: str) -> dict[str, tuple[int, str]]:
+    """The number of arguments and the replacement of the commands that the file defines, without those that
+    the library knows and without programs in TeX."""
+    known = walker_context()
+    return {
+        name: (int(arguments or len(parameters) // 2), replacement)
+        for name, arguments, parameters, replacement in _DEFINITION.findall(text)
+        if known.get_macro_spec(name) is None and "@" not in replacement and "\\if" not in replacement
+    }
+
+
+def _expanded(text: str, commands: Mapping[str, tuple[int, str]], depth: int = EXPANSIONS_DEEP_MAX) -> str:
+    """Replaces the file's own commands."""
+    parts = []
+    end = 0
+    for command in _COMMAND.finditer(text) if commands and depth else ():
+        if command.start() < end or command[1] not in commands:
+            continue
+        count_of_arguments, replacement = commands[command[1]]
+        arguments: list[str] = []
+        after = command.end()
+        while len(arguments) < count_of_arguments and (group := _GROUP.match(text, after)):
+            arguments.append(group[1] or group[2] or "")
+            after = group.end()
+        if len(arguments) == count_of_arguments:
+            for number, argument in enumerate(arguments, 1):
+                replacement = replacement.replace(f"#{number}", argument)
+            parts += [text[end : command.start()], _expanded(replacement, commands, depth - 1)]
+            end = after
+    return "".join((*parts, text[end:]))

@@ -1,0 +1,329 @@
+"""Hidden parts of HTML and of Markdown, with the additions of Jekyll, Quarto, R Markdown and MyST."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable
+from functools import cached_property
+
+from documents.hidden.code import (
+    ANSWER_STUB,
+    REGION_START,
+    chunk_defaults,
+    chunk_pictures,
+    cut_region,
+    filter_code,
+    hidden_cell,
+    options_of,
+)
+from documents.hidden.conditions import hidden_branch, is_for_staff, is_sensitive
+from documents.hidden.findings import Findings, Part
+from documents.hidden.markers import marker_in_markup
+from documents.hidden.scanner import Scanner
+
+NESTING_MAX = 20
+
+_IN_HTML = (
+    r"(?P<comment><!--)",
+    r"(?P<liquid>\{%-?\s*+(?P<tag>#|\w++)(?P<condition>(?:(?!\{%|%\})[\s\S])*?)%\})",
+    r"(?P<element><(?P<name>(?i:div|span|p|section|details|aside|script|style))\b(?P<attributes>[^<>]*+)>)",
+    r"(?P<notes>\?(?<=\n\?)\?\?[ \t]*+\n)",
+)
+_IN_MARKDOWN = (
+    r"(?P<fence>^[ \t>]*+(?:[-*+] +|\d+[.)] +)?"
+    # Unlike CommonMark, knitr allows backticks in the options of a chunk.
+    r"(?P<marks>`{3,}+(?=[^`\n]*+$| *+\{.*\}[ \t]*+$)|~{3,}+)(?P<info>.*)\n)",
+    r"(?P<div>^[ \t]*+(?P<colons>:{3,}+)[ \t]*+(?P<classes>\S.*)\n)",
+    rf"(?P<marked>{REGION_START})",
+    r"(?P<unused_link>^\[(?://|comment|_)?\]: *+(?:#|<>) ++[(\"'].*)",
+    r"(?P<mdx>\{/\*(?:(?!\*/|\{/\*)[\s\S])*\*/\})",
+    r"(?P<percent>^%.*(?:\n%.*)*)",
+    r"(?P<kramdown>\{::comment\})",
+    r"(?P<span>(?:\[(?:[^\[\]]|\[[^\[\]]*+\])*\]"
+    r"|(?:!?\[[^\[\]]*+\]\([^()\n]*+\)|\*\*?[^*`\n]++\*\*?|__?[^_`\n]++__?|`[^`\n]++`)(?=\{:))"  # kramdown
+    r"(?P<span_classes>\{[^{}\n]*+\}))",
+    r"(?P<inline_r>`r +(?P<expression>[^`]*+)`)",
+    r"(?P<literal>\\[<`\\]|(?<!`)(?P<ticks>`{1,3}+)(?!`)"
+    r"(?:[^\n]|\n(?![ \t]*+(?:\n|<!--|```|:::|\{%))){1,500}?(?<!`)(?P=ticks)(?!`))",
+)
+_HTML = re.compile("|".join(_IN_HTML))
+_MARKDOWN = re.compile("|".join((*_IN_MARKDOWN, *_IN_HTML)), re.MULTILINE)
+_LIQUID = re.compile(_IN_HTML[1])
+_SETTINGS = re.compile(r"---[ \t]*\n(?=[\w-]+:|---|#.*\n\S)(?:.*\n)*?---")
+_MYST = re.compile(
+    r"^(?:(?:```|:::)[`:]*+\{(?:code-\w+|note|tip|hint|warning|important|admonition|figure|math|exercise"
+    r"|solution)|\([\w:-]+\)=$|jupytext:|kernelspec:)",
+    re.MULTILINE,
+)
+_REMARK = re.compile(r"xaringan|remark\.create|^(?:class: .*\b(?:middle|center|inverse)|layout: true)", re.M)
+_R_CONDITION = re.compile(r"\b(?:if|ifelse|if_else|switch|case_when) *+\(")
+_DIRECTIVE = re.compile(r"\s*\{ *+([\w:-]+)[ ,]*+([\w.-]*+(?! *=))?")
+"""The name of a MyST directive, or the language and label of a chunk."""
+_WITH_MARKDOWN = re.compile(
+    r"admonition|attention|caution|danger|error|hint|important|note|seealso|tip|warning|exercise|dropdown"
+    r"|toggle|margin|sidebar|topic|card|figure|only|div|container|tab-.*|grid.*|prf:.*"
+)
+_ATTRIBUTE = re.compile(r"""([^\s={}]++)(?:=("[^"]*"|'[^']*'|[^\s}]*))?""")
+_LIQUID_COMMENTS = r"\{%-?\s*+(?:(?P<open>comment)|(?P<close>endcomment))\b[^{%]*+%\}"
+_LIQUID_BRANCHES = (
+    r"\{%-?\s*+(?:(?P<open>if|unless|case|for)|(?P<close>end(?:if|unless|case|for))"
+    r"|(?P<otherwise>else|els?if))\b[^{%]*+%\}"
+)
+_LIQUID_CASES = r"\{%-?\s*+(?:(?P<open>case)|(?P<close>endcase))\b[^{%]*+%\}"
+_HASH_COMMENT = re.compile(r"^[ \t]*+#.*", re.MULTILINE)
+_FORMULA = re.compile(r"\s*<math\b")
+"""Pages hide the source of a formula beside its picture."""
+_DIVS = r"^[ \t]*+:{3,}+[ \t]*+(?:(?P<close>$)|(?P<open>.+))"
+
+
+def filter_markdown(text: str, findings: Findings) -> str:
+    shown = _Markup(text, findings).filtered(_MARKDOWN)
+    if any(map(_hidden_by_attributes, re.findall(r"\{:[^{}\n]*+\}", shown))):
+        # Few texts need the parser of Markdown, so a node does not load it when it starts.
+        from documents.formats.markdown.kramdown import filter_kramdown  # noqa: PLC0415
+
+        shown = filter_kramdown(re.sub(r"\r\n?", "\n", shown), findings, _hidden_by_attributes)
+    findings.add_marker(marker_in_markup(shown))
+    return shown
+
+
+def filter_html(text: str, findings: Findings) -> str:
+    shown = _Markup(text, findings).filtered(_HTML)
+    findings.add_marker(marker_in_markup(shown))
+    return shown
+
+
+class _Markup(Scanner):
+    """Has a method for each kind of token. Examples of markup in code stay."""
+
+    def __init__(self, text: str, findings: Findings, depth: int = 0) -> None:
+        super().__init__(text, findings)
+        self._depth = depth
+        self._settings = found[0] if (found := _SETTINGS.match(text)) else ""
+        settings = options_of(self._settings)
+        self._defaults = {name: settings[name] for name in settings.keys() & {"echo", "include", "eval"}}
+        self._liquid_blocks: list[Part | None] = []
+        """For each open block: the kind of its remaining branches, if students get none of them."""
+        self._check_labels: set[str] = set()
+        """The labels of the chunks with which learnr grades the exercises so far."""
+        self._is_myst = depth > 0 or bool(_MYST.search(text))
+        self._has_scripts = "<script" in text
+        self._last_comment_end = text.rfind("-->")
+        self._raw_until = 0
+        self._is_markdown = False
+
+    def filtered(self, pattern: re.Pattern[str]) -> str:
+        self._is_markdown = pattern is _MARKDOWN
+        handlers: dict[str | None, Callable[[re.Match[str]], None]] = {
+            "comment": self._comment,
+            "liquid": self._liquid,
+            "element": self._element,
+            "fence": lambda token: self._block(token, token["marks"], token["info"]),
+            "div": self._div,
+            "marked": lambda token: cut_region(self, token, ANSWER_STUB),
+            "mdx": self._mdx_comment,
+            "unused_link": lambda token: self.cut(*token.span(), Part.COMMENT),
+            "percent": self._percent,
+            "kramdown": lambda token: self.cut(token.start(), self.find(r"\{:/\w*\}")[1], Part.COMMENT),
+            "notes": self._speaker_notes,
+            "span": self._span,
+            "inline_r": self._inline_r,
+            "literal": lambda _token: None,
+        }
+        for token in self.tokens(pattern):
+            handlers[token.lastgroup](token)
+        return self.result()
+
+    def _comment(self, token: re.Match[str]) -> None:
+        start = token.start()
+        is_text = start > self._last_comment_end and self.indentation(start) is None
+        if not (self._is_markdown and (is_text or start in self._comments_in_code)):
+            self.position = start + len("<!")
+            self.cut(start, self.find("-->")[1], Part.COMMENT)
+
+    def _mdx_comment(self, token: re.Match[str]) -> None:
+        begins_line = self.indentation(token.start()) is not None
+        if begins_line or token.start() not in self._comments_in_code:
+            self.cut(*token.span(), Part.COMMENT)
+
+    @cached_property
+    def _comments_in_code(self) -> set[int]:
+        """Where comments start in indented examples of HTML, or of code such as `f() {/* to do */}`."""
+        example = re.compile(r"^(?![-*+<!?]|\d+[.)])\S.*\n\n++((?:(?: {4}|\t).*\n*+)+)", re.MULTILINE)
+        return {
+            block.start(1) + comment.start()
+            for block in example.finditer(self.text)
+            for comment in re.finditer(r"<!--|\{/\*" if re.search("<[a-z]", block[1]) else r"\{/\*", block[1])
+        }
+
+    def _speaker_notes(self, token: re.Match[str]) -> None:
+        """In the slides of remark and xaringan, the notes reach from ??? to the next slide."""
+        if self._is_remark:
+            self.cut(token.start(), self.find(r"^---?[ \t]*+$|</textarea>")[0], Part.BLOCK)
+
+    @cached_property
+    def _is_remark(self) -> bool:
+        return bool(_REMARK.search(self.text))
+
+    def _percent(self, token: re.Match[str]) -> None:
+        """Outside MyST, a line that begins with % is a comment only if a sentence in a new paragraph
+        follows. At the start of a file, it is Pandoc's title."""
+        is_paragraph = self.text.endswith("\n\n", 0, token.start())
+        if self._is_myst or (is_paragraph and re.match("% [A-Z]", token[0])):
+            self.cut(*token.span(), Part.COMMENT)
+        else:
+            self.cut(*token.span(), None, filter_html(token[0], self.findings))
+
+    def _liquid(self, token: re.Match[str]) -> None:
+        tag, condition = token["tag"], token["condition"].strip("- \n")
+        if token.start() < self._raw_until:
+            return
+        if tag == "raw":
+            self._raw_until = self.find(r"\{%-?\s*endraw")[1]
+        elif tag == "highlight":
+            self.position = self.find(r"\{%-?\s*(?:endhighlight|(?=highlight))")[0]
+        elif tag == "#":
+            self.cut(*token.span(), Part.COMMENT)
+        elif tag == "comment":
+            self.cut(token.start(), self.closing(_LIQUID_COMMENTS)[1], Part.COMMENT)
+        elif tag == "liquid" and _HASH_COMMENT.search(condition):
+            self.cut(*token.span(), Part.COMMENT, f"{{% liquid {_HASH_COMMENT.sub('', condition)} %}}")
+        elif tag in {"endif", "endunless", "endcase", "endfor"}:
+            del self._liquid_blocks[-1:]
+        elif tag == "case" and is_sensitive(condition):
+            self.cut(token.start(), self.closing(_LIQUID_CASES)[1], Part.UNCLEAR)
+        elif tag in {"case", "for"}:
+            self._liquid_blocks.append(None)
+        elif tag in {"if", "unless", "elsif", "elif", "else"}:
+            self._liquid_branch(token, condition)
+
+    def _liquid_branch(self, token: re.Match[str], condition: str) -> None:
+        """Removes a branch that students do not get. The tags stay if the block has other branches."""
+        is_first, taken_if = token["tag"] in {"if", "unless"}, token["tag"] != "unless"
+        if is_first or not self._liquid_blocks:
+            self._liquid_blocks.append(None)
+        part = self._liquid_blocks[-1] or hidden_branch(condition, taken_if=taken_if)
+        self._liquid_blocks[-1] = self._liquid_blocks[-1] or hidden_branch(condition, taken_if=not taken_if)
+        if part is None:
+            return
+        start, end = self.closing(_LIQUID_BRANCHES)
+        if is_first and not re.match(r"\{%-?\s*+el", self.text[start:end]):
+            self._liquid_blocks.pop()
+            self.cut(token.start(), end, part)
+        elif start > self.position:
+            self.cut(self.position, start, part)
+
+    def _inline_r(self, token: re.Match[str]) -> None:
+        """Removes inline R that may print text only for staff, or start a comment."""
+        code = token["expression"]
+        if "<!--" in code and "-->" not in code:
+            self.cut(token.start(), self.find(r"-->(?:[^`\n]*`)?")[1], Part.COMMENT)
+        elif (test := re.match(r"if *+\(([^()]*+)\)", code)) and not re.search(r"\belse\b", code):
+            if part := hidden_branch(test[1]):
+                self.cut(*token.span(), part)
+        elif _R_CONDITION.search(code) and is_sensitive(code):
+            self.cut(*token.span(), Part.UNCLEAR)
+
+    def _element(self, token: re.Match[str]) -> None:
+        """On a page with scripts, a hidden element is usually a menu or a tab."""
+        name, attributes = token["name"].lower(), _attributes(token["attributes"])
+        is_hidden = "hidden" in attributes or "display:none" in attributes.get("style", "").replace(" ", "")
+        is_solution = is_for_staff(f"{attributes.get('class')} {attributes.get('id')}")
+        is_notes = name == "aside" and "notes" in attributes.get("class", "").split()
+        if name in {"script", "style"}:
+            if not self._is_markdown:
+                self.position = self.find(f"(?i)</{name}")[1]
+        elif token[0].endswith("/>") or _FORMULA.match(self.text, self.position):
+            return
+        elif (is_hidden and (is_solution or not self._has_scripts)) or is_notes:
+            # The next paragraph also ends one.
+            borders = rf"(?i)(?P<open><{name}\b)|(?P<close></{name}\s*>)"
+            _, end = self.find(r"(?i)</p>|(?=<p\b)") if name == "p" else self.closing(borders)
+            self.cut(token.start(), end, Part.SOLUTION if is_solution else Part.BLOCK)
+
+    def _span(self, token: re.Match[str]) -> None:
+        if part := _hidden_by_attributes(token["span_classes"]):
+            self.cut(*token.span(), part)
+        elif not token[0].startswith("`"):
+            self.position = token.start() + 1
+
+    def _div(self, token: re.Match[str]) -> None:
+        if re.match(r"\{[\w:-]+\}", token["classes"]):
+            self._block(token, token["colons"], token["classes"])
+        elif part := _hidden_by_attributes(token["classes"]):
+            self.cut(token.start(), self.closing(_DIVS)[1], part)
+
+    def _block(self, token: re.Match[str], marks: str, info: str) -> None:
+        """Filters a fenced block: code, a chunk or a directive."""
+        body_end, end = self.find(rf"^[ \t>]*+{marks[0]}{{{len(marks)},}}+[ \t]*$")
+        body = self.text[token.end() : body_end]
+        directive = _DIRECTIVE.match(info)
+        name, label = (directive[1], directive[2] or "") if directive else ("", "")
+        if name == "solution-start":
+            _, end = self.find(r"\{solution-end\}\s*[`:~]*")
+        if part := self._hidden_block(name, label, info, body):
+            has_output = name == "r" and part is Part.CELL
+            pictures = chunk_pictures(body, self._defaults | options_of(body, info)) if has_output else []
+            self.cut(token.start(), end, part, "".join(f"\n![](<{each}>)\n" for each in pictures))
+        else:
+            is_unclosed = body_end == end
+            has_markdown = is_unclosed or _WITH_MARKDOWN.fullmatch(name) or marks[0] == ":"
+            shown = self._nested(body, _MARKDOWN) if has_markdown else self._code(body)
+            self.cut(token.start(), end, None, token[0] + shown + self.text[body_end:end])
+        if name:
+            self._defaults |= chunk_defaults(body)
+
+    def _hidden_block(self, name: str, label: str, info: str, body: str) -> Part | None:
+        if not name:
+            return _hidden_by_attributes(info) if "{" in info else hidden_cell(body, options_of("", info))
+        if part := _hidden_by_attributes(info.partition("}")[0]):
+            return part
+        options = {**self._defaults, "label": label, **options_of(body, info)}
+        if "exercise" in options:
+            self._check_labels |= {f"{options['label']}{kind}-check" for kind in ("", "-code", "-error")}
+        elif options["label"] in self._check_labels:
+            return Part.TEST
+        if name == "asis" and options.get("eval", "true").lower() not in {"true", "t"}:
+            options["include"] = options["eval"]
+        if name in {"only", "ifconfig"} or is_for_staff(name):
+            return Part.SOLUTION if is_for_staff(name) else hidden_branch(info.partition("}")[2])
+        if name == "comment" or options.get("hidden") in {"", "true"}:
+            return Part.BLOCK
+        return hidden_cell(body, options)
+
+    def _code(self, code: str) -> str:
+        # Jekyll also runs Liquid inside code, but only in files with settings.
+        if self._settings and self.position >= self._raw_until:
+            code = self._nested(code, _LIQUID)
+        return filter_code(code, self.findings)
+
+    def _nested(self, body: str, pattern: re.Pattern[str]) -> str:
+        if self._depth == NESTING_MAX:
+            self.findings.count(Part.BLOCK)
+            return ""
+        return _Markup(body, self.findings, self._depth + 1).filtered(pattern)
+
+
+def _attributes(text: str) -> dict[str, str]:
+    return {name.lower(): value.strip("\"'") for name, value in _ATTRIBUTE.findall(text)}
+
+
+def _hidden_by_attributes(text: str) -> Part | None:
+    """The kind of part that these attributes of Pandoc or kramdown hide, if any. A condition on the format
+    hides nothing: some readers see the content."""
+    attributes = _attributes(text.replace("{:", "{"))
+    names = list(attributes) if "{" in text else [f".{name}" for name in attributes][:1]
+    classes = {name[1:] for name in names if name.startswith(".")}
+    hides_if_true = "content-hidden" in classes
+    conditions = {name: value for name, value in attributes.items() if name.startswith(("when-", "unless-"))}
+    if hides_if_true and not conditions:
+        return Part.BLOCK
+    for name, condition in conditions.items():
+        taken_if = name.startswith("when-") != hides_if_true
+        if part := hidden_branch(condition, taken_if=taken_if):
+            return part
+        if "hide" in condition and not taken_if:
+            return Part.UNCLEAR
+    if any(map(is_for_staff, classes)) or any(name.startswith("#sol-") for name in names):
+        return Part.SOLUTION
+    return Part.BLOCK if classes & {"hidden", "notes"} else None

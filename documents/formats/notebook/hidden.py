@@ -1,0 +1,156 @@
+"""Hidden parts of Jupyter notebooks."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import re
+from collections.abc import Iterator
+from typing import Any
+
+from documents.formats.markdown.hidden import filter_markdown
+from documents.hidden.code import (
+    ANSWER_STUB,
+    CODE_STUB,
+    filter_source_file,
+    hidden_cell,
+    options_of,
+)
+from documents.hidden.conditions import mentions_secrets
+from documents.hidden.findings import Findings, Part
+from documents.hidden.markers import is_placeholder
+
+Cell = dict[str, Any]
+
+_OTTER_BORDER = re.compile(r"\s*(?:```otter\s+)?# ?(BEGIN|END) (QUESTION|SOLUTION|TESTS|PROMPT)\b", re.I)
+_OTTER_ANSWER = re.compile(r"\s*(?:\*\*|<strong>)SOLUTION:?(?:\*\*|</strong>)")
+_OTTER_EXPORT = re.compile(r"<!-- ((?:BEGIN|END) QUESTION) -->")
+"""Students need these comments to export their answers."""
+_PROTECTED_EXPORT = re.compile("\0((?:BEGIN|END) QUESTION)\0")
+_UNSOLVED = re.compile(r"\s*+(?:raise NotImplementedError|fail\(\)|(?:stop|error)\(.No Answer)")
+"""The statement by which nbgrader's stub fails."""
+_FRAME = re.compile(r"\s*+(?:$|#|//|@|(?:def|class|import|from) |pass$|\.\.\.$)")
+"""A line of code that solves nothing."""
+_DOCSTRING = re.compile(r"(\"{3}|'{3}).*?(?:\1|\Z)", re.DOTALL)
+
+
+def filter_notebook(text: str, findings: Findings) -> str:
+    """Raises ValueError for a broken notebook."""
+    if '"cell_type"' not in text:
+        return text
+    notebook = json.loads(text)
+    try:
+        for sheet in notebook.get("worksheets", [notebook]):
+            sheet["cells"] = list(_shown_cells(sheet["cells"], findings))
+            if findings.removed[Part.SOLUTION] or findings.removed[Part.UNCLEAR]:
+                # Any later cell can print what a solution has computed.
+                for cell in sheet["cells"]:
+                    _clear_outputs(cell)
+                notebook.get("metadata", {}).pop("widgets", None)  # has the outputs of interactive cells
+        _remove_hidden_cases(notebook.get("metadata", {}).get("otter", {}).get("tests", {}), findings)
+    except (AttributeError, KeyError, TypeError) as error:
+        raise ValueError("not a notebook") from error
+    return json.dumps(notebook, ensure_ascii=False, indent=1) + "\n"
+
+
+def _shown_cells(cells: list[Cell], findings: Findings) -> Iterator[Cell]:
+    otter_block = ""
+    for cell in cells:
+        key = "input" if "input" in cell else "source"
+        source = "".join(cell.get(key, "")).replace("\r\n", "\n")
+        metadata = cell.get("metadata") or {}
+        tags = [tag.replace("_", "-") for tag in metadata.get("tags") or []]
+        border = _OTTER_BORDER.match(source) if cell["cell_type"] != "code" else None
+        if border and "END SOLUTION" not in source[border.end() :]:
+            otter_block = border[2].upper() if border[1].upper() == "BEGIN" else ""
+            continue
+        if otter_block == "TESTS":
+            # Otter shows no cell of a public test either: it often has the right value.
+            findings.count(Part.TEST)
+            continue
+        if metadata.get("nbsphinx") == "hidden":
+            tags.append("remove-cell")
+        options = options_of(source)
+        part = hidden_cell(source, options, tags) if source else None
+        hides_output = "remove-output" in tags or options.get("output") == "false"
+        if part:
+            findings.count(part, source.partition("\n")[0])
+            hides_cell = "remove-cell" in tags or options.get("include") == "false"
+            hides_only_code = ("remove-input" in tags or "echo" in options) and not hides_cell
+            if part is Part.CELL and hides_only_code and not hides_output:
+                yield {**cell, key: []}
+            continue
+        shown = _shown_source(cell, source, findings, in_solution=otter_block == "SOLUTION")
+        if not is_placeholder(shown):
+            findings.add_marker(_marker_in_metadata(metadata))
+        if shown != source:
+            cell[key] = shown.splitlines(keepends=True)
+            _clear_outputs(cell)
+            for name in [name for name in cell.get("attachments", {}) if name not in shown]:
+                del cell["attachments"][name]
+        elif hides_output and cell.get("outputs"):
+            findings.count(Part.CELL)
+            _clear_outputs(cell)
+        yield cell
+
+
+def _shown_source(cell: Cell, source: str, findings: Findings, *, in_solution: bool) -> str:
+    """A solution cell without markers is a solution as a whole."""
+    is_code, inner = cell["cell_type"] == "code", Findings()
+    if is_code:
+        shown = filter_source_file(source, inner)
+    else:
+        shown = filter_markdown(_OTTER_EXPORT.sub("\0\\1\0", source), inner)
+        shown = _PROTECTED_EXPORT.sub(r"<!-- \1 -->", shown)
+    findings.shows_all |= inner.shows_all
+    grading = (cell.get("metadata") or {}).get("nbgrader") or {}
+    is_answered = grading.get("solution") and not (_is_stub(source) or _is_released(cell, source, grading))
+    is_solution = in_solution or is_answered or _OTTER_ANSWER.match(source)
+    if is_solution and source.strip() and not inner.removed[Part.SOLUTION]:
+        stub = next((line for line in source.split("\n") if CODE_STUB in line or ANSWER_STUB in line), "")
+        findings.count(Part.UNCLEAR if stub else Part.SOLUTION, stub)
+        return f"# {CODE_STUB}" if is_code else ANSWER_STUB
+    findings.add(inner)
+    return shown
+
+
+def _is_stub(source: str) -> bool:
+    """Whether a solution cell is certainly unanswered: it has no code, or fails at each placeholder."""
+    if CODE_STUB not in source:
+        return source.strip(" \n*_") == ANSWER_STUB
+    lines = [line for line in _DOCSTRING.sub("", source).split("\n") if line.strip()]
+    if all(_FRAME.match(line) or _UNSOLVED.match(line) for line in lines):
+        return True
+    return all(
+        _UNSOLVED.match(after) and not before.lstrip().startswith("return")
+        for before, line, after in zip(["", *lines], lines, [*lines[1:], ""], strict=False)
+        if CODE_STUB in line
+    )
+
+
+def _is_released(cell: Cell, source: str, grading: dict[str, Any]) -> bool:
+    """Whether the cell still has the checksum that nbgrader gave it in the students' version."""
+    is_graded = bool(grading.get("grade"))
+    fields = [source, cell["cell_type"], is_graded, True, False, grading.get("grade_id")]
+    fields += [float(grading.get("points") or 0)] if is_graded else []
+    content = "".join(map(str, fields)).encode(errors="replace")
+    return bool(grading.get("checksum") == hashlib.md5(content, usedforsecurity=False).hexdigest())
+
+
+def _marker_in_metadata(metadata: dict[str, Any]) -> str:
+    """A tag or a setting of a cell that mentions solutions, such as those of the extension Exercise."""
+    names = [*(metadata.get("tags") or []), *(name for name, value in metadata.items() if value)]
+    return next(filter(mentions_secrets, names), "")
+
+
+def _clear_outputs(cell: Cell) -> None:
+    if cell.get("outputs"):
+        cell["outputs"] = []
+
+
+def _remove_hidden_cases(tests: dict[str, Any], findings: Findings) -> None:
+    """Otter stores tests in the notebook's metadata."""
+    for test in tests.values():
+        for suite in test.get("suites", []) if isinstance(test, dict) else []:
+            findings.removed.update(Part.TEST for case in suite["cases"] if case.get("hidden"))
+            suite["cases"] = [case for case in suite["cases"] if not case.get("hidden")]

@@ -1,0 +1,1 @@
+"""What the formats share to find hidden parts: words for solutions, conditions and markers."""

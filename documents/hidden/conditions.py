@@ -1,0 +1,99 @@
+"""Conditions and switches that are defined outside the file, in any language.
+
+A condition is understood only if it tests one switch with a known name. Every other condition that mentions
+solutions, answers, tests or instructors is unclear, and students get none of its branches.
+"""
+
+from __future__ import annotations
+
+import re
+from itertools import pairwise
+
+from documents.hidden.findings import Part
+
+_SUBJECT = (
+    r"(?:sol(?:n|ution)?s?|ans|answers?|answerkey|l(?:ö|oe|o)sung(?:en)?|corrige|markscheme"
+    r"|instructors?|teachers?|staff)"
+)
+_SHOWING = r"(?:show|print|with|include|is|my|model|sample|muster)?"
+_HIDING = r"(?:hide|no|without|omit)"
+_ENDING = r"(?:only|notes?|box|block|text|version|mode)?"
+_FOR_STAFF = re.compile(_SHOWING + _SUBJECT + _ENDING)
+_HIDDEN_TESTS = re.compile("(?:hidden|secret|private)tests?")
+_MENTION = re.compile(
+    r".*(?:(?<!\bre)(?<!dis)(?<!perre)solution|answer|(?<!auf)l(?:ö|oe)sung|instructor|teacher).*"
+    rf"|(?:if)?(?:{_SHOWING}|{_HIDING}|hw|pset|lab|exam|quiz){_SUBJECT}{_ENDING}|{_HIDDEN_TESTS.pattern}"
+)
+_ONLY_IN_CONDITIONS = re.compile(rf"(?:{_SHOWING}|{_HIDING})(?:tests?|key|students?|grad(?:er|ing)){_ENDING}")
+_ASSISTANT = re.compile(r"""(?i)["'](?:tas?|tutors?|graders?)["']|\b(?:is|for)_?(?:ta|tutor|grader)\b""")
+_NEGATIONS = frozenset({"no", "not", "hide", "without", "your", "student"})
+_WORD = re.compile(r"[A-Z]+(?![a-zö])|[A-Z]?[a-zö]+")
+_OFF = re.compile(rf"{_SHOWING}(?:{_SUBJECT}|key){_ENDING}")
+_ON = re.compile(rf"{_HIDING}(?:{_SUBJECT}|key)|(?:is|for)?students?{_ENDING}")
+"""The switches that are off, and those that are on, in the students' version."""
+_MAY_BE_DATA = re.compile(r"\b(?:site|page|layout|data|course)\.(?:instructors?|teachers?|staff|key)\b")
+"""A site may keep the names of its staff under these names, instead of a switch."""
+_ONE_SWITCH = re.compile(
+    r"(?P<negation>! ?|not )?(?:(?:site|page|layout|params|meta|data|course)[.$])*(?P<name>[\w-]+)"
+    r"(?: ?(?P<operator>[=!])= ?(?P<value>true|false))?",
+    re.IGNORECASE,
+)
+
+
+def words_of(name: str) -> list[str]:
+    return [word.lower() for word in _WORD.findall(name)]
+
+
+def is_for_staff(name: str) -> bool:
+    """Whether a tag, class or environment is named like `modelSolution` or `instructor-only`."""
+    words = words_of(name)
+    return any(map(_FOR_STAFF.fullmatch, words)) and _NEGATIONS.isdisjoint(words)
+
+
+def part_named(name: str) -> Part:
+    return Part.SOLUTION if is_for_staff(name) else Part.BLOCK
+
+
+def mentions_secrets(name: str) -> bool:
+    """Whether any word of the name is about solutions, answers, hidden tests or instructors."""
+    words = words_of(name)
+    pairs = map("".join, pairwise(words))
+    return any(map(_MENTION.fullmatch, words)) or any(map(_HIDDEN_TESTS.fullmatch, pairs))
+
+
+def names_staff(condition: str) -> bool:
+    """Whether the condition mentions secrets, or the role of an assistant."""
+    return mentions_secrets(condition) or bool(_ASSISTANT.search(condition))
+
+
+def is_sensitive(condition: str) -> bool:
+    """Whether the condition may tell the staff's version from that of the students."""
+    return names_staff(condition) or any(map(_ONLY_IN_CONDITIONS.fullmatch, words_of(condition)))
+
+
+def value_for_students(condition: str) -> bool | None:
+    """The value of the condition in the students' version; None if it is not certain."""
+    condition = " ".join(condition.removeprefix("!expr ").split())
+    if condition.lower() in {"true", "false"}:
+        return condition.lower() == "true"
+    test = _ONE_SWITCH.fullmatch(condition)
+    if test is None or _MAY_BE_DATA.search(condition):
+        return None
+    name = re.sub("[-_]", "", test["name"]).lower()
+    if not (_ON.fullmatch(name) or _OFF.fullmatch(name)):
+        return None
+    value = bool(_ON.fullmatch(name))
+    if test["operator"]:
+        value = (value == (test["value"].lower() == "true")) == (test["operator"] == "=")
+    return value != bool(test["negation"])
+
+
+def hidden_branch(condition: str, *, taken_if: bool = True) -> Part | None:
+    """The kind of hidden part for the branch that is taken if the condition has this value. None if students
+    get the branch."""
+    value = value_for_students(condition)
+    if value is None:
+        return Part.UNCLEAR if is_sensitive(condition) else None
+    if value == taken_if:
+        return None
+    return Part.SOLUTION if is_sensitive(condition) else Part.BLOCK

@@ -1,0 +1,221 @@
+"""Finds markup that mentions solutions in what is left for students.
+
+The filters know a few tools. Other tools and the author's own scripts have markers whose effect is not known,
+so nothing is removed here: the bot asks before it publishes such a file.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from documents.hidden.conditions import (
+    is_sensitive,
+    mentions_secrets,
+    names_staff,
+    value_for_students,
+    words_of,
+)
+
+LINE_CHARACTERS_MAX = 300
+"""So much is read before and after a suspicious word."""
+
+_SUSPICIOUS = re.compile(
+    r"solution|answer|sung|corrige|markscheme|instructor|teacher|staff|student|test|(?:soln?s?|ans)(?![a-z])"
+    r"|tutor|grader|(?:\b|_|is|for)tas?\b"
+)
+"""Finds the few lines that are worth a closer look, in lower case."""
+_OPENING = re.compile("begin|start|hide|hidden|remove|strip|secret|private|only")
+_AROUND_SUBJECT = re.compile(
+    f"{_OPENING.pattern}|show|click|reveal|see|view|expand|the|to|for|of|my|model|sample|reference|possible"
+    "|suggested|correct|exercise|ex|task|problem|question|part|challenge|aufgabe|block|region|code|cell|key"
+    "|notes?|tests?|hw|homework|pset|lab|title|name"
+)
+"""A marker has no other words, unlike "your answer here" and "the solution of the system"."""
+_PEOPLE = re.compile("instructors?|teachers?|staff")
+_PLACEHOLDER = re.compile(r"(?i)[\W_]*+(?:$|pass$|raise NotImpl)|.*\b(?:your|here|todo|hier)\b")
+
+_COMMENT = re.compile(r"(?:^|\s)(?:#|//|/\*|\(\*|\{-|--|%|;|<!--|\*(?= ))[#/*%;!@|-]*+(?P<text>.*)")
+_CODE_CONDITION = re.compile(
+    r"^\s*+(?:#(?:el)?if\w*+|# ++(?:el)?if(?:n?def| !?defined)|#!?\[cfg|ifn?(?:def|eq)\b)"
+    r"(?P<condition>(?!.*_H(?:PP)?_*\s*$).*)"
+    r"|\b(?:if|ifelse|unless)\b.{0,80}?(?P<name>params[$.]\w++|\b(?i:show|hide|with)_?\w++"
+    r"|\b(?:SOLUTION|INSTRUCTOR|TEACHER)\w*+)"
+)
+_BRANCH = re.compile(
+    r"""(?:[^"'#]|"[^"]*+"|'[^']*+')*?\b(?:(?:el|els|else)?if|ifelse|unless|case|when)\b(?P<tests>.*)"""
+)
+"""A branch in any language. The same word in a string starts none."""
+_END_OF_TESTS = re.compile(r"""(?<![=!]):(?:\s|$)|(?<!\$)\{(?!["'])|\b(?:then|else)\b|\)\s++(?=\w++[ (.])""")
+_BETWEEN_TESTS = re.compile(r"&&|\|\||\b(?:and|or)\b")
+_TRUTH_TEST = re.compile(r"""(?i)(?:[=!]=*+|\bis(?: not)?|-eq|-ne) *+["']?(?:true|false|[01]|on)(?![\w.])""")
+_CALCULATION = re.compile(r"(?<![-=])[<>]|=|%|\b(?:in|is)\b|\.(?:equals|size|length)\b|\w\(\s*+[\w*&]")
+"""Compares two values, or passes one to a function."""
+_WORD_IN_QUOTES = re.compile(r"""(["'])[$\w-]++\1""")
+_PROSE = re.compile(r"(?:\b(?!(?:not|in|is|and|or|for|if)\b)[A-Za-z]++,? ){2}(?!(?:not|in|is|and|or)\b)\w")
+_LIQUID = re.compile(r"\{%-?\s*+(?:if|unless|els?if|case|when)\b(?P<condition>[^%]*?)-?%\}")
+"""Also Jinja. Only the filters of Markdown and HTML evaluate it."""
+_TEMPLATES = (
+    # Handlebars and Hugo, ERB and PHP
+    re.compile(r"\{\{[-# ]*+(?:if|unless|with)\b(?P<condition>[^}]*+)"),
+    re.compile(r"<(?:%|\?php)[-\s]*+(?:if|unless)\b(?P<condition>[^>]*+)"),
+)
+_MARKUP = _TEMPLATES + tuple(
+    map(
+        re.compile,
+        (
+            # Liquid and Jinja, Hugo, Handlebars
+            r"\{%-?\s*+(?!if|unless|els|end|for|link|post_url)(?P<name>[^%\"']*+)",
+            r"\{\{[<%#]\s*+(?!(?:rel)?ref|include|var|meta)(?P<name>[^\s}]++)(?P<title>[^}]*+)",
+            # HTML and XML
+            r"\s(?:(?:v|x|ng)-(?:if|show)|\*ngIf)=[\"'](?P<condition>[^\"']*+)",
+            r"^\s*+<(?P<name>[A-Za-z][\w:-]*+)[ >]",
+            r"<[A-Za-z][^<>]*?\s(?:class=[\"']?(?P<name>[^\"'<>=]*+)|(?P<title>data-[\w-]++))",
+            r"(?<=\s)(?!href|src|placeholder)[\w-]++=(?P<title>\"[^\"]*+|'[^']*+|[^\s<>]*+)(?=[^<>]*+>)",
+            r"<(?:summary|button)\b[^<>]*+>(?:\s*+<[^<>]*+>){0,3}(?P<title>[^<>]*+)",
+            # Fences, chunks and their options, attributes, admonitions
+            r"^[\s>]*+(?:[`~:]{3,}+\s*+|(?=\{:))(?P<name>\{[^}]*+\}?|\S++)(?P<title>.*)",
+            r"^\s*+(?:#\| ?|:(?!label))(?:class(?:es)?|tags|label|eval|output|results):(?P<name>.*)",
+            r"^\s*+#\| ?(?P<name>[\w.-]++):",
+            r"^[\s>]*+(?:!!!|\?\?\?\+?|\[!|===(?= \")|///) ?(?P<name>[\w-]*+)(?P<title>.*)",
+            r"\b(?:title|summary|code-summary)[=:] ?[\"'](?P<title>[^\"']*+)[\"'].*\}",
+            # reStructuredText, Org, AsciiDoc, Typst, LyX
+            r"^\s*+(?:\.\. (?:only|ifconfig)::|ifn?(?:def|eval)::|#if\b)(?P<condition>.*)",
+            r"^\s*+\.\. (?P<name>[\w:-]+)::(?P<title>.*)",
+            r"^\s*+(?:(?i:#\+begin_)|\[\.|\\begin_layout |\\begin_inset \w++ |#(?=\w++[\[(]))"
+            r"(?P<name>[\w-]++)",
+            r"^\*++ .*\s(?P<name>:[\w:]+:)\s*$",
+        ),
+    )
+)
+_LATEX = re.compile(r"\\(?:begin\{|if)(?P<name>\w++)")
+_LATEX_VERSIONS = re.compile(
+    r"\\(?:(?:opt|(?:un)?tagged|begin\{(?:un)?taggedblock\})\{|(?:only|mode)<)(?P<condition>[^{}<>]*+)"
+)
+"""The packages optional and tagging, and the modes of Beamer."""
+_LATEX_ARGUMENTS = re.compile(r"(?!.*\\(?:re)?new|\s*+\{).*?\\begin\{(?!frame)\w++\*?\} ?([\[{].*[\]}])")
+"""The arguments of an environment, unless that is part of a definition. A slide's title marks no part."""
+_HIDDEN_EXERCISE = re.compile(r"\.\. exercise::.{0,200}+(?:\n[ \t]++:.{0,200}+){0,9}\n[ \t]++:hidden:")
+_UNDERSTOOD = re.compile(
+    r"\b(?:echo|include|(?:when|unless)-\w++) ?= ?[^,}]*+|\b(?:fig|tbl|eq|sec)-[\w-]++"
+    r"|\"[^\" ]*+ [^\"]*+\"|'[^' ]*+ [^']*+'"
+)
+"""Conditions that the filters have evaluated, the labels of figures, and captions."""
+
+
+def is_marker(phrase: str) -> bool:
+    """Whether the phrase only announces a solution, as "BEGIN ANSWER" and "Show the solution" do."""
+    words = [word for word in words_of(phrase[:LINE_CHARACTERS_MAX]) if len(word) > 1]
+    subjects = [word for word in words if not _AROUND_SUBJECT.fullmatch(word)]
+    is_a_heading = len(words) == 1 and _PEOPLE.fullmatch(words[0])
+    return mentions_secrets(" ".join(words)) and all(map(mentions_secrets, subjects)) and not is_a_heading
+
+
+def is_placeholder(text: str) -> bool:
+    """Whether the text only shows students where to write."""
+    return all(_PLACEHOLDER.match(line[:LINE_CHARACTERS_MAX]) for line in text.split("\n"))
+
+
+def marker_in_comment(comment: str) -> str:
+    """The last line of a removed comment, if it announces a solution that follows the comment."""
+    line = next((line for line in reversed(comment.split("\n")) if re.search(r"\w", line)), "")
+    is_disabled_command = re.search(r"\\(?!begin)", line)
+    return line if is_marker(line) and not is_disabled_command else ""
+
+
+def marker_in_markup(text: str) -> str:
+    """The first line with markup that mentions solutions; empty if there is none."""
+    for line, _ in _suspicious_lines(text):
+        left = _LIQUID.sub(lambda tag: tag[0] * (value_for_students(tag["condition"]) is None), line)
+        if _has_markup(left, (_LIQUID, *_MARKUP)):
+            return line
+    return ""
+
+
+def marker_in_template(text: str) -> str:
+    """The first line with a template's condition that mentions solutions; empty if there is none."""
+    return _first_line_with(text, (_LIQUID, *_TEMPLATES))
+
+
+def marker_in_latex(text: str) -> str:
+    """The first line that is only for a version with solutions; empty if there is none."""
+    lines = (line for line, _ in _suspicious_lines(text))
+    return next((line for line in lines if _has_markup(line, (_LATEX_VERSIONS,)) or _has_title(line)), "")
+
+
+def marker_in_code(text: str) -> str:
+    """The first line with a comment or a switch that marks a solution; empty if there is none."""
+    for line, following in _suspicious_lines(text):
+        if _has_markup(line, (_CODE_CONDITION,)) or _has_switch(line) or _marks_code(line, following):
+            return line
+    return ""
+
+
+def marker_in_any_text(text: str) -> str:
+    """The first marker in a kind of file that no filter reads; empty if there is none."""
+    if exercise := _HIDDEN_EXERCISE.search(text):
+        return exercise[0]
+    return _first_line_with(text, (_LIQUID, *_MARKUP, _LATEX, _LATEX_VERSIONS)) or marker_in_code(text)
+
+
+def _first_line_with(text: str, patterns: tuple[re.Pattern[str], ...]) -> str:
+    return next((line for line, _ in _suspicious_lines(text) if _has_markup(line, patterns)), "")
+
+
+def _suspicious_lines(text: str) -> Iterator[tuple[str, str]]:
+    """The lines that may have a marker, each with the next one that has text. Long lines come in parts."""
+    position, lower = 0, text.encode("ascii", "replace").lower().decode()  # keeps the positions
+    while word := _SUSPICIOUS.search(lower, position):
+        before = text[max(0, word.start() - LINE_CHARACTERS_MAX) : word.start()].rpartition("\n")[2]
+        rest, is_whole, after = text[word.start() : word.start() + LINE_CHARACTERS_MAX].partition("\n")
+        position = max(word.end(), word.start() + (len(rest) if is_whole else len(rest) // 2))
+        yield before + rest, after.lstrip().partition("\n")[0]
+
+
+def _has_markup(line: str, patterns: tuple[re.Pattern[str], ...]) -> bool:
+    for pattern in patterns:
+        for found in pattern.finditer(line):
+            name, title, condition = (
+                found.groupdict().get(key) or "" for key in ("name", "title", "condition")
+            )
+            if mentions_secrets(_UNDERSTOOD.sub("", name)) or is_marker(title) or is_sensitive(condition):
+                return True
+    return False
+
+
+def _has_title(line: str) -> bool:
+    """Whether an argument or an option of a LaTeX environment calls it a solution."""
+    arguments = _LATEX_ARGUMENTS.match(line)
+    parts = re.split(r"[\[\]{},=]", re.sub(r"\\\w++", " ", arguments[1])) if arguments else []
+    return any(map(is_marker, parts))
+
+
+def _has_switch(line: str) -> bool:
+    """Whether a branch of the code tests something that names solutions or the staff. A calculation such as
+    `answer == 42` counts only by its words in quotes, as in `role == "ta"`."""
+    comment = _COMMENT.search(line)
+    branch = _BRANCH.match(line[: comment.start()] if comment else line)
+    condition = _END_OF_TESTS.split(branch["tests"], maxsplit=1)[0] if branch else ""
+    if _PROSE.search(condition):
+        return False  # a line of a long comment
+    for test in _BETWEEN_TESTS.split(_TRUTH_TEST.sub("", condition)):
+        words = " ".join(each[0] for each in _WORD_IN_QUOTES.finditer(test))
+        if names_staff(words if _CALCULATION.search(test) else test):
+            return True
+    return False
+
+
+def _marks_code(line: str, following: str) -> bool:
+    comment = _COMMENT.search(line)
+    if comment is None:
+        return False
+    label, _, answer = comment["text"].partition(":")
+    if not is_marker(label):
+        return False
+    if any(map(_OPENING.fullmatch, words_of(label))):
+        return True
+    if line[: comment.start()].strip():
+        # After code, "# solution" usually says what a variable is.
+        return label.isupper() or "@" in comment[0]
+    is_a_name = all(map(_PEOPLE.fullmatch, words_of(label)))
+    return not is_a_name and not is_placeholder(answer.strip() or following)

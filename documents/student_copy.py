@@ -1,0 +1,131 @@
+"""Removes what an author's tools hide from readers: comments, solutions, hidden cells and hidden tests.
+
+Nodes store originals, and remove these parts whenever a student or the tutor reads. The bot calls the same
+functions to tell instructors in advance.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from documents import text_files
+from documents.archives import Archive, ArchiveError, Fault
+from documents.formats.latex.hidden import filter_latex
+from documents.formats.markdown.hidden import filter_html, filter_markdown
+from documents.formats.notebook.hidden import filter_notebook
+from documents.hidden.code import filter_source_file
+from documents.hidden.findings import Findings, Part
+from protos.material_formats import Format, format_of
+from protos.shared.text_caches import text_cache
+
+__all__ = ["CannotCheck", "Findings", "Part", "StudentFile", "can_hide_parts", "student_file", "student_text"]
+
+UNPACKED_BYTES_MAX = 200 * 1024 * 1024
+ARCHIVE_DEPTH_MAX = 3
+TEXTS_CACHED = 512
+
+_FILTERS: dict[Format | None, Callable[[str, Findings], str]] = {
+    Format.MARKDOWN: filter_markdown,
+    Format.HTML: filter_html,
+    Format.LATEX: filter_latex,
+    Format.NOTEBOOK: filter_notebook,
+    Format.CODE: filter_source_file,
+}
+_BACKUP_ENDING = re.compile(r"(?:~|\.bak|\.orig)$")
+
+
+class CannotCheck(Exception):
+    """The file may have hidden parts, but it is broken or too large to remove them."""
+
+
+@dataclass(frozen=True, slots=True)
+class StudentFile:
+    content: bytes
+    """The filtered content, or the original if nothing was removed."""
+    findings: Findings
+
+
+def can_hide_parts(format_: Format | None) -> bool:
+    return format_ in _FILTERS or format_ is Format.ZIP
+
+
+def student_file(format_: Format | None, content: bytes) -> StudentFile:
+    """The file as students get it. Raises CannotCheck."""
+    filter_ = _FileFilter()
+    try:
+        return StudentFile(filter_.filtered(format_, content), filter_.findings)
+    except (ArchiveError, ValueError, RecursionError) as error:
+        raise CannotCheck from error
+
+
+@text_cache(TEXTS_CACHED)
+def student_text(instructions: str) -> str:
+    """An assignment's instructions as students get them."""
+    return _filtered_text(Format.MARKDOWN, instructions, Findings())
+
+
+def _filtered_text(format_: Format | None, text: str, findings: Findings) -> str:
+    own = Findings()
+    shown = _FILTERS[format_](re.sub(r"\r\n?", "\n", text.removeprefix("\ufeff")), own)
+    if own.shows_all:
+        return text
+    findings.add(own)
+    return shown if own.removed else text
+
+
+class _FileFilter:
+    """Filters one file, or an archive with all its files."""
+
+    def __init__(self) -> None:
+        self.findings = Findings()
+        self._unpacked_bytes = 0
+
+    def filtered(self, format_: Format | None, content: bytes, depth: int = 0) -> bytes:
+        if format_ is Format.ZIP and content.startswith(b"PK"):
+            return self._archive(content, depth)
+        if format_ not in _FILTERS:
+            return content
+        text = _decoded(content)
+        shown = _filtered_text(format_, text, self.findings)
+        # Chat services refuse an empty file.
+        return content if shown == text else (shown or "\n").encode(errors="surrogateescape")
+
+    def _archive(self, content: bytes, depth: int) -> bytes:
+        """Filters the files of an archive. Files that cannot have hidden parts are unpacked only if a copy is
+        needed, so an archive of data may have any size."""
+        if depth == ARCHIVE_DEPTH_MAX:
+            raise CannotCheck
+        try:
+            archive = self._open(content, only=lambda path: can_hide_parts(member_format(path)))
+        except ArchiveError as error:
+            if error.fault is Fault.ENCRYPTED:
+                return content  # its author decides who gets the password
+            raise
+        changed = {}
+        for member in archive.members:
+            original = archive.read(member)
+            if (shown := self.filtered(member_format(member.path), original, depth + 1)) != original:
+                changed[member.path] = shown
+        return self._open(content).copy_with(changed) if changed else content
+
+    def _open(self, content: bytes, only: Callable[[str], bool] | None = None) -> Archive:
+        archive = Archive(content, UNPACKED_BYTES_MAX - self._unpacked_bytes, only)
+        self._unpacked_bytes += archive.unpacked_size
+        return archive
+
+
+def member_format(path: str) -> Format | None:
+    """An editor's backup has the same hidden parts as its file."""
+    return format_of(_BACKUP_ENDING.sub("", path))
+
+
+def _decoded(content: bytes) -> str:
+    """All markers are ASCII, so other bytes can stay in their encoding. Only UTF-16 and UTF-32 change."""
+    try:
+        if b"\0" in content:
+            return text_files.decode(content).text
+    except UnicodeDecodeError:
+        pass  # binary data
+    return content.decode(errors="surrogateescape")
