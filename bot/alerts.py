@@ -16,7 +16,7 @@ from typing import NoReturn
 from bot.client import LmsClient, LmsError
 from bot.client.cluster import problem_lines
 from bot.client.types import text_from
-from bot.commands.common.replies import menu_button
+from bot.commands.routing import menu_button
 from bot.core.chat_state import Session, using_locale
 from bot.core.dates import Calendar
 from bot.core.i18n import N_, _

@@ -15,12 +15,12 @@ from bot.commands.assignments.submission_drafts import (
     remind_at,
     reminder,
 )
-from bot.commands.common.drafts import assignment_of
 from bot.core.chat_state import Dialog, Session, using_locale
 from bot.core.dates import Calendar
 from bot.core.drafts import LIFETIME_SECONDS, part_keys
 from bot.core.engine import Engine
 from bot.core.messages import ChatGone
+from bot.replies.drafts import assignment_of
 from bot.store import BotStore
 
 log = logging.getLogger(__name__)

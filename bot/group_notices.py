@@ -5,15 +5,15 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.client import Announcement, Assignment, Event, Material, Query
-from bot.commands.common.replies import button, menu_button
 from bot.commands.questions.answers import answer_text, unfinished_answer
-from bot.commands.routing import Notice
+from bot.commands.routing import Notice, menu_button
 from bot.core.dates import Calendar
 from bot.core.i18n import _
 from bot.core.messages import Opens, Reply, Topic
 from bot.core.phrases import item_label, quoted
 from bot.core.richtext import lines, quote
 from bot.notifications import as_message, notification
+from bot.replies import button
 from protos import lms_pb2
 from protos.shared.deadlines import has_passed
 

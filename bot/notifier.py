@@ -20,8 +20,8 @@ from datetime import datetime, timedelta
 from random import uniform
 from typing import Any
 
+from bot.arguments.titles import with_titles
 from bot.client import Assignment, Event, LmsClient, LmsError, Query, Submission, User
-from bot.commands.common.titles import with_titles
 from bot.commands.submissions.notifications import many_received
 from bot.core.chat_state import Session, Settings, using_locale
 from bot.core.dates import Calendar

@@ -14,21 +14,21 @@ from pathlib import Path
 from zoneinfo import ZoneInfo
 
 from bot.client import LmsClient, LmsError, Session
-from bot.commands.folders.folder import Folder, read_directory
-from bot.commands.sync.answers import LIST, Answer, Target, Verb, has_numbers, with_answer
-from bot.commands.sync.export import exported_files
-from bot.commands.sync.lines import Section, Step
-from bot.commands.sync.plan import carry_out, plan_for
-from bot.commands.sync.progress import Progress
-from bot.commands.sync.report import all_lines, describe, describe_outcome, targets_of
-from bot.commands.sync.steps import Plan
-from bot.commands.sync.summary import summarize
 from bot.config import Config, ConfigError
 from bot.core.command import BadValue
 from bot.core.dates import Calendar
 from bot.core.effects import Preview, collecting_previews
 from bot.core.references import plain_titles
 from bot.core.score_changes import collecting_scores, describe_score_changes
+from bot.course_folder.answers import LIST, Answer, Target, Verb, has_numbers, with_answer
+from bot.course_folder.export import exported_files
+from bot.course_folder.folder import Folder, read_directory
+from bot.course_folder.lines import Section, Step
+from bot.course_folder.plan import carry_out, plan_for
+from bot.course_folder.progress import Progress
+from bot.course_folder.report import all_lines, describe, describe_outcome, targets_of
+from bot.course_folder.steps import Plan
+from bot.course_folder.summary import summarize
 
 _YES = frozenset({"y", "yes"})
 

@@ -11,8 +11,9 @@ from typing import NoReturn
 from zoneinfo import ZoneInfo
 
 from bot.client import Assignment, LmsClient, LmsError
+from bot.client.paging import all_pages
 from bot.commands.assignments.assignment_lines import open_button
-from bot.commands.common.replies import all_pages, menu_button
+from bot.commands.routing import menu_button
 from bot.core.chat_state import Session, Settings, using_locale
 from bot.core.dates import Calendar
 from bot.core.i18n import _, ngettext

@@ -18,9 +18,9 @@ from typing import Final
 from zoneinfo import ZoneInfo
 
 from bot.client import LmsClient, LmsError
-from bot.commands.folders.folder import read_directory
-from bot.commands.sync.plan import carry_out, plan_for
 from bot.core.dates import Calendar
+from bot.course_folder.folder import read_directory
+from bot.course_folder.plan import carry_out, plan_for
 from demo import programming
 from lms_cluster.dev_cluster.classrooms import exists
 from lms_cluster.dev_cluster.cluster import COMMAND, ClusterError, LocalCluster

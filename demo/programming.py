@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Final
 
 from bot.client import AutograderSettings, LmsClient, RunLimits
-from bot.commands.common.archives import ArchiveWriter
+from bot.files.archives import ArchiveWriter
 
 TITLE: Final = "Vector clocks in Python"
 TESTS: Final = Path(__file__).parent / "tested" / "test_clocks.py"

@@ -71,7 +71,7 @@ def pytest_xdist_make_scheduler(config: pytest.Config, log: Producer) -> Schedul
 @pytest.fixture
 def time_to_correct(monkeypatch: pytest.MonkeyPatch) -> None:
     """A busy machine may not correct a question in time; tests of the correction itself give it a minute."""
-    from bot.commands.common import spelling  # noqa: PLC0415 -- few tests need them
+    from bot.arguments import spelling  # noqa: PLC0415 -- few tests need them
     from lms_cluster.api import lms_service  # noqa: PLC0415
 
     monkeypatch.setattr(spelling, "SECONDS_MAX", 60.0)

@@ -20,7 +20,7 @@ EXACT = {
     "lms_cluster/classroom/course/reminders.py": "nobody is reminded in the last minute",
     "bot/commands/assignments/new_assignment.py": "a new date must be in the future",
     "bot/commands/questions/more_time.py": "a new date must be in the future",
-    "bot/commands/sync/plan_assignments.py": "a new date must be in the future",
+    "bot/course_folder/plan_assignments.py": "a new date must be in the future",
     "bot/draft_reminders.py": "compares the time of a reminder",
     "bot/notifications.py": "decides only how urgent a notification is",
     "bot/notifier.py": "`due` is the time of a notification",

@@ -14,7 +14,7 @@ from bench.lecture.hall import Hall, request_id
 from bench.lecture.report import Result, rows_of, steps_in
 from bench.lecture.students import Scripts, Step, Student, Waits, one_by_one, together
 from bot.client import AssignmentRules, Query, QuizQuestion
-from bot.commands.common.replies import all_pages
+from bot.client.paging import all_pages
 from bot.commands.questions.answers import short_answers
 from demo.classroom import COURSE
 from tutor.evaluation.dataset import read_questions

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from bot.arguments.names_in_lines import CourseTitles
 from bot.client import LmsClient
 from bot.commands.chat import distress
 from bot.commands.chat.help import ESSENTIALS
 from bot.commands.chat.session import FIRST_STEPS
-from bot.commands.common.names_in_lines import CourseTitles
 from bot.commands.people.exposed_secrets import revoke_secret
 from bot.commands.routing import routers
 from bot.commands.topics import TOPICS

@@ -9,18 +9,21 @@ from functools import cache
 from importlib import import_module
 from typing import Any, TypedDict, TypeVar, Unpack
 
-from bot.client import Event, LmsClient
+from bot.chat import Chat
+from bot.client import Event
 from bot.commands.topics import Topic
-from bot.core.command import Amend, Arg, Command, Confirm, Conversation, Run, Subject
+from bot.core.command import Amend, Arg, Command, Confirm, Run, Subject
 from bot.core.dates import Calendar
 from bot.core.i18n import LazyText
-from bot.core.messages import Button, Role, Unfinished
+from bot.core.messages import (
+    Button,
+    Role,
+    Unfinished,
+)
 from bot.core.richtext import Text
 from bot.core.understanding import Reading
+from bot.replies import button
 from protos.lms_pb2 import EventKind
-
-Chat = Conversation[LmsClient]
-"""What a command gets: the user, the classroom (`lms`) and the calendar."""
 
 Handler = TypeVar("Handler", bound=Run)
 Item = TypeVar("Item")
@@ -132,3 +135,8 @@ def labels() -> dict[str, LazyText]:
 @cache
 def notifications() -> dict[EventKind.ValueType, Notification]:
     return {kind: each for router in routers() for kind, each in router.notifications.items()}
+
+
+def menu_button(command: str, *words: str) -> Button:
+    """A button that sends `/command word word`, with the command's standard label."""
+    return button(labels()[command], command, *words)

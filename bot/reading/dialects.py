@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import PurePosixPath
 
-from bot.commands.folders.held_back import is_private
+from bot.course_folder.held_back import is_private
 from bot.reading.addresses import ALTERNATIVES, is_external, is_picture
 from documents import text_files
 from documents.hidden.code import chunk_pictures, options_of

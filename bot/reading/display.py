@@ -16,10 +16,10 @@ from functools import partial
 from pathlib import PurePosixPath
 from typing import TypeVar
 
+from bot.arguments.weeks import week_in
+from bot.chat import Chat
 from bot.client import Assignment, File, Material, Placement, Scheduled
-from bot.commands.common.replies import all_pages, button, doubtful_notes, download_file
-from bot.commands.folders.weeks import week_in
-from bot.commands.routing import Chat
+from bot.client.paging import all_pages
 from bot.core import phrases
 from bot.core.i18n import _
 from bot.core.messages import Button, Document, OutgoingFile
@@ -36,6 +36,7 @@ from bot.reading.reading import (
     read_blocks,
     shown_text,
 )
+from bot.replies import button, doubtful_notes, download_file
 from protos.limits import EMBEDDED_FILES_MAX
 
 T = TypeVar("T")

@@ -8,8 +8,7 @@ from contextlib import suppress
 from dataclasses import replace
 
 from bot.client import LmsClient, LmsError, Submission
-from bot.commands.common.drafts import assignment_of
-from bot.commands.common.replies import all_pages
+from bot.client.paging import all_pages
 from bot.core import dialog as steps
 from bot.core.chat_state import ChatState, Dialog, using_locale
 from bot.core.command import Registry
@@ -21,6 +20,7 @@ from bot.core.last_message import RecentValues
 from bot.core.messages import Adapter, FileRef, Incoming, Mark, Reply, Role
 from bot.core.progress import DIALOG_BUTTONS
 from bot.core.richtext import plain
+from bot.replies.drafts import assignment_of
 from bot.standby.draft_copy import DraftCopy, merged, own_drafts, was_open
 from bot.standby.draft_keeper import DraftKeeper
 from bot.store import BotStore

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 import re
 
+from bot.arguments import is_item_id
+from bot.chat import Chat
 from bot.client import LmsError
-from bot.commands.common.arguments import is_item_id
-from bot.commands.common.replies import card
-from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.chat_state import Dialog
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 from bot.core.richtext import Text, quote
+from bot.replies import card
 from bot.understanding.intents import Intent
 
 TEXT_CHARACTERS_MAX = 2_000

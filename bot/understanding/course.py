@@ -7,10 +7,10 @@ import logging
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from bot.arguments.people import all_users
+from bot.chat import Chat
 from bot.client import Assignment, LmsError, Material, User
-from bot.commands.common.people import all_users
-from bot.commands.common.replies import all_pages
-from bot.commands.routing import Chat
+from bot.client.paging import all_pages
 from bot.core.messages import Role
 from bot.understanding.names import Names
 from protos.shared.deadlines import overdue

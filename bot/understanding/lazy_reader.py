@@ -6,7 +6,7 @@ import asyncio
 from functools import cache
 from typing import TYPE_CHECKING
 
-from bot.commands.routing import Chat
+from bot.chat import Chat
 from bot.core.chat_state import Dialog
 from bot.core.messages import Reply
 from bot.core.understanding import Reading, Signs

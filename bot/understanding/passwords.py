@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import re
 
+from bot.arguments import spelling
+from bot.chat import Chat
 from bot.client import LmsError
-from bot.commands.common import spelling
-from bot.commands.routing import Chat
 from bot.understanding.sentence import Sentence
 from bot.understanding.vocabulary import Vocabulary
 from protos.limits import PASSWORD_CHARACTERS_MIN

@@ -7,8 +7,8 @@ from collections.abc import Sequence
 from dataclasses import replace
 from itertools import islice, pairwise, takewhile
 
-from bot.commands.common.titles import id_of
-from bot.commands.routing import Chat
+from bot.arguments.titles import id_of
+from bot.chat import Chat
 from bot.core.chat_state import Dialog
 from bot.core.command import STUDENTS
 from bot.core.i18n import _

@@ -15,9 +15,8 @@ from babel.messages.catalog import Catalog
 from babel.messages.pofile import read_po
 
 import bot
-from bot import generate
+from bot import arguments, generate
 from bot.client import Recipient
-from bot.commands.common import arguments
 from bot.core.chat_state import ChatState, Session, Settings, using_locale
 from bot.core.command import BadValue, Registry
 from bot.core.conversation import ChatConversation

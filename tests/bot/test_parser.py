@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.commands.common import arguments
+from bot import arguments
 from bot.core import parser
 from bot.core.command import Arg, BadValue, NotThisArgument
 from bot.core.i18n import N_

@@ -11,11 +11,12 @@ from unicodedata import normalize
 
 import pytest
 
-from bot.commands.common import arguments, people
-from bot.commands.common.name_lookup import item_letter
-from bot.commands.common.replies import card
+from bot import arguments
+from bot.arguments import people
+from bot.arguments.name_lookup import item_letter
 from bot.core.command import Arg, Command
 from bot.core.messages import Role
+from bot.replies import card
 from protos.shared.name_search import Fit
 from protos.shared.person_names import person_fit
 from tests.names.roster import NAMES, TITLES, USERNAMES, completions

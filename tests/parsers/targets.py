@@ -11,29 +11,29 @@ from zoneinfo import ZoneInfo
 
 from bot.adapters.web.viewer.formats import show
 from bot.adapters.web.viewer.jobs import Job, Place
+from bot.arguments import assignment_rules
+from bot.arguments.days import read_days
+from bot.arguments.letter_scales import parse_scale
 from bot.client import AssignmentRules, RubricLine
-from bot.commands.assignments import assignment_rules
-from bot.commands.common import csv_files, workbooks
-from bot.commands.common.archives import NamesInFolder, portable_name
-from bot.commands.common.days import read_days
-from bot.commands.common.doubtful_parts import doubt_inside
-from bot.commands.folders.folder import read_archive
 from bot.commands.gradebook.course_total import parse_groups
-from bot.commands.gradebook.grade_columns import guess_columns, parse_grade_columns
-from bot.commands.gradebook.grade_files import read_grades
 from bot.commands.grading.rubric_input import parse_marks
 from bot.commands.grading_queue.typed_lines import read_line
-from bot.commands.people.roster_files import read_roster
-from bot.commands.quiz_content.typed_answers import parse_number
-from bot.commands.quizzes.quiz_files import read_quiz_file
-from bot.commands.submissions.previews import Preview
-from bot.commands.syllabus.letter_scales import parse_scale
-from bot.commands.sync.contents import read_contents
 from bot.core.command import Arg, BadValue
 from bot.core.dates import Calendar
 from bot.core.messages import OutgoingFile
 from bot.core.parser import LINE_CHARACTERS_MAX, BadLine, parse_arguments
+from bot.course_folder.contents import read_contents
+from bot.course_folder.folder import read_archive
+from bot.files.archives import NamesInFolder, portable_name
+from bot.files.doubtful_parts import doubt_inside
+from bot.files.previews import Preview
 from bot.python_check.pasted import find_python, last_line_of_traceback
+from bot.quiz_formats.quiz_files import read_quiz_file
+from bot.quiz_formats.typed_answers import parse_number
+from bot.tables import csv_files, workbooks
+from bot.tables.grade_columns import guess_columns, parse_grade_columns
+from bot.tables.grade_files import read_grades
+from bot.tables.roster_files import read_roster
 from documents.formulas.latex import formula_as_text
 from documents.model import ExtractionError
 from documents.passages import extract
@@ -49,7 +49,7 @@ from protos.material_formats import Format
 from protos.shared import names, words
 from protos.shared.person_names import people_called
 from tests.bot.commands.gradebook.test_gradebook import BOOK, NOW
-from tests.bot.commands.quizzes import test_quiz_files as quizzes
+from tests.bot.quiz_formats import test_quiz_files as quizzes
 from tests.lms_cluster.course_files import repacked, zipped
 from tests.parsers import samples
 from tutor.inline_code import constructs

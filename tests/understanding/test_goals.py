@@ -6,9 +6,9 @@ from typing import Any, cast
 
 import pytest
 
+from bot.arguments.letter_scales import parse_scale
 from bot.client import LetterScale
 from bot.commands.gradebook.goals import read_goal
-from bot.commands.syllabus.letter_scales import parse_scale
 from bot.core.command import BadValue
 from bot.understanding.sentence import Sentence
 from bot.understanding.values.goals import find_goal

@@ -7,14 +7,14 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from bot.commands.folders.folder import Folder, FolderFile
 from bot.commands.sync import sync
-from bot.commands.sync.plan import plan_for
 from bot.core import phrases, references
 from bot.core.dates import Calendar
 from bot.core.errors import LmsError
 from bot.core.messages import Button, Reply
 from bot.core.richtext import plain
+from bot.course_folder.folder import Folder, FolderFile
+from bot.course_folder.plan import plan_for
 from tests.understanding.course import NOW, Course
 
 

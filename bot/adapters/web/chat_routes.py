@@ -12,6 +12,7 @@ from dataclasses import asdict, replace
 
 from aiohttp import web
 
+from bot import arguments
 from bot.adapters.web import limits, provider_routes
 from bot.adapters.web.adapter import WebAdapter
 from bot.adapters.web.browser_copies import COPY_BYTES_MAX, BrowserCopies, files_of
@@ -31,7 +32,6 @@ from bot.adapters.web.visitors import (
     set_cookie,
     signed_in,
 )
-from bot.commands.common import arguments
 from bot.core.chat_state import ChatState
 from bot.core.command import signs_in
 from bot.core.completion import Completer

@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
+from bot import arguments
+from bot.arguments.sections import SECTION, by_section, describe_sections
+from bot.chat import Chat
 from bot.client import Announcement, NewAnnouncement, Part, current_term
 from bot.commands.announcements import router
-from bot.commands.common import arguments
-from bot.commands.common.replies import PAGE, button, card, menu_button, read_page, saved_card
-from bot.commands.common.sections import SECTION, by_section, describe_sections
-from bot.commands.common.text_edits import describe_edits
 from bot.commands.materials.scheduled import at_arg, scheduled_card
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import (
     GROUP,
@@ -24,6 +23,8 @@ from bot.core.command import (
 from bot.core.i18n import N_, LazyText, _, ngettext
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Text, bold, lines, quote
+from bot.replies import PAGE, button, card, read_page, saved_card
+from bot.replies.text_edits import describe_edits
 from protos.errors import ERRORS
 from protos.limits import TEXT_CHARACTERS_MAX
 

@@ -5,18 +5,20 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime, timedelta
 
+from bot.arguments.days import since_arg
+from bot.chat import Chat
 from bot.client import Assignment, Part
+from bot.client.paging import all_pages
 from bot.commands.announcements import router
 from bot.commands.assignments.staff_tasks import staff_tasks
-from bot.commands.common.days import since_arg
-from bot.commands.common.grade_lines import grade_points
-from bot.commands.common.replies import all_pages, button, card, menu_button
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import STAFF, STUDENTS, Values
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Text, bold, quote
+from bot.replies import button, card
+from bot.replies.grade_lines import grade_points
 from protos.shared.deadlines import is_due_within, overdue
 
 LATELY = timedelta(days=7)

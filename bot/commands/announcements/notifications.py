@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
+from bot.arguments.sections import listed
 from bot.client import Announcement, Event
 from bot.commands.announcements import router
-from bot.commands.common.notices import new_sentences, open_item_button
-from bot.commands.common.sections import listed
 from bot.commands.routing import Notice
 from bot.core.dates import Calendar
 from bot.core.i18n import _
 from bot.core.phrases import item_label
+from bot.replies.notices import new_sentences, open_item_button
 from protos import lms_pb2 as lms
 
 

@@ -5,18 +5,19 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from bot.arguments import assignment_rules
+from bot.arguments.days import Days, day_of
+from bot.chat import Chat
 from bot.client import Assignment
-from bot.commands.assignments import assignment_rules
 from bot.commands.assignments.assignment_lines import OwnWork, assignment_line, open_button, own_work
 from bot.commands.assignments.first_lines import due_line
 from bot.commands.assignments.staff_tasks import staff_tasks
-from bot.commands.common.days import Days, day_of
-from bot.commands.common.replies import PAGE_ITEMS, card, menu_button
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Text, bold
+from bot.replies import PAGE_ITEMS, card
 from protos.shared.deadlines import has_passed
 
 

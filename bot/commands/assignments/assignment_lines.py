@@ -5,18 +5,16 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
+from bot.arguments import assignment_rules
+from bot.chat import Chat
 from bot.client import Assignment, Grade, Submission
-from bot.commands.assignments import assignment_rules
-from bot.commands.common.drafts import assignment_of
-from bot.commands.common.grade_lines import grade_points
-from bot.commands.common.replies import (
-    all_pages,
-    button,
-)
-from bot.commands.routing import Chat
+from bot.client.paging import all_pages
 from bot.core import phrases
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Role
+from bot.replies import button
+from bot.replies.drafts import assignment_of
+from bot.replies.grade_lines import grade_points
 
 
 @dataclass(frozen=True, slots=True)

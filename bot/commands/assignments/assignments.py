@@ -7,37 +7,29 @@ from dataclasses import replace
 from datetime import datetime
 from functools import partial
 
+from bot import arguments
+from bot.arguments import assignment_rules
+from bot.arguments.days import Days, read_days
+from bot.chat import Chat
 from bot.client import Assignment, AssignmentChange, Extension, LmsError
-from bot.commands.assignments import agenda, assignment_rules, first_lines, router
+from bot.client.paging import all_pages
+from bot.commands.assignments import agenda, first_lines, router
 from bot.commands.assignments.assignment_lines import assignment_line, open_button, own_work, state_words
-from bot.commands.assignments.differences import describe_change
 from bot.commands.assignments.due_date_calendar import calendar_file, google_link, outlook_link
-from bot.commands.common import arguments
-from bot.commands.common.days import Days, read_days
-from bot.commands.common.earlier_files import EARLIER, EarlierFiles
-from bot.commands.common.hidden_parts import removed_from_assignment
-from bot.commands.common.late_day_lines import late_days_available
-from bot.commands.common.replies import (
-    PAGE,
-    PAGE_ITEMS,
-    all_pages,
-    attached_files,
-    button,
-    card,
-    file_buttons,
-    file_card,
-    menu_button,
-    paginate,
-)
-from bot.commands.reading.student_view import PREVIEW, preview_assignment, preview_button
-from bot.commands.routing import Chat
+from bot.commands.assignments.student_view import PREVIEW, preview_assignment, preview_button
+from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import GROUP, SIGNED_IN, Arg, BadValue, Choice, Values
 from bot.core.dates import Calendar
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Text, quote
+from bot.files.hidden_parts import removed_from_assignment
 from bot.reading.display import ShownPage, assignment_document, shown_instructions
+from bot.replies import PAGE, PAGE_ITEMS, attached_files, button, card, file_buttons, file_card, paginate
+from bot.replies.assignment_changes import describe_change
+from bot.replies.earlier_files import EARLIER, EarlierFiles
+from bot.replies.late_day_lines import late_days_available
 from documents.student_copy import student_text
 from protos.limits import FILES_MAX, TITLE_CHARACTERS_MAX
 from protos.shared.deadlines import has_passed

@@ -6,10 +6,13 @@ import re
 from collections.abc import Sequence
 from dataclasses import replace
 
+from bot import arguments
+from bot.arguments import assignment_rules
+from bot.arguments.assignment_rules import due_question
+from bot.chat import Chat
 from bot.client import (
     Assignment,
     AssignmentContent,
-    AssignmentEffects,
     AssignmentRules,
     ChangedAssignment,
     File,
@@ -18,16 +21,14 @@ from bot.client import (
     Receipt,
     assignment_change,
 )
-from bot.commands.assignments import assignment_rules, router
+from bot.commands.assignments import router
 from bot.commands.assignments.assignment_lines import open_button
-from bot.commands.assignments.assignment_rules import due_question
 from bot.commands.assignments.assignments import (
     ASSIGNMENT,
     assignment_choices,
     check_changeable,
     find_assignment,
 )
-from bot.commands.assignments.differences import describe_change
 from bot.commands.assignments.new_assignment import (
     CUTOFF_QUESTION,
     INSTRUCTIONS,
@@ -37,11 +38,7 @@ from bot.commands.assignments.new_assignment import (
     TITLE,
 )
 from bot.commands.assignments.section_dates import reopening_warnings
-from bot.commands.common import arguments
-from bot.commands.common.doubtful_parts import doubts_about_new
-from bot.commands.common.hidden_parts import removed_from_assignment
-from bot.commands.common.replies import card, menu_button, saved_card, upload_files
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import (
     MAY_ASSIGN,
@@ -57,6 +54,10 @@ from bot.core.command import (
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, LazyText, _, ngettext, words_in_all_languages
 from bot.core.messages import Reply
+from bot.files.doubtful_parts import doubts_about_new
+from bot.files.hidden_parts import removed_from_assignment
+from bot.replies import card, saved_card, upload_files
+from bot.replies.assignment_changes import describe_change, describe_effects
 from protos.limits import ATTEMPTS_MAX, POINTS_MAX, TEXT_CHARACTERS_MAX
 from protos.shared.deadlines import has_passed
 
@@ -354,25 +355,6 @@ def _late(rules: AssignmentRules, words: str) -> LatePolicy:
     if rules.late is None:
         raise BadValue(_("min= requires a late policy"))
     return replace(rules.late, minimum_percent=minimum)
-
-
-def describe_effects(effects: AssignmentEffects) -> list[str]:
-    lines = []
-    if effects.no_longer_late:
-        lines.append(
-            ngettext(
-                "{count} submission is no longer late.",
-                "{count} submissions are no longer late.",
-                effects.no_longer_late,
-            )
-        )
-    if effects.newly_late:
-        lines.append(
-            ngettext(
-                "{count} submission is now late.", "{count} submissions are now late.", effects.newly_late
-            )
-        )
-    return lines
 
 
 def _kept(assignment: Assignment) -> list[str]:

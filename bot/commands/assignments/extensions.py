@@ -5,11 +5,14 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 
+from bot import arguments
+from bot.arguments import people
+from bot.arguments.assignment_rules import due_question
+from bot.chat import Chat
 from bot.client import Assignment, Extension, LmsError
 from bot.client import Part as ListPart
 from bot.commands.assignments import router
 from bot.commands.assignments.assignment_lines import open_button
-from bot.commands.assignments.assignment_rules import due_question
 from bot.commands.assignments.assignments import (
     ASSIGNMENT,
     active_extensions,
@@ -25,9 +28,6 @@ from bot.commands.assignments.section_dates import (
     preview_for,
     section_called,
 )
-from bot.commands.common import arguments, people
-from bot.commands.common.replies import card, saved_card
-from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import MAY_EXTEND, Arg, BadValue, Choice, Part, Values
 from bot.core.dates import continues_date
@@ -37,6 +37,7 @@ from bot.core.messages import Button, Reply, Role
 from bot.core.naming import People
 from bot.core.phrases import names_together
 from bot.core.richtext import bold
+from bot.replies import card, saved_card
 from protos.shared.deadlines import has_passed
 
 

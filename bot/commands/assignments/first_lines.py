@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
+from bot.arguments import assignment_rules
+from bot.arguments.days import on_day
+from bot.chat import Chat
 from bot.client import Assignment
-from bot.commands.assignments import assignment_rules
-from bot.commands.common.days import on_day
-from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.dates import Calendar
 from bot.core.i18n import _, ngettext

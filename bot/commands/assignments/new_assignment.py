@@ -7,6 +7,10 @@ from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
 
+from bot import arguments
+from bot.arguments import assignment_rules
+from bot.arguments.assignment_rules import due_question
+from bot.chat import Chat
 from bot.client import (
     Assignment,
     AssignmentContent,
@@ -17,15 +21,10 @@ from bot.client import (
     Receipt,
 )
 from bot.client.quizzes import encoded_assignment
-from bot.commands.assignments import assignment_rules, router
+from bot.commands.assignments import router
 from bot.commands.assignments.assignment_lines import open_button
-from bot.commands.assignments.assignment_rules import due_question
 from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices, find_assignment, quiz_size
-from bot.commands.common import arguments
-from bot.commands.common.doubtful_parts import doubts_about_new
-from bot.commands.common.hidden_parts import removed_from_assignment
-from bot.commands.common.replies import card, menu_button, saved_card, upload_files
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import MAY_ASSIGN, PREPARED, Arg, BadValue, Card, Values
 from bot.core.dates import Calendar, date_arg
@@ -33,6 +32,9 @@ from bot.core.errors import BadArgument
 from bot.core.i18n import N_, AnyText, _
 from bot.core.messages import FileRef, Reply
 from bot.core.richtext import Text, quote
+from bot.files.doubtful_parts import doubts_about_new
+from bot.files.hidden_parts import removed_from_assignment
+from bot.replies import card, saved_card, upload_files
 from protos.limits import ATTEMPTS_MAX, POINTS_MAX, TEXT_CHARACTERS_MAX, TITLE_CHARACTERS_MAX
 from protos.shared.dates import moved_cutoff
 

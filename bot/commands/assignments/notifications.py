@@ -2,22 +2,21 @@
 
 from __future__ import annotations
 
+from bot.arguments.assignment_rules import date_line
 from bot.client import (
     Assignment,
     Event,
     Extension,
 )
 from bot.commands.assignments import router
-from bot.commands.assignments.assignment_rules import date_line
-from bot.commands.assignments.differences import describe_change
-from bot.commands.common.notices import of_event, open_item_button
-from bot.commands.common.replies import menu_button
-from bot.commands.routing import Notice
+from bot.commands.routing import Notice, menu_button
 from bot.core import phrases
 from bot.core.dates import Calendar
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button
 from bot.core.richtext import lines
+from bot.replies.assignment_changes import describe_change
+from bot.replies.notices import of_event, open_item_button
 from protos import lms_pb2 as lms
 from protos.shared.deadlines import has_passed
 

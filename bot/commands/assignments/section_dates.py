@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from datetime import datetime
 
+from bot.arguments import people
+from bot.arguments.sections import all_sections, find_section, sections_called
+from bot.chat import Chat
 from bot.client import Assignment, Section
-from bot.commands.common import people
-from bot.commands.common.replies import button, card, saved_card
-from bot.commands.common.sections import all_sections, find_section, sections_called
-from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Reply
 from bot.core.richtext import bold
+from bot.replies import button, card, saved_card
 from protos.shared.deadlines import has_passed
 
 

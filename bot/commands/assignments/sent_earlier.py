@@ -6,15 +6,15 @@ from __future__ import annotations
 from dataclasses import replace
 from datetime import UTC, datetime
 
+from bot.arguments import assignment_rules
+from bot.arguments.titles import submission_label
+from bot.chat import Chat
 from bot.client import Assignment, LmsError, Part, Submission, Window
-from bot.commands.assignments import assignment_rules
-from bot.commands.common.replies import button
-from bot.commands.common.titles import submission_label
-from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.dates import Calendar
 from bot.core.i18n import _, duration, ngettext, percentage
 from bot.core.messages import Button, Role
+from bot.replies import button
 from protos.limits import SENT_AGO_MAX
 from protos.shared.deadlines import has_passed
 

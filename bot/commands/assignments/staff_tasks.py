@@ -6,15 +6,16 @@ from collections.abc import Awaitable, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from bot.chat import Chat
 from bot.client import Assignment, LmsError, Part, Window
 from bot.commands.assignments import sent_earlier
-from bot.commands.common.replies import button, menu_button
 from bot.commands.invitations.requests import list_button, waiting_requests
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import MAY_RELEASE
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button
+from bot.replies import button
 
 _FIRST = Part(0, 1)
 

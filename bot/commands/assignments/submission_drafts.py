@@ -6,17 +6,17 @@ from collections.abc import Sequence
 from datetime import datetime, timedelta
 from zoneinfo import ZoneInfo
 
+from bot.chat import Chat
 from bot.client import Assignment, LmsError
 from bot.commands.assignments import sent_earlier
-from bot.commands.common.drafts import COMMAND, assignment_of, contents, delete_button, draft_line
-from bot.commands.common.replies import button
-from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.chat_state import Dialog
 from bot.core.dates import Calendar
 from bot.core.i18n import _
 from bot.core.messages import NOTIFICATION_MARK, Button, Reply
 from bot.core.richtext import bold, join, lines
+from bot.replies import button
+from bot.replies.drafts import COMMAND, assignment_of, contents, delete_button, draft_line
 from protos.shared.deadlines import has_passed
 
 REMIND_AHEAD = timedelta(hours=3)

@@ -8,11 +8,10 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from pathlib import PurePosixPath
 
-from bot.client import Assignment, Autograder, AutograderSettings, File, LmsError, Trial
-from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
-from bot.commands.autograder import options, overview, router, trials
-from bot.commands.autograder.options import NONE, NONE_WORDS, OPTIONS
-from bot.commands.autograder.overview import (
+from bot import arguments
+from bot.autograder import options, overview, trials
+from bot.autograder.options import NONE, NONE_WORDS, OPTIONS
+from bot.autograder.overview import (
     ACTIONS,
     CHANGES,
     COMMAND,
@@ -25,25 +24,19 @@ from bot.commands.autograder.overview import (
     action_button,
     rerun_button,
 )
-from bot.commands.autograder.packing import ARCHIVE_NAME, CHECKED_BYTES_MAX, ZIP, packed, remarks_on_tests
-from bot.commands.common import arguments
-from bot.commands.common.replies import (
-    PAGE,
-    all_pages,
-    button,
-    card,
-    download_file,
-    paginate,
-    saved_card,
-    upload_files,
-)
-from bot.commands.routing import Chat
+from bot.autograder.packing import ARCHIVE_NAME, CHECKED_BYTES_MAX, ZIP, packed, remarks_on_tests
+from bot.chat import Chat
+from bot.client import Assignment, Autograder, AutograderSettings, File, LmsError, Trial
+from bot.client.paging import all_pages
+from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
+from bot.commands.autograder import router
 from bot.core import phrases
 from bot.core.command import MAY_ASSIGN, Arg, BadFiles, BadValue, Choice, Values
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, AnyText, LazyText, _, ngettext
 from bot.core.messages import Button, FileRef, Reply, file_too_large
 from bot.core.questions import CHOICES_MAX
+from bot.replies import PAGE, button, card, download_file, paginate, saved_card, upload_files
 from protos.errors import FIELD_ERRORS
 from protos.limits import FILE_BYTES_MAX
 

@@ -4,16 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from bot.autograder import overview, reports, trials
+from bot.autograder.runs import report_button, waiting_lines
 from bot.client import Autograder, Event, TestRun, TestRunState, Trial
-from bot.commands.autograder import overview, reports, router, trials
-from bot.commands.autograder.runs import report_button, waiting_lines
-from bot.commands.common.replies import button, menu_button
-from bot.commands.routing import Notice
+from bot.commands.autograder import router
+from bot.commands.routing import Notice, menu_button
 from bot.core import phrases
 from bot.core.dates import Calendar
 from bot.core.i18n import _
 from bot.core.messages import Button
 from bot.core.richtext import lines
+from bot.replies import button
 from protos import lms_pb2 as lms
 
 CHANGES_SHOWN = 10

@@ -4,16 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from bot.chat import Chat
 from bot.client import LmsError, NodeStatus
 from bot.client.cluster import TutorServer, problem_lines
 from bot.commands.chat import router
-from bot.commands.common.replies import button, card, menu_button
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import ADMINISTRATORS, EVERYONE, Arg, BadValue, Values
 from bot.core.i18n import N_, _, ngettext, percentage
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import code
+from bot.replies import button, card
 from protos.problems import MAIL_CONTENT, MAIL_GIVEN_UP, MAIL_UNDELIVERED, NO_MAJORITY
 
 _NODE_ROLES = {

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.commands.routing import Chat
+from bot.chat import Chat
 from bot.core.i18n import _
 from bot.core.messages import Reply
 from bot.core.richtext import lines

@@ -6,10 +6,10 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from urllib.parse import urlsplit
 
+from bot.chat import Chat
 from bot.commands.chat import router
 from bot.commands.chat.session import first_steps
-from bot.commands.common.replies import button, card, menu_button
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.commands.topics import TOPICS
 from bot.core import phrases
 from bot.core.command import (
@@ -30,6 +30,7 @@ from bot.core.command import (
 from bot.core.i18n import N_, _
 from bot.core.messages import PERMISSIONS, Button, Reply, Role
 from bot.core.richtext import Span, Style, Text, code, join
+from bot.replies import button, card
 from protos.shared.web_addresses import is_loopback
 
 ESSENTIALS: Mapping[frozenset[Role], Sequence[str]] = {

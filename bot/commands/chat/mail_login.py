@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+from bot.chat import Chat
 from bot.commands.chat import router
-from bot.commands.common.replies import card, menu_button
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.core.command import NOT_SIGNED_IN, Arg, BadValue, Values
 from bot.core.i18n import N_, _, current_language
 from bot.core.messages import Button, Reply
+from bot.replies import card
 from protos.limits import EMAIL_CHARACTERS_MAX, MAILED_LINK_MINUTES, MAILED_LINKS_MAX
 from protos.shared.mail_addresses import is_mailable
 

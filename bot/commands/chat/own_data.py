@@ -7,8 +7,11 @@ from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import asdict, dataclass
 
+from bot.chat import Chat
 from bot.client import OwnData
-from bot.commands.common.archives import (
+from bot.core.i18n import _
+from bot.core.messages import OutgoingFile, Reply
+from bot.files.archives import (
     ArchiveWriter,
     NamesInFolder,
     divided,
@@ -16,10 +19,7 @@ from bot.commands.common.archives import (
     packed_size,
     portable_name,
 )
-from bot.commands.common.replies import card
-from bot.commands.routing import Chat
-from bot.core.i18n import _
-from bot.core.messages import OutgoingFile, Reply
+from bot.replies import card
 
 EXPORT = "export"
 

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from bot.chat import Chat
 from bot.client import User
-from bot.commands.common.links import browser_link, qr_code
-from bot.commands.common.replies import button, card
-from bot.commands.routing import Chat
 from bot.core.command import BadValue
 from bot.core.i18n import _
 from bot.core.messages import Button, Reply
 from bot.core.richtext import Text, code, join
+from bot.replies import button, card
+from bot.replies.links import browser_link, qr_code
 
 LINK = "link"
 UNLINK = "unlink"

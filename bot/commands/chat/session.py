@@ -8,16 +8,14 @@ from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
 
+from bot import arguments
+from bot.arguments.sections import describe_place
+from bot.chat import Chat
 from bot.client import FoundChat, LmsError, Session, User
 from bot.commands.chat import provider, router
 from bot.commands.chat.mail_login import mail_buttons
 from bot.commands.chat.own_data import EXPORT, export
-from bot.commands.common import arguments
-from bot.commands.common.drafts import offer_to_delete
-from bot.commands.common.links import also_in_browser
-from bot.commands.common.replies import button, card, menu_button, saved_card
-from bot.commands.common.sections import describe_place
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import (
     ADMINISTRATORS,
@@ -37,6 +35,9 @@ from bot.core.command import (
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
 from bot.core.messages import PERMISSIONS, Button, Opens, Reply, Role
+from bot.replies import button, card, saved_card
+from bot.replies.drafts import offer_to_delete
+from bot.replies.links import also_in_browser
 from protos.errors import ERRORS
 from protos.shared.mail_addresses import is_mailable
 

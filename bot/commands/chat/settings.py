@@ -10,17 +10,18 @@ from dataclasses import dataclass, replace
 from functools import cache
 from zoneinfo import available_timezones
 
+from bot import arguments
+from bot.chat import Chat
 from bot.client import LmsError, Tutoring, TutorPolicy
 from bot.commands.chat import router
 from bot.commands.chat.session import ACCOUNT_SECONDS
-from bot.commands.common import arguments
-from bot.commands.common.replies import button, card, menu_button, saved_card
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.core.chat_state import Settings
 from bot.core.command import EVERYONE, SIGNED_IN, Arg, BadValue, Values
 from bot.core.i18n import LANGUAGES, N_, AnyText, LazyText, _, current_language, words_in_all_languages
 from bot.core.messages import Button, Reply, Role
 from bot.core.phrases import not_a_choice, shorten
+from bot.replies import button, card, saved_card
 from protos.errors import ERRORS
 from protos.shared.mail_addresses import is_mailable
 

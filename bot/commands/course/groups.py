@@ -4,16 +4,17 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from bot.chat import Chat
 from bot.client import LmsError
-from bot.commands.common.replies import card, menu_button
 from bot.commands.course import router
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.chat_state import Session
 from bot.core.command import INSTRUCTORS, BadValue, Values
 from bot.core.errors import NotSignedIn
 from bot.core.i18n import N_, _, current_language
 from bot.core.messages import Button, Opens, Reply, Role
+from bot.replies import card
 
 TITLE_CHARACTERS_MAX = 60
 

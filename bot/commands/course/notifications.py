@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 from bot.client import Event, Term
-from bot.commands.common.replies import menu_button
 from bot.commands.course import router
-from bot.commands.routing import Notice
+from bot.commands.routing import Notice, menu_button
 from bot.core.dates import Calendar
 from bot.core.i18n import _
 from protos import lms_pb2 as lms

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
+from bot.chat import Chat
 from bot.commands.chat.session import first_steps
-from bot.commands.common.replies import card, saved_card
 from bot.commands.course import router
-from bot.commands.routing import Chat
 from bot.core.command import ADMINISTRATORS, Values
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
+from bot.replies import card, saved_card
 
 
 async def preview_teaching(chat: Chat, values: Values) -> Reply | None:

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import date, datetime, time, timedelta
 
+from bot import arguments
+from bot.chat import Chat
 from bot.client import (
     LmsError,
     MovedAssignment,
@@ -12,10 +14,9 @@ from bot.client import (
     TermEffects,
     new_term,
 )
-from bot.commands.common import arguments
-from bot.commands.common.replies import all_pages, button, card, menu_button, saved_card
+from bot.client.paging import all_pages
 from bot.commands.course import router
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import (
     ADMINISTRATORS,
@@ -31,6 +32,7 @@ from bot.core.dates import Calendar, continues_date
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, AnyText, LazyText, _, ngettext, words_in_all_languages
 from bot.core.messages import Reply, Role
+from bot.replies import button, card, saved_card
 from protos.limits import TITLE_CHARACTERS_MAX
 from protos.shared.name_search import called
 

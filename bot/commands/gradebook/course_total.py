@@ -5,6 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Collection, Iterable, Sequence
 
+from bot import arguments
+from bot.arguments.letter_scales import exact_percent
+from bot.arguments.titles import with_ids
+from bot.chat import Chat
 from bot.client import (
     CourseTotal,
     GradeGroup,
@@ -15,16 +19,15 @@ from bot.client import (
     Receipt,
     weights_change,
 )
-from bot.commands.common import arguments
-from bot.commands.common.replies import all_pages, button, card, saved_card
-from bot.commands.common.titles import with_ids
+from bot.client.paging import all_pages
 from bot.commands.gradebook import router
-from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import MAY_ASSIGN, PREPARED, Arg, BadValue, Card, Values
 from bot.core.errors import asking_again
-from bot.core.i18n import N_, _, ngettext, percentage, words_in_all_languages
+from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import Reply
+from bot.replies import button, card, saved_card
+from bot.replies.grade_lines import total_and_letter, total_percent
 from protos.limits import QUESTION_CHARACTERS_MAX
 from protos.shared.numbers import parse_percent
 
@@ -107,22 +110,6 @@ def _points_so_far(score: int, maximum: int) -> str:
         points_max=phrases.format_points(maximum),
         percent=exact_percent(10 * (1000 * score // maximum)),
     )
-
-
-def total_percent(total: CourseTotal) -> str:
-    """ "83.5%", or a dash."""
-    if total.percent_hundredths is None:
-        return "–"
-    return exact_percent(total.percent_hundredths)
-
-
-def total_and_letter(total: CourseTotal) -> str:
-    """ "83.5% (B)"."""
-    return f"{total_percent(total)} ({total.letter})" if total.letter else total_percent(total)
-
-
-def exact_percent(hundredths: int) -> str:
-    return percentage(phrases.format_points(hundredths))
 
 
 def _weight(group: GradeGroup | GroupTotal) -> int:

@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from typing import NamedTuple
 
+from bot.arguments.letter_scales import exact_percent
 from bot.client import LetterScale
-from bot.commands.gradebook.course_total import exact_percent
 from bot.core import phrases
 from bot.core.command import BadValue
 from bot.core.i18n import _

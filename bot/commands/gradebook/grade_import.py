@@ -9,6 +9,8 @@ from dataclasses import dataclass
 from functools import partial
 from types import MappingProxyType
 
+from bot.arguments import EXCUSED, number_of
+from bot.chat import Chat
 from bot.client import (
     Assignment,
     Grade,
@@ -19,28 +21,27 @@ from bot.client import (
     Receipt,
     User,
 )
-from bot.commands.common import csv_files
-from bot.commands.common.arguments import EXCUSED, number_of
-from bot.commands.common.csv_files import BadSheet, Problem, Sheet, row_problems
-from bot.commands.common.grade_lines import excuse_warning, grade_points, points_after_lateness
-from bot.commands.common.replies import all_pages, button, card, saved_card
-from bot.commands.common.student_rows import users_in_rows
+from bot.client.paging import all_pages
 from bot.commands.gradebook import router
-from bot.commands.gradebook.grade_changes import Change, find_changes, parse_selected
-from bot.commands.gradebook.grade_columns import (
+from bot.commands.gradebook.grade_requests import dry_run, import_all
+from bot.core import phrases
+from bot.core.command import PREPARED, STAFF, Arg, BadValue, Card, Choice, Part, Values
+from bot.core.i18n import N_, _, ngettext
+from bot.core.messages import Button, Reply
+from bot.replies import button, card, saved_card
+from bot.replies.grade_lines import excuse_warning, grade_points, points_after_lateness
+from bot.tables import csv_files
+from bot.tables.csv_files import BadSheet, Problem, Sheet, row_problems
+from bot.tables.grade_changes import Change, find_changes, parse_selected
+from bot.tables.grade_columns import (
     GuessedColumns,
     guess_columns,
     parse_grade_columns,
     student_columns,
 )
-from bot.commands.gradebook.grade_files import FoundGrade, NoGrades, read_grades, students_by_assignment
-from bot.commands.gradebook.grade_requests import dry_run, import_all
-from bot.commands.gradebook.gradebook import Gradebook, empty_gradebook, with_grades
-from bot.commands.routing import Chat
-from bot.core import phrases
-from bot.core.command import PREPARED, STAFF, Arg, BadValue, Card, Choice, Part, Values
-from bot.core.i18n import N_, _, ngettext
-from bot.core.messages import Button, Reply
+from bot.tables.grade_files import FoundGrade, NoGrades, read_grades, students_by_assignment
+from bot.tables.gradebook import Gradebook, empty_gradebook, with_grades
+from bot.tables.student_rows import users_in_rows
 
 _REPLACED_SHOWN = 200
 """Characters of the old feedback that are shown."""

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
+from bot.arguments import number_of
+from bot.chat import Chat
 from bot.client import (
     File,
     GradeChange,
@@ -15,12 +17,10 @@ from bot.client import (
     Receipt,
     staged_import,
 )
-from bot.commands.common.arguments import number_of
-from bot.commands.common.csv_files import BadSheet, Problem, row_problems
-from bot.commands.common.replies import card
-from bot.commands.routing import Chat
 from bot.core.command import BadFiles
 from bot.core.i18n import _
+from bot.replies import card
+from bot.tables.csv_files import BadSheet, Problem, row_problems
 from protos.limits import GRADES_MAX, STAGED_GRADES_MAX
 
 FEEDBACK_BYTES_MAX = 300_000

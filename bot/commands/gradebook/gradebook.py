@@ -4,64 +4,42 @@ from __future__ import annotations
 
 import asyncio
 import secrets
-from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from collections.abc import Sequence
+from dataclasses import replace
 from datetime import datetime
 
+from bot.arguments.sections import SECTION, by_section
 from bot.charts import Cell, heading_lines, table
-from bot.client import Assignment, CourseTotal, Grade, GradeWeights, Progress, User
-from bot.commands.common import csv_files, workbooks
-from bot.commands.common.arguments import EXCUSED
-from bot.commands.common.grade_lines import is_from_tests
-from bot.commands.common.people import all_users
-from bot.commands.common.replies import PAGE, ListPage, all_pages, button, card, menu_button, read_page
-from bot.commands.common.sections import SECTION, by_section
+from bot.chat import Chat
+from bot.client import Assignment, Grade, GradeWeights, Progress
+from bot.client.paging import all_pages
 from bot.commands.gradebook import router
-from bot.commands.gradebook.course_total import not_counted, total_and_letter
-from bot.commands.gradebook.gaps import table_files, without_gaps
-from bot.commands.gradebook.grade_columns import column_name
-from bot.commands.gradebook.moodle import moodle_advice, tables_without_gaps, whole_table
-from bot.commands.routing import Chat
+from bot.commands.gradebook.course_total import not_counted
+from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import SECTIONS, STAFF, Arg, BadValue, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import GRADEBOOK, Document, OutgoingFile, Reply
-
-Place = tuple[str, str]
-"""A student's username and an assignment's id."""
-CANVAS_COLUMNS = ("Student", "ID", "SIS User ID", "SIS Login ID", "Section")
-POINTS_POSSIBLE = "Points Possible"
-CANVAS_EXCUSED = "EX"
-"""Canvas uses these names in every language. "Points Possible" marks the row with the maximum points."""
-CANVAS_TOTAL = "Current Score"
-"""In percent. Canvas calculates this column itself and ignores it in imports."""
-CANVAS_LETTER = "Current Grade"
-TOTAL_COLUMN = "course_total"
-LETTER_COLUMN = "letter"
-
-_STUDENT_COLUMNS = ("username", "name", "sis_id")
-GRADE_COLUMNS = (
-    "assignment",
-    "title",
-    "submission",
-    "points",
-    "points_max",
-    "late_percent",
-    "deducted",
-    "score",
-    "state",
-    "version",
-    "grader",
-    "graded_at",
-    "rubric",
-    "feedback",
-    "files",
+from bot.replies import PAGE, ListPage, button, card, read_page
+from bot.tables import csv_files, workbooks
+from bot.tables.gaps import table_files
+from bot.tables.grade_export import (
+    canvas_rows,
+    canvas_tables,
+    long_rows,
+    workbook_rows,
 )
-SUBMISSION_COLUMNS = ("folder", "attempt", "submitted_at", "late")
-"""Columns that only the files of /download have."""
-LONG_COLUMNS = (*_STUDENT_COLUMNS, *GRADE_COLUMNS)
-_NONE = "–"
-"""Shown if there is no grade."""
+from bot.tables.gradebook import (
+    Gradebook,
+    drafts_included,
+    read_gradebook,
+    score_text,
+    score_with_draft_mark,
+    total_text,
+    with_grades,
+    without_withdrawn,
+)
+from bot.tables.moodle import moodle_advice, tables_without_gaps, whole_table
 
 STUDENTS_SHOWN = 16
 TITLE_CHARACTERS = 24
@@ -69,148 +47,6 @@ COLUMNS_SHOWN = 8
 """The newest assignments are in the chart; the text lists all."""
 CSV, LONG, XLSX, MOODLE = "csv", "long", "xlsx", "moodle"
 CANVAS, MOODLE_WHOLE = "canvas", "moodle-whole"
-
-
-@dataclass(frozen=True, slots=True)
-class Gradebook:
-    students: Sequence[User]
-    """Sorted by user name, without disabled ones."""
-    assignments: Sequence[Assignment]
-    grades: Mapping[Place, Grade]
-    """The grade of the attempt that counts, drafts included."""
-    attempts: Mapping[str, Grade] = field(default_factory=dict)
-    """All grades, by submission id."""
-    disabled: Mapping[str, User] = field(default_factory=dict)
-    """Disabled students by user name. They can still be in exported files."""
-    totals: Mapping[str, CourseTotal] = field(default_factory=dict)
-    """The course totals with drafts, by username. Empty if the course total is not defined."""
-
-    @property
-    def has_letters(self) -> bool:
-        return any(total.letter for total in self.totals.values())
-
-    def grade_for(self, student: str, assignment_id: str, submission: str = "") -> Grade | None:
-        """The student's grade for `submission`, or by default the one that counts."""
-        if not submission:
-            return self.grades.get((student, assignment_id))
-        named = self.attempts.get(submission)
-        theirs = named is not None and (named.student, named.assignment_id) == (student, assignment_id)
-        return named if theirs else None
-
-    def total_hundredths(self, student: str) -> tuple[int, int]:
-        """Score and maximum over all graded assignments, in hundredths of a point."""
-        own = [grade for (whose, _), grade in self.grades.items() if whose == student]
-        return sum(grade.score_hundredths for grade in own), sum(grade.maximum for grade in own)
-
-
-def empty_gradebook(users: Iterable[User], assignments: Sequence[Assignment]) -> Gradebook:
-    students = sorted((user for user in users if user.role == "student"), key=lambda user: user.username)
-    disabled = {user.username: user for user in students if user.disabled}
-    return Gradebook([user for user in students if not user.disabled], assignments, {}, disabled=disabled)
-
-
-def with_grades(book: Gradebook, found: Sequence[Grade]) -> Gradebook:
-    """`found` is sorted by submission: a later attempt overwrites an earlier one."""
-    grades = {(grade.student, grade.assignment_id): grade for grade in found if not grade.outdone}
-    return replace(book, grades=grades, attempts={grade.id: grade for grade in found})
-
-
-def without_withdrawn(book: Gradebook) -> Gradebook:
-    """Removes withdrawn assignments, which count in no total. Imports accept them in older files."""
-    return replace(
-        book,
-        assignments=[each for each in book.assignments if not each.withdrawn],
-        grades={place: grade for place, grade in book.grades.items() if not grade.withdrawn},
-    )
-
-
-def canvas_rows(book: Gradebook) -> list[list[str]]:
-    titles = [f"{each.title} ({each.id})" for each in book.assignments]
-    possible = [phrases.plain_points(each.maximum) for each in book.assignments]
-    last = _total_columns(book, CANVAS_TOTAL, CANVAS_LETTER)
-    rows = [
-        [*CANVAS_COLUMNS, *titles, *last],
-        [f"    {POINTS_POSSIBLE}", "", "", "", "", *possible, *("" for _name in last)],
-    ]
-    for student in book.students:
-        scores = [
-            _canvas_score(book.grades.get((student.username, assignment.id)))
-            for assignment in book.assignments
-        ]
-        totals = _total_cells(book, student.username)
-        person = (student.display_name, "", student.sourced_id, student.username, ", ".join(student.sections))
-        rows.append([*person, *scores, *totals])
-    return rows
-
-
-def canvas_tables(book: Gradebook) -> list[bytes]:
-    """The CSV files for Canvas. They have the titles that it matches, and neither gaps nor totals."""
-    head = [*CANVAS_COLUMNS, *(column_name(each, book.assignments) for each in book.assignments)]
-    rows = [head, *(row[: len(head)] for row in canvas_rows(book)[1:])]
-    return without_gaps(rows, head_rows=2, scores=len(book.assignments), gap="")
-
-
-def workbook_rows(book: Gradebook) -> list[list[str | float]]:
-    """The rows of the Canvas export, with numbers that spreadsheets can calculate with."""
-    head, *rows = canvas_rows(book)
-    first, end = len(CANVAS_COLUMNS), len(head) - book.has_letters
-    return [[*head], *([*row[:first], *map(_number_or_text, row[first:end]), *row[end:]] for row in rows)]
-
-
-def _number_or_text(cell: str) -> str | float:
-    return cell if not cell or cell == CANVAS_EXCUSED else float(cell)
-
-
-def long_rows(book: Gradebook) -> list[list[str]]:
-    rows = [[*LONG_COLUMNS, *_total_columns(book, TOTAL_COLUMN, LETTER_COLUMN)]]
-    for student in book.students:
-        for assignment in book.assignments:
-            grade = book.grades.get((student.username, assignment.id))
-            if grade is not None:
-                totals = _total_cells(book, student.username)
-                person = (student.username, student.display_name, student.sourced_id)
-                rows.append([*person, *grade_cells(grade), *totals])
-    return rows
-
-
-def _total_columns(book: Gradebook, total: str, letter: str) -> list[str]:
-    """Returns `total` if the course has a total, and `letter` if it has letter grades."""
-    return [*([total] if book.totals else []), *([letter] if book.has_letters else [])]
-
-
-def _total_cells(book: Gradebook, student: str) -> list[str]:
-    """The total in percent and its letter. They are empty if no grade counts yet."""
-    total = book.totals.get(student)
-    if total is None or total.percent_hundredths is None:
-        return _total_columns(book, "", "")
-    return _total_columns(book, phrases.plain_points(total.percent_hundredths), total.letter)
-
-
-def _canvas_score(grade: Grade | None) -> str:
-    if grade is None:
-        return ""
-    return CANVAS_EXCUSED if grade.excused else phrases.plain_points(grade.score_hundredths)
-
-
-def grade_cells(grade: Grade) -> list[str]:
-    """The grade's cell for each of GRADE_COLUMNS."""
-    return [
-        grade.assignment_id,
-        grade.assignment_title,
-        grade.id,
-        "excused" if grade.excused else phrases.plain_points(grade.earned),
-        phrases.plain_points(grade.maximum),
-        str(grade.late_percent),
-        phrases.plain_points(grade.deducted_hundredths),
-        "" if grade.excused else phrases.plain_points(grade.score_hundredths),
-        "released" if grade.released else "draft",
-        str(grade.version),
-        "(tests)" if is_from_tests(grade) else grade.grader,
-        grade.graded_at.strftime("%Y-%m-%dT%H:%M:%SZ"),
-        ", ".join(f"{score.criterion}:{phrases.plain_points(score.earned)}" for score in grade.rubric),
-        grade.feedback,
-        ", ".join(file.name for file in grade.files),
-    ]
 
 
 def _form(word: str) -> str:
@@ -256,26 +92,6 @@ async def show_gradebook(chat: Chat, values: Values) -> Reply:
     return _as_file(book, values["form"])
 
 
-async def read_gradebook(chat: Chat) -> Gradebook:
-    assignments = await all_pages(lambda page: chat.lms.assignments(counts=False, page=page))
-    book = empty_gradebook(await all_users(chat.lms), assignments)
-    book = without_withdrawn(with_grades(book, await all_pages(lambda page: chat.lms.grades(page=page))))
-    progress = await all_pages(lambda page: chat.lms.progress(page=page))
-    totals = {each.student: each.draft_total for each in progress if each.draft_total is not None}
-    return replace(book, totals=totals)
-
-
-def grades_table(book: Gradebook) -> tuple[list[list[str]], list[str]]:
-    """The header and a row for each student, and the notes on them."""
-    titles = [f"{each.title} ({phrases.format_points(each.maximum)})" for each in book.assignments]
-    rows = [[_("Student"), *titles, _("Total")]]
-    for student in sorted(book.students, key=lambda each: each.display_name.casefold()):
-        grades = [book.grades.get((student.username, each.id)) for each in book.assignments]
-        name = f"{student.display_name} ({student.username})"
-        rows.append([name, *map(_score_with_draft_mark, grades), _total(book, student.username)])
-    return rows, _drafts_included(sum(not grade.released for grade in book.grades.values()))
-
-
 async def _in_the_chat(chat: Chat, page: int | None) -> Reply:
     """Reads only the grades of the students on the page."""
     shown = await read_page(chat.lms.progress_part, page, "gradebook", size=STUDENTS_SHOWN)
@@ -305,10 +121,10 @@ async def _chat_card(book: Gradebook, shown: ListPage[Progress], weights: GradeW
     lines = []
     for student in shown.items:
         scores = [
-            f"{_short_label(each)} {_score_with_draft_mark(book.grades.get((student.student, each.id)))}"
+            f"{_short_label(each)} {score_with_draft_mark(book.grades.get((student.student, each.id)))}"
             for each in book.assignments
         ]
-        name, total = student.student_name, _total(book, student.student)
+        name, total = student.student_name, total_text(book, student.student)
         lines.append(
             _("{student}: {scores}; total {total}", student=name, scores=", ".join(scores), total=total)
         )
@@ -323,7 +139,7 @@ async def _chat_card(book: Gradebook, shown: ListPage[Progress], weights: GradeW
         [
             Cell(student.student_name),
             *(_cell(book.grades.get((student.student, each.id))) for each in newest),
-            Cell(_total(book, student.student)),
+            Cell(total_text(book, student.student)),
         ]
         for student in shown.items
     ]
@@ -332,7 +148,7 @@ async def _chat_card(book: Gradebook, shown: ListPage[Progress], weights: GradeW
         *map(_assignment_line, book.assignments),
         *lines,
         *shown.place,
-        *_drafts_included(drafts),
+        *drafts_included(drafts),
         *(not_counted(weights) if weights is not None else []),
         buttons=[
             button(_("Excel workbook"), "gradebook", XLSX),
@@ -449,36 +265,5 @@ def _assignment_line(assignment: Assignment) -> str:
     return _("{label}: {graded} graded, maximum {points_max}", **values)
 
 
-def _score(grade: Grade | None) -> str:
-    if grade is None:
-        return _NONE
-    return str(EXCUSED) if grade.excused else phrases.format_points(grade.score_hundredths)
-
-
-def _score_with_draft_mark(grade: Grade | None) -> str:
-    return _score(grade) if grade is None or grade.released else (f"{_score(grade)}*")
-
-
 def _cell(grade: Grade | None) -> Cell:
-    return Cell(_score(grade), faint=grade is not None and not grade.released)
-
-
-def _total(book: Gradebook, student: str) -> str:
-    if book.totals:
-        return total_and_letter(book.totals[student]) if student in book.totals else _NONE
-    earned, most = book.total_hundredths(student)
-    if not earned and not most:
-        return _NONE
-    return f"{phrases.format_points(earned)} / {phrases.format_points(most)}"
-
-
-def _drafts_included(count: int) -> list[str]:
-    if not count:
-        return []
-    return [
-        ngettext(
-            "{count} is a draft, marked with *: the student does not see it yet.",
-            "{count} are drafts, marked with *: students do not see them yet.",
-            count,
-        )
-    ]
+    return Cell(score_text(grade), faint=grade is not None and not grade.released)

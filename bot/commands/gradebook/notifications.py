@@ -2,19 +2,20 @@
 
 from __future__ import annotations
 
+from bot.arguments.letter_scales import exact_percent
 from bot.client import (
     CorrectedTotals,
     Event,
     GradeWeights,
 )
-from bot.commands.common.replies import button, menu_button
 from bot.commands.gradebook import router
-from bot.commands.gradebook.course_total import exact_percent, group_lines, not_counted
-from bot.commands.routing import Notice
+from bot.commands.gradebook.course_total import group_lines, not_counted
+from bot.commands.routing import Notice, menu_button
 from bot.core.dates import Calendar
 from bot.core.i18n import _, ngettext
 from bot.core.phrases import and_more
 from bot.core.richtext import lines
+from bot.replies import button
 from protos import lms_pb2 as lms
 
 

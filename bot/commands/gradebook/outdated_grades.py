@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
+from bot import arguments
+from bot.chat import Chat
 from bot.client import Event
-from bot.commands.common import arguments
-from bot.commands.common.replies import button, card, saved_card
 from bot.commands.gradebook import router
-from bot.commands.routing import Chat, Notice
+from bot.commands.routing import Notice
 from bot.core.command import INSTRUCTORS, Arg, Values
 from bot.core.dates import Calendar
 from bot.core.effects import CONSENT
@@ -14,6 +14,7 @@ from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply
 from bot.core.richtext import lines
 from bot.core.score_changes import ScoreChanges, change_lines
+from bot.replies import button, card, saved_card
 from protos import lms_pb2 as lms
 
 

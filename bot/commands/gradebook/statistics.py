@@ -5,30 +5,31 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from bot.charts import Bar, as_lines, bars, histogram, ranges
-from bot.client import Part, Progress
-from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices, find_assignment
-from bot.commands.common import arguments
-from bot.commands.common.grade_lines import grade_points
-from bot.commands.common.people import (
+from bot import arguments
+from bot.arguments.people import (
     STUDENT,
     all_users,
     names_of_students,
     require_instructor,
     unknown_student,
 )
-from bot.commands.common.replies import PAGE, button, card, menu_button, read_page
-from bot.commands.common.sections import SECTION, by_section
+from bot.arguments.sections import SECTION, by_section
+from bot.charts import Bar, as_lines, bars, histogram, ranges
+from bot.chat import Chat
+from bot.client import Part, Progress
+from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices, find_assignment
 from bot.commands.gradebook import router
-from bot.commands.gradebook.course_total import standing_lines, total_and_letter
+from bot.commands.gradebook.course_total import standing_lines
 from bot.commands.gradebook.total_questions import TOTAL_ARGS, answer_about_total
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import MAY_RELEASE, STAFF, STUDENTS, Arg, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply, Role
 from bot.core.richtext import code
 from bot.core.richtext import label as one_line
+from bot.replies import PAGE, button, card, read_page
+from bot.replies.grade_lines import grade_points, total_and_letter
 
 EXAMPLE = "/progress"
 CHART_NAME = "progress.png"

@@ -2,25 +2,21 @@
 
 from __future__ import annotations
 
+from bot import arguments
+from bot.arguments.letter_scales import exact_percent
+from bot.chat import Chat
 from bot.client import CourseTotal, GroupTotal, LetterScale, NeededScores, Progress, TotalPart
 from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices, find_assignment
-from bot.commands.common import arguments
-from bot.commands.common.replies import button, card, menu_button
-from bot.commands.gradebook.course_total import (
-    exact_percent,
-    find_weights,
-    not_counted,
-    standing_lines,
-    total_and_letter,
-    total_lines,
-)
+from bot.commands.gradebook.course_total import find_weights, not_counted, standing_lines, total_lines
 from bot.commands.gradebook.goals import Goal, letters_line, read_goal
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import Arg, BadValue, Values
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply, Role
+from bot.replies import button, card
+from bot.replies.grade_lines import total_and_letter
 from protos.limits import LETTER_CHARACTERS_MAX
 
 ALL, UNCLEAR = "all", "which"

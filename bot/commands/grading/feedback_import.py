@@ -10,21 +10,21 @@ from collections.abc import Mapping, Sequence
 from functools import partial
 from typing import NamedTuple
 
+from bot.arguments import number_of
+from bot.chat import Chat
 from bot.client import File, GradeImportOutcome, ImportedGrade, LmsError, Receipt
-from bot.commands.common.archives import UNPACKED_BYTES_MAX
-from bot.commands.common.arguments import number_of
-from bot.commands.common.replies import card, saved_card
 from bot.commands.gradebook.grade_import import CheckedSheet, check_sheet, run_import
 from bot.commands.gradebook.grade_requests import stage
 from bot.commands.grading import router
 from bot.commands.grading.grading import release_buttons
 from bot.commands.grading.returned_feedback import Contents, FeedbackFile, Matched, ReturnedArchives, match
-from bot.commands.routing import Chat
 from bot.commands.submissions.submission_folders import Work
 from bot.core import phrases
 from bot.core.command import PREPARED, STAFF, Arg, BadFiles, BadValue, Card, Values
 from bot.core.i18n import N_, _, duration, ngettext
 from bot.core.messages import Reply
+from bot.files.archives import UNPACKED_BYTES_MAX
+from bot.replies import card, saved_card
 
 LINES_SHOWN = 10
 ANNOUNCED_BYTES_MIN = 16 * 1024 * 1024

@@ -6,13 +6,13 @@ import re
 from collections.abc import Mapping
 from contextlib import suppress
 
+from bot import arguments
+from bot.arguments.people import all_users, person_name, require_student, student_names, unknown_student
+from bot.arguments.titles import submission_label
+from bot.chat import Chat
 from bot.client import Grade, Submission
 from bot.client import Part as ListPart
-from bot.commands.common import arguments
-from bot.commands.common.people import all_users, person_name, require_student, student_names, unknown_student
-from bot.commands.common.replies import all_pages
-from bot.commands.common.titles import submission_label
-from bot.commands.routing import Chat
+from bot.client.paging import all_pages
 from bot.commands.submissions.submissions import SUBMISSION_ID, grade_of, newest_attempts
 from bot.core.command import Arg, BadValue, Choice, Choices, Part, Subject, Values
 from bot.core.errors import BadArgument

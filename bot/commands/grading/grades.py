@@ -7,35 +7,15 @@ from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 
+from bot import arguments
+from bot.arguments.sections import SECTION, by_section
+from bot.arguments.titles import work_label
+from bot.chat import Chat
 from bot.client import Grade, LmsError, Part, Regrade, Submission
-from bot.commands.common import arguments
-from bot.commands.common.grade_lines import (
-    FEEDBACK_LABEL,
-    grade_details,
-    grade_points,
-    is_from_tests,
-    release_one_button,
-)
-from bot.commands.common.late_day_lines import late_days_spent
-from bot.commands.common.replies import (
-    PAGE,
-    PAGE_ITEMS,
-    all_pages,
-    attached_files,
-    button,
-    card,
-    file_buttons,
-    file_card,
-    menu_button,
-    paginate,
-    read_page,
-    saved_card,
-)
-from bot.commands.common.sections import SECTION, by_section
-from bot.commands.common.titles import work_label
+from bot.client.paging import all_pages
 from bot.commands.gradebook.course_total import standing_lines
 from bot.commands.grading import router
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.commands.submissions.submissions import grade_of
 from bot.core import phrases
 from bot.core.command import STAFF, STUDENTS, Arg, BadValue, Choice, Values
@@ -43,6 +23,26 @@ from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Text, join, quote
+from bot.replies import (
+    PAGE,
+    PAGE_ITEMS,
+    attached_files,
+    button,
+    card,
+    file_buttons,
+    file_card,
+    paginate,
+    read_page,
+    saved_card,
+)
+from bot.replies.grade_lines import (
+    FEEDBACK_LABEL,
+    grade_details,
+    grade_points,
+    is_from_tests,
+    release_one_button,
+)
+from bot.replies.late_day_lines import late_days_spent
 from protos.limits import FILES_MAX, REGRADE_REASON_CHARACTERS_MAX
 
 FEEDBACK_SHOWN = 300

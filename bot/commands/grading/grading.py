@@ -6,30 +6,15 @@ import logging
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, replace
 
+from bot import arguments
+from bot.arguments.sections import SECTION, by_section
+from bot.arguments.titles import submission_label, work_label
+from bot.autograder.overview import release_warnings
+from bot.chat import Chat
 from bot.client import Assignment, File, Grade, LmsError, Part, Receipt, Submission
+from bot.client.paging import all_pages
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
-from bot.commands.autograder.overview import release_warnings
-from bot.commands.common import arguments
-from bot.commands.common.grade_lines import (
-    grade_details,
-    grade_points,
-    is_from_tests,
-    release_one_button,
-    version_word,
-)
-from bot.commands.common.replies import (
-    PAGE,
-    all_pages,
-    button,
-    card,
-    menu_button,
-    read_page,
-    saved_card,
-    upload_files,
-)
-from bot.commands.common.sections import SECTION, by_section
-from bot.commands.common.titles import submission_label, work_label
 from bot.commands.grading import router
 from bot.commands.grading.deductions import has_outdated_deductions, without_deductions
 from bot.commands.grading.graded_work import GRADED_WORK, grade_of_work, next_ungraded, resolve_work, work_arg
@@ -46,7 +31,7 @@ from bot.commands.grading.team_grades import (
     team_grades,
     whose_grades,
 )
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.commands.submissions.submissions import (
     SUBMISSION_ID,
     grade_of,
@@ -61,6 +46,14 @@ from bot.core.errors import BadArgument
 from bot.core.i18n import N_, LazyText, _, ngettext
 from bot.core.messages import Button, Reply
 from bot.core.questions import CHOICES_MAX
+from bot.replies import PAGE, button, card, read_page, saved_card, upload_files
+from bot.replies.grade_lines import (
+    grade_details,
+    grade_points,
+    is_from_tests,
+    release_one_button,
+    version_word,
+)
 from protos.limits import FEEDBACK_CHARACTERS_MAX
 
 log = logging.getLogger(__name__)

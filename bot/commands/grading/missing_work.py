@@ -5,9 +5,12 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
+from bot.arguments.assignment_rules import refusal
+from bot.arguments.sections import SECTION, by_section
+from bot.chat import Chat
 from bot.client import Assignment, ImportedGrade, LmsError
+from bot.client.paging import all_pages
 from bot.commands.assignments import sent_earlier
-from bot.commands.assignments.assignment_rules import refusal
 from bot.commands.assignments.assignments import (
     ASSIGNMENT,
     active_extensions,
@@ -15,16 +18,15 @@ from bot.commands.assignments.assignments import (
     find_assignment,
     require_not_withdrawn,
 )
-from bot.commands.common.replies import all_pages, button, card, menu_button, saved_card
-from bot.commands.common.sections import SECTION, by_section
 from bot.commands.gradebook.grade_requests import import_all
 from bot.commands.grading import router
 from bot.commands.grading.grading import release_buttons
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import PREPARED, STAFF, BadValue, Card, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply
+from bot.replies import button, card, saved_card
 from protos.shared.deadlines import has_passed
 
 STUDENTS_SHOWN = 50

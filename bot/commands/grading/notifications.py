@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 from bot.client import Assignment, Event, Grade, Regrade
-from bot.commands.common.grade_lines import OUTDONE
-from bot.commands.common.notices import excerpt_of, of_event
 from bot.commands.grading import router
 from bot.commands.routing import Notice
 from bot.core import phrases
@@ -12,6 +10,8 @@ from bot.core.dates import Calendar
 from bot.core.i18n import _
 from bot.core.messages import Button
 from bot.core.richtext import Text
+from bot.replies.grade_lines import OUTDONE
+from bot.replies.notices import excerpt_of, of_event
 from protos import lms_pb2 as lms
 
 

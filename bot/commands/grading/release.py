@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
+from bot import arguments
+from bot.arguments.sections import SECTION, by_section
+from bot.chat import Chat
 from bot.client import LmsError
+from bot.client.paging import all_pages
 from bot.commands.assignments.assignments import find_assignment
-from bot.commands.common import arguments
-from bot.commands.common.grade_lines import grade_details, grade_points
-from bot.commands.common.replies import all_pages, card, menu_button, previewed, saved_card
-from bot.commands.common.sections import SECTION, by_section
 from bot.commands.grading import router
 from bot.commands.grading.graded_work import next_ungraded
 from bot.commands.grading.grades import buttons_to_close_regrade
@@ -20,12 +20,14 @@ from bot.commands.grading.grading import (
     missing_test_runs,
 )
 from bot.commands.grading.team_grades import recipients_in, team_grades
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.commands.submissions.submissions import grade_of
 from bot.core import phrases
 from bot.core.command import MAY_RELEASE, Arg, BadValue, Choice, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply
+from bot.replies import card, previewed, saved_card
+from bot.replies.grade_lines import grade_details, grade_points
 
 _VERSION = VersionArgument(
     "version",

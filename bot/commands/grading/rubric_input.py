@@ -6,10 +6,10 @@ import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
+from bot import arguments
+from bot.chat import Chat
 from bot.client import Assignment, File, GivenGrade, Grade, LmsError, Receipt, RubricLine, RubricScore
-from bot.commands.common import arguments
 from bot.commands.grading.graded_work import submission_of_work
-from bot.commands.routing import Chat
 from bot.commands.submissions.submissions import essays_wait
 from bot.core import phrases
 from bot.core.command import Arg, BadValue, Part, Values

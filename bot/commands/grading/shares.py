@@ -5,16 +5,17 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
+from bot import arguments
+from bot.arguments.people import all_users
+from bot.chat import Chat
 from bot.client import Division, LmsError, User
-from bot.commands.common import arguments
-from bot.commands.common.people import all_users
-from bot.commands.common.replies import menu_button, saved_card
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import Arg, BadValue
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import Reply
 from bot.core.naming import People
+from bot.replies import saved_card
 
 _EVENLY = words_in_all_languages(N_("evenly even"))
 _BY_SECTION = words_in_all_languages(N_("sections section"))

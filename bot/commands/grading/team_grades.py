@@ -6,16 +6,16 @@ import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 
+from bot.chat import Chat
 from bot.client import Grade, LmsError, TeamMember
-from bot.commands.common.grade_lines import grade_points
 from bot.commands.grading.grades import FEEDBACK_SHOWN
-from bot.commands.routing import Chat
 from bot.commands.submissions.submissions import earlier_excuses, grade_of, newest_attempts
 from bot.commands.teams.teams import member_names
 from bot.core import phrases
 from bot.core.command import BadValue, Choice
 from bot.core.i18n import _
 from bot.core.questions import CHOICES_MAX
+from bot.replies.grade_lines import grade_points
 
 KEPT = "-"
 

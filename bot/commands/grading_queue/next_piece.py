@@ -5,11 +5,11 @@ from __future__ import annotations
 from contextlib import suppress
 from dataclasses import replace
 
+from bot import arguments
+from bot.chat import Chat
 from bot.client import Assignment, GivenGrade, LmsError, Piece, Submission
+from bot.client.paging import all_pages
 from bot.commands.assignments.assignments import ASSIGNMENT
-from bot.commands.common import arguments
-from bot.commands.common.grade_lines import grade_points
-from bot.commands.common.replies import PAGE, all_pages, button, card, menu_button, saved_card
 from bot.commands.grading.graded_work import GRADED_WORK
 from bot.commands.grading.grading import grade_saved, ungraded_submissions
 from bot.commands.grading.team_grades import team_grades
@@ -29,7 +29,7 @@ from bot.commands.grading_queue.piece_cards import (
     work_card,
 )
 from bot.commands.grading_queue.typed_lines import Doubt, Meaning, criterion_called, read_line
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.commands.submissions.submissions import SUBMISSION_ID
 from bot.core import phrases
 from bot.core.answers import OLD_BUTTON
@@ -41,6 +41,8 @@ from bot.core.i18n import N_, LazyText, _, words_in_all_languages
 from bot.core.messages import Reply
 from bot.core.prompts import SHOWN, may_be_unseen
 from bot.core.richtext import lines, plain
+from bot.replies import PAGE, button, card, saved_card
+from bot.replies.grade_lines import grade_points
 from protos.limits import CRITERION_CHARACTERS_MAX, FEEDBACK_CHARACTERS_MAX
 
 SKIP, STOP = "skip", "stop"

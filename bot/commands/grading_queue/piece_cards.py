@@ -6,15 +6,14 @@ import re
 from collections.abc import Sequence
 from dataclasses import replace
 
+from bot.arguments.titles import submission_label
+from bot.autograder import runs
+from bot.chat import Chat
 from bot.client import Assignment, Comment, Piece, Submission
-from bot.commands.autograder import runs
-from bot.commands.common.grade_lines import rubric_line
-from bot.commands.common.replies import all_pages, button, card, file_buttons, menu_button
-from bot.commands.common.titles import submission_label
+from bot.client.paging import all_pages
 from bot.commands.grading.grading import release_buttons
 from bot.commands.grading.team_grades import team_grades
-from bot.commands.routing import Chat
-from bot.commands.submissions.previews import preview_of, work_document
+from bot.commands.routing import menu_button
 from bot.commands.submissions.submissions import circumstances, essays_wait, same_files
 from bot.core import phrases
 from bot.core.effects import with_digest
@@ -22,6 +21,9 @@ from bot.core.i18n import AnyText, _, ngettext
 from bot.core.messages import Button, Reply
 from bot.core.prompts import SHOWN
 from bot.core.richtext import italic
+from bot.files.previews import preview_of, work_document
+from bot.replies import button, card, file_buttons
+from bot.replies.grade_lines import rubric_line
 
 COMMAND = "gradenext"
 COMMENTS_SHOWN = 8

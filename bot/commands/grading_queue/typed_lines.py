@@ -6,8 +6,8 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
+from bot import arguments
 from bot.client import Assignment, Comment, Deduction, GivenGrade, RubricLine
-from bot.commands.common import arguments
 from bot.commands.grading.rubric_input import (
     Marks,
     one_number_or_two,

@@ -10,17 +10,17 @@ import hashlib
 from dataclasses import replace
 from urllib.parse import quote, unquote
 
+from bot.chat import Chat
 from bot.client import Assignment, GivenGrade, Submission
-from bot.commands.common.replies import button, card
 from bot.commands.grading_queue.piece_cards import COMMAND, describe, typed_call
 from bot.commands.grading_queue.typed_lines import Doubt, Meaning
-from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.effects import with_digest
 from bot.core.i18n import AnyText, _
 from bot.core.messages import Reply
 from bot.core.prompts import SHOWN
 from bot.core.richtext import plain
+from bot.replies import button, card
 
 WITHOUT_LINE = "none"
 """The `meaning` with which Save goes on although a line was not applied."""

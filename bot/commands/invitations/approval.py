@@ -7,10 +7,10 @@ import re
 from collections.abc import Sequence
 from dataclasses import replace
 
+from bot import arguments
+from bot.arguments.people import person_name, require_student, student_names, user_label
+from bot.chat import Chat
 from bot.client import Decisions, JoinMatch, JoinRequest, Receipt, current_term
-from bot.commands.common import arguments
-from bot.commands.common.people import person_name, require_student, student_names, user_label
-from bot.commands.common.replies import PAGE, as_saved, card
 from bot.commands.invitations import router
 from bot.commands.invitations.requests import (
     CLEAR,
@@ -27,13 +27,13 @@ from bot.commands.invitations.requests import (
     require_request,
     waiting_requests,
 )
-from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import ADMINISTRATORS, PREPARED, STAFF, Arg, BadValue, Card, NoCard, Values
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import Reply
 from bot.core.naming import People
 from bot.core.richtext import bold, lines, plain
+from bot.replies import PAGE, as_saved, card
 
 LISTED_MAX = 10
 """A card lists at most so many clear requests. With more, it has a file with all of them."""

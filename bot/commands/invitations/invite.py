@@ -2,20 +2,23 @@
 
 from __future__ import annotations
 
+from bot import arguments
+from bot.arguments.people import user_label
+from bot.chat import Chat
 from bot.client import Admission, Invitation, current_term
-from bot.commands.common import arguments, csv_files
-from bot.commands.common.links import newcomer_buttons, show_links
-from bot.commands.common.people import user_label
-from bot.commands.common.replies import all_pages, as_saved, button, card, menu_button
+from bot.client.paging import all_pages
 from bot.commands.invitations import router
 from bot.commands.invitations.join import start_code
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import ADMINISTRATORS, INSTRUCTORS, STAFF, Arg, BadValue, Values
 from bot.core.dates import date_arg
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import Button, OutgoingFile, Reply
 from bot.core.richtext import code, join
+from bot.replies import as_saved, button, card
+from bot.replies.links import newcomer_buttons, show_links
+from bot.tables import csv_files
 
 NAMES_SHOWN_MAX = 20
 

@@ -2,18 +2,19 @@
 
 from __future__ import annotations
 
+from bot import arguments
+from bot.chat import Chat
 from bot.client import LmsError, User
 from bot.commands.chat.session import first_steps, signed_in, waiting_card
-from bot.commands.common import arguments
-from bot.commands.common.replies import button, card, menu_button
 from bot.commands.invitations import router
-from bot.commands.routing import Chat, Notice
+from bot.commands.routing import Notice, menu_button
 from bot.core.command import NOT_SIGNED_IN, STUDENTS, Arg, Values
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 from bot.core.richtext import lines
 from bot.core.sign_in_ways import SignInWays
+from bot.replies import button, card
 from protos.limits import INTRODUCTION_CHARACTERS_MAX
 
 REJECTED = N_("If you are in this class, talk to your instructor, and open the invitation again.")

@@ -4,16 +4,18 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from bot.arguments.people import user_label
+from bot.chat import Chat
 from bot.client import JoinMatch, JoinRequest, LmsError, User, current_term
-from bot.commands.common import csv_files
-from bot.commands.common.people import user_label
-from bot.commands.common.replies import all_pages, button, card, menu_button, paginate
+from bot.client.paging import all_pages
 from bot.commands.invitations.invite import missing_button
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import ADMINISTRATORS, ASSISTANTS, BadValue
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, OutgoingFile, Reply
+from bot.replies import button, card, paginate
+from bot.tables import csv_files
 
 LIST = "list"
 CLEAR = frozenset({JoinMatch.EXACT, JoinMatch.SIMILAR, JoinMatch.NEW})

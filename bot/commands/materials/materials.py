@@ -9,32 +9,19 @@ from datetime import datetime
 from functools import partial
 from typing import Any
 
+from bot import arguments
+from bot.arguments import spelling
+from bot.arguments.titles import material_called
+from bot.arguments.weeks import week_named
+from bot.chat import Chat
 from bot.client import LmsError, Material, NewMaterial, Receipt
-from bot.commands.common import arguments, spelling
-from bot.commands.common.doubtful_parts import doubts_about_new
-from bot.commands.common.earlier_files import EARLIER, EarlierFiles
-from bot.commands.common.hidden_parts import removed_from_stored
-from bot.commands.common.replies import (
-    PAGE,
-    PAGES_MAX,
-    all_pages,
-    button,
-    card,
-    download_file,
-    menu_button,
-    pager_buttons,
-    paginate,
-    saved_card,
-    upload_files,
-)
-from bot.commands.common.titles import material_called
-from bot.commands.folders.weeks import week_named
+from bot.client.paging import all_pages
+from bot.commands.assignments.student_view import PREVIEW, preview_button, preview_material
 from bot.commands.materials import router
 from bot.commands.materials.overview import course_list, material_row, topic_list, week_list
 from bot.commands.materials.replacement import replaces_arg, uploaded_material
 from bot.commands.materials.scheduled import at_arg, scheduled_card
-from bot.commands.reading.student_view import PREVIEW, preview_button, preview_material
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import (
     GROUP,
@@ -48,10 +35,24 @@ from bot.core.command import (
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, OutgoingFile, Reply, Role
 from bot.core.richtext import italic
+from bot.files.doubtful_parts import doubts_about_new
+from bot.files.hidden_parts import removed_from_stored
 from bot.reading.addresses import PHOTOS
 from bot.reading.blocks import Block, missing_files
 from bot.reading.display import Display, material_document
 from bot.reading.reading import WITH_PICTURES
+from bot.replies import (
+    PAGE,
+    PAGES_MAX,
+    button,
+    card,
+    download_file,
+    pager_buttons,
+    paginate,
+    saved_card,
+    upload_files,
+)
+from bot.replies.earlier_files import EARLIER, EarlierFiles
 from protos.limits import TITLE_CHARACTERS_MAX
 from protos.material_formats import Format, format_of
 

@@ -7,12 +7,12 @@ from bot.client import (
     Material,
     MaterialsWithHiddenParts,
 )
-from bot.commands.common.notices import open_item_button
 from bot.commands.materials import router
 from bot.commands.routing import Notice
 from bot.core.dates import Calendar
 from bot.core.i18n import _, ngettext
 from bot.core.phrases import and_more, quoted
+from bot.replies.notices import open_item_button
 from protos import lms_pb2 as lms
 
 

@@ -7,15 +7,17 @@ from dataclasses import dataclass
 from datetime import datetime
 from pathlib import PurePosixPath
 
+from bot.arguments.weeks import WEEK, week_in
+from bot.chat import Chat
 from bot.client import Assignment, Material
+from bot.client.paging import all_pages
 from bot.commands.assignments.assignment_lines import assignment_line, open_button, own_work
-from bot.commands.common.replies import PAGE_ITEMS, all_pages, button, card, menu_button, paginate
-from bot.commands.folders.folder import natural_order
-from bot.commands.folders.weeks import WEEK, week_in
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Reply
+from bot.course_folder.folder import natural_order
+from bot.replies import PAGE_ITEMS, button, card, paginate
 
 LONG_PAGE_ITEMS = 20
 """The weeks of a term fit on one page, and so does a week."""

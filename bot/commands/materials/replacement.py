@@ -2,18 +2,14 @@
 
 from __future__ import annotations
 
-import re
-from pathlib import PurePath
-
+from bot import arguments
+from bot.arguments.titles import title_of
+from bot.chat import Chat
 from bot.client import File, Material, NewMaterial
-from bot.commands.common import arguments
-from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import Arg, Choice, Part, Values
 from bot.core.i18n import N_, _
 from bot.reading.display import published_materials
-from protos.limits import TITLE_CHARACTERS_MAX
-from protos.material_formats import Format, format_of
 
 OFFERED_MAX = 3
 
@@ -82,11 +78,3 @@ async def _matching(chat: Chat, values: Values) -> list[Material]:
         or (each.file and each.file.name.casefold() == file.name.casefold())
     ]
     return found[:OFFERED_MAX]
-
-
-def title_of(file_name: str) -> str:
-    """`leader_election.md` is about "leader election". Source files keep their names."""
-    if format_of(file_name) is Format.CODE:
-        return file_name[:TITLE_CHARACTERS_MAX]
-    stem = PurePath(file_name).stem
-    return re.sub(r"[\s_-]+", " ", stem).strip()[:TITLE_CHARACTERS_MAX] or file_name

@@ -5,30 +5,24 @@ from __future__ import annotations
 from dataclasses import replace
 from datetime import UTC, datetime
 
-from bot.client import Event, NewAnnouncement, NewMaterial, Receipt, Scheduled
-from bot.commands.common import arguments
-from bot.commands.common.hidden_parts import removed_from_stored
-from bot.commands.common.replies import (
-    PAGE,
-    all_pages,
-    button,
-    card,
-    download_file,
-    menu_button,
-    paginate,
-    saved_card,
-)
-from bot.commands.common.sections import describe_sections
+from bot import arguments
+from bot.arguments.sections import describe_sections
+from bot.chat import Chat
+from bot.client import Event, Receipt, Scheduled
+from bot.client.paging import all_pages
+from bot.commands.assignments.student_view import PREVIEW, preview_button, preview_material
 from bot.commands.materials import router
-from bot.commands.reading.student_view import PREVIEW, preview_button, preview_material
-from bot.commands.routing import Chat, Notice
+from bot.commands.routing import Notice, menu_button
 from bot.core import phrases
 from bot.core.command import STAFF, Arg, Values
 from bot.core.dates import Calendar, continues_date, date_arg
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import Reply
 from bot.core.richtext import Text, quote
+from bot.files.hidden_parts import removed_from_stored
 from bot.reading.display import material_document
+from bot.replies import PAGE, button, card, download_file, paginate, saved_card
+from bot.replies.scheduled import name_of
 from protos import lms_pb2 as lms
 
 NOW, CANCEL = "now", "cancel"
@@ -43,12 +37,6 @@ _LONG_AGO = datetime(2000, 1, 1, tzinfo=UTC)
 def at_arg(calendar: Calendar) -> Arg:
     """The argument `at=`, with which a command publishes later."""
     return date_arg(calendar, "at", N_("When is it published? Until then, only staff see it."), named=True)
-
-
-def name_of(content: NewMaterial | NewAnnouncement | None) -> str:
-    if isinstance(content, NewAnnouncement):
-        return _("Announcement “{text}”", text=phrases.shorten(" ".join(content.text.split())))
-    return content.title if content else ""
 
 
 def scheduled_card(chat: Chat, receipt: Receipt[Scheduled], *details: str) -> Reply:

@@ -2,16 +2,17 @@
 
 from __future__ import annotations
 
+from bot import arguments
+from bot.chat import Chat
 from bot.client import Material
-from bot.commands.common import arguments
-from bot.commands.common.replies import button, card, menu_button, saved_card
 from bot.commands.materials import router
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import MAY_PUBLISH, Arg, BadValue, Choice, Values
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 from bot.reading.display import published_materials
+from bot.replies import button, card, saved_card
 
 _CONSEQUENCE = N_(
     "Students can no longer find, open or download it. The tutor no longer uses it. Answers that quote it "

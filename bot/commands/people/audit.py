@@ -7,17 +7,18 @@ from collections.abc import Awaitable, Callable
 from datetime import datetime
 from functools import partial
 
+from bot.arguments.days import since_arg
+from bot.chat import Chat
 from bot.client import Audit, Page
-from bot.commands.assignments.differences import describe_change
-from bot.commands.common.days import since_arg
-from bot.commands.common.replies import PAGE, PAGE_ITEMS, card, menu_button, pager_buttons
 from bot.commands.people import router
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import ADMINISTRATORS, Arg, BadValue, Values
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 from bot.core.naming import People
+from bot.replies import PAGE, PAGE_ITEMS, card, pager_buttons
+from bot.replies.assignment_changes import describe_change
 from protos.texts import ACTIONS
 
 _NAME = re.compile(r"[A-Za-z0-9._-]{1,32}")

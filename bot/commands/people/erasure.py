@@ -4,17 +4,18 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from bot import arguments
+from bot.arguments.people import USER, require_user, user_label
+from bot.chat import Chat
 from bot.client import Erasure
-from bot.commands.common import arguments
-from bot.commands.common.people import USER, require_user, user_label
-from bot.commands.common.replies import card, menu_button, saved_card
 from bot.commands.course.terms import past_term_named, term_label
 from bot.commands.people import router
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import ADMINISTRATORS, PREPARED, Arg, BadValue, Card, Values
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import Reply, Role
+from bot.replies import card, saved_card
 from protos.limits import TITLE_CHARACTERS_MAX
 
 

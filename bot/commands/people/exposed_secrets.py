@@ -8,12 +8,13 @@ import re
 import secrets
 from collections.abc import Iterator
 
+from bot.chat import Chat
 from bot.client import LinkCode, LmsError, Session
-from bot.commands.common.replies import card, menu_button
 from bot.commands.people.sign_in_links import one_link
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.core.i18n import _
 from bot.core.messages import Reply
+from bot.replies import card
 
 log = logging.getLogger(__name__)
 

@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
+from bot.arguments.people import user_label
+from bot.chat import Chat
 from bot.client import MailedInvitations
-from bot.commands.common.people import user_label
-from bot.commands.common.replies import card
 from bot.commands.people import router
 from bot.commands.people.sign_in_links import ENDS_ACCESS, NEWCOMERS, WHO
-from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import ADMINISTRATORS, BadValue, Values
 from bot.core.i18n import N_, _, current_language, ngettext
 from bot.core.messages import Reply
+from bot.replies import card
 
 
 async def _invite(chat: Chat, values: Values, *, dry_run: bool) -> MailedInvitations:

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from bot.commands.common.people import user_label
-from bot.commands.common.replies import card
+from bot.arguments.people import user_label
+from bot.chat import Chat
 from bot.commands.people import router
-from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import ADMINISTRATORS, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply
+from bot.replies import card
 from protos.limits import RECONNECTION_DAYS
 
 

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from bot.commands.common import arguments
-from bot.commands.common.people import USER, require_user, user_label
-from bot.commands.common.replies import button, card, saved_card
+from bot import arguments
+from bot.arguments.people import USER, require_user, user_label
+from bot.chat import Chat
 from bot.commands.people import router
-from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import ADMINISTRATORS, Arg, BadValue, Values
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
+from bot.replies import button, card, saved_card
 from protos.limits import DISPLAY_NAME_CHARACTERS_MAX
 
 

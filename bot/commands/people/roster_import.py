@@ -7,26 +7,13 @@ import json
 from collections.abc import Sequence
 from dataclasses import replace
 
+from bot.arguments.people import all_users, user_label
+from bot.arguments.sections import listed
+from bot.chat import Chat
 from bot.client import ImportCounts, LmsError, Receipt, User
-from bot.commands.common.columns import parse_columns, unknown_column
-from bot.commands.common.csv_files import BadSheet, row_problems
-from bot.commands.common.links import newcomer_buttons
-from bot.commands.common.people import all_users, user_label
-from bot.commands.common.replies import all_pages, card, menu_button, saved_card
-from bot.commands.common.sections import listed
-from bot.commands.common.student_rows import LOST_ZEROS
+from bot.client.paging import all_pages
 from bot.commands.people import router
-from bot.commands.people.roster_files import Roster, UnknownColumn, find_unknown_column, read_roster
-from bot.commands.people.roster_identities import (
-    Rename,
-    changed_identities,
-    changed_sections,
-    find_renames,
-    loses_zeros,
-    second_accounts,
-    with_other_address_or_number,
-)
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import (
     ADMINISTRATORS,
@@ -40,6 +27,21 @@ from bot.core.command import (
 )
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import Reply, Role
+from bot.replies import card, saved_card
+from bot.replies.links import newcomer_buttons
+from bot.tables.columns import parse_columns, unknown_column
+from bot.tables.csv_files import BadSheet, row_problems
+from bot.tables.roster_files import Roster, UnknownColumn, find_unknown_column, read_roster
+from bot.tables.roster_identities import (
+    Rename,
+    changed_identities,
+    changed_sections,
+    find_renames,
+    loses_zeros,
+    second_accounts,
+    with_other_address_or_number,
+)
+from bot.tables.student_rows import LOST_ZEROS
 
 CHOICES_MAX = 5
 CHANGES_SHOWN = 20

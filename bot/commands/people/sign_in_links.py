@@ -6,19 +6,21 @@ import re
 from collections.abc import Sequence
 from dataclasses import replace
 
+from bot import arguments
+from bot.arguments.people import USER, all_users, named_users, require_user, unknown_users, user_label
+from bot.chat import Chat
 from bot.client import LinkCode, LmsError, Receipt, User
-from bot.commands.common import arguments, csv_files
-from bot.commands.common.links import ShownLinks, browser_link, show_links
-from bot.commands.common.people import USER, all_users, named_users, require_user, unknown_users, user_label
-from bot.commands.common.replies import all_pages, as_saved, button, card
+from bot.client.paging import all_pages
 from bot.commands.people import router
-from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import ADMINISTRATORS, PREPARED, Arg, BadValue, Choice, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply
 from bot.core.naming import People
 from bot.core.richtext import Text
+from bot.replies import as_saved, button, card
+from bot.replies.links import ShownLinks, browser_link, show_links
+from bot.tables import csv_files
 from protos.limits import LINK_CODES_MAX
 
 _WHO_PROMPT = N_("For whom? Names with commas, or newcomers for everyone who cannot sign in yet.")

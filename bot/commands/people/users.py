@@ -4,27 +4,20 @@ from __future__ import annotations
 
 import logging
 
+from bot import arguments
+from bot.arguments.people import USER, find_user, require_user
+from bot.arguments.sections import SECTION, by_section
+from bot.chat import Chat
 from bot.client import LmsError, User
-from bot.commands.common import arguments
-from bot.commands.common.links import ShownLinks
-from bot.commands.common.people import USER, find_user, require_user
-from bot.commands.common.replies import (
-    PAGE,
-    as_saved,
-    button,
-    card,
-    menu_button,
-    read_page,
-    saved_card,
-)
-from bot.commands.common.sections import SECTION, by_section
 from bot.commands.people import router
 from bot.commands.people.sign_in_links import one_link
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import ADMINISTRATORS, Arg, BadValue, Choice, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply
+from bot.replies import PAGE, as_saved, button, card, read_page, saved_card
+from bot.replies.links import ShownLinks
 from protos.limits import DISPLAY_NAME_CHARACTERS_MAX
 
 log = logging.getLogger(__name__)

@@ -8,14 +8,12 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 from itertools import groupby, islice, pairwise
 
+from bot import arguments
+from bot.chat import Chat
 from bot.client import Answer, Citation, LmsClient, LmsError, Material, Outdated, Part, Query
 from bot.commands.announcements.announcements import list_announcements
 from bot.commands.assignments.assignments import list_assignments
-from bot.commands.common import arguments
-from bot.commands.common.replies import button, card, doubtful_notes
-from bot.commands.common.text_edits import describe_edits
 from bot.commands.questions import router
-from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import GROUP, SIGNED_IN, Arg, BadValue, Values
 from bot.core.dates import Calendar
@@ -23,6 +21,8 @@ from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Document, OutgoingFile, Reply, Role, Unfinished
 from bot.core.references import reference
 from bot.core.richtext import Text, bold, code, italic, join, lines, plain, quote
+from bot.replies import button, card, doubtful_notes
+from bot.replies.text_edits import describe_edits
 from protos.material_formats import Format, format_of
 
 _WHICH_ANSWER = N_("Which question? Open it with /questions: its buttons show the sources.")

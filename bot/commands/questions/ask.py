@@ -10,21 +10,14 @@ from collections.abc import AsyncIterator, Collection, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 
+from bot import arguments
+from bot.arguments import spelling
+from bot.chat import Chat
 from bot.client import File, LmsError, Part, Query, Rating, Receipt, Recipient, Spelling, TutorPolicy
-from bot.commands.common import arguments, spelling
-from bot.commands.common.code_check import Finding, check_code, is_python
-from bot.commands.common.replies import (
-    as_saved,
-    button,
-    card,
-    menu_button,
-    saved_card,
-    upload_files,
-)
 from bot.commands.questions import router
 from bot.commands.questions.answers import FROM_CLASSROOM, latest_answer, source_buttons, unfinished_answer
 from bot.commands.questions.attachments import FILES, anonymous_file_lines, file_lines, without_text
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import (
     GROUP,
@@ -44,6 +37,8 @@ from bot.core.richtext import Text, bold, italic, lines, quote
 from bot.python_check.causes import search_words
 from bot.python_check.faults import FAULTS_MAX, NAME_ERROR
 from bot.python_check.pasted import last_line_of_traceback
+from bot.replies import as_saved, button, card, saved_card, upload_files
+from bot.replies.code_check import Finding, check_code, is_python
 from protos.limits import QUESTION_CHARACTERS_MAX
 from protos.shared.typed_text import has_code, has_flattened_code
 

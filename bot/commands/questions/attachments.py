@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from bot.chat import Chat
 from bot.client import File
-from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import Arg, Choice, Values
 from bot.core.i18n import N_, _

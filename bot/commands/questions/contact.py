@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from bot.commands.common import arguments
-from bot.commands.common.replies import button, card, saved_card
+from bot import arguments
+from bot.chat import Chat
 from bot.commands.questions import router
-from bot.commands.routing import Chat
 from bot.core.command import ADMINISTRATORS, INSTRUCTORS, Arg, Values
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 from bot.core.richtext import quote
+from bot.replies import button, card, saved_card
 from protos.limits import SUPPORT_CONTACT_CHARACTERS_MAX
 
 _PUBLIC = N_("Anybody who writes to the bot can read it, also without signing in.")

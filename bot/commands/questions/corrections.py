@@ -6,16 +6,14 @@ import json
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from bot import arguments
+from bot.arguments.sections import listed
+from bot.chat import Chat
 from bot.client import Answer, Query
 from bot.client import Part as ListPart
-from bot.commands.common import arguments
-from bot.commands.common.replies import button, card, saved_card
-from bot.commands.common.sections import listed
-from bot.commands.common.text_edits import corrected, marked_changes
 from bot.commands.questions import router
 from bot.commands.questions.answers import answer_text
 from bot.commands.questions.questions import QUESTION_ID, WHICH_QUESTION, latest_questions
-from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import (
     PREPARED,
@@ -30,6 +28,8 @@ from bot.core.command import (
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, Reply
 from bot.core.richtext import Text, bold, quote
+from bot.replies import button, card, saved_card
+from bot.replies.text_edits import corrected, marked_changes
 from protos.limits import ANSWERS_MAX, QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 from protos.shared.person_names import spellings
 

@@ -4,27 +4,21 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from bot import arguments
+from bot.arguments import spelling
+from bot.chat import Chat
 from bot.client import KnownAnswer
-from bot.commands.common import arguments, spelling
-from bot.commands.common.replies import (
-    PAGE,
-    ListPage,
-    all_pages,
-    button,
-    card,
-    menu_button,
-    paginate,
-    read_page,
-)
+from bot.client.paging import all_pages
 from bot.commands.questions import router
 from bot.commands.questions.answers import answer_text, source_buttons
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import GROUP, SIGNED_IN, Arg, Values
 from bot.core.dates import Calendar
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Text, quote
+from bot.replies import PAGE, ListPage, button, card, paginate, read_page
 from protos.limits import TITLE_CHARACTERS_MAX
 
 

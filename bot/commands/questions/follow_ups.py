@@ -5,9 +5,10 @@ from __future__ import annotations
 import asyncio
 from dataclasses import replace
 
+from bot import arguments
+from bot.chat import Chat
 from bot.client import LmsError, Query, Recipient
-from bot.commands.common import arguments
-from bot.commands.common.replies import all_pages, button, card, saved_card, upload_files
+from bot.client.paging import all_pages
 from bot.commands.questions import personal_threads, router
 from bot.commands.questions.ask import WITH_EARLIER, sent_lines
 from bot.commands.questions.attachments import (
@@ -23,12 +24,12 @@ from bot.commands.questions.questions import (
     as_choices,
     explain_not_own,
 )
-from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import PREPARED, STUDENTS, Arg, BadValue, Card, Choice, Values
 from bot.core.i18n import N_, _
 from bot.core.messages import FileRef, Reply
 from bot.core.richtext import quote
+from bot.replies import button, card, saved_card, upload_files
 from protos.limits import FILES_MAX, QUESTION_CHARACTERS_MAX
 
 _WITH_EARLIER_FILES, _WITHOUT_EARLIER_FILES = "with_earlier_files", "without_earlier_files"

@@ -6,15 +6,15 @@ import json
 from collections.abc import Sequence
 from dataclasses import replace
 
+from bot import arguments
+from bot.chat import Chat
 from bot.client import Gap, LmsError
 from bot.client import Part as ListPart
-from bot.commands.common import arguments
-from bot.commands.common.replies import PAGE, PAGE_ITEMS, button, card, menu_button, read_page, saved_card
 from bot.commands.questions import router
 from bot.commands.questions.corrections import names_warning
 from bot.commands.questions.questions import QUESTION_ID
 from bot.commands.questions.threads import withdraw_button
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import (
     PREPARED,
@@ -30,6 +30,7 @@ from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply
 from bot.core.references import reference
 from bot.core.richtext import Text, italic, join, lines, quote
+from bot.replies import PAGE, PAGE_ITEMS, button, card, read_page, saved_card
 from protos.limits import QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 
 LINE_CHARACTERS = 160

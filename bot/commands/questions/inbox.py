@@ -6,18 +6,10 @@ from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
 
+from bot import arguments
+from bot.chat import Chat
 from bot.client import LmsError, Part, Query, Rating
-from bot.commands.common import arguments
-from bot.commands.common.replies import (
-    PAGE,
-    all_pages,
-    button,
-    card,
-    menu_button,
-    read_page,
-    saved_card,
-    upload_files,
-)
+from bot.client.paging import all_pages
 from bot.commands.questions import personal_threads, router
 from bot.commands.questions.answers import answer_text, tutor_draft
 from bot.commands.questions.attachments import FILES, file_lines, without_text
@@ -25,12 +17,13 @@ from bot.commands.questions.corrections import names_card, names_warning, rephra
 from bot.commands.questions.gaps import GAPS_HINT
 from bot.commands.questions.questions import QUESTION_ID, WHICH_QUESTION, latest_questions
 from bot.commands.questions.threads import DRAFT, rating_remark, withdraw_button
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import ADMINISTRATORS, STAFF, Arg, BadValue, Choice, Values
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import Button, Reply
 from bot.core.richtext import Text, italic, lines, plain, quote
+from bot.replies import PAGE, button, card, read_page, saved_card, upload_files
 from protos.limits import REVEAL_REASON_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 
 _IN_FAQ = N_("It is in the FAQ, without names, and the tutor uses it for answers.")

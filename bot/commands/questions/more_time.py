@@ -8,14 +8,14 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 from functools import partial
 
+from bot import arguments
+from bot.chat import Chat
 from bot.client import Assignment
+from bot.client.paging import all_pages
 from bot.commands.assignments.assignments import find_assignment
-from bot.commands.common import arguments
-from bot.commands.common.replies import all_pages, card
 from bot.commands.questions import router
 from bot.commands.questions.personal import TEXT, sent_card
 from bot.commands.questions.personal_threads import readers
-from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import STUDENTS, Arg, BadValue, Choice, NotThisArgument, Values
 from bot.core.date_phrases import FOLDED_DAY_WORDS
@@ -25,6 +25,7 @@ from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply
 from bot.core.questions import CHOICES_MAX
 from bot.core.richtext import quote
+from bot.replies import card
 from protos.shared.deadlines import overdue
 from protos.shared.words import split
 

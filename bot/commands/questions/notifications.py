@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from bot.client import Event, Query
-from bot.commands.common.notices import edit_of_event, excerpt_of, new_sentences, of_event, open_item_button
 from bot.commands.questions import personal_threads, router
 from bot.commands.questions.answers import answer_text, earlier_turns, unfinished_answer
 from bot.commands.questions.ask import ASKS_ON, answer_buttons, handover_button, instructors_offer
@@ -14,6 +13,7 @@ from bot.core.dates import Calendar
 from bot.core.i18n import _
 from bot.core.messages import Button
 from bot.core.richtext import Text, lines, quote
+from bot.replies.notices import edit_of_event, excerpt_of, new_sentences, of_event, open_item_button
 from protos import lms_pb2 as lms
 
 

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from bot import arguments
+from bot.chat import Chat
 from bot.client import LmsError, Rating
-from bot.commands.common import arguments
-from bot.commands.common.replies import all_pages, button, menu_button, saved_card
+from bot.client.paging import all_pages
 from bot.commands.grading.grades import ask_before_closing, open_regrades, reply_to_regrade
 from bot.commands.questions import personal_threads, router
 from bot.commands.questions.ask import WITH_EARLIER, handover_button
@@ -15,12 +16,13 @@ from bot.commands.questions.questions import (
     explain_not_own,
     read_latest,
 )
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import STAFF, STUDENTS, Arg, BadValue, Choice, Values
 from bot.core.i18n import N_, _, words_in_all_languages
 from bot.core.messages import Reply, Role
 from bot.core.questions import CHOICES_MAX
+from bot.replies import button, saved_card
 from protos.limits import TEXT_CHARACTERS_MAX
 
 _HELPFUL_WORDS = words_in_all_languages(N_("Helpful"))

@@ -4,21 +4,21 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from bot import arguments
+from bot.chat import Chat
 from bot.client import Query, Receipt, Recipient
-from bot.commands.common import arguments
-from bot.commands.common.replies import (
-    card,
-    saved_card,
-    upload_files,
-)
 from bot.commands.questions import router
 from bot.commands.questions.attachments import FILES, file_lines, without_text
 from bot.commands.questions.personal_threads import message_lines, readers, thread_button
-from bot.commands.routing import Chat
 from bot.core.command import STUDENTS, Arg, Values
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 from bot.core.richtext import quote
+from bot.replies import (
+    card,
+    saved_card,
+    upload_files,
+)
 from protos.limits import QUESTION_CHARACTERS_MAX
 
 TEXT = Arg(

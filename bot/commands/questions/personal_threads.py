@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from bot.client import Query, TimeRequest, TimeRequestState
-from bot.commands.common.replies import button
 from bot.commands.questions.attachments import file_lines
 from bot.core import phrases
 from bot.core.dates import Calendar
 from bot.core.i18n import N_, AnyText, _
 from bot.core.messages import Button
 from bot.core.richtext import Text, quote
+from bot.replies import button
 
 GRANT, DECLINE = "grant", "decline"
 """The values of /decide, besides a date."""

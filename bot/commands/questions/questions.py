@@ -4,27 +4,19 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from bot import arguments
+from bot.chat import Chat
 from bot.client import LmsError, Part, Query, QueryState
-from bot.commands.common import arguments
-from bot.commands.common.replies import (
-    PAGE,
-    attached_files,
-    button,
-    card,
-    file_buttons,
-    file_card,
-    menu_button,
-    read_page,
-)
 from bot.commands.questions import personal_threads, router
 from bot.commands.questions.answers import withdrawn_sources
 from bot.commands.questions.threads import personal_thread, question_thread
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import STAFF, STUDENTS, Arg, Choice, Values
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import Reply, Role
 from bot.core.questions import CHOICES_MAX
+from bot.replies import PAGE, attached_files, button, card, file_buttons, file_card, read_page
 
 _STATES = {
     "pending": N_("waiting"),

@@ -4,16 +4,17 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from bot.chat import Chat
 from bot.client import FollowUp, Query, QueryState, Rating, Recipient
-from bot.commands.common.replies import button, card, menu_button
 from bot.commands.questions import personal_threads
 from bot.commands.questions.answers import answer_text, earlier_turns, source_buttons, tutor_draft
 from bot.commands.questions.ask import PRIVATE, answer_buttons
 from bot.commands.questions.attachments import file_lines
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.core.i18n import N_, AnyText, _
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Text, italic, lines, quote
+from bot.replies import button, card
 
 _RATINGS = {
     "helpful": N_("The student rated the tutor's answer as helpful."),

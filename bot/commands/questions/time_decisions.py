@@ -6,9 +6,10 @@ from dataclasses import replace
 from datetime import datetime
 from functools import partial
 
+from bot.chat import Chat
 from bot.client import Query, TimeRequest
+from bot.client.paging import all_pages
 from bot.commands.assignments.extensions import extension_effects, extension_warnings, preview_extension
-from bot.commands.common.replies import all_pages, card, menu_button, saved_card
 from bot.commands.questions import router
 from bot.commands.questions.more_time import later_dates
 from bot.commands.questions.personal_threads import (
@@ -21,13 +22,14 @@ from bot.commands.questions.personal_threads import (
     outcome,
 )
 from bot.commands.questions.questions import QUESTION_ID
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import MAY_EXTEND, Arg, BadValue, Choice, NoCard, Values
 from bot.core.dates import Calendar, continues_date
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _, words_in_all_languages
 from bot.core.messages import Button, Reply
+from bot.replies import card, saved_card
 
 _WORDS = {GRANT: words_in_all_languages(N_("Grant")), DECLINE: words_in_all_languages(N_("Decline"))}
 

@@ -11,16 +11,18 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from bot import arguments
+from bot.chat import Chat
 from bot.client import QuizQuestion
-from bot.commands.common import arguments
-from bot.commands.common.replies import all_pages, card, menu_button
-from bot.commands.quiz_content.quiz_text import source
+from bot.client.paging import all_pages
 from bot.commands.quizzes import router
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import MAY_ASSIGN, Arg, BadValue, Choice, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply
+from bot.quiz_formats.quiz_text import source
+from bot.replies import card
 from protos.material_formats import DOUBTFUL
 
 GAP = "____"

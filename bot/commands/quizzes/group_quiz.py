@@ -5,27 +5,27 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
+from bot import arguments
+from bot.arguments import assignment_rules
+from bot.chat import Chat
 from bot.client import Assignment, QuizQuestion
-from bot.commands.assignments import assignment_rules
 from bot.commands.assignments.assignments import ASSIGNMENT, find_quiz
-from bot.commands.common import arguments
-from bot.commands.common.replies import button, card
 from bot.commands.course.groups import instructor_in_group
-from bot.commands.quiz_content.display import (
+from bot.commands.quizzes import router
+from bot.commands.quizzes.quiz import poll_of
+from bot.core import phrases
+from bot.core.command import STAFF, Arg, BadValue, Values
+from bot.core.i18n import N_, _, ngettext
+from bot.core.messages import Reply, Role
+from bot.core.richtext import bold, join, lines, spoiler
+from bot.quiz_formats.display import (
     explanation_lines,
     lettered_choices,
     numbered_items,
     question_text,
     right_answer,
 )
-from bot.commands.quizzes import router
-from bot.commands.quizzes.quiz import poll_of
-from bot.commands.routing import Chat
-from bot.core import phrases
-from bot.core.command import STAFF, Arg, BadValue, Values
-from bot.core.i18n import N_, _, ngettext
-from bot.core.messages import Reply, Role
-from bot.core.richtext import bold, join, lines, spoiler
+from bot.replies import button, card
 from protos.limits import QUIZ_QUESTIONS_MAX
 
 AT_ONCE = 10

@@ -8,6 +8,9 @@ from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
 
+from bot import arguments
+from bot.arguments.assignment_rules import BEST
+from bot.chat import Chat
 from bot.client import (
     AssignmentEffects,
     AssignmentRules,
@@ -18,7 +21,6 @@ from bot.client import (
     quiz_change,
 )
 from bot.commands.assignments.assignment_lines import open_button
-from bot.commands.assignments.assignment_rules import BEST
 from bot.commands.assignments.assignments import (
     ASSIGNMENT,
     find_assignment,
@@ -26,14 +28,8 @@ from bot.commands.assignments.assignments import (
     require_not_withdrawn,
 )
 from bot.commands.assignments.new_assignment import TITLE, new_in_no_group, opens_arg
-from bot.commands.common import arguments
-from bot.commands.common.replies import button, card, saved_card
-from bot.commands.quiz_content.display import describe
-from bot.commands.quiz_content.quiz_text import source
 from bot.commands.quizzes import router
 from bot.commands.quizzes.quiz import find_quizzes, quiz_choices
-from bot.commands.quizzes.quiz_files import ALL, ReadQuiz, read_questions, read_quiz_file
-from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import (
     MAY_ASSIGN,
@@ -50,6 +46,10 @@ from bot.core.dates import date_arg
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, AnyText, LazyTimeZone, _, ngettext
 from bot.core.messages import Reply
+from bot.quiz_formats.display import describe
+from bot.quiz_formats.quiz_files import ALL, ReadQuiz, read_questions, read_quiz_file
+from bot.quiz_formats.quiz_text import source
+from bot.replies import button, card, saved_card
 from protos.limits import ATTEMPTS_MAX, QUIZ_QUESTIONS_MAX
 
 _FORMAT = N_(

@@ -11,18 +11,20 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from random import Random
 
+from bot import arguments
+from bot.arguments import spelling
+from bot.chat import Chat
 from bot.client import Material, QuizQuestion
-from bot.commands.common import arguments, spelling
-from bot.commands.common.replies import all_pages, button, card
-from bot.commands.quiz_content.display import choice_buttons, lettered_choices
-from bot.commands.quiz_content.quiz_text import parse_choices
+from bot.client.paging import all_pages
 from bot.commands.quizzes.draft import definition_questions, draft_questions
-from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import BadValue
 from bot.core.i18n import _
 from bot.core.messages import Button, Reply
 from bot.core.richtext import Text, bold, lines
+from bot.quiz_formats.display import choice_buttons, lettered_choices
+from bot.quiz_formats.quiz_text import parse_choices
+from bot.replies import button, card
 
 PRACTICE = "practice"
 """The argument of /quiz that stands in place of a quiz's id."""

@@ -8,13 +8,28 @@ from contextlib import suppress
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 
+from bot import arguments
+from bot.arguments import assignment_rules
+from bot.chat import Chat
 from bot.client import Assignment, LmsError, Quiz, QuizAnswer, QuizQuestion
-from bot.commands.assignments import assignment_rules, sent_earlier
+from bot.client.paging import all_pages
+from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_quiz
-from bot.commands.common import arguments
-from bot.commands.common.grade_lines import OUTDONE, essay_points, grade_points
-from bot.commands.common.replies import all_pages, as_saved, button, card, menu_button
-from bot.commands.quiz_content.display import (
+from bot.commands.quizzes import router, text_answers, undecided_texts
+from bot.commands.quizzes.practice import PRACTICE, Round, begin_practice, continue_practice
+from bot.commands.quizzes.results import results_card
+from bot.commands.quizzes.text_answers import answer_call, excerpt
+from bot.commands.routing import menu_button
+from bot.commands.submissions.submissions import essays_wait, grade_of, receipt_line
+from bot.core import phrases
+from bot.core.command import PREPARED, STAFF, STUDENTS, Arg, BadValue, Choice, MayBeAnswer, Subject, Values
+from bot.core.i18n import N_, AnyText, _, ngettext, words_in_all_languages
+from bot.core.known_passwords import MASK
+from bot.core.messages import Button, Poll, Reply, Role
+from bot.core.richtext import Text, bold, join, lines, plain, units
+from bot.core.stated_passwords import without_stated_passwords
+from bot.core.understanding import Reading
+from bot.quiz_formats.display import (
     OPINION,
     choice_buttons,
     chosen_texts,
@@ -29,23 +44,11 @@ from bot.commands.quiz_content.display import (
     text_answer,
     to_answer,
 )
-from bot.commands.quiz_content.matching import parse_matches
-from bot.commands.quiz_content.quiz_text import parse_choices, with_unit
-from bot.commands.quiz_content.typed_answers import parse_answer_number, parse_text, without_backticks
-from bot.commands.quizzes import router, text_answers, undecided_texts
-from bot.commands.quizzes.practice import PRACTICE, Round, begin_practice, continue_practice
-from bot.commands.quizzes.results import results_card
-from bot.commands.quizzes.text_answers import answer_call, excerpt
-from bot.commands.routing import Chat
-from bot.commands.submissions.submissions import essays_wait, grade_of, receipt_line
-from bot.core import phrases
-from bot.core.command import PREPARED, STAFF, STUDENTS, Arg, BadValue, Choice, MayBeAnswer, Subject, Values
-from bot.core.i18n import N_, AnyText, _, ngettext, words_in_all_languages
-from bot.core.known_passwords import MASK
-from bot.core.messages import Button, Poll, Reply, Role
-from bot.core.richtext import Text, bold, join, lines, plain, units
-from bot.core.stated_passwords import without_stated_passwords
-from bot.core.understanding import Reading
+from bot.quiz_formats.matching import parse_matches
+from bot.quiz_formats.quiz_text import parse_choices, with_unit
+from bot.quiz_formats.typed_answers import parse_answer_number, parse_text, without_backticks
+from bot.replies import as_saved, button, card
+from bot.replies.grade_lines import OUTDONE, essay_points, grade_points
 from protos.errors import ERRORS
 from protos.limits import QUESTION_CHARACTERS_MAX
 from protos.shared.deadlines import has_passed, overdue

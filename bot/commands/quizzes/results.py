@@ -3,18 +3,18 @@
 from __future__ import annotations
 
 from bot.client import Assignment, QuestionResults, Quiz, QuizQuestion
-from bot.commands.common.replies import button, card
-from bot.commands.quiz_content.display import (
+from bot.core import phrases
+from bot.core.i18n import AnyText, _, decimal, ngettext, percentage
+from bot.core.messages import Reply
+from bot.core.richtext import Text
+from bot.quiz_formats.display import (
     fill_in,
     in_a_row,
     marked_choices,
     question_excerpt,
     right_answer,
 )
-from bot.core import phrases
-from bot.core.i18n import AnyText, _, decimal, ngettext, percentage
-from bot.core.messages import Reply
-from bot.core.richtext import Text
+from bot.replies import button, card
 
 
 def results_card(assignment: Assignment, quiz: Quiz) -> Reply:

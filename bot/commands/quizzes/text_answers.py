@@ -6,10 +6,8 @@ import hashlib
 from collections.abc import Mapping
 from dataclasses import replace
 
+from bot.chat import Chat
 from bot.client import Assignment, Quiz, QuizQuestion
-from bot.commands.quiz_content.display import EXCERPT_CHARACTERS_MAX
-from bot.commands.quiz_content.typed_answers import without_backticks
-from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import KEEPS_ESSAY, KEEPS_TEXT
 from bot.core.distress import PERSONAL
@@ -18,6 +16,8 @@ from bot.core.messages import Button, Reply
 from bot.core.plain_messages import SURE
 from bot.core.richtext import bold, lines
 from bot.core.understanding import Reading, Sense
+from bot.quiz_formats.display import EXCERPT_CHARACTERS_MAX
+from bot.quiz_formats.typed_answers import without_backticks
 from protos.limits import QUIZ_DRAFT_SEPARATOR, QUIZ_TEXT_CHARACTERS_MAX
 
 SAVE, REMOVE, INSTEAD = "save", "remove", "instead"

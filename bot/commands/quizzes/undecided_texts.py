@@ -9,8 +9,10 @@ from contextlib import suppress
 from dataclasses import replace
 from hashlib import sha256
 
+from bot.arguments import assignment_rules
+from bot.chat import Chat
 from bot.client import Assignment, LmsError, Quiz
-from bot.commands.assignments import assignment_rules, sent_earlier
+from bot.commands.assignments import sent_earlier
 from bot.commands.quizzes.text_answers import (
     LETTER_COMMANDS,
     PRIVATE_COMMANDS,
@@ -21,7 +23,6 @@ from bot.commands.quizzes.text_answers import (
     meanings,
     other_meanings,
 )
-from bot.commands.routing import Chat
 from bot.core import phrases
 from bot.core.command import KEEPS_TEXT
 from bot.core.distress import ESSAY_CHARACTERS_MIN, PERSONAL

@@ -5,18 +5,19 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 
+from bot import arguments
+from bot.arguments.people import require_user, user_label
+from bot.arguments.sections import describe_place, describe_sections
+from bot.chat import Chat
 from bot.client import User
-from bot.commands.common import arguments
-from bot.commands.common.people import require_user, user_label
-from bot.commands.common.replies import PAGE, as_saved, button, card, menu_button, read_page
-from bot.commands.common.sections import describe_place, describe_sections
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.commands.sections import router
 from bot.core import phrases
 from bot.core.command import ADMINISTRATORS, INSTRUCTORS, Arg, BadValue, Values
 from bot.core.i18n import N_, LazyText, _, ngettext
 from bot.core.messages import Button, Reply, Role
 from bot.core.naming import People
+from bot.replies import PAGE, as_saved, button, card, read_page
 
 MEANINGS: Mapping[str, LazyText] = {
     Role.MAY_ASSIGN.value: N_("create, change and withdraw assignments; set teams and weights"),

@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
+from bot.arguments.sections import describe_place
 from bot.client import Event, User
-from bot.commands.common.replies import menu_button
-from bot.commands.common.sections import describe_place
-from bot.commands.routing import Notice
+from bot.commands.routing import Notice, menu_button
 from bot.commands.sections import router
 from bot.core import phrases
 from bot.core.dates import Calendar

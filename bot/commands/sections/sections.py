@@ -5,20 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping, Sequence
 
-from bot.client import User, current_term
-from bot.commands.common import arguments
-from bot.commands.common.people import named_users, user_label
-from bot.commands.common.replies import (
-    PAGE,
-    button,
-    card,
-    menu_button,
-    paginate,
-    previewed,
-    read_page,
-    saved_card,
-)
-from bot.commands.common.sections import (
+from bot import arguments
+from bot.arguments.people import named_users, user_label
+from bot.arguments.sections import (
     all_sections,
     find_section,
     handle,
@@ -26,7 +15,9 @@ from bot.commands.common.sections import (
     only_sections,
     sections_called,
 )
-from bot.commands.routing import Chat
+from bot.chat import Chat
+from bot.client import User, current_term
+from bot.commands.routing import menu_button
 from bot.commands.sections import router
 from bot.core import phrases
 from bot.core.command import ADMINISTRATORS, STAFF, Arg, BadValue, Values
@@ -34,6 +25,7 @@ from bot.core.effects import several_writes
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply, Role
 from bot.core.naming import People
+from bot.replies import PAGE, button, card, paginate, previewed, read_page, saved_card
 from protos.limits import SECTION_CHARACTERS_MAX
 
 MEMBERS_SHOWN = 30

@@ -6,21 +6,23 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import timedelta
 
+from bot.arguments import assignment_rules, number_of
+from bot.arguments.days import on_day
+from bot.chat import Chat
 from bot.client import Assignment, Submission
-from bot.commands.assignments import assignment_rules, sent_earlier
+from bot.client.paging import all_pages
+from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.assignments.assignments import find_assignment
 from bot.commands.assignments.first_lines import due_line
 from bot.commands.assignments.submission_drafts import describe_drafts
-from bot.commands.common.arguments import number_of
-from bot.commands.common.days import on_day
-from bot.commands.common.drafts import assignment_of, contents
-from bot.commands.common.replies import PAGE_ITEMS, all_pages, button, card, menu_button
-from bot.commands.common.titles import open_work_button
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Reply
+from bot.replies import PAGE_ITEMS, button, card
+from bot.replies.drafts import assignment_of, contents
+from bot.replies.grade_lines import open_work_button
 from protos.shared.deadlines import overdue
 
 ARRIVED, TIME = "arrived", "time"

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 
+from bot import arguments
+from bot.arguments import people
+from bot.arguments.sections import SECTION, by_section
+from bot.chat import Chat
 from bot.client import Assignment, User
+from bot.client.paging import all_pages
 from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices, find_assignment
-from bot.commands.common import arguments, csv_files, people
-from bot.commands.common.archives import ArchiveWriter, divided, numbered, packed_size
-from bot.commands.common.replies import all_pages, button, card
-from bot.commands.common.sections import SECTION, by_section
-from bot.commands.routing import Chat
 from bot.commands.submissions import router
 from bot.commands.submissions.submission_folders import (
     Folder,
@@ -24,6 +24,9 @@ from bot.core import phrases
 from bot.core.command import STAFF, Arg, BadValue, Values
 from bot.core.i18n import N_, _, megabytes, ngettext
 from bot.core.messages import Button, OutgoingFile, Reply
+from bot.files.archives import ArchiveWriter, divided, numbered, packed_size
+from bot.replies import button, card
+from bot.tables import csv_files
 
 DOWNLOAD_BYTES_MAX = 1024 * 1024 * 1024
 """The limit for one command. A button downloads the rest."""

@@ -9,9 +9,7 @@ from bot.client import (
     Submission,
 )
 from bot.commands.assignments import sent_earlier
-from bot.commands.common.replies import menu_button
-from bot.commands.common.titles import open_work_button
-from bot.commands.routing import Notice
+from bot.commands.routing import Notice, menu_button
 from bot.commands.submissions import router
 from bot.commands.submissions.submissions import essays_wait, student_names_of
 from bot.core import phrases
@@ -19,6 +17,7 @@ from bot.core.dates import Calendar
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button
 from bot.core.richtext import lines
+from bot.replies.grade_lines import open_work_button
 from protos import lms_pb2 as lms
 
 ASSIGNMENTS_MAX = 10

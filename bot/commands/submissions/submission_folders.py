@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
+from bot.arguments import number_of
 from bot.client import Assignment, File, Grade, Submission, User
-from bot.commands.common.archives import NamesInFolder, portable_name
-from bot.commands.common.arguments import number_of
-from bot.commands.gradebook.gradebook import GRADE_COLUMNS, SUBMISSION_COLUMNS, grade_cells
-from bot.commands.gradebook.rubric_columns import column_name, score_cells
 from bot.commands.submissions.submissions import original_id
 from bot.core import phrases
 from bot.core.dates import Calendar
+from bot.files.archives import NamesInFolder, portable_name
+from bot.tables.grade_export import GRADE_COLUMNS, SUBMISSION_COLUMNS, grade_cells
+from bot.tables.rubric_columns import column_name, score_cells
 
 TEXT_NAME = "text.txt"
 """The file with the text of a submission."""

@@ -6,38 +6,20 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from datetime import timedelta
 
+from bot import arguments
+from bot.arguments import assignment_rules
+from bot.arguments.people import STUDENT, require_instructor, require_student, student_names
+from bot.arguments.sections import SECTION, by_section
+from bot.arguments.titles import submission_label
+from bot.autograder import runs
+from bot.chat import Chat
 from bot.client import PAGE_SIZE, Assignment, Grade, LmsClient, LmsError, Part, Submission
-from bot.commands.assignments import assignment_rules, sent_earlier
+from bot.client.paging import all_pages
+from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment, with_dates_of
 from bot.commands.assignments.submission_drafts import describe_drafts
-from bot.commands.autograder import runs
-from bot.commands.common import arguments
-from bot.commands.common.grade_lines import (
-    excuse_warning,
-    grade_details,
-    grade_points,
-    is_from_tests,
-    release_one_button,
-)
-from bot.commands.common.late_day_lines import late_days_spent
-from bot.commands.common.people import STUDENT, require_instructor, require_student, student_names
-from bot.commands.common.replies import (
-    PAGE,
-    all_pages,
-    attached_files,
-    button,
-    card,
-    file_buttons,
-    file_card,
-    menu_button,
-    read_page,
-    saved_card,
-)
-from bot.commands.common.sections import SECTION, by_section
-from bot.commands.common.titles import open_work_button, submission_label
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.commands.submissions import arrival, router
-from bot.commands.submissions.previews import Preview, preview_of, work_document
 from bot.commands.teams.teams import member_names
 from bot.core import phrases
 from bot.core.command import (
@@ -52,6 +34,17 @@ from bot.core.command import (
 from bot.core.dates import Calendar
 from bot.core.i18n import N_, _, ngettext, percentage
 from bot.core.messages import Button, Reply, Role
+from bot.files.previews import Preview, preview_of, work_document
+from bot.replies import PAGE, attached_files, button, card, file_buttons, file_card, read_page, saved_card
+from bot.replies.grade_lines import (
+    excuse_warning,
+    grade_details,
+    grade_points,
+    is_from_tests,
+    open_work_button,
+    release_one_button,
+)
+from bot.replies.late_day_lines import late_days_spent
 from protos.limits import FILES_MAX
 from protos.receipts import short_receipt
 from protos.shared.deadlines import overdue

@@ -8,19 +8,17 @@ from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta
 
+from bot import arguments
+from bot.arguments import assignment_rules
+from bot.autograder.runs import receipt_lines
+from bot.chat import Chat
 from bot.client import Assignment, Lateness, LmsError, Submission, Team
-from bot.commands.assignments import assignment_rules, sent_earlier
+from bot.client.paging import all_pages
+from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
 from bot.commands.assignments.submission_drafts import first_sent
-from bot.commands.autograder.runs import receipt_lines
-from bot.commands.common import arguments
-from bot.commands.common.code_check import syntax_warnings
-from bot.commands.common.grade_lines import grade_points
-from bot.commands.common.late_day_lines import late_days_spent, left_line
-from bot.commands.common.replies import all_pages, as_saved, card, menu_button
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.commands.submissions import router
-from bot.commands.submissions.photos import describe_files, upload_work
 from bot.commands.submissions.submissions import grade_of, receipt_line, when_handed_in
 from bot.commands.teams.teams import member_names, own_teams
 from bot.core import phrases
@@ -40,6 +38,11 @@ from bot.core.effects import Preview
 from bot.core.i18n import N_, AnyText, _, percentage
 from bot.core.messages import FileRef, FileUnavailable, Reply
 from bot.core.richtext import Text, quote
+from bot.files.photos import describe_files, upload_work
+from bot.replies import as_saved, card
+from bot.replies.code_check import syntax_warnings
+from bot.replies.grade_lines import grade_points
+from bot.replies.late_day_lines import late_days_spent, left_line
 from protos.limits import TEXT_CHARACTERS_MAX, TITLE_CHARACTERS_MAX
 from protos.shared.deadlines import has_passed, overdue
 from protos.shared.name_search import Fit, fit

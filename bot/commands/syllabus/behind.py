@@ -2,18 +2,19 @@
 
 from __future__ import annotations
 
+from bot import arguments
+from bot.arguments import assignment_rules
+from bot.arguments.letter_scales import exact_percent
+from bot.arguments.sections import SECTION, by_section
+from bot.chat import Chat
 from bot.client import Behind
-from bot.commands.assignments import assignment_rules
-from bot.commands.common import arguments
-from bot.commands.common.replies import PAGE, all_pages, button, card, paginate
-from bot.commands.common.sections import SECTION, by_section
-from bot.commands.gradebook.course_total import exact_percent
-from bot.commands.routing import Chat
+from bot.client.paging import all_pages
 from bot.commands.syllabus import router
 from bot.core import phrases
 from bot.core.command import STAFF, Arg, Values
 from bot.core.i18n import N_, _, ngettext, percentage
 from bot.core.messages import Reply
+from bot.replies import PAGE, button, card, paginate
 from protos.limits import LOW_TOTAL_PERCENT, QUIET_DAYS
 
 TITLES_SHOWN = 3

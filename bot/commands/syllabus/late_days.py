@@ -4,24 +4,26 @@ from __future__ import annotations
 
 import re
 
-from bot.client import ChangedRules, LateDayBudget, LateDays, Receipt
-from bot.commands.common import arguments
-from bot.commands.common.late_day_lines import budget_lines, left_line
-from bot.commands.common.people import (
+from bot import arguments
+from bot.arguments.people import (
     STUDENT,
     require_instructor,
     require_student,
     student_names,
     unknown_student,
 )
-from bot.commands.common.replies import PAGE, all_pages, card, menu_button, paginate, saved_card
-from bot.commands.common.sections import SECTION, by_section
-from bot.commands.routing import Chat
+from bot.arguments.sections import SECTION, by_section
+from bot.chat import Chat
+from bot.client import ChangedRules, LateDayBudget, LateDays, Receipt
+from bot.client.paging import all_pages
+from bot.commands.routing import menu_button
 from bot.commands.syllabus import router
 from bot.core import phrases
 from bot.core.command import STAFF, STUDENTS, Arg, BadValue, NotThisArgument, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply, Role
+from bot.replies import PAGE, card, paginate, saved_card
+from bot.replies.late_day_lines import budget_lines, left_line
 from protos.limits import LATE_DAYS_MAX
 
 EXAMPLE = "/latedays 5 max=2"

@@ -4,17 +4,19 @@ from __future__ import annotations
 
 from collections import Counter
 
+from bot import arguments
+from bot.arguments.letter_scales import EXAMPLE, parse_scale, scale_lines
+from bot.chat import Chat
 from bot.client import ChangedRules, LetterScale, Receipt
-from bot.commands.common import arguments
-from bot.commands.common.replies import all_pages, button, card, menu_button, saved_card
+from bot.client.paging import all_pages
 from bot.commands.gradebook.course_total import find_weights
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.commands.syllabus import router
-from bot.commands.syllabus.letter_scales import EXAMPLE, parse_scale, scale_lines
 from bot.core.command import STAFF, STUDENTS, Arg, BadValue, Values
 from bot.core.errors import BadArgument, asking_again
 from bot.core.i18n import N_, _, words_in_all_languages
 from bot.core.messages import Button, Reply, Role
+from bot.replies import button, card, saved_card
 from protos.limits import QUESTION_CHARACTERS_MAX
 
 _NONE_WORDS = words_in_all_languages(N_("none")) | {"none"}

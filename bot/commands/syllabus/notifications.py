@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
+from bot.arguments.letter_scales import scale_lines
 from bot.client import CourseRules, Event, LateDays
-from bot.commands.common.late_day_lines import budget_lines, left_line
-from bot.commands.common.replies import menu_button
-from bot.commands.routing import Notice
+from bot.commands.routing import Notice, menu_button
 from bot.commands.syllabus import router
-from bot.commands.syllabus.letter_scales import scale_lines
 from bot.core.dates import Calendar
 from bot.core.i18n import _
 from bot.core.richtext import lines
+from bot.replies.late_day_lines import budget_lines, left_line
 from protos import lms_pb2 as lms
 
 

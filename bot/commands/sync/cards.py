@@ -11,19 +11,19 @@ from dataclasses import replace
 from itertools import groupby, pairwise
 from typing import NamedTuple
 
-from bot.commands.common.replies import card
-from bot.commands.folders.folder import COURSE_FILE, Folder
-from bot.commands.sync.answers import LIST, SHOW, SUMMARY, Target, Verb
-from bot.commands.sync.lines import Section
-from bot.commands.sync.questions import questions_of
-from bot.commands.sync.report import all_lines, heading, in_words, marks_of
-from bot.commands.sync.steps import Plan
-from bot.commands.sync.student_view import student_view
-from bot.commands.sync.summary import summarize, to_schedule
 from bot.core.command import amendment_button
 from bot.core.i18n import _, ngettext
 from bot.core.messages import ATTACHED, Button, Document, OutgoingFile, Reply
 from bot.core.references import plain_titles
+from bot.course_folder.answers import LIST, SHOW, SUMMARY, Target, Verb
+from bot.course_folder.folder import COURSE_FILE, Folder
+from bot.course_folder.lines import Section
+from bot.course_folder.questions import questions_of
+from bot.course_folder.report import all_lines, heading, in_words, marks_of
+from bot.course_folder.steps import Plan
+from bot.course_folder.student_view import student_view
+from bot.course_folder.summary import summarize, to_schedule
+from bot.replies import card
 
 PAGE_LINES = 12
 BUTTONS_IN_ROW = 3

@@ -9,25 +9,26 @@ import re
 from collections.abc import Sequence
 from dataclasses import replace
 
+from bot.chat import Chat
 from bot.client import LmsError
-from bot.commands.common.archives import ARCHIVE_BYTES_MAX, UNPACKED_BYTES_MAX, ArchiveWriter, packed_size
-from bot.commands.common.replies import card, menu_button
-from bot.commands.folders.folder import Folder, read_archive
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.commands.sync import router
-from bot.commands.sync.answers import LIST, SHOW, SUMMARY, Answer, Target, file_named, is_answer, with_answer
 from bot.commands.sync.cards import Row, file_card, list_card, rows_of, summary_card
-from bot.commands.sync.export import exported_files
-from bot.commands.sync.lines import Section, Step, WorkSoFar
-from bot.commands.sync.plan import carry_out, plan_for
-from bot.commands.sync.progress import Progress
-from bot.commands.sync.report import describe, describe_outcome, targets_of
-from bot.commands.sync.steps import Plan
 from bot.core import phrases
 from bot.core.command import AMENDMENTS, INSTRUCTORS, PREPARED, Arg, BadFiles, BadValue, Card, NoCard, Values
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import OutgoingFile, Reply
 from bot.core.references import plain_titles
+from bot.course_folder.answers import LIST, SHOW, SUMMARY, Answer, Target, file_named, is_answer, with_answer
+from bot.course_folder.export import exported_files
+from bot.course_folder.folder import Folder, read_archive
+from bot.course_folder.lines import Section, Step, WorkSoFar
+from bot.course_folder.plan import carry_out, plan_for
+from bot.course_folder.progress import Progress
+from bot.course_folder.report import describe, describe_outcome, targets_of
+from bot.course_folder.steps import Plan
+from bot.files.archives import ARCHIVE_BYTES_MAX, UNPACKED_BYTES_MAX, ArchiveWriter, packed_size
+from bot.replies import card
 
 LINES_SHOWN = 6
 """The most lines of one section in a reply. An attached file has all of them."""

@@ -8,14 +8,13 @@ from bot.client import (
     Submission,
     Team,
 )
-from bot.commands.common.replies import menu_button
-from bot.commands.common.titles import open_work_button
-from bot.commands.routing import Notice
+from bot.commands.routing import Notice, menu_button
 from bot.commands.teams import router
 from bot.commands.teams.teams import SEPARATE_WORK, member_names, own_members, team_buttons
 from bot.core.dates import Calendar
 from bot.core.i18n import _, ngettext
 from bot.core.phrases import item_label
+from bot.replies.grade_lines import open_work_button
 from protos import lms_pb2 as lms
 
 

@@ -9,7 +9,13 @@ from collections.abc import Sequence, Set
 from dataclasses import replace
 from functools import partial
 
+from bot import arguments
+from bot.arguments.people import require_student, student_names
+from bot.arguments.sections import SECTION, by_section
+from bot.arguments.titles import id_of, items_of
+from bot.chat import Chat
 from bot.client import PAGE_SIZE, LmsError, Part, Receipt, Team, TeamMember, team_change
+from bot.client.paging import all_pages
 from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.assignments.assignments import (
     ASSIGNMENT,
@@ -18,15 +24,7 @@ from bot.commands.assignments.assignments import (
     require_not_withdrawn,
     team_size,
 )
-from bot.commands.common import arguments, csv_files
-from bot.commands.common.columns import PERSON_COLUMNS, find_columns
-from bot.commands.common.csv_files import BadSheet, Problem, Sheet
-from bot.commands.common.people import require_student, student_names
-from bot.commands.common.replies import PAGE, all_pages, button, card, menu_button, read_page, saved_card
-from bot.commands.common.sections import SECTION, by_section
-from bot.commands.common.student_rows import StudentRows, users_in_rows
-from bot.commands.common.titles import id_of, items_of
-from bot.commands.routing import Chat
+from bot.commands.routing import menu_button
 from bot.commands.teams import router
 from bot.core import phrases
 from bot.core.command import (
@@ -46,6 +44,11 @@ from bot.core.errors import BadArgument, asking_again
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import Button, Reply, Role
 from bot.core.naming import People
+from bot.replies import PAGE, button, card, read_page, saved_card
+from bot.tables import csv_files
+from bot.tables.columns import PERSON_COLUMNS, find_columns
+from bot.tables.csv_files import BadSheet, Problem, Sheet
+from bot.tables.student_rows import StudentRows, users_in_rows
 from protos.limits import QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 
 JOIN = "join"

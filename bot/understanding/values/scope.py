@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from contextlib import suppress
 
-from bot.commands.common import days
+from bot.arguments import days
 from bot.commands.submissions.arrival import ANY, HOMEWORK, QUIZ
 from bot.core.command import BadValue
 from bot.understanding.mentions import Kind

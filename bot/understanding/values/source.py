@@ -8,7 +8,7 @@ from collections.abc import Awaitable, Callable, Container
 from dataclasses import dataclass, field, replace
 from typing import TypeVar
 
-from bot.commands.routing import Chat
+from bot.chat import Chat
 from bot.understanding.course import Course
 from bot.understanding.mentions import Kind, Mention
 from bot.understanding.names import spelling_of

@@ -6,9 +6,9 @@ import re
 from dataclasses import replace
 from pathlib import PurePosixPath
 
+from bot.arguments.sections import all_sections, sections_called
+from bot.arguments.weeks import week_in, week_named
 from bot.client import Part
-from bot.commands.common.sections import all_sections, sections_called
-from bot.commands.folders.weeks import week_in, week_named
 from bot.core.messages import Role
 from bot.understanding.mentions import Kind, Mention
 from bot.understanding.values.source import Source, likeliest, value

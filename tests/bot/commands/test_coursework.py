@@ -7,8 +7,8 @@ from datetime import timedelta
 
 import pytest
 
+from bot import replies
 from bot.client import LmsClient, LmsError
-from bot.commands.common import replies
 from bot.commands.grading.rubric_input import Marks
 from bot.core.command import BadValue
 from bot.core.messages import FileUnavailable

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from bot.commands.common.replies import PAGE, PAGE_ITEMS, paginate
 from bot.core import parser
 from bot.core.command import Arg
 from bot.core.i18n import N_
+from bot.replies import PAGE, PAGE_ITEMS, paginate
 
 WORDS = Arg("which", N_("Which?"), required=False, rest=True)
 

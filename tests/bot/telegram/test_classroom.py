@@ -7,7 +7,7 @@ import re
 import pytest
 
 from bot.client import LmsClient
-from tests.bot.commands.sync.test_contents import zipped
+from tests.bot.course_folder.test_contents import zipped
 from tests.bot.telegram.chatting import Chatting
 from tests.bot.telegram.methods import DOWNLOAD_BYTES_MAX
 from tests.bot.telegram.people import Person

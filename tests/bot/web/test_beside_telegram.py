@@ -12,7 +12,7 @@ import pytest_asyncio
 import segno
 
 from bot.app import STORE_FILE
-from bot.commands.common.links import QR_PIXELS
+from bot.replies.links import QR_PIXELS
 from tests.bot.telegram.chatting import Chatting
 from tests.bot.telegram.conftest import at_any_speed  # noqa: F401 -- a fixture
 from tests.bot.telegram.people import Person

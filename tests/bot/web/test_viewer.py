@@ -28,11 +28,11 @@ from bot.adapters.web.viewer.highlighting import LINES_MAX
 from bot.adapters.web.viewer.pictures import SIDE_PIXELS
 from bot.adapters.web.viewer.tables import ROWS_MAX
 from bot.client import Recipient
-from bot.commands.common.workbooks import write_workbook
-from bot.commands.quiz_content.markdown import formatted
 from bot.core.richtext import Span, Style, Text
+from bot.quiz_formats.markdown import formatted
 from bot.reading.blocks import text_of as text_of_blocks
 from bot.reading.reading import read_blocks
+from bot.tables.workbooks import write_workbook
 from tests.bot.web.client import Json, Page, Refused, text_of
 from tests.bot.web.documents import DRAWING, HOSTILE, LAB, NOTES, SCRIPT, SORT, Course, in_days, notebook, png
 from tests.bot.web.serving import Served, serving

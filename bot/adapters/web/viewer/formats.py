@@ -18,14 +18,14 @@ from bot.adapters.web.viewer.prose import Prose
 from bot.adapters.web.viewer.quotes import mark
 from bot.adapters.web.viewer.tables import csv_table, table_element, workbook_table
 from bot.adapters.web.viewer.word import word_element
-from bot.commands.common.replies import doubtful_notes
-from bot.commands.submissions.previews import own_work_in, text_in
 from bot.core.command import BadFiles
 from bot.core.i18n import _
 from bot.core.richtext import without_control_characters
+from bot.files.previews import own_work_in, text_in
 from bot.reading.addresses import PICTURES, find_by_path, path_key
 from bot.reading.dialects import language_of
 from bot.reading.reading import decoded, instruction_parts, read_parts
+from bot.replies import doubtful_notes
 from protos.limits import FILE_BYTES_MAX
 from protos.material_formats import Format, format_of
 

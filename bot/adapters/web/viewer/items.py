@@ -12,18 +12,18 @@ from bot.adapters.web.responses import bad_request
 from bot.adapters.web.viewer import workers
 from bot.adapters.web.viewer.jobs import INSTRUCTIONS, TYPED, Job, Place, Shown
 from bot.adapters.web.viewer.reports import report_view
+from bot.arguments import is_item_id
+from bot.arguments.sections import describe_sections, only_sections
+from bot.arguments.titles import submission_label
+from bot.autograder import trials
+from bot.chat import Chat
 from bot.client import Assignment, File, Material, Scheduled, Submission
-from bot.commands.autograder import trials
-from bot.commands.common.arguments import is_item_id
-from bot.commands.common.sections import describe_sections, only_sections
-from bot.commands.common.titles import submission_label
-from bot.commands.gradebook.gradebook import grades_table, read_gradebook
-from bot.commands.routing import Chat
 from bot.core.i18n import _
 from bot.core.messages import GRADEBOOK, OutgoingFile, Role, StoredFile
 from bot.core.references import plain_titles, reference
 from bot.reading.addresses import FIGURES, is_picture, path_key, written_paths
 from bot.reading.display import Display
+from bot.tables.gradebook import grades_table, read_gradebook
 from protos.material_formats import Format, format_of
 
 Item = Material | Scheduled | Assignment | Submission

@@ -7,8 +7,8 @@ import json
 from collections.abc import Sequence
 
 from bot.adapters.web.viewer.elements import Element, element
+from bot.autograder import reports
 from bot.client import TestReport
-from bot.commands.autograder import reports
 from bot.core.phrases import capitalize
 
 

@@ -13,8 +13,8 @@ from typing import Any
 from lxml import etree, html
 
 from bot.adapters.web.viewer.elements import Element, element
-from bot.commands.common import workbooks
 from bot.core.phrases import excerpt
+from bot.tables import workbooks
 from documents import text_files
 
 ROWS_MAX = 5_000

@@ -12,9 +12,9 @@ from collections.abc import Iterator
 from lxml import etree
 
 from bot.adapters.web.viewer.elements import Element, Node, element, note
-from bot.commands.common.workbooks import UNPACKED_BYTES_MAX
 from bot.core.i18n import _
 from bot.core.richtext import without_control_characters
+from bot.tables.workbooks import UNPACKED_BYTES_MAX
 from documents.archives import Archive
 from documents.formulas.markup import formula_text
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from bot.commands.common.text_edits import corrected, marked_changes
 from bot.core.richtext import Style
+from bot.replies.text_edits import corrected, marked_changes
 
 TEXT = "Ben and Benno start at 10:15. Ben is late."
 

@@ -8,8 +8,8 @@ from typing import Any
 
 import pytest
 
+from bot.arguments import assignment_rules
 from bot.client import AssignmentRules, LatePolicy, LmsClient, LmsError, QuizQuestion, RubricLine
-from bot.commands.assignments import assignment_rules
 from bot.commands.grading.rubric_input import Marks
 from bot.core.command import BadValue
 from bot.core.messages import FileRef
@@ -286,7 +286,7 @@ async def test_files_of_an_assignment_come_with_it_or_one_by_one(
     await grace.run("newassignment", title="Clocks", points=10, due=due, files=files)
     together = await ada.run("assignments", assignment="A1")
     assert [file.content for file in together.files] == [b"aaaa", b"bbbb"]
-    monkeypatch.setattr("bot.commands.common.replies.SENT_TOGETHER_BYTES_MAX", 5)
+    monkeypatch.setattr("bot.replies.SENT_TOGETHER_BYTES_MAX", 5)
     apart = await ada.run("assignments", assignment="A1")
     assert not apart.files
     assert [button.data for row in apart.buttons[:2] for button in row] == [

@@ -7,8 +7,8 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
+from bot.arguments.people import named_users
 from bot.client import LmsClient, LmsError, team_change
-from bot.commands.common.people import named_users
 from bot.core.command import BadValue, Card
 from bot.core.dates import Calendar
 from bot.core.i18n import using_time_zone

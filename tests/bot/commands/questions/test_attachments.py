@@ -10,9 +10,9 @@ from zipfile import ZipFile
 
 import pytest
 
-from bot.commands.common import code_check
 from bot.commands.questions import ask
 from bot.core.messages import FileRef, FileUnavailable
+from bot.replies import code_check
 from protos.tutor_pb2 import ANSWER_MODE_FREE, GetLLMAnswerRequest, GetLLMAnswerResponse
 from tests.solo.real_tutor import real_tutor
 from tests.solo.tutor import WholeTutor

@@ -10,8 +10,8 @@ import grpc
 import pytest
 import pytest_asyncio
 
+from bot.arguments import spelling
 from bot.client import LmsClient, Recipient, Spelling
-from bot.commands.common import spelling
 from bot.commands.questions import ask
 from bot.core.chat_state import ChatState
 from bot.core.command import Registry

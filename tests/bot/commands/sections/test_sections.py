@@ -7,8 +7,8 @@ from datetime import timedelta
 
 import pytest
 
+from bot.arguments.sections import handle, sections_called
 from bot.client import LatePolicy, RosterRow
-from bot.commands.common.sections import handle, sections_called
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from bot.client import Page, Receipt
-from bot.commands.common.replies import all_pages, button, card, saved_card
+from bot.client.paging import all_pages
+from bot.replies import button, card, saved_card
 
 
 def test_the_log_entry_of_a_write_is_for_programs_and_not_in_the_text() -> None:

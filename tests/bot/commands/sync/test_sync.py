@@ -20,7 +20,7 @@ from bot.core.score_changes import collecting_scores
 from bot.sync_directory import add_arguments, run_sync
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
-from tests.bot.commands.sync.test_contents import zipped
+from tests.bot.course_folder.test_contents import zipped
 from tests.solo.classroom import SoloClassroom
 from tests.world import PEOPLE
 

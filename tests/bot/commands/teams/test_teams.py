@@ -8,9 +8,9 @@ from datetime import timedelta
 import pytest
 
 from bot.client import LatePolicy, LmsError
-from bot.commands.common.csv_files import BadSheet
 from bot.commands.grading.team_grades import parse_versions
 from bot.core.command import PREPARED, BadFiles, BadValue, Card
+from bot.tables.csv_files import BadSheet
 from lms_cluster.node.replication import Proposer
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock

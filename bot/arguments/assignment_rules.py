@@ -1,0 +1,226 @@
+"""The rules of an assignment: dates, attempts, late policy and rubric. Parses and describes them."""
+
+from __future__ import annotations
+
+import re
+from datetime import datetime, timedelta
+
+from bot import arguments
+from bot.client import Assignment, AssignmentRules, LatePolicy, RubricLine
+from bot.core import phrases
+from bot.core.command import Arg, BadValue
+from bot.core.dates import Calendar
+from bot.core.i18n import N_, LazyText, LazyTimeZone, _, ngettext, percentage
+from protos.limits import (
+    CRITERION_CHARACTERS_MAX,
+    LATE_DAYS_MAX,
+    LATE_INTERVAL_SECONDS_MAX,
+    POINTS_MAX,
+    RUBRIC_LINES_MAX,
+)
+from protos.shared.deadlines import has_passed
+
+_LATE_NOT_UNDERSTOOD = N_("Enter the late penalty as 10%/day, 5%/hour, 20%/week or 10%/12h.")
+_RUBRIC_NOT_UNDERSTOOD = N_("Enter the rubric as clarity:8,proof:12, each criterion once with its points.")
+
+HOUR = timedelta(hours=1)
+
+_INTERVALS = {"hour": HOUR, "day": timedelta(days=1), "week": timedelta(weeks=1)}
+_LATE = re.compile(
+    r"(?P<percent>\d{1,3}) ?%? ?/ ?(?:(?P<name>hour|day|week)|(?P<hours>\d{1,4}) ?h?)", re.ASCII
+)
+
+
+def late(words: str) -> LatePolicy:
+    """Reads `10%/day`, `5%/hour`, `20%/week`, `10%/12h`. Raises BadValue."""
+    match = _LATE.fullmatch(words.strip().lower())
+    if match is None:
+        raise BadValue(_LATE_NOT_UNDERSTOOD)
+    interval = _INTERVALS[match["name"]] if match["name"] else int(match["hours"]) * HOUR
+    is_valid_interval = HOUR <= interval <= timedelta(seconds=LATE_INTERVAL_SECONDS_MAX)
+    if not (1 <= int(match["percent"]) <= 100 and is_valid_interval):
+        raise BadValue(_LATE_NOT_UNDERSTOOD)
+    return LatePolicy(int(match["percent"]), interval)
+
+
+def percent(word: str) -> int:
+    """Reads `40%`, or `40`. Raises BadValue."""
+    return arguments.whole_number(0, 100)(word.strip().removesuffix("%"))
+
+
+def rubric(words: str) -> tuple[RubricLine, ...]:
+    """Reads `clarity:8,proof:12`. Raises BadValue."""
+    lines = []
+    for part in words.split(","):
+        criterion, colon, points = (piece.strip() for piece in part.rpartition(":"))
+        well_formed = colon and re.fullmatch(r"\d{1,4}", points, re.ASCII) and ":" not in criterion
+        if not well_formed or not 0 < len(criterion) <= CRITERION_CHARACTERS_MAX:
+            raise BadValue(_RUBRIC_NOT_UNDERSTOOD)
+        if not 1 <= int(points) <= POINTS_MAX:
+            raise BadValue(_RUBRIC_NOT_UNDERSTOOD)
+        lines.append(RubricLine(criterion=" ".join(criterion.split()), points=int(points)))
+    if len({line.criterion.casefold() for line in lines}) < len(lines) or len(lines) > RUBRIC_LINES_MAX:
+        raise BadValue(_RUBRIC_NOT_UNDERSTOOD)
+    return tuple(lines)
+
+
+BEST = Arg(
+    "best",
+    N_("Does the best attempt count, instead of the newest? Type yes or no."),
+    parse=arguments.yes_or_no,
+    required=False,
+    named=True,
+)
+PAPER = Arg(
+    "paper",
+    N_("Is it an exam on paper, for which nothing is handed in? Type yes or no."),
+    parse=arguments.yes_or_no,
+    required=False,
+    named=True,
+)
+LATE_DAYS = Arg(
+    "latedays",
+    N_("How many free late days can a student spend on it? 0 allows none."),
+    parse=arguments.whole_number(0, LATE_DAYS_MAX),
+    required=False,
+    named=True,
+)
+
+
+def describe_rules(rules: AssignmentRules, due: datetime, calendar: Calendar) -> list[str]:
+    """One line for each rule. The opening date is left out once it has passed."""
+    lines = []
+    opens = opens_later(rules, calendar.now())
+    if opens is not None:
+        lines.append(_("Opens {when}", when=calendar.due(opens)))
+    lines += (
+        [_("On paper: nothing is handed in here")] if rules.on_paper else _late_work(rules, due, calendar)
+    )
+    if rules.attempts_max:
+        lines.append(ngettext("{count} attempt", "{count} attempts", rules.attempts_max))
+    if rules.best_attempt:
+        lines.append(_("The best attempt counts"))
+    if rules.late is not None:
+        lines.append(_late_policy(rules.late))
+    if rules.late_days_max is not None:
+        lines.append(_late_days_limit(rules.late_days_max))
+    if rules.rubric:
+        criteria = ", ".join(f"{line.criterion} {line.points}" for line in rules.rubric)
+        lines.append(_("Rubric: {rubric}", rubric=criteria))
+    return lines
+
+
+def points_and_date(maximum: int, due: datetime, rules: AssignmentRules, calendar: Calendar) -> str:
+    """`maximum`: in hundredths of a point."""
+    when = calendar.due(due)
+    if rules.on_paper:
+        return ngettext("{count} point, {when}", "{count} points, {when}", maximum / 100, when=when)
+    return ngettext("{count} point, due {due}", "{count} points, due {due}", maximum / 100, due=when)
+
+
+def date_line(assignment: Assignment, calendar: Calendar) -> str:
+    when = calendar.due(assignment.due)
+    return _("On paper, {when}", when=when) if assignment.rules.on_paper else _("Due {when}", when=when)
+
+
+def _late_days_limit(days: int) -> str:
+    if not days:
+        return _("Free late days cannot be spent on it")
+    return ngettext("At most {count} free late day", "At most {count} free late days", days)
+
+
+def _late_work(rules: AssignmentRules, due: datetime, calendar: Calendar) -> list[str]:
+    cutoff = rules.cutoff
+    if cutoff is None:
+        return [] if rules.late else [_("Late work is accepted without penalty")]
+    when = calendar.until(cutoff)
+    if cutoff <= due:
+        return [_("Late work is not accepted")]
+    if has_passed(cutoff, calendar.now()):
+        return [_("Late work was accepted until {when}", when=when)]
+    if rules.late is None:
+        return [_("Late work is accepted until {when}, without penalty", when=when)]
+    return [_("Late work is accepted until {when}", when=when)]
+
+
+def _late_policy(policy: LatePolicy) -> str:
+    penalty = _("Late penalty: {percent} of the points", percent=percentage(policy.percent))
+    penalty = f"{penalty} {_for_every(policy.interval)}"
+    if not policy.minimum_percent:
+        return penalty
+    minimum = percentage(policy.minimum_percent)
+    return _("{penalty}, but the score stays at {minimum} or more", penalty=penalty, minimum=minimum)
+
+
+def _for_every(interval: timedelta) -> str:
+    minutes = interval // timedelta(minutes=1)
+    match minutes:
+        case 60:
+            return _("for every hour started")
+        case 1440:
+            return _("for every day started")
+        case 10080:
+            return _("for every week started")
+    if minutes % 60:
+        return _("for every {minutes} minutes started", minutes=minutes)
+    return _("for every {hours} hours started", hours=minutes // 60)
+
+
+def opens_later(rules: AssignmentRules, now: datetime) -> datetime | None:
+    """The opening date, or None once it has passed."""
+    return rules.opens if rules.opens is not None and rules.opens > now else None
+
+
+def is_open(assignment: Assignment, now: datetime) -> bool:
+    """Whether it accepts work from students with attempts left."""
+    if assignment.withdrawn or assignment.past_term or assignment.rules.on_paper:
+        return False
+    return not opens_later(assignment.rules, now) and (
+        assignment.closes is None or not has_passed(assignment.closes, now)
+    )
+
+
+def refusal(assignment: Assignment, calendar: Calendar) -> str:  # noqa: PLR0911 -- one for each reason
+    """Why this student cannot hand in work, with dates in their time zone; empty if they can."""
+    now, rules = calendar.now(), assignment.rules
+    title = phrases.quoted(assignment.title)
+    opens = opens_later(rules, now)
+    if assignment.past_term:
+        return _("{assignment} belongs to a past term.", assignment=title)
+    if assignment.withdrawn:
+        return _("{assignment} was withdrawn.", assignment=title)
+    if rules.on_paper:
+        return _("{assignment} takes place on paper, so nothing is handed in.", assignment=title)
+    if opens is not None:
+        return _("{assignment} opens on {when}.", assignment=title, when=calendar.absolute(opens))
+    if assignment.closes is not None and has_passed(assignment.closes, now):
+        when = calendar.absolute(assignment.closes)
+        return _("{assignment} closed on {when}.", assignment=title, when=when)
+    if rules.attempts_max and assignment.submissions >= rules.attempts_max:
+        return ngettext(
+            "You have used your only attempt at {assignment}. An instructor can allow another one.",
+            "You have used all {count} attempts at {assignment}. An instructor can allow another one.",
+            rules.attempts_max,
+            assignment=title,
+        )
+    return ""
+
+
+def explain_penalty(policy: LatePolicy, late_by: timedelta, late_days: int) -> str:
+    """ "27 hours late, 10% for every day started"."""
+    penalty = f"{_late_by(late_by)}, {percentage(policy.percent)} {_for_every(policy.interval)}"
+    return _("{penalty} after the free late days", penalty=penalty) if late_days else penalty
+
+
+def _late_by(span: timedelta) -> str:
+    minutes = span // timedelta(minutes=1)
+    if minutes < 120:
+        return ngettext("{count} minute late", "{count} minutes late", minutes)
+    if minutes < 48 * 60:
+        return ngettext("{count} hour late", "{count} hours late", minutes // 60)
+    return ngettext("{count} day late", "{count} days late", minutes // (24 * 60))
+
+
+def due_question(calendar: Calendar) -> LazyText:
+    zone = LazyTimeZone(calendar.course_zone)
+    return N_("When is it due ({zone})? For example 30 nov 18:00, fri 18:00 or +7d.", zone=zone)

@@ -1,0 +1,127 @@
+"""Reads a scale of letter grades as syllabi write it, and describes it."""
+
+from __future__ import annotations
+
+import re
+
+from bot.client import (
+    Letter,
+    LetterScale,
+)
+from bot.core import phrases
+from bot.core.command import BadValue
+from bot.core.i18n import _, percentage
+from protos.shared.numbers import parse_percent
+
+EXAMPLE = "A 90, B 80, C 70, D 60, F"
+STANDARD = "A 93, A- 90, B+ 87, B 83, B- 80, C+ 77, C 73, C- 70, D+ 67, D 63, D- 60, F"
+NUMERIC_NAME_MAX = 20
+"""The highest number that can be the name of a grade, such as 1.3 or 15."""
+
+_DASHES = str.maketrans(dict.fromkeys("‐‑‒–—−", "-"))
+_NUMBER = r"(?<![\d.,])[0-9]{1,3}(?:[.,][0-9]{1,3})?(?!\d)"
+_SEPARATOR = re.compile(r"[;\n]|,(?!\d)|(?<!\d),")
+_RANGE = re.compile(rf"({_NUMBER})\s*+%?\s*+(?:-|to|bis)\s*({_NUMBER})")
+_BELOW = re.compile(
+    r"(?:<=?|≤|\b(?:below|under|less than|unter|weniger als)\b)\s*\d"
+    r"|\d\s*+%?\s*+(?:or|and|oder|und) (?:below|less|lower|under|weniger)",
+    re.IGNORECASE,
+)
+_FILLERS = re.compile(
+    r"\b(?:from|to|or|and|above|higher|more|up|at|least|over|below|under|less|lower|than|percent|otherwise|else"
+    r"|ab|bis|oder|und|mehr|über|unter|weniger|als|prozent|sonst)\b",
+    re.IGNORECASE,
+)
+_NAME = re.compile(r"[^\W\d_]+(?:[ /][^\W\d_]{2,})*(?:[+*]|-)?")
+_NEXT_LETTER = re.compile(r"(?<=[\d%])\s+(?=[A-F][+-]?(?:[\s:=]|$))")
+_HEADING = re.compile(
+    r"\A(?:[\s|:,;%()]*+(?:letter|grade|grading|scale|percent|percentage|range|score|note|prozent)s?\b)+"
+    r"[ \t|:%()]*(?=[;\n]|(?-i:[A-F])\b)",
+    re.IGNORECASE,
+)
+"""The usual names of columns, which are recognized also in one line with the first letter."""
+
+
+def parse_scale(words: str) -> tuple[Letter, ...]:
+    """Reads "A 90, B 80, F", "A: 93-100", "90% ≤ A- < 93%", "1,3 ab 90" and "standard". The highest letter
+    comes first. Raises BadValue."""
+    words = STANDARD if words.strip().casefold() == "standard" else words.translate(_DASHES)
+    entries = [each.strip(" \t|•") for each in _SEPARATOR.split(_HEADING.sub("", words))]
+    entries = [each for each in entries if each.strip(" \r|:-=")]
+    if len(entries) == 1:
+        entries = _NEXT_LETTER.split(entries[0])
+    letters = [_letter(entry) for entry in _without_heading(entries)]
+    if len(letters) < 2:
+        raise _not_a_letter(words)
+    return tuple(sorted(letters, key=lambda letter: -letter.from_hundredths))
+
+
+def _without_heading(entries: list[str]) -> list[str]:
+    """Words without a number above the highest letter are a heading. A scale that rises can begin with the
+    name of its lowest letter."""
+    first = next((at for at, entry in enumerate(entries) if re.search(r"\d", entry)), 0)
+    bounds = [_letter(entry).from_hundredths for entry in entries[first:]]
+    if first == 0 or 0 in bounds:
+        return entries[first:]
+    is_lowest = bounds == sorted(bounds) or len(entries[first - 1]) <= 2
+    return entries[first - 1 :] if is_lowest else entries[first:]
+
+
+def _letter(entry: str) -> Letter:
+    name, rest = _name_and_rest(entry)
+    numbers = re.findall(_NUMBER, rest)
+    if span := _RANGE.search(rest):
+        # Other numbers are grade points.
+        numbers = list(span.groups())
+    elif len(numbers) > (2 if re.search("[<≤>≥]", rest) else 1) or re.search(r"\d{4}", rest):
+        raise _not_a_letter(entry)
+    elif _BELOW.search(rest) and len(numbers) == 1:
+        numbers = []
+    return Letter(name=name, from_hundredths=min(map(parse_percent, numbers), default=0))
+
+
+def _name_and_rest(entry: str) -> tuple[str, str]:
+    names = list(_NAME.finditer(_FILLERS.sub(_hidden, entry)))
+    if not names:
+        numbers = re.finditer(_NUMBER, _RANGE.sub(_hidden, entry))
+        names = [each for each in numbers if parse_percent(each[0]) <= 100 * NUMERIC_NAME_MAX][:1]
+    if not names:
+        raise _not_a_letter(entry)
+    name = names[0]
+    return name[0], f"{entry[: name.start()]} {entry[name.end() :]}"
+
+
+def _hidden(found: re.Match[str]) -> str:
+    """Masks the match with a text of the same length, so that positions stay the same."""
+    return "#" * len(found[0])
+
+
+def _not_a_letter(words: str) -> BadValue:
+    return BadValue(
+        _(
+            "I cannot read “{words}”. Give each letter with the lowest total that gets it: {example}",
+            words=phrases.shorten(words),
+            example=EXAMPLE,
+        )
+    )
+
+
+def scale_text(scale: LetterScale) -> str:
+    """Writes the scale in a form that `parse_scale` reads."""
+    return "; ".join(f"{each.name} {phrases.plain_points(each.from_hundredths)}" for each in scale.letters)
+
+
+def scale_lines(scale: LetterScale) -> list[str]:
+    *higher, lowest = scale.letters
+    lines = [
+        _("{letter}: from {percent}", letter=each.name, percent=exact_percent(each.from_hundredths))
+        for each in higher
+    ]
+    lines.append(_("{letter}: the rest", letter=lowest.name))
+    if scale.rounded:
+        return [*lines, _("The total is first rounded to a whole percent: 89.5% counts as 90%.")]
+    return [*lines, _("The total counts as it is shown, with two decimals: 89.99% is below 90%.")]
+
+
+def exact_percent(hundredths: int) -> str:
+    return percentage(phrases.format_points(hundredths))

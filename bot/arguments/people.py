@@ -1,0 +1,143 @@
+"""Arguments for people, and users by their user names. `name_lookup` has replaced typed names before."""
+
+from __future__ import annotations
+
+import difflib
+from collections.abc import Collection, Iterable, Mapping, Sequence
+
+from bot import arguments
+from bot.chat import Chat
+from bot.client import LmsClient, LmsError, RosterRow, User
+from bot.client.paging import all_pages
+from bot.core import phrases
+from bot.core.command import Arg, BadValue, too_many_words
+from bot.core.i18n import N_, _, ngettext
+from bot.core.messages import Role
+from bot.core.naming import People
+from protos.limits import DISPLAY_NAME_CHARACTERS_MAX
+from protos.shared.person_names import spellings
+
+_bounded_name = arguments.bounded(DISPLAY_NAME_CHARACTERS_MAX)
+
+
+def person_name(words: str) -> str:
+    """A user name, or words of a name, which lead to suggestions. Raises BadValue."""
+    found: str = _bounded_name(words)
+    return found.lower()
+
+
+STUDENT = Arg(
+    "student",
+    N_("Which student? Only instructors can choose: a user name, or a name."),
+    parse=person_name,
+    required=False,
+    rest=True,
+    people=People("students", harmless=True),
+)
+"""The student whose work an instructor wants to see. Students see their own."""
+
+
+def user_label(user: User | RosterRow) -> str:
+    """Returns "Ada Lovelace (ada)"."""
+    return phrases.name_and_username(user.display_name, user.username)
+
+
+async def all_users(lms: LmsClient) -> list[User]:
+    return await all_pages(lambda page: lms.users(page=page))
+
+
+async def users_of_all_terms(lms: LmsClient) -> list[User]:
+    return await all_pages(lambda page: lms.users_of_all_terms(page=page))
+
+
+async def named_users(lms: LmsClient, usernames: Collection[str]) -> dict[str, User]:
+    """Existing users, by user name; also students of past terms, whom lists leave out."""
+    listed = await lms.users_among(usernames, all_terms=True)
+    users = {user.username: user for user in listed if user.username in usernames}
+    for username in usernames:
+        # Nodes up to 0.3.0 find the students of past terms only one by one.
+        if username not in users and (user := await find_user(lms, username)):
+            users[username] = user
+    return users
+
+
+async def find_user(lms: LmsClient, username: str) -> User | None:
+    try:
+        return await lms.user(username)
+    except LmsError as error:
+        if error.code != "NOT_FOUND":
+            raise
+        return None
+
+
+async def require_user(chat: Chat, username: str) -> User:
+    """Raises BadValue if there is no such user, and LmsError."""
+    if user := await find_user(chat.lms, username):
+        return user
+    raise BadValue(unknown_users([username]))
+
+
+USER = Arg(
+    "username",
+    N_("Which user?"),
+    parse=arguments.username,
+    check=require_user,
+    people=People("everybody", all_terms=True),
+)
+
+
+async def student_names(lms: LmsClient, wanted: Collection[str] = ()) -> dict[str, str]:
+    """Names by user name. If all of `wanted` are user names of students, only these are read."""
+    names = names_of_students(await lms.users_among(wanted))
+    if not wanted or not names.keys() >= set(wanted):
+        names = names_of_students(await all_users(lms))
+    return names
+
+
+def names_of_students(users: Iterable[User]) -> dict[str, str]:
+    return {user.username: user.name for user in users if user.role == Role.STUDENT.value}
+
+
+def unknown_student(names: Mapping[str, str], words: str) -> BadValue:
+    """The error, with suggestions."""
+    return BadValue(_no_such_student(words, _similar(names, words)))
+
+
+def require_student(names: Mapping[str, str], username: str) -> str:
+    """Returns the user name. Raises BadValue if it is not among `names`."""
+    if username not in names:
+        raise unknown_student(names, username)
+    return username
+
+
+def require_instructor(chat: Chat, words: str, example: str) -> None:
+    """Raises BadValue if a student gives the argument STUDENT, which is for instructors."""
+    if chat.role is Role.STUDENT:
+        raise BadValue(too_many_words(words, example))
+
+
+def _similar(names: Mapping[str, str], words: str) -> list[str]:
+    """The user name of the person whose user name or name is most like `words`, or is among them."""
+    known = {word: username for username, name in names.items() for word in (*spellings(name), username)}
+    closest = difflib.get_close_matches(words, known, n=1) or sorted(spellings(words) & known.keys())[:1]
+    return [known[word] for word in closest]
+
+
+def _no_such_student(username: str, meant: Sequence[str]) -> str:
+    """`meant` are suggested user names."""
+    if not meant:
+        return _("There is no student {username}.", username=phrases.shorten(username))
+    return _(
+        "There is no student {username}. Did you mean {meant}?",
+        username=phrases.shorten(username),
+        meant=", ".join(meant),
+    )
+
+
+def unknown_users(usernames: Sequence[str]) -> str:
+    return ngettext(
+        "There is no user {usernames}. /users finds people.",
+        "There are no users {usernames}. /users finds people.",
+        len(usernames),
+        usernames=", ".join(usernames),
+    )

@@ -1,0 +1,169 @@
+"""The argument `section=`, which limits a command to some sections."""
+
+from __future__ import annotations
+
+import zlib
+from collections.abc import Awaitable, Callable, Collection, Sequence
+from dataclasses import replace
+from functools import wraps
+from typing import TypeVar, cast
+
+from bot import arguments
+from bot.chat import Chat
+from bot.client import LmsError, Section, User
+from bot.client.paging import all_pages
+from bot.core import phrases
+from bot.core.command import SECTIONS, Arg, BadValue, Card, Values
+from bot.core.i18n import N_, _, ngettext
+from bot.core.messages import BUTTON_BYTES_MAX, Button, Reply, Role
+from bot.core.richtext import lines
+from protos.limits import SECTION_CHARACTERS_MAX, SECTIONS_MAX
+from protos.shared.context_values import ContextValue
+from protos.shared.name_search import Fit, called, plain_words
+
+Result = TypeVar("Result")
+Step = Callable[[Chat, Values], Awaitable[Result]]
+
+ALL = "all"
+NAMES_SHOWN = 12
+_ALL_WORDS = frozenset({ALL, "alle"})
+_NAME_BYTES_IN_BUTTON = 12
+_commands_by_section: set[str] = set()
+
+SECTION = Arg(
+    "section",
+    N_("Which section? Its name, several with commas, or all."),
+    parse=arguments.bounded(SECTIONS_MAX * SECTION_CHARACTERS_MAX),
+    required=False,
+    named=True,
+)
+
+
+async def all_sections(chat: Chat) -> list[Section]:
+    try:
+        return await all_pages(lambda page: chat.lms.sections(page=page))
+    except LmsError as error:
+        if error.reason != "UNKNOWN_KIND":
+            raise
+        return []  # the nodes are of an earlier release
+
+
+def handle(name: str) -> str:
+    """Stands for the section in the data of a button, which is short and has no colons."""
+    if len(name.encode()) <= _NAME_BYTES_IN_BUTTON and ":" not in name:
+        return name
+    return f"#{zlib.crc32(name.encode()):08x}"
+
+
+def sections_called(words: str, names: Collection[str]) -> list[str]:
+    """The section with this name, or else those whose name ends with the words, or else has them all."""
+    exact = [name for name in names if words.strip().casefold() in {name.casefold(), handle(name)}]
+    found, wanted = exact or called(words, {name: name for name in names}, Fit.WORDS), plain_words(words)
+    return [name for name in found if plain_words(name)[-len(wanted) :] == wanted] or found
+
+
+def find_section(words: str, names: Collection[str]) -> str:
+    """Raises BadValue for none or several."""
+    found = sections_called(words, names)
+    if len(found) == 1:
+        return found[0]
+    if not names:
+        raise BadValue(_("The course has no sections. /sections explains how to add them."))
+    if found:
+        raise BadValue(_("Which section? {sections}", sections=listed(found)))
+    raise BadValue(
+        _(
+            "There is no section {section}. There are: {sections}",
+            section=phrases.shorten(words.strip()),
+            sections=listed(names),
+        )
+    )
+
+
+def listed(names: Collection[str]) -> str:
+    return ", ".join([*[*names][:NAMES_SHOWN], *phrases.and_more(len(names) - NAMES_SHOWN)])
+
+
+def describe_sections(names: Sequence[str]) -> str:
+    return ngettext("Section: {sections}", "Sections: {sections}", len(names), sections=listed(names))
+
+
+def describe_place(user: User) -> list[str]:
+    """The user's sections, and an assistant's permissions."""
+    details = [describe_sections(user.sections)] if user.sections else []
+    if user.permissions:
+        details.append(_("Permissions: {permissions}", permissions=", ".join(user.permissions)))
+    return details
+
+
+async def chosen_sections(chat: Chat, words: str | None) -> tuple[str, ...]:
+    """The sections that `words` name, or none for the whole class. Without `words`, an assistant gets their
+    own. Raises BadValue."""
+    if words is None:
+        return (await chat.lms.account()).sections if Role.ASSISTANT in chat.roles else ()
+    if chat.role is Role.STUDENT:
+        raise BadValue(_("Only instructors and assistants can choose a section."))
+    if words.casefold() in _ALL_WORDS:
+        return ()
+    names = [each.id for each in await all_sections(chat)]
+    return tuple(sorted({find_section(each, names) for each in words.strip(" ,").split(",")}))
+
+
+def only_sections(names: Sequence[str]) -> ContextValue[tuple[str, ...]]:
+    """Lists of students and of their work show only these sections."""
+    return ContextValue(SECTIONS, tuple(names))
+
+
+def by_section(command: str, unless: Sequence[str] = ()) -> Callable[[Step[Result]], Step[Result]]:
+    """Decorates the `run` and the `confirm` of a command with the argument SECTION. It limits the lists that
+    they read, and says so in the reply. `unless`: arguments that name one student or item, in any section."""
+    _commands_by_section.add(command)
+
+    def decorate(step: Step[Result]) -> Step[Result]:
+        @wraps(step)
+        async def limited(chat: Chat, values: Values) -> Result:
+            words = values[SECTION.name]
+            if any(values[name] for name in unless):
+                return await step(chat, values)
+            sections = await chosen_sections(chat, words)
+            try:
+                with only_sections(sections):
+                    result = await step(chat, values)
+            except BadValue as error:
+                # "Nobody has handed it in" may be true only of these sections.
+                if sections:
+                    error.args = (f"{error}\n{_note(sections, words)}",)
+                raise
+            if isinstance(result, Card):
+                return cast(Result, replace(result, reply=_marked(result.reply, sections, words)))
+            if isinstance(result, Reply):
+                return cast(Result, _marked(result, sections, words))
+            return result
+
+        return limited
+
+    return decorate
+
+
+def _marked(reply: Reply, sections: Sequence[str], words: str | None) -> Reply:
+    """Names the sections, and keeps them in the buttons."""
+    if words is not None:
+        option = ",".join(map(handle, sections)) or ALL
+        rows = ([_with_option(each, option) for each in row] for row in reply.buttons)
+        reply = replace(reply, buttons=tuple(kept for row in rows if (kept := tuple(filter(None, row)))))
+    return replace(reply, text=lines(reply.text, _note(sections, words))) if sections else reply
+
+
+def _note(sections: Sequence[str], words: str | None) -> str:
+    named = describe_sections(sections)
+    return named if words else _("{sections}. For the whole class, add section=all.", sections=named)
+
+
+def _with_option(button: Button, option: str) -> Button | None:
+    """Adds `section=` to a button whose command has it. Returns None if that does not fit, because the button
+    would lead to the whole class."""
+    name, *words = button.data.split(":")
+    if name not in _commands_by_section:
+        return button
+    data = ":".join([name, f"{SECTION.name}={option}", *words])
+    return replace(button, data=data) if len(data.encode()) <= BUTTON_BYTES_MAX else None

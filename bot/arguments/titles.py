@@ -1,0 +1,156 @@
+"""Titles instead of ids: reads those that a reply refers to, and finds items by them."""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+import re
+from collections.abc import Iterable, Sequence
+from pathlib import PurePath
+
+from bot.chat import Chat
+from bot.client import Assignment, LmsClient, LmsError, Material, Submission
+from bot.client.paging import all_pages
+from bot.core import phrases, references
+from bot.core.i18n import _
+from bot.core.messages import Reply, Role
+from protos.limits import TITLE_CHARACTERS_MAX
+from protos.material_formats import Format, format_of
+from protos.shared.name_search import Fit, called
+
+log = logging.getLogger(__name__)
+
+SECONDS_MAX = 5.0
+READS_MAX = 20
+"""The most items that are read one by one for the titles of a reply."""
+QUOTED = re.compile(r'["“„”]([^"“„”]+)["“”]')
+
+
+def work_label(submission_id: str, students: str, assignment: str) -> str:
+    """ "Ada's Clocks". `assignment` is its label."""
+    return references.reference(submission_id, _work_of(students, assignment))
+
+
+def submission_label(submission: Submission, *, for_staff: bool) -> str:
+    return references.reference(submission.id, _submission_title(submission, for_staff))
+
+
+def _submission_title(submission: Submission, for_staff: bool) -> str:
+    """ "Ada's Clocks", from the second attempt on with its number. Students read "Clocks (attempt 1)"."""
+    title = phrases.item_label(submission.assignment_id)
+    if for_staff:
+        names = [member.display_name for member in submission.team] or [submission.student_name]
+        title = _work_of(phrases.names_together(names), title)
+    if submission.recorded or submission.held or (for_staff and submission.attempt == 1):
+        return title
+    return _("{work} (attempt {attempt})", work=title, attempt=submission.attempt)
+
+
+def _work_of(students: str, assignment: str) -> str:
+    return _("{student}'s {assignment}", student=students, assignment=assignment)
+
+
+async def with_titles(reply: Reply, lms: LmsClient, role: Role) -> Reply:
+    """The reply as people read it. A title that cannot be read now, or not by this user, stays an id."""
+    tried: set[str] = set()
+    try:
+        async with asyncio.timeout(SECONDS_MAX):
+            # The title of a submission refers to that of its assignment.
+            while ids := [each for each in references.untitled(reply) if each not in tried]:
+                tried.update(ids)
+                reply = references.with_titles(reply, await _read_titles(lms, ids, role))
+    except (LmsError, TimeoutError) as error:
+        log.info("a reply is sent without some titles: %s", type(error).__name__)
+    return references.resolved(reply)
+
+
+async def _read_titles(lms: LmsClient, ids: Sequence[str], role: Role) -> dict[str, str]:
+    titles: dict[str, str] = {}
+    if sum(each.startswith("A") for each in ids) > 1:
+        titles = {each.id: each.title for each in await _assignments(lms)}
+    others = [each for each in ids if each not in titles][:READS_MAX]
+    found = await asyncio.gather(*(_read_title(lms, each, role) for each in others))
+    return titles | dict(zip(others, found, strict=True))
+
+
+async def _read_title(lms: LmsClient, item_id: str, role: Role) -> str:
+    title = ""
+    try:
+        match item_id[0]:
+            case "A":
+                title = (await lms.assignment(item_id)).title
+            case "M":
+                title = (await lms.material(item_id)).title
+            case "Q":
+                title = phrases.beginning((await lms.query(item_id)).text)
+            case "N":
+                title = phrases.beginning((await lms.announcement(item_id)).text)
+            case "S":
+                title = _submission_title(await lms.submission(item_id), role is Role.INSTRUCTOR)
+            case "R":
+                assignment = phrases.item_label((await lms.regrade(item_id)).assignment_id)
+                title = _("Regrade request for {assignment}", assignment=assignment)
+    except LmsError as error:
+        log.info("no title for %s: %s %s", item_id, error.code, error.reason)
+    return title
+
+
+def items_called(
+    typed: str, items: Iterable[Assignment | Material], least: Fit = Fit.INSIDE
+) -> list[Assignment | Material]:
+    """The items whose titles fit best. Withdrawn ones count only if there is no other."""
+    by_id = {each.id: each for each in items}
+    found = [by_id[each] for each in called(typed, {id_: each.title for id_, each in by_id.items()}, least)]
+    return [each for each in found if not each.withdrawn] or found
+
+
+def id_of(title: str, items: Sequence[Assignment | Material]) -> str:
+    """The id of the only item with this whole title, which may be in quotes; empty if there is none, or
+    several."""
+    quoted = QUOTED.fullmatch(title.strip())
+    found = items_called(title, items, Fit.EXACT) or items_called(
+        quoted[1] if quoted else title, items, Fit.WHOLE
+    )
+    return found[0].id if len(found) == 1 else ""
+
+
+def with_ids(text: str, items: Sequence[Assignment | Material]) -> str:
+    """The text with ids in the place of titles in quotes. What begins a line or follows a semicolon stays: it
+    is the name of a list, as in `"Final exam" 60: "Final exam"`."""
+
+    def with_id(found: re.Match[str]) -> str:
+        is_name = text[: found.start()].rstrip(" \t")[-1:] in {"", ";", "\n"}
+        return found[0] if is_name else id_of(found[1], items) or found[0]
+
+    return QUOTED.sub(with_id, text)
+
+
+async def material_called(chat: Chat, words: str) -> str:
+    """The id of the only material with exactly this title; empty if there is none."""
+    return id_of(words, await items_of(chat, "M")) if words else ""
+
+
+async def items_of(chat: Chat, letter: str) -> Sequence[Assignment | Material]:
+    """The assignments or the materials. Empty if they cannot be read now; the command then reports why."""
+    if not chat.signed_in:
+        return ()
+    try:
+        if letter == "A":
+            return await _assignments(chat.lms)
+        materials = await all_pages(lambda page: chat.lms.materials(page=page))
+    except LmsError as error:
+        log.info("a command is read without titles: %s %s", error.code, error.reason)
+        return ()
+    return materials
+
+
+async def _assignments(lms: LmsClient) -> list[Assignment]:
+    return await all_pages(lambda page: lms.assignments(counts=False, page=page))
+
+
+def title_of(file_name: str) -> str:
+    """`leader_election.md` is about "leader election". Source files keep their names."""
+    if format_of(file_name) is Format.CODE:
+        return file_name[:TITLE_CHARACTERS_MAX]
+    stem = PurePath(file_name).stem
+    return re.sub(r"[\s_-]+", " ", stem).strip()[:TITLE_CHARACTERS_MAX] or file_name

@@ -1,0 +1,151 @@
+"""What instructors read about an assignment's tests: the work that waits, and the changes of a rerun."""
+
+from __future__ import annotations
+
+from bot.autograder.runs import report_button
+from bot.client import Autograder, Rerun, RerunChange
+from bot.core import phrases
+from bot.core.i18n import _, ngettext
+from bot.core.messages import Button
+from bot.replies import button
+
+COMMAND = "tests"
+SET, TRY, RERUN, CHANGES, REPORT, DOWNLOAD, REMOVE = ACTIONS = (
+    *("set", "try", "rerun", "changes", "report", "download", "remove"),
+)
+BLOCKED_BUTTONS_MAX = 3
+
+
+def action_button(label: str, assignment_id: str, *words: str) -> Button:
+    return button(label, COMMAND, assignment_id, *words)
+
+
+def rerun_button(assignment_id: str) -> Button:
+    return action_button(_("Test all work again"), assignment_id, RERUN)
+
+
+def try_button(assignment_id: str) -> Button:
+    return action_button(_("Try them on a solution"), assignment_id, TRY)
+
+
+def points_line(tests: Autograder) -> str:
+    if criterion := tests.settings.criterion:
+        return ngettext(
+            "The tests give the {count} point for {criterion}, as a draft.",
+            "The tests give the {count} points for {criterion}, as a draft.",
+            tests.points,
+            criterion=phrases.quoted(criterion),
+        )
+    return ngettext(
+        "The tests give the {count} point, as a draft.",
+        "The tests give all {count} points, as a draft.",
+        tests.points,
+    )
+
+
+def outdated_lines(tests: Autograder) -> list[str]:
+    if not tests.outdated:
+        return []
+    return [
+        ngettext(
+            "{count} submission keeps the result of earlier tests until you test it again.",
+            "{count} submissions keep the results of earlier tests until you test them again.",
+            tests.outdated,
+        )
+    ]
+
+
+def blocked_lines(tests: Autograder) -> list[str]:
+    """The work that has no points, and what helps it."""
+    lines = []
+    if tests.no_runner:
+        lines.append(
+            ngettext(
+                "{count} submission waits for a runner with the environment {name}. Ask the operator.",
+                "{count} submissions wait for a runner with the environment {name}. Ask the operator.",
+                tests.waiting,
+                name=phrases.quoted(tests.settings.environment),
+            )
+        )
+    if tests.failed:
+        lines.append(
+            ngettext(
+                "The run of {count} submission gave no result. Correct the tests, or grade it yourself.",
+                "The runs of {count} submissions gave no result. Correct the tests, or grade them yourself.",
+                tests.failed,
+            )
+        )
+    if tests.zeros_wait:
+        lines.append(
+            ngettext(
+                "{count} submission has scored 0, which counts once these tests have given points to any "
+                "work. Try them on a solution.",
+                "{count} submissions have scored 0, which counts once these tests have given points to any "
+                "work. Try them on a solution.",
+                tests.zeros_wait,
+            )
+        )
+    if tests.without_full_score:
+        lines.append(
+            ngettext(
+                "{count} submission has no points, because its report may have too few or too many tests. "
+                "Try the tests on a solution that passes them all, set full_score, or grade it yourself.",
+                "{count} submissions have no points, because their reports may have too few or too many "
+                "tests. Try the tests on a solution that passes them all, set full_score, or grade them "
+                "yourself.",
+                tests.without_full_score,
+            )
+        )
+    if tests.stopped:
+        lines.append(
+            ngettext(
+                "A limit stopped {count} submission before it had a score. Raise it, or grade the work.",
+                "A limit stopped {count} submissions before they had a score. Raise it, or grade the work.",
+                tests.stopped,
+            )
+        )
+    return lines
+
+
+def release_warnings(tests: Autograder) -> list[str]:
+    """The work whose points are missing, or can still change."""
+    waiting = ngettext(
+        "{count} submission still waits for its tests. Release again after its result.",
+        "{count} submissions still wait for their tests. Release again after their results.",
+        tests.waiting,
+    )
+    return [*([waiting] if tests.waiting else []), *outdated_lines(tests), *blocked_lines(tests)]
+
+
+def blocked_buttons(tests: Autograder) -> list[Button]:
+    ids = [*tests.failed_ids, *tests.stopped_ids][:BLOCKED_BUTTONS_MAX]
+    return [report_button(each, _("Report: {work}", work=phrases.item_label(each))) for each in ids]
+
+
+def changed_line(rerun: Rerun) -> str:
+    if not rerun.changed:
+        return _("Nobody's points change.")
+    return ngettext(
+        "The points of {count} student change:", "The points of {count} students change:", rerun.changed
+    )
+
+
+def change_line(change: RerunChange) -> str:
+    before, after = (
+        _("no points") if each is None else phrases.format_points(each)
+        for each in (change.before, change.after)
+    )
+    name = change.student_name
+    if change.attempt:
+        name = _("{work} (attempt {attempt})", work=name, attempt=change.attempt)
+    line = f"{name}: {before} → {after}"
+    if change.overridden:
+        return _("{change}, but the grade that a person gave stays", change=line)
+    return _("{change}, after you release it again", change=line) if change.released else line
+
+
+def next_buttons(tests: Autograder) -> list[Button]:
+    """What follows a rerun that has changed points."""
+    label = _("Release {assignment}", assignment=phrases.item_label(tests.id, tests.assignment_title))
+    changes = tests.rerun.changes if tests.rerun else ()
+    return [button(label, "release", tests.id)] if any(not each.overridden for each in changes) else []

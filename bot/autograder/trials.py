@@ -1,0 +1,90 @@
+"""The result of trying tests on a solution."""
+
+from __future__ import annotations
+
+from bot.autograder import reports
+from bot.autograder.options import NONE, format_score
+from bot.autograder.overview import COMMAND, REPORT, TRY
+from bot.autograder.runs import report_card
+from bot.client import TestReport, Trial
+from bot.core import phrases
+from bot.core.i18n import _, ngettext
+from bot.core.messages import Button, Document, Reply
+from bot.core.richtext import Text, bold
+from bot.replies import button
+
+
+def trial_title(trial: Trial) -> str:
+    if not trial.assignment_id:
+        return _("Trial")
+    return _("Trial for {assignment}", assignment=phrases.item_label(trial.assignment_id))
+
+
+def points_lines(trial: Trial) -> list[str]:
+    if trial.earned is None or trial.report is None:
+        return []
+    lines = [
+        _(
+            "The solution gets {points} / {points_max}.",
+            points=phrases.format_points(trial.earned),
+            points_max=phrases.format_points(trial.earned_max),
+        )
+    ]
+    if (
+        reports.all_pass(trial.report)
+        and trial.earned < trial.earned_max
+        and (most := _maximum(trial.report))
+    ):
+        hint = _("If that should be all points, set full_score={score}.", score=format_score(most))
+        lines.append(hint)
+    return lines
+
+
+def trial_lines(trial: Trial) -> list[Text | str]:
+    """The points, and the message that a student would get."""
+    report, seen = trial.report, trial.student_report
+    if report is None:
+        return [_("No runner has taken it. Ask the operator.")]
+    if report.failure or seen is None:
+        return [*reports.remarks(report)]
+    hidden = len(report.tests) - len(seen.tests)
+    lines: list[Text | str] = [*points_lines(trial)]
+    if hidden:
+        lines.append(
+            ngettext("Students do not see {count} test.", "Students do not see {count} tests.", hidden)
+        )
+    lines.append(bold(_("A student would see: {outcome}", outcome=reports.outcome(seen))))
+    return [*lines, *reports.summary(seen)]
+
+
+def _maximum(report: TestReport) -> int:
+    return sum(each.max_score for each in report.tests)
+
+
+def use_buttons(trial: Trial) -> list[Button]:
+    """Without an assignment, the bot asks for one."""
+    if trial.earned is None:
+        return []
+    assignment = [trial.assignment_id] if trial.assignment_id else []
+    return [button(_("Use these tests"), COMMAND, *assignment, f"trial={trial.id}")]
+
+
+def whole_report_buttons(trial: Trial) -> list[Button]:
+    return [_action_button(_("Whole report"), trial, REPORT)] if trial.report else []
+
+
+def again_buttons(trial: Trial) -> list[Button]:
+    """The same tests with another solution, unless this one has passed."""
+    has_passed = trial.report is not None and reports.all_pass(trial.report)
+    return [] if has_passed else [_action_button(_("Try again"), trial, TRY)]
+
+
+def _action_button(label: str, trial: Trial, action: str) -> Button:
+    return button(label, COMMAND, trial.assignment_id or NONE, action, f"trial={trial.id}")
+
+
+def trial_card(trial: Trial, report: TestReport) -> Reply:
+    document = Document(trial.id, at_report=True)
+    return report_card(
+        trial_title(trial), report, points_lines(trial), use_buttons(trial), document, for_staff=True
+    )

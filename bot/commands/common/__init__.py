@@ -1,1 +1,0 @@
-"""Shared by several domains: arguments, replies, tables, archives, people, sections, spelling."""

@@ -1,1 +1,0 @@
-"""The files of a course folder: their weeks, and which of them may be private."""

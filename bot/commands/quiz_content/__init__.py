@@ -1,1 +1,0 @@
-"""Reads and shows the questions and answers of quizzes."""

@@ -1,1 +1,0 @@
-"""Readers for the question files of other programs. `quiz_files` chooses one."""

@@ -1,1 +1,0 @@
-"""Turns materials and instructions into pages of the chat."""

@@ -1,0 +1,162 @@
+"""What a folder says that the course contains."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from datetime import date, datetime, timedelta
+
+from bot import arguments
+from bot.arguments.weeks import WEEKS_MAX, Weeks
+from bot.client import File, FileDecision, Origin
+from bot.core.command import BadFiles, BadValue
+from bot.core.dates import Calendar
+from bot.core.i18n import _
+from bot.core.phrases import shorten
+from bot.course_folder.answers import Answer, Verb
+from bot.course_folder.choices import Choices, about_files
+from bot.course_folder.course_file import CourseFile, Problems, Table
+from bot.course_folder.draft import Draft
+from bot.course_folder.embedding import Embedder
+from bot.course_folder.folder import Folder
+from bot.course_folder.folder_assignments import AssignmentReader, FolderAssignment
+from bot.course_folder.folder_materials import FolderMaterial, read_materials
+from bot.course_folder.folder_syllabus import SYLLABUS_KEYS, FolderSyllabus, read_syllabus
+from bot.course_folder.folder_tests import secret_tests
+from bot.course_folder.screening import Screening
+from protos.limits import TEXT_CHARACTERS_MAX
+
+_KEYS = ("start", "breaks", "opens", "ignore", "material", "assignment", "quiz", "announcement")
+
+
+@dataclass(frozen=True, slots=True)
+class FolderAnnouncement:
+    at: datetime
+    text: str
+    sections: tuple[str, ...]
+    place: str
+
+
+@dataclass(frozen=True, slots=True)
+class Contents:
+    materials: list[FolderMaterial]
+    assignments: list[FolderAssignment]
+    announcements: list[FolderAnnouncement]
+    syllabus: FolderSyllabus
+    screening: Screening
+    """Lists the files that are left out or held back."""
+    choices: Choices
+    embedder: Embedder
+    weeks: Weeks
+    draft: str
+    """A course.toml to suggest, if the folder needs one."""
+
+
+@dataclass(frozen=True, slots=True)
+class Earlier:
+    """What the course has from earlier runs."""
+
+    decisions: Sequence[FileDecision] = ()
+    origins: Sequence[Origin] = ()
+    files: frozenset[str] = frozenset()
+    """The SHA-256 of its materials and attached files."""
+    attached: Mapping[str, Sequence[File]] = field(default_factory=dict)
+    """By the path of their task."""
+
+
+def read_contents(
+    folder: Folder,
+    calendar: Calendar,
+    earlier: Earlier | None = None,
+    answers: Sequence[Answer] = (),
+    *,
+    asks: bool = False,
+) -> Contents:
+    """Raises BadFiles, which names all problems with their files and lines."""
+    if not folder.files:
+        raise BadFiles(_("The folder has no files."))
+    problems = Problems()
+    file = CourseFile(folder.course_file, problems)
+    file.top.allow((*_KEYS, *SYLLABUS_KEYS))
+    weeks = _weeks(file.top, calendar)
+    # Every date would be wrong as well.
+    problems.done()
+    # It sees the ignored files too: a task says something about the solution beside it.
+    earlier = earlier or Earlier()
+    screening = Screening(folder, about_files(earlier.decisions), answers)
+    screening.in_course |= earlier.files
+    for omitted, reason in folder.omitted:
+        screening.leave_out(omitted, reason)
+    ignored = {each.path for found in file.top.all("ignore", folder.matching) for each in found}
+    tests = secret_tests(folder, file.entries("assignment"))
+    screening.keep_secret(tests)
+    usable = folder.files.keys() - ignored - {each.path for each in tests}
+    whole, folder = folder, Folder((folder.files[path] for path in usable), secret=tests)
+    choices = Choices(folder, earlier.decisions, earlier.origins, answers, asks=asks)
+    has_start = weeks.start is not None
+    if not has_start:
+        may_suggest = (asks and not whole.course_file) or any(each.verb == Verb.WEEKLY for each in answers)
+        weeks = replace(
+            weeks, start=choices.known_start() or (_next_monday(calendar) if may_suggest else None)
+        )
+    embedder = Embedder(whole, folder, weeks, screening, choices)
+    draft = Draft(whole)
+    synced = {each.path for each in earlier.origins}
+    for path in draft.tests:
+        if not (str(path) in synced or choices.has_published(whole.files[path])):
+            screening.brought_along[path] = _("It may have the tests of an assignment.")
+    syllabus = read_syllabus(file)
+    reader = AssignmentReader(whole, folder, file, weeks, screening, earlier.attached)
+    assignments = reader.read([group.name for group in syllabus.groups])
+    embedder.assignment_paths = reader.used
+    materials = read_materials(folder, file, weeks, embedder, screening, choices)
+    if not has_start and (choices.known_start() or any(each.week is not None for each in materials)):
+        choices.start = weeks.start
+    embedder.material_paths = {each.source.path for each in materials}
+    announcements = [
+        found for table in file.entries("announcement") if (found := _announcement(table, weeks))
+    ]
+    problems.done()
+    return Contents(
+        materials,
+        assignments,
+        announcements,
+        syllabus,
+        screening,
+        choices,
+        embedder,
+        weeks,
+        draft.text(weeks.start),
+    )
+
+
+def _next_monday(calendar: Calendar) -> date:
+    today = calendar.now().astimezone(calendar.course_zone).date()
+    return today + timedelta(7 - today.weekday())
+
+
+def _weeks(top: Table, calendar: Calendar) -> Weeks:
+    def day(words: str) -> date:
+        if words == "today":
+            return calendar.now().astimezone(calendar.course_zone).date()
+        try:
+            return date.fromisoformat(words)
+        except ValueError:
+            raise BadValue(_("“{words}” is not a day such as 2027-02-01.", words=shorten(words))) from None
+
+    start, breaks = top.get("start", day), tuple(top.all("breaks", day))
+    weeks = Weeks(calendar.course_zone, start, breaks, top.get("opens", str) or "")
+    if start or "start" not in top.values:
+        top.get("opens", lambda words: weeks.opening(words, 1))
+    return weeks
+
+
+def _announcement(table: Table, weeks: Weeks) -> FolderAnnouncement | None:
+    table.allow(("at", "week", "text", "sections"))
+    table.require("text", *([] if "week" in table.values else ["at"]))
+    week = table.get("week", arguments.whole_number(0, WEEKS_MAX))
+    text = table.get("text", arguments.bounded(TEXT_CHARACTERS_MAX))
+    with table.problems.at(table.place("at")):
+        at = weeks.opening(table.get("at", str) or "", week)
+        return FolderAnnouncement(at, text or "", tuple(table.all("sections", str.strip)), table.place())
+    return None

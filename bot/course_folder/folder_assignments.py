@@ -1,0 +1,317 @@
+"""The assignments and quizzes of a folder."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from datetime import datetime
+from pathlib import PurePosixPath
+
+from bot import arguments
+from bot.arguments import assignment_rules
+from bot.arguments.weeks import Weeks
+from bot.client import AssignmentContent, AssignmentRules, File, QuizQuestion
+from bot.core.command import BadValue
+from bot.core.i18n import _
+from bot.core.messages import file_too_large
+from bot.core.phrases import quoted
+from bot.course_folder.course_file import ENTRIES_MAX, CourseFile, Table, text_of, too_many_entries
+from bot.course_folder.entries import (
+    by_file,
+    default_title,
+    described,
+    existing,
+    id_of,
+    is_for_another_week,
+    named_by,
+    one_line,
+    opening_of,
+    split_heading,
+    week_of,
+    weeks_by_number,
+)
+from bot.course_folder.folder import Folder, FolderFile
+from bot.course_folder.folder_tests import TEST_KEYS, FolderTests, tests_of
+from bot.course_folder.held_back import is_private
+from bot.course_folder.screening import Screening, is_meant_by
+from bot.quiz_formats.quiz_files import XML_BYTES_MAX, read_quiz_file
+from documents.student_copy import student_text
+from protos.limits import (
+    ATTEMPTS_MAX,
+    FILE_BYTES_MAX,
+    FILES_MAX,
+    LATE_DAYS_MAX,
+    POINTS_MAX,
+    TEXT_CHARACTERS_MAX,
+)
+from protos.material_formats import Format, format_of
+
+_SHARED_KEYS = (
+    *("file", "title", "instructions", "files", "week", "opens", "due", "cutoff", "attempts", "late", "min"),
+    *("group", "best", "late_days", "id"),
+)
+_KEYS = {
+    "assignment": (*_SHARED_KEYS, "points", "rubric", "paper", "tests", *TEST_KEYS),
+    "quiz": (*_SHARED_KEYS, "practice"),
+}
+_INSTRUCTIONS = arguments.bounded(TEXT_CHARACTERS_MAX)
+
+
+@dataclass(frozen=True, slots=True)
+class FolderAssignment:
+    content: AssignmentContent
+    attachments: tuple[FolderFile, ...]
+    """The files of `content`."""
+    source: FolderFile | None
+    place: str
+    """Its path, or else its line in the course file."""
+    entry_id: str
+    group: str
+    week: int | None
+    questions: tuple[QuizQuestion, ...] = ()
+    practice: bool = False
+    remarks: tuple[str, ...] = ()
+    """How the questions were read from their file, or that `tests` has found nothing."""
+    tests: FolderTests | None = None
+
+
+class AssignmentReader:
+    def __init__(
+        self,
+        whole: Folder,
+        folder: Folder,
+        file: CourseFile,
+        weeks: Weeks,
+        screening: Screening,
+        attached: Mapping[str, Sequence[File]],
+    ) -> None:
+        """`whole` also has the tests, and the files that course.toml ignores. `attached`: the files that the
+        course's assignments have, by the path of their task."""
+        self._attached = attached
+        self._numbered = weeks_by_number(folder, [each for kind in _KEYS for each in file.entries(kind)])
+        self._whole = whole
+        self.used: set[PurePosixPath] = set()
+        """The files of assignments and quizzes, also those that are held back."""
+        self._folder = folder
+        self._file = file
+        self._weeks = weeks
+        self._screening = screening
+        self._ids: dict[str, str] = {}
+        self._materials = named_by(folder, file.entries("material"), is_meant_by)
+        self._quizzes = set(by_file(folder, file.entries("quiz")))
+        self.used |= self._quizzes
+
+    def read(self, groups: Collection[str]) -> list[FolderAssignment]:
+        """The assignments and quizzes, ordered by due date. Entries with the same title need ids."""
+        found: dict[tuple[str, str], FolderAssignment] = {}
+        for kind in _KEYS:
+            for source, table in self._entries(kind):
+                task = self._quiz(source, table) if kind == "quiz" else self._assignment(source, table)
+                if task is None:
+                    continue
+                if task.group and task.group not in groups:
+                    table.wrong(
+                        "group", _("There is no [[group]] with the name {name}.", name=quoted(task.group))
+                    )
+                title = task.content.title
+                if (first := found.setdefault((title.casefold(), task.entry_id), task)) is not task:
+                    why = _("{title} is also the title of {other}.", title=quoted(title), other=first.place)
+                    table.problems.add(task.place, why)
+        return sorted(found.values(), key=lambda each: each.content.due)
+
+    def _entries(self, kind: str) -> list[tuple[FolderFile | None, Table]]:
+        """The entries with their files, except those held back. Students never get the file of a quiz."""
+        folder, tables = self._folder, self._file.entries(kind)
+        for table in tables:
+            table.allow(_KEYS[kind])
+        by_path = by_file(folder, tables)
+        entries: list[tuple[FolderFile | None, Table]] = [
+            (folder.files[path], table) for path, table in by_path.items()
+        ]
+        entries += [(None, table) for table in tables if "file" not in table.values]
+        if len(entries) > ENTRIES_MAX[kind]:
+            self._file.top.wrong(kind, too_many_entries(len(entries), ENTRIES_MAX[kind]))
+            return []
+        meant = set(by_path) if kind == "quiz" else named_by(folder, tables, is_meant_by)
+        files = [folder.files[path] for path in by_path if path not in meant]
+        for source, table in entries:
+            files += [file for file, is_meant in self._files_to_attach(source, table).items() if not is_meant]
+        self._screening.examine(files)
+        admitted = []
+        for source, table in entries:
+            if source is None or kind == "quiz" or self._admits(source, is_meant=source.path in meant):
+                admitted.append((source, table))
+            else:
+                self.used |= {file.path for file in self._files_to_attach(source, table)} - self._materials
+        return admitted
+
+    def _assignment(self, source: FolderFile | None, table: Table) -> FolderAssignment | None:
+        """Reads an assignment. A text file becomes its instructions, and any other file is attached."""
+        table.require(*([] if source else ["title"]), *([] if "rubric" in table.values else ["points"]))
+        is_text = source is not None and format_of(source.path.name) in {Format.MARKDOWN, Format.TEXT}
+        task = self._shared_settings(source, table, [source] if source and not is_text else [])
+        rubric = table.get("rubric", assignment_rules.rubric) or ()
+        points = table.get("points", arguments.whole_number(0, POINTS_MAX))
+        total = sum(each.points for each in rubric)
+        if rubric and points not in {None, total}:
+            table.wrong(
+                "rubric", _("must add up to {points} points, you sent {total}", points=points, total=total)
+            )
+        if task is None:
+            return None
+        is_exam = task.content.rules.on_paper or (source and is_private(source.path.name))
+        if is_exam and (source or task.attachments):
+            # Otherwise students would get the exam at once, or at the start of its week.
+            table.require("opens")
+        rules = replace(task.content.rules, rubric=rubric)
+        content = replace(task.content, points=points or total, rules=rules)
+        if source and is_text:
+            with table.problems.at(source.path):
+                text = _with_task(content.title, content.instructions, text_of(source))
+                content = replace(content, instructions=text and _INSTRUCTIONS(text))
+        tests = tests_of(self._whole, source, table)
+        if tests and tests.settings.criterion not in {"", *(each.criterion for each in rubric)}:
+            table.wrong("test_criterion", _("The rubric has no such criterion."))
+        if tests is None and "tests" in table.values:
+            task = replace(task, remarks=(_("There are no tests yet."),))
+        return replace(task, content=content, tests=tests)
+
+    def _quiz(self, source: FolderFile | None, table: Table) -> FolderAssignment | None:
+        """Reads a quiz. As with /newquiz, it closes when due, and has one attempt unless for practice."""
+        table.require("file")
+        task = self._shared_settings(source, table, [])
+        if source is None or task is None:
+            return None
+        practice = bool(table.get("practice", arguments.yes_or_no))
+        content, rules = task.content, task.content.rules
+        attempts = rules.attempts_max if "attempts" in table.values or practice else 1
+        rules = replace(rules, cutoff=rules.cutoff or content.due, attempts_max=attempts)
+        with table.problems.at(source.path):
+            if source.size > XML_BYTES_MAX:
+                raise BadValue(file_too_large(source.path.name, XML_BYTES_MAX))
+            quiz = read_quiz_file(source.path.name, source.read(), title=content.title)
+            for line in quiz.left_out:
+                self._screening.leave_out(_("Lines of {path}", path=source.path), line, decides_points=True)
+            points, hundredths = divmod(sum(question.maximum for question in quiz.questions), 100)
+            content = replace(content, points=points, hundredths=hundredths, rules=rules)
+            return replace(
+                task, content=content, questions=quiz.questions, practice=practice, remarks=quiz.remarks
+            )
+        return None
+
+    def _shared_settings(
+        self, source: FolderFile | None, table: Table, attached: Sequence[FolderFile]
+    ) -> FolderAssignment | None:
+        """Reads the settings that assignments and quizzes share. Returns None without a valid due date."""
+        table.require("due")
+        path = source.path if source else None
+        week, place = week_of(table, path), str(path or table.place())
+        if week is None and path is not None:
+            week = self._numbered.get(path)
+        title = table.get("title", one_line) or (default_title(source) if source else "")
+        due = table.get("due", lambda words: self._weeks.due(words, week))
+        attachments = (*attached, *self._attachments(source, table))
+        if len(attachments) > FILES_MAX:
+            table.wrong(
+                "files", _("At most {count} files can be attached. Pack them as a zip.", count=FILES_MAX)
+            )
+        for each in attachments:
+            if each.size > FILE_BYTES_MAX:
+                table.problems.add(each.path, file_too_large(each.path.name, FILE_BYTES_MAX))
+        if due is None:
+            return None
+        files = tuple(described(each) for each in attachments[:FILES_MAX] if each.size <= FILE_BYTES_MAX)
+        rules = replace(_rules(table, week, due, self._weeks), files=files)
+        instructions = table.get("instructions", lambda words: words and _INSTRUCTIONS(words)) or ""
+        return FolderAssignment(
+            AssignmentContent(title, instructions, 0, due, rules),
+            attachments,
+            source,
+            place,
+            id_of(table, place, self._ids),
+            table.get("group", str.strip) or "",
+            week,
+        )
+
+    def _files_to_attach(self, source: FolderFile | None, table: Table) -> dict[FolderFile, bool]:
+        """The files that `files` finds, and whether a pattern means that very file. Paths count from the
+        assignment's own folder, or else from the course's. A `*` need not match in every week."""
+        found: dict[FolderFile, bool] = {}
+        attached = self._attached.get(str(source.path), ()) if source else ()
+
+        def add(pattern: str) -> None:
+            beside = self._folder.matching(pattern, source.path.parent) if source else []
+            may_lack = source is not None and "*" in pattern and "/" not in pattern
+            matches = beside if beside or may_lack else existing(self._folder, pattern, source)
+            names = Counter(file.path.name for file in matches)
+            for file in matches:
+                # Release 0.4.0 attached the files of all weeks, and students may need them.
+                is_attached = _is_among(file, attached, names[file.path.name])
+                if not is_attached and is_for_another_week(file, pattern, source, table.file_for("files")):
+                    self.used.add(file.path)
+                elif file is not source:
+                    found[file] = found.get(file) or is_meant_by(pattern, file.path)
+
+        table.all("files", add)
+        return found
+
+    def _attachments(self, source: FolderFile | None, table: Table) -> Iterator[FolderFile]:
+        for file, is_meant in self._files_to_attach(source, table).items():
+            if not file.size:
+                self._screening.leave_out(file.path, _("It is empty."))
+            elif self._admits(file, is_meant=is_meant):
+                yield file
+
+    def _admits(self, file: FolderFile, *, is_meant: bool) -> bool:
+        """Whether students get the file with the task. A solution with a [[material]] entry opens as that
+        entry says, and the file of a quiz has the answers."""
+        if not is_meant and file.path in self._quizzes:
+            return False
+        if not is_meant and file.path in self._materials and self._screening.doubt_about(file):
+            return False
+        self.used.add(file.path)
+        is_unusual = file is self._folder.course_file or self._folder.is_auxiliary(file.path)
+        unusual = _("Files of this kind are not published by default.") if is_unusual and not is_meant else ""
+        return self._screening.admits(file, is_meant=is_meant, unusual=unusual)
+
+
+def _is_among(file: FolderFile, attached: Sequence[File], namesakes: int) -> bool:
+    """`namesakes` files of the folder have its name. If each week has a data.csv, the name proves nothing."""
+    digests = [each.sha256 for each in attached if each.name == file.path.name]
+    return len(digests) >= namesakes or (len(digests) > 1 and described(file).sha256 in digests)
+
+
+def _rules(table: Table, week: int | None, due: datetime, weeks: Weeks) -> AssignmentRules:
+    opens = opening_of(table, week, weeks)
+    cutoff = table.get("cutoff", lambda words: weeks.cutoff(words, week, due))
+    late, minimum = table.get("late", assignment_rules.late), table.get("min", assignment_rules.percent)
+    if opens is not None and opens >= due:
+        table.wrong("due", _("It must be after the assignment opens."))
+    if cutoff is not None and cutoff < due:
+        table.wrong("cutoff", _("It must not be before the due date."))
+    if minimum is not None:
+        table.require("late")
+    return AssignmentRules(
+        opens=opens,
+        cutoff=cutoff,
+        attempts_max=table.get("attempts", arguments.whole_number(0, ATTEMPTS_MAX)) or 0,
+        late=None if late is None else replace(late, minimum_percent=minimum or 0),
+        on_paper=bool(table.get("paper", arguments.yes_or_no)),
+        best_attempt=bool(table.get("best", arguments.yes_or_no)),
+        late_days_max=table.get("late_days", arguments.whole_number(0, LATE_DAYS_MAX)),
+    )
+
+
+def _with_task(title: str, instructions: str, file_text: str) -> str:
+    """Appends the task's file to the instructions. Its front matter is lost on the way, so the parts that
+    only the front matter hides are removed here instead of by the nodes."""
+
+    def joined(text: str) -> str:
+        heading, rest = split_heading(text)
+        task = rest if heading == title else text
+        return f"{instructions}\n\n{task.strip()}".strip()
+
+    whole, filtered = joined(file_text), joined(student_text(file_text))
+    shown, intended = (split_heading(student_text(text))[1].split() for text in (whole, filtered))
+    return whole if shown == intended else filtered

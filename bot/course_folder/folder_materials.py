@@ -1,0 +1,200 @@
+"""Which files of a folder are materials, and when they open."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterable
+from dataclasses import dataclass
+from datetime import datetime
+from pathlib import PurePosixPath
+
+from bot import arguments
+from bot.arguments.weeks import Weeks, numbered_week, readable
+from bot.client import NewMaterial
+from bot.core.i18n import _
+from bot.core.messages import file_too_large
+from bot.course_folder.choices import MATERIALS, Choice, Choices
+from bot.course_folder.course_file import CourseFile, Table
+from bot.course_folder.coursework import not_understood
+from bot.course_folder.embedding import Embedder
+from bot.course_folder.entries import (
+    by_file,
+    default_title,
+    described,
+    id_of,
+    named_by,
+    one_line,
+    opening_of,
+    week_of,
+)
+from bot.course_folder.folder import Folder, FolderFile
+from bot.course_folder.held_back import is_solution
+from bot.course_folder.kinds import is_common, is_for_figures, kind_of
+from bot.course_folder.screening import Screening, is_meant_by, names_exactly
+from bot.course_folder.staff_files import personal_or_secret
+from bot.reading.addresses import is_picture
+from bot.reading.reading import shown_text
+from protos.limits import FILE_BYTES_MAX, TITLE_CHARACTERS_MAX
+from protos.material_formats import Format, format_of
+
+_KEYS = ("file", "id", "title", "topic", "week", "opens", "tutor", "notify")
+_ABOUT_THE_FOLDER = re.compile(
+    r"(?:readme|licen[sc]e|copying|contributing|changelog|code.of.conduct)(?:\..*)?|makefile|dockerfile"
+)
+_LIBRARIES = re.compile(r"(?:^|/)(?:site_libs|_extensions|_freeze|renv)/|_files/libs/")
+"""Quarto and R Markdown put their scripts, styles and caches into these folders."""
+_LATEX_TITLE = re.compile(r"\\(?:sub)?title(?:\[[^\[\]]*+\])?\{((?:[^{}]|\{[^{}]*+\}){1,500})\}")
+_LATEX_STYLE = re.compile(r"\\(?:text(?:bf|it|sc|sf|tt)|emph|bf(?:series)?|(?i:large|huge))\b|[{}]|\\(?=&)")
+_PROGRAMS = frozenset({Format.CODE, Format.NOTEBOOK})
+_JEKYLL_LAYOUT = frozenset({"_includes", "_layouts", "_sass", "css", "fonts"})
+
+
+@dataclass(frozen=True, slots=True)
+class FolderMaterial:
+    source: FolderFile
+    content: NewMaterial
+    opens: datetime | None
+    """None if the material opens at once."""
+    entry_id: str
+    week: int | None
+
+
+def read_materials(
+    folder: Folder, file: CourseFile, weeks: Weeks, embedder: Embedder, screening: Screening, choices: Choices
+) -> list[FolderMaterial]:
+    tables = file.entries("material")
+    for table in tables:
+        table.allow(_KEYS)
+        table.require("file")
+    entries, meant = by_file(folder, tables), named_by(folder, tables, is_meant_by)
+    candidates = _candidates(folder, tables, embedder, screening, choices)
+    screening.examine(source for source, why in candidates.items() if not why and source.path not in meant)
+    materials, titles = [], _latex_titles(source for source, why in candidates.items() if not why)
+    ids: dict[str, str] = {}
+    for source, why in candidates.items():
+        if screening.admits(source, is_meant=source.path in meant, unusual=why):
+            entry = entries.get(source.path, Table({}, {"": 1}, file.top.problems))
+            if source.path in meant and is_solution(str(source.path)):
+                # Otherwise it would open together with its task.
+                entry.require("opens")
+            title = entry.get("title", one_line) or titles.get(source) or default_title(source)
+            week = _week(source.path, entry, choices.of(source.path))
+            entry_id = id_of(entry, str(source.path), ids)
+            opens = opening_of(entry, week, weeks)
+            materials.append(FolderMaterial(source, _content(source, title, entry), opens, entry_id, week))
+    return materials
+
+
+def _names_kind(pattern: str, path: PurePosixPath) -> bool:
+    return pattern.casefold().endswith((path.suffix or path.name).casefold())
+
+
+def _candidates(
+    folder: Folder, tables: list[Table], embedder: Embedder, screening: Screening, choices: Choices
+) -> dict[FolderFile, str]:
+    """The files that can be materials, each with the reason if neither an entry nor a choice makes it one."""
+    entries, named = by_file(folder, tables), named_by(folder, tables, names_exactly)
+    of_named_kind = named_by(folder, tables, _names_kind)
+    candidates: dict[FolderFile, str] = {}
+    to_choose = []
+    for path, source in folder.files.items():
+        needs_entry = path in embedder.assignment_paths or folder.is_auxiliary(path)
+        if source is folder.course_file or (needs_entry and path not in named):
+            continue
+        if why := _size_problem(source):
+            screening.leave_out(path, why)
+        elif path in named:
+            candidates[source] = ""
+        elif _ABOUT_THE_FOLDER.fullmatch(str(path).lower()):
+            candidates[source] = _("It may be about the folder, not the course.")
+        elif path not in of_named_kind and (why := _part_of_something(path, embedder)):
+            candidates[source] = why
+        elif path in of_named_kind or (path in entries and is_common(path)):
+            candidates[source] = ""
+        elif _is_jekyll_layout(path, folder):
+            candidates[source] = _("It belongs to the layout of a website.")
+        else:
+            candidates[source] = _("It is not chosen for students.")
+            to_choose.append(source)
+    choices.decide(to_choose, embedder.shown_in)
+    chosen = [source for source in to_choose if choices.of(source.path).publishes]
+    candidates |= dict.fromkeys(chosen, "")
+    _check_new(chosen, folder, choices, embedder, screening)
+    # What a text shows goes with that text, unless it is a material anyway.
+    return {
+        source: why for source, why in candidates.items() if not (why and source.path in embedder.shown_in)
+    }
+
+
+def _check_new(
+    chosen: list[FolderFile], folder: Folder, choices: Choices, embedder: Embedder, screening: Screening
+) -> None:
+    """Notes the doubts about new files that only the choice of their folder would publish."""
+    new = [file for file in chosen if not choices.has_published(file)]
+    asked = [file for file in chosen if choices.of(file.path) is not Choice.UNASKED]
+    unproven = not_understood(asked, embedder.shown_in, screening.suspected(asked)) if new else {}
+    for file in new:
+        if why := personal_or_secret(file, kind_of(file.path, folder.files)):
+            screening.brought_along[file.path] = why
+        # The author of a course file has arranged the texts for students, but may have worked in a program.
+        elif file.path in unproven and (not folder.course_file or format_of(file.path.name) in _PROGRAMS):
+            screening.unproven[file.path] = unproven[file.path]
+
+
+def _week(path: PurePosixPath, entry: Table, choice: Choice) -> int | None:
+    week = week_of(entry, None if choice is Choice.NOW else path)
+    return numbered_week(path) if week is None and choice is Choice.WEEKLY else week
+
+
+def _part_of_something(path: PurePosixPath, embedder: Embedder) -> str:
+    """Why the file is no material of its own; empty if it can be one."""
+    if _LIBRARIES.search(str(path)):
+        return _("It belongs to the layout of a website.")
+    if not is_picture(path.name):
+        return ""
+    if page := embedder.shown_in.get(path) or embedder.named_in.get(path):
+        return _("It is a figure of {page}.", page=str(page))
+    if is_for_figures(path.parent):
+        return _("It is among the figures, but no text shows it.")
+    return ""
+
+
+def _size_problem(source: FolderFile) -> str:
+    """The reason if the file is empty or too large to be a material."""
+    if source.size > FILE_BYTES_MAX:
+        return file_too_large(source.path.name, FILE_BYTES_MAX)
+    return "" if source.size else _("It is empty.")
+
+
+def _is_jekyll_layout(path: PurePosixPath, folder: Folder) -> bool:
+    folders = (each for each in path.parents if each.name in _JEKYLL_LAYOUT)
+    return any(each.with_name("_config.yml") in folder.files for each in folders)
+
+
+def _latex_titles(files: Iterable[FolderFile]) -> dict[FolderFile, str]:
+    r"""The \title and \subtitle of each LaTeX file, unless they need other commands. A title that several
+    files share is that of the course, and is left out."""
+    titles = {}
+    for file in files:
+        if format_of(file.path.name) is Format.LATEX:
+            source = ": ".join(_LATEX_TITLE.findall(shown_text(file.path.name, file.read())))
+            title = " ".join(_LATEX_STYLE.sub("", re.sub(r"\\\\|~", " ", source)).split())
+            if not re.search(r"[\\$#%\[]", title):
+                titles[file] = title.strip(": ")[:TITLE_CHARACTERS_MAX]
+    uses = Counter(titles.values())
+    return {file: title for file, title in titles.items() if uses[title] == 1}
+
+
+def _content(source: FolderFile, title: str, entry: Table) -> NewMaterial:
+    solves = is_solution(str(source.path))
+    folders = [part for part in source.path.parent.parts if part.lower() != MATERIALS]
+    topic = entry.get("topic", lambda words: words and one_line(words))
+    quotable = entry.get("tutor", arguments.yes_or_no)
+    return NewMaterial(
+        title=title,
+        topic=" / ".join(map(readable, folders))[:TITLE_CHARACTERS_MAX] if topic is None else topic,
+        file=described(source),
+        silent=entry.get("notify", arguments.yes_or_no) is False,
+        unquotable=solves if quotable is None else not quotable,
+    )

@@ -1,0 +1,123 @@
+"""Compares a folder with the course, and carries out the difference.
+
+Each step is an ordinary request, followed by the origin of its item. A run that was interrupted between the
+two is simply repeated: the item equals its entry, and is recognized by that.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import hashlib
+from collections.abc import Sequence
+from functools import partial
+
+from bot.client import LmsClient, LmsError, Material, Origin, Scheduled, current_term
+from bot.client.paging import all_pages
+from bot.core.command import SHARED_READS
+from bot.core.context import using
+from bot.core.dates import Calendar
+from bot.core.effects import CONSENT, Consent, EffectsChanged
+from bot.core.i18n import _
+from bot.course_folder.answers import Answer
+from bot.course_folder.contents import Earlier, read_contents
+from bot.course_folder.folder import Folder
+from bot.course_folder.lines import Step
+from bot.course_folder.plan_announcements import plan_announcements
+from bot.course_folder.plan_assignments import plan_assignments
+from bot.course_folder.plan_materials import plan_materials
+from bot.course_folder.plan_syllabus import plan_rules, plan_weights
+from bot.course_folder.plan_tests import plan_tests
+from bot.course_folder.progress import SILENT, Progress
+from bot.course_folder.steps import Plan
+
+READINGS_MAX = 20
+READING_PAUSE_SECONDS = 0.2
+
+
+async def plan_for(
+    folder: Folder,
+    lms: LmsClient,
+    calendar: Calendar,
+    answers: Sequence[Answer] = (),
+    *,
+    asks: bool = False,
+    progress: Progress = SILENT,
+) -> Plan:
+    """Changes nothing. `asks`: somebody sees the questions before the plan is carried out. Raises BadFiles
+    and LmsError."""
+    with current_term():
+        earlier = await _read_earlier(lms)
+        contents = await progress.checking(
+            folder, partial(read_contents, folder, calendar, earlier, answers, asks=asks)
+        )
+        scheduled, materials, origins = await _read_course(lms)
+        plan = Plan(
+            lms,
+            calendar,
+            origins,
+            answers,
+            contents.screening,
+            contents.choices,
+            contents.embedder,
+            contents.weeks,
+            contents.draft,
+        )
+        plan.has_dates = bool(contents.assignments) or any(each.opens for each in contents.materials)
+        await plan_materials(plan, contents.materials, materials, scheduled)
+        await plan_announcements(plan, contents.announcements, scheduled)
+        ids = await plan_assignments(plan, contents.assignments)
+        await plan_tests(plan, contents.assignments, ids)
+        await plan_weights(plan, contents, ids)
+        await plan_rules(plan, contents.syllabus)
+    contents.embedder.list_unused()
+    return plan
+
+
+async def _read_earlier(lms: LmsClient) -> Earlier:
+    """Reading the folder can take minutes, so the course is read again after that. Raises LmsError."""
+    decisions = await all_pages(lambda page: lms.file_decisions(page=page))
+    scheduled, materials, origins = await _read_course(lms)
+    assignments = await all_pages(lambda page: lms.assignments(counts=False, page=page))
+    if shared := SHARED_READS.get():
+        shared.clear()
+    files = [each.file for each in materials if each.file and not each.withdrawn]
+    files += [each.material.file for each in scheduled if each.material]
+    files += [file for each in assignments if not each.withdrawn for file in each.rules.files]
+    attached = {origins[each.id].path: each.rules.files for each in assignments if each.id in origins}
+    return Earlier(decisions, list(origins.values()), frozenset(file.sha256 for file in files), attached)
+
+
+async def _read_course(lms: LmsClient) -> tuple[list[Scheduled], list[Material], dict[str, Origin]]:
+    """Reads again if a scheduled item is published meanwhile. It gets another id then, and would look like
+    two items. Raises LmsError."""
+    for _reading in range(READINGS_MAX):
+        scheduled = await all_pages(lambda page: lms.scheduled(page=page))
+        materials = await all_pages(lambda page: lms.materials(page=page))
+        origins = await all_pages(lambda page: lms.origins(page=page))
+        if shared := SHARED_READS.get():
+            shared.clear()
+        if scheduled == await all_pages(lambda page: lms.scheduled(page=page)):
+            return scheduled, materials, {each.item_id: each for each in origins}
+        await asyncio.sleep(READING_PAUSE_SECONDS)
+    raise LmsError("UNAVAILABLE", "COURSE_CHANGED", _("The course has changed meanwhile."))
+
+
+async def carry_out(
+    plan: Plan, steps: Sequence[Step], request_id: str, progress: Progress = SILENT, *, as_shown: bool = True
+) -> list[str]:
+    """Stores the answers, and runs these steps of the plan. Returns why steps were refused; the others are
+    done. `as_shown` refuses a step with effects that the plan lacks. Raises LmsError without the nodes."""
+    with using(CONSENT, None):
+        await plan.lms.record_sync(plan.new_origins, plan.records())
+    refusals = []
+    for place, step in enumerate(steps):
+        try:
+            with using(CONSENT, Consent(effects=step.effects) if as_shown else None):
+                await step.run(hashlib.sha256(f"{request_id} {place} {step.key}".encode()).hexdigest())
+        except EffectsChanged:
+            why = _("It would now do more than the list has shown. Sync again to see that.")
+            refusals.append(f"{step.name}: {why}")
+        except LmsError as error:
+            refusals.append(f"{step.name}: {plan.refusal(error)}")
+        await progress.made(place + 1, len(steps))
+    return refusals

@@ -1,0 +1,146 @@
+"""The steps for announcements. One whose time has passed is not sent late, and one that was sent stays."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import datetime
+
+from bot.client import LmsClient, NewAnnouncement, Scheduled
+from bot.client.paging import all_pages
+from bot.core.i18n import N_, _
+from bot.course_folder.contents import FolderAnnouncement
+from bot.course_folder.lines import Line, Section, Step
+from bot.course_folder.origins import Entry, Item, Settings, digest, opening
+from bot.course_folder.plan_schedule import cancellation, cancelled_items, describe_move
+from bot.course_folder.steps import Plan, overwritten
+from bot.replies.scheduled import name_of
+
+_LABELS = {"text": N_("Text"), "sections": N_("Sections"), "at": N_("Time")}
+
+
+@dataclass(frozen=True, slots=True)
+class _Timed:
+    at: datetime
+    content: NewAnnouncement
+
+    @property
+    def settings(self) -> Settings:
+        return {
+            "text": _text_digest(self.content.text),
+            "sections": digest(sorted(map(str.casefold, self.content.sections))),
+            "at": opening(self.at),
+        }
+
+
+def _text_digest(text: str) -> str:
+    return digest(text.strip().splitlines())
+
+
+async def plan_announcements(
+    plan: Plan, wanted: Sequence[FolderAnnouncement], scheduled: Sequence[Scheduled]
+) -> None:
+    now = plan.calendar.now()
+    items = [
+        _item(plan, each.id, _Timed(each.at, each.announcement))
+        for each in scheduled
+        if each.announcement and each.at
+    ]
+    items += cancelled_items(plan, scheduled, with_setting="text")
+    pairs, missing = await plan.match(await _unsent(plan, [_entry(each) for each in wanted], items), items)
+    for entry, item in pairs:
+        if item is None:
+            await _schedule(plan, entry, entry.value, "", [plan.calendar.absolute(entry.value.at)])
+        elif item.value.at > now:
+            await _change(plan, entry, item)
+    for item in missing:
+        if item.value.at > now:
+            await plan.add(cancellation(plan, item.id, f"{item.id}: {item.name}", item.value.at))
+
+
+async def _unsent(
+    plan: Plan, entries: Sequence[Entry[_Timed]], items: Sequence[Item[_Timed]]
+) -> list[Entry[_Timed]]:
+    """The entries that are still to come and were not sent early, or that the chat put off or cancelled."""
+    sent = await all_pages(lambda page: plan.lms.announcements(page=page)) if entries else []
+    sent_origins = [plan.origins[each.id] for each in sent if each.id in plan.origins]
+    sent_entries = {origin.settings for origin in sent_origins}
+    sent_times = {origin.path for origin in sent_origins}
+    sent_texts = {_text_digest(each.text) for each in sent}
+    waiting_times = {item.origin.path for item in items if item.origin}
+    unsent = []
+    for entry in entries:
+        is_ahead = entry.value.at > plan.calendar.now()
+        if entry.origin("").settings in sent_entries:
+            if is_ahead:
+                plan.remarks.append(
+                    Line(Section.KEPT, name_of(entry.value.content), [_("It was sent early.")])
+                )
+        elif is_ahead or entry.path in waiting_times:
+            unsent.append(entry)
+        elif entry.path not in sent_times and entry.content not in sent_texts:
+            _too_late(plan, entry)
+    return unsent
+
+
+def _too_late(plan: Plan, entry: Entry[_Timed]) -> None:
+    plan.screening.leave_out(entry.key, _("The time of this announcement has passed."))
+
+
+def _entry(new: FolderAnnouncement) -> Entry[_Timed]:
+    timed = _Timed(new.at, NewAnnouncement(text=new.text, sections=new.sections))
+    settings = timed.settings
+    return Entry(
+        value=timed, key=new.place, path=settings["at"], title="", content=settings["text"], settings=settings
+    )
+
+
+def _item(plan: Plan, scheduled_id: str, old: _Timed) -> Item[_Timed]:
+    return Item(
+        value=old,
+        id=scheduled_id,
+        origin=plan.origins.get(scheduled_id),
+        name=name_of(old.content),
+        title="",
+        content=old.settings["text"],
+        settings=old.settings,
+    )
+
+
+async def _change(plan: Plan, entry: Entry[_Timed], item: Item[_Timed]) -> None:
+    new, old, differences = entry.value, item.value, plan.compare(entry, item)
+    plan.keep(item.name, (_LABELS[name] for name in differences.from_chat))
+    changed = differences.from_folder
+    if not changed:
+        plan.remember(entry.origin(item.id))
+        return
+    content = NewAnnouncement(
+        text=(new if "text" in changed else old).content.text,
+        sections=(new if "sections" in changed else old).content.sections,
+    )
+    details = [_("new content")] if content != old.content else []
+    details += [describe_move(plan, old.at, new.at)] if "at" in changed else []
+    details += overwritten(_LABELS[name] for name in differences.from_both)
+    await _schedule(plan, entry, _Timed(new.at if "at" in changed else old.at, content), item.id, details)
+
+
+async def _schedule(
+    plan: Plan, entry: Entry[_Timed], new: _Timed, scheduled_id: str, details: Sequence[str]
+) -> None:
+    """`scheduled_id` is empty for a new announcement."""
+    if new.at <= plan.calendar.now():
+        _too_late(plan, entry)
+        return
+
+    async def post(lms: LmsClient, request_id: str) -> str:
+        receipt = await lms.schedule_announcement(request_id, new.at, new.content, scheduled_id=scheduled_id)
+        return receipt.item.id
+
+    async def preview(request_id: str) -> None:
+        await post(plan.lms.previewing, request_id)
+
+    async def run(request_id: str) -> None:
+        await plan.lms.record_sync([entry.origin(await post(plan.lms, request_id))])
+
+    section = Section.CHANGE if scheduled_id else Section.SCHEDULE
+    await plan.add(Step(section, name_of(new.content), details, entry.key, run=run), preview)

@@ -1,0 +1,74 @@
+"""Finds what a folder for students brings along by accident: class lists and passwords."""
+
+from __future__ import annotations
+
+import re
+from contextlib import suppress
+
+from bot.core.i18n import _
+from bot.course_folder.folder import FolderFile
+from bot.course_folder.held_back import any_of, words_of
+from bot.course_folder.kinds import Kind
+from documents.archives import Archive, ArchiveError
+from documents.student_copy import UNPACKED_BYTES_MAX
+from protos.material_formats import Format, format_of
+
+BYTES_READ = 100_000
+COLUMN_WORDS_MAX = 4
+
+_ADDRESSES_MIN = {Kind.DATA: 1, Kind.OTHER: 1, Kind.CODE: 4, Kind.DOCUMENT: 10}
+"""Code names its authors, and a syllabus the staff."""
+_ADDRESS = re.compile(r"(?<![\w.+-])[\w.+-]{1,64}+@[a-z][\w-]{0,63}+(?:\.[a-z]{2,24}+){1,4}")
+_LIST_NAME = any_of(r"(?:class|student|participant) ?lists?|attendance|enroll?ment list|teilnehme\w+")
+_TABLE_NAME = any_of(r"students|participants|enroll?ment|marks|grade|teams|groups|studierende|punkte")
+_ID_COLUMN = any_of(
+    r"(?:student|sis|net) ?(?:id|number|no|name|login)|matrikel\w*|e ?mail|github|\w+ members"
+)
+_NAME_COLUMN = any_of(r"(?:first|last|sur|user|vor|nach)? ?name|student")
+_GRADE_COLUMN = any_of(r"grade|marks?|hw|homework|quiz|exam|midterm|section|note|punkte")
+_SECRET_NAME = any_of(r"secrets?|credentials?|passwords?")
+_SECRET = re.compile(
+    r"(?:token|password|secret|api_?key)[\"']?\s{0,9}[:=]\s{0,9}[\"'](?=[^\"'\s]{0,99}\d)[\w./+-]{16,200}[\"']"
+    r"|BEGIN [A-Z ]{0,20}PRIVATE KEY",
+    re.IGNORECASE,
+)
+
+
+def personal_or_secret(file: FolderFile, kind: Kind) -> str:
+    """A sentence if the file may list people or hold a password; otherwise empty."""
+    name, kind = words_of(file.path.stem), Kind.DATA if file.path.suffix.lower() == ".txt" else kind
+    is_table = kind in {Kind.DATA, Kind.OTHER}
+    text = _beginning(file) if kind in _ADDRESSES_MIN else ""
+    if _SECRET.search(text) or (is_table and _SECRET_NAME.search(name)):
+        return _("It may contain a password or a key.")
+    if _LIST_NAME.search(name) or (is_table and (_TABLE_NAME.search(name) or _has_students(text))):
+        return _("It may be a list of students.")
+    if len(set(_ADDRESS.findall(text))) >= _ADDRESSES_MIN.get(kind, 1):
+        return _("It contains email addresses.")
+    return ""
+
+
+def _has_students(table: str) -> bool:
+    """Judges by the first line. Names alone are common in data sets, unless there is little else."""
+    columns = [words_of(each) for each in re.split(r"[,;|\t]", table.partition("\n")[0], maxsplit=100)]
+    short = [each for each in columns if each.count(" ") < COLUMN_WORDS_MAX]
+    names = [each for each in short if _NAME_COLUMN.fullmatch(each)]
+    has_little_else = len(names) > 1 and len(columns) <= 2 * len(names)
+    has_grades = bool(names) and any(map(_GRADE_COLUMN.search, short))
+    return has_little_else or has_grades or any(map(_ID_COLUMN.search, short))
+
+
+def _beginning(file: FolderFile) -> str:
+    """The start of a text, or of a workbook's texts on one line. Empty for other files."""
+    content = file.read()
+    if format_of(file.path.name) is Format.WORKBOOK:
+        with suppress(ArchiveError):
+            archive = Archive(content, UNPACKED_BYTES_MAX)
+            for part in ("xl/sharedStrings.xml", "xl/worksheets/sheet1.xml"):
+                if part in archive:
+                    cells = re.findall(rb"<t\b[^<>]*+>([^<]*+)", archive.read_part(part)[:BYTES_READ])
+                    return b",".join(cells).decode(errors="replace")
+    start = content[:BYTES_READ]
+    if start.startswith((b"\xff\xfe", b"\xfe\xff")):
+        return start.decode("utf-16", errors="replace")
+    return "" if b"\0" in start else start.decode(errors="replace")

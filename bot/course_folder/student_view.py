@@ -1,0 +1,32 @@
+"""A file of the folder as students would get it, before it is in the course."""
+
+from __future__ import annotations
+
+from pathlib import PurePosixPath
+
+from bot.core.i18n import _
+from bot.core.messages import OutgoingFile, file_too_large
+from bot.course_folder.entries import described
+from bot.course_folder.folder import Folder
+from bot.files.hidden_parts import removed_from_file
+from documents.student_copy import CannotCheck, student_file
+from protos.limits import FILE_BYTES_MAX
+from protos.material_formats import format_of
+
+
+def student_view(folder: Folder, path: str) -> tuple[str, OutgoingFile | None]:
+    """What the file loses, and the rest of it; or why students get nothing. Call it in a thread."""
+    file = folder.files.get(PurePosixPath(path))
+    if file is None:
+        return _("There is no file {path}.", path=path), None
+    name = file.path.name
+    if file.size > FILE_BYTES_MAX:
+        return file_too_large(name, FILE_BYTES_MAX), None
+    content = file.read()
+    remark = removed_from_file(name, content) or _("Nothing is removed from it.")
+    try:
+        return remark, OutgoingFile(
+            name, described(file).media_type, student_file(format_of(name), content).content
+        )
+    except CannotCheck:
+        return remark, None

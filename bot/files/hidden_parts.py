@@ -1,0 +1,66 @@
+"""Tells instructors which parts of a file or of instructions the nodes remove for students."""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+
+from bot.chat import Chat
+from bot.client import Assignment, File, LmsError
+from bot.core.i18n import _, ngettext
+from documents.student_copy import CannotCheck, Part, can_hide_parts, student_file
+from protos.material_formats import Format, format_of
+
+log = logging.getLogger(__name__)
+
+
+def removed_from_file(name: str, content: bytes) -> str:
+    """A line that names the hidden parts of the file, empty if it has none. Call it in a thread."""
+    return _describe(format_of(name), content)
+
+
+def removed_from_text(instructions: str) -> str:
+    """A line that names the hidden parts of the instructions, empty if they have none."""
+    return _describe(Format.MARKDOWN, instructions.encode())
+
+
+async def removed_from_stored(chat: Chat, item_id: str, file: File) -> list[str]:
+    """Downloads the file, and returns a line about its hidden parts if it has any."""
+    if not can_hide_parts(format_of(file.name)):
+        return []
+    try:
+        _header, content = await chat.lms.download(item_id, file.sha256)
+    except LmsError as error:
+        # The reply may confirm a write, which has succeeded.
+        log.info("%s was not checked for hidden parts: %s", item_id, error.reason)
+        return []
+    line = await asyncio.to_thread(removed_from_file, file.name, content)
+    return [line] if line else []
+
+
+async def removed_from_assignment(chat: Chat, assignment: Assignment) -> list[str]:
+    """A line for the instructions and for each file, if they have hidden parts."""
+    lines = [removed_from_text(assignment.instructions)]
+    for file in assignment.rules.files:
+        lines += [f"{line} ({file.name})" for line in await removed_from_stored(chat, assignment.id, file)]
+    return [line for line in lines if line]
+
+
+def _describe(format_: Format | None, content: bytes) -> str:
+    try:
+        removed = student_file(format_, content).findings.removed
+    except CannotCheck:
+        return _("Students cannot download it: it is broken or too large to check for solutions")
+    parts = [_counted(part, removed[part]) for part in Part if removed[part]]
+    return _("Students do not get: {parts}", parts=", ".join(parts)) if parts else ""
+
+
+def _counted(part: Part, count: int) -> str:
+    return {
+        Part.SOLUTION: ngettext("{count} solution", "{count} solutions", count),
+        Part.TEST: ngettext("{count} hidden test", "{count} hidden tests", count),
+        Part.CELL: ngettext("{count} hidden cell", "{count} hidden cells", count),
+        Part.BLOCK: ngettext("{count} hidden block", "{count} hidden blocks", count),
+        Part.COMMENT: ngettext("{count} comment", "{count} comments", count),
+        Part.UNCLEAR: ngettext("{count} unclear part", "{count} unclear parts", count),
+    }[part]

@@ -1,0 +1,198 @@
+"""Questions, choices and explanations as the chat shows them, with code in a fixed-width font."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Sequence
+from string import ascii_lowercase
+
+from bot.client import QuizQuestion
+from bot.core import phrases
+from bot.core.i18n import N_, AnyText, _
+from bot.core.messages import Button
+from bot.core.richtext import Style, Text, code, join, lines, plain
+from bot.quiz_formats.markdown import formatted
+from bot.quiz_formats.matching import how_to_match, pairs_of
+from bot.quiz_formats.quiz_text import points_note, right_number
+from protos.limits import essay_characters_max
+
+EXCERPT_CHARACTERS_MAX = 100
+OPINION = N_("There is no right answer. Your instructors see what you choose.")
+
+
+def has_code(text: Text) -> bool:
+    return any(span.style is Style.CODE for span in text.spans)
+
+
+def in_a_row(*parts: Text | str) -> Text:
+    """Joins the parts with spaces. A block of code gets lines of its own, to keep its indentation."""
+    row = Text()
+    for part in (plain(each) if isinstance(each, str) else each for each in parts):
+        if row.spans and part.spans:
+            meeting = (row.spans[-1], part.spans[0])
+            is_block = any(span.style is Style.CODE and "\n" in span.text for span in meeting)
+            ends_with_code = row.spans[-1].style is Style.CODE and "\n" in row.plain
+            row += plain("\n" if is_block or ends_with_code else " ")
+        row += part
+    return row
+
+
+def fill_in(sentence: str, **texts: Text) -> Text:
+    """Puts the texts into a translated sentence, which has "{name}" for each."""
+    parts = re.split(r"\{(\w+)\}", sentence)
+    row = Text()
+    for at, part in enumerate(parts):
+        text = texts[part] if at % 2 else plain(part)
+        is_block = at % 2 and has_code(text) and "\n" in text.plain
+        row += (
+            join(["\n" if row.plain else "", text, "\n" if any(parts[at + 1 :]) else ""])
+            if is_block
+            else text
+        )
+    return row
+
+
+def question_text(question: QuizQuestion) -> Text:
+    return formatted(question.text, with_bold=True)
+
+
+def heading(question: QuizQuestion) -> Text:
+    """The question with its points."""
+    is_ungraded = (question.opinion or question.essay) and not question.maximum
+    return (
+        question_text(question) if is_ungraded else in_a_row(question_text(question), points_note(question))
+    )
+
+
+def question_excerpt(question: QuizQuestion) -> Text:
+    """The beginning of the question, or all of it if it has code."""
+    text = question_text(question)
+    return (
+        text
+        if has_code(text)
+        else plain(phrases.excerpt(" ".join(text.plain.split()), EXCERPT_CHARACTERS_MAX))
+    )
+
+
+def lettered_choices(question: QuizQuestion) -> list[Text]:
+    """ "a) the client" for each choice."""
+    choices = zip(ascii_lowercase, question.choices, strict=False)
+    return [in_a_row(f"{letter})", formatted(choice)) for letter, choice in choices]
+
+
+def numbered_items(question: QuizQuestion) -> list[Text]:
+    """ "1) the leader" for each item of a matching question."""
+    return [in_a_row(f"{number})", formatted(item)) for number, item in enumerate(question.items, start=1)]
+
+
+def _pair(item: str, choice: str) -> Text:
+    return in_a_row(formatted(item), "→", formatted(choice))
+
+
+def choice_buttons(question: QuizQuestion, call: str) -> tuple[Button, ...]:
+    """A button for each choice, which sends its label as the last argument of `call`."""
+    return tuple(Button(letter, f"{call}:{letter})") for letter in ascii_lowercase[: len(question.choices)])
+
+
+def to_answer(question: QuizQuestion, quiz: Sequence[QuizQuestion]) -> Text:
+    """The question as a student gets it."""
+    if question.essay:
+        how = _(
+            "Write your answer in one or more messages, of up to {count} characters in all.",
+            count=essay_characters_max(sum(each.essay for each in quiz)),
+        )
+    elif question.items:
+        how = how_to_match(question)
+    elif question.opinion:
+        how = str(OPINION)
+        how += " " + _("Type the letters of all that apply, for example: a b") if question.choose_all else ""
+    elif question.short_text:
+        how = _("Type your answer. Capitals matter.") if question.match_case else _("Type your answer.")
+    elif not question.choices:
+        how = _("Type a number in {unit}.", unit=question.unit) if question.unit else _("Type a number.")
+    elif question.choose_all:
+        how = _("Choose all right answers: type their letters, for example: a b")
+    else:
+        how = ""
+    return lines(
+        heading(question), *numbered_items(question), *lettered_choices(question), *([how] if how else [])
+    )
+
+
+def marked_choices(question: QuizQuestion) -> list[Text]:
+    """ "✓ a majority" or "– the client" for each choice. Of a matching question, first the right pairs."""
+    if question.items:
+        pairs = pairs_of(question)
+        return [
+            in_a_row("✓", _pair(item, each)) if item else in_a_row("–", formatted(each))
+            for item, each in pairs
+        ]
+    return [
+        in_a_row("✓" if place in question.right else "–", formatted(choice))
+        for place, choice in enumerate(question.choices)
+    ]
+
+
+def chosen_texts(question: QuizQuestion, places: Iterable[int]) -> Text:
+    if question.items:
+        return join(
+            [_pair(item, question.choices[at]) for item, at in zip(question.items, places, strict=False)],
+            "; ",
+        )
+    choices = [formatted(question.choices[place]) for place in places]
+    return join(choices, "\n\n" if any("\n" in choice.plain for choice in choices) else "; ")
+
+
+def text_answer(question: QuizQuestion, text: str) -> Text:
+    """Shows a short text as code if its capitals matter."""
+    return code(text) if question.match_case else plain(text)
+
+
+def right_answer(question: QuizQuestion) -> Text:
+    """ "the client", "9.81 ± 0.01"; empty while it is hidden."""
+    if question.short_text:
+        return join([text_answer(question, text) for text in question.texts], " / ")
+    return chosen_texts(question, question.right) if question.choices else plain(right_number(question))
+
+
+def explanation_lines(question: QuizQuestion) -> list[Text]:
+    return [in_a_row(">", formatted(question.explanation, with_bold=True))] if question.explanation else []
+
+
+def describe(questions: Iterable[QuizQuestion], before: Sequence[QuizQuestion] = ()) -> list[Text | AnyText]:
+    """Shows the questions with their right answers, for an instructor to check. Omits those that are the same
+    in `before`."""
+    shown: list[Text | AnyText] = []
+    for place, question in enumerate(questions, start=1):
+        if place <= len(before) and question == before[place - 1]:
+            continue
+        shown += ["", in_a_row(f"{place}.", heading(question))]
+        if question.essay:
+            shown.append(
+                _("Students write a text, which you grade.")
+                if question.maximum
+                else _("Students write a text.")
+            )
+        elif question.items:
+            shown.append(_("Students match these pairs, and each right one earns its share:"))
+        elif question.opinion:
+            shown.append(
+                _("No answer is right or wrong. Students choose any number:")
+                if question.choose_all
+                else _("No answer is right or wrong. Students choose one:")
+            )
+        elif question.short_text:
+            shown.append(
+                _("Students type one of these texts, with the same capitals:")
+                if question.match_case
+                else _("Students type one of these texts:")
+            )
+            shown += [in_a_row("✓", text_answer(question, text)) for text in question.texts]
+        elif not question.choices:
+            shown.append(f"= {right_number(question)}")
+        elif question.choose_all:
+            shown.append(_("Students choose all right ones:"))
+        elif len(question.right) > 1:
+            shown.append(_("Students choose one, and each right one counts:"))
+        shown += [*marked_choices(question), *explanation_lines(question)]
+    return shown

@@ -1,0 +1,251 @@
+"""The parts of a reply: cards, buttons, pages of a list, and attached files."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable, Sequence
+from dataclasses import dataclass, replace
+from typing import Any, Generic, TypeVar
+
+from bot import arguments
+from bot.chat import Chat
+from bot.client import File, LmsError, Part, Receipt, Window
+from bot.core import phrases
+from bot.core.command import Arg, BadValue
+from bot.core.i18n import N_, AnyText, _, ngettext
+from bot.core.messages import (
+    BUTTON_BYTES_MAX,
+    Button,
+    Document,
+    FileRef,
+    FileUnavailable,
+    OutgoingFile,
+    Reply,
+    Role,
+    StoredFile,
+)
+from bot.core.rehearsal import REHEARSING
+from bot.core.richtext import Text, bold, lines
+from bot.core.richtext import label as as_label
+from protos.material_formats import DOUBTFUL
+
+T = TypeVar("T")
+
+PAGE_ITEMS = 8
+"""The items on a page of a list. Each has a button."""
+PAGES_MAX = 9_999
+
+PAGE = Arg(
+    "page",
+    N_("Which page of the list?"),
+    parse=arguments.whole_number(1, PAGES_MAX),
+    required=False,
+    named=True,
+    replaces_message=True,
+)
+SENT_TOGETHER_BYTES_MAX = 20 * 1024 * 1024
+
+
+def card(
+    headline: AnyText,
+    *details: Text | AnyText,
+    buttons: Sequence[Button] = (),
+    pager: Sequence[Button] = (),
+    files: Sequence[OutgoingFile] = (),
+    menu: frozenset[Role] | None = None,
+    document: Document | None = None,
+) -> Reply:
+    """`pager` are the buttons for other pages, in one row below `buttons`."""
+    rows = tuple((button,) for button in buttons) + ((tuple(pager),) if pager else ())
+    return Reply(lines(bold(headline), *details), rows, tuple(files), menu=menu, document=document)
+
+
+def saved_card(
+    receipt: Receipt[Any], headline: AnyText, *details: Text | AnyText, buttons: Sequence[Button] = ()
+) -> Reply:
+    """The card of a successful write."""
+    return as_saved(card(headline, *details, buttons=buttons), receipt)
+
+
+async def previewed(write: Awaitable[T]) -> T | None:
+    """Awaits a write of `chat.lms.previewing`. None if it is refused: the write itself reports why, and
+    nodes of earlier releases have no previews."""
+    try:
+        return await write
+    except LmsError as error:
+        if error.code in {"UNAVAILABLE", "UNAUTHENTICATED"}:
+            raise
+        return None
+
+
+def as_saved(reply: Reply, receipt: Receipt[Any]) -> Reply:
+    return replace(reply, saved=True, entry=receipt.index)
+
+
+def button(label: AnyText, command: str, *words: str) -> Button:
+    """A button that sends `/command word word`. Raises ValueError if that is too long or contains a colon."""
+    data = ":".join((command, *words))
+    if any(":" in word for word in words) or len(data.encode()) > BUTTON_BYTES_MAX:
+        raise ValueError(f"button data is too long, or an argument contains a colon: {data}")
+    return Button(as_label(str(label)), data)
+
+
+@dataclass(frozen=True, slots=True)
+class ListPage(Generic[T]):
+    items: Sequence[T]
+    """The items of this page."""
+    total: int
+    """The length of the whole list."""
+    place: tuple[str, ...]
+    """The line "Page 1 of 3", or nothing for a single page."""
+    pager: tuple[Button, ...]
+
+
+def paginate(
+    items: Sequence[T], page: int | None, command: str, *words: str, size: int = PAGE_ITEMS
+) -> ListPage[T]:
+    """One page of the items that `/command word word` lists. Too high a number gives the last page."""
+    pages = _count_pages(len(items), size)
+    number = min(page or 1, pages)
+    return _list_page(items[(number - 1) * size : number * size], len(items), number, pages, command, *words)
+
+
+async def read_page(
+    fetch: Callable[[Part], Awaitable[Window[T]]],
+    page: int | None,
+    command: str,
+    *words: str,
+    size: int = PAGE_ITEMS,
+    newest_first: bool = False,
+    one_per_team: bool = False,
+) -> ListPage[T]:
+    """Reads only the items of one page of a list, and returns the page as `paginate` does."""
+
+    def part(number: int) -> Part:
+        return Part((number - 1) * size, size, newest_first, one_per_team)
+
+    number = page or 1
+    window = await fetch(part(number))
+    pages = _count_pages(window.total, size)
+    if number > pages:
+        number = pages
+        window = await fetch(part(number))
+    return _list_page(window.items, window.total, number, pages, command, *words)
+
+
+def _count_pages(total: int, size: int) -> int:
+    return max(1, -(-total // size))
+
+
+def _list_page(
+    shown: Sequence[T], total: int, number: int, pages: int, command: str, *words: str
+) -> ListPage[T]:
+    if pages == 1:
+        return ListPage(shown, total, (), ())
+    pager = pager_buttons(number, number < pages, command, *words)
+    return ListPage(shown, total, (_page_of(number, pages, hint=not pager),), pager)
+
+
+def pager_buttons(
+    number: int, has_more: bool, command: str, *words: str, arg: str = PAGE.name
+) -> tuple[Button, ...]:
+    """The buttons for the previous and the next page, or none if the words do not fit a button. `arg` is the
+    argument with the page."""
+    pages = [(_("◀ Previous"), number - 1)] if number > 1 else []
+    pages += [(_("Next ▶"), number + 1)] if has_more else []
+    try:
+        return tuple(button(label, command, f"{arg}={page}", *words) for label, page in pages)
+    except ValueError:
+        return ()
+
+
+async def upload_files(chat: Chat, references: Sequence[FileRef]) -> tuple[File, ...]:
+    """Uploads files from the chat to the cluster. Raises LmsError and FileUnavailable."""
+    files = []
+    for reference in references:
+        try:
+            async with chat.lms.room_for(reference.size):
+                # No effect depends on the content of a file.
+                content = b"" if REHEARSING.get() else await chat.fetch(reference)
+                stored = await chat.lms.upload(reference.name, reference.media_type, content)
+        except LmsError as error:
+            if error.code != "INVALID_ARGUMENT":
+                raise
+            # An invalid file must not discard the others.
+            raise FileUnavailable(str(error.message), reference) from error
+        files.append(stored)
+    return tuple(files)
+
+
+async def attached_files(
+    chat: Chat, item_id: str, files: Sequence[File], *, with_content: bool = False
+) -> list[OutgoingFile]:
+    """The files to send with the item's card; none if they are too large together."""
+    if not _fit_together(files):
+        return []
+    return [await download_file(chat, item_id, file, with_content=with_content) for file in files]
+
+
+async def download_file(
+    chat: Chat, item_id: str, file: File, *, as_student: bool = False, with_content: bool = False
+) -> OutgoingFile:
+    """A file of the classroom, to attach. A history keeps no copy of it, so its content is then read only
+    `with_content`."""
+    stored = StoredFile(item_id, file.sha256, as_student)
+    if chat.has_history and not with_content:
+        size = await chat.lms.download_size(item_id, file.sha256, as_student=as_student)
+        return OutgoingFile(file.name, file.media_type, b"", stored=stored, unread_bytes=size)
+    header, content = await chat.lms.download(item_id, file.sha256, as_student=as_student)
+    return OutgoingFile(file.name, header.media_type, content, stored=stored)
+
+
+async def file_card(chat: Chat, item_id: str, files: Sequence[File], number: int, back: Button) -> Reply:
+    """One file of the item, counted from 1. Raises BadValue for an invalid number."""
+    if number > len(files):
+        raise BadValue(
+            ngettext(
+                "{item} has {count} file.",
+                "{item} has {count} files.",
+                len(files),
+                item=phrases.item_label(item_id),
+            )
+        )
+    file = await download_file(chat, item_id, files[number - 1])
+    return card(
+        f"{phrases.item_label(item_id)}: {file.name}",
+        phrases.file_line(file.name, file.size),
+        buttons=[back],
+        files=[file],
+    )
+
+
+def file_buttons(command: str, item_id: str, files: Sequence[File]) -> list[Button]:
+    """A button for each file, if they are too large to come with the card."""
+    if _fit_together(files):
+        return []
+    return [
+        button(phrases.file_line(file.name, file.size), command, item_id, str(number))
+        for number, file in enumerate(files, start=1)
+    ]
+
+
+def _fit_together(files: Sequence[File]) -> bool:
+    return sum(file.size for file in files) <= SENT_TOGETHER_BYTES_MAX
+
+
+def _page_of(page: int, pages: int, hint: bool) -> str:
+    """`hint`: explain how to get the next page without a button."""
+    if hint:
+        return _(
+            "Page {page} of {pages}. For the next page, add page={next} before the search words.",
+            page=page,
+            pages=pages,
+            next=page % pages + 1,
+        )
+    return _("Page {page} of {pages}", page=page, pages=pages)
+
+
+def doubtful_notes(shown: str) -> list[str]:
+    """Explains the mark of a doubtful formula, if the text has one."""
+    if DOUBTFUL not in shown:
+        return []
+    return [_("A formula with {mark} may be wrong here. Check it in the original.", mark=DOUBTFUL)]

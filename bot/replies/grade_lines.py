@@ -1,0 +1,123 @@
+"""A grade as lines and buttons for cards and lists."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from bot.arguments import EXCUSED
+from bot.arguments.letter_scales import exact_percent
+from bot.arguments.titles import submission_label
+from bot.client import (
+    CourseTotal,
+    Grade,
+    RubricLine,
+    Submission,
+)
+from bot.core import phrases
+from bot.core.i18n import N_, _, percentage
+from bot.core.messages import Button
+from bot.core.richtext import Text, join, quote
+from bot.replies import button
+
+FEEDBACK_LABEL = N_("Feedback:")
+OUTDONE = N_("This attempt does not count, because your best one does.")
+
+
+def grade_points(grade: Grade) -> str:
+    """ "18 / 20", with the late penalty if there is one, or "excused"."""
+    if grade.excused:
+        return str(EXCUSED)
+    if grade.ended:
+        return _("0 points for missing work, which no longer count")
+    return points_after_lateness(grade.earned, grade.maximum, grade.late_percent, grade.deducted_hundredths)
+
+
+def is_from_tests(grade: Grade) -> bool:
+    """No person has given any of its points. Its `grader` has only set the tests."""
+    return grade.by_tests and not grade.rubric
+
+
+def points_after_lateness(earned: int, maximum: int, late_percent: int, deducted_hundredths: int) -> str:
+    """`earned` and `maximum` are in hundredths of a point."""
+    points, points_max = phrases.format_points(earned), phrases.format_points(maximum)
+    if not deducted_hundredths:
+        return f"{points} / {points_max}"
+    score_hundredths = earned - deducted_hundredths
+    return _(
+        "{points} / {points_max}, late ({percent}) −{deducted} = {score}",
+        points=points,
+        points_max=points_max,
+        percent=percentage(late_percent),
+        deducted=phrases.format_points(deducted_hundredths),
+        score=phrases.format_points(score_hundredths),
+    )
+
+
+def grade_details(grade: Grade, rubric: Sequence[RubricLine] = ()) -> list[Text | str]:
+    """Rubric scores, feedback and files. `rubric` adds the maximum of each criterion."""
+    most = {line.criterion: line.points for line in rubric}
+    details: list[Text | str] = [
+        rubric_line(score.criterion, score.earned, most.get(score.criterion)) for score in grade.rubric
+    ]
+    details += essay_points(grade)
+    if grade.feedback:
+        details.append(join((f"{FEEDBACK_LABEL} ", quote(grade.feedback))))
+    return [*details, *(phrases.file_line(file.name, file.size) for file in grade.files)]
+
+
+def essay_points(grade: Grade) -> list[str]:
+    """How the points of a quiz are divided, if it has essays."""
+    parts = grade.essay_attempt
+    if parts is None or grade.excused or grade.earned < parts.automatic:
+        return []
+    return [
+        _(
+            "Essays: {essays} / {essays_max}; other questions: {automatic} / {automatic_max}",
+            essays=phrases.format_points(grade.earned - parts.automatic),
+            essays_max=phrases.format_points(parts.essays_max),
+            automatic=phrases.format_points(parts.automatic),
+            automatic_max=phrases.format_points(parts.automatic_max),
+        )
+    ]
+
+
+def excuse_warning(excuse: Grade) -> str:
+    return _(
+        "{student} was excused from {assignment}. Points replace the excuse.",
+        student=excuse.student_name,
+        assignment=phrases.item_label(excuse.assignment_id, excuse.assignment_title),
+    )
+
+
+def version_word(grade: Grade) -> str:
+    """The version as typed: `v2`."""
+    return f"v{grade.version}"
+
+
+def release_one_button(grade: Grade, students: str) -> Button:
+    """The button carries the version, so that it never releases a later grade."""
+    label = phrases.shorten(_("Release it to {student}", student=students))
+    return button(label, "release", grade.id, f"version={version_word(grade)}")
+
+
+def rubric_line(criterion: str, hundredths: int, points_max: int | None) -> str:
+    """`points_max` is None if unknown."""
+    points = phrases.format_points(hundredths)
+    return f"   {criterion}: {points}" if points_max is None else f"   {criterion}: {points} / {points_max}"
+
+
+def total_percent(total: CourseTotal) -> str:
+    """ "83.5%", or a dash."""
+    if total.percent_hundredths is None:
+        return "–"
+    return exact_percent(total.percent_hundredths)
+
+
+def total_and_letter(total: CourseTotal) -> str:
+    """ "83.5% (B)"."""
+    return f"{total_percent(total)} ({total.letter})" if total.letter else total_percent(total)
+
+
+def open_work_button(submission: Submission, *, for_staff: bool) -> Button:
+    label = _("Open {item}", item=submission_label(submission, for_staff=for_staff))
+    return button(label, "submissions", submission.id)

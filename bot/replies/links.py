@@ -1,0 +1,70 @@
+"""Shows the links that open the chat with a code, each with its QR code."""
+
+from __future__ import annotations
+
+import io
+from dataclasses import dataclass
+from urllib.parse import urlsplit
+
+import segno
+
+from bot.chat import Chat
+from bot.core.i18n import _
+from bot.core.messages import Button, OutgoingFile
+from bot.core.richtext import Text, code, join
+from bot.replies import button
+from protos.shared.web_addresses import is_loopback
+
+QR_PIXELS = 24
+"""The width of one square of a QR code. The picture is about 1,000 pixels wide, which fills a slide."""
+_ANY_CODE = "code"
+
+
+@dataclass(frozen=True, slots=True)
+class ShownLinks:
+    lines: tuple[Text | str, ...] = ()
+    qr_codes: tuple[OutgoingFile, ...] = ()
+
+
+def show_links(chat: Chat, start_code: str, file_stem: str) -> ShownLinks:
+    own, *others = links = chat.sign_in_links(start_code)
+    lines: list[Text | str] = [code(own), *(join((_("In a browser:"), code(each)), " ") for each in others)]
+    # The console has a command instead of an address.
+    addresses = [each for each in links if urlsplit(each).hostname]
+    if any(is_loopback(urlsplit(each).hostname or "") for each in addresses):
+        lines.append(
+            _(
+                "The address for the browser works only on this computer. For other devices, the operator "
+                "must give the web chat a public address."
+            )
+        )
+    if len(addresses) > 1:
+        lines.append(_("The second QR code is for the browser."))
+    names = (f"{file_stem}.png", f"{file_stem}-browser.png")
+    return ShownLinks(tuple(lines), tuple(map(qr_code, names, addresses)))
+
+
+def browser_link(chat: Chat, start_code: str) -> str:
+    """Empty if the course has no web chat."""
+    return next((each for each in chat.sign_in_links(start_code) if urlsplit(each).fragment), "")
+
+
+def newcomer_buttons(chat: Chat) -> list[Button]:
+    """The ways in which an administrator gives links to everybody who cannot sign in yet."""
+    by_mail = [button(_("Invite by e-mail"), "mailinvite", "newcomers")] if chat.ways.mail else []
+    return [*by_mail, button(_("Create sign-in links"), "linkcode", "newcomers")]
+
+
+def also_in_browser(chat: Chat) -> list[Text]:
+    """Tells users of another chat service about the web chat, if there is one."""
+    _own, *others = chat.sign_in_links(_ANY_CODE)
+    if chat.ways.provider:
+        return [join((_("In a browser:"), code(each.partition("#")[0])), " ") for each in others]
+    words = _("With your user name and password, you can also sign in in a browser:")
+    return [join((words, code(each.partition("#")[0])), " ") for each in others]
+
+
+def qr_code(name: str, address: str) -> OutgoingFile:
+    picture = io.BytesIO()
+    segno.make_qr(address, error="m").save(picture, kind="png", scale=QR_PIXELS)
+    return OutgoingFile(name, "image/png", picture.getvalue(), picture=True)

@@ -1,0 +1,1 @@
+"""Rosters and grade files: what their columns and rows mean, and how they are written."""

@@ -1,0 +1,320 @@
+"""Tables as spreadsheets write and read them: CSV files and workbooks.
+
+`documents.text_files` finds the encoding and the delimiter. Sizes are bounded, because the file comes
+from a chat. Writes UTF-8 with a byte order mark, so that Excel recognises it.
+"""
+
+from __future__ import annotations
+
+import codecs
+import csv
+import io
+import re
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
+
+from bot.client import LmsError
+from bot.core import phrases
+from bot.core.command import BadFiles
+from bot.core.i18n import AnyText, _, ngettext
+from bot.core.richtext import without_control_characters
+from bot.tables import workbooks
+from documents import text_files
+from documents.text_files import COLUMNS_MAX
+from protos.limits import ROSTER_ROWS_MAX, TEXT_CHARACTERS_MAX
+
+FILE_BYTES_MAX = 2 * 1024 * 1024
+PART_BYTES_MAX = FILE_BYTES_MAX // 2
+"""The size of exported files. They can grow until they are imported again."""
+ROWS_MAX = ROSTER_ROWS_MAX
+CELL_CHARACTERS_MAX = TEXT_CHARACTERS_MAX
+PROBLEMS_SHOWN = 10
+
+_FORMULA_START = re.compile(r"'*(?:\s*[=+\-@]|[\t\r])")
+"""The start of a cell that a spreadsheet runs as a formula, also after apostrophes: these are escaped again,
+so that reading the file restores them."""
+_BEFORE_FORMULAS = re.compile(r"(?<![;\s'\"])[;\s'\"]++(?=[=+\-@])")
+"""The characters between a delimiter and a formula. Possessive, so that a cell full of line breaks takes
+linear time."""
+_DELIMITER = re.compile(r".*[;\t\r\n]\s*", re.DOTALL)
+"""Where a spreadsheet with another delimiter than the comma starts a new cell. Quotes can follow."""
+_CONTROL = re.compile(r"[\x01-\x08\x0b\x0c\x0e-\x1f\x7f-\x84\x86-\x9f]")
+_ROW_FIELD = re.compile(r"(?:rows|grades)\[(\d+)\](?:\.(?:rubric\.)?(.+))?")
+
+
+@dataclass(frozen=True, slots=True)
+class Problem:
+    """An error in one line of a file. Lines are counted from 1."""
+
+    line: int
+    sentence: AnyText
+
+    def __str__(self) -> str:
+        return _("line {line}: {problem}", line=self.line, problem=self.sentence)
+
+
+class BadSheet(BadFiles):
+    """The file is rejected. The message lists the errors by line."""
+
+    def __init__(self, problems: Sequence[Problem]) -> None:
+        self.problems = tuple(problems)
+        shown = [str(problem) for problem in self.problems[:PROBLEMS_SHOWN]]
+        more = phrases.and_more(len(self.problems) - PROBLEMS_SHOWN)
+        headline = ngettext(
+            "The file has {count} error. Nothing was changed.",
+            "The file has {count} errors. Nothing was changed.",
+            len(self.problems),
+        )
+        super().__init__("\n".join([headline, *shown, *more]))
+
+
+@dataclass(frozen=True, slots=True)
+class Row:
+    """`cells` are trimmed, one for each column; `line` is where the row begins."""
+
+    line: int
+    cells: tuple[str, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class Sheet:
+    """`columns` are the names in the first row, each once, trimmed; rows without any content are left out."""
+
+    columns: tuple[str, ...]
+    rows: tuple[Row, ...]
+    remark: str
+    """A warning if the encoding was guessed, else empty."""
+
+
+def read_rows(content: bytes) -> tuple[list[Row], str]:
+    """All rows with content, and Sheet.remark. Raises BadFiles if this is not a table."""
+    if len(content) > FILE_BYTES_MAX:
+        raise BadFiles(
+            _(
+                "The file is too large ({size}); the limit is {size_max}.",
+                size_max=phrases.format_size(FILE_BYTES_MAX),
+                size=phrases.format_size(len(content)),
+            )
+        )
+    if workbooks.is_workbook(content):
+        remark = ""
+        rows = _bounded(Row(line, cells) for line, cells in workbooks.read_rows(content, ROWS_MAX + 1))
+    elif content.startswith(b"PK\x03\x04"):
+        raise BadFiles(_("This is a zip archive. Send the CSV file in it, or use /importfeedback."))
+    else:
+        text, remark = _decoded(content)
+        _require_text(text)
+        rows = _rows(text)
+    return rows, remark
+
+
+def read(content: bytes) -> Sheet:
+    """Raises BadFiles if this is not a CSV file, and BadSheet with all errors."""
+    rows, remark = read_rows(content)
+    # Some programs write a title and a date above the column names.
+    rows = rows[text_files.header_row([row.cells for row in rows]) :]
+    if len(rows) < 2:
+        raise BadFiles(_("The file has no rows below the column names."))
+    rows = _without_empty_columns(rows)
+    columns = _columns(rows[0])
+    problems: list[Problem] = []
+    found = [_with_all_columns(row, len(columns), problems) for row in rows[1:]]
+    if problems:
+        raise BadSheet(problems)
+    return Sheet(columns, tuple(found), remark)
+
+
+def write(rows: Iterable[Sequence[str]], unescaped: str = "") -> bytes:
+    """A CSV file with these rows. Formulas are escaped, and control characters removed. A cell that is
+    `unescaped` stays as it is."""
+    return codecs.BOM_UTF8 + b"".join(_line(row, unescaped) for row in rows)
+
+
+def write_in_parts(rows: Sequence[Sequence[str]]) -> list[bytes]:
+    """Splits the rows into files that `read` accepts. Each starts with the first row, the column names."""
+    head = codecs.BOM_UTF8 + _line(rows[0])
+    parts = [[head]]
+    size = len(head)
+    for line in map(_line, rows[1:]):
+        if len(parts[-1]) > ROWS_MAX or size + len(line) > PART_BYTES_MAX:
+            parts.append([head])
+            size = len(head)
+        parts[-1].append(line)
+        size += len(line)
+    return [b"".join(part) for part in parts]
+
+
+def _line(row: Sequence[str], unescaped: str = "") -> bytes:
+    out = io.StringIO(newline="")
+    csv.writer(out, lineterminator="\r\n").writerow(
+        # First the control characters: a formula may follow them.
+        [cell if cell == unescaped else escape_formulas(without_control_characters(cell)) for cell in row]
+    )
+    return out.getvalue().encode()
+
+
+def escape_formulas(cell: str) -> str:
+    """Puts an apostrophe before formulas. `read` removes it."""
+    whole = _BEFORE_FORMULAS.sub(_escape_after_delimiter, cell)
+    return f"'{whole}" if _FORMULA_START.match(whole) else whole
+
+
+def _unescape_formulas(cell: str) -> str:
+    whole = cell[1:] if cell.startswith("'") and _FORMULA_START.match(cell, 1) else cell
+    return _BEFORE_FORMULAS.sub(_unescape_after_delimiter, whole)
+
+
+def _escape_after_delimiter(between: re.Match[str]) -> str:
+    """Inserts an apostrophe after the last delimiter."""
+    at = _last_delimiter_end(between)
+    return f"{between[0][:at]}'{between[0][at:]}" if at else between[0]
+
+
+def _unescape_after_delimiter(between: re.Match[str]) -> str:
+    at = _last_delimiter_end(between)
+    is_escaped = at and between[0].startswith("'", at)
+    return between[0][:at] + between[0][at + 1 :] if is_escaped else between[0]
+
+
+def _last_delimiter_end(between: re.Match[str]) -> int:
+    """The position after the last delimiter; 0 if there is none."""
+    cut = _DELIMITER.match(between[0])
+    return cut.end() if cut else 0
+
+
+def _decoded(content: bytes) -> tuple[str, str]:
+    """The text, and a warning if the encoding was guessed."""
+    try:
+        decoded = text_files.decode(content)
+    except UnicodeDecodeError:
+        raise BadFiles(_("This is not a CSV file: it contains binary data.")) from None
+    if not decoded.guessed:
+        return decoded.text, ""
+    return decoded.text, _(
+        "The file is not UTF-8. I read it as Windows-1252; please check names with accents."
+    )
+
+
+def _require_text(text: str) -> None:
+    for pattern, sentence in (
+        (re.compile("\0"), _("NUL byte found. Save the file as CSV (UTF-8) again.")),
+        (_CONTROL, _("Control character found.")),
+    ):
+        match = pattern.search(text)
+        if match is not None:
+            raise BadSheet([Problem(_lines_before(text, match.start()) + 1, sentence)])
+
+
+def _lines_before(text: str, at: int) -> int:
+    before = text[:at]
+    return before.count("\n") + before.count("\r") - before.count("\r\n")
+
+
+def _rows(text: str) -> list[Row]:
+    """Rows that are not empty. Raises BadSheet."""
+    delimiter, text = text_files.delimiter(text)
+    cells = _cells(text, delimiter)
+    return _bounded(Row(line, tuple(map(_unescape_formulas, map(str.strip, each)))) for line, each in cells)
+
+
+def _bounded(found: Iterable[Row]) -> list[Row]:
+    """The rows with content. Raises BadSheet for more than ROWS_MAX below the column names."""
+    rows: list[Row] = []
+    for row in found:
+        if any(len(cell) > CELL_CHARACTERS_MAX for cell in row.cells):
+            raise BadSheet([Problem(row.line, _cell_too_long())])
+        if any(row.cells):
+            rows.append(row)
+        if len(rows) > ROWS_MAX + 1:
+            problem = _("The file has more than {count} rows. Split it and send the parts.", count=ROWS_MAX)
+            raise BadSheet([Problem(row.line, problem)])
+    return rows
+
+
+def _without_empty_columns(rows: list[Row]) -> list[Row]:
+    """Removes the columns that people leave empty before or inside a table."""
+    used = {place for row in rows for place, cell in enumerate(row.cells) if cell}
+    width = max(used, default=-1) + 1
+    if len(used) == width:
+        return rows
+    return [
+        replace(row, cells=tuple(cell for place, cell in enumerate(row.cells) if place in used))
+        for row in rows
+    ]
+
+
+def _cells(text: str, delimiter: str) -> Iterator[tuple[int, list[str]]]:
+    """Every row with its first line number."""
+    reader = csv.reader(io.StringIO(text, newline=""), delimiter=delimiter, strict=True)
+    line = 1
+    try:
+        for cells in reader:
+            yield line, cells
+            line = reader.line_num + 1
+    except csv.Error as error:
+        raise BadSheet([Problem(line, _describe_csv_error(error))]) from None
+
+
+def _describe_csv_error(error: csv.Error) -> AnyText:
+    """The message for a csv.Error, which has no subclasses, only texts."""
+    if "field limit" in str(error):
+        return _cell_too_long()
+    return (
+        _("The closing quotation mark is missing.")
+        if "end of data" in str(error)
+        else _("There is a quotation mark in the middle of a cell.")
+    )
+
+
+def _columns(header: Row) -> tuple[str, ...]:
+    names = list(header.cells)
+    while names and not names[-1]:
+        names.pop()
+    if len(names) > COLUMNS_MAX:
+        too_many = _(
+            "The file has {count} columns; the limit is {count_max}.", count=len(names), count_max=COLUMNS_MAX
+        )
+        raise BadSheet([Problem(header.line, too_many)])
+    problems = []
+    seen: set[str] = set()
+    for number, name in enumerate(names, start=1):
+        if not name:
+            problems.append(Problem(header.line, _("Column {number} has no name.", number=number)))
+        elif name.casefold() in seen:
+            problems.append(
+                Problem(header.line, _("Two columns are named “{name}”.", name=phrases.shorten(name)))
+            )
+        seen.add(name.casefold())
+    if problems:
+        raise BadSheet(problems)
+    return tuple(names)
+
+
+def _with_all_columns(row: Row, columns: int, problems: list[Problem]) -> Row:
+    if any(row.cells[columns:]):
+        too_long = _(
+            "The row has {found} cells, but there are {columns} columns.",
+            found=len(row.cells),
+            columns=columns,
+        )
+        problems.append(Problem(row.line, too_long))
+    missing = ("",) * (columns - len(row.cells))
+    return Row(row.line, (*row.cells[:columns], *missing))
+
+
+def _cell_too_long() -> str:
+    return _("A cell has more than {characters_max} characters.", characters_max=CELL_CHARACTERS_MAX)
+
+
+def row_problems(error: LmsError, lines: Sequence[int], id_column: str = "") -> list[Problem]:
+    """The errors of single rows. `lines` are the line numbers of the rows in the request. `id_column`: what
+    the file calls the field sourced_id."""
+    problems = []
+    for field, description in error.violations.items():
+        row = _ROW_FIELD.fullmatch(field)
+        if row is not None and int(row[1]) < len(lines):
+            sentence = str(description)
+            column = id_column if row[2] == "sourced_id" else row[2]
+            named = f"{column}: {sentence}" if column else sentence
+            problems.append(Problem(lines[int(row[1])], named))
+    return problems

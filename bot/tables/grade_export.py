@@ -1,0 +1,132 @@
+"""The gradebook as a file: a column for each assignment, as in Canvas, or a row for each grade."""
+
+from __future__ import annotations
+
+from bot.client import Grade
+from bot.core import phrases
+from bot.replies.grade_lines import is_from_tests
+from bot.tables.gaps import without_gaps
+from bot.tables.grade_columns import column_name
+from bot.tables.gradebook import (
+    Gradebook,
+)
+
+CANVAS_COLUMNS = ("Student", "ID", "SIS User ID", "SIS Login ID", "Section")
+POINTS_POSSIBLE = "Points Possible"
+CANVAS_EXCUSED = "EX"
+"""Canvas uses these names in every language. "Points Possible" marks the row with the maximum points."""
+CANVAS_TOTAL = "Current Score"
+"""In percent. Canvas calculates this column itself and ignores it in imports."""
+CANVAS_LETTER = "Current Grade"
+TOTAL_COLUMN = "course_total"
+LETTER_COLUMN = "letter"
+_STUDENT_COLUMNS = ("username", "name", "sis_id")
+GRADE_COLUMNS = (
+    "assignment",
+    "title",
+    "submission",
+    "points",
+    "points_max",
+    "late_percent",
+    "deducted",
+    "score",
+    "state",
+    "version",
+    "grader",
+    "graded_at",
+    "rubric",
+    "feedback",
+    "files",
+)
+SUBMISSION_COLUMNS = ("folder", "attempt", "submitted_at", "late")
+"""Columns that only the files of /download have."""
+LONG_COLUMNS = (*_STUDENT_COLUMNS, *GRADE_COLUMNS)
+
+
+def canvas_rows(book: Gradebook) -> list[list[str]]:
+    titles = [f"{each.title} ({each.id})" for each in book.assignments]
+    possible = [phrases.plain_points(each.maximum) for each in book.assignments]
+    last = _total_columns(book, CANVAS_TOTAL, CANVAS_LETTER)
+    rows = [
+        [*CANVAS_COLUMNS, *titles, *last],
+        [f"    {POINTS_POSSIBLE}", "", "", "", "", *possible, *("" for _name in last)],
+    ]
+    for student in book.students:
+        scores = [
+            _canvas_score(book.grades.get((student.username, assignment.id)))
+            for assignment in book.assignments
+        ]
+        totals = _total_cells(book, student.username)
+        person = (student.display_name, "", student.sourced_id, student.username, ", ".join(student.sections))
+        rows.append([*person, *scores, *totals])
+    return rows
+
+
+def canvas_tables(book: Gradebook) -> list[bytes]:
+    """The CSV files for Canvas. They have the titles that it matches, and neither gaps nor totals."""
+    head = [*CANVAS_COLUMNS, *(column_name(each, book.assignments) for each in book.assignments)]
+    rows = [head, *(row[: len(head)] for row in canvas_rows(book)[1:])]
+    return without_gaps(rows, head_rows=2, scores=len(book.assignments), gap="")
+
+
+def workbook_rows(book: Gradebook) -> list[list[str | float]]:
+    """The rows of the Canvas export, with numbers that spreadsheets can calculate with."""
+    head, *rows = canvas_rows(book)
+    first, end = len(CANVAS_COLUMNS), len(head) - book.has_letters
+    return [[*head], *([*row[:first], *map(_number_or_text, row[first:end]), *row[end:]] for row in rows)]
+
+
+def _number_or_text(cell: str) -> str | float:
+    return cell if not cell or cell == CANVAS_EXCUSED else float(cell)
+
+
+def long_rows(book: Gradebook) -> list[list[str]]:
+    rows = [[*LONG_COLUMNS, *_total_columns(book, TOTAL_COLUMN, LETTER_COLUMN)]]
+    for student in book.students:
+        for assignment in book.assignments:
+            grade = book.grades.get((student.username, assignment.id))
+            if grade is not None:
+                totals = _total_cells(book, student.username)
+                person = (student.username, student.display_name, student.sourced_id)
+                rows.append([*person, *grade_cells(grade), *totals])
+    return rows
+
+
+def _total_columns(book: Gradebook, total: str, letter: str) -> list[str]:
+    """Returns `total` if the course has a total, and `letter` if it has letter grades."""
+    return [*([total] if book.totals else []), *([letter] if book.has_letters else [])]
+
+
+def _total_cells(book: Gradebook, student: str) -> list[str]:
+    """The total in percent and its letter. They are empty if no grade counts yet."""
+    total = book.totals.get(student)
+    if total is None or total.percent_hundredths is None:
+        return _total_columns(book, "", "")
+    return _total_columns(book, phrases.plain_points(total.percent_hundredths), total.letter)
+
+
+def _canvas_score(grade: Grade | None) -> str:
+    if grade is None:
+        return ""
+    return CANVAS_EXCUSED if grade.excused else phrases.plain_points(grade.score_hundredths)
+
+
+def grade_cells(grade: Grade) -> list[str]:
+    """The grade's cell for each of GRADE_COLUMNS."""
+    return [
+        grade.assignment_id,
+        grade.assignment_title,
+        grade.id,
+        "excused" if grade.excused else phrases.plain_points(grade.earned),
+        phrases.plain_points(grade.maximum),
+        str(grade.late_percent),
+        phrases.plain_points(grade.deducted_hundredths),
+        "" if grade.excused else phrases.plain_points(grade.score_hundredths),
+        "released" if grade.released else "draft",
+        str(grade.version),
+        "(tests)" if is_from_tests(grade) else grade.grader,
+        grade.graded_at.strftime("%Y-%m-%dT%H:%M:%SZ"),
+        ", ".join(f"{score.criterion}:{phrases.plain_points(score.earned)}" for score in grade.rubric),
+        grade.feedback,
+        ", ".join(file.name for file in grade.files),
+    ]

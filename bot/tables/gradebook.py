@@ -1,0 +1,124 @@
+"""The scores of the whole class, and the table that shows them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+
+from bot.arguments import EXCUSED
+from bot.arguments.people import all_users
+from bot.chat import Chat
+from bot.client import Assignment, CourseTotal, Grade, User
+from bot.client.paging import all_pages
+from bot.core import phrases
+from bot.core.i18n import _, ngettext
+from bot.replies.grade_lines import total_and_letter
+
+Place = tuple[str, str]
+"""A student's username and an assignment's id."""
+_NONE = "–"
+"""Shown if there is no grade."""
+
+
+@dataclass(frozen=True, slots=True)
+class Gradebook:
+    students: Sequence[User]
+    """Sorted by user name, without disabled ones."""
+    assignments: Sequence[Assignment]
+    grades: Mapping[Place, Grade]
+    """The grade of the attempt that counts, drafts included."""
+    attempts: Mapping[str, Grade] = field(default_factory=dict)
+    """All grades, by submission id."""
+    disabled: Mapping[str, User] = field(default_factory=dict)
+    """Disabled students by user name. They can still be in exported files."""
+    totals: Mapping[str, CourseTotal] = field(default_factory=dict)
+    """The course totals with drafts, by username. Empty if the course total is not defined."""
+
+    @property
+    def has_letters(self) -> bool:
+        return any(total.letter for total in self.totals.values())
+
+    def grade_for(self, student: str, assignment_id: str, submission: str = "") -> Grade | None:
+        """The student's grade for `submission`, or by default the one that counts."""
+        if not submission:
+            return self.grades.get((student, assignment_id))
+        named = self.attempts.get(submission)
+        theirs = named is not None and (named.student, named.assignment_id) == (student, assignment_id)
+        return named if theirs else None
+
+    def total_hundredths(self, student: str) -> tuple[int, int]:
+        """Score and maximum over all graded assignments, in hundredths of a point."""
+        own = [grade for (whose, _), grade in self.grades.items() if whose == student]
+        return sum(grade.score_hundredths for grade in own), sum(grade.maximum for grade in own)
+
+
+def empty_gradebook(users: Iterable[User], assignments: Sequence[Assignment]) -> Gradebook:
+    students = sorted((user for user in users if user.role == "student"), key=lambda user: user.username)
+    disabled = {user.username: user for user in students if user.disabled}
+    return Gradebook([user for user in students if not user.disabled], assignments, {}, disabled=disabled)
+
+
+def with_grades(book: Gradebook, found: Sequence[Grade]) -> Gradebook:
+    """`found` is sorted by submission: a later attempt overwrites an earlier one."""
+    grades = {(grade.student, grade.assignment_id): grade for grade in found if not grade.outdone}
+    return replace(book, grades=grades, attempts={grade.id: grade for grade in found})
+
+
+def without_withdrawn(book: Gradebook) -> Gradebook:
+    """Removes withdrawn assignments, which count in no total. Imports accept them in older files."""
+    return replace(
+        book,
+        assignments=[each for each in book.assignments if not each.withdrawn],
+        grades={place: grade for place, grade in book.grades.items() if not grade.withdrawn},
+    )
+
+
+async def read_gradebook(chat: Chat) -> Gradebook:
+    assignments = await all_pages(lambda page: chat.lms.assignments(counts=False, page=page))
+    book = empty_gradebook(await all_users(chat.lms), assignments)
+    book = without_withdrawn(with_grades(book, await all_pages(lambda page: chat.lms.grades(page=page))))
+    progress = await all_pages(lambda page: chat.lms.progress(page=page))
+    totals = {each.student: each.draft_total for each in progress if each.draft_total is not None}
+    return replace(book, totals=totals)
+
+
+def grades_table(book: Gradebook) -> tuple[list[list[str]], list[str]]:
+    """The header and a row for each student, and the notes on them."""
+    titles = [f"{each.title} ({phrases.format_points(each.maximum)})" for each in book.assignments]
+    rows = [[_("Student"), *titles, _("Total")]]
+    for student in sorted(book.students, key=lambda each: each.display_name.casefold()):
+        grades = [book.grades.get((student.username, each.id)) for each in book.assignments]
+        name = f"{student.display_name} ({student.username})"
+        rows.append([name, *map(score_with_draft_mark, grades), total_text(book, student.username)])
+    return rows, drafts_included(sum(not grade.released for grade in book.grades.values()))
+
+
+def score_text(grade: Grade | None) -> str:
+    if grade is None:
+        return _NONE
+    return str(EXCUSED) if grade.excused else phrases.format_points(grade.score_hundredths)
+
+
+def score_with_draft_mark(grade: Grade | None) -> str:
+    return score_text(grade) if grade is None or grade.released else (f"{score_text(grade)}*")
+
+
+def total_text(book: Gradebook, student: str) -> str:
+    if book.totals:
+        return total_and_letter(book.totals[student]) if student in book.totals else _NONE
+    earned, most = book.total_hundredths(student)
+    if not earned and not most:
+        return _NONE
+    return f"{phrases.format_points(earned)} / {phrases.format_points(most)}"
+
+
+def drafts_included(count: int) -> list[str]:
+    if not count:
+        return []
+    return [
+        ngettext(
+            "{count} is a draft, marked with *: the student does not see it yet.",
+            "{count} are drafts, marked with *: students do not see them yet.",
+            count,
+        )
+    ]

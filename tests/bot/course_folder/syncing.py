@@ -1,0 +1,51 @@
+"""Syncs folders that are kept in memory, as `homeroom sync --yes` does, or with `asks` as the chat does."""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Mapping, Sequence
+
+from bot.course_folder.answers import Answer, with_answer
+from bot.course_folder.export import exported_files
+from bot.course_folder.folder import read_archive
+from bot.course_folder.plan import carry_out, plan_for
+from bot.course_folder.report import describe, targets_of
+from bot.course_folder.steps import Plan
+from tests.bot.commands.chatting import Chat
+from tests.bot.course_folder.test_contents import zipped
+
+Files = Mapping[str, str | bytes]
+
+
+def request_id() -> str:
+    return secrets.token_hex(16)
+
+
+async def planned(
+    chat: Chat, files: Files, *answers: str, asks: bool = False, given: Sequence[Answer] = ()
+) -> Plan:
+    folder = read_archive("course.zip", zipped({f"course/{path}": text for path, text in files.items()}))
+    plan = await plan_for(folder, chat.lms, chat.calendar, given, asks=asks)
+    for line in answers:
+        plan = await plan_for(
+            folder, chat.lms, chat.calendar, with_answer(plan.answers, line, targets_of(plan)), asks=asks
+        )
+    return plan
+
+
+async def synced(chat: Chat, files: Files, *answers: str, withdraw: bool = False, asks: bool = False) -> str:
+    """Returns the list. Checks that every listed step is accepted, and that a second run has none."""
+    plan = await planned(chat, files, *answers, asks=asks)
+    refusals = await carry_out(plan, [*plan.changes, *(plan.withdrawals if withdraw else [])], request_id())
+    assert not refusals, refusals
+    again = await planned(chat, files, *(each for each in answers if each.startswith("skip")))
+    further = describe([*again.changes, *(again.withdrawals if withdraw else [])])
+    assert not further, (further, describe(plan.lines()))
+    return "\n".join(describe(plan.lines()))
+
+
+async def check_export(chat: Chat) -> None:
+    """The export would change nothing, ask nothing, and leave nothing out."""
+    files = {path: content async for path, content in exported_files(chat.lms, chat.calendar)}
+    lines = describe((await planned(chat, files)).lines())
+    assert not lines, lines

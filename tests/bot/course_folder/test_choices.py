@@ -1,0 +1,510 @@
+"""Students get only what is in a chosen folder, and of a chosen kind."""
+
+from __future__ import annotations
+
+import argparse
+import json
+import random
+import re
+from datetime import timedelta
+from pathlib import Path, PurePosixPath
+from zoneinfo import ZoneInfo
+
+import pytest
+
+from bot.arguments.weeks import numbered_week
+from bot.config import Config
+from bot.core.command import AMENDMENTS, PREPARED, BadValue, Card
+from bot.core.dates import Calendar
+from bot.course_folder.answers import with_answer
+from bot.course_folder.contents import Contents, read_contents
+from bot.course_folder.folder import read_archive
+from bot.course_folder.lines import Section
+from bot.course_folder.plan import carry_out
+from bot.course_folder.questions import questions_of
+from bot.course_folder.report import all_lines, targets_of
+from bot.course_folder.summary import to_schedule
+from bot.sync_directory import add_arguments, run_sync
+from tests.bot.commands.chatting import Chat, labels
+from tests.bot.commands.conftest import Clock
+from tests.bot.commands.sync.test_sync import Chats
+from tests.bot.course_folder.syncing import Files, planned, request_id, synced
+from tests.bot.course_folder.test_contents import zipped
+from tests.seeds import seeds
+from tests.solo.classroom import SoloClassroom
+from tests.world import PEOPLE
+
+START = "start = 2026-10-05\n"
+"""The tests run in week 5."""
+
+
+def texts(paths: str) -> dict[str, str]:
+    return {path: f"Read about {path}." for path in paths.split()}
+
+
+def suggested(files: Files, calendar: Calendar) -> Contents:
+    return read_contents(
+        read_archive("c.zip", zipped({f"c/{k}": v for k, v in files.items()})), calendar, asks=True
+    )
+
+
+def paths_of(contents: Contents) -> set[str]:
+    return {str(each.source.path) for each in contents.materials}
+
+
+async def published(student: Chat) -> set[str]:
+    """The names of the files that the student can list."""
+    return {each.file.name for each in (await student.lms.materials()).items}
+
+
+@pytest.mark.parametrize("seed", seeds(12))
+async def test_nothing_outside_a_chosen_folder_and_kind_is_published(seed: int, chat: Chats) -> None:
+    """Files arrive in four rounds. Only the first one has suggestions; later the instructor answers some
+    questions, or a script runs."""
+    grace, ada, rng = await chat("grace"), await chat("ada"), random.Random(seed)
+    folders = ["lectures", "lectures/more", "code", "code/1", "code/b", "misc", "data", "x/y", "."]
+    files: dict[str, str] = {}
+    chosen: set[tuple[PurePosixPath, str]] = set()
+    for round_ in range(4):
+        for _file in range(9):
+            path = PurePosixPath(
+                rng.choice(folders), f"f{len(files)}x{rng.choice(['.md', '.py', '.csv', '.cfg'])}"
+            )
+            files[str(path)] = f"x = {len(files)}"
+        asks = round_ == 0 or rng.random() < 0.6
+        plan = await planned(grace, files, asks=asks)
+        lines = [line for line in questions_of(plan) if line.section is Section.CHOICE]
+        numbers = {each.key: each.number for each in targets_of(plan)}
+        groups = {group.key: members for group, members in plan.choices.groups.items()}
+        answers = []
+        for line in lines:
+            is_suggested = "→ students" in line.details[0]
+            assert round_ == 0 or not is_suggested
+            is_published = rng.random() < 0.5 if asks else False
+            if is_published != is_suggested:
+                typed = f"{'publish' if is_published else 'private'} {numbers[line.key]}"
+                answers = with_answer(answers, typed, targets_of(plan))
+            if is_published:
+                chosen |= {
+                    (each.path.parent, each.path.suffix) for key in line.members for each in groups[key]
+                }
+        plan = await planned(grace, files, asks=asks, given=answers)
+        assert await carry_out(plan, plan.changes, request_id()) == []
+        paths = map(PurePosixPath, files)
+        assert await published(ada) == {each.name for each in paths if (each.parent, each.suffix) in chosen}
+    assert 0 < len(await published(ada)) < len(files)
+
+
+def test_only_folders_with_the_names_of_course_materials_are_suggested(calendar: Calendar) -> None:
+    for_students = texts(
+        "syllabus.md lectures/a.md lectures/data/u.item lectures/b.json psets/p1.md notes/n.pdf "
+        "03_trees/a.py Regression/lecture2.md data/birds.csv models/week1/a.stan"
+    )
+    others = texts(
+        "mine.txt run.py class.csv lectures/old/a.md lectures/run.log lectures/figs/a.pdf notes/n.tex "
+        "lectures/extras/a.md psets/grading/a.py scripts/check_hw1.py misc/a.md 2019/lectures/a.md "
+        "exams/a.md psets/misc/a.md"
+    )
+    assert paths_of(suggested(for_students | others, calendar)) == set(for_students)
+
+
+def test_a_chosen_folder_brings_its_data_but_no_people_or_passwords(calendar: Calendar) -> None:
+    harmless = {
+        "code/ships.csv": "id,name,class,age,fare\n1,Heron,3,22,7",
+        "code/counts.json": "[1, 2]",
+        "code/staff.md": "Write to heron@example.org.",
+        "code/a.py": "x = 1",
+    }
+    doubtful = {
+        "code/students.csv": "heron\negret",
+        "code/a.csv": "Name;HW 1;HW 2\nHeron;3;4",
+        "code/b.csv": "First name,Last name\nGrey,Heron".encode("utf-16"),
+        "code/c.xlsx": zipped({"xl/sharedStrings.xml": "<si><t>Team</t></si><si><t>Student ID</t></si>"}),
+        "code/log.txt": "DEBUG: found heron@example.org",
+        "code/setup-secrets.json": "{}",
+        "code/connect.py": 'TOKEN = "made-up-0123456789"',
+        "code/d.zip": zipped({"lab/.git/HEAD": "x"}),
+        "code/data/e.tar.gz": "x",
+        "code/f.typ": "#solution[Four.]",
+    }
+    contents = suggested(harmless | doubtful, calendar)
+    assert (paths_of(contents), set(contents.screening.held_back)) == (set(harmless), set(doubtful))
+
+
+def notebook(*sources: str) -> str:
+    """A source that begins with # is a text."""
+    cells = [{"cell_type": "markdown" if each[:1] == "#" else "code", "source": each} for each in sources]
+    return json.dumps({"cells": [{**each, "metadata": {}} for each in cells]})
+
+
+CODE = "x = count(x)\n" * 20
+TASKS = {
+    "homework/1/task.md": "Plot birds.csv, as in sketch.png. Submit your plot as herons.png.",
+    "homework/1/birds.csv": "1,2",
+    "homework/1/sketch.png": "a sketch",
+    "homework/1/hw1.py": f"import helpers\n{CODE}# TODO",
+    "homework/1/helpers.py": CODE,
+    "homework/hw2.ipynb": notebook("# Exercise 1: Count the birds.", "", "check()"),
+    "homework/hw3.md": "Why?\n" * 9 + "## Solution\n\nYour answer here.",
+}
+NO_TASKS = {
+    "homework/1/herons.png": "what students make",
+    "homework/1/counts.csv": "3,4",
+    "homework/1/score.py": CODE,
+    "homework/4/sketch.png": "that of another task",
+    "homework/4/main.py": f"# TODO: count the birds\n{CODE}",
+    "homework/5/main.c": "int main() {\n  int n = count(birds); // TODO\n}",
+    "homework/4/mine.md": "There are four herons.",
+    "labs/lab5.ipynb": notebook("# Exercise 1: Count the birds.", CODE, ""),
+    "projects/birds.zip": zipped({"count.py": CODE}),
+}
+
+
+async def test_coursework_needs_evidence_of_a_task_except_in_a_first_yes(chat: Chats) -> None:
+    grace = await chat("grace")
+    solved = {"homework/hw6.md": "Why?\n" * 9 + "## Solution\n\n1. Because."}
+    plan = await planned(grace, TASKS | NO_TASKS | solved, asks=True)
+    assert {each.key for each in plan.changes} == set(TASKS)
+    assert set(plan.screening.held_back) == {*NO_TASKS, *solved}
+    unasked = await planned(grace, NO_TASKS)
+    assert {each.key for each in unasked.changes} == {each for each in NO_TASKS if not each.endswith(".csv")}
+
+
+async def test_choosing_a_folder_of_a_first_yes_turns_on_the_rule_for_coursework(chat: Chats) -> None:
+    grace, files = await chat("grace"), {"homework/a.py": "# TODO"}
+    await synced(grace, files)
+    files["homework/b.py"] = CODE
+    assert [each.key for each in (await planned(grace, files)).changes] == ["homework/b.py"]
+    await synced(grace, files, "publish homework/")
+    assert list((await planned(grace, files)).screening.held_back) == ["homework/b.py"]
+
+
+STUB = "def count():\n    pass  # TODO"
+SHEET = "\n".join(f"Explain why heron {n} stands on leg {n + 1}." for n in range(9))
+SOLVED = notebook(f"# Exercise 1\n{SHEET}", CODE)
+
+
+@pytest.mark.parametrize(
+    ("harmless", "held"),
+    [
+        # A task asks for the file, although something else seems to need it.
+        (
+            {"a.md": "Given a list, write sort.py. Use the provided io.py.", "io.py": CODE},
+            {"sort.py": CODE},
+        ),
+        (
+            {"a.md": "Implement tree.py using io.py.", "b.py": f"import tree, io\n{STUB}", "io.py": CODE},
+            {"tree.py": CODE},
+        ),
+        ({"a.md": "Submit out.csv.", "b.py": f"OUT = 'out.csv'\n{STUB}"}, {"out.csv": "1,2"}),
+        # A word is no import.
+        (
+            {"birds.py": f"# Keep the score.\n{STUB}", "test_it.py": f"import birds\n{CODE}"},
+            {"score.py": CODE, "v2.py": f"# birds\n{CODE}", "grade.py": f"import birds\n{CODE}"},
+        ),
+        ({"Main.java": "new Bird();\n// TODO\n}", "Bird.java": CODE}, {"Nest.java": CODE}),
+        # What is held back is no evidence.
+        ({"sheet1.md": "Why?"}, {"sheet1s.md": "Why? See b.png.", "b.png": "a plot"}),
+        # Neither is a kind of file.
+        (
+            {"a.md": "Count the birds in b.zip.", "b.zip": zipped({"b.jpg": "a bird"})},
+            {"c.zip": zipped({"page1.jpg": "a scan"})},
+        ),
+        (
+            {"a.xlsx": zipped({"xl/worksheets/sheet1.xml": "<c><v>1</v></c>"})},
+            {"b.xlsx": zipped({"xl/worksheets/sheet1.xml": "<c><f>SUM(A:A)</f></c>"})},
+        ),
+        (
+            {"a.ipynb": notebook("# Run this cell.", CODE)},
+            {"b.ipynb": notebook("# Birds\n1. Write a function that counts.", CODE)},
+        ),
+        (
+            {"a.pptx": zipped({"ppt/slides/slide1.xml": "<p>Why?</p>"})},
+            {
+                "b.pptx": zipped(
+                    {
+                        f"ppt/slides/slide{n}.xml": f"<p>{text}</p>"
+                        for n, text in ((1, "Why?"), (2, "Answer: So."))
+                    }
+                )
+            },
+        ),
+        # Copies of a task or a solution.
+        ({"a.md": SHEET}, {"b.md": SHEET + "\nIt rests the other leg." * 9}),
+        ({}, {"a.ipynb": SOLVED, "a.html": SHEET + CODE}),
+        ({}, {"Sheet 1.ipynb": SOLVED, "sheet-1.html": SHEET + CODE}),
+    ],
+)
+def test_what_counts_as_evidence(harmless: Files, held: Files, calendar: Calendar) -> None:
+    contents = suggested({f"labs/{name}": each for name, each in {**harmless, **held}.items()}, calendar)
+    assert paths_of(contents) == {f"labs/{name}" for name in harmless}
+    assert set(contents.screening.held_back) == {f"labs/{name}" for name in held}
+
+
+def test_a_page_that_is_not_published_still_names_solutions(calendar: Calendar) -> None:
+    contents = suggested({"README.md": "[Solution](notes/b.md)"} | texts("notes/a.md notes/b.md"), calendar)
+    assert (paths_of(contents), set(contents.screening.held_back)) == ({"notes/a.md"}, {"notes/b.md"})
+
+
+async def test_a_yes_to_files_that_are_not_understood_publishes_no_named_solution(chat: Chats) -> None:
+    files = TASKS | NO_TASKS | texts("homework/hw1-key.md homework/hw2-key.md")
+    secret, unproven, *_folders = questions_of(await planned(await chat("grace"), files, asks=True))
+    assert (len(secret.members), set(unproven.members)) == (2, set(NO_TASKS))
+
+
+async def test_unknown_folders_are_the_last_to_share_a_question(chat: Chats) -> None:
+    files = texts("forms/a.md plots/a.md") | {f"unit{n // 2}/{n}.md": f"{n}" for n in range(18)}
+    questions = questions_of(await planned(await chat("grace"), files, asks=True))
+    assert [each.name for each in questions[6:]] == ["forms/", "plots/"]
+
+
+async def test_a_question_names_no_whole_folder_if_it_decides_only_a_part(chat: Chats) -> None:
+    files = texts("spring/a.md spring/lectures/1.md spring/slides/1.md spring/slides/misc/b.md")
+    questions = questions_of(await planned(await chat("grace"), files, asks=True))
+    assert [each.name for each in questions] == [
+        "spring/lectures/, spring/slides/ without its folders",
+        "part of spring/",
+    ]
+
+
+async def test_a_first_yes_keeps_the_usual_choice_and_adds_only_weeks_to_it(chat: Chats) -> None:
+    grace, ada = await chat("grace"), await chat("ada")
+    files = texts("a.md week1/b.md week1/c.csv week1/d.json labs/week2-e.md labs/f.md materials/g.md h.csv")
+    files["course.toml"] = START
+    for _run in range(2):
+        await synced(grace, files)
+        assert await published(ada) == {"a.md", "b.md", "c.csv", "week2-e.md", "g.md"}
+    before = await published(ada)
+    files |= texts("week2-trees/i.md week2-trees/j.py week2-trees/new/k.md materials/new/l.md")
+    await synced(grace, files)
+    assert await published(ada) - before == {"i.md"}
+    await synced(grace, files, "publish materials/new/")
+    await synced(grace, files | texts("materials/new/m.md"))
+    assert await published(ada) - before == {"i.md", "l.md", "m.md"}
+
+
+async def test_what_an_earlier_release_published_counts_as_chosen(
+    chat: Chats, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    grace, ada = await chat("grace"), await chat("ada")
+    files = texts("week1/a.md extra/b.md extra/c.md more/d.md more/e.md")
+    files["course.toml"] = f'{START}[[material]]\nfile = "extra/b.md"\n[[material]]\nfile = "all"\n'
+    files |= texts("all/f.md")
+    with monkeypatch.context() as patched:
+        patched.setattr("bot.course_folder.choices.Choices.records", lambda _self: [])
+        plan = await planned(grace, files, "publish more/d.md")
+        await carry_out(plan, plan.changes, request_id())
+    assert [each.path for each in (await grace.lms.file_decisions()).items] == ["more/d.md"]
+    assert "not in the folder" not in await synced(grace, files | texts("week2/g.md week2/h.py all/new/i.py"))
+    assert await published(ada) == {"a.md", "b.md", "d.md", "f.md", "g.md", "i.py"}
+
+
+async def test_a_renamed_folder_is_not_withdrawn_and_chooses_nothing(chat: Chats) -> None:
+    grace, ada = await chat("grace"), await chat("ada")
+    await synced(grace, {"notes/a.md": "One.", "notes/b.md": "Two."})
+    moved = {"mine/a.md": "One.", "mine/b.md": "Edited.", "mine/c.md": "Three."}
+    assert "The course has it already" in await synced(grace, moved, withdraw=True)
+    assert await published(ada) == {"a.md", "b.md"}
+    await synced(grace, moved, "private mine/", withdraw=True)
+    assert await published(ada) == set()
+
+
+@pytest.mark.parametrize("has_choices", [True, False])
+async def test_a_moved_file_does_not_open_early_and_chooses_no_folder(
+    chat: Chats, monkeypatch: pytest.MonkeyPatch, has_choices: bool
+) -> None:
+    """Without stored choices, the course is one of an earlier release."""
+    grace, ada = await chat("grace"), await chat("ada")
+    kept = texts("syllabus.md")
+    with monkeypatch.context() as patched:
+        if not has_choices:
+            patched.setattr("bot.course_folder.choices.Choices.records", lambda _self: [])
+        plan = await planned(grace, kept | {"week9/a.md": "One."}, "start 2026-10-05", asks=True)
+        await carry_out(plan, plan.changes, request_id())
+    for asks in (False, True, False):
+        await synced(grace, kept | {"later/a.md": "One.", "later/b.md": "Two."}, asks=asks, withdraw=True)
+        assert (await published(ada), len((await grace.lms.scheduled()).items)) == (set(kept), 1)
+
+
+async def test_a_script_has_only_one_first_sync(chat: Chats) -> None:
+    grace = await chat("grace")
+    await synced(grace, texts("notes/a.md"), asks=True)
+    assert (await planned(grace, texts("mine/b.md"))).changes == []
+
+
+async def test_a_file_that_is_deleted_or_moved_out_of_the_weeks_is_withdrawn(chat: Chats) -> None:
+    grace, ada = await chat("grace"), await chat("ada")
+    kept = texts("week1/a.md extra/b.md") | {"course.toml": START}
+    await synced(grace, kept | {"week2/b.md": "Deleted.", "week2/c.md": "Moved."})
+    await synced(grace, kept | {"attic/c.md": "Moved."}, withdraw=True)
+    assert await published(ada) == {"a.md"}
+
+
+async def test_a_choice_reaches_no_week_for_staff_and_no_other_compressed_kind(chat: Chats) -> None:
+    grace, ada = await chat("grace"), await chat("ada")
+    files = texts("week1/a.md week1/b.csv.gz week1-old/c.md week1/d.sql.gz")
+    await synced(grace, files, "start 2026-10-05", asks=True)
+    await synced(grace, files | texts("week2/e.md week2_staff/f.md week2/g.sql.gz"))
+    assert await published(ada) == {"a.md", "b.csv.gz", "e.md"}
+
+
+async def test_an_include_does_not_publish_a_file_that_is_held_back(chat: Chats) -> None:
+    files = {"code/a.md": "{{< include b.py >}}", "code/b.py": 'TOKEN = "made-up-0123456789"', "c.md": "C."}
+    plan = await planned(await chat("grace"), files, asks=True)
+    assert [each.key for each in plan.lines(Section.HELD_BACK)] == ["code/b.py"]
+    assert "with b.py" not in plan.changes[0].details
+
+
+async def test_one_button_publishes_no_folder_that_is_private_or_for_staff(chat: Chats) -> None:
+    grace = await chat("grace")
+    files = texts("notes/a.md notes/demos/b.md labs/c.md labs/d.md admin/e.md thing1/old/f.md")
+    plan = await planned(grace, files, "private notes/demos/", asks=True)
+    assert [each.name for each in to_schedule(plan, questions_of(plan))] == ["labs/"]
+    files |= {f"thing{n}/g.md": f"{n}" for n in range(9)}
+    questions = questions_of(await planned(grace, files, asks=True))
+    for_staff = {"/admin/*.md", "/thing1/old/*.md"}
+    mixed = [each for each in questions if for_staff & set(each.members) and set(each.members) - for_staff]
+    assert (len(questions), mixed) == (8, [])
+
+
+async def test_a_text_brings_its_figures_but_nothing_from_a_private_folder(chat: Chats) -> None:
+    page = "![a](../img/a.png) ![b](../misc/b.png)"
+    files = {"notes/page.md": page} | texts("img/a.png img/other.pdf misc/b.png misc/plan.md")
+    (step,) = (await planned(await chat("grace"), files, asks=True)).changes
+    assert step.details[0] == "with a.png"
+
+
+async def test_a_schedule_is_kept_and_a_new_term_asks_for_its_start(chat: Chats, clock: Clock) -> None:
+    grace, ada = await chat("grace"), await chat("ada")
+    files = texts("notes/lecture1.md notes/lecture3.md labs/week9.md")
+    await synced(grace, files, "start 2026-11-02", "weekly notes", "now labs/", asks=True)
+    assert await published(ada) == {"lecture1.md", "week9.md"}
+    assert "lecture4.md: Mon 23 Nov 2026" in await synced(grace, files | texts("notes/lecture4.md"))
+    values = {"term": "Spring", "starts": clock() + timedelta(weeks=9), "began": clock()}
+    shown = await grace.preview("newterm")({"ending": "Autumn", **values})
+    await grace.run("newterm", **values, basis=shown.prepared)
+    plan = await planned(grace, files, asks=True)
+    assert (str(plan.choices.start), plan.choices.open) == ("2026-11-09", {})
+    for line in ("start soon", "start 0001-01-01", "weekly notes/lecture1.md", "weekly elsewhere/"):
+        with pytest.raises(BadValue):
+            await planned(grace, files, line, asks=True)
+
+
+def test_a_number_in_the_path_is_the_week() -> None:
+    weeks = {"cs61-lecture03.pdf": 3, "18.335_Lec10.pdf": 10, "04_io/a2.py": 4, "trees7.md": 7, "a2026.md": 1}
+    assert {path: numbered_week(PurePosixPath(path)) for path in weeks} == weeks
+
+
+async def test_the_summary_of_a_large_folder_fits_one_screen_and_the_list_has_every_file(chat: Chats) -> None:
+    grace = await chat("grace")
+    folders = [*(f"unit{n}" for n in range(9)), *(f"thing{n}" for n in range(9))]
+    names = ("a.md", "b.tex", "c.cfg", "solution.md")
+    files = {f"{each}/{name}": f"{each} {name}" for each in folders for name in names}
+    with_comment = zipped({"word/document.xml": "<w:commentReference/>"})
+    files |= {"unit1/d.docx": with_comment, "unit2/d.docx": with_comment, "unit1/b.pdf": "%PDF-"}
+    values = {"export": None, "file": (grace.attach("c.zip", zipped(files)),)}
+
+    async def after(line: str) -> Card:
+        if line:
+            values[AMENDMENTS] = grace.command("sync").amend(values, line)
+        shown = await grace.preview("sync")(values)
+        values[PREPARED] = shown.prepared
+        return shown
+
+    summary = (await after("")).reply
+    lines = summary.text.plain.splitlines()
+    assert len(lines) + len(summary.buttons) + 1 <= 40
+    questions = [each for each in lines[: lines.index("Publish now (18):")] if each[0].isdigit()]
+    assert len(questions) == 8
+    assert questions[:2] == [
+        "1. 9 files may be solutions, exams or for staff",
+        "2. 2 files have parts that may not be for students",
+    ]
+    assert "everything opens at once" in summary.text.plain
+    pages = [(await after("list")).reply]
+    while "Next ▶" in labels(pages[-1]):
+        pages.append((await after(f"list {len(pages) + 1}")).reply)
+    listed = "".join(each.text.plain for each in pages)
+    assert [path for path in files if path not in listed] == []
+    assert "Make 20 changes?" in (await after("publish 2")).reply.text.plain
+
+
+async def test_only_a_long_sync_tells_its_progress(chat: Chats, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("bot.course_folder.progress.MANY_FILES", 3)
+    monkeypatch.setattr("bot.course_folder.progress.STEPS_PER_REPORT", 2)
+    monkeypatch.setattr("bot.course_folder.progress.REMINDER_SECONDS", 3600)
+    grace = await chat("grace")
+    for count in (2, 5):
+        file = (grace.attach("c.zip", zipped({f"notes/{n}.md": f"{n}" for n in range(count)})),)
+        shown = await grace.preview("sync")({"export": None, "file": file})
+        await grace.run("sync", file=file, basis=shown.prepared)
+    told = [each.text.plain for each in grace.said if each.text.plain.endswith("…")]
+    assert told == ["Checking 5 files…", "Checking 5 files…", "2 of 3 changes are done…"]
+
+
+async def test_the_student_view_is_the_later_download_and_confirms_the_summary(chat: Chats) -> None:
+    grace, ada = await chat("grace"), await chat("ada")
+    quiz = f'{START}[[quiz]]\nfile = "q.txt"\ndue = "week 9"'
+    files = {"a.md": "Why?\n<!-- zebra -->\n", "course.toml": quiz, "q.txt": "Which?\n* one\n- two"}
+    values = {"export": None, "file": (grace.attach("c.zip", zipped(files)),)}
+    values[PREPARED] = (await grace.preview("sync")(values)).prepared
+    with pytest.raises(BadValue, match="no file that students can get"):
+        grace.command("sync").amend(values, "show q.txt")
+    view = await grace.preview("sync")(
+        values | {AMENDMENTS: grace.command("sync").amend(values, "show a.md")}
+    )
+    assert await published(ada) == set()
+    await grace.run("sync", file=values["file"], basis=view.prepared)
+    assert view.reply.files[0].content == (await ada.lms.download("M1"))[1]
+    assert b"zebra" not in view.reply.files[0].content
+
+
+async def test_a_pattern_decides_files_and_no_folder(chat: Chats) -> None:
+    grace = await chat("grace")
+    files = texts("week1/a.md week2/b.md") | {"course.toml": START}
+    plan = await planned(grace, files, "private week1/*", asks=True)
+    assert [each.key for each in plan.changes] == ["week2/b.md"]
+    await carry_out(plan, plan.changes, request_id())
+    lines = all_lines(await planned(grace, files, asks=True))
+    assert [(each.section.name, each.name) for each in lines] == [
+        ("LEFT_OUT", "week1/a.md"),
+        ("CHOSEN", "week*/"),
+        ("OTHER", "week2/b.md"),
+    ]
+
+
+async def test_a_terminal_asks_and_a_script_does_not(
+    classroom: SoloClassroom,
+    chat: Chats,
+    tmp_path: Path,
+    monkeypatch: pytest.MonkeyPatch,
+    capsys: pytest.CaptureFixture[str],
+) -> None:
+    async def run(*flags: str) -> str:
+        add_arguments(parser := argparse.ArgumentParser())
+        arguments = parser.parse_args([str(tmp_path), "--user", "grace", *flags])
+        config = Config({"n1": classroom.address}, ZoneInfo("UTC"))
+        assert await run_sync(config, arguments, PEOPLE["grace"].password) == 0
+        return capsys.readouterr().out
+
+    for path, text in texts("notes/a.md other/b.md misc/c.md").items():
+        (tmp_path / path).parent.mkdir()
+        (tmp_path / path).write_text(text)
+    assert "misc/: 1 document → students, now" in await run("--dry-run")
+    typed = iter(["list", "publish other", "y"])
+    monkeypatch.setattr("sys.stdin.isatty", lambda: True)
+    monkeypatch.setattr("builtins.input", lambda _question: next(typed))
+    assert "misc/: 1 document → private" in await run()
+    assert "Nothing to change." in await run("--yes")
+    assert await published(await chat("ada")) == {"a.md", "b.md"}
+    for number in range(36):
+        (tmp_path / f"notes/n{number}.md").write_text(f"Note {number}.")
+    await run("--yes")
+    for number in range(36):
+        (tmp_path / f"notes/n{number}.md").unlink()
+    typed = iter(["", "n"])
+    listed = await run()
+    assert [number for number in range(36) if not re.search(rf"\bn{number}\b", listed)] == []
+    (tmp_path / "later.md").write_text("Not chosen yet.")
+    monkeypatch.setattr("sys.stdin.isatty", lambda: False)
+    assert "It is not chosen" in await run()

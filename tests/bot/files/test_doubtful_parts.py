@@ -1,0 +1,118 @@
+"""What may be hidden inside a file needs a yes, whichever way the file is published."""
+
+from __future__ import annotations
+
+import io
+import zipfile
+import zlib
+from collections.abc import Awaitable, Callable
+from datetime import timedelta
+
+import docx
+import openpyxl
+import pptx
+import pytest
+
+from bot.files.doubtful_parts import doubt_inside
+from tests.bot.commands.chatting import Chat
+from tests.bot.commands.conftest import Clock
+from tests.lms_cluster.course_files import word_xml, zipped
+
+UNCLEAR = "{% if site.solutions and a %}42{% endif %}"
+
+
+def office_files(*, hides: bool) -> dict[str, bytes]:
+    slides, document, workbook = pptx.Presentation(), docx.Document(), openpyxl.Workbook()
+    slide = slides.slides.add_slide(slides.slide_layouts[0])
+    slide.shapes.title.text = "Speed"
+    notes, run = slide.notes_slide.notes_text_frame, document.add_paragraph().add_run("How fast?")
+    if hides:
+        notes.text = "zebra"
+        slide.element.set("show", "0")
+        slide.shapes.title.element.nvSpPr.cNvPr.set("hidden", "1")
+        run.font.hidden = True
+        document.add_comment(run, "zebra")
+        workbook.create_sheet().sheet_state = "hidden"
+        workbook.active.column_dimensions["B"].hidden = True
+    files = {}
+    for name, save in {"a.pptx": slides.save, "a.docx": document.save, "a.xlsx": workbook.save}.items():
+        save(content := io.BytesIO())
+        files[name] = content.getvalue()
+    return files
+
+
+def in_archive(name: str, content: bytes) -> bytes:
+    with zipfile.ZipFile(packed := io.BytesIO(), "w") as archive:
+        archive.writestr(name, content)
+    return packed.getvalue()
+
+
+def test_the_hidden_parts_of_office_files_are_named_also_inside_archives() -> None:
+    parts = {
+        "a.pptx": "speaker notes, hidden slides, hidden objects",
+        "a.docx": "comments in the margin, hidden text",
+        "a.xlsx": "hidden sheets, hidden rows or columns",
+    }
+    for name, content in office_files(hides=True).items():
+        assert doubt_inside(name, content) == f"Students would also get: {parts[name]}."
+        nested = in_archive("inner.zip", in_archive(name, content))
+        assert doubt_inside("all.zip", nested) == f"inner.zip: {name}: {doubt_inside(name, content)}"
+    assert [doubt_inside(*file) for file in office_files(hides=False).items()] == ["", "", ""]
+
+
+@pytest.mark.parametrize(
+    ("name", "content", "words"),
+    [
+        ("a.docx", word_xml('<w:p><w:ins w:id="1"><w:r><w:t>a</w:t></w:r></w:ins></w:p>'), "tracked changes"),
+        ("a.ods", zipped({"content.xml": '<style table:display="false"/>'}), "hidden sheets"),
+        ("a.pdf", b"<</Type/ObjStm>>stream\n%bendstream" % zlib.compress(b"/Subtype /Text " * 9), "comments"),
+        ("a.zip", zipped({"lab/a.py": "a", "lab/.git/HEAD": "a"}), "folder .git"),
+        ("a.zip", in_archive("b.zip", zipped({".git/HEAD": "a"})), "folder .git"),
+        ("a.zip", zipped({"a.md": UNCLEAR}), "a.md: I cannot tell"),
+        ("a.pptx", b"\xd0\xcf\x11\xe0 is encrypted", "cannot check"),
+        ("a.ppt", b"\xd0\xcf\x11\xe0", "cannot check"),
+        ("a.tar.gz", b"\x1f\x8b", "cannot check"),
+        ("a.rst", b".. only:: instructor\n\n   42", "only:: instructor"),
+        ("a.rst", b".. exercise::\n   :label: a\n   :hidden:\n\n   42", ":hidden:"),
+        ("a.org", b"#+BEGIN_SOLUTION\n42", "BEGIN_SOLUTION"),
+        ("a.txt", b"{% if solutions %}42{% endif %}", "if solutions"),
+        ("a.tex.bak", rb"\begin{solution} 42 \end{solution}", "begin{solution}"),
+        ("a.typ", b"#solution[42]", "#solution"),
+        ("a.sage", b"### BEGIN SOLUTION\n42", "BEGIN SOLUTION"),
+    ],
+    ids=lambda value: value if isinstance(value, str) else "",
+)
+def test_a_file_needs_a_yes(name: str, content: bytes, words: str) -> None:
+    assert words in doubt_inside(name, content)
+
+
+def test_ordinary_files_and_those_that_show_all_need_none() -> None:
+    files = {
+        "a.md": f"<!-- homeroom: show all -->\n{UNCLEAR}".encode(),
+        "b.md": b"Why? <!-- Because. -->\n\n::: solution\n42\n:::",
+        "a.csv": b"# Answer: 1\n",
+        "a.zip": zipped({".gitignore": "a", ".github/a.yml": "test: a"}),
+    }
+    assert [name for name, content in files.items() if doubt_inside(name, content)] == []
+
+
+async def test_uploads_attachments_and_instructions_are_asked_about(
+    chat: Callable[[str], Awaitable[Chat]], clock: Clock
+) -> None:
+    grace = await chat("grace")
+    files = (grace.attach("a.pptx", office_files(hides=True)["a.pptx"]),)
+    due = clock() + timedelta(days=2)
+    await grace.lms.add_assignment("assignment", "Speed", "", 5, due)
+    new = {"title": "Speed", "points": 5, "due": due}
+    cards = [
+        await grace.card("upload", file=files),
+        await grace.card("newassignment", **new, files=files),
+        await grace.card("changeassignment", assignment="A1", field="files", value="new", files=files),
+    ]
+    assert all("a.pptx: Students would also get: speaker notes" in card.text.plain for card in cards)
+    cards = [
+        await grace.card("newassignment", **new, instructions=UNCLEAR),
+        await grace.card("changeassignment", assignment="A1", field="instructions", value=UNCLEAR),
+    ]
+    assert all("I cannot tell whether students may see" in card.text.plain for card in cards)
+    assert await grace.preview("upload")({"file": (grace.attach("a.md", b"Why?"),)}) is None

@@ -1,0 +1,153 @@
+"""Which account a row of a roster belongs to."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable
+from datetime import UTC, datetime
+
+import pytest
+
+from bot.client import LmsClient, LmsError, new_term
+from bot.core.command import PREPARED, BadValue, Card
+from bot.tables.csv_files import BadSheet
+from protos.lms_pb2 import GetRequest, GetResponse
+from tests.bot.commands.chatting import Chat
+
+
+async def import_(root: Chat, *rows: str) -> str:
+    """Returns the card."""
+    values = {"file": (root.attach("class.csv", "\n".join(["Login,Name,Student ID,Email", *rows]).encode()),)}
+    confirm = root.preview("importusers")
+    shown = await confirm({**values, "columns": None})
+    assert isinstance(shown, Card)
+    first = await root.run("importusers", **values, **{PREPARED: shown.prepared})
+    assert await root.run_again("importusers", **values, **{PREPARED: shown.prepared}) == first
+    return shown.reply.text.plain
+
+
+@pytest.fixture
+async def root(chat: Callable[[str], Awaitable[Chat]]) -> Chat:
+    root = await chat("root")
+    await import_(root, "noor,Noor Ali,4711,NA@uni.example", "grace,Grace,12")
+    return root
+
+
+async def test_the_user_is_renamed_with_the_import(root: Chat, client: LmsClient) -> None:
+    shown = await import_(root, "nlee,Noor Lee,4711", "ghopper,Grace,12", "dora,Dora Dahl,4712")
+    assert shown.startswith("Import the roster: 1 new, 2 changed?")
+    assert "the same “Student ID”, and are renamed:\n4711: Noor Ali (noor) → Noor Lee (nlee)" in shown
+    users = await client.as_user(root.token).users_among(["noor", "grace"])
+    assert {(user.username, user.role) for user in users} == {("nlee", "student"), ("ghopper", "instructor")}
+
+
+async def test_an_import_that_only_renames_says_nothing_about_new_users(root: Chat) -> None:
+    shown = await import_(root, "nlee,Noor Lee,4711")
+    assert shown.startswith("Change 1 user?")
+    assert "New users" not in shown
+
+
+@pytest.mark.parametrize(
+    ("rows", "step"),
+    [
+        (["tom,Tom Berg,4711"], "If that is the same person, first type /rename noor tom"),
+        (["ada,Noor Ali,4711"], "Correct the number."),
+        (["nlee,Noor Lee,4711", "noor,Noor Ali,"], "Correct the number."),
+    ],
+)
+async def test_nobody_is_renamed_if_it_may_be_somebody_else(root: Chat, rows: list[str], step: str) -> None:
+    with pytest.raises(BadSheet) as caught:
+        await import_(root, *rows)
+    assert list(map(str, caught.value.problems)) == [
+        f"line 2: Student ID: 4711 belongs to Noor Ali (noor). {step}"
+    ]
+
+
+@pytest.mark.parametrize(
+    ("row", "problem"),
+    [
+        ("noor,Noor Khan,999", "noor belongs to Noor Ali; .*/rename noor noor Noor Khan"),
+        ("noor@other.example,Noor Khan", "noor belongs to Noor Ali"),
+        ("na@uni.example,Noor Ali", "line 2: email: belongs to Noor Ali"),
+    ],
+)
+async def test_nobody_gets_a_second_account_or_that_of_somebody_else(
+    root: Chat, row: str, problem: str
+) -> None:
+    with pytest.raises(BadSheet, match=problem):
+        await import_(root, row)
+
+
+@pytest.mark.parametrize(
+    ("row", "line"),
+    [
+        ("nali,Noor Ali,004711", "004711: Noor Ali (noor) → Noor Ali (nali)"),
+        ("noor,Noor Khan", "noor: Noor Ali → Noor Khan"),
+        ("noor,Noor Ali,4712", "noor: 4711 → 4712"),
+        ("sami,Sami Ali,,na@uni.example", "Import 1 new user?"),
+    ],
+)
+async def test_the_card_shows_what_happens_to_an_account(root: Chat, row: str, line: str) -> None:
+    assert line in (await import_(root, row)).splitlines()
+
+
+async def test_the_account_of_a_past_term_goes_only_to_the_same_person(root: Chat) -> None:
+    await root.lms.start_term("next-term", new_term("Next", datetime(2040, 1, 2, tzinfo=UTC), "", "First", 1))
+    with pytest.raises(BadSheet, match="noor belongs to Noor Ali"):
+        await import_(root, "noor,Noor Khan")
+    with pytest.raises(LmsError, match="noor belongs to Noor Ali"):
+        await root.run("adduser", username="noor", role="student", display_name="Noor Khan", password="")
+    assert "Noor Ali (noor) → Noor Khan (nkhan)" in await import_(root, "nkhan,Noor Khan,4711")
+
+
+async def test_a_roster_is_imported_by_nodes_that_cannot_search_past_terms(
+    root: Chat, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    get = LmsClient._get
+
+    async def with_unknown_field(lms: LmsClient, request: GetRequest) -> GetResponse:
+        if request.filter.with_left:
+            request.filter.MergeFromString(b"\xf8\x7f\x01")  # field 2047
+        return await get(lms, request)
+
+    monkeypatch.setattr(LmsClient, "_get", with_unknown_field)
+    assert "(noor) → Noor Ali (nali)" in await import_(root, "nali,Noor Ali,4711")
+
+
+async def test_the_card_shows_a_name_that_loses_a_word_and_a_number_that_gains_one(root: Chat) -> None:
+    assert "noor: Noor Ali → Ali\nnoor: 4711 → 4711.0" in await import_(root, "noor,Ali,4711.0")
+
+
+async def test_a_disabled_student_in_the_roster_is_named(root: Chat) -> None:
+    await root.run("disable", username="noor")
+    with pytest.raises(BadValue, match="stay disabled until you /enable them: noor"):
+        await import_(root, "noor,Noor Ali,4711")
+
+
+async def test_an_address_that_an_empty_cell_does_not_remove_is_named(root: Chat) -> None:
+    with pytest.raises(BadValue, match="keep their e-mail address until you import another: noor"):
+        await import_(root, "noor,Noor Ali,4711,")
+
+
+async def test_the_card_warns_of_a_second_account_for_somebody_without_a_number(root: Chat) -> None:
+    await import_(root, "jose.ruiz,Jose Ruiz")
+    shown = await import_(root, "jruiz,Ruiz José,1", "nali,Noor Ali,2", "ada,Ada", "ada2,Ada,3")
+    assert "Ruiz José: /rename jose.ruiz jruiz" in shown
+    assert shown.count("/rename") == 1
+
+
+async def test_the_card_says_that_a_number_has_lost_its_leading_zeros(root: Chat) -> None:
+    assert "leading zeros" not in await import_(root, "noor,Noor Ali,004711")
+    assert "004711 → 4711\nSpreadsheets drop the leading zeros" in await import_(root, "noor,Noor Ali,4711")
+
+
+async def test_the_card_shows_a_replaced_address(root: Chat) -> None:
+    assert "noor: na@uni.example → n@b.example" in await import_(root, "noor,Noor Ali,4711,n@b.example")
+
+
+async def test_the_card_shows_who_leaves_a_section(root: Chat) -> None:
+    first = root.attach("a.csv", b"username,name,section\nada,Ada,Lab A\nlinus,Linus,Lab A")
+    await root.run("importusers", file=(first,))
+    second = root.attach("b.csv", b"username,name,section\nada,Ada,Lab B\nlinus,Linus,lab a")
+    shown = (await root.card("importusers", file=(second,))).text.plain
+    assert "ada: Lab A → Lab B" in shown
+    assert "linus:" not in shown
