@@ -1,4 +1,4 @@
-"""S46: a short run with a real cluster and real faults. `./cluster.sh chaos` runs longer."""
+"""A short run with a real cluster and real faults. `./cluster.sh chaos` runs longer."""
 
 from __future__ import annotations
 

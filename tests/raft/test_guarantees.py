@@ -22,6 +22,6 @@ def test_a_named_test_exists(file: str, name: str) -> None:
     assert any(re.search(rf"^(async )?def test_{name}\(", home.read_text(), re.MULTILINE) for home in homes)
 
 
-def test_each_of_the_twenty_mistakes_of_others_has_a_test() -> None:
+def test_no_test_of_a_known_bug_of_other_implementations_is_removed() -> None:
     text = "\n".join(path.read_text() for path in sorted(TESTS.glob("raft/core/test_mistakes_*.py")))
-    assert {int(number) for number in re.findall(r"def test_mistake_(\d\d)_", text)} == set(range(1, 21))
+    assert text.count("def test_") >= 23

@@ -17,7 +17,7 @@ ELECTION_SECONDS = 20 * TICK_SECONDS
 
 @pytest.mark.parametrize("is_written", [False, True], ids=["before the sync", "after the sync"])
 @pytest.mark.parametrize("victim", ["n1", pytest.param("n2", marks=pytest.mark.long)])
-def test_s03_power_lost_at_every_storage_call_of_a_node_costs_no_vote_and_no_entry(
+def test_power_lost_at_every_storage_call_of_a_node_costs_no_vote_and_no_entry(
     victim: str, is_written: bool
 ) -> None:
     """The write in progress is on the disk or not, and no other node knows of it."""
@@ -49,7 +49,7 @@ def test_s03_power_lost_at_every_storage_call_of_a_node_costs_no_vote_and_no_ent
 
 @pytest.mark.parametrize("count", [1, 2, 3], ids=["a minority", "a majority", "everybody"])
 @pytest.mark.parametrize("seed", seeds(3))
-def test_s05_what_was_not_synced_is_lost_at_different_times_and_nothing_acknowledged_is(
+def test_what_was_not_synced_is_lost_at_different_times_and_nothing_acknowledged_is(
     count: int, seed: int
 ) -> None:
     async def story(cluster: Cluster) -> None:
@@ -73,7 +73,7 @@ def test_s05_what_was_not_synced_is_lost_at_different_times_and_nothing_acknowle
 
 
 @pytest.mark.parametrize("seed", range(3))
-def test_s28_a_wiped_disk_under_a_known_name_does_not_vote_until_it_is_filled_again(seed: int) -> None:
+def test_a_wiped_disk_under_a_known_name_does_not_vote_until_it_is_filled_again(seed: int) -> None:
     """Only this node and the leader have an acknowledged write. The node loses its disk, and the leader is
     gone."""
 
@@ -100,7 +100,7 @@ def test_s28_a_wiped_disk_under_a_known_name_does_not_vote_until_it_is_filled_ag
     play(story, seed=seed)
 
 
-def test_s28_a_node_wiped_again_and_again_is_filled_each_time() -> None:
+def test_a_node_wiped_again_and_again_is_filled_each_time() -> None:
     async def story(cluster: Cluster) -> None:
         leader = await cluster.followed()
         victim = next(node for node in cluster.nodes.values() if node is not leader)
@@ -120,7 +120,7 @@ def test_s28_a_node_wiped_again_and_again_is_filled_each_time() -> None:
 
 
 @pytest.mark.parametrize("seed", range(3))
-def test_s36_a_leader_whose_disk_drags_hands_over_and_one_whose_disk_hangs_is_replaced(seed: int) -> None:
+def test_a_leader_whose_disk_drags_hands_over_and_one_whose_disk_hangs_is_replaced(seed: int) -> None:
     async def story(cluster: Cluster) -> None:
         leader = await cluster.followed()
         cluster.workload.start(clients=4, keys=2, pause_seconds=0.02)
@@ -144,7 +144,7 @@ def test_s36_a_leader_whose_disk_drags_hands_over_and_one_whose_disk_hangs_is_re
 
 
 @pytest.mark.parametrize("seconds", [0.3, None], ids=["dragging", "hung"])
-def test_s36_a_followers_sick_disk_slows_nobody_else(seconds: float | None) -> None:
+def test_a_followers_sick_disk_slows_nobody_else(seconds: float | None) -> None:
     async def story(cluster: Cluster) -> None:
         leader = await cluster.followed()
         sick = next(node for node in cluster.nodes.values() if node is not leader)
@@ -164,7 +164,7 @@ def test_s36_a_followers_sick_disk_slows_nobody_else(seconds: float | None) -> N
     play(story)
 
 
-def test_s36_a_disk_that_hangs_for_good_ends_the_process() -> None:
+def test_a_disk_that_hangs_for_good_ends_the_process() -> None:
     async def story(cluster: Cluster) -> None:
         leader = await cluster.followed()
         leader.hang()

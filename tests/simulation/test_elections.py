@@ -42,7 +42,7 @@ async def serves(cluster: Cluster, nodes: list[SimulatedNode], seconds: float) -
 
 @pytest.mark.parametrize("direction", ["deaf", "mute"])
 @pytest.mark.parametrize("seed", range(3))
-def test_s18_a_leader_cut_off_one_way_steps_down_and_the_rest_go_on_within_three_timeouts(
+def test_a_leader_cut_off_one_way_steps_down_and_the_rest_go_on_within_three_timeouts(
     direction: str, seed: int
 ) -> None:
     async def story(cluster: Cluster) -> None:
@@ -58,7 +58,7 @@ def test_s18_a_leader_cut_off_one_way_steps_down_and_the_rest_go_on_within_three
     play(story, size=3 if seed % 2 else 5, seed=seed)
 
 
-def test_s18_a_cut_between_the_leader_and_one_follower_changes_no_leader() -> None:
+def test_a_cut_between_the_leader_and_one_follower_changes_no_leader() -> None:
     async def story(cluster: Cluster) -> None:
         leader = await cluster.elected()
         term = term_of(leader)
@@ -76,7 +76,7 @@ def test_s18_a_cut_between_the_leader_and_one_follower_changes_no_leader() -> No
 
 
 @pytest.mark.parametrize("polls_first", [True, False], ids=["polling", "not polling"])
-def test_s18_a_follower_that_is_heard_and_hears_nothing_disturbs_nobody(polls_first: bool) -> None:
+def test_a_follower_that_is_heard_and_hears_nothing_disturbs_nobody(polls_first: bool) -> None:
     """It sends vote requests all the time. Nodes with an active leader refuse them and ignore their term."""
 
     async def story(cluster: Cluster) -> None:
@@ -96,7 +96,7 @@ def test_s18_a_follower_that_is_heard_and_hears_nothing_disturbs_nobody(polls_fi
     play(story, size=5)
 
 
-def test_s19_a_node_in_and_out_every_half_timeout_changes_neither_leader_nor_term() -> None:
+def test_a_node_in_and_out_every_half_timeout_changes_neither_leader_nor_term() -> None:
     async def story(cluster: Cluster) -> None:
         leader = await cluster.elected()
         term = term_of(leader)
@@ -113,7 +113,7 @@ def test_s19_a_node_in_and_out_every_half_timeout_changes_neither_leader_nor_ter
 
 
 @pytest.mark.parametrize("seed", range(3))
-def test_s21_with_half_the_nodes_not_polling_before_a_vote_the_cluster_still_elects_and_serves(
+def test_with_half_the_nodes_not_polling_before_a_vote_the_cluster_still_elects_and_serves(
     seed: int,
 ) -> None:
     async def story(cluster: Cluster) -> None:
@@ -144,7 +144,7 @@ def _skip_the_poll(node: SimulatedNode) -> None:
 
 
 @pytest.mark.parametrize("seed", range(3))
-def test_s22_leadership_goes_to_the_one_named_under_writes_and_nothing_is_lost(seed: int) -> None:
+def test_leadership_goes_to_the_one_named_under_writes_and_nothing_is_lost(seed: int) -> None:
     async def story(cluster: Cluster) -> None:
         leader = await cluster.elected()
         cluster.workload.start(clients=4, keys=2, pause_seconds=0.01)
@@ -158,7 +158,7 @@ def test_s22_leadership_goes_to_the_one_named_under_writes_and_nothing_is_lost(s
     play(story, seed=seed)
 
 
-def test_s22_a_lagging_target_is_first_brought_up_to_date() -> None:
+def test_a_lagging_target_is_first_brought_up_to_date() -> None:
     async def story(cluster: Cluster) -> None:
         leader = await cluster.elected()
         target = next(node for node in cluster.nodes.values() if node is not leader)
@@ -173,7 +173,7 @@ def test_s22_a_lagging_target_is_first_brought_up_to_date() -> None:
 
 
 @pytest.mark.parametrize("hopeless", ["dead", "learner", "self", "stranger"])
-def test_s22_a_hopeless_target_leaves_the_leader_serving(hopeless: str) -> None:
+def test_a_hopeless_target_leaves_the_leader_serving(hopeless: str) -> None:
     async def story(cluster: Cluster) -> None:
         leader = await cluster.elected()
         assert leader.raft_node is not None
@@ -193,7 +193,7 @@ def test_s22_a_hopeless_target_leaves_the_leader_serving(hopeless: str) -> None:
     play(story)
 
 
-def test_s22_two_transfers_at_once_end_with_one_leader_that_serves() -> None:
+def test_two_transfers_at_once_end_with_one_leader_that_serves() -> None:
     async def story(cluster: Cluster) -> None:
         leader = await cluster.elected()
         assert leader.raft_node is not None
@@ -210,7 +210,7 @@ def test_s22_two_transfers_at_once_end_with_one_leader_that_serves() -> None:
 
 
 @pytest.mark.parametrize("seed", range(3))
-def test_s23_a_timeout_now_of_a_term_that_is_over_is_ignored(seed: int) -> None:
+def test_a_timeout_now_of_a_term_that_is_over_is_ignored(seed: int) -> None:
     async def story(cluster: Cluster) -> None:
         late: list[Message] = []
         leader = await cluster.elected()
@@ -229,7 +229,7 @@ def test_s23_a_timeout_now_of_a_term_that_is_over_is_ignored(seed: int) -> None:
 
 
 @pytest.mark.parametrize("seed", seeds(3))
-def test_s23_a_timeout_now_after_the_transfer_was_given_up_costs_no_acknowledged_write(seed: int) -> None:
+def test_a_timeout_now_after_the_transfer_was_given_up_costs_no_acknowledged_write(seed: int) -> None:
     async def story(cluster: Cluster) -> None:
         leader = await cluster.elected()
         target = next(node for node in cluster.nodes.values() if node is not leader)
@@ -244,7 +244,7 @@ def test_s23_a_timeout_now_after_the_transfer_was_given_up_costs_no_acknowledged
 
 
 @pytest.mark.parametrize("starts", [50, pytest.param(1000, marks=pytest.mark.long)])
-def test_s41_seven_nodes_elect_a_leader_within_five_timeouts(starts: int) -> None:
+def test_seven_nodes_elect_a_leader_within_five_timeouts(starts: int) -> None:
     """In 99.9 % of 1000 cold starts, with message delay and loss."""
     late = 0
     for seed in range(starts):

@@ -18,7 +18,7 @@ ELECTION_SECONDS = 20 * TICK_SECONDS
 
 
 @pytest.mark.parametrize("seed", seeds(2))
-def test_s38_without_a_quorum_clients_that_hammer_get_fast_errors_and_memory_stays_bounded(
+def test_without_a_quorum_clients_that_hammer_get_fast_errors_and_memory_stays_bounded(
     seed: int,
 ) -> None:
     async def story(cluster: Cluster) -> None:
@@ -44,7 +44,7 @@ def test_s38_without_a_quorum_clients_that_hammer_get_fast_errors_and_memory_sta
     play(story, seed=seed)
 
 
-def test_s38_a_leader_that_just_lost_its_quorum_leaves_no_caller_waiting_past_the_deadline() -> None:
+def test_a_leader_that_just_lost_its_quorum_leaves_no_caller_waiting_past_the_deadline() -> None:
     async def story(cluster: Cluster) -> None:
         leader = await cluster.followed()
         for node in cluster.nodes.values():
@@ -66,7 +66,7 @@ def test_s38_a_leader_that_just_lost_its_quorum_leaves_no_caller_waiting_past_th
 
 
 @pytest.mark.parametrize("seed", seeds(3))
-def test_s43_links_clogged_one_by_one_and_unclogged_in_another_order(seed: int) -> None:
+def test_links_clogged_one_by_one_and_unclogged_in_another_order(seed: int) -> None:
     async def story(cluster: Cluster) -> None:
         await cluster.elected()
         cluster.workload.start(clients=4, keys=2, pause_seconds=0.02)
@@ -88,7 +88,7 @@ def test_s43_links_clogged_one_by_one_and_unclogged_in_another_order(seed: int) 
 
 
 @pytest.mark.parametrize("seed", range(3))
-def test_s45_a_leader_whose_event_loop_stands_still_for_two_seconds_finds_its_successor(seed: int) -> None:
+def test_a_leader_whose_event_loop_stands_still_for_two_seconds_finds_its_successor(seed: int) -> None:
     async def story(cluster: Cluster) -> None:
         leader = await cluster.followed()
         cluster.workload.start(clients=4, keys=2, pause_seconds=0.02)
@@ -107,7 +107,7 @@ def test_s45_a_leader_whose_event_loop_stands_still_for_two_seconds_finds_its_su
 
 
 @pytest.mark.parametrize("seed", range(3))
-def test_s45_a_follower_that_slept_hears_its_leader_before_it_thinks_of_an_election(seed: int) -> None:
+def test_a_follower_that_slept_hears_its_leader_before_it_thinks_of_an_election(seed: int) -> None:
     async def story(cluster: Cluster) -> None:
         leader = await cluster.followed()
         assert leader.raft_node is not None

@@ -62,7 +62,7 @@ async def add_learners(cluster: Cluster, *names: NodeId) -> None:
 
 
 @pytest.mark.parametrize("seed", range(3))
-def test_s24_from_three_to_five_and_back_under_load_and_partition(seed: int) -> None:
+def test_from_three_to_five_and_back_under_load_and_partition(seed: int) -> None:
     async def story(cluster: Cluster) -> None:
         await cluster.elected()
         cluster.workload.start(clients=4, keys=2, pause_seconds=0.02)
@@ -92,7 +92,7 @@ PHASES = ["asked", "joint appended", "joint committed", "final appended", "final
 
 @pytest.mark.parametrize("phase", PHASES)
 @pytest.mark.parametrize("seed", range(3))
-def test_s25_all_three_nodes_are_replaced_though_the_leader_crashes_on_the_way(phase: str, seed: int) -> None:
+def test_all_three_nodes_are_replaced_though_the_leader_crashes_on_the_way(phase: str, seed: int) -> None:
     """{1,2,3} → {4,5,6} in one joint step."""
 
     async def story(cluster: Cluster) -> None:
@@ -123,7 +123,7 @@ def test_s25_all_three_nodes_are_replaced_though_the_leader_crashes_on_the_way(p
 
 
 @pytest.mark.parametrize("seed", range(3))
-def test_s25_the_new_nodes_elect_nobody_without_a_majority_of_the_old(seed: int) -> None:
+def test_the_new_nodes_elect_nobody_without_a_majority_of_the_old(seed: int) -> None:
     """The new nodes have the joint membership. The old majority does not know it and continues without
     them."""
 
@@ -199,7 +199,7 @@ def _reached(leader: SimulatedNode, phase: str) -> bool:
 
 
 @pytest.mark.parametrize("seed", range(3))
-def test_s27_a_leader_that_is_removed_hands_over_and_leaves_without_a_pause(seed: int) -> None:
+def test_a_leader_that_is_removed_hands_over_and_leaves_without_a_pause(seed: int) -> None:
     async def story(cluster: Cluster) -> None:
         leader = await cluster.elected()
         cluster.workload.start(clients=3, keys=2, pause_seconds=0.02)
@@ -217,7 +217,7 @@ def test_s27_a_leader_that_is_removed_hands_over_and_leaves_without_a_pause(seed
 
 
 @pytest.mark.parametrize("seed", range(3))
-def test_s27_a_node_removed_while_it_was_away_disturbs_nobody_when_it_comes_back(seed: int) -> None:
+def test_a_node_removed_while_it_was_away_disturbs_nobody_when_it_comes_back(seed: int) -> None:
     async def story(cluster: Cluster) -> None:
         leader = await cluster.elected()
         away = next(node for node in cluster.nodes.values() if node is not leader)
@@ -238,7 +238,7 @@ def test_s27_a_node_removed_while_it_was_away_disturbs_nobody_when_it_comes_back
 
 
 @pytest.mark.parametrize("seed", range(3))
-def test_s27_of_two_nodes_one_is_removed_and_dies_and_the_other_goes_on_alone(seed: int) -> None:
+def test_of_two_nodes_one_is_removed_and_dies_and_the_other_goes_on_alone(seed: int) -> None:
     async def story(cluster: Cluster) -> None:
         leader = await cluster.elected()
         peer = next(node for node in cluster.nodes.values() if node is not leader)
@@ -252,7 +252,7 @@ def test_s27_of_two_nodes_one_is_removed_and_dies_and_the_other_goes_on_alone(se
     play(story, size=2, seed=seed)
 
 
-def test_s27_of_two_nodes_one_dies_before_its_removal_commits_and_nothing_is_pretended() -> None:
+def test_of_two_nodes_one_dies_before_its_removal_commits_and_nothing_is_pretended() -> None:
     async def story(cluster: Cluster) -> None:
         leader = await cluster.elected()
         peer = next(node for node in cluster.nodes.values() if node is not leader)

@@ -19,7 +19,7 @@ def others(cluster: Cluster, *without: SimulatedNode) -> list[SimulatedNode]:
 
 
 @pytest.mark.parametrize("seed", range(3))
-def test_s14_a_leader_that_is_alone_and_does_not_know_it_serves_no_stale_read(seed: int) -> None:
+def test_a_leader_that_is_alone_and_does_not_know_it_serves_no_stale_read(seed: int) -> None:
     async def story(cluster: Cluster) -> None:
         old = await cluster.elected()
         await cluster.ask(old, Write("x", 1))
@@ -40,7 +40,7 @@ def test_s14_a_leader_that_is_alone_and_does_not_know_it_serves_no_stale_read(se
 
 
 @pytest.mark.parametrize("seed", range(3))
-def test_s16_a_read_right_after_an_election_waits_for_the_no_op(seed: int) -> None:
+def test_a_read_right_after_an_election_waits_for_the_no_op(seed: int) -> None:
     """The new leader has an acknowledged write, but cannot know yet that it is committed."""
 
     async def story(cluster: Cluster) -> None:
@@ -70,7 +70,7 @@ def test_s16_a_read_right_after_an_election_waits_for_the_no_op(seed: int) -> No
 
 
 @pytest.mark.parametrize("seed", seeds(3))
-def test_s17_clocks_that_drift_from_half_to_double_speed_make_no_read_stale(seed: int) -> None:
+def test_clocks_that_drift_from_half_to_double_speed_make_no_read_stale(seed: int) -> None:
     """There are no leases that depend on clocks. Disconnections and transfers change the leader."""
 
     async def story(cluster: Cluster) -> None:

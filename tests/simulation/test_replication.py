@@ -55,19 +55,19 @@ def entry_by_entry(cluster: Cluster) -> None:
 
 
 @pytest.mark.parametrize("seed", seeds(3))
-def test_s01_a_thousand_rounds_of_figure_8_lose_nothing_that_was_committed(seed: int) -> None:
+def test_a_thousand_rounds_of_figure_8_lose_nothing_that_was_committed(seed: int) -> None:
     play(lambda cluster: figure_8(cluster, 200), size=5, seed=seed, prepare=entry_by_entry)
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("seed", range(1))
-def test_s02_figure_8_on_a_wire_that_loses_repeats_and_reorders_for_long(seed: int) -> None:
+def test_figure_8_on_a_wire_that_loses_repeats_and_reorders_for_long(seed: int) -> None:
     weather = Weather(loss=0.1, duplicate=0.1, slow=0.3, reorders=True)
     play(lambda cluster: figure_8(cluster, 200), size=5, seed=seed, weather=weather, prepare=entry_by_entry)
 
 
 @pytest.mark.parametrize("seed", seeds(3))
-def test_s11_any_old_message_may_come_again_ten_seconds_later(seed: int) -> None:
+def test_any_old_message_may_come_again_ten_seconds_later(seed: int) -> None:
     async def story(cluster: Cluster) -> None:
         cluster.workload.start(clients=3, keys=2, pause_seconds=0.02)
         for _ in range(6):
@@ -83,7 +83,7 @@ def test_s11_any_old_message_may_come_again_ten_seconds_later(seed: int) -> None
 
 
 @pytest.mark.parametrize("seed", range(3))
-def test_s12_a_divergent_tail_is_never_applied_however_high_the_leaders_commit_index(seed: int) -> None:
+def test_a_divergent_tail_is_never_applied_however_high_the_leaders_commit_index(seed: int) -> None:
     """The old leader's tail is as long as the new leader's log when the new leader's heartbeats arrive."""
 
     async def story(cluster: Cluster) -> None:
@@ -104,7 +104,7 @@ def test_s12_a_divergent_tail_is_never_applied_however_high_the_leaders_commit_i
     play(story, seed=seed)
 
 
-def test_s13_a_tail_of_ten_thousand_entries_over_many_terms_is_found_in_one_probe_a_term() -> None:
+def test_a_tail_of_ten_thousand_entries_over_many_terms_is_found_in_one_probe_a_term() -> None:
     """A node leads a minority again and again, so its tail has entries of 50 terms that no other node has."""
     terms, entries_a_term = 50, 200
 
@@ -165,7 +165,7 @@ def _count_probes(cluster: Cluster, leader: SimulatedNode, follower: SimulatedNo
 
 
 @pytest.mark.parametrize("seed", range(3))
-def test_s34_an_index_used_again_by_another_term_is_nobodys_acknowledgement(seed: int) -> None:
+def test_an_index_used_again_by_another_term_is_nobodys_acknowledgement(seed: int) -> None:
     """The old leader's entry at an index is lost, so its caller must not get a success when that index is
     applied."""
 
@@ -189,7 +189,7 @@ def test_s34_an_index_used_again_by_another_term_is_nobodys_acknowledgement(seed
 
 
 @pytest.mark.parametrize("seed", range(3))
-def test_s35_a_thousand_proposals_at_once_get_places_of_their_own_without_a_gap(seed: int) -> None:
+def test_a_thousand_proposals_at_once_get_places_of_their_own_without_a_gap(seed: int) -> None:
     async def story(cluster: Cluster) -> None:
         await cluster.followed()
         nodes = list(cluster.nodes.values())
@@ -199,7 +199,7 @@ def test_s35_a_thousand_proposals_at_once_get_places_of_their_own_without_a_gap(
     play(story, seed=seed)
 
 
-def test_s39_a_nondeterministic_apply_is_caught_at_the_entry_where_it_happens() -> None:
+def test_a_nondeterministic_apply_is_caught_at_the_entry_where_it_happens() -> None:
     async def story(cluster: Cluster) -> None:
         leader = await cluster.elected()
         await cluster.ask(leader, Write("x", 1))
@@ -214,7 +214,7 @@ def test_s39_a_nondeterministic_apply_is_caught_at_the_entry_where_it_happens() 
 
 
 @pytest.mark.parametrize("seed", range(3))
-def test_s40_an_entry_that_cannot_be_understood_has_the_same_answer_everywhere(seed: int) -> None:
+def test_an_entry_that_cannot_be_understood_has_the_same_answer_everywhere(seed: int) -> None:
     async def story(cluster: Cluster) -> None:
         await cluster.followed()
         for node in cluster.nodes.values():

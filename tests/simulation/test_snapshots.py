@@ -47,7 +47,7 @@ def chunks_to(cluster: Cluster, node: SimulatedNode) -> int:
 
 
 @pytest.mark.parametrize("seed", range(3))
-def test_s29_a_snapshot_arrives_beside_appends_and_duplicates_while_clients_write(seed: int) -> None:
+def test_a_snapshot_arrives_beside_appends_and_duplicates_while_clients_write(seed: int) -> None:
     async def story(cluster: Cluster) -> None:
         _, behind = await fall_behind(cluster)
         cluster.workload.start(clients=3, keys=2, pause_seconds=0.05)
@@ -60,7 +60,7 @@ def test_s29_a_snapshot_arrives_beside_appends_and_duplicates_while_clients_writ
 
 
 @pytest.mark.parametrize("seed", range(3))
-def test_s29_the_leader_changes_in_mid_stream(seed: int) -> None:
+def test_the_leader_changes_in_mid_stream(seed: int) -> None:
     async def story(cluster: Cluster) -> None:
         leader, behind = await fall_behind(cluster)
         cluster.heal()
@@ -74,7 +74,7 @@ def test_s29_the_leader_changes_in_mid_stream(seed: int) -> None:
 
 
 @pytest.mark.parametrize("seed", range(3))
-def test_s29_a_receiver_that_crashes_at_any_moment_comes_to_the_same_state(seed: int) -> None:
+def test_a_receiver_that_crashes_at_any_moment_comes_to_the_same_state(seed: int) -> None:
     """During the stream, between the installation in the state machine and in the log, and right after."""
 
     async def story(cluster: Cluster) -> None:
@@ -107,7 +107,7 @@ def _crash_at(cluster: Cluster, node: SimulatedNode, call: str, is_done: bool) -
 
 
 @pytest.mark.parametrize("seed", seeds(3))
-def test_s31_a_stream_that_broke_at_nine_tenths_is_resumed_there(seed: int) -> None:
+def test_a_stream_that_broke_at_nine_tenths_is_resumed_there(seed: int) -> None:
     async def story(cluster: Cluster) -> None:
         leader, behind = await fall_behind(cluster, writes=600, keys=600)
         arrived: list[int] = []

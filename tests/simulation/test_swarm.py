@@ -1,4 +1,4 @@
-"""S44: clusters of one to seven nodes with random combinations of all faults. `python -m tests.simulation`
+"""Clusters of one to seven nodes with random combinations of all faults. `python -m tests.simulation`
 runs more seeds."""
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ SEEDS_AT_ONCE = 4
 
 
 @pytest.mark.parametrize("first", range(1, 13, SEEDS_AT_ONCE))
-def test_s44_every_invariant_holds_in_the_swarm_and_what_heals_works_again(first: int) -> None:
+def test_every_invariant_holds_in_the_swarm_and_what_heals_works_again(first: int) -> None:
     for seed in range(first, first + SEEDS_AT_ONCE):
         report = run_seed(seed)
         assert not report.violation, f"python -m tests.simulation --seed {seed} --seeds 1\n{report.violation}"

@@ -1,4 +1,4 @@
-"""S08: what a disk does to classroom.db is found out, and never served."""
+"""What a disk does to classroom.db is found out, and never served."""
 
 from __future__ import annotations
 

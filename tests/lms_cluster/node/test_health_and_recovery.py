@@ -154,7 +154,7 @@ def apply_differently(command: Command, index: int, term: int) -> Outcome:
     return apply_command(command, index, term)
 
 
-async def test_s39_a_node_that_made_something_else_of_the_log_is_found_out_and_heals(
+async def test_a_node_that_made_something_else_of_the_log_is_found_out_and_heals(
     cluster: RunningCluster, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     for module in (history, recovery):

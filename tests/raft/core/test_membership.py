@@ -206,7 +206,6 @@ def apply_change(network: Network, change: MembershipChange, ticks_max: int = 40
 
 @pytest.mark.parametrize("seed", range(8))
 def test_three_grow_to_five_and_shrink_to_three_under_load_and_faults(seed: int) -> None:
-    # S24
     network = Network(seed=seed, faults=Faults(drop=0.05, duplicate=0.05, delay_max=3, sync_delay_max=2))
     network.elect()
     for number, change in enumerate(
@@ -236,7 +235,7 @@ def test_three_grow_to_five_and_shrink_to_three_under_load_and_faults(seed: int)
 
 @pytest.mark.parametrize("steps", [*range(1, 40, 3)])
 def test_a_whole_cluster_is_replaced_though_leaders_crash_on_the_way(steps: int) -> None:
-    # S25: {a,b,c} → {d,e,f}, with a crash of the leader after this number of steps.
+    # {a,b,c} → {d,e,f}, with a crash of the leader after this number of steps.
     network = Network(seed=steps, faults=Faults(delay_max=2, sync_delay_max=2))
     network.elect()
     for name in "def":
@@ -265,7 +264,6 @@ def test_a_whole_cluster_is_replaced_though_leaders_crash_on_the_way(steps: int)
 
 
 def test_a_leader_that_is_removed_hands_over_and_nobody_waits_for_a_timeout() -> None:
-    # S27
     network = Network(seed=1)
     leader = network.elect()
     network.tick(5)
@@ -284,7 +282,6 @@ def test_a_leader_that_is_removed_hands_over_and_nobody_waits_for_a_timeout() ->
 
 
 def test_a_removed_node_that_comes_back_disturbs_nobody() -> None:
-    # S27
     network = Network(seed=1)
     leader = network.elect()
     gone = next(name for name in network.machines if name != leader)
@@ -360,7 +357,7 @@ def test_a_new_leader_counts_no_peer_as_available_before_it_has_replied() -> Non
 
 
 def test_one_of_two_can_be_removed_while_both_live_and_not_after_it_died() -> None:
-    # S27: both nodes must agree to the removal.
+    # Both nodes must agree to the removal.
     for dies in (False, True):
         network = Network(size=2, seed=1)
         leader = network.elect()

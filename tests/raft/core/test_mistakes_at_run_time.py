@@ -38,8 +38,8 @@ class HangingStore:
         self._store.append(hard_state, entries)
 
 
-async def test_mistake_08_no_two_callers_are_acknowledged_for_one_index(cluster: Cluster) -> None:
-    # S35. On every disk, each acknowledged position has the command of its own caller.
+async def test_no_two_callers_are_acknowledged_for_one_index(cluster: Cluster) -> None:
+    # On every disk, each acknowledged position has the command of its own caller.
     await cluster.leader()
     nodes = list(cluster.nodes.values())
     asked = [(nodes[number % 3], b"%d" % number) for number in range(300)]
@@ -52,7 +52,7 @@ async def test_mistake_08_no_two_callers_are_acknowledged_for_one_index(cluster:
             assert (entry.term, entry.data) == (applied.term, data)
 
 
-async def test_mistake_11_another_terms_entry_at_the_awaited_index_is_not_taken_for_ones_own() -> None:
+async def test_another_terms_entry_at_the_awaited_index_is_not_taken_for_ones_own() -> None:
     waiters = PendingProposals(4)
     proposal_id, outcome = waiters.add(b"mine")
     waiters.take()
@@ -62,10 +62,9 @@ async def test_mistake_11_another_terms_entry_at_the_awaited_index_is_not_taken_
         await outcome
 
 
-async def test_mistake_16_a_leader_whose_disk_hangs_makes_room_and_acknowledges_nothing(
+async def test_a_leader_whose_disk_hangs_makes_room_and_acknowledges_nothing(
     cluster: Cluster,
 ) -> None:
-    # S36
     for node_id in cluster.node_ids:
         await cluster.kill(node_id)
         await cluster.start(node_id, hanging)

@@ -1,4 +1,4 @@
-"""Known bugs of other implementations in the protocol. The numbers are referenced in GUARANTEES.md."""
+"""Known bugs of other implementations in the protocol."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ def append(term: int, prev: tuple[int, int], *terms: int, commit: int = 0) -> Ap
     return AppendEntries("b", "a", term, *prev, commit, entries)
 
 
-def test_mistake_04_a_delayed_append_cuts_off_nothing_that_was_acknowledged_since() -> None:
+def test_a_delayed_append_cuts_off_nothing_that_was_acknowledged_since() -> None:
     # §5.3: only conflicting entries are deleted. Every prefix and slice of the sent entries arrives again.
     lone = Lone(term=1)
     lone.say(append(1, (0, 0), 1, 1, 1, 1, 1, 1, commit=2))
@@ -51,8 +51,8 @@ def test_mistake_04_a_delayed_append_cuts_off_nothing_that_was_acknowledged_sinc
             assert lone.node.status().last_index == 6
 
 
-def test_mistake_05_a_divergent_tail_is_not_committed_by_a_heartbeat_with_a_high_commit_index() -> None:
-    # Figure 2, AppendEntries 5. S12.
+def test_a_divergent_tail_is_not_committed_by_a_heartbeat_with_a_high_commit_index() -> None:
+    # Figure 2, AppendEntries 5.
     lone = Lone(log=log_of_terms(1, 1, 2, 2, 2), term=2)
     lone.say(append(3, (2, 1), commit=5))
     assert lone.node.status().commit_index == 2
@@ -62,7 +62,7 @@ def test_mistake_05_a_divergent_tail_is_not_committed_by_a_heartbeat_with_a_high
     assert [entry.term for entry in lone.applied] == [1, 1, 3]
 
 
-def test_mistake_06_a_voter_counts_once_and_an_answer_of_an_earlier_leadership_not_at_all() -> None:
+def test_a_voter_counts_once_and_an_answer_of_an_earlier_leadership_not_at_all() -> None:
     candidate = Lone(voters="abcde")
     candidate.run_for_office()
     candidate.say(*[RequestVoteReply("b", "a", 1, True)] * 9)
@@ -80,7 +80,7 @@ def test_mistake_06_a_voter_counts_once_and_an_answer_of_an_earlier_leadership_n
     assert [peer.match_index for peer in status.peers] == [0, 0]
 
 
-def test_mistake_07_replicas_of_an_earlier_terms_entry_commit_nothing_until_this_terms_noop_does() -> None:
+def test_replicas_of_an_earlier_terms_entry_commit_nothing_until_this_terms_noop_does() -> None:
     # §5.4.2, figure 8, and thesis figure 3.7.
     lone = Lone(log=log_of_terms(1, 1, 2), term=3, voters="abcde")
     lone.lead()
@@ -93,8 +93,8 @@ def test_mistake_07_replicas_of_an_earlier_terms_entry_commit_nothing_until_this
     assert lone.node.status().commit_index == 4
 
 
-def test_mistake_09_a_new_leader_commits_what_it_found_with_nobody_writing_and_reads_wait_for_that() -> None:
-    # §8. S16.
+def test_a_new_leader_commits_what_it_found_with_nobody_writing_and_reads_wait_for_that() -> None:
+    # §8.
     network = Network()
     network.propose(network.elect(), b"found")
     network.settle()
@@ -109,7 +109,7 @@ def test_mistake_09_a_new_leader_commits_what_it_found_with_nobody_writing_and_r
     assert [entry.data for entry in network.machines[leader].applied][:2] == [b"", b"found"]
 
 
-def test_mistake_10_an_answer_asked_for_before_the_read_and_come_after_it_confirms_nothing() -> None:
+def test_an_answer_asked_for_before_the_read_and_come_after_it_confirms_nothing() -> None:
     # What counts is when a message was sent, not when its reply arrived.
     lone = Lone()
     lone.lead()
@@ -123,7 +123,7 @@ def test_mistake_10_an_answer_asked_for_before_the_read_and_come_after_it_confir
     assert lone.reads == [ReadReady(7, 1)]
 
 
-def test_mistake_15_a_retried_read_matches_no_answer_to_the_try_before_it() -> None:
+def test_a_retried_read_matches_no_answer_to_the_try_before_it() -> None:
     # On the leader, the retry has its own round.
     leader = Lone()
     leader.lead()
@@ -150,7 +150,7 @@ def test_mistake_15_a_retried_read_matches_no_answer_to_the_try_before_it() -> N
 
 
 @pytest.mark.parametrize("length", [3, 5, 9])
-def test_mistake_17_a_log_that_conflicts_with_a_snapshot_is_dropped_whole(length: int) -> None:
+def test_a_log_that_conflicts_with_a_snapshot_is_dropped_whole(length: int) -> None:
     # §7: a follower whose log is not a prefix, nor holds the snapshot's last entry, discards all of it.
     lone = Lone(log=log_of_terms(*[1] * length), term=1)
     snapshot = Snapshot(5, 2, Membership(("a", "b", "c")))
@@ -166,7 +166,7 @@ def test_mistake_17_a_log_that_conflicts_with_a_snapshot_is_dropped_whole(length
     assert (accepted.entry_appended, accepted.match_index) == (True, 6)
 
 
-def test_mistake_19_the_log_is_not_compacted_past_what_is_applied() -> None:
+def test_the_log_is_not_compacted_past_what_is_applied() -> None:
     lone = Lone(log=log_of_terms(1, 1, 1), term=1)
     lone.say(append(1, (3, 1), commit=2))
     for index in (3, 4):
@@ -182,7 +182,7 @@ def test_mistake_19_the_log_is_not_compacted_past_what_is_applied() -> None:
         behind.node.compact(1)
 
 
-def test_mistake_20_a_pre_candidate_forgets_its_leader_and_a_node_of_a_later_term_is_led_again() -> None:
+def test_a_pre_candidate_forgets_its_leader_and_a_node_of_a_later_term_is_led_again() -> None:
     pre_candidate = Lone()
     pre_candidate.follow("b", 1)
     pre_candidate.campaign()

@@ -83,7 +83,7 @@ def crash_at_every_statement(
     return copies
 
 
-def test_mistake_01_a_vote_and_an_acknowledged_entry_bind_after_a_restart(tmp_path: Path) -> None:
+def test_a_vote_and_an_acknowledged_entry_bind_after_a_restart(tmp_path: Path) -> None:
     path = tmp_path / "raft.db"
     with closing(SqliteLogStore.create(path, MEMBERSHIP)) as store:
         node = started(store)
@@ -103,7 +103,7 @@ def test_mistake_01_a_vote_and_an_acknowledged_entry_bind_after_a_restart(tmp_pa
         assert held(store) == commands(1, 4)
 
 
-def test_mistake_02_term_vote_and_entries_reach_the_disk_together_and_before_they_are_used(
+def test_term_vote_and_entries_reach_the_disk_together_and_before_they_are_used(
     tmp_path: Path,
 ) -> None:
     path = tmp_path / "raft.db"
@@ -124,9 +124,7 @@ def test_mistake_02_term_vote_and_entries_reach_the_disk_together_and_before_the
 
 
 @pytest.mark.parametrize("forgets", ["a prefix", "everything"])
-def test_mistake_03_a_crash_during_compaction_leaves_the_old_log_or_the_new_one(
-    tmp_path: Path, forgets: str
-) -> None:
+def test_a_crash_during_compaction_leaves_the_old_log_or_the_new_one(tmp_path: Path, forgets: str) -> None:
     path = tmp_path / "raft.db"
     entries = commands(1, 31)
     with closing(SqliteLogStore.create(path, MEMBERSHIP)) as store:
@@ -153,7 +151,7 @@ def test_mistake_03_a_crash_during_compaction_leaves_the_old_log_or_the_new_one(
     assert [state for n, state in enumerate(found) if n == 0 or state != found[n - 1]] == states
 
 
-def test_mistake_12_after_compaction_and_restart_the_state_is_there_and_the_log_begins_behind_it(
+def test_after_compaction_and_restart_the_state_is_there_and_the_log_begins_behind_it(
     tmp_path: Path,
 ) -> None:
     with (
@@ -177,8 +175,7 @@ def test_mistake_12_after_compaction_and_restart_the_state_is_there_and_the_log_
         assert [entry.index for entry in node.ready().committed] == [16, 17, 18, 19, 20]
 
 
-def test_mistake_13_an_entry_that_cannot_be_applied_is_refused_alike_on_every_node(tmp_path: Path) -> None:
-    # S40
+def test_an_entry_that_cannot_be_applied_is_refused_alike_on_every_node(tmp_path: Path) -> None:
     outcomes, hashes = [], []
     for name in ("one", "other"):
         with closing(Classroom(tmp_path / f"{name}.db", add_user)) as classroom:
@@ -191,7 +188,7 @@ def test_mistake_13_an_entry_that_cannot_be_applied_is_refused_alike_on_every_no
     assert Outcome.FromString(outcomes[0][2]).refused.reason == "INTERNAL"
 
 
-def test_mistake_13_a_node_whose_own_disk_fails_does_not_skip_the_entry_but_stops(tmp_path: Path) -> None:
+def test_a_node_whose_own_disk_fails_does_not_skip_the_entry_but_stops(tmp_path: Path) -> None:
     with closing(Classroom(tmp_path / "classroom.db", add_user)) as classroom:
         classroom.apply(users(1, 3))
         classroom._writer.execute_sql("PRAGMA max_page_count = 1")
@@ -202,7 +199,7 @@ def test_mistake_13_a_node_whose_own_disk_fails_does_not_skip_the_entry_but_stop
             classroom.apply(users(3, 4))
 
 
-def test_mistake_13_a_node_that_runs_out_of_memory_does_not_skip_the_entry_but_stops(tmp_path: Path) -> None:
+def test_a_node_that_runs_out_of_memory_does_not_skip_the_entry_but_stops(tmp_path: Path) -> None:
     def without_memory(command: Command, index: int, term: int) -> Outcome:
         raise MemoryError
 
@@ -212,8 +209,8 @@ def test_mistake_13_a_node_that_runs_out_of_memory_does_not_skip_the_entry_but_s
         assert classroom.applied().index == 0
 
 
-def test_mistake_14_rows_and_applied_index_move_together_at_every_statement(tmp_path: Path) -> None:
-    # S10: each entry adds one user. If their number differs from the applied index, an entry was lost or
+def test_rows_and_applied_index_move_together_at_every_statement(tmp_path: Path) -> None:
+    # Each entry adds one user. If their number differs from the applied index, an entry was lost or
     # repeated.
     path = tmp_path / "classroom.db"
     with closing(Classroom(path, add_user)) as classroom:
@@ -229,10 +226,10 @@ def test_mistake_14_rows_and_applied_index_move_together_at_every_statement(tmp_
     assert found == {3, 8}
 
 
-def test_mistake_18_a_write_confirmed_late_does_not_vouch_for_the_entry_that_took_its_index(
+def test_a_write_confirmed_late_does_not_vouch_for_the_entry_that_took_its_index(
     tmp_path: Path,
 ) -> None:
-    # S34. Both writes are for index 1, and only the term distinguishes them.
+    # Both writes are for index 1, and only the term distinguishes them.
     with closing(SqliteLogStore.create(tmp_path / "raft.db", MEMBERSHIP)) as store:
         node = started(store)
         node.step(append(1, (0, 0), commands(1, 2)))
@@ -247,7 +244,7 @@ def test_mistake_18_a_write_confirmed_late_does_not_vouch_for_the_entry_that_too
         assert held(store) == commands(1, 2, term=2)
 
 
-def test_mistake_19_compaction_goes_no_further_than_what_survives_a_power_cut(tmp_path: Path) -> None:
+def test_compaction_goes_no_further_than_what_survives_a_power_cut(tmp_path: Path) -> None:
     # Until `checkpoint` returns, a power failure may remove the latest transactions, and a log compacted
     # behind them could not restore them.
     path = tmp_path / "classroom.db"

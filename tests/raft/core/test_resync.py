@@ -1,4 +1,4 @@
-"""New and wiped disks: what their nodes may do, and when they count again. S28."""
+"""New and wiped disks: what their nodes may do, and when they count again."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Leadership transfers on whole clusters: S22, S23."""
+"""Leadership transfers on whole clusters."""
 
 from __future__ import annotations
 

@@ -128,7 +128,9 @@ async def test_the_log_is_cut_back_once_it_is_two_tails_long(node: Node) -> None
     assert node.registry.get_sample_value("raft_compactions_total") == 1
 
 
-async def test_mistake_19_never_past_what_is_durable(node: Node, monkeypatch: pytest.MonkeyPatch) -> None:
+async def test_compaction_never_goes_past_what_is_durable(
+    node: Node, monkeypatch: pytest.MonkeyPatch
+) -> None:
     asked = 0
 
     def checkpoint() -> Index:

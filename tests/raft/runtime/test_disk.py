@@ -70,7 +70,7 @@ def test_a_disk_is_stalled_while_an_append_takes_too_long(watch: DiskWatchdog, c
     assert not watch.is_stalled and not watch.is_hung
 
 
-def test_s45_an_event_loop_that_stood_still_is_no_stalled_disk(watch: DiskWatchdog, clock: Clock) -> None:
+def test_an_event_loop_that_stood_still_is_no_stalled_disk(watch: DiskWatchdog, clock: Clock) -> None:
     with watch.commit():
         clock.now += 3600
         watch.tick()
@@ -143,7 +143,7 @@ async def cluster(tmp_path: Path) -> AsyncIterator[Cluster]:
         yield three
 
 
-async def test_s36_a_leader_whose_disk_hangs_turns_callers_away_and_is_replaced(cluster: Cluster) -> None:
+async def test_a_leader_whose_disk_hangs_turns_callers_away_and_is_replaced(cluster: Cluster) -> None:
     hung = await cluster.leader()
     term = hung.raft_node.status().term
     others = [node for node in cluster.nodes.values() if node is not hung]
@@ -165,7 +165,7 @@ async def test_s36_a_leader_whose_disk_hangs_turns_callers_away_and_is_replaced(
     assert not hung.raft_node.is_stalled
 
 
-async def test_s36_a_follower_whose_disk_hangs_turns_callers_away_and_costs_the_others_nothing(
+async def test_a_follower_whose_disk_hangs_turns_callers_away_and_costs_the_others_nothing(
     cluster: Cluster,
 ) -> None:
     leader = await cluster.leader()
@@ -221,7 +221,7 @@ async def test_a_leader_whose_disk_drags_hands_over_to_one_whose_disk_does_not(c
     assert successor.raft_node.status().term == term + 1
 
 
-async def test_s45_a_stall_of_the_event_loop_is_counted(tmp_path: Path) -> None:
+async def test_a_stall_of_the_event_loop_is_counted(tmp_path: Path) -> None:
     async with Cluster(tmp_path, size=1) as cluster:
         node = await cluster.leader()
         before = node.metric("raft_event_loop_stalls_total")

@@ -120,7 +120,7 @@ async def test_what_becomes_of_a_change_without_a_quorum_is_unknown(cluster: Clu
     assert leader.memory.applied().membership.voters == ("n1", "n2", "n3")
 
 
-async def test_s28_a_wiped_disk_under_a_known_id_counts_again_once_it_is_filled(cluster: Cluster) -> None:
+async def test_a_wiped_disk_under_a_known_id_counts_again_once_it_is_filled(cluster: Cluster) -> None:
     acknowledged = [b"%d" % number for number in range(20)]
     for command in acknowledged:
         await cluster.propose_anywhere(command)
@@ -141,7 +141,7 @@ async def test_s28_a_wiped_disk_under_a_known_id_counts_again_once_it_is_filled(
     assert set(acknowledged) < set(leader.memory.commands)
 
 
-async def test_s22_leadership_goes_where_it_is_asked_to_without_a_timeout(tmp_path: Path) -> None:
+async def test_leadership_goes_where_it_is_asked_to_without_a_timeout(tmp_path: Path) -> None:
     async with Cluster(tmp_path, options=Options(tick_seconds=0.1)) as cluster:
         for _ in range(3):
             leader = await cluster.leader()
@@ -170,7 +170,7 @@ async def test_a_transfer_under_load_refuses_or_applies_every_proposal(tmp_path:
 
 
 @pytest.mark.parametrize("target", ["itself", "nobody we know", "through a follower"])
-async def test_s22_a_transfer_that_cannot_be_is_refused_at_once(cluster: Cluster, target: str) -> None:
+async def test_a_transfer_that_cannot_be_is_refused_at_once(cluster: Cluster, target: str) -> None:
     leader = await cluster.leader()
     follower = next(node for node in cluster.nodes.values() if node is not leader)
     asked = follower if target == "through a follower" else leader
@@ -180,7 +180,7 @@ async def test_s22_a_transfer_that_cannot_be_is_refused_at_once(cluster: Cluster
     assert leader.leads()
 
 
-async def test_s22_a_transfer_to_a_dead_node_fails_and_the_leader_goes_on(cluster: Cluster) -> None:
+async def test_a_transfer_to_a_dead_node_fails_and_the_leader_goes_on(cluster: Cluster) -> None:
     leader = await cluster.leader()
     dead = next(node_id for node_id in cluster.nodes if node_id != leader.node_id)
     await cluster.kill(dead)

@@ -239,7 +239,7 @@ async def test_a_leader_whose_disk_fails_acknowledges_nothing_more_and_another_t
     await all_hold(cluster, [b"acknowledged", b"after"])
 
 
-async def test_mistake_16_a_disk_that_never_answers_ends_the_node(alone: RunningNode) -> None:
+async def test_a_disk_that_never_answers_ends_the_node(alone: RunningNode) -> None:
     alone.raft_node._task.disk._hung_ticks = 50
     disk(alone).is_free.clear()
     with pytest.raises(OutcomeUnknown):

@@ -161,7 +161,7 @@ async def test_the_node_is_handed_a_snapshot_only_once_all_of_it_is_verified(
     await leader.serving
 
 
-async def test_s31_after_a_restart_the_rest_is_asked_for(node: Node, leader: Leader, tmp_path: Path) -> None:
+async def test_after_a_restart_the_rest_is_asked_for(node: Node, leader: Leader, tmp_path: Path) -> None:
     await leader.offered()
     most = len(leader.data) * 9 // 10
     leader.send(0, most)
@@ -185,7 +185,7 @@ async def test_what_arrived_of_one_snapshot_is_never_continued_with_another(
     assert len(node.incoming()) == 1
 
 
-async def test_s29_a_repeated_chunk_changes_nothing(node: Node, leader: Leader) -> None:
+async def test_a_repeated_chunk_changes_nothing(node: Node, leader: Leader) -> None:
     await leader.offered()
     leader.send(0, 300)
     leader.send(100, 300)
@@ -228,7 +228,7 @@ async def test_a_file_that_the_state_machine_takes_for_damaged_is_deleted(node: 
     assert node.incoming() == [] and node.received == []
 
 
-async def test_s29_a_newer_offer_takes_over_and_an_older_one_does_not(
+async def test_a_newer_offer_takes_over_and_an_older_one_does_not(
     node: Node, leader: Leader, tmp_path: Path
 ) -> None:
     await leader.offered()
@@ -253,7 +253,7 @@ async def test_the_same_offer_on_a_second_stream_goes_on_with_the_file(
     assert await second.offered() == 300
 
 
-async def test_s29_a_stream_of_an_earlier_term_ends_when_the_term_does(node: Node, leader: Leader) -> None:
+async def test_a_stream_of_an_earlier_term_ends_when_the_term_does(node: Node, leader: Leader) -> None:
     await leader.offered()
     leader.send(0, 100)
     await eventually(lambda: node.incoming()[0].stat().st_size == 100)

@@ -140,7 +140,7 @@ async def half_received(cluster: Cluster, behind: str) -> int:
     return await eventually(lambda: found if (found := size()) > 150 * COMMAND_BYTES else None)
 
 
-async def test_s31_a_broken_stream_goes_on_where_it_broke_off(cluster: Cluster) -> None:
+async def test_a_broken_stream_goes_on_where_it_broke_off(cluster: Cluster) -> None:
     behind = await left_behind(cluster)
     await cluster.start(behind)
     arrived = await half_received(cluster, behind)
@@ -157,7 +157,7 @@ async def test_s31_a_broken_stream_goes_on_where_it_broke_off(cluster: Cluster) 
     assert received < sent, "the first half was not sent again"
 
 
-async def test_s29_a_leader_that_dies_while_it_sends_is_replaced_by_another_that_sends_its_own(
+async def test_a_leader_that_dies_while_it_sends_is_replaced_by_another_that_sends_its_own(
     cluster: Cluster,
 ) -> None:
     await cluster.join("n4")

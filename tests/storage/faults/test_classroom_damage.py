@@ -1,4 +1,4 @@
-"""S08: damage to classroom.db that a table's structure does not show."""
+"""Damage to classroom.db that a table's structure does not show."""
 
 from __future__ import annotations
 

@@ -33,7 +33,7 @@ def replayed(classroom: Classroom, course: CourseLog, seed: int) -> str:
 
 
 @pytest.mark.parametrize("every", [7, pytest.param(2, marks=pytest.mark.long)])
-def test_s10_rows_and_applied_index_move_together_whenever_the_power_goes(
+def test_rows_and_applied_index_move_together_whenever_the_power_goes(
     disk: Disk, vfs: FaultyVFS, tmp_path: Path, course: CourseLog, every: int
 ) -> None:
     """From the making of the file on. The newest batches may be gone, but never half of one; and the log,
@@ -61,7 +61,6 @@ def test_s10_rows_and_applied_index_move_together_whenever_the_power_goes(
 def test_the_state_never_falls_behind_its_checkpoint_nor_behind_what_the_log_has_forgotten(
     disk: Disk, vfs: FaultyVFS, tmp_path: Path, course: CourseLog
 ) -> None:
-    """Mistakes 12 and 19."""
     checkpoints = [0]
     with (
         closing(SqliteLogStore.create(disk.folder / "raft.db", MEMBERSHIP)) as log,

@@ -35,7 +35,7 @@ CACHE_PAGES = 10
 def test_a_refused_call_undoes_the_batch_and_no_entry_takes_the_blame(
     tmp_path: Path, course: CourseLog, kind: Kind, code: int, lasting: bool, every: int
 ) -> None:
-    """Mistake 13, at every so many calls of applying the log. A refusal of the entry would make this node
+    """The disk fails, at every so many calls of applying the log. A refusal of the entry would make this node
     differ from all others."""
     failed, at, met = 0, 0, True
     while met:

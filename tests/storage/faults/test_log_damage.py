@@ -37,7 +37,7 @@ def unfinished(disk: Disk) -> dict[str, bytes]:
 @pytest.mark.parametrize(
     "last", [pytest.param([], id="a vote"), pytest.param(entries(4, 12), id="a vote with entries")]
 )
-def test_s06_the_last_record_torn_at_any_byte_is_cut_and_what_came_before_is_there(
+def test_the_last_record_torn_at_any_byte_is_cut_and_what_came_before_is_there(
     tmp_path: Path, last: list[Entry]
 ) -> None:
     """From there on nothing, zeros, or what stood in the file before. A torn record was never promised."""

@@ -69,20 +69,20 @@ def chained(*steps: tuple[HardState | None, Sequence[Entry]]) -> list[Write]:
     return writes
 
 
-def test_s03_a_vote_that_was_given_is_never_given_again_after_any_power_loss(
+def test_a_vote_that_was_given_is_never_given_again_after_any_power_loss(
     disk: Disk, vfs: FaultyVFS, tmp_path: Path
 ) -> None:
-    """Mistake 1. Before the fsync the vote may be lost, since nobody was told of it; after it, never."""
+    """Before the fsync the vote may be lost, since nobody was told of it; after it, never."""
     votes = [HardState(term, vote) for term in range(1, 9) for vote in (None, f"n{term % 3}")]
     with founded(disk) as store:
         states = make(store, disk, chained(*((vote, []) for vote in votes)))
     assert_every_power_loss_leaves_old_or_new(disk, tmp_path, states, 5)
 
 
-def test_s05_entries_and_truncations_survive_a_power_loss_after_every_storage_call(
+def test_entries_and_truncations_survive_a_power_loss_after_every_storage_call(
     disk: Disk, vfs: FaultyVFS, tmp_path: Path
 ) -> None:
-    """Mistake 2. Truncating and writing anew is one step: never the old tail gone and the new one missing."""
+    """Truncating and writing anew is one step: never the old tail gone and the new one missing."""
     writes = chained(
         (HardState(1, "n1"), commands(1, 4)),
         (None, commands(4, 9, size=900)),
@@ -100,7 +100,7 @@ def test_s05_entries_and_truncations_survive_a_power_loss_after_every_storage_ca
 def test_a_compaction_or_restoration_cut_short_leaves_the_old_log_or_the_new_one(
     disk: Disk, vfs: FaultyVFS, tmp_path: Path
 ) -> None:
-    """Mistake 3: neither empties the log before it is written anew."""
+    """Neither empties the log before it is written anew."""
     filled = append(FOUNDED, HardState(1, "n1"), commands(1, 30, size=200))
     compacted = compaction(filled.after, Snapshot(20, 1, MEMBERSHIP))
     longer = append(compacted.after, None, commands(30, 33))

@@ -37,7 +37,7 @@ def snapshot(tmp_path: Path, course: CourseLog) -> Path:
 def test_an_installed_snapshot_takes_the_place_of_the_state_or_leaves_it(
     disk: Disk, vfs: FaultyVFS, tmp_path: Path, course: CourseLog, snapshot: Path
 ) -> None:
-    """Mistake 3. What was installed stays, with what was applied to it, and the old state's journal does not
+    """What was installed stays, with what was applied to it, and the old state's journal does not
     find its way into the new file."""
     indexes = [BEHIND, AHEAD, len(course.entries)]
     with opened(disk.folder) as classroom:

@@ -138,7 +138,7 @@ def test_nodes_answer_alike_whether_they_applied_all_restarted_or_took_snapshots
 def test_a_counter_counts_once_through_any_power_losses_and_the_replay_after_each(
     tmp_path: Path, seed: int
 ) -> None:
-    """S10. The log is on another disk, and stays."""
+    """The log is on another disk, and stays."""
     random = Random(seed)
     log = random_log(random, 200)
     with opened(tmp_path, "steady") as steady:

@@ -187,7 +187,6 @@ def test_it_needs_the_longer_log_and_a_free_vote_all_the_same() -> None:
 
 
 def test_timeout_now_of_an_earlier_term_does_nothing() -> None:
-    # S23
     lone = Lone(term=3)
     lone.follow("c", 3)
     assert lone.say(TimeoutNow("b", "a", 2)) == []
