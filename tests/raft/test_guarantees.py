@@ -24,4 +24,4 @@ def test_a_named_test_exists(file: str, name: str) -> None:
 
 def test_no_test_of_a_known_bug_of_other_implementations_is_removed() -> None:
     text = "\n".join(path.read_text() for path in sorted(TESTS.glob("raft/core/test_mistakes_*.py")))
-    assert text.count("def test_") >= 23
+    assert text.count("def test_") >= 24
