@@ -15,7 +15,7 @@ Installs what it needs into .venv on first use.
 ./cluster.sh chat [USER]             open the chat; USER is a user of the demo course
 ./cluster.sh sync FOLDER             make the course match a folder; with --export, write the course into one
 ./cluster.sh telegram                run the Telegram bot, with the token in TELEGRAM_BOT_TOKEN
-./cluster.sh test [PYTEST ARGUMENTS] run the tests
+./cluster.sh test [PYTEST ARGUMENTS] run the quick tests; with -m slow, the slow ones
 
 ./cluster.sh up [--nodes N]          start the tutor, N nodes (3), and the web chat if it has run before
 ./cluster.sh down                    stop them; the data is kept
@@ -171,15 +171,10 @@ case "$command" in
         # In memory, commits do not wait for a disk. The tests only kill processes, which loses no files there.
         room=$(df -Pk /dev/shm 2>/dev/null | awk 'NR == 2 { print $4 }') || true
         [ "${room:-0}" -lt "$TEST_ROOM_KB" ] || export TMPDIR=/dev/shm
-        if [ $# -eq 0 ]; then
-            # In the first run, all workers would compile the same modules at the same time. They report any errors.
-            [ -d tests/system/__pycache__ ] || .venv/bin/python -m pytest --collect-only >/dev/null || true
-            learn_new_examples
-            # Two workers more than CPUs, because tests wait for a third of their time. Still more would slow down those that use real time.
-            workers=$(.venv/bin/python -c 'import os; print(min(6, 2 + (len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count())))')
-            set -- --numprocesses "$workers" --dist loadfile --no-loadscope-reorder
-        fi
-        exec .venv/bin/python -m pytest "$@"
+        # In the first run, all workers would compile the same modules at the same time. They report any errors.
+        [ -d tests/system/__pycache__ ] || .venv/bin/python -m pytest --collect-only >/dev/null || true
+        learn_new_examples
+        exec .venv/bin/python -m pytest --numprocesses auto --dist loadfile --no-loadscope-reorder "$@"
         ;;
     load) need; exec .venv/bin/python -m bench.load "$@" ;;
     chaos) need dev; exec .venv/bin/python -m tests.chaos "$@" ;;

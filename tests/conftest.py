@@ -1,5 +1,5 @@
 """Settings for all tests: quiet libraries, one thread for each model, separate ports for each worker, fewer
-garbage collections, and the order of a parallel run."""
+garbage collections, the tiers, and the order of a parallel run."""
 
 import gc
 import os
@@ -11,7 +11,8 @@ from hypothesis import HealthCheck, settings
 from xdist.remote import Producer
 
 from lms_cluster.dev_cluster import process
-from tests.scheduling import Scheduling, position, slice_for
+from tests import tiers
+from tests.scheduling import Scheduling, position, worker_count
 
 # gRPC would log an error for every node that a test kills.
 os.environ.setdefault("GRPC_VERBOSITY", "ERROR")
@@ -48,11 +49,10 @@ def pytest_collection_finish() -> None:
 
 
 @pytest.hookimpl(tryfirst=True)  # before `-m` selects
-def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    if commit := os.environ.get("HOMEROOM_TEST_SLICE"):
-        long_tests = {item.nodeid: item for item in items if item.get_closest_marker("long")}
-        for nodeid in slice_for(commit, long_tests):
-            long_tests[nodeid].add_marker("in_slice")
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
+    selected = tiers.selected(config, items)
+    config.hook.pytest_deselected(items=list(set(items) - set(selected)))
+    items[:] = selected
     if worker:
         with_long_tests = {item.path for item in items if item.get_closest_marker("in_slice")}
         items.sort(key=lambda item: (item.path not in with_long_tests, position(item.nodeid)))
@@ -62,6 +62,16 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
     skipped = terminalreporter.stats.get("skipped", ())
     for reason, count in Counter(report.longrepr[2].removeprefix("Skipped: ") for report in skipped).items():
         terminalreporter.write_line(f"{count} skipped: {reason}", yellow=True)
+    if tiers.is_quick_run(terminalreporter.config):
+        passed = terminalreporter.stats.get("passed", ())
+        seconds = {report.nodeid: report.duration for report in passed if "quick" not in report.keywords}
+        for test in tiers.too_slow(seconds):
+            terminalreporter.write_line(f"{seconds[test]:.0f} s, consider @pytest.mark.slow: {test}")
+        terminalreporter.write_line("This was the quick tier. `./cluster.sh test -m slow` runs the slow one.")
+
+
+def pytest_xdist_auto_num_workers(config: pytest.Config) -> int:
+    return worker_count(config)
 
 
 def pytest_xdist_make_scheduler(config: pytest.Config, log: Producer) -> Scheduling | None:

@@ -1,10 +1,12 @@
-"""Which worker runs which tests with `--dist loadfile`, in which order, and which `long` ones CI adds."""
+"""How many workers a run has, which of them runs which tests, and in which order."""
 
 from __future__ import annotations
 
+import os
 import zlib
-from collections.abc import Iterable
+from pathlib import Path
 
+import pytest
 from xdist.scheduler import LoadFileScheduling
 
 WITH_PYTORCH = (
@@ -23,7 +25,7 @@ FIRST = (*WITH_PYTORCH, "tests/transcripts/test_over_solo.py", "tests/system/tes
 """The files that take longest."""
 LAST = ("tests/bot/commands/", "tests/lms_cluster/classroom/", "tests/raft/core/")
 """Short files that never wait, so that all workers end together."""
-SLICES = 64
+WORKERS_MAX = 6
 
 
 class Scheduling(LoadFileScheduling):
@@ -37,7 +39,13 @@ def position(nodeid: str) -> tuple[bool, bool, int]:
     return not file.startswith(FIRST), file.startswith(LAST), zlib.crc32(file.encode())
 
 
-def slice_for(commit: str, nodeids: Iterable[str]) -> set[str]:
-    """The slice of the tests that a commit's hash selects. Neighbours are in different slices, so that each
-    slice has tests of many files."""
-    return set(sorted(nodeids)[int(commit, 16) % SLICES :: SLICES])
+def worker_count(config: pytest.Config) -> int:
+    """Two more than CPUs, because tests wait for a third of their time. Still more would slow down those that
+    use real time. 0 runs the tests without workers."""
+    paths = {Path(argument.partition("::")[0]) for argument in config.args}
+    is_one_file = len(paths) == 1 and paths.pop().is_file()
+    # Workers cannot print, and one could read a transcript while another records it.
+    if is_one_file or config.getoption("capture") == "no" or config.getoption("record", default=False):
+        return 0
+    cpus = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
+    return min(WORKERS_MAX, cpus + 2)

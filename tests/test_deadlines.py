@@ -49,6 +49,7 @@ def _own_comparisons(source: str) -> list[str]:
     return found
 
 
+@pytest.mark.slow
 def test_no_code_compares_a_time_with_a_deadline_by_itself():
     """If this fails, use protos/shared/deadlines.py."""
     assert (

@@ -82,6 +82,7 @@ def digest_of_results(step: int) -> str:
     return digest.hexdigest()[:16]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("step", "digest"),
     [(97, "ed959287ab31211a"), pytest.param(1, "956130f8ab834ae5", marks=pytest.mark.long)],

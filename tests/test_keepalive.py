@@ -13,6 +13,8 @@ from protos.shared.keepalive import KEEPALIVE_OPTIONS, SERVER_KEEPALIVE_OPTIONS
 from protos.shared.tls import Options, open_channel, start_server
 from tests.chaos.proxies import CUT, Direction, Impairment, LinkProxy
 
+pytestmark = pytest.mark.slow
+
 SECONDS = 40.0
 """Less than the minute that gRPC waits for the answer to a ping by default."""
 

@@ -11,6 +11,8 @@ from tests.accounts.site import Site
 from tests.accounts.story import Story
 from tests.seeds import seeds
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize("seed", seeds(20))
 def test_nobody_holds_a_session_of_an_account_that_they_have_not_proved(tmp_path: Path, seed: int) -> None:

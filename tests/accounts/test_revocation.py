@@ -19,6 +19,8 @@ from storage.state.sets import values
 from tests.accounts.site import Site
 from tests.lms_cluster.course import HASH, token
 
+pytestmark = pytest.mark.slow
+
 ROOT, ANN = token("root"), token("ann")
 SECRETS = {
     f"{each.model.__name__}.{each.name}": each for each in all_columns() if content_of(each) is Content.SECRET

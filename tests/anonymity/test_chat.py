@@ -12,6 +12,8 @@ import pytest
 from tests.bot.everybody import Conversations, conversations
 from tests.world import PEOPLE
 
+pytestmark = pytest.mark.slow
+
 ASKERS = ("ada", "linus")
 OBSERVERS = ("grace", "alan", "edsger", "root")
 THE_END = "That is all."

@@ -13,6 +13,8 @@ from tests.anonymity.reachable import reached_by, tried_by
 from tests.anonymity.test_reachable import opened
 from tests.lms_cluster.course import TUTOR, Course
 
+pytestmark = pytest.mark.slow
+
 OPENINGS = ("What is a quorum?", "How is a leader elected?")
 LATER = "baffled, say it again"
 

@@ -39,6 +39,8 @@ from protos.lms_pb2 import (
 from tests.anonymity.reachable import reached_by, tried_by
 from tests.lms_cluster.course import INSTRUCTOR, TUTOR, Course, at
 
+pytestmark = pytest.mark.slow
+
 ASKERS = ("ann", "bob")
 OBSERVERS = ("grace", "alan", "cid", "root", "dean", "tess")
 """Instructors, a classmate who asked one question of their own, administrators, one of whom also teaches."""

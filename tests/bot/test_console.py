@@ -279,6 +279,7 @@ async def test_a_file_that_cannot_be_saved_does_not_take_the_reply_with_it(termi
     assert terminal.output.getvalue() == "Here\n  I could not save a\ufffd.md: File exists.\n"
 
 
+@pytest.mark.slow
 async def test_a_very_long_reply_is_printed_whole(terminal: Terminal) -> None:
     words = "x" * 3_000_000 + "\nend"
     await terminal.adapter(PipedLines(io.BytesIO())).send("me", Reply(plain(words)))

@@ -210,6 +210,7 @@ LINES = st.text(max_size=60) | st.sampled_from(
 PRESSES = st.text(max_size=80) | st.sampled_from(["grade:S1", "pick::0:S1", "done", "confirm:", "repeat:x:y"])
 
 
+@pytest.mark.slow
 @given(st.lists(st.tuples(LINES, PRESSES, st.booleans()), min_size=1, max_size=8))
 @settings(max_examples=60, deadline=None)
 def test_nothing_that_is_said_or_pressed_breaks_anything(said: list[tuple[str, str, bool]]) -> None:

@@ -20,6 +20,8 @@ from tests.markers import markers_below
 from tests.solo.classroom import seated
 from tests.world import PEOPLE, sign_in
 
+pytestmark = pytest.mark.slow
+
 HER = "zqxuser"
 
 

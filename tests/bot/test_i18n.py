@@ -179,6 +179,7 @@ def texts(tmp_path_factory: pytest.TempPathFactory) -> Catalog:
         return read_po(opened)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("language", TRANSLATED)
 def test_every_text_is_translated_and_no_other(language: str, texts: Catalog) -> None:
     translated = {message.id for message in catalog(language) if all(forms(message.string))}
@@ -201,6 +202,7 @@ def test_a_translation_has_the_placeholders_of_its_text(language: str) -> None:
         assert all(placeholders(each) <= placeholders(originals[-1]) for each in translations), originals
 
 
+@pytest.mark.slow
 def test_every_placeholder_is_given_a_value() -> None:
     for place, call in _calls():
         given = {keyword.arg for keyword in call.keywords}
@@ -257,6 +259,7 @@ IN_FILES = {
 """The same in every language."""
 
 
+@pytest.mark.slow
 def test_every_text_in_the_commands_is_marked_for_translation() -> None:
     sources = {*BOT.glob("commands/**/*.py"), *BOT.glob("core/*.py"), BOT / "notifications.py"}
     for path in sources:

@@ -50,6 +50,7 @@ def contents(folder: Path) -> dict[str, bytes]:
     return {path.name: path.read_bytes() for path in folder.iterdir()}
 
 
+@pytest.mark.slow
 @given(st.text(max_size=300) | st.text("😀.", max_size=300) | st.text("a/.\udcff", max_size=300))
 def test_any_name_is_made_safe(name: str) -> None:
     safe = local.safe_name(name)

@@ -24,6 +24,8 @@ from tests.transcripts.plays import FOLDER
 from tests.transcripts.quoting_tutor import quoting_tutor
 from tests.world import PEOPLE, sign_in
 
+pytestmark = pytest.mark.slow
+
 
 @dataclass(frozen=True, slots=True)
 class Ended:

@@ -227,12 +227,14 @@ async def test_code_is_never_run_and_hostile_code_does_no_harm(tmp_path: Path) -
     assert not (tmp_path / "ran").exists()
 
 
+@pytest.mark.slow
 async def test_the_check_stops_at_its_cpu_limit(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(process, "CPU_SECONDS_MAX", 1)
     programs = [b"(", *[b"print(1)\n" * 10_000] * 30]
     assert 1 <= len(await process.check(programs)) < len(programs)
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(sys.platform != "linux", reason="other systems do not enforce the limit at once")
 async def test_the_check_stops_at_its_memory_limit(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(process, "CPU_SECONDS_MAX", 300)

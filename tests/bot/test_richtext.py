@@ -13,6 +13,7 @@ texts = st.lists(st.builds(Span, st.text("ab \n😀é", max_size=60), st.sampled
 )
 
 
+@pytest.mark.slow
 @given(texts, st.integers(2, 40))
 def test_pieces_are_short_enough_and_lose_nothing(text: Text, units_max: int) -> None:
     pieces = split(text, units_max)

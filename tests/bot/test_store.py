@@ -79,6 +79,7 @@ def test_what_replies_begin_is_known_over_a_restart_and_of_the_last_messages_alo
     assert BotStore(tmp_path / "bot.db", "telegram").on_reply("grace", "1") == ""
 
 
+@pytest.mark.slow
 def test_files_that_a_place_has_are_known_by_their_key_and_bounded(tmp_path: Path) -> None:
     store = BotStore(tmp_path / "bot.db", "telegram")
     for number in range(FILES_KEPT_MAX + 1):

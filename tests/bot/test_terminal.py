@@ -15,6 +15,8 @@ from tests.bot.terminal import TerminalProcess
 from tests.solo.classroom import SoloClassroom, seated
 from tests.world import PEOPLE, sign_in
 
+pytestmark = pytest.mark.slow
+
 COLOUR = re.compile(r"\x1b\[(?:[0-9;]*;)?(?:3[0-7]|9[0-7]|1)(?:;[0-9;]*)?m")
 
 

@@ -13,6 +13,8 @@ from tests.cards.course import mid_term
 from tests.cards.scenes import ONLY_UNRELATED, UNRELATED, scenes
 from tests.seeds import seeds
 
+pytestmark = pytest.mark.slow
+
 SCENES = scenes()
 RIVALS = sorted({each.rival for each in SCENES.values() if each.rival})
 _shown_changes = {}

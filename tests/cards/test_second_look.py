@@ -13,6 +13,8 @@ from storage.state.models.submissions import Submission
 from tests.cards.course import mid_term
 from tests.cards.scenes import LONGER, LOWER, SCENES, TEAM_WORK, UNRELATED
 
+pytestmark = pytest.mark.slow
+
 TO_THE_DEADLINE = f"clock: {7 * 24 * 60}"
 REFUSED_IN_TIME = f"""
 {TO_THE_DEADLINE}

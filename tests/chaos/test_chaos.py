@@ -10,6 +10,7 @@ import pytest
 from tests.chaos.run import ChaosRun
 
 
+@pytest.mark.slow
 async def test_a_cluster_under_faults_loses_repeats_and_contradicts_nothing(tmp_path: Path) -> None:
     told: list[str] = []
     run = ChaosRun(tmp_path / "classroom", seed=107, seconds=5.0, node_count=3)

@@ -4,11 +4,14 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
+
 from demo.classroom import open_or_create
 from demo.tour.play import run, unused_folder
 from lms_cluster.dev_cluster.cluster import LocalCluster
 
 
+@pytest.mark.slow
 def test_the_tour_holds_beside_a_classroom_that_is_kept(tmp_path: Path) -> None:
     open_or_create(tmp_path)
     before = contents(tmp_path)

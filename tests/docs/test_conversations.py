@@ -13,6 +13,7 @@ from tests.docs.pages import DOCS, PAGES
 from tests.solo.extraction import short_texts_in_process  # noqa: F401 -- a fixture
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.relative_to(DOCS).as_posix())
 async def test_the_conversations_of_a_page_are_current(page: Path, time_to_correct: None) -> None:
     text = await asyncio.to_thread(page.read_text, "utf-8")

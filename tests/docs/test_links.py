@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
+import pytest
 from markdown_it import MarkdownIt
 
 from tests.docs.pages import PAGES, ROOT, headings, with_contents
@@ -41,6 +42,7 @@ def broken_links(page: Path) -> Iterator[str]:
             yield link
 
 
+@pytest.mark.slow
 def test_every_relative_link_and_anchor_resolves() -> None:
     pages = our_files("*.md")
     assert {ROOT / "README.md", *PAGES} <= set(pages)

@@ -21,6 +21,8 @@ from tests.bot.web.serving import PUBLIC, serving
 from tests.docs.pages import DOCS, PAGES, headings
 from tests.solo.classroom import seated
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture(scope="module")
 def built(tmp_path_factory: pytest.TempPathFactory) -> Path:

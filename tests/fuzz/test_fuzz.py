@@ -8,6 +8,8 @@ from tests.fuzz.campaign import CASES_A_ROOM, Tally, play_room
 from tests.fuzz.telegram import play_telegram_room
 from tests.seeds import seeds
 
+pytestmark = pytest.mark.slow
+
 SEED = 2026
 
 

@@ -18,6 +18,8 @@ from tests.fuzz.telegram import compare, violations
 from tests.fuzz.telegram_people import message_in
 from tests.fuzz.telegram_room import CHATS, STRANGER, TelegramRoom
 
+pytestmark = pytest.mark.slow
+
 LINES = {CHATS["grace"]: "/help", CHATS["ada"]: "/help a<b", STRANGER: "/grades"}
 
 

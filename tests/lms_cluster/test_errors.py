@@ -42,6 +42,7 @@ def uses() -> Iterator[tuple[str, str, frozenset[str]]]:
                 yield function, str(reason.value), names - OTHER_KEYWORDS
 
 
+@pytest.mark.slow
 def test_every_error_has_the_values_of_its_message() -> None:
     found = list(uses())
     assert len(found) > 100

@@ -16,7 +16,7 @@ from lms_cluster.lmsctl import main
 from lms_cluster.lmsctl.classroom import PASSWORD_VARIABLE
 from tests.lms_cluster.cluster import NODES, RunningCluster, eventually
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 
 
 @pytest.fixture

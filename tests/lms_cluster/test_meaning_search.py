@@ -184,6 +184,7 @@ async def test_a_question_hashes_no_material_that_has_not_changed(
     assert hashed == [2]
 
 
+@pytest.mark.slow
 async def test_a_cluster_rebuilds_a_lost_index_and_every_node_searches_it(
     tmp_path: Path, tutor: SmallTutor, monkeypatch: pytest.MonkeyPatch
 ) -> None:

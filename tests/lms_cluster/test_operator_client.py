@@ -96,6 +96,7 @@ UNKNOWN = [("change", first, later) for first in FIRST for later in LATER]
 UNKNOWN += [(call, "unconfirmed", "refused") for call in CALLS if call != "change"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("call", "first", "later"), UNKNOWN)
 async def test_an_unknown_outcome_stays_unknown(
     node: ScriptedAdmin, call: str, first: str, later: str, monkeypatch: pytest.MonkeyPatch
@@ -113,6 +114,7 @@ async def test_an_unknown_outcome_stays_unknown(
         assert node.calls > 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("call", [name for name in CALLS if name != "transfer to any"])
 async def test_a_retry_that_succeeds_settles_an_unknown_outcome(node: ScriptedAdmin, call: str) -> None:
     node.script = (unconfirmed, no_quorum, well)
@@ -120,6 +122,7 @@ async def test_a_retry_that_succeeds_settles_an_unknown_outcome(node: ScriptedAd
     assert node.calls == 3
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("call", CALLS)
 async def test_a_refusal_of_every_attempt_is_reported_as_it_is(node: ScriptedAdmin, call: str) -> None:
     node.script = (no_quorum,)

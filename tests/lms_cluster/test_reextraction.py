@@ -131,6 +131,7 @@ def test_a_material_that_loses_more_parts_is_reported_again(
     assert kinds.count(lms.EVENT_KIND_HIDDEN_PARTS_FOUND) == notices
 
 
+@pytest.mark.slow
 async def test_stored_materials_lose_their_hidden_parts(
     course: Course, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -147,6 +148,7 @@ async def test_stored_materials_lose_their_hidden_parts(
         await eventually(is_done)
 
 
+@pytest.mark.slow
 async def test_instructors_hear_only_of_materials_whose_text_showed_more_under_the_earlier_filter(
     course: Course, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -173,6 +175,7 @@ async def test_instructors_hear_only_of_materials_whose_text_showed_more_under_t
             assert [row.material_id for row in HiddenPartsNotice.select()] == [1]
 
 
+@pytest.mark.slow
 async def test_a_stored_pdf_gets_its_formulas(course: Course, monkeypatch: pytest.MonkeyPatch) -> None:
     content = (Path(__file__).parent / "formulas" / "unnamed.pdf").read_bytes()
     course.accepted("grace", version=9, publish_material=stored(course, content, "roots.pdf"))
@@ -213,6 +216,7 @@ def test_a_material_that_an_earlier_release_scheduled_never_opens_with_its_old_t
     assert (course.one("ann", lms.KIND_MATERIAL, "M1").material.text, waiting(course)) == ("", "M1")
 
 
+@pytest.mark.slow
 async def test_the_leader_reads_each_file_once_when_all_nodes_know_how(
     course: Course, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -48,6 +48,7 @@ async def test_a_server_that_still_loads_is_only_a_substitute(client: TutorClien
     assert all(in_order(client.servers, key) == [ready, loading] for key in KEYS)
 
 
+@pytest.mark.slow
 async def test_each_gets_the_index_and_one_that_dies_loses_no_question(tmp_path: Path) -> None:
     tutors = [SmallTutor(f"127.0.0.1:{port}") for port in free_ports(2)]
     cluster = RunningCluster(tmp_path, " ".join(each.address for each in tutors))

@@ -155,6 +155,7 @@ async def test_a_word_document_is_read_by_its_headings(extractor: Extractor) -> 
     ]
 
 
+@pytest.mark.slow
 async def test_slides_are_read_one_by_one(extractor: Extractor) -> None:
     content = course_files.slides(("Raft", "Leader election"), ("Paxos", "Proposers"))
     assert await read(extractor, "week1.PPTX", content) == [
@@ -169,6 +170,7 @@ async def test_characters_that_hide_or_control_are_gone(extractor: Extractor) ->
     assert section.text == "password abc é\nनि\u200dयम"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "content", "why"),
     [
@@ -209,6 +211,7 @@ def test_a_file_of_nothing_but_titles_has_them_for_its_text() -> None:
     ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("limits", "why"),
     [
@@ -245,6 +248,7 @@ if sys.platform == "linux":
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("platform", "unit", "refused"), [("darwin", 1024, "[resource.RLIMIT_AS]"), ("linux", 1, "range(99)")]
 )

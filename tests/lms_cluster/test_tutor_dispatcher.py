@@ -40,6 +40,8 @@ from tests.solo.held_writer import SOURDOUGH, HeldWriter
 from tests.solo.real_tutor import PAGE, pipeline_of_words
 from tutor.service.server import listen
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 async def tutor() -> AsyncIterator[SmallTutor]:

@@ -23,6 +23,8 @@ from tests.names.roster import NAMES, TITLES, USERNAMES, completions
 from tests.seeds import seeds
 from tests.understanding.course import Course, Person
 
+pytestmark = pytest.mark.slow
+
 WITHOUT_LOOKUP = {
     "login username": "nobody is signed in",
     "join who": "nobody is signed in",

@@ -25,7 +25,7 @@ from tests.openid.scripted import CLIENT_ID, CLIENT_SECRET, parameters_of, sign_
 from tests.solo.classroom import seated
 from tests.world import sign_in
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 
 TOOLS = Path(__file__).parents[2] / ".ci/page"
 SIGN_IN = "Sign in with Example University"

@@ -12,6 +12,8 @@ import pytest
 from tests.parsers.targets import REFUSALS, parsers_named
 from tests.seeds import seeds
 
+pytestmark = pytest.mark.slow
+
 CASES = 25
 
 

@@ -34,6 +34,7 @@ def _apply(classroom: Classroom, version: int, line: str) -> str:
     return Outcome.FromString(response).refused.reason or "ok"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("log", LOGS, ids=lambda log: log.name.removesuffix(".log.txt"))
 def test_the_log_of_a_release_gives_its_hashes_and_grades_and_the_upgrade_changes_no_grade(log, tmp_path):
     (head,), entries, grades = (part.splitlines() for part in log.read_text(encoding="utf-8").split("\n\n"))

@@ -36,6 +36,8 @@ from tests.solo.classroom import seated, time_of_day
 from tests.solo.tutor import WholeTutor
 from tests.test_hidden_parts import HIDDEN, HIDDEN_CELLS, UNCLEAR
 
+pytestmark = pytest.mark.slow
+
 MARKER = "zebra"
 PUBLIC = "Herons are counted at dawn, when they leave the colony."
 QUESTION = "When are herons counted?"

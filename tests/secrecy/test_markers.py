@@ -92,6 +92,7 @@ def test_every_command_and_call_is_classified() -> None:
     assert set(calls) == reads.CALLS | reads.CALLS_ABOUT_CALLER
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", seeds(40))
 def test_nobody_reads_a_text_that_the_manual_denies_them(tmp_path: Path, seed: int) -> None:
     course = Course(tmp_path / "classroom.db")

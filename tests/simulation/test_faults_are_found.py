@@ -14,6 +14,8 @@ from raft.core.membership_change import MembershipChanges
 from tests.simulation import node
 from tests.simulation.swarm import run_seed
 
+pytestmark = pytest.mark.slow
+
 
 def changes_without_an_available_quorum(patch: pytest.MonkeyPatch) -> None:
     patch.setattr(MembershipChanges, "_refusal", lambda changes, change, membership: "")

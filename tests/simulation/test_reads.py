@@ -13,6 +13,8 @@ from tests.simulation.network import Weather
 from tests.simulation.node import SimulatedNode
 from tests.simulation.registers import Write
 
+pytestmark = pytest.mark.slow
+
 
 def others(cluster: Cluster, *without: SimulatedNode) -> list[SimulatedNode]:
     return [node for node in cluster.nodes.values() if node not in without]

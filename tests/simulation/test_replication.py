@@ -54,6 +54,7 @@ def entry_by_entry(cluster: Cluster) -> None:
         node.speed.seconds = 0.02
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", seeds(3))
 def test_a_thousand_rounds_of_figure_8_lose_nothing_that_was_committed(seed: int) -> None:
     play(lambda cluster: figure_8(cluster, 200), size=5, seed=seed, prepare=entry_by_entry)
@@ -66,6 +67,7 @@ def test_figure_8_on_a_wire_that_loses_repeats_and_reorders_for_long(seed: int) 
     play(lambda cluster: figure_8(cluster, 200), size=5, seed=seed, weather=weather, prepare=entry_by_entry)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", seeds(3))
 def test_any_old_message_may_come_again_ten_seconds_later(seed: int) -> None:
     async def story(cluster: Cluster) -> None:

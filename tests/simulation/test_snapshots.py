@@ -73,6 +73,7 @@ def test_the_leader_changes_in_mid_stream(seed: int) -> None:
     play(story, seed=seed, tail_entries=TAIL_ENTRIES)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(3))
 def test_a_receiver_that_crashes_at_any_moment_comes_to_the_same_state(seed: int) -> None:
     """During the stream, between the installation in the state machine and in the log, and right after."""
@@ -106,6 +107,7 @@ def _crash_at(cluster: Cluster, node: SimulatedNode, call: str, is_done: bool) -
     return look
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", seeds(3))
 def test_a_stream_that_broke_at_nine_tenths_is_resumed_there(seed: int) -> None:
     async def story(cluster: Cluster) -> None:

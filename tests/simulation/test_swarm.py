@@ -14,6 +14,8 @@ from tests.simulation.chaos import FAULTS
 from tests.simulation.rollbacks import ROLLED_BACK
 from tests.simulation.swarm import Report, run_seed
 
+pytestmark = pytest.mark.slow
+
 SEEDS_AT_ONCE = 4
 
 

@@ -20,6 +20,8 @@ from tests.solo.classroom import SoloClassroom, seated
 from tests.solo.raft_node import NODE_ID
 from tests.world import sign_in
 
+pytestmark = pytest.mark.slow
+
 Lmsctl = Callable[..., Awaitable[None]]
 
 

@@ -66,6 +66,7 @@ async def test_nobody_is_seated_before_an_administrator() -> None:
             classroom.seat("ada", "Ada", "student", "correct horse ada")
 
 
+@pytest.mark.slow
 async def test_a_question_waits_for_a_tutor_that_is_away_and_its_asker_is_told_of_the_delay() -> None:
     now = NOON
     async with seated(lambda: now) as classroom:
@@ -81,6 +82,7 @@ async def test_a_question_waits_for_a_tutor_that_is_away_and_its_asker_is_told_o
         assert (answer.text, answer.by_tutor) == ("Because.", True)
 
 
+@pytest.mark.slow
 async def test_a_tutor_that_was_busy_adds_nothing_to_what_an_instructor_has_answered() -> None:
     tries: Counter[str] = Counter()
     tried = asyncio.Event()

@@ -11,6 +11,8 @@ from bot.client import AssignmentRules, LatePolicy
 from tests.solo.classroom import SoloClassroom
 from tests.world import PEOPLE, sign_in
 
+pytestmark = pytest.mark.slow
+
 BERLIN = ZoneInfo("Europe/Berlin")
 TENTH_A_DAY = AssignmentRules(late=LatePolicy(10, timedelta(days=1)))
 

@@ -20,6 +20,8 @@ from tests.bot.test_notifier import until
 from tests.solo.classroom import SoloClassroom, seated
 from tests.world import sign_in
 
+pytestmark = pytest.mark.slow
+
 MB = 1024 * 1024
 
 

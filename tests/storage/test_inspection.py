@@ -125,6 +125,7 @@ def test_a_state_is_described(state: Path) -> None:
     assert len(report.chain) == 32
 
 
+@pytest.mark.slow
 def test_a_damaged_state_is_described_as_far_as_it_can_be_read(state: Path) -> None:
     healthy = inspect_state(state)
     pages = state.stat().st_size // PAGE

@@ -175,6 +175,7 @@ class Crash:
         return counted
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("after", [False, True], ids=["before", "after"])
 def test_a_crash_at_any_step_leaves_the_old_state_or_the_new_one(
     tmp_path: Path, folder: Path, classroom: Classroom, snapshot: Path, after: bool

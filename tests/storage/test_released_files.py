@@ -67,6 +67,7 @@ def test_new_tables_and_columns_belong_to_the_version_after_the_last_release(tmp
             assert added <= {following}, f"the `since` of what is new in {model.__name__} must be {following}"
 
 
+@pytest.mark.slow
 def test_a_released_node_keeps_its_vote_its_log_and_its_classroom(folder: Path) -> None:
     with (
         closing(SqliteLogStore(folder / "raft.db")) as log,
@@ -135,6 +136,7 @@ def test_the_second_release_has_the_same_state_as_its_migrated_files_and_its_rep
             assert {query.dismissed for query in Query.select()} == {False}
 
 
+@pytest.mark.slow
 def test_the_third_release_has_the_same_state_as_its_migrated_files_and_its_replayed_log(
     tmp_path: Path,
 ) -> None:
@@ -151,6 +153,7 @@ def test_the_third_release_has_the_same_state_as_its_migrated_files_and_its_repl
             assert (TimeRequest.select().count(), SupportContact.select().count()) == (0, 0)
 
 
+@pytest.mark.slow
 def test_the_fourth_release_has_the_same_state_as_its_migrated_files_and_its_replayed_log(
     tmp_path: Path,
 ) -> None:

@@ -140,6 +140,7 @@ def test_a_file_that_is_not_what_was_written_is_refused(
         classroom.read_snapshot(copy)
 
 
+@pytest.mark.slow
 def test_any_bit_flipped_anywhere_breaks_the_seal(classroom: Classroom, copy: Path) -> None:
     classroom.write_snapshot(copy)
     whole = copy.read_bytes()
@@ -178,6 +179,7 @@ def test_a_newer_releases_snapshot_is_refused_by_that_name(classroom: Classroom,
         classroom.read_snapshot(copy)
 
 
+@pytest.mark.slow
 def test_an_older_releases_snapshot_is_brought_up_to_date(
     classroom: Classroom, copy: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -56,6 +56,7 @@ async def more_acknowledged(record: Record, count: int) -> None:
 
 
 @pytest.mark.parametrize("kills", [3, pytest.param(10, marks=pytest.mark.long)])
+@pytest.mark.quick
 async def test_leaders_killed_under_load_lose_nothing_and_repeat_nothing(
     kills: int, cluster: LocalCluster, client: LmsClient
 ) -> None:

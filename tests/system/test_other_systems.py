@@ -21,6 +21,8 @@ from lms_cluster.dev_cluster.process import Process
 from storage import files
 from storage.state.connection import open_database
 
+pytestmark = pytest.mark.quick
+
 ROOT = Path(__file__).parents[2]
 F_FULLFSYNC = 51
 

@@ -63,6 +63,7 @@ class Killings:
         await asyncio.to_thread(self._cluster.wait_caught_up, self._killed)
 
 
+@pytest.mark.quick
 async def test_a_student_gets_one_answer_once_though_tutor_and_leader_die_over_it(
     cluster: LocalCluster, tmp_path: Path
 ) -> None:

@@ -6,6 +6,7 @@ import asyncio
 import random
 from pathlib import Path
 
+import pytest
 from playwright.async_api import expect
 
 from bot.client import LmsClient
@@ -16,6 +17,7 @@ from tests.system.handing_in import new_assignment
 from tests.world import sign_in
 
 
+@pytest.mark.quick
 async def test_work_is_handed_in_once_and_whole_if_the_leader_is_killed_during_its_upload(
     cluster: LocalCluster, client: LmsClient, tmp_path: Path
 ) -> None:

@@ -61,6 +61,7 @@ class GermanPlace(ScriptAdapter):
         return await super().send(chat, reply)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", TRANSCRIPTS, ids=lambda path: path.stem)
 @pytest.mark.parametrize("knows", [True, False], ids=["the place knows it", "it is chosen"])
 async def test_who_speaks_german_is_spoken_to_in_german_all_the_way(

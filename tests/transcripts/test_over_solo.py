@@ -15,6 +15,8 @@ from tests.transcripts.played import Played
 from tests.transcripts.plays import FOLDER, TRANSCRIPTS, Outcomes, room_over
 from tests.transcripts.shown_ids import shown_ids
 
+pytestmark = pytest.mark.slow
+
 ERRORS = {
     "UNAUTHENTICATED": ("disabled", "Your session ended. Please /login again"),
     "PERMISSION_DENIED": ("not_your_role", "Only instructors can use /"),

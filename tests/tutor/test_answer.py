@@ -66,6 +66,7 @@ def ask(tutor: Pipeline, query: str, passages: tuple[Passage, ...] = COURSE) -> 
     return tutor.answer(Question(query, passages), Stop())
 
 
+@pytest.mark.slow
 def test_an_explanation_has_three_to_six_sentences_of_a_section_in_order(tutor: Pipeline) -> None:
     made = ask(tutor, "Explain sourdough to me")
     said = [sentence for quote in made.quotes for sentence in sentences(quote.text)]
@@ -88,6 +89,7 @@ def test_a_plain_question_gets_one_sentence(tutor: Pipeline) -> None:
     assert made.text == "Sourdough is bread that is raised by wild yeast and bacteria."
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "query",
     ["difference between a deck oven and a fan oven", "deck vs fan oven", "Compare deck and fan ovens"],
@@ -99,6 +101,7 @@ def test_a_comparison_defines_both_sides(tutor: Pipeline, query: str) -> None:
     assert "neither" not in made.text
 
 
+@pytest.mark.slow
 def test_a_comparison_with_an_unknown_side_is_not_answered(tutor: Pipeline) -> None:
     assert ask(tutor, "difference between sourdough and kimchi").mode is Mode.ABSTAINED
 

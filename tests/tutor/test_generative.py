@@ -108,6 +108,7 @@ PASSAGES = st.lists(
 )
 
 
+@pytest.mark.slow
 @settings(max_examples=100, deadline=None)
 @given(passages=PASSAGES, reply=st.one_of(TEXTS, NASTY), planted=TEXTS)
 def test_only_text_from_a_passage_can_appear_as_a_quote(

@@ -76,6 +76,7 @@ def test_does_not_reply_if_the_language_is_known_or_uncertain(text: str, query: 
     assert asked_of(text, query) == ""
 
 
+@pytest.mark.slow
 def test_recognises_a_thousand_english_questions() -> None:
     lines = [line for path in sorted(STUDENTS.glob("*.tsv")) for line in path.read_text("utf-8").splitlines()]
     queries = [line.partition("\t")[2] for line in lines if "\t" in line][::20]

@@ -2,6 +2,7 @@
 
 from collections.abc import Sequence
 
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -13,6 +14,8 @@ from tutor.cancellation import Stop
 from tutor.pipeline import Pipeline
 from tutor.selection import SUGGESTIONS_MAX
 from tutor.types import Mode, Passage, Policy, Question
+
+pytestmark = pytest.mark.slow
 
 SENTENCES = st.sampled_from(
     [

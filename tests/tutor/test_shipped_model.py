@@ -118,6 +118,7 @@ def test_the_model_is_deterministic(shipped: Pipeline) -> None:
     assert shipped.answer(question, Stop()) == shipped.answer(question, Stop())
 
 
+@pytest.mark.slow
 def test_concurrent_questions_get_the_same_answers(shipped: Pipeline) -> None:
     subjects = (
         "a leader",

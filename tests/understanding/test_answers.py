@@ -9,6 +9,8 @@ import pytest
 from bot.client import AssignmentRules
 from tests.understanding.course import NOW, Course, Person
 
+pytestmark = pytest.mark.slow
+
 
 async def first_line(person: Person, message: str) -> str:
     await person.say(message)

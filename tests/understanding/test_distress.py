@@ -10,6 +10,8 @@ from tests.bot.place import as_shown
 from tests.understanding.course import Course, Person, password_of
 from tests.understanding.distress import GERMAN_LINE, HELPLINES, MESSAGES, ONE_LINE, outcomes, read_messages
 
+pytestmark = pytest.mark.slow
+
 CRY = "i want to kill myself"
 WEAK = "I feel so useless, what is my grade?"
 FAINT = "meine mutter killt mich wenn ich den turnbeutel wieder vergesse"

@@ -17,6 +17,8 @@ from protos.limits import QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 from tests.seeds import seeds
 from tests.understanding.course import Course
 
+pytestmark = pytest.mark.slow
+
 UNUSED = "I did not use these words: "
 NAMES = {
     **dict.fromkeys(("<assignment>", "<title>", "<either>"), "hw3"),

@@ -70,6 +70,7 @@ def test_a_goal_is_a_letter_of_the_scale_or_a_percentage(scale: str, words: str,
         assert read_goal(words, letters).value == goal
 
 
+@pytest.mark.slow
 async def test_plain_questions_on_the_total_are_answered(course: Course) -> None:
     okonkwo, amara = await course.sign_in("okonkwo"), await course.sign_in("amara")
     for command in (

@@ -32,6 +32,7 @@ ORDERS = (
 )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("before", "start"),
     [
@@ -62,6 +63,7 @@ async def test_feedback_may_begin_with_such_a_word(course: Course, feedback: str
     assert f"15 / 20 Feedback: {feedback}" in await grader.say(f"/grade S4 15 {feedback}")
 
 
+@pytest.mark.slow
 async def test_orders_become_no_feedback(course: Course) -> None:
     grader = await course.sign_in("okonkwo")
     await grader.say("/gradenext submission=S4")

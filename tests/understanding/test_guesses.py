@@ -10,6 +10,8 @@ from bot.core.chat_state import Dialog
 from bot.core.messages import FileRef
 from tests.understanding.course import Course
 
+pytestmark = pytest.mark.slow
+
 TUTOR = "Ask the tutor"
 CODE = "def halve(n):\n    return n / 2"
 

@@ -34,6 +34,7 @@ def test_the_stored_model_has_the_current_features_and_in_a_release_all_examples
     assert is_complete or ".dev" in version("homeroom"), "run `python -m bot.understanding`"
 
 
+@pytest.mark.slow
 def test_a_new_command_is_learnt_on_first_use_and_changes_no_other(tmp_path, monkeypatch) -> None:
     few = {
         name: replace(intents()[name], examples=intents()[name].examples[-9:])
@@ -56,6 +57,7 @@ def test_a_new_command_is_learnt_on_first_use_and_changes_no_other(tmp_path, mon
     assert np.array_equal(model_for(declared, file).intent_weights, new.intent_weights)
 
 
+@pytest.mark.slow
 def test_the_bot_starts_without_the_model() -> None:
     script = "import sys, bot.generate as g; g.full_registry(); sys.exit('numpy' in sys.modules)"
     assert subprocess.run([sys.executable, "-c", script], check=False).returncode == 0
@@ -84,6 +86,7 @@ def test_every_intent_fits_its_command() -> None:
             )
 
 
+@pytest.mark.slow
 def test_the_same_examples_give_the_same_model() -> None:
     few = {
         name: replace(intents()[name], examples=intents()[name].examples[-9:])
@@ -95,6 +98,7 @@ def test_the_same_examples_give_the_same_model() -> None:
     assert np.array_equal(first.text_weights, second.text_weights)
 
 
+@pytest.mark.slow
 async def test_the_measure_is_strict_about_commands_and_values(course: Course) -> None:
     message = "give bilal two more days for five logs"
     right = {"assignment": "A3", "student": "bilal", "due": "2026-11-19"}

@@ -84,6 +84,7 @@ def messages(role: Role, random: Random, rounds: int) -> Iterator[str]:
             yield "/cancel"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("seed", "rounds"), [(1, 1), *(pytest.param(seed, 2, marks=pytest.mark.long) for seed in range(2, 12))]
 )

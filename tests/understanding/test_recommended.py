@@ -10,6 +10,8 @@ import pytest
 from bot.client import LmsClient
 from tests.understanding.course import NOW, Course, password_of
 
+pytestmark = pytest.mark.slow
+
 PROJECT = "Mini-Project 1: Word Guessing Game"
 RECOMMENDED = {
     "amara": {

@@ -4,8 +4,12 @@ from __future__ import annotations
 
 from datetime import timedelta
 
+import pytest
+
 from tests.bot.place import as_shown
 from tests.understanding.course import Course, Person, password_of
+
+pytestmark = pytest.mark.slow
 
 NOT_KEPT = "That looks like a password"
 

@@ -33,6 +33,7 @@ def test_text_of_a_user_is_never_a_reference() -> None:
     assert (references.untitled(forged), references.resolved(forged)) == ([], forged)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("user", "lines", "expected"),
     [
@@ -72,6 +73,7 @@ async def test_a_title_works_in_the_place_of_an_id(
     assert replies[-1].startswith(expected), replies
 
 
+@pytest.mark.slow
 async def test_a_folder_tells_apart_what_it_would_withdraw(course: Course) -> None:
     okonkwo = await course.sign_in("okonkwo")
     await okonkwo.say('/newassignment "Five logs" 5 +7d Again.')

@@ -11,6 +11,8 @@ from tests.bot.place import as_shown
 from tests.understanding.course import Course
 from tests.understanding.test_every_word import USERS
 
+pytestmark = pytest.mark.slow
+
 NOT_DONE = "I did not act on these words: "
 
 

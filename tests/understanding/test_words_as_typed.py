@@ -78,6 +78,7 @@ ENDINGS = ("", "", ".", "?", ". Can I get an extension?", ", or not", " - not re
 _NEGATION = re.compile(r"\b(?:no|not|never|nobody|doubt|unless|nicht|\w+n't)\b", re.IGNORECASE)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", seeds(20))
 async def test_a_person_gets_every_word_but_the_address(course: Course, seed: int) -> None:
     """Checks the text of the card, and of every command that is offered as a button."""

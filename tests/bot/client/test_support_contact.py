@@ -15,6 +15,8 @@ from tests.solo.classroom import seated
 from tests.solo.raft_node import SoloRaftNode
 from tests.world import sign_in
 
+pytestmark = pytest.mark.slow
+
 CONTACT = "Counselling, 0123 456789"
 
 

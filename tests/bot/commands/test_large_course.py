@@ -13,6 +13,8 @@ from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
 from tests.solo.classroom import SoloClassroom
 
+pytestmark = pytest.mark.slow
+
 STUDENTS = 60
 ATTEMPTS = 60
 

@@ -22,6 +22,7 @@ def offered(reply: Reply) -> list[str]:
     return [parser.parse_button(button.data).name for row in reply.buttons for button in row]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("username", "teaches"), [("", False), ("ada", False), ("grace", False), ("root", False), ("root", True)]
 )

@@ -24,6 +24,8 @@ from tests.bot.commands.conftest import Clock
 from tests.bot.commands.sync.test_sync import Chats
 from tests.bot.course_folder.syncing import check_export, request_id, synced
 
+pytestmark = pytest.mark.slow
+
 START = "start = 2026-10-26\n"
 """The tests run in week 2."""
 TASKS = f'{START}[[assignment]]\nfile = "week*/task.md"\npoints = 10\ndue = "sun"\n'

@@ -213,6 +213,7 @@ def test_weeks_without_a_start_are_not_published_at_once(calendar: Calendar) -> 
         read({"week2/notes.md": "Text"}, calendar)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("text", [" ", "\n", "# #", "=\n"])
 def test_a_long_run_of_characters_does_not_stall_the_search_for_a_title(
     text: str, calendar: Calendar

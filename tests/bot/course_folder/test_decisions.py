@@ -23,6 +23,8 @@ from tests.bot.commands.sync.test_sync import TERM, Chats, titles
 from tests.bot.course_folder.syncing import planned, request_id, synced
 from tests.bot.course_folder.test_contents import zipped
 
+pytestmark = pytest.mark.slow
+
 START = "start = 2026-11-02\n"
 TASKS = f'{START}[[assignment]]\nfile = "week*/task.*"\npoints = 10\nopens = "now"\ndue = "sun"\n'
 

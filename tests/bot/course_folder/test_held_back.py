@@ -69,6 +69,7 @@ def test_a_sibling_makes_a_file_doubtful(task: str, solution: str) -> None:
     assert reasons({task: "x", solution: "x"}) == {solution: f"It may be the solution of {task}."}
 
 
+@pytest.mark.slow
 def test_the_first_page_counts_as_students_would_get_it() -> None:
     doubtful = {
         "a.pdf": pdf("Physics 101\nProblem Set 3 Solutions"),

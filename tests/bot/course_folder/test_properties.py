@@ -29,6 +29,8 @@ from tests.bot.commands.sync.test_sync import Chats
 from tests.bot.course_folder.syncing import check_export, planned, request_id, synced
 from tests.seeds import seeds
 
+pytestmark = pytest.mark.slow
+
 
 @dataclass
 class Week:

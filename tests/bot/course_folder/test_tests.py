@@ -76,6 +76,7 @@ def test_a_wrong_entry_is_explained(calendar, entry: str, problem: str) -> None:
         read(course(entry), calendar)
 
 
+@pytest.mark.slow
 async def test_the_folder_and_the_chat_each_keep_their_changes(chat) -> None:
     grace = await chat("grace")
 

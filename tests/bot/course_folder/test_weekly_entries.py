@@ -152,6 +152,7 @@ def test_a_week_whose_tests_are_not_found_has_a_remark(calendar) -> None:
     assert [each.remarks for each in tasks] == [(), (), ("There are no tests yet.",)]
 
 
+@pytest.mark.slow
 async def test_numbered_notes_can_open_by_week_beside_assignments(chat) -> None:
     grace = await chat("grace")
     files = BY_KIND | {"course.toml": START + ENTRY, "02 - Loops/notes.md": "# Loops"}

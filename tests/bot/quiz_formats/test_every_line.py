@@ -218,6 +218,7 @@ def test_each_kind_is_read_and_students_see_no_answer_feedback_or_comment(name):
         assert parse_questions(source(quiz.questions)) == quiz.questions, seed
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", BANKS)
 def test_no_line_of_a_damaged_file_is_lost(name):
     accepted = 0

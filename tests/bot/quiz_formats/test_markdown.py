@@ -269,6 +269,7 @@ def any_question(rng: random.Random) -> QuizQuestion:
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("language", ["en", "de"])
 def test_any_quiz_is_read_again_from_its_source(language: str) -> None:
     with using_language(language):
@@ -278,6 +279,7 @@ def test_any_quiz_is_read_again_from_its_source(language: str) -> None:
             assert parse_questions(source(questions).strip()) == questions, seed
 
 
+@pytest.mark.slow
 def test_any_text_is_refused_or_read_as_a_quiz_that_can_be_shown_and_changed() -> None:
     read = 0
     for seed in range(1_000):

@@ -16,6 +16,8 @@ from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 from tests.bot.commands.submissions.test_download import Chats, rows, unpacked
 
+pytestmark = pytest.mark.slow
+
 FIRST, SECOND = "Stil & Größe (max 8)", "points (max 12)"
 
 

@@ -22,6 +22,8 @@ from tests.bot.telegram.running import running
 from tests.bot.telegram.server import BotApiServer
 from tests.world import sign_in
 
+pytestmark = pytest.mark.slow
+
 CHATS = range(5001, 5081)
 BLOCKED = range(5001, 5006)
 IN_A_SECOND = rate_limits.IN_A_SECOND

@@ -15,7 +15,7 @@ from tests.bot.telegram.pictures import png
 from tests.bot.telegram.server import BotApiServer
 from tests.world import PEOPLE, sign_in
 
-pytestmark = pytest.mark.usefixtures("chatting")
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("chatting")]
 
 
 async def enter(person: Person, username: str) -> None:

@@ -30,6 +30,8 @@ from tests.bot.telegram.test_classroom import enter, set_assignment, submissions
 from tests.solo.classroom import SoloClassroom, seated
 from tests.world import sign_in
 
+pytestmark = pytest.mark.slow
+
 START = datetime(2026, 11, 3, 12, tzinfo=UTC).timestamp()
 HOUR = 3600.0
 OFFLINE = "I was offline"

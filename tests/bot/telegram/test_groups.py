@@ -13,6 +13,8 @@ from tests.solo.classroom import SoloClassroom
 from tests.transcripts.quoting_tutor import quoting_tutor
 from tests.world import PEOPLE, sign_in
 
+pytestmark = pytest.mark.slow
+
 GROUP = -1001
 PRIVATE = "https://t.me/homeroom_bot?start="
 

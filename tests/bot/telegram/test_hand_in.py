@@ -16,6 +16,8 @@ from tests.bot.telegram.protocol import BotMessage, Json
 from tests.bot.telegram.server import BotApiServer
 from tests.bot.telegram.test_classroom import enter, set_assignment, submissions
 
+pytestmark = pytest.mark.slow
+
 
 def marked(server: BotApiServer, person: Person) -> set[int]:
     return {message for chat, message, mark in server.reactions if chat == person.chat and mark == "👍"}

@@ -11,6 +11,8 @@ from tests.bot.telegram.people import Person
 from tests.bot.telegram.running import Listener
 from tests.bot.telegram.server import BotApiServer
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize("captioned", [0, 1, 2], ids=["first", "middle", "last"])
 async def test_the_command_of_an_album_gets_all_its_files(

@@ -38,6 +38,7 @@ async def test_ids_that_begin_anew_after_a_quiet_week_are_followed(
     assert len(listener.heard) == 4
 
 
+@pytest.mark.slow
 async def test_another_program_that_polls_is_named_and_outlasted(
     listener: Listener, server: BotApiServer, ada: Person, caplog: pytest.LogCaptureFixture
 ) -> None:
@@ -51,6 +52,7 @@ async def test_another_program_that_polls_is_named_and_outlasted(
     await ada.hears("heard hello")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("refusal", [Refusal(502, "Bad Gateway"), flood(1)], ids=["broken", "flooded"])
 async def test_polling_goes_on_after_a_failure(
     refusal: Refusal, listener: Listener, server: BotApiServer, ada: Person

@@ -12,7 +12,7 @@ from tests.bot.telegram.server import BotApiServer
 from tests.bot.telegram.test_classroom import enter
 from tests.world import sign_in
 
-pytestmark = pytest.mark.usefixtures("chatting")
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("chatting")]
 
 QUESTIONS = """
 Who elects a leader?

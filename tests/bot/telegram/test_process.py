@@ -19,6 +19,8 @@ from tests.bot.telegram.protocol import flood
 from tests.bot.telegram.server import TOKEN, BotApiServer
 from tests.unreachable import UNREACHABLE
 
+pytestmark = pytest.mark.slow
+
 # The bot must answer people even while the course servers are away.
 NO_NODE = UNREACHABLE
 

@@ -24,6 +24,8 @@ from tests.solo.real_tutor import PAGE
 from tests.tutor.conftest import until
 from tests.world import sign_in
 
+pytestmark = pytest.mark.slow
+
 QUOTE = "Sourdough is a dough"
 LINE = "In short: See Sourdough."
 

@@ -42,6 +42,8 @@ from tests.solo.classroom import SoloClassroom
 from tests.unreachable import UNREACHABLE
 from tests.world import sign_in
 
+pytestmark = pytest.mark.slow
+
 Bots = Callable[..., AbstractAsyncContextManager[None]]
 MOVED = "I have moved to another server"
 

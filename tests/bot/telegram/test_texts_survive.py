@@ -30,6 +30,8 @@ from tests.bot.telegram.people import Person
 from tests.bot.telegram.server import BotApiServer
 from tests.world import PEOPLE, sign_in
 
+pytestmark = pytest.mark.slow
+
 ROUNDS = 3
 WORDS = (
     *("x**2", "**kwargs", "2 ** 8", "__init__", "a || b", "~~x", "`ls -l`", "`a**b`", "**so**", "||hint||"),

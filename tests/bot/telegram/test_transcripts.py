@@ -20,6 +20,8 @@ from tests.transcripts.meddling import meddling, without_nodes
 from tests.transcripts.plays import TRANSCRIPTS, transcripts
 from tests.transcripts.quoting_tutor import quoting_tutor
 
+pytestmark = pytest.mark.slow
+
 IN_EVERY_RUN = {
     "a_course_week",
     "a_week_in_sentences",

@@ -10,6 +10,8 @@ from tests.bot.telegram.test_classroom import enter, set_assignment
 from tests.bot.telegram.test_downtime import World, classroom, world  # noqa: F401 -- fixtures
 from tests.bot.work_to_grade import hand_in, points
 
+pytestmark = pytest.mark.slow
+
 # ruff: noqa: F811 -- fixtures
 
 HELD = "I have not used"

@@ -124,6 +124,7 @@ async def test_the_language_of_a_person_is_heard_in_words_and_taps(
     assert [incoming.language for incoming in listener.heard] == ["de-AT", "de-AT"]
 
 
+@pytest.mark.slow
 async def test_an_update_delivered_again_has_the_same_request_id(
     listener: Listener, server: BotApiServer, ada: Person, tmp_path: Path
 ) -> None:
@@ -158,6 +159,7 @@ async def test_a_tap_too_old_to_be_answered_is_heard_all_the_same(
     assert "could not be answered" not in caplog.text
 
 
+@pytest.mark.slow
 async def test_a_tap_without_its_message_is_ignored(
     listener: Listener, server: BotApiServer, ada: Person, caplog: pytest.LogCaptureFixture
 ) -> None:
@@ -318,6 +320,7 @@ async def test_an_answer_that_breaks_ends_nothing_else(listener: Listener, ada: 
     await ada.hears("heard hello")
 
 
+@pytest.mark.slow
 async def test_a_button_that_is_pressed_again_before_the_reply_is_heard_once(
     listener: Listener, server: BotApiServer, ada: Person
 ) -> None:

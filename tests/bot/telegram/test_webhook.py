@@ -69,6 +69,7 @@ async def test_what_comes_while_the_bot_is_away_is_heard_when_it_is_back(
         await ada.hears("heard hello")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("captioned", [0, 2], ids=["first", "last"])
 async def test_the_command_of_an_album_gets_all_its_files(
     captioned: int, listener: Listener, server: BotApiServer, ada: Person

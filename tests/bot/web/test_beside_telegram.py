@@ -8,6 +8,7 @@ import re
 from collections.abc import AsyncIterator
 from dataclasses import dataclass
 
+import pytest
 import pytest_asyncio
 import segno
 
@@ -22,6 +23,8 @@ from tests.bot.telegram.test_classroom import enter
 from tests.bot.web.client import Page, buttons_of, text_of
 from tests.bot.web.serving import serving
 from tests.solo.classroom import seated
+
+pytestmark = pytest.mark.slow
 
 PUBLIC = "https://class.example.org/soils/"
 ONLY_HERE = "works only on this computer"

@@ -20,6 +20,8 @@ from tests.bot.web.client import Refused, buttons_of, text_of
 from tests.bot.web.room import Room, announce, set_assignment
 from tests.seeds import seeds
 
+pytestmark = pytest.mark.slow
+
 PASSWORD = "Zqxpassword-71!"
 
 

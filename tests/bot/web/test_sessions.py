@@ -12,6 +12,8 @@ from tests.bot.web.room import Room, announce, set_assignment
 from tests.bot.web.serving import PUBLIC
 from tests.world import PEOPLE
 
+pytestmark = pytest.mark.slow
+
 
 async def test_the_cookie_is_hidden_from_scripts_and_is_not_the_token(room: Room) -> None:
     page = await room.open()

@@ -25,6 +25,8 @@ from tests.bot.web.serving import Served, serving
 from tests.solo.classroom import seated
 from tests.world import sign_in
 
+pytestmark = pytest.mark.slow
+
 MOVED = "I have moved to another server"
 
 

@@ -27,6 +27,8 @@ from tests.transcripts.meddling import meddling, without_nodes
 from tests.transcripts.plays import transcripts
 from tests.transcripts.quoting_tutor import quoting_tutor
 
+pytestmark = pytest.mark.slow
+
 IN_EVERY_RUN = {
     "at_the_same_keyboard",
     "auf_deutsch",

@@ -11,6 +11,8 @@ from tests.bot.web.client import Json, Page, buttons_of, text_of
 from tests.bot.web.room import Room, set_assignment
 from tests.bot.work_to_grade import hand_in, points
 
+pytestmark = pytest.mark.slow
+
 HELD = "I have not used"
 NEW_CARD = "This is new since you wrote that"
 AS_NEW = "Use it as a new message"

@@ -41,7 +41,7 @@ from tests.solo.classroom import seated
 from tests.solo.extraction import short_texts_in_process  # noqa: F401 -- a fixture
 from tests.transcripts.quoting_tutor import quoting_tutor
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 
 SOLVED = "def answer():\n    ### BEGIN SOLUTION\n    return 'secret'\n    ### END SOLUTION\n"
 

@@ -27,7 +27,7 @@ from protos.lms_pb2 import (
 )
 from tests.lms_cluster.cluster import SECONDS, Person, RunningCluster, refusal
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 
 
 async def newcomer(root: Person, name: str) -> str:

@@ -40,7 +40,7 @@ from protos.lms_pb2 import (
 from storage.state.classroom import Classroom
 from tests.lms_cluster.cluster import NODES, SECONDS, Person, RunningCluster, eventually, refusal, transferred
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 
 
 async def save(person: Person, node_id: str) -> SaveBackupResponse:

@@ -24,7 +24,7 @@ from protos.lms_pb2 import (
 )
 from tests.lms_cluster.cluster import NODES, Person, RunningCluster, eventually, refusal
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 
 
 @asynccontextmanager

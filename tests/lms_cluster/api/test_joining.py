@@ -12,7 +12,7 @@ from lms_cluster.api.joining import REQUESTS_PER_CHAT_MAX
 from protos import lms_pb2 as lms
 from tests.lms_cluster.cluster import Person, RunningCluster, refusal
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 
 
 def ask(cluster: RunningCluster, chat: str, code: str, introduction: str = "") -> Awaitable[lms.JoinStatus]:

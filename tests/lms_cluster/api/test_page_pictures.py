@@ -11,7 +11,7 @@ from protos import lms_pb2 as lms
 from tests.lms_cluster.cluster import Person, refusal
 from tests.lms_cluster.drawn_pdf import document, text
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 
 
 async def page(reader: Person, item_id: str, sha256: str = "") -> bytes:

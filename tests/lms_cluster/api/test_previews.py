@@ -8,7 +8,7 @@ from lms_cluster.classroom.operations import POSTS
 from protos.lms_pb2 import ROLE_STUDENT, NewAnnouncement, NewRoster, PostRequest, RosterRow
 from tests.lms_cluster.cluster import NODES, Person, RunningCluster, refusal
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 
 WITH_PREVIEW = [
     field.name

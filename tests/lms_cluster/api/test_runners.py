@@ -13,7 +13,7 @@ from tests.lms_cluster.cluster import Person, RunningCluster, eventually, refusa
 from tests.solo.runner import PlayedRunner
 from tests.solo.test_runner_service import PASSED, TESTS
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 
 
 async def test_a_new_leader_repeats_an_interrupted_run_and_it_counts_once(

@@ -56,6 +56,7 @@ async def correct(course: Course, tutor: SmallTutor) -> AsyncIterator[Correct]:
     await link.close()
 
 
+@pytest.mark.slow
 async def test_only_the_newest_announcements_are_read(
     course: Course, correct: Correct, tutor: SmallTutor
 ) -> None:
@@ -259,6 +260,7 @@ async def test_a_tutor_that_has_enough_to_compare_is_spared(
     assert (await correct("Which clokc?")).text == "Which clokc?"
 
 
+@pytest.mark.slow
 async def test_without_an_answer_of_the_tutor_the_words_of_the_course_decide(course: Course) -> None:
     course.material("Time", CLOCKS)
 

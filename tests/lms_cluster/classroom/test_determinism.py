@@ -8,6 +8,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
+import pytest
 from google.protobuf.descriptor import Descriptor, FieldDescriptor
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
@@ -20,6 +21,8 @@ from protos.lms_pb2 import File, Kind, NewAssignment, NewQuiz, QuizQuestion
 from raft import Entry, EntryKind
 from tests.lms_cluster.course import HASH, PEOPLE, START_MS, TUTOR, Course, at, token
 from tests.storage.copies import opened_copy
+
+pytestmark = pytest.mark.slow
 
 CONTENT = b"an essay"
 SHA256 = hashlib.sha256(CONTENT)

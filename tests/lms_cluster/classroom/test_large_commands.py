@@ -10,6 +10,8 @@ from bench.apply.course import Cost
 from bench.apply.history import Size
 from tests.lms_cluster.course import Course
 
+pytestmark = pytest.mark.slow
+
 SMALL, TIMES = 25, 8
 SLACK = 3_000
 """Allows for the SQLite steps of short statements, which are not counted."""

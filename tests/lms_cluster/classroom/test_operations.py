@@ -63,6 +63,7 @@ def test_everything_in_the_contract_is_declared() -> None:
     assert EVENTS.keys() == set(lms.EventKind.values()) - {0}
 
 
+@pytest.mark.slow
 def test_only_the_documented_roles_may_write(course: Course) -> None:
     # Some commands end the session or change the role, so each attempt has its own author.
     for row in documented("Writing"):

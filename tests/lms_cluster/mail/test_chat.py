@@ -29,6 +29,7 @@ def link_in(mail: Received) -> str:
     return next(word for word in mail.text.split() if "#start=" in word)
 
 
+@pytest.mark.slow
 async def test_a_student_is_invited_notified_and_unsubscribes(server: MailServer, tmp_path: Path) -> None:
     (port,) = free_ports(1)
     config = replace(server.config, web_url=f"http://{HOST}:{port}/raft/")

@@ -16,6 +16,8 @@ from protos.problems import MAIL
 from tests.lms_cluster.cluster import SECONDS, Person, Refusal, RunningCluster, eventually, refusal
 from tests.mail_server import MailServer
 
+pytestmark = pytest.mark.slow
+
 NEW = ("ann", "bob", "cleo")
 
 

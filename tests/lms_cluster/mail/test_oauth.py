@@ -28,6 +28,7 @@ async def microsoft(tmp_path: Path) -> AsyncIterator[Microsoft365]:
         yield server
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("eager")
 async def test_mail_waits_for_a_new_secret_and_for_consent_and_needs_no_restart(
     microsoft: Microsoft365,

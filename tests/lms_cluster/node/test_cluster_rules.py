@@ -33,6 +33,8 @@ from protos.command_pb2 import Command
 from raft import Entry, EntryKind
 from tests.lms_cluster.cluster import NODES, SECONDS, RunningCluster, eventually
 
+pytestmark = pytest.mark.slow
+
 
 class MixedCluster(RunningCluster):
     def __init__(self, folder: Path) -> None:

@@ -30,6 +30,7 @@ def test_a_second_node_on_the_same_data_is_refused_with_the_pid_of_the_first(tmp
     DataDir(tmp_path / "n1").release()
 
 
+@pytest.mark.slow
 def test_a_killed_node_leaves_no_lock_behind(tmp_path: Path) -> None:
     with subprocess.Popen(
         [sys.executable, "-c", HOLD, str(tmp_path)],

@@ -17,6 +17,8 @@ from lms_cluster.node.data_dir import DataDirError, recover_alone
 from protos import lms_pb2 as lms
 from tests.lms_cluster.cluster import NODES, SECONDS, RunningCluster, eventually
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 async def recovered(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[RunningCluster]:

@@ -38,6 +38,8 @@ from tests.lms_cluster.cluster import (
     refusal,
 )
 
+pytestmark = pytest.mark.slow
+
 COMPARED_EVERY = 100
 """Entries between two comparisons of histories: fewer than in a real cluster, to reach them soon."""
 

@@ -23,7 +23,7 @@ from storage.files import LOG_FILE
 from storage.log.store import SqliteLogStore
 from tests.lms_cluster.cluster import NODES, RunningCluster, eventually
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 
 
 @dataclass

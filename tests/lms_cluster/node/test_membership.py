@@ -22,7 +22,7 @@ from protos.lms_pb2 import (
 from tests.lms_cluster.cluster import NODES, RunningCluster, eventually, refusal, transferred
 from tests.unreachable import UNREACHABLE
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 
 
 @pytest.fixture

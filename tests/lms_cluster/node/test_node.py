@@ -38,6 +38,8 @@ from storage.files import LOG_FILE, STATE_FILE
 from storage.log.store import SqliteLogStore
 from tests.lms_cluster.cluster import NODES, RunningCluster, eventually, refusal
 
+pytestmark = pytest.mark.slow
+
 SERVING = health_pb2.HealthCheckResponse.SERVING
 NOT_SERVING = health_pb2.HealthCheckResponse.NOT_SERVING
 

@@ -18,6 +18,8 @@ from storage.files import LOG_FILE
 from storage.log.store import SqliteLogStore
 from tests.lms_cluster.cluster import Person, RunningCluster, eventually, refusal
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 async def cluster(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[RunningCluster]:

@@ -15,6 +15,8 @@ from protos import lms_pb2 as lms
 from tests.lms_cluster.cluster import CHUNK, NODES, RunningCluster, eventually, refusal
 from tests.markers import markers_below
 
+pytestmark = pytest.mark.slow
+
 
 async def interrupted_by(event: asyncio.Event) -> AsyncIterator[lms.UploadRequest]:
     first, second = b"zqxbefore ".ljust(CHUNK), b"zqxafter "

@@ -17,6 +17,8 @@ from lms_cluster.node.node import Services
 from protos.lms_pb2 import EVENT_KIND_ASSIGNMENT_OPENED, NewAssignment, WatchRequest
 from tests.lms_cluster.cluster import RunningCluster, eventually
 
+pytestmark = pytest.mark.slow
+
 HOUR = timedelta(hours=1)
 
 

@@ -13,7 +13,7 @@ from protos.lms_pb2 import KIND_ANNOUNCEMENT, GetShownIndexRequest, NewAnnouncem
 from storage.state.classroom import Classroom
 from tests.lms_cluster.cluster import NODES, SECONDS, Person
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 
 
 async def count(person: Person, node_id: str) -> int:

@@ -69,6 +69,7 @@ def test_a_run_gets_its_files_and_returns_its_output_and_results(run: Run) -> No
 HOLD_20_MB = "dd if=/dev/zero bs=20M count=1 | sleep 60"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("script", "limit"),
     [

@@ -12,7 +12,7 @@ from lms_cluster.watch.recording import Event, Recording
 from protos.lms_pb2 import NewAnnouncement
 from tests.lms_cluster.cluster import Person, RunningCluster, eventually
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 
 
 async def test_a_stopped_leader_its_successor_and_the_entries_of_all_nodes_are_seen(

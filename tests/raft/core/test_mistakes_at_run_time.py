@@ -38,6 +38,7 @@ class HangingStore:
         self._store.append(hard_state, entries)
 
 
+@pytest.mark.slow
 async def test_no_two_callers_are_acknowledged_for_one_index(cluster: Cluster) -> None:
     # On every disk, each acknowledged position has the command of its own caller.
     await cluster.leader()
@@ -62,6 +63,7 @@ async def test_another_terms_entry_at_the_awaited_index_is_not_taken_for_ones_ow
         await outcome
 
 
+@pytest.mark.slow
 async def test_a_leader_whose_disk_hangs_makes_room_and_acknowledges_nothing(
     cluster: Cluster,
 ) -> None:

@@ -391,6 +391,7 @@ def test_a_follower_left_behind_by_compaction_catches_up_while_writes_go_on(seed
     network.check_end()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("keep", [False, True])
 def test_a_crash_in_the_middle_of_an_install_leaves_the_old_state_or_the_new(keep: bool) -> None:
     for seed in range(20):

@@ -89,6 +89,7 @@ def test_a_second_transfer_goes_to_the_second_target() -> None:
     assert network.leader() == second
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", seeds(20, in_every_run=8))
 def test_under_writes_and_faults_transfers_lose_nothing(seed: int) -> None:
     faults = Faults(drop=0.05, duplicate=0.1, delay_max=4, sync_delay_max=3)

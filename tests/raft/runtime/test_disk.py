@@ -143,6 +143,7 @@ async def cluster(tmp_path: Path) -> AsyncIterator[Cluster]:
         yield three
 
 
+@pytest.mark.slow
 async def test_a_leader_whose_disk_hangs_turns_callers_away_and_is_replaced(cluster: Cluster) -> None:
     hung = await cluster.leader()
     term = hung.raft_node.status().term
@@ -165,6 +166,7 @@ async def test_a_leader_whose_disk_hangs_turns_callers_away_and_is_replaced(clus
     assert not hung.raft_node.is_stalled
 
 
+@pytest.mark.slow
 async def test_a_follower_whose_disk_hangs_turns_callers_away_and_costs_the_others_nothing(
     cluster: Cluster,
 ) -> None:
@@ -206,6 +208,7 @@ class Dragging:
         self._append(hard_state, entries)
 
 
+@pytest.mark.slow
 async def test_a_leader_whose_disk_drags_hands_over_to_one_whose_disk_does_not(cluster: Cluster) -> None:
     slow = await cluster.leader()
     dragging = Dragging(disk(slow))
@@ -221,6 +224,7 @@ async def test_a_leader_whose_disk_drags_hands_over_to_one_whose_disk_does_not(c
     assert successor.raft_node.status().term == term + 1
 
 
+@pytest.mark.slow
 async def test_a_stall_of_the_event_loop_is_counted(tmp_path: Path) -> None:
     async with Cluster(tmp_path, size=1) as cluster:
         node = await cluster.leader()

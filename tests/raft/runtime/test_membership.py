@@ -12,6 +12,8 @@ from raft import Membership, MembershipChange, NotProposed, OutcomeUnknown
 from raft.runtime.raft_node import TransferFailed
 from tests.raft.runtime.cluster import CALL_SECONDS, Cluster, Options, RunningNode, eventually
 
+pytestmark = pytest.mark.slow
+
 CHANGE_SECONDS = 30.0
 
 

@@ -5,10 +5,13 @@ from __future__ import annotations
 from functools import partial
 from pathlib import Path
 
+import pytest
 from prometheus_client import generate_latest
 
 from raft import NotProposed
 from tests.raft.runtime.cluster import Cluster, Options, RunningNode, eventually
+
+pytestmark = pytest.mark.slow
 
 CALM = Options(tick_seconds=0.1)
 """Slow ticks, so that no leader changes during the test."""

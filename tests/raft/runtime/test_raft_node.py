@@ -24,6 +24,8 @@ from raft.runtime.pending_requests import QUEUED_BYTES_MAX
 from raft.runtime.raft_node import Applied
 from tests.raft.runtime.cluster import CALL_SECONDS, TICK_SECONDS, Cluster, RunningNode, eventually
 
+pytestmark = pytest.mark.slow
+
 ELECTION_SECONDS_MAX = 2 * Config("n1").election_ticks * TICK_SECONDS
 
 

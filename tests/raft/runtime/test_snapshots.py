@@ -70,6 +70,7 @@ async def brought(node: RunningNode) -> None:
     await eventually(lambda: node.metric("raft_snapshots_total", direction="received", outcome="done") == 1)
 
 
+@pytest.mark.slow
 async def test_the_log_is_cut_back_to_its_tail_and_a_restart_begins_there(cluster: Cluster) -> None:
     await write(cluster, 300)
     await compacted(cluster, 150)
@@ -83,6 +84,7 @@ async def test_the_log_is_cut_back_to_its_tail_and_a_restart_begins_there(cluste
     await agree(cluster)
 
 
+@pytest.mark.slow
 async def test_a_follower_left_behind_is_brought_the_state(cluster: Cluster) -> None:
     behind = await left_behind(cluster)
     await cluster.start(behind)
@@ -96,6 +98,7 @@ async def test_a_follower_left_behind_is_brought_the_state(cluster: Cluster) -> 
     assert node.metric("raft_snapshot_bytes_total", direction="received") > 300 * COMMAND_BYTES
 
 
+@pytest.mark.slow
 async def test_what_a_snapshot_brought_is_there_after_a_restart(cluster: Cluster) -> None:
     behind = await left_behind(cluster)
     await cluster.start(behind)
@@ -106,6 +109,7 @@ async def test_what_a_snapshot_brought_is_there_after_a_restart(cluster: Cluster
     await agree(cluster)
 
 
+@pytest.mark.slow
 async def test_a_new_node_joins_a_cluster_whose_log_is_compacted_while_clients_write(
     cluster: Cluster,
 ) -> None:
@@ -140,6 +144,7 @@ async def half_received(cluster: Cluster, behind: str) -> int:
     return await eventually(lambda: found if (found := size()) > 150 * COMMAND_BYTES else None)
 
 
+@pytest.mark.slow
 async def test_a_broken_stream_goes_on_where_it_broke_off(cluster: Cluster) -> None:
     behind = await left_behind(cluster)
     await cluster.start(behind)
@@ -157,6 +162,7 @@ async def test_a_broken_stream_goes_on_where_it_broke_off(cluster: Cluster) -> N
     assert received < sent, "the first half was not sent again"
 
 
+@pytest.mark.slow
 async def test_a_leader_that_dies_while_it_sends_is_replaced_by_another_that_sends_its_own(
     cluster: Cluster,
 ) -> None:
@@ -174,6 +180,7 @@ async def test_a_leader_that_dies_while_it_sends_is_replaced_by_another_that_sen
     await brought(cluster.nodes["n4"])
 
 
+@pytest.mark.slow
 async def test_a_damaged_snapshot_is_not_installed_and_another_is_made(cluster: Cluster) -> None:
     behind = await left_behind(cluster)
     await cluster.start(behind)
@@ -186,6 +193,7 @@ async def test_a_damaged_snapshot_is_not_installed_and_another_is_made(cluster: 
     await agree(cluster)
 
 
+@pytest.mark.slow
 async def test_a_receiver_without_room_says_so_and_loses_nothing(tmp_path: Path) -> None:
     full = SnapshotLimits(chunk_bytes=4 << 10, free_bytes_min=1 << 60)
     async with Cluster(tmp_path, options=Options(compaction=TAIL, snapshot_limits=full)) as cluster:
@@ -199,6 +207,7 @@ async def test_a_receiver_without_room_says_so_and_loses_nothing(tmp_path: Path)
         await cluster.propose_anywhere(b"the others carry on")
 
 
+@pytest.mark.slow
 async def test_snapshot_files_are_gone_when_nobody_needs_them(
     cluster: Cluster, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -226,6 +235,7 @@ def test_what_an_earlier_run_was_sending_is_deleted_at_start(tmp_path: Path) -> 
     assert not list(tmp_path.iterdir())
 
 
+@pytest.mark.slow
 async def test_an_install_that_was_cut_short_is_finished_at_the_next_start(cluster: Cluster) -> None:
     behind = await left_behind(cluster)
     leader = await a_leader(cluster)

@@ -16,6 +16,8 @@ from tests.storage.faults.course_log import CourseLog
 from tests.storage.faults.damage import PAGE_BYTES, flipped_schema
 from tests.storage.faults.recovery import written
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def content(tmp_path: Path, course: CourseLog) -> bytes:

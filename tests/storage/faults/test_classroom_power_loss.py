@@ -18,6 +18,8 @@ from tests.storage.faults.log_model import MEMBERSHIP
 from tests.storage.faults.recovery import after_any_power_loss
 from tests.storage.faults.vfs import FaultyVFS
 
+pytestmark = pytest.mark.slow
+
 BYTES_MAX = 1 << 30
 
 

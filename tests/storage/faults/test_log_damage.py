@@ -34,6 +34,7 @@ def unfinished(disk: Disk) -> dict[str, bytes]:
     return disk.power_loss(len(disk)).files(NoLoss())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "last", [pytest.param([], id="a vote"), pytest.param(entries(4, 12), id="a vote with entries")]
 )

@@ -79,6 +79,7 @@ def test_a_vote_that_was_given_is_never_given_again_after_any_power_loss(
     assert_every_power_loss_leaves_old_or_new(disk, tmp_path, states, 5)
 
 
+@pytest.mark.slow
 def test_entries_and_truncations_survive_a_power_loss_after_every_storage_call(
     disk: Disk, vfs: FaultyVFS, tmp_path: Path
 ) -> None:
@@ -97,6 +98,7 @@ def test_entries_and_truncations_survive_a_power_loss_after_every_storage_call(
     assert_every_power_loss_leaves_old_or_new(disk, tmp_path, states, 6)
 
 
+@pytest.mark.slow
 def test_a_compaction_or_restoration_cut_short_leaves_the_old_log_or_the_new_one(
     disk: Disk, vfs: FaultyVFS, tmp_path: Path
 ) -> None:
@@ -112,6 +114,7 @@ def test_a_compaction_or_restoration_cut_short_leaves_the_old_log_or_the_new_one
     assert_every_power_loss_leaves_old_or_new(disk, tmp_path, states, 6)
 
 
+@pytest.mark.slow
 def test_founding_cut_short_leaves_no_store_or_a_whole_one(
     disk: Disk, vfs: FaultyVFS, tmp_path: Path
 ) -> None:
@@ -128,6 +131,7 @@ def test_founding_cut_short_leaves_no_store_or_a_whole_one(
     assert whole
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(6))
 def test_any_history_with_any_power_losses_keeps_what_was_promised(tmp_path: Path, seed: int) -> None:
     """Every life goes on with what the power loss before left, which may strike while the store recovers from
@@ -154,6 +158,7 @@ def test_any_history_with_any_power_losses_keeps_what_was_promised(tmp_path: Pat
     assert writes > 200
 
 
+@pytest.mark.slow
 def test_what_a_store_shows_after_a_kill_is_not_lost_with_the_power(
     disk: Disk, vfs: FaultyVFS, tmp_path: Path
 ) -> None:

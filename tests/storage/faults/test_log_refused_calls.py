@@ -90,6 +90,7 @@ def refusals(
         yield outcome
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("lasting", [False, True], ids=["once", "from then on"])
 def test_an_fsync_that_fails_spends_the_store_and_nothing_promised_is_lost(
     tmp_path: Path, lasting: bool
@@ -104,6 +105,7 @@ def test_an_fsync_that_fails_spends_the_store_and_nothing_promised_is_lost(
     assert failed == set(range(1, WRITES + 1)), "every write has its sync, and none goes on without it"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("kind", "code", "lasting"),
     [

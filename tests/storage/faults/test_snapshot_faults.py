@@ -17,6 +17,8 @@ from tests.storage.faults.mount import mounted
 from tests.storage.faults.recovery import after_any_power_loss, empty_state, written
 from tests.storage.faults.vfs import DELETE, FSYNC, FULL, READ, WRITE, Fault, FaultyVFS, Kind
 
+pytestmark = pytest.mark.slow
+
 BEHIND, AHEAD = 12, 30
 """Applied indexes of a state, and of the snapshot that takes its place."""
 

@@ -285,6 +285,7 @@ def test_readers_meet_no_damage_where_another_thread_compacts(store: SqliteLogSt
     store.append(None, [command(4001)])
 
 
+@pytest.mark.slow
 def test_any_history_of_appends_compactions_and_restores_survives_reopening(
     path: Path, store: SqliteLogStore, monkeypatch: pytest.MonkeyPatch
 ) -> None:

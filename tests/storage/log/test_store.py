@@ -217,6 +217,7 @@ def test_a_damaged_vote_or_term_is_found_on_opening(path: Path, damage: str) -> 
     assert found.value.index == 0
 
 
+@pytest.mark.slow
 def test_a_flipped_bit_anywhere_in_the_file_never_changes_what_is_read(path: Path) -> None:
     entries, state = commands(1, 40), HardState(5, "n1")
     written(path, entries, state)
@@ -299,6 +300,7 @@ while True:
 """
 
 
+@pytest.mark.slow
 def test_kill_9_in_the_middle_of_writing_loses_nothing_acknowledged(path: Path) -> None:
     for kills in range(1, 6):
         child = subprocess.Popen(

@@ -106,6 +106,7 @@ def test_no_checkpoint_runs_during_a_batch(path: Path, classroom: Classroom) -> 
         assert again.checkpoint() == 4
 
 
+@pytest.mark.slow
 def test_checkpoints_and_readers_and_batches_go_on_beside_each_other(
     tmp_path: Path, path: Path, classroom: Classroom
 ) -> None:

@@ -49,6 +49,7 @@ def test_what_takes_an_answers_place_takes_its_words_out_of_the_index(database: 
     check(database)
 
 
+@pytest.mark.slow
 @settings(max_examples=60, deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture])
 @given(st.lists(st.tuples(st.integers(1, 3), st.text(max_size=40)), max_size=12))
 def test_the_index_is_what_the_rows_say_after_any_changes(

@@ -22,6 +22,7 @@ def found(names: list[str]) -> set[str]:
     return set(values(User.select(User.username).where(among(User.username, names))))
 
 
+@pytest.mark.slow
 def test_any_number_of_any_texts_is_found_exactly() -> None:
     assert found([*NAMES, *(f"nobody{n}" for n in range(300_000))]) == set(NAMES)
     assert found(["ann\0 and more", "ANN", "12.0"]) == found([]) == set()

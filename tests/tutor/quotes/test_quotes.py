@@ -26,6 +26,7 @@ TWO_PARTS = replace(ANSWER, text=f"Which clock?\n\n{QUOTE.text}\n\nWho won?\n\n{
 TEXTS = {CLOCKS.material_id: CLOCKS.text}
 
 
+@pytest.mark.slow
 def test_quotes_from_hostile_pages_are_verbatim_and_instructions_have_no_effect() -> None:
     pipeline = load_pipeline(None, WEIGHTS, Mode.QUOTED)
     tally = Tally()

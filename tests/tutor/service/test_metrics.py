@@ -55,6 +55,7 @@ async def test_counts_the_tokens_of_free_answers(words: WordBackend) -> None:
     assert found["homeroom_tutor_generated_tokens_total"] == 2
 
 
+@pytest.mark.slow
 async def test_reports_the_queue_length_and_counts_cancelled_and_rejected_calls(held: HeldBackend) -> None:
     pipeline = Pipeline(held, LEXICAL)
     pipeline.concurrency = 1

@@ -22,6 +22,8 @@ from tests.bot.commands.chatting import Chat, labels
 from tests.lms_cluster.course_files import zipped
 from tests.solo.runner import PlayedRunner
 
+pytestmark = pytest.mark.slow
+
 RUBRIC = RubricLine(criterion="code", points=6), *(RubricLine(criterion=name, points=2) for name in "ab")
 
 

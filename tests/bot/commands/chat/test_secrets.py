@@ -17,6 +17,8 @@ from tests.bot.place import Place
 from tests.solo.classroom import SoloClassroom
 from tests.world import PEOPLE
 
+pytestmark = pytest.mark.slow
+
 PASSWORD = "Barbara's own long password"
 
 

@@ -23,6 +23,8 @@ from tests.bot.commands.submissions.test_submission_drafts import Chats
 from tests.bot.commands.sync.test_sync import confirm, plan, sync
 from tests.bot.place import as_shown
 
+pytestmark = pytest.mark.slow
+
 
 @pytest_asyncio.fixture
 async def chats(

@@ -20,6 +20,8 @@ from bot.tables.workbooks import write_workbook
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
 
+pytestmark = pytest.mark.slow
+
 Chats = Callable[[str], Awaitable[Chat]]
 ADA, LINUS = "Ada (ada) S1", "Linus (linus) S2"
 

@@ -12,6 +12,8 @@ from bot.commands.grading.rubric_input import Marks
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
 
+pytestmark = pytest.mark.slow
+
 Chats = Callable[[str], Awaitable[Chat]]
 
 

@@ -68,6 +68,7 @@ async def test_links_made_by_an_unconfirmed_try_are_named_and_not_shown(chat: Ch
     assert labels(again) == ["Create a new link"]
 
 
+@pytest.mark.slow
 async def test_whoever_gets_no_link_because_there_are_too_many_is_not_forgotten(
     chat: Chats, client: LmsClient
 ) -> None:

@@ -153,6 +153,7 @@ def test_passages_of_one_page_are_told_apart_by_their_headings() -> None:
     ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("is_sure", [True, False])
 async def test_only_the_withdrawn_source_loses_its_button(
     opened: Opened, chat: Chats, classroom: SoloClassroom, is_sure: bool

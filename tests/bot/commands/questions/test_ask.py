@@ -20,6 +20,8 @@ from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
 from tests.solo.classroom import SoloClassroom
 
+pytestmark = pytest.mark.slow
+
 Chats = Callable[[str], Awaitable[Chat]]
 
 QUOTATION = Answer(

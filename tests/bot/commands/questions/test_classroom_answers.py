@@ -29,6 +29,8 @@ from tests.bot.commands.conftest import Clock
 from tests.bot.commands.questions.test_ask import tutor
 from tests.solo.classroom import SoloClassroom
 
+pytestmark = pytest.mark.slow
+
 Chats = Callable[[str], Awaitable[Chat]]
 HOURS = "Office hours are on Tuesdays at 14:00."
 

@@ -13,6 +13,8 @@ from tests.bot.everybody import NOW, Conversations, bot_of, conversations
 from tests.solo.real_tutor import PAGE, real_tutor
 from tests.world import PEOPLE
 
+pytestmark = pytest.mark.slow
+
 CODE = "why is this slow\ndef rise(dough):\n    return [loaf for loaf in dough]"
 
 

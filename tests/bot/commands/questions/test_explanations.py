@@ -7,6 +7,8 @@ from contextlib import asynccontextmanager
 from datetime import timedelta
 from pathlib import Path
 
+import pytest
+
 from bot.client import AssignmentRules
 from lms_cluster.classroom.questions.explanations import explaining_for
 from protos.tutor_pb2 import GetLLMAnswerRequest, GetLLMAnswerResponse
@@ -21,6 +23,8 @@ from tutor.cancellation import Stop
 from tutor.explaining import HINTS_ONLY, ExplainingPipeline
 from tutor.ranking import CALIBRATION_FILE, load_calibration
 from tutor.service import codec
+
+pytestmark = pytest.mark.slow
 
 OWN_WORDS = "Tiny creatures blow it up."
 QUOTE = "A loaf needs about twelve hours."

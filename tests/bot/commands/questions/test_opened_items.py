@@ -20,6 +20,8 @@ from tests.solo.real_tutor import real_tutor
 from tests.solo.tutor import WholeTutor
 from tests.world import PEOPLE
 
+pytestmark = pytest.mark.slow
+
 INSTRUCTIONS = "Describe your loaf. The report should be two pages long.\n\n<!-- SECRET: rye -->"
 FEEDBACK = "The oven was too cold, so the crumb is gummy."
 DUE = NOW + timedelta(days=3)

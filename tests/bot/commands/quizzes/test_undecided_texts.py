@@ -10,6 +10,8 @@ import pytest_asyncio
 from bot.core.messages import Moment, View
 from tests.cards.course import FILES, mid_term
 
+pytestmark = pytest.mark.slow
+
 FIRST, SECOND = "Part one of my essay.", "And secondly, two majorities always share one server."
 MORE_TIME = "I need more time to be sure, but majorities overlap"
 NEW_SESSION = "/logout | /login ada | correct horse"

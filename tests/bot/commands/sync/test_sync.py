@@ -24,6 +24,8 @@ from tests.bot.course_folder.test_contents import zipped
 from tests.solo.classroom import SoloClassroom
 from tests.world import PEOPLE
 
+pytestmark = pytest.mark.slow
+
 Chats = Callable[[str], Awaitable[Chat]]
 Files = Mapping[str, str | bytes]
 

@@ -49,6 +49,7 @@ async def open_document(tab: Tab, device) -> None:
 
 
 @on_each_device
+@pytest.mark.quick
 async def test_a_student_reads_asks_hands_in_and_gets_a_grade(site, device) -> None:
     grace = await publish(site)
     ada = await site.open(**device)

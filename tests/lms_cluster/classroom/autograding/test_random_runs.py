@@ -127,6 +127,7 @@ class Story:
         return {item.id: item.test_run for item in runs}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", seeds(40, in_every_run=2))
 def test_work_that_counts_is_tested_in_the_end_and_gets_the_points_of_its_tests(
     course: Course, seed: int

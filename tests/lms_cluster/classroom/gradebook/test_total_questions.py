@@ -55,6 +55,7 @@ def random_course(course: Course, random: Random) -> list[str]:
     return open_work
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(8))
 def test_the_needed_points_reach_the_letter_and_a_hundredth_less_does_not(course: Course, seed: int) -> None:
     open_work = random_course(course, Random(seed))

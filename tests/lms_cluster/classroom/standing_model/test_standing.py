@@ -23,6 +23,8 @@ from tests.lms_cluster.classroom.standing_model.steps.work import HandIn
 from tests.lms_cluster.course import at
 from tests.seeds import seeds
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize("seed", seeds(30))
 def test_standings_previews_and_notifications_are_right_after_every_step(seed: int) -> None:

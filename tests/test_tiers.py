@@ -1,0 +1,75 @@
+"""Which tests the arguments of a run select."""
+
+import os
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from tests.tiers import SLICES, slice_for, too_slow
+
+ROOT = Path(__file__).parents[1]
+FILES = {
+    "tests/conftest.py": "from tests.conftest import *",
+    "tests/test_unit.py": """
+from pytest import mark
+def test_plain(): ...
+@mark.slow
+def test_marked(): ...
+@mark.long
+def test_in_first_slice(): ...
+@mark.long
+@mark.slow
+def test_in_second_slice(): ...
+""",
+    "tests/system/test_nodes.py": """
+from pytest import mark
+def test_in_slow_folder(): ...
+@mark.quick
+def test_failover(): ...
+""",
+}
+QUICK = {"plain", "failover"}
+SLOW = {"marked", "in_slow_folder", "in_first_slice"}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("arguments", "expected"),
+    [
+        ("--durations 1 -n auto --maxprocesses 1", QUICK),
+        ("-m slow", SLOW),
+        ("tests", QUICK | SLOW),
+        ("-m long", {"in_first_slice", "in_second_slice"}),
+    ],
+)
+def test_the_arguments_select_a_tier(tmp_path: Path, arguments: str, expected: set[str]) -> None:
+    (tmp_path / "tests/system").mkdir(parents=True)
+    (tmp_path / "pyproject.toml").symlink_to(ROOT / "pyproject.toml")
+    for name, text in FILES.items():
+        (tmp_path / name).write_text(text)
+    variables = {name: value for name, value in os.environ.items() if not name.startswith("PYTEST_")}
+    variables |= {"PYTHONPATH": str(ROOT), "HOMEROOM_TEST_SLICE": "0"}
+    command = [sys.executable, "-m", "pytest", "-vv", "-rp", *arguments.split()]
+
+    output = subprocess.check_output(command, cwd=tmp_path, env=variables, text=True)
+
+    assert set(re.findall(r"(?m)^PASSED .*::test_(\w+)", output)) == expected
+    assert ("[gw0]" in output) == ("-n auto" in arguments)
+
+
+def test_a_test_is_too_slow_in_comparison_with_the_others():
+    usual = {f"test_{number}": 1.0 for number in range(1000)}
+
+    assert too_slow(usual | {"slow": 60.0, "slower": 90.0, "tolerable": 20.0}) == ["slower", "slow"]
+    assert too_slow({}) == []
+
+
+def test_every_long_test_is_in_exactly_one_slice():
+    tests = [f"test_{number}" for number in range(3 * SLICES + 5)]
+    slices = [slice_for(f"{0xFBB7B968 + step:x}", tests) for step in range(SLICES)]
+
+    assert sorted(test for each in slices for test in each) == sorted(tests)
+    assert {len(each) for each in slices} == {3, 4}
