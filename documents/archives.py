@@ -11,7 +11,6 @@ import io
 import math
 import re
 import stat
-import warnings
 import zipfile
 import zlib
 from collections.abc import Callable, Iterator, Mapping
@@ -19,7 +18,6 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from enum import Enum, auto
 from pathlib import PurePosixPath
-from typing import Any
 
 MEMBERS_MAX = 5_000
 DIRECTORY_BYTES_MAX = 4 * 1024 * 1024
@@ -164,14 +162,6 @@ class Archive:
                 content = replaced[member.path] if member.path in replaced else self.read(member)
                 target.writestr(new, content, zipfile.ZIP_DEFLATED)
         return packed.getvalue()
-
-    def workbook(self, change: Callable[[str, bytes], bytes] | None = None) -> Any:
-        """The archive as a read-only workbook of openpyxl, with the results of formulas."""
-        from openpyxl import load_workbook  # noqa: PLC0415 (takes longer to load than the rest of the bot)
-
-        # Its warnings quote cells and names, which must not reach the log. Some come while rows are read.
-        warnings.filterwarnings("ignore", module="openpyxl")
-        return load_workbook(self.copy_for_library(change), read_only=True, data_only=True, keep_links=False)
 
 
 def has_member(content: bytes, path: str) -> bool:

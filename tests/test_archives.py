@@ -17,11 +17,11 @@ from bot.course_folder.folder import read_archive
 from bot.quiz_formats.quiz_files import read_quiz_file
 from bot.tables import csv_files, workbooks
 from bot.tables.roster_files import read_roster
-from documents import text_files
 from documents.archives import Archive, ArchiveError
 from documents.model import ExtractionError
 from documents.passages import extract
 from documents.student_copy import CannotCheck, student_file
+from documents.tables import workbook
 from protos.material_formats import Format
 from tests.lms_cluster.course_files import repacked, slides, zipped
 
@@ -143,15 +143,15 @@ def test_a_library_cannot_read_one_part_again_and_again() -> None:
         '<row r="2000"><c><v>1</v></c></row>',
         '<row><c r="XFD1"><v>1</v></c></row>',
         f'<row><c t="str"><v>{"x" * 600}</v></c></row>' * 2,
-        "<a/>" * workbooks.ELEMENTS_MAX,
+        "<a/>" * workbook.ELEMENTS_MAX,
     ],
     ids=["empty rows", "empty cells", "characters", "elements"],
 )
 def test_a_workbook_has_limits_beside_its_size(rows: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(text_files, "CELLS_MAX", 1_000)
-    monkeypatch.setattr(text_files, "WORKBOOK_CHARACTERS_MAX", 1_000)
+    monkeypatch.setattr(workbook, "CELLS_MAX", 1_000)
+    monkeypatch.setattr(workbook, "CHARACTERS_MAX", 1_000)
     with pytest.raises(BadFiles):
-        workbooks.read_rows(workbook_with(rows), 10)
+        csv_files.read_rows(workbook_with(rows))
 
 
 def test_no_character_breaks_an_exported_table() -> None:

@@ -34,8 +34,9 @@ from bot.quiz_formats.quiz_text import own_marks, read_quiz
 from bot.quiz_formats.table import read_table
 from bot.quiz_formats.text2qti import read_text2qti, refuse_feedback, text2qti_marks
 from bot.quiz_formats.word import loses_underlining, word_text
-from bot.tables import csv_files, workbooks
+from bot.tables import csv_files
 from documents import text_files
+from documents.tables.workbook import is_workbook
 from protos.limits import QUIZ_ESSAYS_MAX, QUIZ_QUESTIONS_MAX
 
 TEXT_BYTES_MAX = 500_000
@@ -62,7 +63,7 @@ class ReadQuiz:
 def read_quiz_file(name: str, content: bytes, places: range = ALL, title: str = "") -> ReadQuiz:
     """`places`: which questions of the file, from 1. A heading with the quiz's `title` is not named as left
     out. Raises BadValue."""
-    if workbooks.is_workbook(content) or name.lower().endswith((".csv", ".tsv")):
+    if is_workbook(content) or name.lower().endswith((".csv", ".tsv")):
         return _quiz_of(read_table(csv_files.read_rows(content)[0]), places, title)
     if content.startswith(b"PK\x03\x04"):
         return _read_archive(name, content, places, title)

@@ -25,8 +25,7 @@ from bot.quiz_formats.imported import (
 )
 from bot.quiz_formats.matching import matching_key, split_pair
 from bot.quiz_formats.typed_answers import parse_key
-from bot.tables.csv_files import Row
-from documents.text_files import COLUMNS_MAX, TITLE_ROWS_MAX
+from documents.tables import COLUMNS_MAX, TITLE_ROWS_MAX, Row
 
 _COLUMNS = {
     "kind": r"(question |frage)?(type|typ)$",

@@ -1,6 +1,6 @@
 """Tables as spreadsheets write and read them: CSV files and workbooks.
 
-`documents.text_files` finds the encoding and the delimiter. Sizes are bounded, because the file comes
+`documents.tables` reads the rows. Sizes are bounded, because the file comes
 from a chat. Writes UTF-8 with a byte order mark, so that Excel recognises it.
 """
 
@@ -10,7 +10,7 @@ import codecs
 import csv
 import io
 import re
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 
 from bot.client import LmsError
@@ -18,9 +18,10 @@ from bot.core import phrases
 from bot.core.command import BadFiles
 from bot.core.i18n import AnyText, _, ngettext
 from bot.core.richtext import without_control_characters
-from bot.tables import workbooks
 from documents import text_files
-from documents.text_files import COLUMNS_MAX
+from documents.archives import ArchiveError, Fault
+from documents.tables import COLUMNS_MAX, Row, delimited, header_row
+from documents.tables.workbook import is_workbook, read_workbook
 from protos.limits import ROSTER_ROWS_MAX, TEXT_CHARACTERS_MAX
 
 FILE_BYTES_MAX = 2 * 1024 * 1024
@@ -69,21 +70,13 @@ class BadSheet(BadFiles):
 
 
 @dataclass(frozen=True, slots=True)
-class Row:
-    """`cells` are trimmed, one for each column; `line` is where the row begins."""
-
-    line: int
-    cells: tuple[str, ...]
-
-
-@dataclass(frozen=True, slots=True)
 class Sheet:
     """`columns` are the names in the first row, each once, trimmed; rows without any content are left out."""
 
     columns: tuple[str, ...]
     rows: tuple[Row, ...]
     remark: str
-    """A warning if the encoding was guessed, else empty."""
+    """A warning if the encoding was guessed or cells are hidden, else empty."""
 
 
 def read_rows(content: bytes) -> tuple[list[Row], str]:
@@ -96,9 +89,10 @@ def read_rows(content: bytes) -> tuple[list[Row], str]:
                 size=phrases.format_size(len(content)),
             )
         )
-    if workbooks.is_workbook(content):
-        remark = ""
-        rows = _bounded(Row(line, cells) for line, cells in workbooks.read_rows(content, ROWS_MAX + 1))
+    if is_workbook(content):
+        rows = _bounded(_first_table(content))
+        has_hidden = any(row.hidden for row in rows)
+        remark = _("The sheet has hidden rows or columns. I have read them too.") if has_hidden else ""
     elif content.startswith(b"PK\x03\x04"):
         raise BadFiles(_("This is a zip archive. Send the CSV file in it, or use /importfeedback."))
     else:
@@ -112,7 +106,7 @@ def read(content: bytes) -> Sheet:
     """Raises BadFiles if this is not a CSV file, and BadSheet with all errors."""
     rows, remark = read_rows(content)
     # Some programs write a title and a date above the column names.
-    rows = rows[text_files.header_row([row.cells for row in rows]) :]
+    rows = rows[header_row([row.cells for row in rows]) :]
     if len(rows) < 2:
         raise BadFiles(_("The file has no rows below the column names."))
     rows = _without_empty_columns(rows)
@@ -212,19 +206,33 @@ def _lines_before(text: str, at: int) -> int:
 
 def _rows(text: str) -> list[Row]:
     """Rows that are not empty. Raises BadSheet."""
-    delimiter, text = text_files.delimiter(text)
-    cells = _cells(text, delimiter)
-    return _bounded(Row(line, tuple(map(_unescape_formulas, map(str.strip, each)))) for line, each in cells)
+    rows = delimited.read_rows(text, strict=True)
+    try:
+        return _bounded(Row(row.line, tuple(map(_unescape_formulas, row.cells))) for row in rows)
+    except delimited.BadRow as error:
+        raise BadSheet([Problem(error.line, _describe_csv_error(error))]) from None
+
+
+def _first_table(content: bytes) -> list[Row]:
+    """The rows of the first sheet with several columns, or else with any content. Raises BadFiles."""
+    try:
+        sheets = [each.rows for each in read_workbook(content, rows_max=ROWS_MAX + 2).sheets if each.rows]
+    except ArchiveError as error:
+        if error.fault in (Fault.TOO_LARGE, Fault.XML_ENTITIES):
+            raise BadFiles(
+                _("This workbook is too large. Send only the sheet that I need, as CSV.")
+            ) from error
+        raise BadFiles(_("I cannot read this workbook. Save it as CSV and send that file.")) from error
+    return max(sheets, key=lambda rows: any(sum(map(bool, row.cells)) > 1 for row in rows), default=[])
 
 
 def _bounded(found: Iterable[Row]) -> list[Row]:
-    """The rows with content. Raises BadSheet for more than ROWS_MAX below the column names."""
+    """Raises BadSheet for more than ROWS_MAX below the column names."""
     rows: list[Row] = []
     for row in found:
         if any(len(cell) > CELL_CHARACTERS_MAX for cell in row.cells):
             raise BadSheet([Problem(row.line, _cell_too_long())])
-        if any(row.cells):
-            rows.append(row)
+        rows.append(row)
         if len(rows) > ROWS_MAX + 1:
             problem = _("The file has more than {count} rows. Split it and send the parts.", count=ROWS_MAX)
             raise BadSheet([Problem(row.line, problem)])
@@ -241,18 +249,6 @@ def _without_empty_columns(rows: list[Row]) -> list[Row]:
         replace(row, cells=tuple(cell for place, cell in enumerate(row.cells) if place in used))
         for row in rows
     ]
-
-
-def _cells(text: str, delimiter: str) -> Iterator[tuple[int, list[str]]]:
-    """Every row with its first line number."""
-    reader = csv.reader(io.StringIO(text, newline=""), delimiter=delimiter, strict=True)
-    line = 1
-    try:
-        for cells in reader:
-            yield line, cells
-            line = reader.line_num + 1
-    except csv.Error as error:
-        raise BadSheet([Problem(line, _describe_csv_error(error))]) from None
 
 
 def _describe_csv_error(error: csv.Error) -> AnyText:
@@ -299,7 +295,7 @@ def _with_all_columns(row: Row, columns: int, problems: list[Problem]) -> Row:
         )
         problems.append(Problem(row.line, too_long))
     missing = ("",) * (columns - len(row.cells))
-    return Row(row.line, (*row.cells[:columns], *missing))
+    return replace(row, cells=(*row.cells[:columns], *missing))
 
 
 def _cell_too_long() -> str:

@@ -25,8 +25,9 @@ from bot.tables.columns import (
     plain,
     unknown_column,
 )
-from bot.tables.csv_files import Row, Sheet
+from bot.tables.csv_files import Sheet
 from bot.tables.student_rows import StudentRows
+from documents.tables import Row
 from protos.shared.name_search import plain_words
 
 STUDENT = "student"

@@ -15,7 +15,7 @@ from bot.client import Assignment, RubricScore, User
 from bot.core import phrases
 from bot.core.command import BadFiles, BadValue
 from bot.core.i18n import AnyText, _, decimal
-from bot.tables.csv_files import BadSheet, Problem, Row, Sheet
+from bot.tables.csv_files import BadSheet, Problem, Sheet
 from bot.tables.grade_columns import (
     find_grade_columns,
     has_row_per_grade,
@@ -33,6 +33,7 @@ from bot.tables.grade_export import (
 from bot.tables.gradebook import Gradebook
 from bot.tables.rubric_columns import find_rubric_columns
 from bot.tables.student_rows import StudentRows
+from documents.tables import Row
 from protos.limits import FEEDBACK_CHARACTERS_MAX, POINTS_MAX
 from protos.shared.numbers import AmbiguousNumber, TooManyDecimals, parse_hundredths, split_number
 from protos.texts import search_words

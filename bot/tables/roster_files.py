@@ -16,7 +16,7 @@ from bot.core import phrases
 from bot.core.command import BadFiles
 from bot.core.i18n import N_, AnyText, LazyText, _, ngettext
 from bot.files.archives import ReceivedArchive
-from bot.tables import csv_files, workbooks
+from bot.tables import csv_files
 from bot.tables.columns import (
     PERSON_COLUMNS,
     PLACEHOLDERS,
@@ -25,9 +25,11 @@ from bot.tables.columns import (
     plain,
     unknown_column,
 )
-from bot.tables.csv_files import BadSheet, Problem, Row, Sheet
+from bot.tables.csv_files import BadSheet, Problem, Sheet
 from bot.tables.grade_export import POINTS_POSSIBLE
 from bot.tables.roster_sections import count_members, read_sections, section_columns
+from documents.tables import Row
+from documents.tables.workbook import is_workbook
 from protos.limits import DISPLAY_NAME_CHARACTERS_MAX, EMAIL_CHARACTERS_MAX, SOURCED_ID_CHARACTERS_MAX
 from protos.texts import search_words
 
@@ -217,7 +219,7 @@ def _sections_remark(
 def _sheet(content: bytes) -> Sheet:
     """The table of users. In the newer formats of OneRoster and School Data Sync, the roles are in another
     file."""
-    if not content.startswith(b"PK\x03\x04") or workbooks.is_workbook(content):
+    if not content.startswith(b"PK\x03\x04") or is_workbook(content):
         sheet = csv_files.read(content)
         names = {name.casefold() for name in sheet.columns}
         if names & _IN_USERS_FILE and "role" not in names:

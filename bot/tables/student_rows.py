@@ -11,7 +11,7 @@ from bot.core import phrases
 from bot.core.command import BadValue
 from bot.core.i18n import N_, _
 from bot.tables.columns import NAME_CHARACTERS_READ
-from bot.tables.csv_files import Row
+from documents.tables import Row
 from protos.shared.name_search import Fit, fit, plain_words, whole_forms
 from protos.shared.person_names import people_called
 

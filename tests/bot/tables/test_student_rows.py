@@ -6,8 +6,8 @@ import pytest
 
 from bot.client import User
 from bot.core.command import BadValue
-from bot.tables.csv_files import Row
 from bot.tables.student_rows import StudentRows
+from documents.tables import Row
 
 STUDENTS = StudentRows(
     {"sourced_id": 0, "username": 1, "email": 2},

@@ -2,30 +2,21 @@
 
 from __future__ import annotations
 
-import csv
-import io
 import re
 from collections.abc import Iterable, Sequence
-from contextlib import suppress
 from itertools import islice
-from typing import Any
 
 from lxml import etree, html
 
 from bot.adapters.web.viewer.elements import Element, element
 from bot.core.phrases import excerpt
-from bot.tables import workbooks
-from documents import text_files
+from documents.tables import COLUMNS_MAX, delimited
+from documents.tables.workbook import read_workbook
 
 ROWS_MAX = 5_000
-COLUMNS_MAX = 200
 CELLS_MAX = 50_000
 CELL_CHARACTERS_MAX = 2_000
 
-_WITHOUT_RESULT = re.compile(rb"</f>(?!<v>[^<])")
-_FORMAT_LITERAL = re.compile(r'"[^"]*"|[\\_*].')
-_DECIMAL_COMMAS = re.compile(r"(?:-?\d++(?:,\d++)?([;\t]))+-?\d++(?:,\d++)?\r?$", re.MULTILINE)
-"""A row such as 1,5;2,5. Without a header, the comma would seem to be the delimiter."""
 _NUMBER = re.compile(r"[-+−]?[\d.,]+(?:e[-+]?\d+)?\s?[%*]?|[-–]|NaN|")
 
 
@@ -57,40 +48,14 @@ def _cell(text: str) -> str:
 
 def csv_table(text: str) -> tuple[Element, bool]:
     """Raises csv.Error."""
-    delimiter, text = text_files.delimiter(text)
-    if numbers := _DECIMAL_COMMAS.match(text):
-        delimiter = numbers[1]
-    return table_element(csv.reader(io.StringIO(text, newline=""), delimiter=delimiter))
+    return table_element(row.cells for row in delimited.read_rows(text))
 
 
 def workbook_table(content: bytes, sheet: int) -> tuple[Element, bool, list[str]]:
-    """One sheet, whether it was cut, and the names of all visible sheets. Raises what openpyxl raises."""
-    workbook = workbooks.opened(content).workbook(_with_uncalculated_formulas)
-    sheets = [each for each in workbook.worksheets if each.sheet_state == "visible"]
-    rows = text_files.WorkbookRows().of(sheets[min(sheet, len(sheets) - 1)], _with_percent)
-    return *table_element(cells for _number, cells in rows), [each.title for each in sheets]
-
-
-def _with_uncalculated_formulas(_path: str, part: bytes) -> bytes:
-    """Programs other than spreadsheets save formulas without results. Such a cell shows its formula."""
-    if not _WITHOUT_RESULT.search(part):
-        return part
-    root = etree.fromstring(part, etree.XMLParser(resolve_entities=False))
-    for cell in root.findall(".//{*}c[{*}f]"):
-        result, formula = cell.findtext("{*}v"), cell.find("{*}f")
-        if result is None or (not result and cell.get("t") != "str"):
-            formula.tag, formula.text = formula.tag.removesuffix("f") + "v", f"={formula.text or '…'}"
-            cell[:] = [formula]
-            cell.set("t", "str")
-    return bytes(etree.tostring(root))
-
-
-def _with_percent(cell: Any) -> object:
-    """A workbook stores 25% as 0.25."""
-    with suppress(IndexError):  # some programs name a style that they do not save
-        if type(cell.value) in {int, float} and "%" in _FORMAT_LITERAL.sub("", cell.number_format or ""):
-            return f"{100 * cell.value:.12g}%"
-    return cell.value
+    """One sheet, whether it was cut, and the names of all visible sheets. Raises ArchiveError."""
+    sheets = read_workbook(content).sheets
+    rows = sheets[min(sheet, len(sheets) - 1)].rows
+    return *table_element(row.visible for row in rows), [each.name for each in sheets]
 
 
 def output_table(markup: str) -> tuple[Element, bool] | None:

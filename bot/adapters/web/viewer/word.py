@@ -14,9 +14,9 @@ from lxml import etree
 from bot.adapters.web.viewer.elements import Element, Node, element, note
 from bot.core.i18n import _
 from bot.core.richtext import without_control_characters
-from bot.tables.workbooks import UNPACKED_BYTES_MAX
 from documents.archives import Archive
 from documents.formulas.markup import formula_text
+from documents.tables.workbook import UNPACKED_BYTES_MAX
 
 COLUMNS_MAX = 63
 """Word's own limit."""

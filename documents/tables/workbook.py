@@ -1,0 +1,245 @@
+"""Excel workbooks (xlsx): their cells as text, and what is hidden.
+
+openpyxl reads the list of sheets and the shared texts. The rows are read here, because its read-only
+mode says neither what is hidden nor which formulas lack a result. It is imported late: it loads slowly.
+"""
+
+from __future__ import annotations
+
+import re
+import warnings
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
+from datetime import date, datetime, time
+from enum import Enum, auto
+from itertools import islice
+from typing import Any
+
+from documents.archives import Archive, ArchiveError, Fault, has_member
+from documents.tables import Row
+
+DIGITS_MAX = 15
+"""Excel rounds longer numbers."""
+SHEET_COLUMNS = 16_384
+CELLS_MAX = 4_000_000
+"""The cells of a workbook, including the empty cells and rows before others."""
+CHARACTERS_MAX = 32_000_000
+"""The characters of all cells together. Any number of cells can refer to the same long text."""
+UNPACKED_BYTES_MAX = 32 * 1024 * 1024
+ELEMENTS_MAX = 600_000
+"""The limit for the elements of all XML parts together. A cell has two or three, and openpyxl needs hundreds
+of bytes for each."""
+
+_MAIN = "{http://schemas.openxmlformats.org/spreadsheetml/2006/main}"
+_STYLES = "xl/styles.xml"
+_FORMAT_LITERAL = re.compile(r'"[^"]*"|[\\_*].')
+_FORMAT_CHARACTERS_MAX = 255
+
+
+class Hidden(Enum):
+    COMMENTS = auto()
+    CHANGES = auto()
+    SHEETS = auto()
+    CELLS = auto()
+    """Rows, columns, or cells with a format that shows nothing."""
+    OBJECTS = auto()
+
+
+_BESIDE_CELLS = {
+    Hidden.COMMENTS: re.compile(rb"<(?:\w++:)?(?:comment|threadedComment)\s"),
+    Hidden.CHANGES: re.compile(rb"<(?:\w++:)?revisions\b"),
+    Hidden.OBJECTS: re.compile(rb"""<(?:\w++:)?cNvPr\b[^<>]*\bhidden=["'](?:1|true)"""),
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Sheet:
+    name: str
+    rows: list[Row]
+
+
+@dataclass(frozen=True, slots=True)
+class Workbook:
+    sheets: list[Sheet]
+    """Without the hidden ones."""
+    hidden: frozenset[Hidden]
+
+
+def is_workbook(content: bytes) -> bool:
+    return has_member(content, "xl/workbook.xml")
+
+
+def _open_small(content: bytes) -> Archive:
+    archive = Archive(content, UNPACKED_BYTES_MAX)
+    if sum(part.count(b"<") - part.count(b"</") for _path, part in archive.xml_parts()) > ELEMENTS_MAX:
+        raise ArchiveError(Fault.TOO_LARGE)
+    return archive
+
+
+def read_workbook(
+    content: bytes, open_archive: Callable[[bytes], Archive] = _open_small, rows_max: int | None = None
+) -> Workbook:
+    """Reads `rows_max` rows of each sheet. A process with a limit on its memory can pass an `open_archive`
+    that accepts larger files. Raises ArchiveError."""
+    archive = open_archive(content)
+    try:
+        return _Reader(archive).read(rows_max)
+    except (ArchiveError, MemoryError):
+        raise
+    except Exception as error:  # openpyxl fails in many ways on a file that is not as it expects
+        raise ArchiveError(Fault.DAMAGED) from error
+
+
+class _Reader:
+    def __init__(self, archive: Archive) -> None:
+        from openpyxl.reader.excel import ExcelReader  # noqa: PLC0415
+
+        # Its warnings quote cells and names, which must not reach the log.
+        warnings.filterwarnings("ignore", module="openpyxl")
+        self._hidden: set[Hidden] = set()
+        self._cells = self._characters = 0
+        self._book = ExcelReader(archive.copy_for_library(self._note_hidden), keep_links=False)
+        self._book.read_manifest()
+        self._book.read_strings()
+        self._book.read_workbook()
+        self._texts: list[str] = [text.strip() for text in self._book.shared_strings]
+        self._formats = _formats(archive.read_part(_STYLES)) if _STYLES in archive else {}
+
+    def _note_hidden(self, path: str, part: bytes) -> bytes:
+        if not path.startswith("xl/worksheets/sheet"):
+            self._hidden.update(kind for kind, sign in _BESIDE_CELLS.items() if sign.search(part))
+        return part
+
+    def read(self, rows_max: int | None) -> Workbook:
+        sheets = []
+        for sheet, part in self._book.parser.find_sheets():
+            if sheet.state in {"hidden", "veryHidden"}:
+                self._hidden.add(Hidden.SHEETS)
+            elif part.target in self._book.valid_files and "chartsheet" not in part.Type:
+                sheets.append(Sheet(sheet.name, list(islice(self._rows(part.target), rows_max))))
+        return Workbook(sheets, frozenset(self._hidden))
+
+    def _rows(self, path: str) -> Iterator[Row]:
+        from openpyxl.xml.functions import iterparse  # noqa: PLC0415
+
+        line, hidden_columns = 0, set[int]()
+        for _event, element in iterparse(self._book.archive.open(path)):
+            if element.tag == f"{_MAIN}col" and self._is_hidden(element, "width"):
+                places = range(int(element.get("min")) - 1, min(int(element.get("max")), SHEET_COLUMNS))
+                self._count(len(places))
+                hidden_columns.update(places)
+            elif element.tag == f"{_MAIN}row":
+                above, line = line, int(float(element.get("r", line + 1)))
+                row = self._row(line, element, hidden_columns)
+                element.clear()
+                self._count(abs(line - above) + len(row.cells), sum(map(len, row.cells)))
+                if any(row.cells):
+                    yield row
+
+    def _count(self, cells: int, characters: int = 0) -> None:
+        self._cells += cells
+        self._characters += characters
+        if self._cells > CELLS_MAX or self._characters > CHARACTERS_MAX:
+            raise ArchiveError(Fault.TOO_LARGE)
+
+    def _is_hidden(self, row_or_column: Any, size: str) -> bool:
+        is_hidden = row_or_column.get("hidden") in {"1", "true"} or float(row_or_column.get(size) or 1) < 0.1
+        if is_hidden:
+            self._hidden.add(Hidden.CELLS)
+        return is_hidden
+
+    def _row(self, line: int, row: Any, hidden_columns: set[int]) -> Row:
+        from openpyxl.utils import coordinate_to_tuple  # noqa: PLC0415
+
+        texts, hidden, uncalculated = {}, set(), set()
+        place, is_hidden = -1, self._is_hidden(row, "ht")
+        for cell in row.findall(f"{_MAIN}c"):
+            place = coordinate_to_tuple(cell.get("r"))[1] - 1 if cell.get("r") else place + 1
+            # Some programs name a style that they do not save.
+            format_ = self._formats.get(cell.get("s", "0"), _GENERAL)
+            text = self._text(cell, format_)
+            if not text and (text := _formula_without_result(cell)):
+                uncalculated.add(text)
+            if text and (is_hidden or place in hidden_columns or format_.hides(cell.get("t", "n"))):
+                self._hidden.add(Hidden.CELLS)
+                hidden.add(place)
+            texts[place] = text
+        cells = tuple(texts.get(place, "") for place in range(max(texts, default=-1) + 1))
+        return Row(line, cells, frozenset(hidden), frozenset(uncalculated))
+
+    def _text(self, cell: Any, format_: _Format) -> str:
+        kind, stored = cell.get("t", "n"), str(cell.findtext(f"{_MAIN}v", "")).strip()
+        if kind == "inlineStr":
+            runs = [*cell.findall(f"{_MAIN}is"), *cell.findall(f"{_MAIN}is/{_MAIN}r")]
+            return "".join(run.findtext(f"{_MAIN}t", "") for run in runs).strip()
+        if stored and kind == "s":
+            return self._texts[int(stored)]
+        if stored and kind == "b":
+            return "FALSE" if stored == "0" else "TRUE"
+        if stored and kind == "n":
+            return format_.date(stored, self._book.wb.epoch) if format_.is_date else format_.number(stored)
+        return stored.removesuffix("T00:00:00") if kind == "d" else stored
+
+
+def _formula_without_result(cell: Any) -> str:
+    """Programs other than spreadsheets save formulas without results. An empty text is a result."""
+    formula = cell.findtext(f"{_MAIN}f")
+    has_result = cell.get("t") in {"str", "s"} and cell.find(f"{_MAIN}v") is not None
+    return "" if formula is None or has_result else f"={formula or '…'}"
+
+
+@dataclass(frozen=True, slots=True)
+class _Format:
+    """How a cell is shown. Only what changes its meaning is applied: a number keeps all its decimals."""
+
+    code: str = "General"
+    is_date: bool = False
+    is_duration: bool = False
+    is_percent: bool = False
+
+    def hides(self, kind: str) -> bool:
+        """A code has sections for positive numbers, negative ones, zero and texts, so ;;; shows nothing."""
+        sections = self.code.split(";")
+        shown = sections[:3] if kind == "n" else sections[3:]
+        return bool(shown) and not "".join(shown).strip('" ')
+
+    def number(self, stored: str) -> str:
+        if self.is_percent:
+            return f"{100 * float(stored):.12g}%"
+        if len(stored.rstrip("0")) > DIGITS_MAX and stored.isdecimal():
+            return stored  # no spreadsheet has rounded it
+        # Binary fractions make 17.499999999999996 of 17.5.
+        text = f"{float(stored):.{DIGITS_MAX}g}"
+        return text.zfill(len(self.code)) if text.isdecimal() and not self.code.strip("0") else text
+
+    def date(self, stored: str, epoch: datetime) -> str:
+        from openpyxl.utils.datetime import from_excel  # noqa: PLC0415
+
+        try:
+            value = from_excel(float(stored), epoch, timedelta=self.is_duration)
+        except (OverflowError, ValueError):
+            return "#VALUE!"
+        return value.isoformat().removesuffix("T00:00:00") if isinstance(value, date | time) else str(value)
+
+
+_GENERAL = _Format()
+
+
+def _formats(styles: bytes) -> dict[str, _Format]:
+    """The format of each style, by its number."""
+    from openpyxl.styles.numbers import BUILTIN_FORMATS, is_date_format, is_timedelta_format  # noqa: PLC0415
+    from openpyxl.xml.functions import fromstring  # noqa: PLC0415
+
+    root = fromstring(styles)
+    codes = BUILTIN_FORMATS | {
+        int(each.get("numFmtId")): (each.get("formatCode") or _GENERAL.code)[:_FORMAT_CHARACTERS_MAX]
+        for each in root.findall(f"{_MAIN}numFmts/{_MAIN}numFmt")
+    }
+    formats = {
+        id_: _Format(
+            code, is_date_format(code), is_timedelta_format(code), "%" in _FORMAT_LITERAL.sub("", code)
+        )
+        for id_, code in codes.items()
+    }
+    ids = (int(each.get("numFmtId", 0)) for each in root.findall(f"{_MAIN}cellXfs/{_MAIN}xf"))
+    return {str(number): formats.get(id_, _GENERAL) for number, id_ in enumerate(ids)}
