@@ -1,6 +1,6 @@
 """Extracts text from course files.
 
-Files are untrusted: parsers run only in a separate process (`python -m documents.passages`) with
+Files are untrusted: parsers run only in a separate process (`python -m documents.extraction`) with
 limited memory and time.
 """
 

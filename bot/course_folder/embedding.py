@@ -23,7 +23,6 @@ from bot.course_folder.choices import Choices
 from bot.course_folder.folder import Folder, FolderFile
 from bot.course_folder.held_back import is_private, solutions_by_links
 from bot.course_folder.screening import Screening
-from bot.reading.addresses import FIGURES, find_by_path, is_picture, path_key
 from bot.reading.blocks import Block, Kind, missing_files
 from bot.reading.reading import (
     INCLUDE_DEPTH_MAX,
@@ -35,6 +34,7 @@ from bot.reading.reading import (
     read_blocks,
     shown_text,
 )
+from documents.addresses import FIGURES, find_by_path, is_picture, path_key
 from protos.limits import EMBEDDED_FILES_MAX, FILE_BYTES_MAX
 from protos.material_formats import format_of
 

@@ -33,8 +33,8 @@ from bot.course_folder.held_back import is_solution
 from bot.course_folder.kinds import is_common, is_for_figures, kind_of
 from bot.course_folder.screening import Screening, is_meant_by, names_exactly
 from bot.course_folder.staff_files import personal_or_secret
-from bot.reading.addresses import is_picture
 from bot.reading.reading import shown_text
+from documents.addresses import is_picture
 from protos.limits import FILE_BYTES_MAX, TITLE_CHARACTERS_MAX
 from protos.material_formats import Format, format_of
 

@@ -8,7 +8,7 @@ from enum import Enum, auto
 from pathlib import PurePosixPath
 
 from bot.core.i18n import ngettext
-from bot.reading.addresses import is_picture
+from documents.addresses import is_picture
 from protos.material_formats import Format, format_of
 
 

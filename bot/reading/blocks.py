@@ -10,7 +10,7 @@ from enum import Enum
 from bot.core.i18n import _
 from bot.core.phrases import shorten
 from bot.core.richtext import Text, italic, join, split, units, without_control_characters
-from bot.reading.addresses import is_external
+from documents.addresses import is_external
 
 PAGE_UNITS = 1_500
 """A page fits on the screen of a phone, more or less, and leaves room for the rest of the card."""

@@ -24,7 +24,6 @@ from bot.core import phrases
 from bot.core.i18n import _
 from bot.core.messages import Button, Document, OutgoingFile
 from bot.core.richtext import Text, italic
-from bot.reading.addresses import FIGURES, PAGES, PHOTOS, find_by_path, path_key, written_paths
 from bot.reading.blocks import Block, Kind, pages, text_of
 from bot.reading.reading import (
     INCLUDE_DEPTH_MAX,
@@ -37,6 +36,7 @@ from bot.reading.reading import (
     shown_text,
 )
 from bot.replies import button, doubtful_notes, download_file
+from documents.addresses import FIGURES, PAGES, PHOTOS, find_by_path, path_key, written_paths
 from protos.limits import EMBEDDED_FILES_MAX
 
 T = TypeVar("T")

@@ -17,9 +17,9 @@ from markdown_it.token import Token
 
 from bot.core.phrases import shorten
 from bot.core.richtext import FORMULA, Span, Style, Text, bold, code, join, table, without_control_characters
-from bot.reading.addresses import is_external, is_picture, is_web_address
 from bot.reading.blocks import Block, Kind, include_block, picture_block
-from bot.reading.dialects import INCLUDE, UNSUPPORTED, language_in
+from documents.addresses import is_external, is_picture, is_web_address
+from documents.formats.markdown.dialects import INCLUDE, UNSUPPORTED, language_in
 from documents.formulas.latex import formula_as_text
 
 NESTING_MAX = 60

@@ -11,12 +11,12 @@ from itertools import pairwise
 from bot.client import Heading
 from bot.core.i18n import _
 from bot.core.richtext import bold, code, plain, quote, without_control_characters
-from bot.reading.addresses import ALTERNATIVES
 from bot.reading.blocks import Block, Kind, include_block, picture_block
-from bot.reading.dialects import Converter, language_of
 from bot.reading.markdown import IMAGE_TAG, Markdown
-from bot.reading.notebooks import Output, Part, notebook_parts
 from documents import text_files
+from documents.addresses import ALTERNATIVES
+from documents.formats.markdown.dialects import Converter, language_of
+from documents.formats.notebook.reader import Output, Part, notebook_parts
 from documents.student_copy import CannotCheck, student_file, student_text
 from protos.limits import EMBEDDED_FILES_MAX
 from protos.material_formats import DRAWING, Format, format_of

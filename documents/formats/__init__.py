@@ -24,7 +24,7 @@ def read_sections(format_: Format, content: bytes) -> list[Section]:
 
             return html.read_html(content)
         case Format.PDF:
-            from documents.formats import pdf
+            from documents.formats.pdf import reader as pdf
 
             return pdf.read_pdf(content)
         case Format.WORD:

@@ -114,7 +114,7 @@ def _may_be_retried(reading: asyncio.Task[Extracted]) -> bool:
 
 
 async def _ask_process(format_: Format, content: bytes, limits: Limits) -> dict[str, Any]:
-    raw = await run_process("documents.passages", format_, content, limits, ANSWER_BYTES_MAX)
+    raw = await run_process("documents.extraction", format_, content, limits, ANSWER_BYTES_MAX)
     with contextlib.suppress(ValueError):
         if isinstance(answer := json.loads(raw), dict):
             return answer

@@ -34,9 +34,9 @@ from bot.tables import csv_files, workbooks
 from bot.tables.grade_columns import guess_columns, parse_grade_columns
 from bot.tables.grade_files import read_grades
 from bot.tables.roster_files import read_roster
+from documents.extraction import extract
 from documents.formulas.latex import formula_as_text
 from documents.model import ExtractionError
-from documents.passages import extract
 from documents.student_copy import CannotCheck, student_file
 from lms_cluster.api.autograder_archives import archive_of
 from lms_cluster.classroom.invitations.introductions import read_introduction

@@ -30,11 +30,11 @@ from protos.tutor_pb2 import ANSWER_MODE_QUOTED, GetLLMAnswerRequest, GetLLMAnsw
 from tests.bot.commands.chatting import Chat, chat_of
 from tests.bot.web.client import Page
 from tests.bot.web.serving import serving
+from tests.documents.test_hidden_parts import HIDDEN, HIDDEN_CELLS, UNCLEAR
 from tests.lms_cluster.cluster import eventually
 from tests.seeds import seeds
 from tests.solo.classroom import seated, time_of_day
 from tests.solo.tutor import WholeTutor
-from tests.test_hidden_parts import HIDDEN, HIDDEN_CELLS, UNCLEAR
 
 pytestmark = pytest.mark.slow
 

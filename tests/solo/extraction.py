@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from documents.passages import answer_for
+from documents.extraction import answer_for
 from lms_cluster.api import extractor as sandbox
 from protos.material_formats import Format
 

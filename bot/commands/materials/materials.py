@@ -37,7 +37,6 @@ from bot.core.messages import Button, OutgoingFile, Reply, Role
 from bot.core.richtext import italic
 from bot.files.doubtful_parts import doubts_about_new
 from bot.files.hidden_parts import removed_from_stored
-from bot.reading.addresses import PHOTOS
 from bot.reading.blocks import Block, missing_files
 from bot.reading.display import Display, material_document
 from bot.reading.reading import WITH_PICTURES
@@ -53,6 +52,7 @@ from bot.replies import (
     upload_files,
 )
 from bot.replies.earlier_files import EARLIER, EarlierFiles
+from documents.addresses import PHOTOS
 from protos.limits import TITLE_CHARACTERS_MAX
 from protos.material_formats import Format, format_of
 

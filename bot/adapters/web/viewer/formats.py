@@ -22,10 +22,10 @@ from bot.core.command import BadFiles
 from bot.core.i18n import _
 from bot.core.richtext import without_control_characters
 from bot.files.previews import own_work_in, text_in
-from bot.reading.addresses import PICTURES, find_by_path, path_key
-from bot.reading.dialects import language_of
 from bot.reading.reading import decoded, instruction_parts, read_parts
 from bot.replies import doubtful_notes
+from documents.addresses import PICTURES, find_by_path, path_key
+from documents.formats.markdown.dialects import language_of
 from protos.limits import FILE_BYTES_MAX
 from protos.material_formats import Format, format_of
 

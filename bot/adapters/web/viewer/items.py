@@ -21,9 +21,9 @@ from bot.client import Assignment, File, Material, Scheduled, Submission
 from bot.core.i18n import _
 from bot.core.messages import GRADEBOOK, OutgoingFile, Role, StoredFile
 from bot.core.references import plain_titles, reference
-from bot.reading.addresses import FIGURES, is_picture, path_key, written_paths
 from bot.reading.display import Display
 from bot.tables.gradebook import grades_table, read_gradebook
+from documents.addresses import FIGURES, is_picture, path_key, written_paths
 from protos.material_formats import Format, format_of
 
 Item = Material | Scheduled | Assignment | Submission

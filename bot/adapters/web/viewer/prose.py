@@ -15,11 +15,11 @@ from bot.adapters.web.viewer.tables import output_table
 from bot.core.i18n import _
 from bot.core.phrases import excerpt
 from bot.core.richtext import without_control_characters
-from bot.reading.addresses import is_external, is_picture, is_web_address
 from bot.reading.blocks import Block, Kind, picture_block
 from bot.reading.display import INLINE_PICTURE
 from bot.reading.markdown import Markdown, code_blocks, image_block, is_drawn_table, links_to_file
-from bot.reading.notebooks import Output, Part
+from documents.addresses import is_external, is_picture, is_web_address
+from documents.formats.notebook.reader import Output, Part
 from protos.limits import PATH_CHARACTERS_MAX
 
 INLINE_PICTURES_CHARACTERS_MAX = 8_000_000

@@ -7,7 +7,7 @@ import pytest
 from bot.core.richtext import Span, Style, bold, units
 from bot.reading.blocks import PAGE_UNITS, Block, Kind, pages, text_of
 from bot.reading.reading import read_blocks
-from documents.passages import extract
+from documents.extraction import extract
 from protos.material_formats import Format
 
 MARKDOWN = b"""# Clocks

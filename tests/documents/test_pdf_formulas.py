@@ -9,9 +9,9 @@ from pathlib import Path
 import pytest
 from PIL import Image, ImageChops
 
-from documents.formats import pdf
+from documents.extraction import extract
+from documents.formats.pdf import reader as pdf
 from documents.formats.pdf.page_picture import SIDE_PIXELS, page_picture
-from documents.passages import extract
 from lms_cluster.api.extractor import Limits
 from lms_cluster.api.page_pictures import PagePictures
 from lms_cluster.errors import LmsError

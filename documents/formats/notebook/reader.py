@@ -13,8 +13,8 @@ from bot.core.i18n import _
 from bot.core.phrases import excerpt
 from bot.core.richtext import code, italic, quote, without_control_characters
 from bot.reading.blocks import Block, Kind, picture_block
-from bot.reading.dialects import Converter, language_in
 from bot.reading.markdown import Markdown
+from documents.formats.markdown.dialects import Converter, language_in
 
 OUTPUT_CHARACTERS_MAX = 600
 

@@ -9,8 +9,8 @@ import docx
 import pptx
 import pytest
 
+from documents.extraction import extract
 from documents.model import ExtractionError, Section
-from documents.passages import extract
 from protos.material_formats import Format
 from storage.state.search import split_passages
 

@@ -11,8 +11,8 @@ import openpyxl
 import pptx
 import pytest
 
+from documents.extraction import extract
 from documents.model import ExtractionError, Section
-from documents.passages import extract
 from protos.material_formats import Format
 from tests.lms_cluster import course_files
 from tests.lms_cluster.course_files import word_xml, zipped

@@ -8,8 +8,8 @@ from dataclasses import dataclass
 from pathlib import PurePosixPath
 
 from bot.course_folder.held_back import is_private
-from bot.reading.addresses import ALTERNATIVES, is_external, is_picture
 from documents import text_files
+from documents.addresses import ALTERNATIVES, is_external, is_picture
 from documents.hidden.code import chunk_pictures, options_of
 from protos.limits import EMBEDDED_FILES_MAX
 from protos.material_formats import Format, format_of

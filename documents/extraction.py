@@ -1,4 +1,4 @@
-"""`python -m documents.passages FORMAT CPU_SECONDS MEMORY_BYTES` reads a file from stdin and prints
+"""`python -m documents.extraction FORMAT CPU_SECONDS MEMORY_BYTES` reads a file from stdin and prints
 its sections as JSON.
 
 Prints {"sections": [[place, heading, text], …], "skipped_files": […], "skipped_count": n} or

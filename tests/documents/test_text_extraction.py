@@ -10,9 +10,9 @@ from pathlib import Path
 
 import pytest
 
+from documents.extraction import extract
 from documents.formats.markdown.passages import markdown_sections
 from documents.model import ExtractionError, Section, format_named
-from documents.passages import extract
 from lms_cluster.api import extractor as sandbox
 from lms_cluster.api.extractor import Extractor, ExtractorBusy, Limits
 from tests.lms_cluster import course_files

@@ -18,8 +18,8 @@ from bot.quiz_formats.quiz_files import read_quiz_file
 from bot.tables import csv_files, workbooks
 from bot.tables.roster_files import read_roster
 from documents.archives import Archive, ArchiveError
+from documents.extraction import extract
 from documents.model import ExtractionError
-from documents.passages import extract
 from documents.student_copy import CannotCheck, student_file
 from documents.tables import workbook
 from protos.material_formats import Format

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from documents.extraction import extract
 from documents.model import Section
-from documents.passages import extract
 from protos.material_formats import Format
 from tests.lms_cluster.drawn_pdf import (
     BOLD,
