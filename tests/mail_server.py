@@ -24,7 +24,7 @@ from lms_cluster.config import MailConfig
 HOST, USER, PASSWORD = "127.0.0.1", "class", "pässword of the server"
 SENDER, WEB_URL = "class@example.org", "https://class.example.org/raft/"
 SECONDS = 60.0
-HANG_UP = "hang up"
+HANG_UP, SILENCE = "hang up", "silence"
 """Instead of a reply."""
 
 
@@ -65,24 +65,26 @@ class MailServer:
 
     async def handle_MAIL(self, smtp: _Session, _: Any, envelope: Envelope, address: str, __: Any) -> str:  # noqa: N802
         was_used, smtp.is_used = smtp.is_used, True
-        if not (refusal := self._refusal(smtp, "MAIL", "MAIL again" if was_used else "")):
+        if not (refusal := await self._refusal(smtp, "MAIL", "MAIL again" if was_used else "")):
             envelope.mail_from = address
         return refusal or "250 OK"
 
     async def handle_RCPT(self, smtp: SMTP, _: Any, envelope: Envelope, address: str, __: Any) -> str:  # noqa: N802
-        if not (refusal := self._refusal(smtp, address)):
+        if not (refusal := await self._refusal(smtp, address)):
             envelope.rcpt_tos.append(address)
         return refusal or "250 OK"
 
     async def handle_DATA(self, smtp: SMTP, _: Any, envelope: Envelope) -> str:  # noqa: N802
-        if not (refusal := self._refusal(smtp, "DATA", f"DATA {envelope.rcpt_tos[0]}")):
+        if not (refusal := await self._refusal(smtp, "DATA", f"DATA {envelope.rcpt_tos[0]}")):
             self.mails.append(Received(envelope.rcpt_tos, envelope.original_content or b""))
             self._arrived.set()
             await self.confirms.wait()
         return refusal or "250 OK"
 
-    def _refusal(self, smtp: SMTP, *keys: str) -> str:
+    async def _refusal(self, smtp: SMTP, *keys: str) -> str:
         refusal = next((self.replies[key] for key in keys if key in self.replies), "")
+        if refusal == SILENCE:
+            await asyncio.Event().wait()
         if refusal == HANG_UP:
             smtp.transport.abort()  # type: ignore[union-attr]
         return refusal

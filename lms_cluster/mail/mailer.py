@@ -58,9 +58,8 @@ FINISH_SECONDS: Final = 3.0
 MAILS_AT_ONCE: Final = 20
 """Over one connection. A sign-in link waits for no more than these."""
 SLOW_SECONDS = 3.0
-"""How long the other mails wait for the server's reply to one."""
-CONNECTIONS_MAX: Final = 3
-"""The limit of Microsoft 365."""
+"""How long the other mails wait for the server's reply to one. A mail keeps its connection for at most
+STEP_SECONDS, so this also limits the waiting connections, to 20."""
 
 _T = TypeVar("_T")
 _log = structlog.get_logger(__name__)
@@ -154,7 +153,7 @@ class Mailer:
         if time.monotonic() >= self._look_at:
             await self._queue_unseen(mail)
             self._look_at = time.monotonic() + UNSEEN_SECONDS
-        if time.monotonic() < self._retry_at or len(self._attempts) >= CONNECTIONS_MAX:
+        if time.monotonic() < self._retry_at:
             return False
         due = await self._due(mail)
         if due or time.monotonic() >= self._check_at:
@@ -167,7 +166,7 @@ class Mailer:
             lambda: (due_mails(now_ms), refusal_codes(), has_given_up())
         )
         self._refusals = refusal_problems(mail, codes, REFUSED_DAYS, has_given_up=gave_up)
-        # Mails that got no reply before are repeated one at a time, so that they cannot use all connections.
+        # Mails that got no reply before are repeated one at a time, because servers limit the connections.
         waiting = {each.owed.number for each in self._attempts.values()}
         return [
             each
@@ -229,7 +228,7 @@ class Mailer:
         if draft.has_link:
             link = IssueMailLink(number=owed.number, code_sha256=digest(code))
             await self._propose(Command(issue_mail_link=link))
-        await _in_thread(connection.begin)
+        await _in_thread(partial(connection.begin, SLOW_SECONDS))
         refusal = asyncio.create_task(_refusal_of(connection, draft))
         self._attempts[connection] = _Attempt(owed, refusal)
         await asyncio.wait([refusal], timeout=SLOW_SECONDS)
@@ -242,6 +241,7 @@ class Mailer:
                 await self._record_reply(self._attempts.pop(connection))
             finally:
                 await _in_thread(connection.close)
+                self._retry_at = 0.0  # the server may have refused a further connection
 
     async def _record_reply(self, attempt: _Attempt) -> bool:
         """Returns False for a refusal."""

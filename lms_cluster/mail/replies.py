@@ -1,7 +1,11 @@
 """Reads from an SMTP reply what the server has refused.
 
-The command alone does not tell: Postfix and Exim refuse a sender after RCPT, and Microsoft 365 and Amazon SES
-refuse almost everything after DATA. Nor does the code: 5.7.1 stands for any policy.
+The step limits the possible causes. Among them the enhanced status code decides, and the words only if the
+code is missing or general: 5.7.1 stands for any policy. The step alone does not tell, because Postfix and
+Exim refuse a sender after RCPT, and Microsoft 365 and Amazon SES refuse almost everything after DATA.
+
+An administrator would change an address that is blamed. So the recipient is the cause only if the reply says
+what is wrong with the mailbox, and nothing in it points to us.
 """
 
 from __future__ import annotations
@@ -24,51 +28,47 @@ _NAME = re.compile(r"@|://|^<|[a-z0-9]\.[a-z]+[\W0-9]*$")
 _ADDRESS = re.compile(r"[^\s<>,;:`\"]+@[a-z0-9.-]*[a-z0-9]")
 _NO_PASSWORDS = re.compile(r"basic authentication is (not supported|disabled)")
 _NO_RELAY = re.compile(r"relay(ing)? (access )?(denied|not permitted)|unable to relay")
-_SIGNS: Final = (
-    # A limit of one mailbox, in words that would also fit the sender's.
-    (Cause.RECIPIENT, r"receiving mail|receive limit|gr[ae]y-?list|rcpt domain|^... .\.2\.12[12]\b"),
-    (
-        Cause.RATE,
-        r"\brate\b|ratelimit|throttl|too much mail|too (fast|quickly|frequent)|frequency"
+_STATUSES: Final = {
+    Cause.LOGIN: r"7\.(8|9|11|14|57|139)",
+    Cause.SENDER: r"1\.[78]|2\.252|7\.(2[0-7]|30|60|509|51[15]|6[0-4][0-9]|708)",
+    Cause.RATE: r"4\.5|1\.90|7\.(28|23[23])",
+    Cause.CONTENT: r"6\.[0-9]+|2\.3|3\.4",
+    Cause.RECIPIENT: r"1\.([1-46]|10)|2\.([12]|12[12])",
+}
+"""Enhanced status codes without their class: those of RFC 3463 and its successors, and Microsoft's."""
+_WORDS: Final = {
+    Cause.RATE: (
+        r"(?<!receiving mail at a )\brate\b|ratelimit|throttl|too much mail|frequency"
+        r"|(?<!receiving mail )too (fast|quickly|frequent)"
         r"|too many (concurrent|connections|messages|e?-?mails|login|requests)"
         r"|(send(ing)?|outgoing|outbound|submission|relay|thread|connections?|daily|day|hour(ly)?|monthly)"
-        r" ?(e?-?mails? |messages? )?(limit|quota)|per (second|minute|hour|day|month)"
-        r"|^... .\.(4\.5|1\.90|7\.28)\b",
+        r" ?(e?-?mails? |messages? )?(limit|quota)|per (second|minute|hour|day|month)(?! message receive)"
     ),
-    (
-        Cause.LOGIN,
-        r"^53[0458]\b|^... .\.7\.(57|139)\b|auth(entication)? (is )?(required|needed)"
+    Cause.LOGIN: (
+        r"^53[0458]\b|auth(entication)? (is )?(required|needed)|not logged in"
         r"|(without|requires?|turn on) (smtp )?auth|(must|please) (be )?authenticate|unauthenticated sender"
-        rf"|not logged in|{_NO_PASSWORDS.pattern}",
     ),
-    (
-        Cause.SENDER,
-        r"^... .\.(1\.[78]|2\.252|7\.(60|2[3-7]|30))\b|sender (address rejected|verify)|send ?as ?denied"
-        r"|client host|helo command rejected|outboundspam|sending (paused|suspended)"
+    Cause.SENDER: (
+        r"sender (address rejected|verify)|send ?as ?denied|outboundspam|sending (paused|suspended)"
         r"|not authorized to perform|storedrv.*(quotaexceeded|mailbox ?full)"
         r"|\b(from|sender)[ :]+(address|domain|header|identity)"
-        # The address of the machine that sends.
-        r"|\b(rbl|dnsbl|ptr|rdns|spf|dkim|dmarc)\b|reverse dns|blocked using|(your|sending|client) ip\b",
+        # The machine that sends.
+        rf"|client host|helo command rejected|{_NO_RELAY.pattern}"
+        r"|\b(rbl|dnsbl|ptr|rdns|spf|dkim|dmarc)\b|reverse dns|blocked using|(your|sending|client) ip\b"
     ),
-    (
-        Cause.RECIPIENT,
-        r"^... .\.(1\.([1-6]|10)|2\.[12])\b|recipient address rejected|invalidrecipients|user unknown",
-    ),
-    (Cause.CONTENT, r"^... .\.(6\.[0-9]+|2\.3|3\.4)\b"),
-)
-"""The first that fits counts."""
-_OF_CONTENT = re.compile(r"content|spam|virus|phish|attachment|size")
-_PARTIES: Final = (
-    (Cause.SENDER, r"\bsender|\byour (account|mailbox|domain)"),
-    (Cause.RECIPIENT, r"\b(recipient|mailbox|loop|(this|no such|unknown) (user|account))\b"),
-)
-"""Weaker signs: a refusal after DATA that names a party, and nothing in the mail, is about that party."""
-_USUAL: Final[dict[Step, Cause]] = {
-    "AUTH": Cause.LOGIN,
-    "MAIL": Cause.SENDER,
-    "RCPT": Cause.RECIPIENT,
-    "DATA": Cause.CONTENT,
+    Cause.CONTENT: r"content|spam|virus|phish|attachment|size",
 }
+"""The first that fits counts."""
+_ABOUT_US = re.compile(r"\bsender|\bmail from\b|\byour (account|mailbox|domain)")
+_POLICY = re.compile(r"^... .\.7\.|block|black ?list|spam|policy|reputation|authenticat")
+_GREYLISTED = re.compile(r"gr[ae]y-?list")
+_BAD_MAILBOX = re.compile(
+    r"(no such|unknown|invalid) ?(user|recipient|mailbox)|unroute?able address|5\.4\.1 recipient address"
+    r"|(user|recipient|mailbox) (is )?(unknown|not found|does not exist|full)"
+)
+"""Not "recipient address rejected" or "mailbox unavailable", with which servers begin any refusal."""
+_USUAL: Final[dict[Step, Cause]] = {"AUTH": Cause.LOGIN, "MAIL": Cause.SENDER, "DATA": Cause.CONTENT}
+"""The cause of a permanent refusal that states none."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -109,23 +109,35 @@ class Reply:
 
     def cause(self, sender: str) -> Cause:
         """What a refusal is about. `sender` is our address."""
+        if self.refuses_passwords:  # Gmail has Microsoft's status for a sender without DKIM
+            return Cause.LOGIN
+        possible = [cause for cause in Cause if self._can_refuse(cause)]
+        detail = self.code.partition(".")[2]
+        stated = next((cause for cause, codes in _STATUSES.items() if re.fullmatch(codes, detail)), None)
+        if stated in possible and stated is not Cause.RECIPIENT:
+            return stated
+        return self._cause_in_words(sender, possible, has_recipient_status=stated is Cause.RECIPIENT)
+
+    def _cause_in_words(self, sender: str, possible: list[Cause], *, has_recipient_status: bool) -> Cause:
         text = " ".join([str(self.number), *(each for each in self.words.split() if not _NAME.search(each))])
         text = text.lower()
+        addresses = _ADDRESS.findall(self.words.lower())
+        if _GREYLISTED.search(text):
+            return Cause.UNKNOWN
         if "address is not verified" in text:  # Amazon SES lists the sender, the recipient, or both
-            listed = _ADDRESS.findall(self.words.lower())
-            return Cause.RECIPIENT if listed and sender.lower() not in listed else Cause.SENDER
-        for cause, signs in _SIGNS:
-            if self._can_refuse(cause) and re.search(signs, text):
+            return Cause.RECIPIENT if addresses and sender.lower() not in addresses else Cause.SENDER
+        for cause, words in _WORDS.items():
+            if cause in possible and re.search(words, text):
                 return cause
-        if self.step == "DATA" and self.number >= 500 and not _OF_CONTENT.search(text):
-            for cause, words in _PARTIES:
-                if re.search(words, text):
-                    return cause
-        is_about_step = self.number >= 500 or (self.step, self.number) == ("RCPT", 450)
-        return _USUAL.get(self.step, Cause.UNKNOWN) if is_about_step else Cause.UNKNOWN
+        if Cause.SENDER in possible and self.number >= 500 and _ABOUT_US.search(text):
+            return Cause.SENDER
+        if Cause.RECIPIENT in possible and (has_recipient_status or _BAD_MAILBOX.search(text)):
+            is_doubtful = sender.lower() in addresses or _ABOUT_US.search(text) or _POLICY.search(text)
+            return Cause.UNKNOWN if is_doubtful else Cause.RECIPIENT
+        return _USUAL.get(self.step, Cause.UNKNOWN) if self.number >= 500 else Cause.UNKNOWN
 
     def _can_refuse(self, cause: Cause) -> bool:
         """Whether the server has been told it yet."""
         if self.step == "AUTH":
             return cause in (Cause.LOGIN, Cause.RATE)
-        return cause.is_shared or self.step == "DATA" or cause is _USUAL.get(self.step)
+        return cause.is_shared or self.step == "DATA" or (self.step, cause) == ("RCPT", Cause.RECIPIENT)

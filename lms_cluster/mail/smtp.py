@@ -69,9 +69,10 @@ class Connection:
         except OSError as error:
             raise self._problem(error) from None
 
-    def begin(self) -> None:
-        """Names the sender. Raises ServerProblem and ConnectionSpent."""
-        with self._limited(self._seconds):
+    def begin(self, reuse_seconds: float = STEP_SECONDS) -> None:
+        """Names the sender. Servers slow a connection down after refusals, so a used one has only
+        `reuse_seconds`. Raises ServerProblem and ConnectionSpent."""
+        with self._limited(reuse_seconds if self._is_used else self._seconds):
             self._begin_mail()
 
     def send(self, recipient: str, message: bytes) -> None:

@@ -69,7 +69,7 @@ async def _refused_mail_lines(chat: Chat) -> list[str]:
     except LmsError:  # the status also works without a majority
         return []
     return [
-        _("Mail is refused for {user}: {address}", user=each.username, address=each.email) for each in users
+        _("Mail was not sent to {user}: {address}", user=each.username, address=each.email) for each in users
     ]
 
 

@@ -50,7 +50,7 @@ async def test_a_student_is_invited_notified_and_unsubscribes(server: MailServer
         link = link_in(await server.next_mail())
 
         async def names_bob() -> bool:
-            return "Mail is refused for bob: bob@example.org" in text_of(await root.say("/status"))
+            return "Mail was not sent to bob: bob@example.org" in text_of(await root.say("/status"))
 
         await eventually(lambda: asyncio.sleep(0, classroom.kinds["record_mail"] == 2))
         await eventually(names_bob)

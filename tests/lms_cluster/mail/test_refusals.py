@@ -18,10 +18,11 @@ from lms_cluster.mail.replies import Reply, Step
 from lms_cluster.node.replication import Proposer
 from protos.problems import MAIL
 from tests.lms_cluster.cluster import eventually
-from tests.mail_server import HANG_UP, SENDER, MailServer
+from tests.mail_server import HANG_UP, SENDER, SILENCE, MailServer
 from tests.solo.classroom import SoloClassroom, seated
 
 ANN = "ann@example.org"
+CLASS = ("ann", "bob", "cleo", "dan", "eve", "finn")
 
 
 def test_the_replies_of_common_servers_are_attributed() -> None:
@@ -58,7 +59,7 @@ async def inviting(server: MailServer) -> AsyncIterator[Office]:
         root = classroom.client.as_user(classroom.open_session("root"))
         rows = [
             RosterRow(username=name, display_name=name.title(), role="student", email=f"{name}@example.org")
-            for name in ("ann", "bob", "cleo")
+            for name in CLASS
         ]
         await root.import_roster("import of the class", rows, dry_run=False)
         yield Office(classroom, root)
@@ -74,14 +75,15 @@ def endless_pauses(server: MailServer, monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.mark.parametrize(
     ("refused", "reply", "kind", "words"),
     [
-        (ANN, f"550 5.7.1 <{ANN}>: access denied", "mail_undelivered", "some recipients (550 5.7.1)"),
+        (ANN, f"550 5.1.1 <{ANN}>: unknown", "mail_undelivered", "some recipients (550 5.1.1)"),
+        (ANN, f"550 5.7.1 <{ANN}>: access denied", "mail_undelivered", "not accepted some mails (550 5.7.1)"),
         (ANN, f"553 5.7.1 Sender address rejected for {ANN}", "mail", f"the sender {SENDER} (553 5.7.1)"),
         (ANN, "550 5.7.30 Basic authentication is not supported", "mail", "every login with a password"),
         (ANN, HANG_UP, "mail_undelivered", "has not accepted some mails (?)"),
         (f"DATA {ANN}", "421 4.7.0 Sending rate exceeded", "mail", "limits the rate of mails (421 4.7.0)"),
         (f"DATA {ANN}", f"554 5.7.1 Spam for {ANN}", "mail_content", "the content of some mails (554 5.7.1)"),
     ],
-    ids=["recipient", "sender", "login", "no reply", "rate", "content"],
+    ids=["recipient", "uncertain", "sender", "login", "no reply", "rate", "content"],
 )
 async def test_a_refusal_is_attributed_and_delays_no_other_mail(
     server: MailServer, refused: str, reply: str, kind: str, words: str
@@ -97,10 +99,12 @@ async def test_a_refusal_is_attributed_and_delays_no_other_mail(
         assert named == ([] if kind == "mail" else ["ann"])
 
 
-@pytest.mark.parametrize("reply", ["421 4.7.0 Error: too many errors", HANG_UP])
+@pytest.mark.parametrize("reply", ["421 4.7.0 Error: too many errors", HANG_UP, SILENCE])
 async def test_a_connection_that_a_refusal_has_spoilt_is_replaced_at_once(
-    server: MailServer, reply: str
+    server: MailServer, monkeypatch: pytest.MonkeyPatch, reply: str
 ) -> None:
+    if reply == SILENCE:
+        monkeypatch.setattr(mailer, "SLOW_SECONDS", 0.2)
     server.replies = {ANN: "550 5.1.1 Unknown", "MAIL again": reply}
     async with inviting(server) as office:
         await office.invite("ann", "bob")
@@ -118,18 +122,18 @@ async def test_no_cause_is_recorded_while_a_node_has_the_old_rules(
         await office.reports("mail_undelivered", "has not accepted some mails (550 5.1.1)")
 
 
-async def test_a_mail_without_a_reply_holds_no_other_and_is_sent_once(
+async def test_mails_without_a_reply_hold_no_other_and_are_sent_once(
     server: MailServer, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(mailer, "SLOW_SECONDS", 0.01)
     server.confirms.clear()
     async with inviting(server) as office:
-        await office.invite("ann", "bob", "cleo")
-        assert len({(await server.next_mail()).recipients[0] for _ in range(3)}) == 3
+        await office.invite(*CLASS)
+        assert len({(await server.next_mail()).recipients[0] for _ in CLASS}) == len(CLASS)
         assert not office.classroom.kinds["record_mail"]
         server.confirms.set()
-        await eventually(lambda: asyncio.sleep(0, office.classroom.kinds["record_mail"] == 3))
-        assert len(server.mails) == 3
+        await eventually(lambda: asyncio.sleep(0, office.classroom.kinds["record_mail"] == len(CLASS)))
+        assert len(server.mails) == len(CLASS)
 
 
 @pytest.mark.parametrize("reply", ["550 5.1.1 Unknown", "553 5.7.1 Sender address rejected"])
