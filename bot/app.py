@@ -37,7 +37,7 @@ from bot.core.sign_in_ways import PASSWORDS_AND_LINKS, SignInWays
 from bot.draft_reminders import DraftReminders
 from bot.erased_people import ErasedPeople
 from bot.notifier import Notifier
-from bot.restored_backups import across_restores, report_sign_outs
+from bot.restored_backups import across_restores, find_cluster, report_sign_outs
 from bot.standby.draft_keeper import DraftKeeper
 from bot.standby.keeper import RecordKeeper, position
 from bot.standby.lease import WAIT_SECONDS, Grant, Lease
@@ -199,6 +199,7 @@ async def run_console(config: Config, state: Path, options: ConsoleOptions) -> i
     output = Output(None)
     with closing(BotStore(state / STORE_FILE, ConsoleAdapter.name)) as store:
         async with open_classroom(config) as classroom:
+            await find_cluster(classroom.client, store)
             erased = await forget_erased(classroom, store, state)
             if options.user and options.password:
                 await sign_in(classroom.client, store, chat, options.user, options.password)

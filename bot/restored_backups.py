@@ -54,6 +54,15 @@ async def across_restores(
         numbers = watching.result()
 
 
+async def find_cluster(client: LmsClient, store: BotStore) -> tuple[frozenset[str], bool]:
+    """Returns `client.origin()`. The store keeps the recoveries, so that the bot uses no old node after a
+    restart either. Raises OSError."""
+    client.replaced_clusters.update(store.replaced_clusters())
+    origin = await client.origin()
+    store.keep_replaced_clusters(client.replaced_clusters)
+    return origin
+
+
 async def report_sign_outs(store: BotStore, engine: Engine) -> None:
     """Tells the chats that a restore has signed out. Otherwise their reminders would stop unnoticed."""
     for chat in [each for each in store.chats() if store.load(each).lost_role]:
@@ -94,7 +103,7 @@ async def _until_restore(client: LmsClient, store: BotStore) -> frozenset[str]:
 
 async def _restored_cluster(client: LmsClient, store: BotStore) -> frozenset[str]:
     """The cluster's numbers if it was restored since the store's last use; otherwise none."""
-    numbers, is_restored = await client.origin()
+    numbers, is_restored = await find_cluster(client, store)
     known = store.cluster_numbers()
     if is_restored and known and known.isdisjoint(numbers):
         return numbers

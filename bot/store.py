@@ -11,7 +11,7 @@ import copy
 import json
 import os
 import sqlite3
-from collections.abc import Callable, Container, Iterable, Iterator, Sequence
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
@@ -176,8 +176,8 @@ CREATE TABLE cluster_number (adapter TEXT NOT NULL, number TEXT NOT NULL);
 CREATE TABLE identity (name TEXT NOT NULL);
 INSERT INTO identity VALUES (lower(hex(randomblob(8))));
 """,
-    # Only the documents have new fields, which earlier releases cannot read.
-    "",
+    # The documents also have new fields, which earlier releases cannot read.
+    "CREATE TABLE replaced_cluster (number TEXT PRIMARY KEY, proof TEXT NOT NULL)",
 )
 """The first one upgrades a file from _SCHEMA_VERSION to the next version, and so on."""
 
@@ -537,6 +537,16 @@ class BotStore:
     def keep_cluster_numbers(self, numbers: Iterable[str]) -> None:
         for number in set(numbers) - self.cluster_numbers():
             self._put("cluster_number", number=number)
+
+    def replaced_clusters(self) -> dict[str, str]:
+        """The proofs of the recoveries that any adapter has seen, by the replaced number."""
+        return dict(self._database.execute("SELECT number, proof FROM replaced_cluster"))
+
+    def keep_replaced_clusters(self, proofs: Mapping[str, str]) -> None:
+        for number in proofs.keys() - self.replaced_clusters().keys():
+            self._database.execute(
+                "INSERT OR IGNORE INTO replaced_cluster VALUES (?, ?)", (number, proofs[number])
+            )
 
     def set_aside(self) -> Path:
         """Moves the adapter's rows and files into a new folder, and returns that. Other adapters may be

@@ -64,6 +64,7 @@ async def run_sync(config: Config, arguments: argparse.Namespace, password: str)
     client = LmsClient(config.nodes, config.certificate)
     try:
         folder = _read(root, export=arguments.export)
+        await client.origin()  # rules out nodes from before a recovery
         session = await _sign_in(client, config, arguments.user, password)
         lms = client.as_user(session.token)
         try:

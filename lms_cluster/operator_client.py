@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import secrets
 import time
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager, suppress
 from functools import partial
@@ -27,6 +27,7 @@ from protos.problems import Survey, in_english, no_answer, survey
 from protos.problems import Views as Views  # noqa: PLC0414
 from protos.problems import leader_of as leader_of  # noqa: PLC0414
 from protos.shared.keepalive import KEEPALIVE_OPTIONS
+from protos.shared.replaced_clusters import proof_metadata
 from protos.shared.tls import CLIENT, Certificate, open_blocking_channel
 from raft.runtime.secret import ClusterSecret
 
@@ -126,6 +127,19 @@ class OperatorClient:
         with ThreadPoolExecutor(max(1, len(self._addresses))) as threads:
             views = threads.map(partial(self.status, with_state_hash=with_state_hash), self._addresses)
             return dict(zip(self._addresses, views, strict=True))
+
+    def report_recovery(self, proofs: Iterable[str]) -> None:
+        """Stops the nodes whose cluster was replaced, as far as they answer."""
+        metadata = proof_metadata(proofs)
+
+        def tell(address: str) -> None:
+            with suppress(grpc.RpcError), _stub(address, self._certificate) as stub:
+                stub.GetClusterStatus(
+                    lms.GetClusterStatusRequest(), timeout=STATUS_SECONDS, metadata=metadata
+                )
+
+        with ThreadPoolExecutor(max(1, len(self._addresses))) as threads:
+            list(threads.map(tell, self._addresses.values()))
 
     def survey(self, views: Views) -> Survey:
         """The problems in the result of `statuses`, and those of this client's certificate."""

@@ -9417,6 +9417,26 @@ class GetClusterStatusResponse(_message.Message):
         def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
         def WhichOneof(self, oneof_group: _Never) -> None: ...
 
+    @_typing.final
+    class ReplacedNumbersEntry(_message.Message):
+        DESCRIPTOR: _descriptor.Descriptor
+
+        KEY_FIELD_NUMBER: _builtins.int
+        VALUE_FIELD_NUMBER: _builtins.int
+        key: _builtins.str
+        value: _builtins.str
+        def __init__(
+            self,
+            *,
+            key: _builtins.str = ...,
+            value: _builtins.str = ...,
+        ) -> None: ...
+        _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+        def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+        _ClearFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "value", b"value"]  # noqa: Y015
+        def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+        def WhichOneof(self, oneof_group: _Never) -> None: ...
+
     NODE_ID_FIELD_NUMBER: _builtins.int
     ROLE_FIELD_NUMBER: _builtins.int
     TERM_FIELD_NUMBER: _builtins.int
@@ -9522,8 +9542,10 @@ class GetClusterStatusResponse(_message.Message):
         """
 
     @_builtins.property
-    def replaced_numbers(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
-        """The `cluster_numbers` from before each `lmsctl recover`. A node that still has one of them must not serve."""
+    def replaced_numbers(self) -> _containers.ScalarMap[_builtins.str, _builtins.str]:
+        """The `cluster_numbers` from before each `lmsctl recover`. A node that still has one of them must not serve.
+        Each has a proof. Such a node stops when it gets the proof with this call, in the metadata "homeroom-replaced".
+        """
 
     def __init__(
         self,
@@ -9561,7 +9583,7 @@ class GetClusterStatusResponse(_message.Message):
         tutors: _abc.Iterable[Global___TutorServerStatus] | None = ...,
         cluster_numbers: _abc.Iterable[_builtins.str] | None = ...,
         restored: _builtins.bool = ...,
-        replaced_numbers: _abc.Iterable[_builtins.str] | None = ...,
+        replaced_numbers: _abc.Mapping[_builtins.str, _builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["backups", b"backups", "membership", b"membership"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...

@@ -46,6 +46,7 @@ from protos.errors import ERRORS, FIELD_ERRORS
 from protos.limits import FILTER_PEOPLE_MAX, PAGE_SIZE_MAX, UPLOADS_MAX
 from protos.lms_pb2_grpc import AdminServiceStub, LmsServiceStub
 from protos.shared.keepalive import KEEPALIVE_OPTIONS
+from protos.shared.replaced_clusters import proof_metadata
 from protos.shared.tls import Certificate, open_channel
 
 if TYPE_CHECKING:
@@ -79,6 +80,7 @@ RETRY_SECONDS = 10.0
 READING_SECONDS = 45.0
 """Replaces RETRY_SECONDS while a node extracts the text of a file, which takes up to 30 seconds."""
 CONNECT_SECONDS = 1.0
+STATUS_SECONDS = 1.0
 READ_SECONDS = 3.0
 WRITE_SECONDS = 5.0
 UPLOADS_AT_ONCE = UPLOADS_MAX // 2
@@ -212,12 +214,13 @@ class Nodes:
         """By session: the digests of the files that the nodes keep for its drafts. They need no upload."""
         self.unended: set[str] = set()
         """The tokens of sessions that are still to be ended."""
+        self.replaced: dict[str, str] = {}
+        """The numbers of clusters that a recovery has replaced, each with the proof for their nodes."""
         self._uploads = asyncio.Semaphore(UPLOADS_AT_ONCE)
         self._memory = MemoryBudget()
         self._channels: dict[str, grpc.aio.Channel] = {}
         self._stubs: dict[str, LmsServiceAsyncStub] = {}
         self._cluster_numbers: dict[str, frozenset[str]] = {}
-        self._replaced_numbers: set[str] = set()
         self._order = list(addresses)
         random.shuffle(self._order)
 
@@ -295,13 +298,28 @@ class Nodes:
         if self._order[0] == node_id:
             self._order.append(self._order.pop(0))
 
-    def note_cluster(self, node_id: str, status: lms_pb2.GetClusterStatusResponse) -> None:
+    async def identify(self, node_id: str) -> lms_pb2.GetClusterStatusResponse | None:
+        """Asks for the node's status, and notes its cluster. If that is known to be replaced, the call stops
+        the node. Returns None if it does not answer."""
+        request, proofs = lms_pb2.GetClusterStatusRequest(), proof_metadata(self.replaced.values())
+        try:
+            status = await self.admin(node_id).GetClusterStatus(
+                request, timeout=STATUS_SECONDS, metadata=proofs
+            )
+        except grpc.aio.AioRpcError as failure:
+            if failure.code() is not grpc.StatusCode.DEADLINE_EXCEEDED:  # a busy node has kept its data
+                self._cluster_numbers.pop(node_id, None)
+            return None
         self._cluster_numbers[node_id] = frozenset(status.cluster_numbers)
-        self._replaced_numbers.update(status.replaced_numbers)
+        if status.leader_id:  # a recovered node without a leader may still refuse to start
+            self.replaced = {**status.replaced_numbers, **self.replaced}
+        return status
 
-    def is_replaced(self, node_id: str) -> bool:
-        """Whether the node has data from before a recovery, so that writes to it would be lost."""
-        return not self._replaced_numbers.isdisjoint(self._cluster_numbers.get(node_id, ()))
+    def is_current(self, node_id: str) -> bool:
+        """Writes to a node with data from before a recovery would be lost. So after a recovery, each node
+        must first show its cluster."""
+        numbers = self._cluster_numbers.get(node_id, frozenset())
+        return not self.replaced or (bool(numbers) and numbers.isdisjoint(self.replaced))
 
     @property
     def preferred(self) -> str:
@@ -310,10 +328,13 @@ class Nodes:
     async def connected(self, node_id: str) -> LmsServiceAsyncStub:
         """Connect first, so that any later failure means that the request was sent. Raises Unreachable."""
         channel = self._channel(node_id)
-        if self.is_replaced(node_id):
-            raise Unreachable(node_id)
         if channel.get_state() is not grpc.ChannelConnectivity.READY:
+            self._cluster_numbers.pop(node_id, None)  # it may return with another data folder
             await _connect(channel, node_id)
+        if not self.is_current(node_id):
+            await self.identify(node_id)
+        if not self.is_current(node_id):
+            raise Unreachable(node_id)
         return self._stubs[node_id]
 
     def admin(self, node_id: str) -> AdminServiceAsyncStub:

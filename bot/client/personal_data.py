@@ -6,8 +6,6 @@ import asyncio
 import json
 from typing import Any
 
-import grpc
-
 from bot.client.coursework import CourseworkCalls
 from bot.client.types import Receipt, from_message
 from bot.client.values import Erasure
@@ -16,7 +14,6 @@ from protos import lms_pb2
 ERASURE_SECONDS = 60.0
 """An erasure reads every text of the classroom."""
 PREVIEW_SECONDS = 15.0
-STATUS_SECONDS = 1.0
 
 OwnData = dict[str, list[dict[str, Any]]]
 """Rows by table."""
@@ -52,36 +49,30 @@ class PersonalDataCalls(CourseworkCalls):
     async def last_erasure_ms(self) -> int:
         """The time of the last erasure. 0 if there was none, or no node answers."""
         for node_id in self._preferred_first():
-            if not self._nodes.is_replaced(node_id) and (status := await self._public_status(node_id)):
+            if (status := await self._nodes.identify(node_id)) and self._nodes.is_current(node_id):
                 return status.last_erasure_ms
         return 0
 
     async def origin(self) -> tuple[frozenset[str], bool]:
         """The cluster's numbers, and whether it was restored or recovered. No numbers if no node can tell.
 
-        It asks all nodes, because old ones that cannot reach a recovered node still serve. They get no
-        further calls."""
-        node_ids = self._preferred_first()
-        answers = zip(node_ids, await asyncio.gather(*map(self._public_status, node_ids)), strict=True)
-        # A recovered node without a leader may still refuse to start.
-        statuses = {
-            node_id: status
-            for node_id, status in answers
-            if status and (status.leader_id or not status.replaced_numbers)
-        }
-        for node_id, status in statuses.items():
-            self._nodes.note_cluster(node_id, status)
-        for node_id, status in statuses.items():
-            if status.cluster_numbers and not self._nodes.is_replaced(node_id):
+        It asks all nodes, because old ones that cannot reach a recovered node still serve. They are told,
+        and get no further calls."""
+        node_ids, known = self._preferred_first(), len(self.replaced_clusters)
+        statuses = await asyncio.gather(*map(self._nodes.identify, node_ids))
+        if len(self.replaced_clusters) > known:
+            await asyncio.gather(*map(self._nodes.identify, node_ids))
+        for node_id, status in zip(node_ids, statuses, strict=True):
+            if status is None or (status.replaced_numbers and not status.leader_id):
+                continue
+            if status.cluster_numbers and self._nodes.is_current(node_id):
                 return frozenset(status.cluster_numbers), status.restored
         return frozenset(), False
 
+    @property
+    def replaced_clusters(self) -> dict[str, str]:
+        """The proofs of recoveries, by the replaced number. A bot adds those that it has stored."""
+        return self._nodes.replaced
+
     def _preferred_first(self) -> list[str]:
         return list(dict.fromkeys([self._nodes.preferred, *self._nodes.addresses]))
-
-    async def _public_status(self, node_id: str) -> lms_pb2.GetClusterStatusResponse | None:
-        request = lms_pb2.GetClusterStatusRequest()
-        try:
-            return await self._nodes.admin(node_id).GetClusterStatus(request, timeout=STATUS_SECONDS)
-        except grpc.aio.AioRpcError:
-            return None

@@ -29,6 +29,7 @@ from lms_cluster.config import NODE_ID, is_address
 from lms_cluster.errors import LmsError, invalid, invalid_field, lms_error, violation
 from lms_cluster.node.backup_times import BackupRecord
 from lms_cluster.node.cluster_rules import ClusterRules
+from lms_cluster.node.fencing import Fence
 from lms_cluster.node.health import Alarms, DiskMonitor
 from lms_cluster.node.incidents import read_incidents
 from lms_cluster.node.problems import NodeProblems
@@ -55,7 +56,6 @@ from protos.tutor_pb2 import (
     WRITER_STATE_UNREACHABLE,
 )
 from raft import (
-    ClusterId,
     Membership,
     MembershipChange,
     NotProposed,
@@ -106,6 +106,7 @@ class AdminService(AdminServiceServicer):
         link_cuts: LinkCuts | None,
         folder: Path,
         rules: ClusterRules | None,
+        fence: Fence | None,
     ) -> None:
         self._node_id = raft_node.status().node_id
         self._membership = MembershipChanges(raft_node, rules)
@@ -118,6 +119,7 @@ class AdminService(AdminServiceServicer):
         self._raft_watch = RaftWatch(raft_node, reader)
         self._link_cuts = link_cuts
         self._folder = folder
+        self._fence = fence
 
     # --- the cluster ---
 
@@ -127,7 +129,11 @@ class AdminService(AdminServiceServicer):
     ) -> lms.GetClusterStatusResponse:
         if request.with_state_hash:
             self._require_secret(context)
-        return await self._status.get(with_state_hash=request.with_state_hash)
+        status = await self._status.get(with_state_hash=request.with_state_hash)
+        if self._fence:
+            self._fence.check_proofs(context.invocation_metadata() or ())
+            self._fence.describe(status)
+        return status
 
     @unary
     async def ChangeMembership(  # noqa: N802
@@ -499,7 +505,6 @@ class ClusterStatus:
         problems: NodeProblems,
         backups: BackupRecord,
         clock: Callable[[], float],
-        cluster_id: Callable[[], ClusterId],
     ) -> None:
         """`clock` returns Unix time in seconds."""
         self._raft_node = raft_node
@@ -510,7 +515,6 @@ class ClusterStatus:
         self._problems = problems
         self._backup_record = backups
         self._clock = clock
-        self._cluster_id = cluster_id
         self._hashing = asyncio.Lock()
         self._hash_admission = Admission(HASHES_MAX, "TOO_MANY_HASHES")
 
@@ -555,11 +559,6 @@ class ClusterStatus:
             backups=self._backup_record.times,
             last_erasure_ms=erasure.time_ms,
         )
-        cluster_id = self._cluster_id()
-        response.replaced_numbers.extend(cluster_id.replaced)
-        if status.applied_index > cluster_id.restored_index:
-            response.cluster_numbers.extend(number for _node, number in cluster_id.numbers)
-            response.restored = bool(cluster_id.restored_index or cluster_id.replaced)
         if with_state_hash:
             with self._hash_admission.admitted():
                 async with self._hashing:  # one at a time: it reads every row

@@ -1,27 +1,32 @@
 """Keeps data folders from before `lmsctl recover` from serving together with the recovered cluster.
 
 Raft refuses calls between the two, but the old folders can have a majority of their own. So the recovered
-cluster reports the ids that it replaces, and a node that finds its own id there stops for good.
+cluster reports the ids that it replaces, and a node that finds its own id there stops for good. A node that
+cannot ask is told, by any node or bot that reaches it. The ids are public, so that takes a proof.
 """
 
 from __future__ import annotations
 
 import asyncio
+import hmac
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from contextlib import suppress
 
 from lms_cluster.config import NodeConfig
 from lms_cluster.node.data_dir import DataDirError
 from lms_cluster.operator_client import OperatorClient
 from protos import lms_pb2 as lms
+from protos.shared.replaced_clusters import PROOF_HEADER
 from raft import ClusterId
 from raft.runtime.grpc_transport import PeerTransport
+from raft.runtime.secret import ClusterSecret
 from storage.files import replace_durably
 
 REPLACED_FILE = "replaced"
 """Has the numbers of the replaced ids, so the node also refuses to start while the others are down."""
 LOOK_SECONDS = 0.25
+TELL_SECONDS = 3.0
 OLD_LEADER_SECONDS_MAX = 15.0
 
 
@@ -34,21 +39,47 @@ class Fence:
         cluster_id: Callable[[], ClusterId],
         transport: PeerTransport,
         client: OperatorClient,
+        secret: ClusterSecret,
     ) -> None:
         self._own = own
         self._cluster_id = cluster_id
         self._transport = transport
         self._client = client
+        self._secret = secret
         self._file = own.data / REPLACED_FILE
+        self._is_replaced = self._file.exists() and cluster_id().is_among(
+            self._file.read_text("ascii").split()
+        )
+
+    def describe(self, status: lms.GetClusterStatusResponse) -> None:
+        """Adds to this node's status which cluster it belongs to."""
+        own = self._cluster_id()
+        status.replaced_numbers.update(self._proofs())
+        if status.applied_index > own.restored_index:
+            status.cluster_numbers.extend(self._own_numbers())
+            status.restored = bool(own.restored_index or own.replaced)
+
+    def _proofs(self) -> dict[str, str]:
+        """The proof for each number that this node knows to be replaced."""
+        numbers = [*self._cluster_id().replaced, *(self._own_numbers() if self._is_replaced else ())]
+        return {number: self._proof(number) for number in numbers}
+
+    def check_proofs(self, metadata: Iterable[tuple[str, str | bytes]]) -> None:
+        """Makes `watch` raise if a caller proves that this node's cluster was replaced."""
+        shown = [str(value).encode() for key, value in metadata if key == PROOF_HEADER]
+        expected = [self._proof(number).encode() for number in self._own_numbers()]
+        if not self._is_replaced and any(hmac.compare_digest(a, b) for a in shown for b in expected):
+            self._mark_replaced()
 
     async def require_current(self) -> None:
         """Raises DataDirError if this node must not serve."""
-        if self._file.exists() and self._cluster_id().is_among(self._file.read_text("ascii").split()):
+        peers = [] if self._is_replaced else await self._peers()
+        if any(self._cluster_id().is_among(peer.replaced_numbers) for peer in peers):
+            self._mark_replaced()
+        if self._is_replaced:
+            self._tell_peers()  # the node must not serve while it waits for them
             raise self._replaced()
-        for peer in await self._peers():
-            if self._cluster_id().is_among(peer.replaced_numbers):
-                self._remember(peer)
-                raise self._replaced()
+        for peer in peers:
             if self._is_recovered_separately(peer):
                 raise DataDirError(
                     f"{self._own.data} and the data of {peer.node_id} were recovered separately. Keep one of "
@@ -65,14 +96,19 @@ class Fence:
                     f"{leaders[0]} still leads the cluster from before the recovery of {self._own.data}. "
                     "Stop its nodes, and move their data folders away"
                 )
+            await self._tell_peers()
             await asyncio.sleep(LOOK_SECONDS)
 
     async def watch(self) -> None:
         """Runs until it raises DataDirError."""
+        tell_at = 0.0
         while True:
             await asyncio.sleep(LOOK_SECONDS)
-            if self._transport.peers_of_another_cluster:
+            if self._is_replaced or self._transport.peers_of_another_cluster:
                 await self.require_current()
+            if self._cluster_id().replaced and time.monotonic() >= tell_at:
+                self._tell_peers()
+                tell_at = time.monotonic() + TELL_SECONDS
 
     def is_old(self, peer: lms.GetClusterStatusResponse) -> bool:
         """Whether this node's cluster has replaced that of the peer."""
@@ -91,10 +127,21 @@ class Fence:
         statuses = await asyncio.to_thread(self._client.statuses)
         return [each for each in statuses.values() if each is not None]
 
-    def _remember(self, peer: lms.GetClusterStatusResponse) -> None:
+    def _tell_peers(self) -> asyncio.Future[None]:
+        proofs = self._proofs().values()
+        return asyncio.get_running_loop().run_in_executor(None, self._client.report_recovery, proofs)
+
+    def _own_numbers(self) -> list[str]:
+        return [number for _node, number in self._cluster_id().numbers]
+
+    def _proof(self, number: str) -> str:
+        return self._secret.sign(f"replaced {number}")
+
+    def _mark_replaced(self) -> None:
+        self._is_replaced = True
         with suppress(OSError):  # a full disk must not keep the node from stopping
             unfinished = self._file.with_suffix(".new")
-            unfinished.write_text(" ".join(peer.replaced_numbers), "ascii")
+            unfinished.write_text(" ".join(self._own_numbers()), "ascii")
             replace_durably(unfinished, self._file)
 
     def _replaced(self) -> DataDirError:

@@ -80,7 +80,7 @@ from lms_cluster.tutor_client.short_answers import ShortAnswerWriter
 from protos import lms_pb2_grpc, raft_pb2_grpc, runner_pb2_grpc
 from protos.shared.tls import Certificate, Listening, start_server
 from protos.shared.tls_roles import runner_fence
-from raft import ClusterId, Config, NodeId, Role
+from raft import Config, NodeId, Role
 from raft.runtime.grpc_transport import SERVER_OPTIONS, PeerTransport
 from raft.runtime.metrics import Metrics
 from raft.runtime.raft_node import RaftNode, TransferFailed
@@ -161,6 +161,8 @@ class Node:
         disk = DiskMonitor(own.data, self._raft_node, self._alarms, measure_disk)
         self._registry.register(NodeMetrics(self._alarms, disk, self._classroom, times_set_aside))
         self._tutor = TutorClient(*config.tutors, certificate=certificate)
+        client = OperatorClient(config.peers_of(node_id), secret, certificate)
+        self._fence = Fence(own, lambda: self._store.cluster_id, transport, client, secret)
         self._services = Services(
             self._raft_node,
             self._classroom,
@@ -178,7 +180,7 @@ class Node:
             link_cuts=LinkCuts(config, node_id, transport.cut_links),
             rules=rules,
             mail=config.mail,
-            cluster_id=lambda: self._store.cluster_id,
+            fence=self._fence,
         )
         self._registry.register(self._services.problems)
         self._history = HistoryChecker(
@@ -186,7 +188,6 @@ class Node:
         )
         self._raft_node.on_applied = self._applied
         self._raft_node.on_status = StatusRecorder(self._incidents).update
-        client = OperatorClient(config.peers_of(node_id), secret, certificate)
         joining_file = own.data / JOINING_FILE
         self._joining: ClusterJoin | None = None
         if join or joining_file.exists():
@@ -198,7 +199,6 @@ class Node:
                 joining_file,
                 is_continued=not join,
             )
-        self._fence = Fence(own, lambda: self._store.cluster_id, transport, client)
         self._foreign_data = ForeignDataDetector(own, self._raft_node, transport, client, self._fence)
         self._removal = RemovalDetector(node_id, self._raft_node, config.addresses, secret, certificate)
         self._health = health.aio.HealthServicer()
@@ -380,7 +380,7 @@ class Services:
         link_cuts: LinkCuts | None = None,
         rules: ClusterRules | None = None,
         mail: MailConfig | None = None,
-        cluster_id: Callable[[], ClusterId] = ClusterId,
+        fence: Fence | None = None,
     ) -> None:
         """`folder` is the node's data folder. `clock` returns Unix time in seconds. It is compared with the
         clocks of `peers`, which returns their addresses. `time_zone` is that of the course."""
@@ -447,12 +447,12 @@ class Services:
                 self.problems,
                 backups,
                 clock,
-                cluster_id,
             ),
             secret,
             link_cuts,
             folder,
             rules,
+            fence,
         )
         self.runners = RunnerService(raft_node, self.reader, proposer)
         self.background: dict[str, Callable[[], Coroutine[Any, Any, None]]] = {

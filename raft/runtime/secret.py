@@ -33,6 +33,10 @@ class ClusterSecret:
         """The gRPC metadata to send with a call."""
         return ((HEADER, self._value),)
 
+    def sign(self, statement: str) -> str:
+        """A signature that only holders of the secret can make or check."""
+        return hmac.new(self._value.encode(), statement.encode(), "sha256").hexdigest()
+
     def is_in(self, metadata: Iterable[tuple[str, str | bytes]]) -> bool:
         """Whether a caller's metadata contains the secret. Takes constant time."""
         shown = next((value for key, value in metadata if key == HEADER), "")

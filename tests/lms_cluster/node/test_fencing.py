@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import AsyncIterator
+from contextlib import closing
 from dataclasses import replace
 from pathlib import Path
 
@@ -11,10 +12,15 @@ import pytest
 
 from bot.client import LmsClient
 from bot.client.connection import Unreachable
+from bot.restored_backups import find_cluster
+from bot.store import BotStore
 from lms_cluster.dev_cluster.process import free_ports
 from lms_cluster.node import fencing, node
 from lms_cluster.node.data_dir import DataDirError, recover_alone
 from protos import lms_pb2 as lms
+from protos.shared.replaced_clusters import proof_metadata
+from raft import Role
+from raft.runtime.secret import ClusterSecret
 from tests.lms_cluster.cluster import NODES, SECONDS, RunningCluster, eventually
 
 pytestmark = pytest.mark.slow
@@ -72,8 +78,7 @@ async def test_an_old_folder_never_starts_again_unless_it_is_recovered_instead(
 async def test_an_old_majority_stops_before_the_recovered_node_serves(recovered: RunningCluster) -> None:
     await start_old_majority(recovered)
     starting = asyncio.create_task(recovered.start_node("n1"))
-    for node_id in ("n2", "n3"):
-        assert "recover has replaced" in str(await asyncio.wait_for(recovered.nodes[node_id].ended, SECONDS))
+    await stops(recovered, "n2", "n3")
     assert not starting.done()
     await asyncio.gather(recovered.stop_node("n2"), recovered.stop_node("n3"), starting)
     await eventually(recovered.leader)
@@ -90,16 +95,76 @@ async def test_the_recovered_node_does_not_serve_beside_a_leader_that_does_not_s
     await refused(recovered, "n1", "still leads")
 
 
-@pytest.mark.long
-async def test_a_bot_that_reaches_both_clusters_uses_only_the_recovered_one(
-    recovered: RunningCluster,
-) -> None:
-    await start_old_majority(recovered)
-    old = recovered.config
+async def start_elsewhere(cluster: RunningCluster, *knows: str) -> dict[str, str]:
+    """Starts n1 at an address that the old nodes lack. Returns the addresses of all nodes."""
+    old = cluster.config
     moved = replace(old.node("n1"), address=f"127.0.0.1:{free_ports(1)[0]}")
-    recovered.config = replace(old, nodes=(moved,))  # neither cluster has an address of the other
-    await recovered.start_node("n1")
-    client = LmsClient({**old.addresses, "n1": moved.address})
+    cluster.config = replace(old, nodes=(moved, *map(old.node, knows)))
+    await cluster.start_node("n1")
+    await eventually(lambda: asyncio.sleep(0, cluster.nodes["n1"]._raft_node.status().role is Role.LEADER))
+    cluster.config = old
+    return {**old.addresses, "n1": moved.address}
+
+
+async def stops(cluster: RunningCluster, *node_ids: str) -> None:
+    for node_id in node_ids:
+        assert "recover has replaced" in str(await asyncio.wait_for(cluster.nodes[node_id].ended, SECONDS))
+
+
+async def test_a_restarted_bot_refuses_the_old_nodes_and_stops_them(
+    recovered: RunningCluster, tmp_path: Path
+) -> None:
+    addresses = await start_elsewhere(recovered)
+    first, restarted = LmsClient(addresses), LmsClient({"n2": addresses["n2"]})
+
+    async def is_seen() -> bool:
+        return (await find_cluster(first, store))[1]
+
+    try:
+        with closing(BotStore(tmp_path / "bot.db", "web")) as store:
+            await eventually(is_seen)
+        await recovered.stop_node("n1")
+        with closing(BotStore(tmp_path / "bot.db", "web")) as store:
+            assert await find_cluster(restarted, store) == (frozenset(), False)
+        for node_id in ("n2", "n3"):
+            await recovered.start_node(node_id)
+
+        async def is_told() -> bool:
+            with pytest.raises(Unreachable):
+                await restarted._nodes.connected("n2")
+            return recovered.nodes["n2"].ended.done()
+
+        await eventually(is_told)
+        await stops(recovered, "n2", "n3")
+        await recovered.stop_node("n2")
+        await refused(recovered, "n2", "recover has replaced")
+    finally:
+        await first.close()
+        await restarted.close()
+
+
+async def test_only_a_proof_with_the_clusters_secret_stops_a_node(recovered: RunningCluster) -> None:
+    await recovered.start_node("n2")
+    ask, request = recovered.admin("n2").GetClusterStatus, lms.GetClusterStatusRequest()
+    number = (await ask(request)).cluster_numbers[0]
+    of_a_drill = ClusterSecret("x" * 32).sign(f"replaced {number}")
+    status = await ask(request, metadata=proof_metadata(["", number, of_a_drill]))
+    assert not status.replaced_numbers
+
+
+@pytest.mark.long
+async def test_a_recovered_node_stops_old_nodes_that_cannot_call_it(recovered: RunningCluster) -> None:
+    await start_elsewhere(recovered, "n2")
+    for node_id in ("n3", "n2"):
+        await recovered.start_node(node_id)
+    await stops(recovered, "n2", "n3")
+    assert not recovered.nodes["n1"].ended.done()
+
+
+@pytest.mark.long
+async def test_a_bot_that_reaches_both_clusters_stops_the_old_one(recovered: RunningCluster) -> None:
+    await start_old_majority(recovered)
+    client = LmsClient(await start_elsewhere(recovered))
 
     async def notices() -> bool:
         client._nodes.avoid("n1")
@@ -108,11 +173,10 @@ async def test_a_bot_that_reaches_both_clusters_uses_only_the_recovered_one(
     try:
         await eventually(notices)
         await client._nodes.connected("n1")
-        await recovered.stop_node("n1")
-        assert await client.origin() == (frozenset(), False)
         for node_id in ("n2", "n3"):
-            assert not recovered.nodes[node_id].ended.done()
             with pytest.raises(Unreachable):
                 await client._nodes.connected(node_id)
+        await stops(recovered, "n2", "n3")
+        assert not recovered.nodes["n1"].ended.done()
     finally:
         await client.close()
