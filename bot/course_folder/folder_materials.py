@@ -44,6 +44,8 @@ _ABOUT_THE_FOLDER = re.compile(
 )
 _LIBRARIES = re.compile(r"(?:^|/)(?:site_libs|_extensions|_freeze|renv)/|_files/libs/")
 """Quarto and R Markdown put their scripts, styles and caches into these folders."""
+_OF_PAGE = re.compile(r"(.+?)(?:_files|-Dateien|\.fld)/.*\.(?:s?css|m?js|map|download|woff2?|[ot]tf|eot)")
+"""Browsers and editors save the styles, scripts and fonts of slides.html in slides_files."""
 _LATEX_TITLE = re.compile(r"\\(?:sub)?title(?:\[[^\[\]]*+\])?\{((?:[^{}]|\{[^{}]*+\}){1,500})\}")
 _LATEX_STYLE = re.compile(r"\\(?:text(?:bf|it|sc|sf|tt)|emph|bf(?:series)?|(?i:large|huge))\b|[{}]|\\(?=&)")
 _PROGRAMS = frozenset({Format.CODE, Format.NOTEBOOK})
@@ -108,7 +110,7 @@ def _candidates(
             candidates[source] = ""
         elif _ABOUT_THE_FOLDER.fullmatch(str(path).lower()):
             candidates[source] = _("It may be about the folder, not the course.")
-        elif path not in of_named_kind and (why := _part_of_something(path, embedder)):
+        elif path not in of_named_kind and (why := _part_of_something(path, folder, embedder)):
             candidates[source] = why
         elif path in of_named_kind or (path in entries and is_common(path)):
             candidates[source] = ""
@@ -147,9 +149,9 @@ def _week(path: PurePosixPath, entry: Table, choice: Choice) -> int | None:
     return numbered_week(path) if week is None and choice is Choice.WEEKLY else week
 
 
-def _part_of_something(path: PurePosixPath, embedder: Embedder) -> str:
+def _part_of_something(path: PurePosixPath, folder: Folder, embedder: Embedder) -> str:
     """Why the file is no material of its own; empty if it can be one."""
-    if _LIBRARIES.search(str(path)):
+    if _LIBRARIES.search(str(path)) or _is_layout_of_page(path, folder):
         return _("It belongs to the layout of a website.")
     if not is_picture(path.name):
         return ""
@@ -158,6 +160,12 @@ def _part_of_something(path: PurePosixPath, embedder: Embedder) -> str:
     if is_for_figures(path.parent):
         return _("It is among the figures, but no text shows it.")
     return ""
+
+
+def _is_layout_of_page(path: PurePosixPath, folder: Folder) -> bool:
+    found = _OF_PAGE.fullmatch(str(path))
+    endings = (".html", ".htm", ".qmd", ".Rmd")
+    return found is not None and any(PurePosixPath(found[1] + each) in folder.files for each in endings)
 
 
 def _size_problem(source: FolderFile) -> str:

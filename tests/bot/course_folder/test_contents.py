@@ -148,6 +148,13 @@ def test_only_what_is_for_students_is_published(packed: str, calendar: Calendar,
     assert sorted(line.name for line in contents.screening.lines.values()) == sorted([*LEFT_OUT, *links])
 
 
+def test_the_styles_and_scripts_of_a_page_are_no_materials(calendar: Calendar) -> None:
+    materials = ["lectures/demo_files/app.js", "lectures/slides.html", "lectures/slides_files/example.py"]
+    layout = ["lectures/slides_files/theme.css", "lectures/slides_files/reveal/deck.js"]
+    contents = read({path: path for path in [*materials, *layout, "README.md"]}, calendar)
+    assert [str(each.source.path) for each in contents.materials] == materials
+
+
 def test_a_pattern_publishes_solutions_only_if_it_names_them(calendar: Calendar) -> None:
     files = {"week1/solution.py": "x = 1", "week1/a.py": "x = 2"}
     everything = f"{START}[[material]]\nfile = 'week*'\nnotify = false\n"
