@@ -85,6 +85,11 @@ def role_names(role: str, *, administers: bool) -> str:
     return ", ".join(map(role_name, [role, "administrator"] if administers else [role]))
 
 
+def first_lines(lines: Sequence[object], count: int) -> list[str]:
+    """So many lines, and one that counts the others."""
+    return [*map(str, lines[:count]), *and_more(len(lines) - count)]
+
+
 def and_more(count: int) -> list[str]:
     return [_("… and {count} more.", count=count)] if count > 0 else []
 

@@ -11,6 +11,7 @@ from itertools import takewhile
 from bot.client import QuizQuestion
 from bot.core.i18n import _
 from bot.quiz_formats.accounting import Aside, Imported
+from bot.quiz_formats.stray_keys import CODE
 
 _NAMES_OTHERS = re.compile(
     r"\b(?:above|both|neither|none|all|beide|keine|alle|oben|anteriores|ci-dessus"
@@ -22,7 +23,6 @@ _NAMES_ALL_ABOVE = re.compile(
     re.IGNORECASE,
 )
 """Such a choice keeps its meaning in any order of the choices above it."""
-_CODE = re.compile(r"```.*?```|`[^`\n]+`", re.DOTALL)
 _COMMENT = re.compile(r"(?:(?<!\S)//|<!--|^%|(?<=_____) ?#) ?[^\W\d]{2}", re.MULTILINE)
 """The marks for comments and feedback of GIFT and text2qti, with a word after them."""
 _FEEDBACK_ON_PAIR = re.compile(r"(?:(?<=\w)#|(?<= )# ?)[^\W\d]{3}")
@@ -33,7 +33,7 @@ def checked(read: Imported) -> Imported:
     question, notes = read.question, []
     if question is None:
         return read
-    shown = "\n".join(_CODE.sub("", text) for text in (question.text, *question.choices, *question.items))
+    shown = "\n".join(CODE.sub("", text) for text in (question.text, *question.choices, *question.items))
     of_pairs = _FEEDBACK_ON_PAIR.findall("\n".join(question.choices)) if question.items else []
     if comments := [*_COMMENT.findall(shown), *of_pairs, *_remarks_on_right_choices(question)]:
         lines = [line for line in read.lines if any(each in line.text for each in comments)]

@@ -29,6 +29,7 @@ from bot.quiz_formats.imported import (
 from bot.quiz_formats.layout import whose_code
 from bot.quiz_formats.markdown import Block, Kind, blocks, is_wrapped, looks_like_code, without_bold
 from bot.quiz_formats.matching import matching_key
+from bot.quiz_formats.stray_keys import looks_like_key
 from bot.quiz_formats.typed_answers import text_key
 
 _CHOICE = re.compile(
@@ -39,7 +40,10 @@ _NUMBERED = re.compile(
     r"(?(bold)\*\*)(?(word)(?:\s+|$)|\s+)(?P<text>.*)",
     re.DOTALL,
 )
-_ANSWER = re.compile(r"(?:(?:correct )?answer|ans|antwort|lösung) ?:\s*(.*)", re.IGNORECASE | re.DOTALL)
+_ANSWER = re.compile(
+    r"(?:\*\*)?(?:(?:correct )?answer|ans|antwort|lösung)(?:\*\*)? ?:(?:\*\*(?=\s))?\s*(.*)",
+    re.IGNORECASE | re.DOTALL,
+)
 _KEY_IN_CODE = re.compile(r"^(?:(?i:answer): ?[A-Z]$|\*[a-zA-Z][.)]\s)", re.MULTILINE)
 _EXPLANATION = re.compile(r"(?:explanation|feedback|rationale|erklärung):\s*(.*)", re.IGNORECASE | re.DOTALL)
 _SETTING = re.compile(r"(type|title|points):\s*(.*)", re.IGNORECASE)
@@ -166,6 +170,8 @@ class _Draft:
             )
         lowered = [" ".join(text.lower().split()) for text in texts]
         right = self.starred.union(*(_places(answer, lowered) for answer in self.answers))
+        if self.starred and right != self.starred:
+            raise BadValue(_("Its star and its answer name different choices."))
         choices = [(text, place in right) for place, text in enumerate(texts)]
         return choice_key(choices, choose_all=kind in {"mr", "ma"} or len(right) > 1)
 
@@ -210,6 +216,8 @@ class _Draft:
         is_like_last = bool(self.choices) and (is_spaced or self.choices[-1].first["space"] is None)
         if place != len(self.choices) and (not is_like_last or (gap and self.starred)):
             return False
+        if self.is_closed:
+            self.is_closed, self.doubt = False, _("Its answer is above its choices. Move it below them.")
         if line["star"]:
             self.starred.add(len(self.choices))
         self.choices.append(_Choice(line, [typed]))
@@ -338,7 +346,7 @@ def _drafts(lines: Sequence[Line], dividers: Mapping[int, Block]) -> list[_Draft
             continue
         elif current and _continues(current, line, ahead, gap=gap, has_settings=bool(settings)):
             current.lines.append(line)
-        elif current and current.is_closed and not gap and _is_remark([line, *below]):
+        elif current and current.has_answers and _is_remark([line, *below], current, gap=gap):
             continue
         elif not _is_stray_choice(line, below, drafts[-1].choices if drafts else ()):
             # Points stay the same until the file names others.
@@ -348,6 +356,9 @@ def _drafts(lines: Sequence[Line], dividers: Mapping[int, Block]) -> list[_Draft
             number, first = numbered.group("number", "text") if numbered else ("", words)
             current = _Draft(values, number, [first], [*(each for _value, each in settings.values()), line])
             current.word = numbered["word"] if numbered else None
+            if drafts and drafts[-1].is_closed and not settings and _may_be_remark([line, *below]):
+                why = _("This begins the next question. A remark on the answer needs “Explanation:”.")
+                current.losses.append(Aside([line], why))
             drafts.append(current)
             settings = {}
     return drafts
@@ -391,9 +402,17 @@ def _is_stray_answer(line: Line, above: Line, draft: _Draft) -> bool:
     return bool(has_key and above != draft.lines[-1] and _ANSWER.match(line.text.strip()))
 
 
-def _is_remark(lines: Sequence[Line]) -> bool:
-    """Whether these lines, directly below `ANSWER:`, begin with a paragraph about that answer. It must not
-    become the beginning of the next question."""
+def _is_remark(lines: Sequence[Line], above: _Draft, *, gap: bool) -> bool:
+    """Whether these lines begin with a paragraph about the answer above. It must not become the beginning of
+    the next question."""
+    following = _numbered(lines[1].text) if lines[1:] else None
+    is_before_next = above.number and following and _has_next_number(above, following, gap=True)
+    is_about_answer = (above.is_closed and not gap) or is_before_next or looks_like_key(lines[0].text)
+    return bool(is_about_answer) and _may_be_remark(lines)
+
+
+def _may_be_remark(lines: Sequence[Line]) -> bool:
+    """Whether the first paragraph asks nothing, and has neither choices nor code below it."""
     for line, below in pairwise(lines):
         words = line.text.strip()
         if _numbered(words) or _CHOICE.match(words) or "```" in words or words.endswith(("?", ":")):
@@ -424,8 +443,8 @@ def _continues(draft: _Draft, typed: Line, ahead: Sequence[Line], *, gap: bool, 
     line = typed.text.strip()
     choice, numbered = _CHOICE.match(line), _numbered(line)
     is_next_line = not (gap or (choice and choice["space"]) or numbered or has_settings)
-    if answer := _ANSWER.match(line):
-        draft.add_answer(answer[1], typed)
+    if answer := _ANSWER.match(without_bold(line)):
+        draft.add_answer(without_bold(answer[1]), typed)
         draft.is_closed = True
     elif explanation := _EXPLANATION.match(line):
         draft.explanation.append(explanation[1])
@@ -434,7 +453,7 @@ def _continues(draft: _Draft, typed: Line, ahead: Sequence[Line], *, gap: bool, 
         draft.explanation.append(dedent(typed.text).rstrip() if _is_code(typed) else typed.text.rstrip())
     elif line.startswith(_FEEDBACK) or (is_next_line and not choice and draft.feedback == draft.lines[-1]):
         draft.add_feedback(typed)
-    elif draft.is_closed:
+    elif draft.is_closed and (draft.choices or gap or not line.lower().startswith(("a. ", "a) "))):
         return False
     elif choice and draft.add_choice(choice, typed, gap=gap):
         return True

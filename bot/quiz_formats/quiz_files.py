@@ -31,6 +31,7 @@ from bot.quiz_formats.markup import XmlLines, parse_xml
 from bot.quiz_formats.moodle_xml import read_moodle_xml
 from bot.quiz_formats.qti import read_qti
 from bot.quiz_formats.quiz_text import own_marks, read_quiz
+from bot.quiz_formats.stray_keys import without_stray_key
 from bot.quiz_formats.table import read_table
 from bot.quiz_formats.text2qti import read_text2qti, refuse_feedback, text2qti_marks
 from bot.quiz_formats.word import loses_underlining, word_text
@@ -231,10 +232,11 @@ def _choose(reading: Reading, places: range, ledger: Ledger) -> tuple[list[Impor
     left_out: list[str] = []
     asides: list[Aside] = []
     place, not_chosen = 0, _("These questions are not among those that only= names.")
-    for each in reading.parts:
-        if isinstance(each, Aside):
-            asides.append(each)
+    for part in reading.parts:
+        if isinstance(part, Aside):
+            asides.append(part)
             continue
+        each = without_stray_key(part)
         place, name = place + 1, phrases.shorten(each.name)
         if place < places.start:
             asides.append(Aside(each.all_lines, not_chosen))

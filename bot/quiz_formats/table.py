@@ -25,6 +25,7 @@ from bot.quiz_formats.imported import (
 )
 from bot.quiz_formats.matching import matching_key, split_pair
 from bot.quiz_formats.typed_answers import parse_key
+from bot.tables.spoilt_cells import may_be_spoilt, please_check
 from documents.tables import COLUMNS_MAX, TITLE_ROWS_MAX, Row
 
 _COLUMNS = {
@@ -55,6 +56,7 @@ class _Row:
     """The place of each choice, by the number and the letter of its column."""
     lines: dict[str, list[Line]]
     """Like `cells`, without the empty ones."""
+    source: Row
 
     @property
     def kind(self) -> str:
@@ -96,7 +98,8 @@ class _Row:
     def _by_place(self) -> frozenset[int]:
         """The right choices, if they are named by numbers or letters."""
         choices, places = self.cells.get("choice", []), set()
-        for word in re.findall(r"[^\s,;.)]+", _COLUMN_WORD.sub("", self.first("right").lower())):
+        right = re.sub(r"^(\d+)\.0+$", r"\1", self.first("right").lower())  # Spreadsheets make 2.0 of 2.
+        for word in re.findall(r"[^\s,;.)]+", _COLUMN_WORD.sub("", right)):
             place = self.places.get(word, len(choices))
             if place >= len(choices) or not choices[place]:
                 return frozenset()
@@ -123,7 +126,7 @@ def read_table(rows: Sequence[Row]) -> Reading:
             numbers = _choice_numbers(names)
             places = _places(sorted(numbers.values()))
             below = [
-                _Row(_cells(columns, numbers, row), places, _by_column(columns, row))
+                _Row(_cells(columns, numbers, row), places, _by_column(columns, row), row)
                 for row in rows[at + 1 :]
             ]
             unread = [
@@ -209,8 +212,14 @@ def _read(rows: Sequence[_Row], *, one_is_enough: bool) -> Iterator[Imported]:
         if row.first("question") or row.filled("choice"):
             key = partial(_key, row, notations, one_is_enough=one_is_enough)
             text = row.first("question") + (PICTURE if row.filled("picture") else "")
+            spoilt = [line for line in row.used() if may_be_spoilt(line.text, row.source)]
             read = import_question(
-                text, key, row.used(), points=row.first("points"), explanation=row.first("explanation")
+                text,
+                key,
+                row.used(),
+                points=row.first("points"),
+                explanation=row.first("explanation"),
+                losses=[Aside([line], please_check(line.text)) for line in spoilt],
             )
             whole = list(chain.from_iterable(row.lines.values()))
             yield replace(read, remarks=remarks) if read.question else replace(read, lines=whole)
@@ -220,7 +229,7 @@ def _check_counting(rows: Sequence[_Row]) -> str:
     """Returns a remark if the numbers of the right choices may count from 0, unlike the columns. Raises
     BadValue if one of them is 0."""
     rows = [row for row in rows if row.filled("choice") and "0" not in row.places]
-    if any(row.first("right") == "0" for row in rows):
+    if any(re.fullmatch(r"0(\.0+)?", row.first("right")) for row in rows):
         raise BadValue(
             _(
                 "A right answer is 0. If the table counts choices from 0, name their columns “Option 0”, "
@@ -238,6 +247,11 @@ def _check_counting(rows: Sequence[_Row]) -> str:
 
 def _key(row: _Row, notations: set[str], *, one_is_enough: bool) -> QuizQuestion:
     """`notations`: how the unambiguous rows of the table name their right choices."""
+    shown = (
+        line for each in ("question", "choice", "wrong", "explanation") for line in row.lines.get(each, ())
+    )
+    if any(line.place in row.source.hidden for line in shown):
+        raise BadValue(_("Students would see cells that are hidden in the workbook. Unhide or delete them."))
     if row.kind == "essay":
         return essay_key()
     if row.kind == "opinion":

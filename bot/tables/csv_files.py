@@ -54,19 +54,21 @@ class Problem:
         return _("line {line}: {problem}", line=self.line, problem=self.sentence)
 
 
+def first_problems(problems: Sequence[Problem]) -> list[str]:
+    return phrases.first_lines(problems, PROBLEMS_SHOWN)
+
+
 class BadSheet(BadFiles):
     """The file is rejected. The message lists the errors by line."""
 
     def __init__(self, problems: Sequence[Problem]) -> None:
         self.problems = tuple(problems)
-        shown = [str(problem) for problem in self.problems[:PROBLEMS_SHOWN]]
-        more = phrases.and_more(len(self.problems) - PROBLEMS_SHOWN)
         headline = ngettext(
             "The file has {count} error. Nothing was changed.",
             "The file has {count} errors. Nothing was changed.",
             len(self.problems),
         )
-        super().__init__("\n".join([headline, *shown, *more]))
+        super().__init__("\n".join([headline, *first_problems(problems)]))
 
 
 @dataclass(frozen=True, slots=True)

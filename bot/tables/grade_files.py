@@ -32,6 +32,7 @@ from bot.tables.grade_export import (
 )
 from bot.tables.gradebook import Gradebook
 from bot.tables.rubric_columns import find_rubric_columns
+from bot.tables.spoilt_cells import repaired_id, why_lost
 from bot.tables.student_rows import StudentRows
 from documents.tables import Row
 from protos.limits import FEEDBACK_CHARACTERS_MAX, POINTS_MAX
@@ -126,7 +127,9 @@ class GradeReader:
 
     def add(self, grade: FoundGrade) -> bool:
         """Returns False if the grade is skipped."""
-        grade = replace(grade, student=self._current_usernames.get(grade.student, grade.student))
+        is_known = grade.student in self._students.usernames or grade.student in self.book.disabled
+        student = grade.student if is_known else repaired_id(grade.student)
+        grade = replace(grade, student=self._current_usernames.get(student, student))
         if grade.student in self.book.disabled:
             if grade.student not in self.disabled:
                 self.disabled.append(grade.student)
@@ -320,6 +323,9 @@ def _grade(
         return None
     if len(feedback) > FEEDBACK_CHARACTERS_MAX:
         reader.wrong(row.line, "feedback", phrases.too_long(len(feedback), FEEDBACK_CHARACTERS_MAX))
+        return None
+    if lost := why_lost(feedback, row):  # "- too short" is a formula for a spreadsheet
+        reader.wrong(row.line, "feedback", lost)
         return None
     excused = _is_excused(cell(row, columns, "points"))
     id_ = reader.assignment_id(cell(row, columns, "assignment"))

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import re
 import unicodedata
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping, Sequence, Set
 from dataclasses import dataclass, replace
-from itertools import chain
+from itertools import chain, product
 from types import MappingProxyType
 
 from bot import arguments
@@ -25,9 +25,10 @@ from bot.tables.columns import (
     plain,
     unknown_column,
 )
-from bot.tables.csv_files import BadSheet, Problem, Sheet
+from bot.tables.csv_files import BadSheet, Problem, Sheet, first_problems
 from bot.tables.grade_export import POINTS_POSSIBLE
 from bot.tables.roster_sections import count_members, read_sections, section_columns
+from bot.tables.spoilt_cells import may_be_spoilt, please_check, repaired_id, why_lost
 from documents.tables import Row
 from documents.tables.workbook import is_workbook
 from protos.limits import DISPLAY_NAME_CHARACTERS_MAX, EMAIL_CHARACTERS_MAX, SOURCED_ID_CHARACTERS_MAX
@@ -69,8 +70,6 @@ _IS_DATA = re.compile(r"\d+|[^\s@]+@[^\s@]+")
 """Matches cells that cannot be the name of a column: numbers and e-mail addresses."""
 _EMAIL = re.compile(r"[^\s'\"„“‘;,:<(@][^;:<(@\n]*@[\w-]+(?:\.[\w-]+)+")
 """Only a separator begins an address. Its end alone, as lee@ of "anna lee@", may be somebody else's."""
-_ROUNDED = re.compile(r"\d(?:[.,]\d+)?E\+\d+", re.IGNORECASE)
-"""What a spreadsheet makes of a long number."""
 _USERS_FILE, _ROLES_FILE = "users.csv", "roles.csv"
 """The files of an export in the format of OneRoster 1.2 or School Data Sync 2.1."""
 _IN_USERS_FILE = frozenset({"usermasteridentifier", "activedirectorymatchid"})
@@ -173,13 +172,16 @@ def read_roster(content: bytes, chosen: Mapping[str, str] = MappingProxyType({})
     if unused := _unused(sheet.columns, [*columns.values(), *places]):
         remarks.append(_("Not used: {columns}.", columns=", ".join(map(phrases.shorten, unused))))
     id_column = phrases.shorten(sheet.columns[columns["sourced_id"]]) if "sourced_id" in columns else ""
-    rows = _rows(people, id_column, sections)
+    problems, doubtful = _spoilt_cells(sheet, dict(people).keys(), columns, places)
+    rows = _rows(people, id_column, sections, problems)
+    if problems:
+        raise BadSheet(sorted(problems, key=lambda problem: problem.line))
     return Roster(
         tuple(rows.values()),
         tuple(rows),
         "role" in columns,
         len(cells) - len(enabled),
-        tuple(remarks),
+        (*doubtful, *remarks),
         id_column,
         "email" in columns,
         tuple(sorted(domains)),
@@ -278,7 +280,28 @@ def _missing(columns: Mapping[str, int]) -> str:
 
 
 def _cells(row: Row, columns: Mapping[str, int]) -> dict[str, str]:
-    return {meaning: " ".join(row.cells[place].split()) for meaning, place in columns.items()}
+    cells = {meaning: " ".join(row.cells[place].split()) for meaning, place in columns.items()}
+    return cells | {
+        meaning: repaired_id(cells[meaning]) for meaning in cells.keys() & {"username", "sourced_id"}
+    }
+
+
+def _spoilt_cells(
+    sheet: Sheet, lines: Set[int], columns: Mapping[str, int], section_places: Sequence[int]
+) -> tuple[list[Problem], list[str]]:
+    """The errors for cells in these lines that have lost their value, and remarks on doubtful ones."""
+    meanings = dict.fromkeys(section_places, "section")
+    meanings |= {place: meaning for meaning, place in columns.items() if meaning in PERSON_COLUMNS}
+    lost, doubtful = [], []
+    for row, (place, meaning) in product((row for row in sheet.rows if row.line in lines), meanings.items()):
+        cell = row.cells[place]
+        # A look-up gives #N/A for those who have none.
+        is_none = meaning in {"section", "sourced_id", "email"} and plain(cell) in PLACEHOLDERS
+        if not is_none and (why := why_lost(cell, row)):
+            lost.append(Problem(row.line, f"{phrases.shorten(sheet.columns[place])}: {why}"))
+        elif may_be_spoilt(cell, row, is_id=meaning in {"username", "sourced_id"}):
+            doubtful.append(Problem(row.line, please_check(cell)))
+    return lost, list(map(phrases.capitalize, first_problems(doubtful)))
 
 
 def _is_of_gradebook(row: Row, cells: Mapping[str, str]) -> bool:
@@ -304,10 +327,13 @@ def _role(cells: Mapping[str, str]) -> str | None:
 
 
 def _rows(
-    enabled: Sequence[tuple[int, Mapping[str, str]]], id_column: str, sections: Mapping[int, tuple[str, ...]]
+    enabled: Sequence[tuple[int, Mapping[str, str]]],
+    id_column: str,
+    sections: Mapping[int, tuple[str, ...]],
+    problems: list[Problem],
 ) -> dict[int, RosterRow]:
-    """The people by line number. The rows of a person are merged if they differ only in the section."""
-    problems: list[Problem] = []
+    """The people by line number. The rows of a person are merged if they differ only in the section.
+    Errors are added to `problems`."""
     rows: dict[int, RosterRow] = {}
     seen: dict[str, int] = {}
     for line, cells in enabled:
@@ -326,8 +352,6 @@ def _rows(
         elif row.username:
             seen[row.username] = line
         rows[line] = row
-    if problems:
-        raise BadSheet(problems)
     return rows
 
 
@@ -372,14 +396,6 @@ def _row(line: int, cells: Mapping[str, str], id_column: str, problems: list[Pro
     sourced_id = cells.get("sourced_id", "")
     if plain(sourced_id) in PLACEHOLDERS:
         sourced_id = ""
-    elif _ROUNDED.fullmatch(sourced_id):
-        wrong(
-            id_column,
-            _(
-                "a spreadsheet has rounded {value}; format the column as text and export it again",
-                value=sourced_id,
-            ),
-        )
     elif len(sourced_id) > SOURCED_ID_CHARACTERS_MAX:
         wrong(id_column, _("an id has at most {count} characters", count=SOURCED_ID_CHARACTERS_MAX))
     return RosterRow(

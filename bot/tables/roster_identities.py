@@ -111,3 +111,19 @@ def second_accounts(roster: Roster, everybody: Sequence[User], renames: Sequence
         for row in roster.rows
         if row.username not in existing and (namesake := unlisted.get(name_key(row.display_name)))
     ]
+
+
+def listed_twice(roster: Roster, users: Sequence[User]) -> list[str]:
+    """A line for each row that may give the person of an earlier row a second account: it has the same
+    address, the same number but for leading zeros, or the same name and no other number."""
+    existing = {user.username for user in users}
+    seen: dict[object, RosterRow] = {}
+    lines = []
+    for line, row in zip(roster.lines, roster.rows, strict=True):
+        alike = [seen.setdefault(key, row) for key in (row.email.lower(), row.sourced_id.lstrip("0")) if key]
+        namesake = seen.setdefault(name_key(row.display_name), row)
+        alike += [] if namesake.sourced_id and row.sourced_id else [namesake]
+        first = next((each for each in alike if each is not row), None)
+        if first and not {first.username, row.username} <= existing:
+            lines.append(str(Problem(line, f"{user_label(row)} = {user_label(first)}?")))
+    return lines

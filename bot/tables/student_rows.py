@@ -11,6 +11,7 @@ from bot.core import phrases
 from bot.core.command import BadValue
 from bot.core.i18n import N_, _
 from bot.tables.columns import NAME_CHARACTERS_READ
+from bot.tables.spoilt_cells import repaired_id, why_lost
 from documents.tables import Row
 from protos.shared.name_search import Fit, fit, plain_words, whole_forms
 from protos.shared.person_names import people_called
@@ -47,7 +48,11 @@ class StudentRows:
         """The cell, or an empty text without such a column. Brightspace writes "#" before user names."""
         place = self.columns.get(meaning)
         text = "" if place is None else row.cells[place]
-        return text.removeprefix("#") if meaning == "username" else text
+        if meaning not in {"username", "sourced_id"} or why_lost(text, row):
+            return text
+        text = text.removeprefix("#") if meaning == "username" else text
+        # Earlier releases have stored spoilt numbers.
+        return text if text in self.usernames or text in self._by_sourced_id else repaired_id(text)
 
     def name(self, row: Row) -> str:
         """The full name. Beside only one part of it, the column "Name" has the whole or the other part."""
@@ -68,7 +73,8 @@ class StudentRows:
     def username(self, row: Row) -> str:
         """A user name from the table may belong to nobody. Raises BadValue if the student is not found."""
         sourced_id = self.cell(row, "sourced_id")
-        if owner := self._by_sourced_id.get(sourced_id):
+        lost = why_lost(sourced_id, row)
+        if not lost and (owner := self._by_sourced_id.get(sourced_id)):
             if (typed := self.cell(row, "username").lower()) != owner and typed in self.usernames:
                 raise BadValue(_("{number} belongs to {user}.", number=sourced_id, user=owner))
             return owner
@@ -85,7 +91,7 @@ class StudentRows:
                 _("{count} students are named {name}; add a column username", count=len(called), name=who)
             )
         if not called:
-            raise BadValue(self.not_found(full_name or sourced_id))
+            raise BadValue(lost or self.not_found(full_name or sourced_id))
         return called[0]
 
     def not_found(self, typed: str) -> str:

@@ -37,6 +37,7 @@ from bot.tables.roster_identities import (
     changed_identities,
     changed_sections,
     find_renames,
+    listed_twice,
     loses_zeros,
     second_accounts,
     with_other_address_or_number,
@@ -107,6 +108,9 @@ async def preview_roster(chat: Chat, values: Values) -> Card:
         *_new_staff(roster, users, renames),
         *_renames_listed(renames, roster),
         *_below(_("These may have an account already. If so, cancel and rename them first:"), namesakes),
+        *_below(
+            _("These may be in the file twice, and would have two accounts:"), listed_twice(roster, users)
+        ),
         *_below(_("Check that these are the same people:"), changed_identities(roster, users)),
         *await _doubtful_owners(chat, roster, users),
         *([LOST_ZEROS] if loses_zeros(roster, users) else []),

@@ -48,6 +48,7 @@ from bot.replies import PAGE, button, card, read_page, saved_card
 from bot.tables import csv_files
 from bot.tables.columns import PERSON_COLUMNS, find_columns
 from bot.tables.csv_files import BadSheet, Problem, Sheet
+from bot.tables.spoilt_cells import why_lost
 from bot.tables.student_rows import StudentRows, users_in_rows
 from protos.limits import QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 
@@ -340,6 +341,8 @@ def _teams_from_file(sheet: Sheet, students: StudentRows) -> list[list[str]]:
         if not name:
             continue
         try:
+            if lost := why_lost(row.cells[team], row):
+                raise BadValue(lost)
             username = students.username(row)
             if username not in students.usernames:
                 raise BadValue(students.not_found(username))

@@ -81,4 +81,6 @@ def test_a_paragraph_that_only_the_right_choice_has_is_named(wrong: str, is_name
 
 def test_a_paragraph_below_the_last_choice_is_named() -> None:
     quiz = read_questions(f"1. Which?\n*A. x\nB. y\n\n   The answer is A.{NEXT}")
+    assert "looks like an answer" in quiz.left_out[0]
+    quiz = read_questions(f"1. Which?\n*A. x\nB. y\n\n   Only x fits.{NEXT}")
     assert any("looks like a comment" in each for each in quiz.remarks)

@@ -114,7 +114,7 @@ async def test_a_roster_is_imported_by_nodes_that_cannot_search_past_terms(
 
 
 async def test_the_card_shows_a_name_that_loses_a_word_and_a_number_that_gains_one(root: Chat) -> None:
-    assert "noor: Noor Ali → Ali\nnoor: 4711 → 4711.0" in await import_(root, "noor,Ali,4711.0")
+    assert "noor: Noor Ali → Ali\nnoor: 4711 → 4711.1" in await import_(root, "noor,Ali,4711.1")
 
 
 async def test_a_disabled_student_in_the_roster_is_named(root: Chat) -> None:

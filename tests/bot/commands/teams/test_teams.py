@@ -92,6 +92,9 @@ async def test_teams_come_from_a_csv_file(chat: Chats, clock: Clock) -> None:
     wrong = grace.attach("wrong.csv", b"team,username\nred,ada\nred,linis\n")
     with pytest.raises(BadSheet, match="line 3: there is no student linis"):
         await card(grace, "setteams", assignment=assignment, file=(wrong,))
+    spoilt = grace.attach("spoilt.csv", b"team,username\n#N/A,ada\n#N/A,linus\n")
+    with pytest.raises(BadSheet, match="line 2: a spreadsheet has left #N/A"):
+        await card(grace, "setteams", assignment=assignment, file=(spoilt,))
     with pytest.raises(BadFiles, match="columns team and username"):
         await card(grace, "setteams", assignment=assignment, file=(grace.attach("a.csv", b"a,b\n1,2\n"),))
 

@@ -1,0 +1,131 @@
+"""In a quiz of any format, a line that looks like a key is never part of a question."""
+
+from __future__ import annotations
+
+import random
+from html import escape
+
+import pytest
+
+from bot.core.command import BadValue
+from bot.quiz_formats.quiz_files import read_questions, read_quiz_file
+from bot.tables import csv_files
+from bot.tables.workbooks import write_workbook
+
+LABELS = ["ANSWER", "Answer", "Correct answer", "Ans", "Solution", "Answer key", "Richtige Antwort", "Lösung"]
+OTHERS = ["Key: B", "Correct: b)", "Answer - B", "The answer is B.", "So B is right.", "Richtig ist B"]
+STYLES = ["{}", "**{}**", "_{}_", "({})", "[{}]", "✅ {}", "→ {}", "  {}"]
+WORDS = {"Which", "bird", "wades?", "Swift", "Heron"}
+TEXTS = {
+    "own.md": "{0}\n- {1}\n* {2}\n\n",
+    "aiken.txt": "{0}\nA. {1}\nB. {2}\nANSWER: B\n\n",
+    "respondus.txt": "{number}. {0}\na. {1}\n*b. {2}\n\n",
+    "text2qti.txt": "{number}.  {0}\n... Look.\na)  {1}\n*b) {2}\n\n",
+    "gift.txt": "{0} {{\n~{1}\n={2}\n}}\n\n",
+    "quiz.xml": '<question type="multichoice"><questiontext format="html"><text>{0}</text></questiontext>'
+    '<answer fraction="0"><text>{1}</text></answer>'
+    '<answer fraction="100"><text>{2}</text></answer></question>',
+    "questestinterop.xml": "<item><presentation>"
+    '<material><mattext texttype="text/html">{0}</mattext></material>'
+    '<response_lid ident="r"><render_choice>'
+    '<response_label ident="a"><material><mattext texttype="text/html">{1}</mattext></material>'
+    "</response_label>"
+    '<response_label ident="b"><material><mattext texttype="text/html">{2}</mattext></material>'
+    "</response_label>"
+    "</render_choice></response_lid></presentation><resprocessing><respcondition><conditionvar>"
+    '<varequal respident="r">b</varequal></conditionvar><setvar>100</setvar></respcondition>'
+    "</resprocessing></item>",
+}
+
+
+def written(name: str, questions: list[list[str]]) -> bytes:
+    if name not in TEXTS:
+        rows = [["Question", "A", "B", "Correct"], *([*each, "B"] for each in questions)]
+        return csv_files.write(rows) if name.endswith("csv") else write_workbook("Quiz", rows)
+    root, is_xml, _ = name.partition(".xml")
+    if is_xml:
+        questions = [[escape(part.replace("\n", "<br>")) for part in each] for each in questions]
+    elif name == "text2qti.txt":
+        questions = [[part.replace("\n", "\n    ") for part in each] for each in questions]
+    text = "".join(TEXTS[name].format(*each, number=number) for number, each in enumerate(questions, 1))
+    return (f"<{root}>{text}</{root}>" if is_xml else text).encode()
+
+
+@pytest.mark.parametrize("name", [*TEXTS, "table.csv", "table.xlsx"])
+def test_a_key_at_any_place_is_understood_or_named(name: str) -> None:
+    sound = ["Which bird wades?", "Swift", "Heron"]
+    assert len(read_quiz_file(name, written(name, [sound] * 3)).questions) == 3
+    for seed in range(20 if name == "table.xlsx" else 150):
+        chance, questions = random.Random(seed), [[*sound] for _ in range(3)]
+        labelled = f"{chance.choice(LABELS)}: {chance.choice(['B', 'b', 'B. Heron', 'Heron', '**B**'])}"
+        key = chance.choice(STYLES).format(chance.choice([labelled, chance.choice(OTHERS)]))
+        question, place, gap = (
+            chance.choice(questions),
+            chance.randrange(-1, 3),
+            chance.choice(["\n", "\n\n"]),
+        )
+        question[max(place, 0)] = key + gap + question[0] if place < 0 else question[place] + gap + key
+        try:
+            quiz = read_quiz_file(name, written(name, questions))
+        except BadValue:
+            continue
+        shown = {word for each in quiz.questions for word in " ".join([each.text, *each.choices]).split()}
+        assert shown <= WORDS, questions
+        assert len(quiz.questions) == 3 or quiz.left_out, questions
+
+
+@pytest.mark.parametrize(
+    "end",
+    [
+        "B. Heron\nANSWER: B\n\nHerons wade, so B is right.",
+        "B. Heron\n\n**ANSWER: B**",
+        "B. Heron\n**Answer:** B",
+        "B. Heron\nAnswer: **B**",
+        "*B. Heron\n**ANSWER: B**",
+    ],
+)
+def test_a_bold_key_and_a_remark_cost_no_question(end: str) -> None:
+    quiz = read_questions(f"Who wades?\nA. Swift\n{end}\n\nWho sings?\nA. Lark\nB. Stork\nANSWER: A")
+    assert [(each.text, each.choices, each.right) for each in quiz.questions] == [
+        ("Who wades?", ("Swift", "Heron"), (1,)),
+        ("Who sings?", ("Lark", "Stork"), (0,)),
+    ]
+
+
+def test_a_paragraph_between_questions_is_left_out_if_they_have_numbers_and_otherwise_named() -> None:
+    text = "{}Who wades?\nA. x\nB. y\nANSWER: B\n\nIt has long legs.\n\n{}Who sings?\nA. x\nB. y\nANSWER: A"
+    assert read_questions(text.format("1. ", "2. ")).questions[1].text == "Who sings?"
+    assert read_questions(text.format("", "")).remarks[0].startswith("Line 6: This begins the next question.")
+
+
+@pytest.mark.parametrize(
+    ("text", "why"),
+    [
+        ("Who?\n*A. x\nB. y\nANSWER: B", "different choices"),
+        ("Who?\nA. x\nB. y (correct)\nANSWER: B", "looks like an answer"),
+        ("Who?\n- x\n* y ✓", "looks like an answer"),
+        ("How many? (Answer: 42)\n= 42", "looks like an answer"),
+        ("Why?\n**Model answer**\nThey wade.\n[essay]", "looks like an answer"),
+    ],
+)
+def test_a_question_with_a_second_key_is_left_out(text: str, why: str) -> None:
+    with pytest.raises(BadValue, match=why):
+        read_questions(text)
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "How far is it?\nAnswer: _____ m\n= 3",
+        "Who is right?\n- A is correct\n* Both A and B are correct\n- Nobody",
+        "What is printed?\n```\nanswer: int = 4\n```\n- Answer: 3\n* Answer: 4",
+        "Suppose that A is correct.\nWhat follows?\n- x\n* y",
+        "Decrypt KHOOR.\nKey: 3\n= HELLO",
+        "The answer is a number.\nHow many?\n= 3",
+        "Which one is acidic?\n- Solution A\n* Solution B\n- Neither",
+        "Solution A: 1 M HCl\nSolution B: water\nWhich one is acidic?\n* the first\n- the second",
+        "Solution 1: sort first\nSolution 2: use a heap\nWhich is faster?\n- 1\n* 2",
+    ],
+)
+def test_a_question_may_speak_of_answers(text: str) -> None:
+    assert len(read_questions(text).questions) == 1
