@@ -55,8 +55,8 @@ class DraftReminders:
     async def _remind(self, chat: str, session: Session, draft: Dialog) -> None:
         assignment = await self._client.as_user(session.token).assignment(assignment_of(draft))
         now, calendar = self._calendar.now(), self._calendar
-        due = deadline(assignment, now)
-        if due is None or assignment.withdrawn or assignment.past_term:
+        due = deadline(assignment)
+        if due is None:
             return
         changed_at = datetime.fromtimestamp(draft.expires_at - LIFETIME_SECONDS, UTC)
         async with self._engine.turn(chat):

@@ -15,7 +15,6 @@ from bot.core.richtext import lines, quote
 from bot.notifications import as_message, notification
 from bot.replies import button
 from protos import lms_pb2
-from protos.shared.deadlines import has_passed
 
 _ASSIGNMENT_EVENTS = frozenset(
     {
@@ -59,7 +58,7 @@ def group_notice(event: Event, calendar: Calendar) -> Reply | None:
 
 def _due_soon(assignment: Assignment, calendar: Calendar) -> Reply | None:
     """Groups have their own reminder: that for students says that they have not handed in yet."""
-    if has_passed(assignment.due, calendar.now()):
+    if assignment.is_late_at(calendar.now()):
         return None
     headline = _("{assignment} is due within a day", assignment=quoted(assignment.title))
     due = _("Due {when}", when=calendar.due(assignment.due))

@@ -15,14 +15,13 @@ from bot.client.paging import all_pages
 from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.routing import menu_button
 from bot.core.chat_state import Session, Settings, using_locale
-from bot.core.dates import Calendar
+from bot.core.dates import Calendar, elapsed
 from bot.core.i18n import _, ngettext
 from bot.core.messages import NOTIFICATION_MARK, ChatGone, Notifications, Reply, Role
 from bot.core.phrases import and_more, item_label
 from bot.core.references import resolved
 from bot.core.richtext import bold, join, lines
 from bot.store import BotStore
-from protos.shared.deadlines import is_due_within
 
 log = logging.getLogger(__name__)
 
@@ -85,7 +84,11 @@ def latest_monday(settings: Settings, now: datetime, course_zone: ZoneInfo) -> d
 def overview(assignments: Sequence[Assignment], role: Role, calendar: Calendar) -> Reply:
     now = calendar.now()
     due = sorted(
-        (each for each in assignments if is_due_within(each.due, now, WEEK) and not each.withdrawn),
+        (
+            each
+            for each in assignments
+            if elapsed(now, each.due) <= WEEK and not (each.past_due or each.withdrawn)
+        ),
         key=lambda each: each.due,
     )
     headline = ngettext(

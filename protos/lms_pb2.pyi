@@ -387,6 +387,34 @@ JOIN_MATCH_UNKNOWN: JoinMatch.ValueType  # 7
 """It names nobody on the roster."""
 Global___JoinMatch: _TypeAlias = JoinMatch  # noqa: Y015
 
+class _Access:
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
+
+class _AccessEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Access.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
+    ACCESS_UNSPECIFIED: _Access.ValueType  # 0
+    ACCESS_OPEN: _Access.ValueType  # 1
+    ACCESS_WITHDRAWN: _Access.ValueType  # 2
+    ACCESS_PAST_TERM: _Access.ValueType  # 3
+    ACCESS_ON_PAPER: _Access.ValueType  # 4
+    ACCESS_NOT_OPEN: _Access.ValueType  # 5
+    ACCESS_CLOSED: _Access.ValueType  # 6
+    ACCESS_ATTEMPTS_USED: _Access.ValueType  # 7
+
+class Access(_Access, metaclass=_AccessEnumTypeWrapper):
+    """Whether a student can hand in, or answer the quiz. The values after ACCESS_OPEN are named after the reason of the error that a post gets."""
+
+ACCESS_UNSPECIFIED: Access.ValueType  # 0
+ACCESS_OPEN: Access.ValueType  # 1
+ACCESS_WITHDRAWN: Access.ValueType  # 2
+ACCESS_PAST_TERM: Access.ValueType  # 3
+ACCESS_ON_PAPER: Access.ValueType  # 4
+ACCESS_NOT_OPEN: Access.ValueType  # 5
+ACCESS_CLOSED: Access.ValueType  # 6
+ACCESS_ATTEMPTS_USED: Access.ValueType  # 7
+Global___Access: _TypeAlias = Access  # noqa: Y015
+
 class _Duty:
     ValueType = _typing.NewType("ValueType", _builtins.int)
     V: _TypeAlias = ValueType  # noqa: Y015
@@ -1552,6 +1580,7 @@ class User(_message.Message):
     SECTIONS_FIELD_NUMBER: _builtins.int
     DUE_FIELD_NUMBER: _builtins.int
     HAS_BEGUN_FIELD_NUMBER: _builtins.int
+    HAS_MORE_TIME_FIELD_NUMBER: _builtins.int
     EMAIL_FIELD_NUMBER: _builtins.int
     UNUSED_FIELD_NUMBER: _builtins.int
     CONNECTED_FIELD_NUMBER: _builtins.int
@@ -1576,6 +1605,8 @@ class User(_message.Message):
     """With ROLE_INSTRUCTOR: an assistant."""
     has_begun: _builtins.bool
     """Only with Filter.without_work: has an unfinished attempt at that quiz, which becomes a submission at the close."""
+    has_more_time: _builtins.bool
+    """Only with Filter.without_work: `due` is later than that of the class, and has not passed. False from nodes up to 0.5.0."""
     email: _builtins.str
     """From the roster; may be empty."""
     unused: _builtins.bool
@@ -1626,6 +1657,7 @@ class User(_message.Message):
         sections: _abc.Iterable[_builtins.str] | None = ...,
         due: _timestamp_pb2.Timestamp | None = ...,
         has_begun: _builtins.bool = ...,
+        has_more_time: _builtins.bool = ...,
         email: _builtins.str = ...,
         unused: _builtins.bool = ...,
         connected: _builtins.bool = ...,
@@ -1635,7 +1667,7 @@ class User(_message.Message):
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["created_at", b"created_at", "due", b"due"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["administers", b"administers", "assistant", b"assistant", "connected", b"connected", "created_at", b"created_at", "disabled", b"disabled", "display_name", b"display_name", "distinct_name", b"distinct_name", "due", b"due", "email", b"email", "email_unproved", b"email_unproved", "former_usernames", b"former_usernames", "has_begun", b"has_begun", "left", b"left", "permissions", b"permissions", "role", b"role", "sections", b"sections", "sourced_id", b"sourced_id", "unsubscribed", b"unsubscribed", "unused", b"unused", "username", b"username", "without_password", b"without_password"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["administers", b"administers", "assistant", b"assistant", "connected", b"connected", "created_at", b"created_at", "disabled", b"disabled", "display_name", b"display_name", "distinct_name", b"distinct_name", "due", b"due", "email", b"email", "email_unproved", b"email_unproved", "former_usernames", b"former_usernames", "has_begun", b"has_begun", "has_more_time", b"has_more_time", "left", b"left", "permissions", b"permissions", "role", b"role", "sections", b"sections", "sourced_id", b"sourced_id", "unsubscribed", b"unsubscribed", "unused", b"unused", "username", b"username", "without_password", b"without_password"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1942,6 +1974,14 @@ class Assignment(_message.Message):
     AUTOGRADED_FIELD_NUMBER: _builtins.int
     RUNS_PER_DAY_FIELD_NUMBER: _builtins.int
     TEST_CRITERION_FIELD_NUMBER: _builtins.int
+    ACCESS_FIELD_NUMBER: _builtins.int
+    PAST_DUE_FIELD_NUMBER: _builtins.int
+    LATE_FROM_FIELD_NUMBER: _builtins.int
+    OPENS_LATER_FIELD_NUMBER: _builtins.int
+    CLOSES_FIELD_NUMBER: _builtins.int
+    CLOSED_SINCE_FIELD_NUMBER: _builtins.int
+    ATTEMPTS_LEFT_FIELD_NUMBER: _builtins.int
+    PAST_DUE_FOR_CLASS_FIELD_NUMBER: _builtins.int
     title: _builtins.str
     instructions: _builtins.str
     points: _builtins.int
@@ -1983,6 +2023,16 @@ class Assignment(_message.Message):
     """It has an autograder. AutograderSettings describes the other two. Not in responses to posts."""
     runs_per_day: _builtins.int
     test_criterion: _builtins.str
+    access: Global___Access.ValueType
+    """The remaining fields are the state at the time of the read, by the rules that decide a post. For staff and groups, it is that of a
+    student without attempts and without a date of their own. Not in responses to posts. Absent from nodes up to 0.5.0.
+    """
+    past_due: _builtins.bool
+    """The student's due date has passed."""
+    attempts_left: _builtins.int
+    """Absent: no limit."""
+    past_due_for_class: _builtins.bool
+    """`due` has passed, so work can be late for a teammate."""
     @_builtins.property
     def due(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
@@ -2039,6 +2089,22 @@ class Assignment(_message.Message):
     def placement(self) -> Global___Placement:
         """Absent unless it comes from a folder."""
 
+    @_builtins.property
+    def late_from(self) -> _timestamp_pb2.Timestamp:
+        """The first moment at which the student's work is late."""
+
+    @_builtins.property
+    def opens_later(self) -> _timestamp_pb2.Timestamp:
+        """`opens`, as long as students cannot read the task. It stays if the assignment was withdrawn or its term ended before."""
+
+    @_builtins.property
+    def closes(self) -> _timestamp_pb2.Timestamp:
+        """The student's cut-off; absent: none."""
+
+    @_builtins.property
+    def closed_since(self) -> _timestamp_pb2.Timestamp:
+        """Only with ACCESS_CLOSED. Work that was sent before this moment can still be held for an instructor: see NewSubmission.sent_at."""
+
     def __init__(
         self,
         *,
@@ -2080,15 +2146,27 @@ class Assignment(_message.Message):
         autograded: _builtins.bool = ...,
         runs_per_day: _builtins.int = ...,
         test_criterion: _builtins.str = ...,
+        access: Global___Access.ValueType = ...,
+        past_due: _builtins.bool = ...,
+        late_from: _timestamp_pb2.Timestamp | None = ...,
+        opens_later: _timestamp_pb2.Timestamp | None = ...,
+        closes: _timestamp_pb2.Timestamp | None = ...,
+        closed_since: _timestamp_pb2.Timestamp | None = ...,
+        attempts_left: _builtins.int | None = ...,
+        past_due_for_class: _builtins.bool = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "created_at", b"created_at", "cutoff", b"cutoff", "due", b"due", "extended_due", b"extended_due", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "lateness", b"lateness", "lateness_since", b"lateness_since", "opens", b"opens", "placement", b"placement"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left", "_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "attempts_left", b"attempts_left", "closed_since", b"closed_since", "closes", b"closes", "created_at", b"created_at", "cutoff", b"cutoff", "due", b"due", "extended_due", b"extended_due", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "late_from", b"late_from", "lateness", b"lateness", "lateness_since", b"lateness_since", "opens", b"opens", "opens_later", b"opens_later", "placement", b"placement"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "attempts_max", b"attempts_max", "autograded", b"autograded", "best_attempt", b"best_attempt", "changes", b"changes", "created_at", b"created_at", "cutoff", b"cutoff", "drafts", b"drafts", "due", b"due", "due_section", b"due_section", "duty", b"duty", "earlier_files", b"earlier_files", "extended_due", b"extended_due", "extra_attempts", b"extra_attempts", "extra_credit", b"extra_credit", "files", b"files", "graded", b"graded", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "lateness", b"lateness", "lateness_since", b"lateness_since", "on_paper", b"on_paper", "opens", b"opens", "past_term", b"past_term", "placement", b"placement", "points", b"points", "questions", b"questions", "rubric", b"rubric", "runs_per_day", b"runs_per_day", "section_dues", b"section_dues", "submissions", b"submissions", "team_max", b"team_max", "test_criterion", b"test_criterion", "title", b"title", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left", "_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "access", b"access", "attempts_left", b"attempts_left", "attempts_max", b"attempts_max", "autograded", b"autograded", "best_attempt", b"best_attempt", "changes", b"changes", "closed_since", b"closed_since", "closes", b"closes", "created_at", b"created_at", "cutoff", b"cutoff", "drafts", b"drafts", "due", b"due", "due_section", b"due_section", "duty", b"duty", "earlier_files", b"earlier_files", "extended_due", b"extended_due", "extra_attempts", b"extra_attempts", "extra_credit", b"extra_credit", "files", b"files", "graded", b"graded", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "late_from", b"late_from", "lateness", b"lateness", "lateness_since", b"lateness_since", "on_paper", b"on_paper", "opens", b"opens", "opens_later", b"opens_later", "past_due", b"past_due", "past_due_for_class", b"past_due_for_class", "past_term", b"past_term", "placement", b"placement", "points", b"points", "questions", b"questions", "rubric", b"rubric", "runs_per_day", b"runs_per_day", "section_dues", b"section_dues", "submissions", b"submissions", "team_max", b"team_max", "test_criterion", b"test_criterion", "title", b"title", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__attempts_left: _TypeAlias = _typing.Literal["attempts_left"]  # noqa: Y015
+    _WhichOneofArgType__attempts_left: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left"]  # noqa: Y015
     _WhichOneofReturnType__late_days_max: _TypeAlias = _typing.Literal["late_days_max"]  # noqa: Y015
     _WhichOneofArgType__late_days_max: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max"]  # noqa: Y015
     _WhichOneofReturnType__late_days_usable: _TypeAlias = _typing.Literal["late_days_usable"]  # noqa: Y015
     _WhichOneofArgType__late_days_usable: _TypeAlias = _typing.Literal["_late_days_usable", b"_late_days_usable"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__attempts_left) -> _WhichOneofReturnType__attempts_left | None: ...
     @_typing.overload
     def WhichOneof(self, oneof_group: _WhichOneofArgType__late_days_max) -> _WhichOneofReturnType__late_days_max | None: ...
     @_typing.overload
@@ -8267,6 +8345,7 @@ class Filter(_message.Message):
     WITH_ZEROS_FIELD_NUMBER: _builtins.int
     WITH_ENDED_FIELD_NUMBER: _builtins.int
     WITHOUT_COUNTS_FIELD_NUMBER: _builtins.int
+    STATE_OF_FIELD_NUMBER: _builtins.int
     SENT_EARLIER_FIELD_NUMBER: _builtins.int
     UNUSED_LINK_FIELD_NUMBER: _builtins.int
     REFUSED_MAIL_FIELD_NUMBER: _builtins.int
@@ -8306,6 +8385,8 @@ class Filter(_message.Message):
     """For grades: also the zeros for missing work that have ended."""
     without_counts: _builtins.bool
     """Assignments without the numbers of the class's submissions and grades, which take time to count."""
+    state_of: _builtins.str
+    """Only for staff: assignments with the dates, attempts and state of this student. `assignment_id` can select one."""
     sent_earlier: _builtins.bool
     """Only submissions with Submission.if_accepted."""
     unused_link: _builtins.bool
@@ -8358,6 +8439,7 @@ class Filter(_message.Message):
         with_zeros: _builtins.bool = ...,
         with_ended: _builtins.bool = ...,
         without_counts: _builtins.bool = ...,
+        state_of: _builtins.str = ...,
         sent_earlier: _builtins.bool = ...,
         unused_link: _builtins.bool = ...,
         refused_mail: _builtins.bool = ...,
@@ -8370,7 +8452,7 @@ class Filter(_message.Message):
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent", "below_percent", b"below_percent", "since", b"since", "total_question", b"total_question"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent", "assignment_id", b"assignment_id", "below_percent", b"below_percent", "enabled_role", b"enabled_role", "not_arrived", b"not_arrived", "object", b"object", "operator", b"operator", "own_share", b"own_share", "past_term", b"past_term", "pending", b"pending", "people", b"people", "person", b"person", "quiet_days", b"quiet_days", "refused_mail", b"refused_mail", "sections", b"sections", "sent_earlier", b"sent_earlier", "since", b"since", "student", b"student", "total_question", b"total_question", "unused_link", b"unused_link", "with_ended", b"with_ended", "with_left", b"with_left", "with_zeros", b"with_zeros", "without_counts", b"without_counts", "without_team", b"without_team", "without_work", b"without_work", "words", b"words"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent", "assignment_id", b"assignment_id", "below_percent", b"below_percent", "enabled_role", b"enabled_role", "not_arrived", b"not_arrived", "object", b"object", "operator", b"operator", "own_share", b"own_share", "past_term", b"past_term", "pending", b"pending", "people", b"people", "person", b"person", "quiet_days", b"quiet_days", "refused_mail", b"refused_mail", "sections", b"sections", "sent_earlier", b"sent_earlier", "since", b"since", "state_of", b"state_of", "student", b"student", "total_question", b"total_question", "unused_link", b"unused_link", "with_ended", b"with_ended", "with_left", b"with_left", "with_zeros", b"with_zeros", "without_counts", b"without_counts", "without_team", b"without_team", "without_work", b"without_work", "words", b"words"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__below_percent: _TypeAlias = _typing.Literal["below_percent"]  # noqa: Y015
     _WhichOneofArgType__below_percent: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent"]  # noqa: Y015

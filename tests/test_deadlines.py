@@ -6,10 +6,12 @@ import ast
 import re
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
+from zoneinfo import ZoneInfo
 
 import pytest
 
-from protos.shared.deadlines import has_passed, has_passed_ms
+from bot.core.dates import Calendar
+from protos.shared.deadlines import has_passed_ms
 
 ROOT = Path(__file__).parents[1]
 _DEADLINE = re.compile(r"(?<![a-z])(due|cutoff|closes)(_ms)?\b")
@@ -51,7 +53,7 @@ def _own_comparisons(source: str) -> list[str]:
 
 @pytest.mark.slow
 def test_no_code_compares_a_time_with_a_deadline_by_itself():
-    """If this fails, use protos/shared/deadlines.py."""
+    """If this fails, use protos/shared/deadlines.py in a node, and the state of the Assignment in the bot."""
     assert (
         len(_own_comparisons("now > a.due; row.cutoff_ms < search.now_ms; a.due < b.due; now - a.due")) == 3
     )
@@ -63,10 +65,22 @@ def test_no_code_compares_a_time_with_a_deadline_by_itself():
     assert not found, "\n".join(found)
 
 
+def test_the_bot_does_not_work_out_the_state_of_an_assignment():
+    """If this fails, use `access`, `past_due` or `attempts_left`, or let `describe_access` say more."""
+    own_rule = re.compile(
+        r"is_past\((?!change\.after)[\w.]+\.(\w*due|closes|cutoff)\b"
+        r"|max\([^()]*\.(cutoff|extended_due|everybodys_due)\b"
+        r"|\.submissions [<>]=? [\w.]*attempts_max|attempts_max [-<>]=? [\w.]*\.submissions"
+    )
+    samples = "calendar.is_past(a.due)", "max(a.rules.cutoff, due)", "a.submissions >= a.rules.attempts_max"
+    assert all(map(own_rule.search, samples))
+    assert not [path for path in ROOT.glob("bot/**/*.py") if own_rule.search(path.read_text("utf-8"))]
+
+
 @pytest.mark.parametrize("due_second", [0, 30, 59.999])
 @pytest.mark.parametrize(("second", "is_late"), [(-1, False), (0, False), (59.999, False), (60, True)])
 def test_a_deadline_ends_with_its_minute(due_second, second, is_late):
     minute = datetime(2027, 1, 15, 23, 59, tzinfo=UTC)
     due, time = minute + timedelta(seconds=due_second), minute + timedelta(seconds=second)
-    assert has_passed(due, time) == is_late
+    assert Calendar(lambda: time, ZoneInfo("UTC")).is_past(due) == is_late
     assert has_passed_ms(round(1000 * due.timestamp()), round(1000 * time.timestamp())) == is_late

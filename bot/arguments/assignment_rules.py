@@ -6,7 +6,7 @@ import re
 from datetime import datetime, timedelta
 
 from bot import arguments
-from bot.client import Assignment, AssignmentRules, LatePolicy, RubricLine
+from bot.client import Access, Assignment, AssignmentRules, LatePolicy, RubricLine
 from bot.core import phrases
 from bot.core.command import Arg, BadValue
 from bot.core.dates import Calendar
@@ -18,7 +18,6 @@ from protos.limits import (
     POINTS_MAX,
     RUBRIC_LINES_MAX,
 )
-from protos.shared.deadlines import has_passed
 
 _LATE_NOT_UNDERSTOOD = N_("Enter the late penalty as 10%/day, 5%/hour, 20%/week or 10%/12h.")
 _RUBRIC_NOT_UNDERSTOOD = N_("Enter the rubric as clarity:8,proof:12, each criterion once with its points.")
@@ -136,7 +135,7 @@ def _late_work(rules: AssignmentRules, due: datetime, calendar: Calendar) -> lis
     when = calendar.until(cutoff)
     if cutoff <= due:
         return [_("Late work is not accepted")]
-    if has_passed(cutoff, calendar.now()):
+    if calendar.is_past(cutoff):
         return [_("Late work was accepted until {when}", when=when)]
     if rules.late is None:
         return [_("Late work is accepted until {when}, without penalty", when=when)]
@@ -167,43 +166,33 @@ def _for_every(interval: timedelta) -> str:
 
 
 def opens_later(rules: AssignmentRules, now: datetime) -> datetime | None:
-    """The opening date, or None once it has passed."""
+    """The opening date of proposed rules, or None once it has passed."""
     return rules.opens if rules.opens is not None and rules.opens > now else None
 
 
-def is_open(assignment: Assignment, now: datetime) -> bool:
-    """Whether it accepts work from students with attempts left."""
-    if assignment.withdrawn or assignment.past_term or assignment.rules.on_paper:
-        return False
-    return not opens_later(assignment.rules, now) and (
-        assignment.closes is None or not has_passed(assignment.closes, now)
-    )
-
-
-def refusal(assignment: Assignment, calendar: Calendar) -> str:  # noqa: PLR0911 -- one for each reason
-    """Why this student cannot hand in work, with dates in their time zone; empty if they can."""
-    now, rules = calendar.now(), assignment.rules
-    title = phrases.quoted(assignment.title)
-    opens = opens_later(rules, now)
-    if assignment.past_term:
-        return _("{assignment} belongs to a past term.", assignment=title)
-    if assignment.withdrawn:
-        return _("{assignment} was withdrawn.", assignment=title)
-    if rules.on_paper:
-        return _("{assignment} takes place on paper, so nothing is handed in.", assignment=title)
-    if opens is not None:
-        return _("{assignment} opens on {when}.", assignment=title, when=calendar.absolute(opens))
-    if assignment.closes is not None and has_passed(assignment.closes, now):
-        when = calendar.absolute(assignment.closes)
-        return _("{assignment} closed on {when}.", assignment=title, when=when)
-    if rules.attempts_max and assignment.submissions >= rules.attempts_max:
-        return ngettext(
-            "You have used your only attempt at {assignment}. An instructor can allow another one.",
-            "You have used all {count} attempts at {assignment}. An instructor can allow another one.",
-            rules.attempts_max,
-            assignment=title,
-        )
-    return ""
+def refusal(assignment: Assignment, calendar: Calendar, sent: datetime | None = None) -> str:
+    """Why this student cannot hand in work, with dates in their time zone; empty if they can. `sent`: when
+    they sent it, if that was earlier."""
+    title, reason = phrases.quoted(assignment.title), ""
+    match assignment.access:
+        case Access.PAST_TERM:
+            reason = _("{assignment} belongs to a past term.", assignment=title)
+        case Access.WITHDRAWN:
+            reason = _("{assignment} was withdrawn.", assignment=title)
+        case Access.ON_PAPER:
+            reason = _("{assignment} takes place on paper, so nothing is handed in.", assignment=title)
+        case Access.NOT_OPEN if opens := assignment.opens_later:
+            reason = _("{assignment} opens on {when}.", assignment=title, when=calendar.absolute(opens))
+        case Access.CLOSED if (closes := assignment.closes) and not assignment.closed_after(sent):
+            reason = _("{assignment} closed on {when}.", assignment=title, when=calendar.absolute(closes))
+        case Access.ATTEMPTS_USED | Access.CLOSED if assignment.attempts_left == 0:
+            reason = ngettext(
+                "You have used your only attempt at {assignment}. An instructor can allow another one.",
+                "You have used all {count} attempts at {assignment}. An instructor can allow another one.",
+                assignment.rules.attempts_max,
+                assignment=title,
+            )
+    return reason
 
 
 def explain_penalty(policy: LatePolicy, late_by: timedelta, late_days: int) -> str:

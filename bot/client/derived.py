@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 
 from bot.client.values import (
+    Access,
     AnswerFields,
     AssignmentFields,
     AssignmentRules,
@@ -31,7 +32,6 @@ from bot.client.values import (
     TimeRequestState,
     UserFields,
 )
-from protos.shared.deadlines import has_passed
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -55,17 +55,34 @@ class Answer(AnswerFields):
 class Assignment(AssignmentFields):
     everybodys_due: datetime = field(metadata={"message": "due"})
     rules: AssignmentRules
+    access: Access = Access.OPEN
 
     @property
     def is_owed(self) -> bool:
         """Whether the student still has to hand it in."""
-        if self.duty:
-            return self.duty != "none"
-        return not (self.submissions or self.withdrawn or self.rules.on_paper or self.extra_credit)
+        return self.duty in {"open", "missing"}
 
-    def is_missing(self, now: datetime) -> bool:
-        """`now` matters only with nodes of earlier releases."""
-        return self.duty == "missing" if self.duty else self.is_owed and has_passed(self.due, now)
+    @property
+    def is_missing(self) -> bool:
+        return self.duty == "missing"
+
+    @property
+    def can_hand_in(self) -> bool:
+        """Also true from nodes up to 0.5.0, which say nothing before they refuse the work."""
+        return self.access is Access.OPEN
+
+    @property
+    def is_open(self) -> bool:
+        """Whether it accepts work from students with attempts left."""
+        return self.access in {Access.OPEN, Access.ATTEMPTS_USED}
+
+    def is_late_at(self, time: datetime) -> bool:
+        """For another time than that of the read, for which there is `past_due`."""
+        return self.late_from is not None and self.late_from <= time
+
+    def closed_after(self, time: datetime | None) -> bool:
+        """Whether it has closed, but had not at that time."""
+        return time is not None and self.closed_since is not None and time < self.closed_since
 
     @property
     def maximum(self) -> int:
@@ -75,12 +92,6 @@ class Assignment(AssignmentFields):
     @property
     def due(self) -> datetime:
         return self.extended_due or self.everybodys_due
-
-    @property
-    def closes(self) -> datetime | None:
-        """When the caller's submissions are rejected; None: never."""
-        cutoff = self.rules.cutoff
-        return None if cutoff is None else max(cutoff, self.due)
 
 
 @dataclass(frozen=True, slots=True)

@@ -24,6 +24,7 @@ if TYPE_CHECKING:
     )
 
 __all__ = [
+    "Access",
     "Admission",
     "Announcement",
     "AnswerPart",
@@ -139,6 +140,16 @@ class AssignmentRules:
     late_days_max: int | None = None
 
 
+class Access(Enum):
+    OPEN = "open"
+    WITHDRAWN = "withdrawn"
+    PAST_TERM = "past_term"
+    ON_PAPER = "on_paper"
+    NOT_OPEN = "not_open"
+    CLOSED = "closed"
+    ATTEMPTS_USED = "attempts_used"
+
+
 class Admission(Enum):
     ROSTER = "roster"
     APPROVAL = "approval"
@@ -216,6 +227,14 @@ class AssignmentFields:
     autograded: bool = False
     runs_per_day: int = 0
     test_criterion: str = ""
+    access: Access
+    past_due: bool = False
+    late_from: datetime | None = None
+    opens_later: datetime | None = None
+    closes: datetime | None = None
+    closed_since: datetime | None = None
+    attempts_left: int | None = None
+    past_due_for_class: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -1300,6 +1319,7 @@ class UserFields:
     sections: tuple[str, ...] = ()
     due: datetime | None = None
     has_begun: bool = False
+    has_more_time: bool = False
     email: str = ""
     unused: bool = False
     connected: bool = False

@@ -24,6 +24,11 @@ _HAS_TIME = re.compile(r"\d(?::\d\d| ?[ap]m| ?uhr)$", re.IGNORECASE)
 _ENDS_WITH_TIME = re.compile(r"\d{4},? \d\d:\d\d")
 
 
+def elapsed(start: datetime, end: datetime) -> timedelta:
+    """The difference of two times as people read them, without seconds."""
+    return end.replace(second=0, microsecond=0) - start.replace(second=0, microsecond=0)
+
+
 @dataclass(frozen=True, slots=True)
 class Calendar:
     """Reads and formats dates in the time zone of the chat. `now` returns aware times."""
@@ -35,6 +40,10 @@ class Calendar:
     def zone(self) -> ZoneInfo:
         """The time zone of the chat, by default that of the course."""
         return time_zone(self.course_zone)
+
+    def is_past(self, date: datetime) -> bool:
+        """For the wording of a date that somebody proposes. The state of an assignment comes from a node."""
+        return elapsed(date, self.now()) > timedelta()
 
     def parse(self, words: str) -> datetime:
         """Reads a date and time in the forms of date_phrases.py. The default time is 23:59.

@@ -11,9 +11,9 @@ from bot.arguments.people import all_users
 from bot.chat import Chat
 from bot.client import Assignment, LmsError, Material, User
 from bot.client.paging import all_pages
+from bot.core.dates import elapsed
 from bot.core.messages import Role
 from bot.understanding.names import Names
-from protos.shared.deadlines import overdue
 from protos.shared.names import Item
 
 log = logging.getLogger(__name__)
@@ -36,7 +36,7 @@ class Course:
                     each.id,
                     each.title,
                     bool(each.questions),
-                    (-overdue(each.due, now)).total_seconds(),
+                    (-elapsed(each.due, now)).total_seconds(),
                     each.rules.on_paper,
                     each.instructions,
                 )

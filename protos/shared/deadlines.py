@@ -1,13 +1,12 @@
 """A deadline is a whole minute: people read "23:59", so 23:59:59 is in time.
 
-The nodes and the bot compare a time with a due date or a cut-off only through this module.
+The nodes compare a time with a due date or a cut-off only through this module.
 `tests/test_deadlines.py` finds code that compares them itself.
 """
 
 from __future__ import annotations
 
 from contextvars import ContextVar
-from datetime import datetime, timedelta
 from typing import Final
 
 from protos.shared.context_values import ContextValue
@@ -51,16 +50,3 @@ def has_passed_ms(deadline_ms: int, time_ms: int) -> bool:
 
 def is_due_within_ms(deadline_ms: int, time_ms: int, period_ms: int) -> bool:
     return not has_passed_ms(deadline_ms, time_ms) and first_ms(deadline_ms) <= time_ms + period_ms
-
-
-def overdue(deadline: datetime, time: datetime) -> timedelta:
-    """How long after the deadline the time is, in whole minutes."""
-    return time.replace(second=0, microsecond=0) - deadline.replace(second=0, microsecond=0)
-
-
-def has_passed(deadline: datetime, time: datetime) -> bool:
-    return overdue(deadline, time) > timedelta()
-
-
-def is_due_within(deadline: datetime, time: datetime, period: timedelta) -> bool:
-    return -period <= overdue(deadline, time) <= timedelta()

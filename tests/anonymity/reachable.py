@@ -74,6 +74,7 @@ def _filters(course: Course, kind: int) -> list[Filter]:
         "unused_link": [True],
         "since": [at(course.now_ms - 10_000), at(course.now_ms + 1)],
         "student": ["ann", "bob", "cid"],
+        "state_of": ["ann"],
         "person": ["ann", "bob", "grace", ""],
         "object": ["Q1", "Q2", "ann", "bob"],
         "operator": [True],

@@ -477,7 +477,7 @@ def test_each_notice_of_a_question_quotes_its_own_message_however_late_it_is_rea
 
 @pytest.mark.parametrize(
     "since",
-    [replace(ASSIGNMENT, submissions=1), replace(ASSIGNMENT, everybodys_due=NOW - timedelta(minutes=1))],
+    [replace(ASSIGNMENT, submissions=1), replace(ASSIGNMENT, late_from=NOW)],
 )
 def test_nobody_is_reminded_of_what_is_handed_in_or_past_by_now(since: Assignment) -> None:
     assert notification(Event("1", lms_pb2.EVENT_KIND_DUE_SOON, since), CALENDAR) is None

@@ -36,7 +36,7 @@ def _filters(story: Story, collection: Collection) -> Iterator[dict[str, Any]]:
     """A new field of Filter needs a value here, unless it is a number or a flag."""
     student, task = story.pick(story.students).username, f"A{story.random.randint(1, len(story.tasks) + 1)}"
     values = {
-        **dict.fromkeys(("student", "person", "object"), student),
+        **dict.fromkeys(("student", "state_of", "person", "object"), student),
         **dict.fromkeys(("assignment_id", "without_team", "without_work"), task),
         "people": [student],
         "sections": ["North"],

@@ -14,12 +14,12 @@ from bot.commands.assignments.staff_tasks import staff_tasks
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import STAFF, STUDENTS, Values
+from bot.core.dates import elapsed
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Text, bold, quote
 from bot.replies import button, card
 from bot.replies.grade_lines import grade_points
-from protos.shared.deadlines import is_due_within, overdue
 
 LATELY = timedelta(days=7)
 ITEMS_MAX = 3
@@ -95,17 +95,18 @@ def _assignments(chat: Chat, found: Sequence[Assignment], since: datetime) -> di
     soon: list[_Entry] = []
     new: list[_Entry] = []
     for each in sorted(
-        (each for each in found if not each.withdrawn), key=lambda each: abs(overdue(each.due, now))
+        (each for each in found if not each.withdrawn), key=lambda each: abs(elapsed(each.due, now))
     ):
         entry = _entry("assignments", each.id, each.title, _("due {when}", when=chat.calendar.due(each.due)))
         opened = each.rules.opens or each.created_at
         is_offered = (each.extra_credit or each.rules.on_paper) and not each.submissions
-        if chat.role is Role.STUDENT and each.is_missing(now):
+        if chat.role is Role.STUDENT and each.is_missing:
             missed.append(entry)
         elif (
             chat.role is Role.STUDENT
             and (each.is_owed or is_offered)
-            and is_due_within(each.due, now, LATELY)
+            and not each.past_due
+            and elapsed(now, each.due) <= LATELY
         ):
             soon.append(entry)
         elif opened is not None and since <= opened <= now:

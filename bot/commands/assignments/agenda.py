@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from bot.arguments import assignment_rules
 from bot.arguments.days import Days, day_of
 from bot.chat import Chat
 from bot.client import Assignment
@@ -18,7 +17,6 @@ from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Text, bold
 from bot.replies import PAGE_ITEMS, card
-from protos.shared.deadlines import has_passed
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,7 +51,7 @@ async def what_is_due(chat: Chat, assignments: Sequence[Assignment], days: Days 
 async def what_is_overdue(chat: Chat, assignments: Sequence[Assignment]) -> Reply:
     """Lists a student's missing work, including what can no longer be handed in."""
     agenda = await _agenda(chat, assignments, None, with_done=False)
-    missed = [each for each in assignments if each.is_missing(chat.calendar.now())]
+    missed = [each for each in assignments if each.is_missing]
     count = ngettext("{count} assignment is overdue", "{count} assignments are overdue", len(missed))
     shown = _Agenda(agenda.own, missed, (), () if missed else agenda.within[:1])
     return _agenda_card(chat, count if missed else _("Nothing is overdue."), shown)
@@ -104,7 +102,7 @@ async def _agenda(
     own, calendar, now = await own_work(chat), chat.calendar, chat.calendar.now()
     given = sorted((each for each in assignments if not each.withdrawn), key=lambda each: each.due)
     listed = [each for each in given if with_done or not own.is_done(each)]
-    upcoming = [each for each in listed if not has_passed(each.due, now)]
+    upcoming = [each for each in listed if not each.past_due]
     are_over = days is not None and days.last < day_of(now, calendar)
     within = [
         each
@@ -114,8 +112,8 @@ async def _agenda(
     overdue = [
         each
         for each in listed
-        if chat.role is Role.STUDENT and each.is_missing(now)
-        if assignment_rules.is_open(each, now) and each not in within
+        if chat.role is Role.STUDENT and each.is_missing
+        if each.is_open and each not in within
     ]
     return _Agenda(own, within, overdue, () if within else upcoming[:1])
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
-from bot.arguments import assignment_rules
 from bot.chat import Chat
 from bot.client import Assignment, Grade, Submission
 from bot.client.paging import all_pages
@@ -29,7 +28,7 @@ class OwnWork:
     def is_done(self, assignment: Assignment) -> bool:
         """Whether the student has handed it in, or was graded or excused without handing in."""
         is_settled = assignment.id in self.newest or assignment.id in self.grades
-        return is_settled and not (assignment.duty and assignment.is_owed)
+        return is_settled and not assignment.is_owed
 
 
 async def own_work(chat: Chat, assignment_id: str = "") -> OwnWork:
@@ -50,7 +49,7 @@ def assignment_line(chat: Chat, assignment: Assignment, own: OwnWork) -> str:
     title = phrases.item_label(assignment.id, assignment.title)
     if assignment.withdrawn:
         return _("{title}, withdrawn", title=title)
-    opens = assignment_rules.opens_later(assignment.rules, chat.calendar.now())
+    opens = assignment.opens_later
     if opens is not None and assignment.past_term:
         return _("{title}, never opened", title=title)
     if opens is not None:
@@ -79,20 +78,18 @@ def state_words(chat: Chat, assignment: Assignment, own: OwnWork) -> list[str]:
     if assignment.rules.on_paper:
         return _state_on_paper(chat, assignment, own)
     if chat.role is Role.GROUP:
-        is_open = assignment_rules.is_open(assignment, chat.calendar.now())
-        return [_("open") if is_open else _("closed")]
+        return [_("open") if assignment.is_open else _("closed")]
     if chat.role is not Role.STUDENT:
         return [
             ngettext("handed in by {count} student", "handed in by {count} students", assignment.submissions)
         ]
     grade, newest = own.grades.get(assignment.id), own.newest.get(assignment.id)
-    open_ = assignment_rules.is_open(assignment, chat.calendar.now())
     state = []
     if grade is not None and newest is not None and newest.graded and assignment.rules.best_attempt:
         state.append(_("best attempt {points}", points=grade_points(grade)))
     elif grade is not None and (newest is None or grade.id == newest.id):
         state.append(_("graded {points}", points=grade_points(grade)))
-    elif not assignment.submissions and not open_:
+    elif not assignment.submissions and not assignment.is_open:
         state.append(_("closed, not handed in"))
     else:
         state.append(_own_attempts(assignment.submissions, newest is not None and newest.late))
@@ -100,14 +97,8 @@ def state_words(chat: Chat, assignment: Assignment, own: OwnWork) -> list[str]:
             state.append(_("an earlier attempt graded {points}", points=grade_points(grade)))
     if assignment.id in own.drafts:
         state.append(_("draft"))
-    if open_ and assignment.rules.attempts_max:
-        state.append(
-            ngettext(
-                "{count} attempt left",
-                "{count} attempts left",
-                max(0, assignment.rules.attempts_max - assignment.submissions),
-            )
-        )
+    if assignment.is_open and assignment.attempts_left is not None:
+        state.append(ngettext("{count} attempt left", "{count} attempts left", assignment.attempts_left))
     if assignment.extended_due is not None:
         section = assignment.due_section
         state.append(_("date of {section}", section=section) if section else _("extended for you"))

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
-from datetime import datetime
 from functools import partial
 
 from bot import arguments
@@ -32,7 +31,6 @@ from bot.replies.earlier_files import EARLIER, EarlierFiles
 from bot.replies.late_day_lines import late_days_available
 from documents.student_copy import student_text
 from protos.limits import FILES_MAX, TITLE_CHARACTERS_MAX
-from protos.shared.deadlines import has_passed
 from protos.shared.name_search import fit
 
 CHANGES_SHOWN = 5
@@ -131,7 +129,7 @@ async def _agenda(chat: Chat, found: Sequence[Assignment], about: str | None, da
 
 async def _list(chat: Chat, found: Sequence[Assignment], values: Values) -> Reply:
     words = values["title"]
-    soonest_first = _by_urgency(found, chat.calendar.now())
+    soonest_first = sorted(found, key=_urgency)
     if values["calendar"]:
         return _all_for_calendar(chat, soonest_first)
     own = await own_work(chat)
@@ -141,22 +139,17 @@ async def _list(chat: Chat, found: Sequence[Assignment], values: Values) -> Repl
         ngettext("{count} assignment", "{count} assignments", len(found)),
         *(assignment_line(chat, each, own) for each in shown.items),
         *shown.place,
-        buttons=[*map(open_button, shown.items), *([to_calendar] if _upcoming(chat, found) else [])],
+        buttons=[*map(open_button, shown.items), *([to_calendar] if _upcoming(found) else [])],
         pager=shown.pager,
     )
 
 
-def _upcoming(chat: Chat, assignments: Sequence[Assignment]) -> list[Assignment]:
-    now = chat.calendar.now()
-    return [
-        each
-        for each in assignments
-        if not has_passed(each.due, now) and not (each.withdrawn or each.past_term)
-    ]
+def _upcoming(assignments: Sequence[Assignment]) -> list[Assignment]:
+    return [each for each in assignments if not (each.past_due or each.withdrawn or each.past_term)]
 
 
 def _all_for_calendar(chat: Chat, assignments: Sequence[Assignment]) -> Reply:
-    upcoming = _upcoming(chat, assignments)
+    upcoming = _upcoming(assignments)
     if not upcoming:
         return card(_("Nothing is due."), buttons=[menu_button("assignments")])
     return card(
@@ -203,7 +196,7 @@ async def _assignment_card(chat: Chat, assignment: Assignment, about: str | None
     chat.opened_id = assignment.id
     own = await own_work(chat, assignment.id)
     student = chat.role in {Role.STUDENT, Role.GROUP}
-    opens = assignment_rules.opens_later(assignment.rules, chat.calendar.now()) if student else None
+    opens = assignment.opens_later if student else None
     has_ended = assignment.withdrawn or assignment.past_term
     rules = replace(assignment.rules, opens=None) if has_ended else assignment.rules
     files = assignment.rules.files
@@ -229,7 +222,7 @@ async def _assignment_card(chat: Chat, assignment: Assignment, about: str | None
     previews = []
     if chat.role is Role.INSTRUCTOR:
         removed = await removed_from_assignment(chat, assignment)
-        if removed or assignment_rules.opens_later(assignment.rules, chat.calendar.now()):
+        if removed or assignment.opens_later:
             previews.append(preview_button("assignments", assignment.id))
         details += removed
         details += await _extensions(chat, assignment)
@@ -315,12 +308,11 @@ def _next_steps(chat: Chat, assignment: Assignment) -> list[Button]:
     others = menu_button("assignments")
     match chat.role:
         case Role.STUDENT | Role.GROUP:
-            can_hand_in = not assignment_rules.refusal(assignment, chat.calendar)
             if assignment.questions:
                 # Shows the result after it has closed.
                 return [button(_("Open the quiz"), "quiz", assignment.id), others]
-            steps = [button(_("Hand in"), "submit", assignment.id)] if can_hand_in else []
-            if can_hand_in and assignment.team_max > 1:
+            steps = [button(_("Hand in"), "submit", assignment.id)] if assignment.can_hand_in else []
+            if assignment.can_hand_in and assignment.team_max > 1:
                 steps.append(menu_button("team", assignment.id))
             return [*steps, others]
         case Role.INSTRUCTOR if assignment.rules.on_paper and not assignment.withdrawn:
@@ -363,11 +355,7 @@ async def find_assignment(chat: Chat, assignment_id: str) -> Assignment:
         if error.code != "NOT_FOUND":
             raise
         others = await all_pages(lambda page: chat.lms.assignments(page=page))
-        open_ones = [
-            phrases.item_label(each.id, each.title)
-            for each in others
-            if assignment_rules.is_open(each, chat.calendar.now())
-        ]
+        open_ones = [phrases.item_label(each.id, each.title) for each in others if each.is_open]
         raise BadValue(_no_such_assignment(assignment_id, open_ones)) from error
 
 
@@ -413,25 +401,6 @@ async def active_extensions(chat: Chat, assignment: Assignment) -> dict[str, Ext
     return {who: each for who, each in newest.items() if each.due > assignment.everybodys_due}
 
 
-async def with_dates_of(chat: Chat, assignment: Assignment, student: str) -> Assignment:
-    """The assignment with the student's `due` and `closes`, by their extension and their sections. Only staff
-    can read these."""
-    extension = (await active_extensions(chat, assignment)).get(student)
-    dues, rules = [assignment.everybodys_due, *([extension.due] if extension else [])], assignment.rules
-    if assignment.section_dues:
-        teams = [
-            {each.username for each in team.joined}
-            for team in await chat.lms.teams_of(assignment.id, [student])
-        ]
-        members = next((team for team in teams if student in team), {student})
-        sections = {name for user in await chat.lms.users_among(members) for name in user.sections}
-        if own := [each for each in assignment.section_dues if each.section in sections]:
-            latest = max(own, key=lambda each: each.due)
-            dues.append(latest.due)
-            rules = replace(rules, cutoff=latest.cutoff)
-    return replace(assignment, extended_due=max(dues), rules=rules)
-
-
 async def assignment_choices(chat: Chat, values: Values) -> list[Choice]:
     """All assignments as choices, without withdrawn ones. Raises BadValue if there are none."""
     found = await all_pages(lambda page: chat.lms.assignments(counts=False, page=page))
@@ -443,16 +412,11 @@ async def assignment_choices(chat: Chat, values: Values) -> list[Choice]:
     return [Choice(each.id, phrases.item_label(each.id, each.title)) for each in assignments]
 
 
-def _by_urgency(assignments: Sequence[Assignment], now: datetime) -> list[Assignment]:
+def _urgency(assignment: Assignment) -> tuple[int, float]:
     """Sorts upcoming assignments by due date, then those that open later, then past ones, newest first."""
-
-    def urgency(assignment: Assignment) -> tuple[int, float]:
-        opens, due = assignment_rules.opens_later(assignment.rules, now), assignment.due
-        if opens is not None:
-            return 1, opens.timestamp()
-        return (2, -due.timestamp()) if has_passed(due, now) else (0, due.timestamp())
-
-    return sorted(assignments, key=urgency)
+    if assignment.opens_later:
+        return 1, assignment.opens_later.timestamp()
+    return (2, -assignment.due.timestamp()) if assignment.past_due else (0, assignment.due.timestamp())
 
 
 def _no_such_assignment(assignment_id: str, open_ones: Sequence[str]) -> str:

@@ -59,7 +59,6 @@ from bot.files.hidden_parts import removed_from_assignment
 from bot.replies import card, saved_card, upload_files
 from bot.replies.assignment_changes import describe_change, describe_effects
 from protos.limits import ATTEMPTS_MAX, POINTS_MAX, TEXT_CHARACTERS_MAX
-from protos.shared.deadlines import has_passed
 
 NONE = "none"
 NEW = "new"
@@ -196,11 +195,10 @@ async def change_assignment(chat: Chat, values: Values) -> Reply:
 
 async def preview_withdrawal(chat: Chat, values: Values) -> Reply:
     assignment = await find_assignment(chat, values["assignment"])
-    opens = assignment_rules.opens_later(assignment.rules, chat.calendar.now())
     return card(
         _("Withdraw {assignment}?", assignment=phrases.item_label(assignment.id, assignment.title)),
         _("Students no longer see it in their list and cannot hand in work."),
-        *([_("The students are notified.")] if opens is None else []),
+        *([_("The students are notified.")] if assignment.opens_later is None else []),
         _("It cannot be published again."),
         *_kept(assignment),
     )
@@ -318,7 +316,7 @@ def _changed_option(rules: AssignmentRules, field: str, words: str | None) -> As
 
 def _described(chat: Chat, changed: ChangedAssignment) -> list[str]:
     change = changed.assignment.changes[-1]
-    is_past = "due" in change.fields and has_passed(change.after.due, chat.calendar.now())
+    is_past = "due" in change.fields and chat.calendar.is_past(change.after.due)
     return [
         *describe_change(change, chat.calendar),
         *([_("The due date is in the past.")] if is_past else []),

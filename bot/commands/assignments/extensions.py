@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from datetime import datetime, timedelta
 
 from bot import arguments
 from bot.arguments import people
-from bot.arguments.assignment_rules import due_question
+from bot.arguments.assignment_rules import due_question, refusal
 from bot.chat import Chat
-from bot.client import Assignment, Extension, LmsError
+from bot.client import Access, Assignment, Extension, LmsError
 from bot.client import Part as ListPart
 from bot.commands.assignments import router
 from bot.commands.assignments.assignment_lines import open_button
@@ -19,7 +19,6 @@ from bot.commands.assignments.assignments import (
     assignment_choices,
     check_changeable,
     find_assignment,
-    with_dates_of,
 )
 from bot.commands.assignments.section_dates import (
     answers_warning,
@@ -38,28 +37,6 @@ from bot.core.naming import People
 from bot.core.phrases import names_together
 from bot.core.richtext import bold
 from bot.replies import card, saved_card
-from protos.shared.deadlines import has_passed
-
-
-@dataclass(frozen=True, slots=True)
-class _Standing:
-    """One student's dates and attempts, which decide whether they can hand in."""
-
-    due: datetime
-    closes: datetime | None
-    used: int
-    attempts_max: int
-    """0 means unlimited."""
-
-    def is_closed(self, now: datetime) -> bool:
-        return self.closes is not None and has_passed(self.closes, now)
-
-    @property
-    def has_attempts_left(self) -> bool:
-        return not self.attempts_max or self.used < self.attempts_max
-
-    def can_submit(self, now: datetime) -> bool:
-        return not self.is_closed(now) and self.has_attempts_left
 
 
 async def _require_student(chat: Chat, username: str) -> None:
@@ -96,10 +73,13 @@ _STUDENT = Arg(
 
 async def extension_warnings(chat: Chat, assignment: Assignment, student: str, due: datetime) -> list[str]:
     """Why an extension until `due` may not do what staff expect."""
-    if has_passed(due, chat.calendar.now()):
+    if chat.calendar.is_past(due):
         return [_("It only excuses work that was handed in until then.")]
     warnings = await answers_warning(chat, assignment, due)
-    if assignment.rules.attempts_max and not (await _standing(chat, assignment, student)).has_attempts_left:
+    if (
+        assignment.rules.attempts_max
+        and not (await chat.lms.assignment_for(assignment.id, student)).attempts_left
+    ):
         name = await _student_name(chat, student)
         warnings.append(_("{student} has no attempts left. /allowattempt gives another one.", student=name))
     return warnings
@@ -210,12 +190,12 @@ async def extension_effects(chat: Chat, extension: Extension) -> tuple[list[str]
 
 
 async def preview_attempt(chat: Chat, values: Values) -> Reply:
-    assignment = await find_assignment(chat, values["assignment"])
-    student = await _student_name(chat, values["student"])
-    standing = await _standing(chat, assignment, values["student"])
-    now, due = chat.calendar.now(), values["due"]
+    assignment = await chat.lms.assignment_for(values["assignment"], values["student"])
+    student, due = await _student_name(chat, values["student"]), values["due"]
     title = phrases.item_label(assignment.id, assignment.title)
-    if standing.can_submit(now):
+    if assignment.access in {Access.ON_PAPER, Access.NOT_OPEN}:
+        raise BadValue(refusal(assignment, chat.calendar))
+    if assignment.can_hand_in:
         raise BadValue(
             _(
                 "{student} can still hand in {assignment}. For more time, use /extend.",
@@ -223,21 +203,21 @@ async def preview_attempt(chat: Chat, values: Values) -> Reply:
                 assignment=title,
             )
         )
-    if standing.is_closed(now) and not due:
-        when = chat.calendar.absolute(standing.closes or now)
+    if assignment.closed_since and not due:
+        when = chat.calendar.absolute(assignment.closes or assignment.due)
         raise BadArgument("due", _("{assignment} closed on {when}.", assignment=title, when=when))
     if due and due < assignment.everybodys_due:
         raise _before_everybodys(chat, assignment, values["due"])
     names = [*(await _with_team(chat, assignment.id, values["student"], student)).values()]
-    is_late = not due and has_passed(standing.due, now)
-    when = chat.calendar.due(due or standing.due)
+    is_late = not due and assignment.past_due
+    when = chat.calendar.due(due or assignment.due)
     return card(
         _(
             "Allow {student} another attempt at {assignment}?",
             student=names_together(names),
             assignment=title,
         ),
-        ngettext("Handed in {count} time so far", "Handed in {count} times so far", standing.used),
+        ngettext("Handed in {count} time so far", "Handed in {count} times so far", assignment.submissions),
         _("Due {when}: it will be late", when=when) if is_late else _("Due {when}", when=when),
         *(await answers_warning(chat, assignment, due) if due else []),
     )
@@ -247,17 +227,15 @@ async def _new_due_date(chat: Chat, values: Values) -> Part | None:
     """Asks for a date if the work would be late or refused."""
     if values["due"] is not None:
         return None
-    assignment = await find_assignment(chat, values["assignment"])
-    standing = await _standing(chat, assignment, values["student"])
-    now = chat.calendar.now()
-    if standing.can_submit(now) or not has_passed(standing.due, now):
+    assignment = await chat.lms.assignment_for(values["assignment"], values["student"])
+    if assignment.can_hand_in or assignment.rules.on_paper or not assignment.past_due:
         return None
     student = await _student_name(chat, values["student"])
     return Part(
         _(
             "{assignment} was due {when}. Until when can {student} hand in? For example +2d.",
             assignment=phrases.item_label(assignment.id, assignment.title),
-            when=chat.calendar.absolute(standing.due),
+            when=chat.calendar.absolute(assignment.due),
             student=student,
         ),
         keep=str,
@@ -265,9 +243,8 @@ async def _new_due_date(chat: Chat, values: Values) -> Part | None:
 
 
 async def _keep_due_date(chat: Chat, values: Values) -> list[Choice]:
-    assignment = await find_assignment(chat, values["assignment"])
-    standing = await _standing(chat, assignment, values["student"])
-    if standing.is_closed(chat.calendar.now()):
+    assignment = await chat.lms.assignment_for(values["assignment"], values["student"])
+    if assignment.closed_since:
         return []
     return [Choice("no", _("No new date: it will be late"))]
 
@@ -336,18 +313,6 @@ async def _partners_with(chat: Chat, assignment: Assignment, extension: Extensio
         return []
     due = {username: active[username].due for username in active}
     return [name for who, name in team.items() if due.get(who, assignment.everybodys_due) == extension.due]
-
-
-async def _standing(chat: Chat, assignment: Assignment, student: str) -> _Standing:
-    own = await with_dates_of(chat, assignment, student)
-    newest = await chat.lms.submissions_part(ListPart(0, 1, newest_first=True), assignment.id, student)
-    extra = {each.student: each.attempts_max for each in assignment.extra_attempts}
-    return _Standing(
-        own.due,
-        own.closes,
-        newest.items[0].attempt if newest.items else 0,
-        extra.get(student, assignment.rules.attempts_max),
-    )
 
 
 async def _student_name(chat: Chat, username: str) -> str:

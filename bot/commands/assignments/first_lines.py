@@ -10,7 +10,6 @@ from bot.core import phrases
 from bot.core.dates import Calendar
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Role
-from protos.shared.deadlines import has_passed
 
 DUE, OPEN, ATTEMPTS, POINTS = "due", "open", "attempts", "points"
 
@@ -38,7 +37,7 @@ def due_line(assignment: Assignment, calendar: Calendar) -> str:
     title, when = phrases.item_label(assignment.id, assignment.title), on_day(assignment.due, calendar)
     if assignment.withdrawn:
         return _("{assignment} was withdrawn.", assignment=title)
-    if has_passed(assignment.due, calendar.now()):
+    if assignment.past_due:
         return _("{assignment} was due {when}.", assignment=title, when=when)
     if assignment.rules.on_paper:
         return _("{assignment} takes place {when}.", assignment=title, when=when)
@@ -49,13 +48,10 @@ def _is_open(chat: Chat, assignment: Assignment, title: str) -> str:
     """Says whether work is accepted. It starts with neither "Yes" nor "No", because it answers both "is it
     still open" and "is it too late"."""
     calendar = chat.calendar
-    # For staff, the number of submissions is not that of their attempts.
-    if chat.role is Role.STUDENT or not assignment_rules.is_open(assignment, calendar.now()):
-        refusal = assignment_rules.refusal(assignment, calendar)
-        if refusal:
-            return refusal
+    if refusal := assignment_rules.refusal(assignment, calendar):
+        return refusal
     when = on_day(assignment.due, calendar)
-    if not has_passed(assignment.due, calendar.now()):
+    if not assignment.past_due:
         return _("{assignment} is open, and due {when}.", assignment=title, when=when)
     return _("{assignment} still accepts late work. It was due {when}.", assignment=title, when=when)
 
@@ -66,7 +62,7 @@ def _attempts(chat: Chat, assignment: Assignment, title: str) -> str:
         return refusal
     if not most:
         return _("{assignment} allows any number of attempts.", assignment=title)
-    if chat.role is not Role.STUDENT:
+    if chat.role is not Role.STUDENT or assignment.attempts_left is None:
         return ngettext(
             "{assignment} allows {count} attempt.",
             "{assignment} allows {count} attempts.",
@@ -76,6 +72,6 @@ def _attempts(chat: Chat, assignment: Assignment, title: str) -> str:
     return ngettext(
         "You have {count} attempt left for {assignment}.",
         "You have {count} attempts left for {assignment}.",
-        most - assignment.submissions,
+        assignment.attempts_left,
         assignment=title,
     )

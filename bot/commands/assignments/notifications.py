@@ -18,7 +18,6 @@ from bot.core.richtext import lines
 from bot.replies.assignment_changes import describe_change
 from bot.replies.notices import of_event, open_item_button
 from protos import lms_pb2 as lms
-from protos.shared.deadlines import has_passed
 
 
 @router.notification(Assignment, lms.EVENT_KIND_ASSIGNMENT_PUBLISHED)
@@ -90,7 +89,7 @@ def attempt_allowed(event: Event, assignment: Assignment, calendar: Calendar) ->
 def due_soon(event: Event, assignment: Assignment, calendar: Calendar) -> Notice | None:
     title = phrases.quoted(assignment.title)
     # The notification may be late, if the user has just signed in again.
-    if assignment.submissions or has_passed(assignment.due, calendar.now()):
+    if assignment.submissions or assignment.is_late_at(calendar.now()):
         return None
     if assignment.rules.on_paper:
         headline = _("{assignment} takes place within a day", assignment=title)

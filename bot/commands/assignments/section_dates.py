@@ -13,7 +13,6 @@ from bot.core.i18n import _, ngettext
 from bot.core.messages import Reply
 from bot.core.richtext import bold
 from bot.replies import button, card, saved_card
-from protos.shared.deadlines import has_passed
 
 
 async def section_called(chat: Chat, words: str) -> Section | None:
@@ -28,7 +27,7 @@ async def section_called(chat: Chat, words: str) -> Section | None:
 async def answers_warning(chat: Chat, assignment: Assignment, until: datetime | None) -> list[str]:
     """Warns if a new date reopens a quiz whose right answers were shown. `until` is None if it no longer
     closes."""
-    if not assignment.questions or (until and has_passed(until, chat.calendar.now())):
+    if not assignment.questions or (until and chat.calendar.is_past(until)):
         return []
     quiz = await chat.lms.quiz(assignment.id)
     warning = _("The quiz has closed, so the class may have seen the right answers.")
@@ -37,10 +36,8 @@ async def answers_warning(chat: Chat, assignment: Assignment, until: datetime | 
 
 async def reopening_warnings(chat: Chat, assignment: Assignment, until: datetime | None) -> list[str]:
     """The warnings for a new closing date of a section or the class. `until` is as for `answers_warning`."""
-    warnings, now = await answers_warning(chat, assignment, until), chat.calendar.now()
-    reopens = (
-        assignment.closes and has_passed(assignment.closes, now) and not (until and has_passed(until, now))
-    )
+    warnings = await answers_warning(chat, assignment, until)
+    reopens = assignment.closed_since and not (until and chat.calendar.is_past(until))
     if reopens and assignment.questions and assignment.rules.attempts_max and assignment.submissions:
         warnings.append(
             _("Attempts that were graded at the closing cannot be continued. /allowattempt gives a new one.")
@@ -49,7 +46,7 @@ async def reopening_warnings(chat: Chat, assignment: Assignment, until: datetime
 
 
 def new_date_line(chat: Chat, due: datetime) -> str:
-    if has_passed(due, chat.calendar.now()):
+    if chat.calendar.is_past(due):
         return _("The new date has passed: {when}", when=chat.calendar.absolute(due))
     return _("It will be due {when}", when=chat.calendar.due(due))
 

@@ -3,10 +3,8 @@ bot's word, so it counts when an instructor accepts it."""
 
 from __future__ import annotations
 
-from dataclasses import replace
 from datetime import UTC, datetime
 
-from bot.arguments import assignment_rules
 from bot.arguments.titles import submission_label
 from bot.chat import Chat
 from bot.client import Assignment, LmsError, Part, Submission, Window
@@ -16,7 +14,6 @@ from bot.core.i18n import _, duration, ngettext, percentage
 from bot.core.messages import Button, Role
 from bot.replies import button
 from protos.limits import SENT_AGO_MAX
-from protos.shared.deadlines import has_passed
 
 WAITING_PER_READ = 50
 
@@ -29,24 +26,15 @@ def sent_time(seconds: float | None, calendar: Calendar) -> datetime | None:
     return sent if now - SENT_AGO_MAX <= sent <= now else None
 
 
-def refusal(assignment: Assignment, calendar: Calendar, sent: datetime | None) -> str:
-    """Why the student cannot hand in; empty if they can. The cut-off does not apply to work that was sent
-    before it."""
-    closes = assignment.closes
-    if sent and closes and not has_passed(closes, sent) and has_passed(closes, calendar.now()):
-        calendar = replace(calendar, now=lambda: closes)
-    return assignment_rules.refusal(assignment, calendar)
-
-
 def advice(assignment: Assignment, calendar: Calendar, first: datetime | None, last: datetime | None) -> str:
     """Tells the student that an instructor can accept the time of a draft whose parts were sent from `first`
     to `last`. Empty if that makes no difference."""
     if first is None or last is None:
         return ""
-    now, closes = calendar.now(), assignment.closes
-    is_closed = closes is not None and has_passed(closes, now)
-    limit = closes if closes is not None and is_closed else assignment.due
-    if not has_passed(limit, first) and has_passed(limit, last):
+    is_closed = assignment.closed_since is not None and not assignment.closed_after(calendar.now())
+    limit = assignment.closes if assignment.closes and is_closed else assignment.due
+    end = assignment.closed_since if is_closed else assignment.late_from
+    if end and first < end <= last:
         return _(
             "You sent a part of this after {when}. If you remove that part, an instructor can accept the "
             "time at which you sent the rest.",

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime, timedelta
 from zoneinfo import ZoneInfo
 
+from bot.arguments import assignment_rules
 from bot.chat import Chat
 from bot.client import Assignment, LmsError
 from bot.commands.assignments import sent_earlier
@@ -17,7 +18,6 @@ from bot.core.messages import NOTIFICATION_MARK, Button, Reply
 from bot.core.richtext import bold, join, lines
 from bot.replies import button
 from bot.replies.drafts import COMMAND, assignment_of, contents, delete_button, draft_line
-from protos.shared.deadlines import has_passed
 
 REMIND_AHEAD = timedelta(hours=3)
 SHORT_NOTICE = timedelta(minutes=30)
@@ -53,7 +53,7 @@ async def describe_drafts(chat: Chat) -> tuple[list[str], list[Button]]:
                 raise
             refusal = str(error.message)
         else:
-            refusal = sent_earlier.refusal(assignment, chat.calendar, first_sent(chat, assignment_id))
+            refusal = assignment_rules.refusal(assignment, chat.calendar, first_sent(chat, assignment_id))
         line, title = draft_line(draft), phrases.item_label(assignment_id)
         if refusal:
             shown.append(f"{line}. {refusal}")
@@ -64,10 +64,11 @@ async def describe_drafts(chat: Chat) -> tuple[list[str], list[Button]]:
     return shown, buttons
 
 
-def deadline(assignment: Assignment, now: datetime) -> datetime | None:
+def deadline(assignment: Assignment) -> datetime | None:
     """The next date by which work should be handed in: the due date, or else the cut-off."""
-    dates = [due for due in (assignment.due, assignment.closes) if due and not has_passed(due, now)]
-    return min(dates, default=None)
+    if not assignment.is_open:
+        return None
+    return assignment.closes if assignment.past_due else assignment.due
 
 
 def remind_at(due: datetime, changed_at: datetime, zone: ZoneInfo) -> datetime:

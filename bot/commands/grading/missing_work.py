@@ -13,7 +13,6 @@ from bot.client.paging import all_pages
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import (
     ASSIGNMENT,
-    active_extensions,
     assignment_choices,
     find_assignment,
     require_not_withdrawn,
@@ -27,7 +26,6 @@ from bot.core.command import PREPARED, STAFF, BadValue, Card, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply
 from bot.replies import button, card, saved_card
-from protos.shared.deadlines import has_passed
 
 STUDENTS_SHOWN = 50
 _ARE_DRAFTS = N_("These grades are drafts: students see them after you release them.")
@@ -52,7 +50,7 @@ async def list_outstanding(chat: Chat, values: Values) -> Reply:
     if not names:
         return card(_("Everybody has handed in {assignment}.", assignment=label), buttons=[submissions])
     is_required = not (assignment.withdrawn or assignment.extra_credit)
-    is_over = is_required and has_passed(assignment.everybodys_due, chat.calendar.now())
+    is_over = is_required and assignment.past_due
     return card(
         ngettext(
             "{count} student has not handed in {assignment}",
@@ -73,7 +71,7 @@ async def preview_missing(chat: Chat, values: Values) -> Card:
     assignment = await find_assignment(chat, values["assignment"])
     require_not_withdrawn(assignment)
     title = phrases.item_label(assignment.id, assignment.title)
-    if not has_passed(assignment.everybodys_due, chat.calendar.now()):
+    if not assignment.past_due:
         when = chat.calendar.absolute(assignment.everybodys_due)
         raise BadValue(_("{assignment} is not due until {when}.", assignment=title, when=when))
     names, extended, begun = await _missing(chat, assignment)
@@ -163,13 +161,8 @@ async def _missing(
     users = await all_pages(
         lambda page: chat.lms.students_without_work(assignment.id, with_zeros=with_zeros, page=page)
     )
-    dates = {user.username: user.due for user in users if user.due}
-    if not dates:
-        # Nodes of 0.2.0 do not send them.
-        dates = {student: each.due for student, each in (await active_extensions(chat, assignment)).items()}
-    later = {student: due for student, due in dates.items() if due > assignment.everybodys_due}
     names = {user.username: user.name for user in users}
-    extended = {student for student, due in later.items() if not has_passed(due, chat.calendar.now())}
+    extended = {user.username for user in users if user.has_more_time}
     return names, extended, {user.username for user in users if user.has_begun}
 
 

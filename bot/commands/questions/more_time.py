@@ -19,14 +19,13 @@ from bot.commands.questions.personal_threads import readers
 from bot.core import phrases
 from bot.core.command import STUDENTS, Arg, BadValue, Choice, NotThisArgument, Values
 from bot.core.date_phrases import FOLDED_DAY_WORDS
-from bot.core.dates import Calendar, continues_date
+from bot.core.dates import Calendar, continues_date, elapsed
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply
 from bot.core.questions import CHOICES_MAX
 from bot.core.richtext import quote
 from bot.replies import card
-from protos.shared.deadlines import overdue
 from protos.shared.words import split
 
 OFFERED_DAYS = (1, 3, 7)
@@ -40,7 +39,7 @@ async def _assignments(chat: Chat) -> list[Assignment]:
     found = await all_pages(lambda page: chat.lms.assignments(counts=False, page=page))
     now = chat.calendar.now()
     return sorted(
-        (each for each in found if not each.withdrawn), key=lambda each: abs(overdue(each.due, now))
+        (each for each in found if not each.withdrawn), key=lambda each: abs(elapsed(each.due, now))
     )
 
 

@@ -23,6 +23,7 @@ from bot.commands.routing import menu_button
 from bot.commands.submissions.submissions import essays_wait, grade_of, receipt_line
 from bot.core import phrases
 from bot.core.command import PREPARED, STAFF, STUDENTS, Arg, BadValue, Choice, MayBeAnswer, Subject, Values
+from bot.core.dates import elapsed
 from bot.core.i18n import N_, AnyText, _, ngettext, words_in_all_languages
 from bot.core.known_passwords import MASK
 from bot.core.messages import Button, Poll, Reply, Role
@@ -51,7 +52,6 @@ from bot.replies import as_saved, button, card
 from bot.replies.grade_lines import OUTDONE, essay_points, grade_points
 from protos.errors import ERRORS
 from protos.limits import QUESTION_CHARACTERS_MAX
-from protos.shared.deadlines import has_passed, overdue
 
 QUESTION_UNITS_MAX = 300
 OPTION_UNITS_MAX = 100
@@ -216,9 +216,8 @@ async def _practise(chat: Chat, round_: Round | None, words: str) -> Reply:
         raise BadValue(phrases.too_long(len(words), QUESTION_CHARACTERS_MAX))
     graded: list[Button] = []
     for assignment in await find_quizzes(chat) if chat.role is Role.STUDENT and not words else ():
-        is_open = not assignment_rules.refusal(assignment, chat.calendar)
         if (
-            is_open
+            assignment.can_hand_in
             and len(graded) < OFFERED_QUIZZES_MAX
             and not (await chat.lms.quiz(assignment.id)).finished
         ):
@@ -234,13 +233,13 @@ async def _practise(chat: Chat, round_: Round | None, words: str) -> Reply:
 
 
 def _closed_long_before(assignment: Assignment, time: datetime) -> bool:
-    return overdue(assignment.closes or assignment.due, time) > LATE_TEXTS
+    return elapsed(assignment.closes or assignment.due, time) > LATE_TEXTS
 
 
 def _may_be_in_time(chat: Chat, assignment: Assignment) -> bool:
     sent_at = chat.incoming.sent_at
     sent = datetime.fromtimestamp(sent_at, UTC) if sent_at else chat.calendar.now()
-    return not (_closed_long_before(assignment, sent) and assignment_rules.refusal(assignment, chat.calendar))
+    return assignment.can_hand_in or not _closed_long_before(assignment, sent)
 
 
 async def _keep_text(
@@ -268,8 +267,7 @@ async def _keep_text(
             raise
         if why_not and _closed_long_before(assignment, chat.calendar.now()):
             raise BadValue(why_not) from None
-        is_open = not has_passed(assignment.closes or assignment.due, chat.calendar.now())
-        if error.reason == "QUESTION_ANSWERED" or (error.reason == "ATTEMPT_FINISHED" and is_open):
+        if error.reason == "QUESTION_ANSWERED" or (error.reason == "ATTEMPT_FINISHED" and assignment.is_open):
             return await undecided_texts.already_saved(chat, assignment, quiz, place, words)
         hint = _("I have not used this message. /quiz shows where you are, and /cancel leaves the quiz.")
         raise MayBeAnswer(f"{why_not or error.message}\n{hint}") from None
@@ -393,7 +391,7 @@ async def _continue(
         return _offer(chat, assignment, quiz)
     if not (quiz.answers or quiz.drafts):
         remarks = [*remarks, *_introduction(chat, assignment, quiz)]
-    elif has_passed(assignment.due, chat.calendar.now()) and text_answers.is_in_time(quiz):
+    elif assignment.past_due and text_answers.is_in_time(quiz):
         remarks = [*remarks, _("The due date has passed. A further answer makes the whole quiz late.")]
     return _ask(chat, assignment, quiz, place, remarks)
 
@@ -476,7 +474,7 @@ async def _result(
         else [_("The right answers follow when the quiz has closed for everybody.")]
     )
     buttons = [menu_button("grades"), menu_button("assignments")]
-    if quiz.finished and not assignment_rules.refusal(assignment, chat.calendar):
+    if quiz.finished and assignment.can_hand_in:
         buttons.insert(0, button(_("Try again"), "quiz", assignment.id, f"question=1/{quiz.attempt}"))
     reply = card(headline, *remarks, *reviewed, *hidden, *receipts, buttons=buttons)
     return replace(reply, next_message="")
@@ -487,7 +485,7 @@ async def _quizzes(chat: Chat) -> list[Assignment]:
     """Returns the quizzes that a student can answer now, or all quizzes if there are none such."""
     found = await find_quizzes(chat)
     if chat.role is Role.STUDENT:
-        open_ = [each for each in found if not assignment_rules.refusal(each, chat.calendar)]
+        open_ = [each for each in found if each.can_hand_in]
         return open_ or found
     return found
 

@@ -9,7 +9,6 @@ from contextlib import suppress
 from dataclasses import replace
 from hashlib import sha256
 
-from bot.arguments import assignment_rules
 from bot.chat import Chat
 from bot.client import Assignment, LmsError, Quiz
 from bot.commands.assignments import sent_earlier
@@ -33,7 +32,6 @@ from bot.core.richtext import lines
 from bot.core.understanding import Reading, Sense
 from bot.core.vocabulary import is_short
 from protos.limits import QUESTION_CHARACTERS_MAX
-from protos.shared.deadlines import has_passed
 
 USE = "use"
 """The choice that makes the message an answer. The others are the keys of its meanings."""
@@ -61,9 +59,8 @@ async def open_question(chat: Chat, assignments: Sequence[Assignment], reading: 
     is_prose = is_statement and (len(text.split()) >= PROSE_WORDS_MIN or text.endswith("."))
     found: list[tuple[int, str]] = []
     for assignment in assignments:
-        closes = assignment.closes or assignment.due
-        is_delayed = has_passed(closes, now) and not has_passed(closes, sent)
-        if assignment_rules.refusal(assignment, chat.calendar) and not is_delayed:
+        is_delayed = assignment.closed_after(sent)
+        if not assignment.can_hand_in and not is_delayed:
             continue
         quiz = await chat.lms.quiz(assignment.id)
         is_begun, attempt = not quiz.finished and bool(quiz.answers or quiz.drafts), quiz.attempt

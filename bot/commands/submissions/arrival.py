@@ -18,12 +18,12 @@ from bot.commands.assignments.first_lines import due_line
 from bot.commands.assignments.submission_drafts import describe_drafts
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.dates import elapsed
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Reply
 from bot.replies import PAGE_ITEMS, button, card
 from bot.replies.drafts import assignment_of, contents
 from bot.replies.grade_lines import open_work_button
-from protos.shared.deadlines import overdue
 
 ARRIVED, TIME = "arrived", "time"
 """Only answers about ARRIVED begin with "Yes" or "No", which would be wrong after "was it late"."""
@@ -61,11 +61,10 @@ async def own_arrival(chat: Chat, about: str, assignment_id: str, latest: str | 
     if assignment_id:
         (work,) = await _works(chat, [await find_assignment(chat, assignment_id)], assignment_id)
         return _answer(chat, about, work, [])
-    now = chat.calendar.now()
     assignments = [
         each
         for each in await all_pages(lambda page: chat.lms.assignments(page=page))
-        if not (each.withdrawn or each.rules.on_paper or assignment_rules.opens_later(each.rules, now))
+        if not (each.withdrawn or each.rules.on_paper or each.opens_later)
         if latest in {None, ANY} or bool(each.questions) == (latest == QUIZ)
     ]
     works = await _works(chat, sorted(assignments, key=lambda each: each.due))
@@ -122,7 +121,7 @@ async def _works(chat: Chat, assignments: Sequence[Assignment], assignment_id: s
     drafts = {assignment_of(each): contents(each) for each in chat.drafts}
     answered = {}
     quizzes = [each for each in assignments if each.questions]
-    open_quizzes = [each for each in quizzes if not assignment_rules.refusal(each, chat.calendar)]
+    open_quizzes = [each for each in quizzes if each.can_hand_in]
     for each in open_quizzes[:QUIZZES_READ]:
         quiz = await chat.lms.quiz(each.id)
         answered[each.id] = 0 if quiz.finished else len(quiz.answers)
@@ -137,7 +136,7 @@ async def _works(chat: Chat, assignments: Sequence[Assignment], assignment_id: s
 def _latest(chat: Chat, works: Sequence[_Work]) -> _Work | None:
     """What the student has begun and not handed in, or else has sent last, or else has to hand in next."""
     now = chat.calendar.now()
-    if begun := [each for each in works if each.is_begun and assignment_rules.is_open(each.assignment, now)]:
+    if begun := [each for each in works if each.is_begun and each.assignment.is_open]:
         return begun[0]
     sent = [(last, each) for each in works if (last := each.held or each.arrived)]
     last, newest = max(sent, key=lambda pair: number_of(pair[0].id), default=(None, None))
@@ -145,7 +144,7 @@ def _latest(chat: Chat, works: Sequence[_Work]) -> _Work | None:
     if last and (
         now - last.submitted_at <= RECENT
         or not missing
-        or abs(overdue(missing[0].assignment.due, now)) > SOON
+        or abs(elapsed(missing[0].assignment.due, now)) > SOON
     ):
         return newest
     return next(iter([*missing, *reversed(works)]), None)
@@ -157,10 +156,9 @@ def _missing(chat: Chat, works: Sequence[_Work]) -> list[_Work]:
     missing = (
         each
         for each in works
-        if not (each.arrived or each.assignment.submissions)
-        and assignment_rules.is_open(each.assignment, now)
+        if not (each.arrived or each.assignment.submissions) and each.assignment.is_open
     )
-    return sorted(missing, key=lambda each: abs(overdue(each.assignment.due, now)))
+    return sorted(missing, key=lambda each: abs(elapsed(each.assignment.due, now)))
 
 
 def _others(chat: Chat, works: Sequence[_Work], meant: _Work) -> list[_Work]:
@@ -194,7 +192,7 @@ def _answer(chat: Chat, about: str, work: _Work, others: Sequence[_Work]) -> Rep
         _yes_or_no(about, has_arrived, _sentence(chat, about, work)),
         *details,
         *(_sentence(chat, about, each) for each in others),
-        buttons=[*_next_steps(chat, work), menu_button("submissions")],
+        buttons=[*_next_steps(work), menu_button("submissions")],
     )
 
 
@@ -202,7 +200,7 @@ def _overview(chat: Chat, works: Sequence[_Work]) -> Reply:
     if not works:
         return card(_("There is nothing to hand in yet."), buttons=[menu_button("assignments")])
     now = chat.calendar.now()
-    nearest = sorted(works, key=lambda each: abs(overdue(each.assignment.due, now)))[:PAGE_ITEMS]
+    nearest = sorted(works, key=lambda each: abs(elapsed(each.assignment.due, now)))[:PAGE_ITEMS]
     return card(
         ngettext(
             "Handed in {done} of {count} assignment",
@@ -244,10 +242,10 @@ def _yes_or_no(about: str, is_yes: bool, sentence: str) -> str:
     return phrases.yes_or_no(is_yes, sentence) if about == ARRIVED else sentence
 
 
-def _next_steps(chat: Chat, work: _Work) -> list[Button]:
+def _next_steps(work: _Work) -> list[Button]:
     assignment = work.assignment
     steps = [open_work_button(each, for_staff=False) for each in (work.held, work.arrived) if each]
-    if assignment_rules.refusal(assignment, chat.calendar) or (steps and not work.is_begun):
+    if not assignment.can_hand_in or (steps and not work.is_begun):
         return steps
     if assignment.questions:
         return [button(_("Open the quiz"), "quiz", assignment.id), *steps]

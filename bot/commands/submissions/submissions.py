@@ -16,7 +16,7 @@ from bot.chat import Chat
 from bot.client import PAGE_SIZE, Assignment, Grade, LmsClient, LmsError, Part, Submission
 from bot.client.paging import all_pages
 from bot.commands.assignments import sent_earlier
-from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment, with_dates_of
+from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
 from bot.commands.assignments.submission_drafts import describe_drafts
 from bot.commands.routing import menu_button
 from bot.commands.submissions import arrival, router
@@ -31,7 +31,7 @@ from bot.core.command import (
     Values,
     too_many_words,
 )
-from bot.core.dates import Calendar
+from bot.core.dates import Calendar, elapsed
 from bot.core.i18n import N_, _, ngettext, percentage
 from bot.core.messages import Button, Reply, Role
 from bot.files.previews import Preview, preview_of, work_document
@@ -47,7 +47,6 @@ from bot.replies.grade_lines import (
 from bot.replies.late_day_lines import late_days_spent
 from protos.limits import FILES_MAX
 from protos.receipts import short_receipt
-from protos.shared.deadlines import overdue
 
 EXAMPLE = "/submissions S1"
 
@@ -242,7 +241,7 @@ async def _open(chat: Chat, submission_id: str) -> Reply:
             *(
                 _instructor_buttons(submission, assignment, grade)
                 if instructor
-                else _student_buttons(chat, submission, assignment)
+                else _student_buttons(submission, assignment)
             ),
         ],
         files=[*work.files, *work.shown],
@@ -270,7 +269,7 @@ async def _latest_tested(chat: Chat, assignment_id: str, student: str) -> str:
 async def _test_report(chat: Chat, submission_id: str) -> Reply:
     submission, for_staff = await chat.lms.submission(submission_id), chat.role is Role.INSTRUCTOR
     assignment = await chat.lms.assignment(submission.assignment_id)
-    buttons = [] if for_staff else _student_buttons(chat, submission, assignment)
+    buttons = [] if for_staff else _student_buttons(submission, assignment)
     buttons.append(open_work_button(submission, for_staff=for_staff))
     return await runs.run_card(chat, submission, assignment, buttons)
 
@@ -369,9 +368,9 @@ async def _lateness(chat: Chat, submission: Submission, assignment: Assignment) 
     if submission.held or not submission.late_percent or policy is None:
         return []
     if chat.role is Role.INSTRUCTOR:
-        assignment = await with_dates_of(chat, assignment, submission.student)
+        assignment = await chat.lms.assignment_for(assignment.id, submission.student)
     # Work from before an upgrade can be late by less than a minute.
-    late_by = max(overdue(assignment.due, submission.submitted_at), timedelta(minutes=1))
+    late_by = max(elapsed(assignment.due, submission.submitted_at), timedelta(minutes=1))
     how_late = assignment_rules.explain_penalty(policy, late_by, submission.late_days)
     return [
         _(
@@ -382,8 +381,8 @@ async def _lateness(chat: Chat, submission: Submission, assignment: Assignment) 
     ]
 
 
-def _student_buttons(chat: Chat, submission: Submission, assignment: Assignment) -> list[Button]:
-    if assignment_rules.refusal(assignment, chat.calendar):
+def _student_buttons(submission: Submission, assignment: Assignment) -> list[Button]:
+    if not assignment.can_hand_in:
         return [menu_button("assignments")]
     if assignment.questions:
         return [button(_("Open the quiz"), "quiz", assignment.id)]

@@ -33,7 +33,7 @@ from bot.core.command import (
     Choice,
     Values,
 )
-from bot.core.dates import Calendar
+from bot.core.dates import Calendar, elapsed
 from bot.core.effects import Preview
 from bot.core.i18n import N_, AnyText, _, percentage
 from bot.core.messages import FileRef, FileUnavailable, Reply
@@ -44,7 +44,6 @@ from bot.replies.code_check import syntax_warnings
 from bot.replies.grade_lines import grade_points
 from bot.replies.late_day_lines import late_days_spent, left_line
 from protos.limits import TEXT_CHARACTERS_MAX, TITLE_CHARACTERS_MAX
-from protos.shared.deadlines import has_passed, overdue
 from protos.shared.name_search import Fit, fit
 
 _SOON = timedelta(days=1)
@@ -160,18 +159,14 @@ async def preview_submission(chat: Chat, values: Values) -> Card:
     earlier = await _earlier_work(chat, assignment, files)
     may_have_team = preview is None or preview.effect("FOR_TEAM") or assignment.team_max > 1
     teams = await own_teams(chat, assignment.id) if may_have_team else []
-    lateness = (
-        _lateness(preview)
-        if preview
-        else assignment.lateness or Lateness(late=has_passed(assignment.due, now))
-    )
+    lateness = _lateness(preview) if preview else assignment.lateness or Lateness()
     team = next((each for each in teams if not each.invited), None)
     if team is not None and preview and (recipients := preview.effect("FOR_TEAM")):
         team = _only_for(team, recipients.values["students"])
     headline = _hand_in_question(assignment)
     first = first_sent(chat, assignment.id)
     advice = sent_earlier.advice(assignment, calendar, first, _sent_at(chat, values)) if lateness.late else ""
-    if preview and preview.pressed_at and not lateness.late and has_passed(assignment.due, now + _SOON):
+    if preview and preview.pressed_at and not lateness.late and assignment.is_late_at(now + _SOON):
         advice = _("You pressed in time. If you confirm this same work within a day, it is not late.")
     content: list[Text | AnyText] = [
         *describe_files(files),
@@ -186,7 +181,7 @@ async def preview_submission(chat: Chat, values: Values) -> Card:
         *(_for_team(team) if team else _invitations(teams)),
         *_due(chat, assignment, lateness, now),
         *await _late_days(chat, assignment.id, lateness.late_days),
-        *_late_for_teammates(assignment, members, now),
+        *_late_for_teammates(assignment, members, lateness),
         *([advice] if advice else []),
         *await replaced_attempt(chat, earlier, assignment),
         *content,
@@ -312,7 +307,7 @@ def _sent_at(chat: Chat, values: Values) -> datetime | None:
 
 def _refusal(chat: Chat, assignment: Assignment) -> str:
     sent = first_sent(chat, assignment.id)
-    return sent_earlier.refusal(assignment, chat.calendar, sent)
+    return assignment_rules.refusal(assignment, chat.calendar, sent)
 
 
 def _due(chat: Chat, assignment: Assignment, lateness: Lateness, now: datetime) -> list[str]:
@@ -321,7 +316,7 @@ def _due(chat: Chat, assignment: Assignment, lateness: Lateness, now: datetime) 
     lines = [_("LATE: it was due {due}", due=due) if lateness.late else _("Due {due}", due=due)]
     if lateness.percent and assignment.rules.late:
         how_late = assignment_rules.explain_penalty(
-            assignment.rules.late, overdue(assignment.due, now), lateness.late_days
+            assignment.rules.late, elapsed(assignment.due, now), lateness.late_days
         )
         lines.append(
             _(
@@ -355,8 +350,9 @@ async def _open_assignment(chat: Chat, assignment_id: str, calendar: Calendar) -
                 assignment=phrases.quoted(assignment.title),
             )
         )
-    why_not = sent_earlier.refusal(assignment, calendar, first_sent(chat, assignment.id))
-    if why_not:
+    pressed = calendar.now()
+    sent = min(first_sent(chat, assignment.id) or pressed, pressed)
+    if why_not := assignment_rules.refusal(assignment, calendar, sent):
         raise BadValue(why_not)
     return assignment
 
@@ -412,9 +408,10 @@ def _for_team(team: Team) -> list[str]:
     return lines
 
 
-def _late_for_teammates(assignment: Assignment, members: Sequence[str], now: datetime) -> list[str]:
+def _late_for_teammates(assignment: Assignment, members: Sequence[str], lateness: Lateness) -> list[str]:
     """A warning, because the card shows only the sender's penalty. `members` includes the sender."""
-    if len(members) < 2 or not assignment.rules.late or not has_passed(assignment.everybodys_due, now):
+    may_be_late = lateness.late or (assignment.extended_due and assignment.past_due_for_class)
+    if len(members) < 2 or not assignment.rules.late or not may_be_late:
         return []
     return [_("Each member's own due date and late days apply, so a teammate may lose points.")]
 

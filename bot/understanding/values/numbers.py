@@ -9,7 +9,6 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 from itertools import dropwhile, takewhile
 
-from bot.commands.assignments.assignments import with_dates_of
 from bot.core.command import BadValue
 from bot.core.date_phrases import WEEKDAY_WORDS
 from bot.core.dates import ZONE_NAME
@@ -212,7 +211,7 @@ async def _old_due(source: Source) -> datetime | None:
     if assignment is None:
         return None
     if whose and any(each.username == whose for each in source.course.users):
-        return (await with_dates_of(source.chat, assignment, whose)).due
+        return (await source.chat.lms.assignment_for(assignment.id, whose)).due
     return next((each.due for each in assignment.section_dues if each.section == whose), assignment.due)
 
 

@@ -22,6 +22,7 @@ from lms_cluster.classroom.assignments.assignment_versions import (
     rubrics_of,
 )
 from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.deadlines.access import describe_access
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions
 from lms_cluster.classroom.deadlines.opening import has_opened
 from lms_cluster.classroom.deadlines.section_dues import due_messages, section_dues
@@ -30,7 +31,7 @@ from lms_cluster.classroom.files import EARLIER_FILES_MAX, all_attached, files_o
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import ItemFiles, collection, command
 from lms_cluster.classroom.people.accounts import class_list, is_enrolled
-from lms_cluster.classroom.permissions import INSTRUCTOR, READERS, STAFF, STUDENT, Principal
+from lms_cluster.classroom.permissions import INSTRUCTOR, READERS, STAFF, STUDENT
 from lms_cluster.classroom.placements import Placements, embedded_files
 from lms_cluster.classroom.quiz_content.quiz_questions import check_quiz, put_quiz, quizzes_of
 from lms_cluster.classroom.standing.grade_versions import GradeCounts, count_grades
@@ -39,7 +40,7 @@ from lms_cluster.classroom.standing.missing_work import Duties
 from lms_cluster.classroom.standing.stored_rules import extra_credit_assignments
 from lms_cluster.classroom.times import instant_ms, timestamp, utc
 from lms_cluster.classroom.validation import Fields
-from lms_cluster.errors import lms_error
+from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from protos.limits import (
     ATTEMPTS_MAX,
@@ -81,13 +82,6 @@ NEW_CONTENT_FIELDS = {
 _student, _author = User.alias(), User.alias()
 _assignment = CompiledSelect(Assignment.select().where(Assignment.number == PARAMETER))
 _autograders = CompiledSelect(Autograder.select().where(Autograder.assignment.in_(LIST_PARAMETER)))
-
-
-def _describe_section(item: lms.Assignment, dates: DueDates) -> None:
-    """Clients take the later of `extended_due` and `cutoff` as the student's cut-off."""
-    item.due_section = dates.section
-    if dates.cutoff_ms is not None and dates.cutoff_ms > dates.due_ms:
-        item.cutoff.CopyFrom(timestamp(dates.cutoff_ms))
 
 
 def _describe_lateness(item: lms.Assignment, assignment: Assignment, dates: DueDates, search: Search) -> None:
@@ -337,7 +331,7 @@ def _files_of_item(item: lms.Item, search: Search) -> ItemFiles:
     lms.KIND_ASSIGNMENT,
     ids=ids.ASSIGNMENT,
     see_all=READERS,
-    filters=["since", "without_counts"],
+    filters=["assignment_id", "since", "state_of", "without_counts"],
     files=_files_of_item,
     events=[
         lms.EVENT_KIND_ASSIGNMENT_PUBLISHED,
@@ -355,7 +349,10 @@ def find_assignments(search: Search) -> list[lms.Item]:
     """Before an assignment opens, students see its title and dates, but no instructions, rubric and files.
     After it was withdrawn, they find it only by its id."""
     student = search.principal.sees_only_open
+    whose = _whose_state(search)
     query = Assignment.select()
+    if search.filter.assignment_id:
+        query = query.where(Assignment.number == ids.ASSIGNMENT.number(search.filter.assignment_id))
     if search.since_ms:
         query = query.where(Assignment.created_ms >= search.since_ms)
     if student and search.keys is None:
@@ -363,44 +360,38 @@ def find_assignments(search: Search) -> list[lms.Item]:
     rows = list(search.page(query, Assignment.number))
     numbers = [row.number for row in rows]
     changes = {} if search.keys is None else changes_of(numbers, search.principal)
-    counted = [] if search.filter.without_counts and not student else rows
-    submissions = _submission_counts(counted, search.principal)
+    counted = [] if search.filter.without_counts or student else rows
+    attempts = dict(_own_submissions.tuples(numbers, whose)) if whose else {}
+    submissions = attempts if whose else _submission_counts(counted)
     grades = count_grades(counted) if search.principal.is_staff else {}
     shown = [row.number for row in rows if not student or has_opened(row, search.now_ms)]
     files, rubrics = files_of(AssignmentFile.assignment, shown), rubrics_of(shown)
     quizzes = quizzes_of(numbers)
     placements = Placements([ids.ASSIGNMENT.id(number) for number in numbers], search)
-    extensions = Extensions(numbers, search.principal.username) if student else None
+    extensions = Extensions(numbers if whose else [], whose)
     dues = section_dues(numbers) if search.principal.role != lms.ROLE_STUDENT else []
     optional = {
         number for term in {row.past_term for row in rows} for number in extra_credit_assignments(term)
     }
-    reader, is_student = search.principal.username, search.principal.role == lms.ROLE_STUDENT
-    duties = Duties(rows, [reader], with_drafts=False) if is_student else None
+    duties = Duties(rows, [whose], with_drafts=False) if whose else None
     found = []
     for row in rows:
-        extended_ms = None
-        if extensions is not None:
-            dates = extensions.dates(row, search.principal.username)
-            extended_ms = dates.due_ms if dates.extended else None
-            row.attempts_max = dates.attempts_max
+        dates = extensions.dates(row, whose)
         item = assignment_item(
             row,
             submissions.get(row.number, 0),
             rubric=rubrics.get(row.number, ()),
             files=files.get(row.number, ()),
-            extended_due_ms=extended_ms,
             version=len(changes.get(row.number, ())),
             changes=changes.get(row.number, [])[-CHANGES_SHOWN:],
             questions=len(quizzes[row.number].questions) if row.number in quizzes else 0,
         )
         item.assignment.extra_credit = row.number in optional
         item.assignment.section_dues.extend(due_messages(row, dues))
-        if extensions is not None:
-            _describe_section(item.assignment, dates)
+        describe_access(item.assignment, row, dates, attempts.get(row.number, 0), search.now_ms)
         if duties is not None:
-            item.assignment.duty = duties.of(row.number, reader, dates.due_ms, search.now_ms)
-        if extensions is not None and search.in_full:
+            item.assignment.duty = duties.of(row.number, whose, dates.due_ms, search.now_ms)
+        if student and search.in_full:
             _describe_lateness(item.assignment, row, dates, search)
         counts = grades.get(row.number, GradeCounts())
         item.assignment.graded, item.assignment.drafts = counts.graded, counts.drafts
@@ -418,6 +409,18 @@ def find_assignments(search: Search) -> list[lms.Item]:
             item.assignment.earlier_files.extend(earlier[-EARLIER_FILES_MAX:])
         found.append(item)
     return _with_autograders(found, shown)
+
+
+def _whose_state(search: Search) -> str:
+    """The student whose dates and attempts the items have; empty for those of the class. Raises LmsError
+    INVALID_FIELD."""
+    if search.principal.is_staff:
+        return search.filter.state_of
+    # An id selects its term, which need not be the reader's.
+    for name in ("assignment_id", "state_of"):
+        if getattr(search.filter, name):
+            raise invalid_field(f"filter.{name}", "UNKNOWN_FILTER")
+    return search.principal.username if search.principal.role == lms.ROLE_STUDENT else ""
 
 
 def _with_autograders(items: list[lms.Item], shown: list[int]) -> list[lms.Item]:
@@ -446,9 +449,7 @@ def extra_attempts(assignment: Assignment) -> list[lms.ExtraAttempts]:
     ]
 
 
-def _submission_counts(assignments: Sequence[Assignment], principal: Principal) -> dict[int, int]:
-    if principal.sees_only_open:
-        return dict(_own_submissions.tuples([row.number for row in assignments], principal.username))
+def _submission_counts(assignments: Sequence[Assignment]) -> dict[int, int]:
     counts: dict[int, int] = {}
     for past_term in sorted({row.past_term for row in assignments}):
         of_term = [row.number for row in assignments if row.past_term == past_term]
@@ -479,7 +480,6 @@ def assignment_item(
     submissions: int,
     rubric: Iterable[lms.RubricLine] = (),
     files: Iterable[lms.File] = (),
-    extended_due_ms: int | None = None,
     version: int = 0,
     changes: Iterable[lms.AssignmentChange] = (),
     questions: int = 0,
@@ -494,7 +494,6 @@ def assignment_item(
         late=late_message(row),
         rubric=rubric,
         files=files,
-        extended_due=None if extended_due_ms is None else timestamp(extended_due_ms),
         version=version,
         changes=changes,
         withdrawn=row.withdrawn_ms is not None,

@@ -128,11 +128,11 @@ def _items(rows: Sequence[User], past_term: int, search: Search) -> list[lms.Ite
             # As they were in that term.
             item.user.disabled = item.user.left = False
     if search.filter.without_work:
-        _describe_missing_work(items, existing_assignment(search.filter.without_work))
+        _describe_missing_work(items, existing_assignment(search.filter.without_work), search.now_ms)
     return items
 
 
-def _describe_missing_work(items: Sequence[lms.Item], assignment: Assignment) -> None:
+def _describe_missing_work(items: Sequence[lms.Item], assignment: Assignment, now_ms: int) -> None:
     extensions = Extensions([assignment.number])
     unfinished = QuizAnswer.select(QuizAnswer.student).where(
         QuizAnswer.assignment == assignment.number, QuizAnswer.submission.is_null()
@@ -140,7 +140,9 @@ def _describe_missing_work(items: Sequence[lms.Item], assignment: Assignment) ->
     begun = set(values(unfinished))
     for item in items:
         item.user.has_begun = item.id in begun
-        item.user.due.CopyFrom(timestamp(extensions.dates(assignment, item.id).due_ms))
+        dates = extensions.dates(assignment, item.id)
+        item.user.due.CopyFrom(timestamp(dates.due_ms))
+        item.user.has_more_time = dates.extended and not dates.is_late(now_ms)
 
 
 def _of_people(query: ModelSelect[User], search: Search) -> ModelSelect[User]:

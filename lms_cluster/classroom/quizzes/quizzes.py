@@ -18,6 +18,7 @@ from lms_cluster.classroom.assignments.assignment_versions import earlier_versio
 from lms_cluster.classroom.assignments.assignments import existing_assignment, require_changeable
 from lms_cluster.classroom.audit import record_action
 from lms_cluster.classroom.context import ApplyContext, Search, without_index
+from lms_cluster.classroom.deadlines.access import require_open
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions, due_dates
 from lms_cluster.classroom.deadlines.opening import has_opened, opening_clock_ms
 from lms_cluster.classroom.names import shown_name
@@ -48,7 +49,6 @@ from lms_cluster.classroom.submissions.submissions import (
     SubmissionStatus,
     attempt_count,
     find_submissions,
-    require_open,
     submission_item,
 )
 from lms_cluster.classroom.validation import Fields

@@ -22,6 +22,7 @@ from lms_cluster.classroom.assignments.assignments import (
     require_not_withdrawn,
 )
 from lms_cluster.classroom.context import ApplyContext, Row, Search, without_index
+from lms_cluster.classroom.deadlines.access import access_by_dates, require_open
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions, due_dates
 from lms_cluster.classroom.files import all_attached, files_of
 from lms_cluster.classroom.names import shown_name
@@ -35,9 +36,9 @@ from lms_cluster.classroom.submissions.claims import PIECE, holders, piece_of
 from lms_cluster.classroom.submissions.counted_time import WorkTime, time_of_work
 from lms_cluster.classroom.submissions.shares import Shares
 from lms_cluster.classroom.submissions.stored_work import NewWork, add_copies
-from lms_cluster.classroom.times import instant_ms, timestamp, utc
+from lms_cluster.classroom.times import instant_ms, timestamp
 from lms_cluster.classroom.validation import Fields
-from lms_cluster.errors import LmsError, lms_error
+from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.limits import SENT_AGO_MAX, TEXT_CHARACTERS_MAX
 from protos.shared.deadlines import has_passed_ms
@@ -144,8 +145,6 @@ def plan_attempt(data: lms.NewSubmission, context: ApplyContext) -> PlannedAttem
     require_changeable(assignment)
     if quizzes_of([assignment.number]):
         raise lms_error("IS_QUIZ", assignment=ids.ASSIGNMENT.id(assignment.number))
-    if assignment.on_paper:
-        raise lms_error("ON_PAPER", assignment=ids.ASSIGNMENT.id(assignment.number))
     student = context.author.username
     dates = due_dates(assignment, student)
     newest = newest_submission(assignment, student)
@@ -254,21 +253,6 @@ def attempt_count(assignment: Assignment, student: str) -> int:
     return 0 if newest is None else newest.attempt
 
 
-def require_open(assignment: Assignment, dates: DueDates, attempt: int, now_ms: int) -> None:
-    """Raises LmsError NOT_OPEN, CLOSED, ATTEMPTS_USED."""
-    id_ = ids.ASSIGNMENT.id(assignment.number)
-    if assignment.opens_ms is not None and now_ms < assignment.opens_ms:
-        raise lms_error("NOT_OPEN", assignment=id_, opens=utc(assignment.opens_ms))
-    if dates.is_closed(now_ms):
-        raise lms_error("CLOSED", assignment=id_, cutoff=utc(dates.cutoff_ms or 0))
-    if dates.attempts_max and attempt > dates.attempts_max:
-        error = lms_error("ATTEMPTS_USED", assignment=id_, max=dates.attempts_max)
-        if dates.attempts_max == 1:
-            message = f"The one attempt at {id_} is used."
-            error = LmsError(error.code, error.reason, message, error.metadata)
-        raise error
-
-
 def _require_as_shown(assignment: Assignment, lateness: lms.Lateness, shown: lms.Lateness) -> None:
     """Raises LmsError LATER_THAN_SHOWN: the new attempt would replace one that may have been on time."""
     # Clients that do not know late days show none.
@@ -280,11 +264,7 @@ def _require_as_shown(assignment: Assignment, lateness: lms.Lateness, shown: lms
 
 def can_submit(assignment: Assignment, student: str, now_ms: int) -> bool:
     attempt = 1 + attempt_count(assignment, student)
-    try:
-        require_open(assignment, due_dates(assignment, student), attempt, now_ms)
-    except LmsError:
-        return False
-    return True
+    return access_by_dates(assignment, due_dates(assignment, student), attempt, now_ms) == lms.ACCESS_OPEN
 
 
 def copy_for_members(assignment: Assignment, copies: Sequence[tuple[Submission, str, int]]) -> range:
