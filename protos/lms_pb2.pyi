@@ -1604,7 +1604,9 @@ class User(_message.Message):
     assistant: _builtins.bool
     """With ROLE_INSTRUCTOR: an assistant."""
     has_begun: _builtins.bool
-    """Only with Filter.without_work: has an unfinished attempt at that quiz, which becomes a submission at the close."""
+    """Only with Filter.without_work: has an unfinished attempt at that quiz, which becomes a submission at the close,
+    or a Quiz.open_question.
+    """
     has_more_time: _builtins.bool
     """Only with Filter.without_work: `due` is later than that of the class, and has not passed. False from nodes up to 0.5.0."""
     email: _builtins.str
@@ -2343,6 +2345,8 @@ class Quiz(_message.Message):
     MARKS_WAIT_FIELD_NUMBER: _builtins.int
     ANSWERS_SHOWN_FIELD_NUMBER: _builtins.int
     DRAFTS_FIELD_NUMBER: _builtins.int
+    OPEN_QUESTION_FIELD_NUMBER: _builtins.int
+    UNDECIDED_IN_TIME_FIELD_NUMBER: _builtins.int
     title: _builtins.str
     right_answers: _builtins.bool
     """For students: true in a practice quiz, and after the quiz has closed for everybody."""
@@ -2357,6 +2361,8 @@ class Quiz(_message.Message):
     """For a student: their answers are not marked yet, because a section with a later date can still answer."""
     answers_shown: _builtins.bool
     """For staff: it has closed for the whole class, so students can read the right answers."""
+    undecided_in_time: _builtins.bool
+    """For a student: the unfinished attempt has an undecided message from before their due date."""
     @_builtins.property
     def questions(self) -> _containers.RepeatedCompositeFieldContainer[Global___QuizQuestion]:
         """Students get them when the quiz opens. `right`, `number`, `tolerance`, `texts` and `explanation` are empty as
@@ -2375,6 +2381,10 @@ class Quiz(_message.Message):
     def drafts(self) -> _containers.RepeatedCompositeFieldContainer[Global___QuizAnswer]:
         """For a student: the drafts of the unfinished attempt, the oldest first. See NewQuizAnswer.draft."""
 
+    @_builtins.property
+    def open_question(self) -> Global___OpenQuestion:
+        """For a student: see NewQuizAnswer.shown. It stays after the close."""
+
     def __init__(
         self,
         *,
@@ -2390,14 +2400,43 @@ class Quiz(_message.Message):
         marks_wait: _builtins.bool = ...,
         answers_shown: _builtins.bool = ...,
         drafts: _abc.Iterable[Global___QuizAnswer] | None = ...,
+        open_question: Global___OpenQuestion | None = ...,
+        undecided_in_time: _builtins.bool = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["open_question", b"open_question"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "answers_shown", b"answers_shown", "attempt", b"attempt", "drafts", b"drafts", "finished", b"finished", "marks_wait", b"marks_wait", "practice", b"practice", "questions", b"questions", "results", b"results", "right_answers", b"right_answers", "submission_id", b"submission_id", "title", b"title"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "answers_shown", b"answers_shown", "attempt", b"attempt", "drafts", b"drafts", "finished", b"finished", "marks_wait", b"marks_wait", "open_question", b"open_question", "practice", b"practice", "questions", b"questions", "results", b"results", "right_answers", b"right_answers", "submission_id", b"submission_id", "title", b"title", "undecided_in_time", b"undecided_in_time"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___Quiz: _TypeAlias = Quiz  # noqa: Y015
+
+@_typing.final
+class OpenQuestion(_message.Message):
+    """The fields are those of the NewQuizAnswer that would answer it."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ATTEMPT_FIELD_NUMBER: _builtins.int
+    QUESTION_FIELD_NUMBER: _builtins.int
+    VERSION_FIELD_NUMBER: _builtins.int
+    attempt: _builtins.int
+    question: _builtins.int
+    version: _builtins.int
+    def __init__(
+        self,
+        *,
+        attempt: _builtins.int = ...,
+        question: _builtins.int = ...,
+        version: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["attempt", b"attempt", "question", b"question", "version", b"version"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___OpenQuestion: _TypeAlias = OpenQuestion  # noqa: Y015
 
 @_typing.final
 class QuizAnswer(_message.Message):
@@ -5580,6 +5619,9 @@ class NewQuizAnswer(_message.Message):
     DRAFT_FIELD_NUMBER: _builtins.int
     REMOVE_DRAFT_FIELD_NUMBER: _builtins.int
     UNDECIDED_SHA256_FIELD_NUMBER: _builtins.int
+    SALT_FIELD_NUMBER: _builtins.int
+    SHOWN_FIELD_NUMBER: _builtins.int
+    SENT_AGAIN_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     attempt: _builtins.int
     """Quiz.attempt."""
@@ -5602,8 +5644,16 @@ class NewQuizAnswer(_message.Message):
     remove_draft: _builtins.bool
     """Deletes the newest draft with this `text` instead."""
     undecided_sha256: _builtins.str
-    """With `draft`, instead of `text`: the SHA-256, in lower-case hex, of a message that may be no answer. A later draft with that text
-    gets its time and position. If none comes before the close, the submission says that there was a message.
+    """With `draft`, instead of `text`: the SHA-256, in lower-case hex, of `salt` followed by a message that may be no answer. A later
+    draft with that text and salt gets its time and position. If none comes before the close, the submission says that there was a message.
+    """
+    salt: _builtins.str
+    """Send it only with `text`. Until then it is the client's secret, so that nobody can test guesses against `undecided_sha256`."""
+    shown: _builtins.bool
+    """Instead of an answer: the client is about to show this question for a text. It is Quiz.open_question until the next final answer."""
+    sent_again: _builtins.bool
+    """With `draft`, after the close: the student says that they had sent `text` for Quiz.open_question in time. The response has a
+    held submission, in which the text is marked.
     """
     @_builtins.property
     def choices(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]: ...
@@ -5620,10 +5670,13 @@ class NewQuizAnswer(_message.Message):
         draft: _builtins.bool = ...,
         remove_draft: _builtins.bool = ...,
         undecided_sha256: _builtins.str = ...,
+        salt: _builtins.str = ...,
+        shown: _builtins.bool = ...,
+        sent_again: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_version", b"_version", "version", b"version"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_version", b"_version", "assignment_id", b"assignment_id", "attempt", b"attempt", "choices", b"choices", "draft", b"draft", "number", b"number", "question", b"question", "remove_draft", b"remove_draft", "text", b"text", "undecided_sha256", b"undecided_sha256", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_version", b"_version", "assignment_id", b"assignment_id", "attempt", b"attempt", "choices", b"choices", "draft", b"draft", "number", b"number", "question", b"question", "remove_draft", b"remove_draft", "salt", b"salt", "sent_again", b"sent_again", "shown", b"shown", "text", b"text", "undecided_sha256", b"undecided_sha256", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__version: _TypeAlias = _typing.Literal["version"]  # noqa: Y015
     _WhichOneofArgType__version: _TypeAlias = _typing.Literal["_version", b"_version"]  # noqa: Y015

@@ -47,6 +47,9 @@ class QuizCalls(Calls):
         draft: bool = False,
         remove_draft: bool = False,
         undecided_sha256: str = "",
+        salt: str = "",
+        shown: bool = False,
+        sent_again: bool = False,
     ) -> Receipt[Submission | None]:
         """Returns the submission if this answer finishes the attempt, or is held. `version`: that of the
         assignment when the question was shown."""
@@ -61,6 +64,9 @@ class QuizCalls(Calls):
             draft=draft,
             remove_draft=remove_draft,
             undecided_sha256=undecided_sha256,
+            salt=salt,
+            shown=shown,
+            sent_again=sent_again,
         )
         request = PostRequest(request_id=request_id, quiz_answer=new)
         response = await self._post_with_optional(request, "version")

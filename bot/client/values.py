@@ -79,6 +79,7 @@ __all__ = [
     "NewAnnouncement",
     "NewMaterial",
     "NumberCount",
+    "OpenQuestion",
     "Origin",
     "Outdated",
     "Piece",
@@ -739,6 +740,13 @@ class NumberCount:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class OpenQuestion:
+    attempt: int = 0
+    question: int = 0
+    version: int = 0
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class Origin:
     item_id: str = ""
     path: str = ""
@@ -853,6 +861,8 @@ class QuizFields:
     marks_wait: bool = False
     answers_shown: bool = False
     drafts: tuple[QuizAnswer, ...] = ()
+    open_question: OpenQuestion | None = None
+    undecided_in_time: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

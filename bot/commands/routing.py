@@ -66,6 +66,7 @@ class Options(TypedDict, total=False):
     takes_any_text: bool
     subject: Subject
     awaits_text: Callable[[Chat, Reading], Awaitable[str]]
+    notes_held_text: Callable[[Chat, str], Awaitable[None]]
     aside: bool
     begun_by_question: bool
     lists: tuple[str, ...]

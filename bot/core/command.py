@@ -173,7 +173,8 @@ class Conversation(Protocol[Client_co]):
 
     def choices(self, labels: Mapping[str, str], words: Mapping[str, str]) -> list[Button]:
         """Buttons of which one can be pressed. It runs this command again with these `words`, and the key of
-        its label as `prepared` input. The request keeps the time of this message."""
+        its label as `prepared` input. The request keeps the time of this message. A call that is appended
+        to a button's data runs instead when the words are no longer kept."""
         ...
 
     @property
@@ -515,6 +516,8 @@ class Command:
     awaits_text: Callable[[Any, Reading], Awaitable[str]] | None = None
     """Called before a plain message is followed. If it may be for this command, returns the call that gets
     it, in the form of Reply.on_reply."""
+    notes_held_text: Callable[[Any, str], Awaitable[None]] | None = None
+    """Called with a plain message that the core holds, for whatever reason. It must not store the words."""
     aside: bool = False
     """Never asks for input, like a command that shows something: an open dialog continues after it."""
     begun_by_question: bool = False

@@ -30,7 +30,7 @@ from bot.core.effects import digest_in
 from bot.core.errors import NotSignedIn
 from bot.core.i18n import AnyText, _
 from bot.core.known_passwords import KnownPasswords
-from bot.core.last_message import DISTRESS_INTENT, GO_ON, Held, LastMessage
+from bot.core.last_message import DISTRESS_INTENT, GO_ON, Distress, Held, LastMessage
 from bot.core.messages import (
     NOTIFICATION_MARK,
     Adapter,
@@ -49,6 +49,7 @@ from bot.core.parser import Arguments, parse_arguments
 from bot.core.richtext import Text, lines, plain
 from bot.core.shown_answers import ShownAnswers
 from bot.core.sign_in_ways import SignInWays
+from bot.core.stated_passwords import without_stated_passwords
 from bot.core.understanding import Reading
 
 log = logging.getLogger(__name__)
@@ -346,12 +347,18 @@ class ChatConversation:
     def choices(self, labels: Mapping[str, str], words: Mapping[str, str]) -> list[Button]:
         offer = steps.instead_of(self._running, self._running.command, {**self._running.words, **words})
         self._keep_repeatable(replace(offer, made_at=MADE_AT.get()))
-        return [Button(label, f"repeat:{offer.request_id}:{key}") for key, label in labels.items()]
+        return [Button(label, f"repeat:{steps.tag(offer)}:{key}") for key, label in labels.items()]
 
     def hold(self, label: AnyText) -> Button:
         tag = steps.request_id_of(self.incoming)[:8]
         self.to_remember = Held(tag, replace(self.incoming, forwarded=False))
         return Button(str(label), f"{GO_ON}:{tag}")
+
+    @property
+    def holds_message(self) -> bool:
+        """Whether the message waits for a button."""
+        kept = self.to_remember
+        return self.outcome.holds_line or (isinstance(kept, Distress | Held) and kept.held is not None)
 
     def follow(self, reading: Reading) -> None:
         self.to_follow = reading
@@ -524,6 +531,14 @@ class ChatConversation:
             text_only = replace(reply, text=lines(reply.text, remark), buttons=(), files=())
             ways.append(lambda: show(text_only))
         return await send_with_retry(*ways) or ()
+
+    async def hide_stated_passwords(self, line: str) -> str:
+        """Returns the line without them. The chat gets that in the place of the user's message."""
+        masked = without_stated_passwords(line, self.state.username)
+        if masked != line and self.adapter.capabilities.deletes and not self.was_held:
+            await self.send(Reply(plain(masked), transient=isinstance(self.to_remember, Distress)))
+            await self.delete_incoming()
+        return masked
 
     async def delete_incoming(self) -> bool:
         """Delete the user's message. Returns False if the chat service does not allow it."""

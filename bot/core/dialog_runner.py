@@ -103,6 +103,15 @@ class DialogRunner:
         """The pressed button no longer works."""
         await self._conversation.send(Reply(plain(text), refused=True, notice=True))
 
+    async def refuse_unread(self, error: LmsError) -> None:
+        """The nodes could not say what a plain message is for. No guess may wait for them, and run later."""
+        if error.code == "UNAUTHENTICATED":
+            self._conversation.sign_out()
+            await self.refuse(f"{SESSION_ENDED} " + _("Then send your message again."))
+        else:
+            why = _NO_QUORUM if error.reason == "NO_QUORUM" else error.message
+            await self.refuse(why, self._conversation.hold(_("Try again")))
+
     async def cancel(self, dialog: Dialog) -> None:
         """Cancels only this dialog: another one can wait behind a /login."""
         self.expect_secrets(0.0)

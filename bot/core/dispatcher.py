@@ -96,6 +96,8 @@ class Dispatcher:
                 await self._start_linked(linked, expired)
             else:
                 await self._line(call, asked_secret, expired)
+                if self._conversation.holds_message and not (call or asked_secret or self._may_be_secret()):
+                    await self._plain.note_held(parser.clean_line(self._incoming.text))
         except BadLine as bad:
             await self._runner.refuse(str(bad))
         if opened is not None and self._dialog is opened:
@@ -241,9 +243,7 @@ class Dispatcher:
             await self._plain.during(replace(draft, below=OUT_OF_SIGHT), line)
             await self._starter.resume_dialog()
         elif prompt.call and not self._incoming.files:
-            await self._starter.start(
-                parser.parse_reply(call_as_shown(prompt), line, self._registry.arg_names(prompt.call))
-            )
+            await self._starter.answer(call_as_shown(prompt), line)
         else:
             self._conversation.expected = ""
             await self._plain.handle(line)
@@ -285,8 +285,7 @@ class Dispatcher:
         """Handles a reply to a message of the bot. It is never an answer to the open dialog."""
         command = self._registry.command_of(self._on_reply)
         if command is not None and not command.begun_by_question:
-            call = parser.parse_reply(self._on_reply, line, self._registry.arg_names(self._on_reply))
-            await self._starter.start(call, expired)
+            await self._starter.answer(self._on_reply, line, expired)
             return
         reading = await self._plain.read(line)
         is_remark = reading is not None and reading.sense in {Sense.REMARK, Sense.SECRET}

@@ -21,6 +21,7 @@ from bot.core.i18n import N_, _
 from bot.core.last_message import RecentValues
 from bot.core.messages import Button, Incoming
 from bot.core.phrases import item_label, shorten
+from bot.core.stated_passwords import without_stated_passwords
 
 USE_LINE = "useline"
 """The kind of the buttons. The tag of the line and the key of a prompt follow."""
@@ -98,6 +99,7 @@ async def _ask(conversation: ChatConversation, runner: DialogRunner, earlier: Pr
         for key, each in choices.items()
     ]
     line = conversation.passwords.masked(incoming.chat, incoming.text.strip())
+    line = without_stated_passwords(line, conversation.state.username)
     text = _(
         "I have not used “{text}” yet, because the chat may have moved on while you wrote it.",
         text=shorten(line or ", ".join(file.name for file in incoming.files)),

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import asyncio
+from contextlib import suppress
 from dataclasses import replace
 
 from bot.core import dialog as steps
@@ -12,6 +14,7 @@ from bot.core.command import Arg, Command, MayBeAnswer
 from bot.core.conversation import ChatConversation
 from bot.core.dialog_runner import DialogRunner
 from bot.core.drafts import OUT_OF_SIGHT, Drafts
+from bot.core.errors import LmsError
 from bot.core.guesses import Guesses
 from bot.core.i18n import N_, _
 from bot.core.parser import Call
@@ -32,6 +35,8 @@ WORK_CHARACTERS_MIN = 1_000
 """A longer message may be work to hand in."""
 QUESTION_CHARACTERS_MAX = 2_000
 """The nodes' limit for a question. The core does not import their contracts."""
+NOTE_SECONDS = 5.0
+"""In an outage, the buttons below a held message wait so long for its note."""
 _CORRECTIONS = frozenset({Sense.WRONG_ITEM, Sense.WRONG_COMMAND})
 
 
@@ -73,13 +78,27 @@ class PlainMessages:
             if not refusal:
                 return
         reading = await self._read_after_last(line)
-        if (expired or not expected) and (call := await self._awaited_elsewhere(reading)):
-            await self._starter.start(parser.parse_reply(call, line, self._registry.arg_names(call)))
+        call, unchecked = "", None
+        if reading and (expired or not expected or self._stands_alone(reading, line, takes_text=False)):
+            try:
+                call = await self._awaited_elsewhere(reading)
+            except LmsError as error:
+                unchecked = error
+        if call:
+            await self._starter.answer(call, line)
         else:
-            await self._follow(reading, line, expired, refusal)
+            await self._follow(reading, line, expired, refusal, unchecked)
 
-    async def _follow(self, reading: Reading | None, line: str, expired: Dialog | None, refusal: str) -> None:
-        """Handles a line as a request, a question or work. The refusal says why it was no answer."""
+    async def _follow(
+        self,
+        reading: Reading | None,
+        line: str,
+        expired: Dialog | None,
+        refusal: str,
+        unchecked: LmsError | None,
+    ) -> None:
+        """Handles a line as a request, a question or work. The refusal says why it was no answer, and
+        `unchecked` why it is unknown whether a command awaits it."""
         takes_text = expired is not None and self._now < expired.expires_at + LATE_ANSWER_SECONDS
         collector = next((each for each in self._commands_with_files() if each.collects), None)
         is_long = len(line) >= WORK_CHARACTERS_MIN and not self._is_for_a_command(reading, line)
@@ -100,6 +119,8 @@ class PlainMessages:
             await self.guesses.offer_long_text(collector, line, reading)
         elif collector and (is_code or is_work):
             await self.guesses.ask_whether_work(collector, line, reading)
+        elif unchecked and reading and reading.sense is Sense.QUESTION:
+            await self._runner.refuse_unread(unchecked)
         else:
             if collector and is_long and is_too_long:  # an essay can end with a question
                 self.guesses.offer_as_work(_("Hand in"), self._starter.new_dialog(collector), line)
@@ -122,16 +143,23 @@ class PlainMessages:
             await self._ask_whether_answer(bad, line)
         return "" if bad is None or isinstance(bad, MayBeAnswer) else str(bad)
 
-    async def _awaited_elsewhere(self, reading: Reading | None) -> str:
+    async def _awaited_elsewhere(self, reading: Reading) -> str:
         """The call for a text that may be work which this chat has not asked for."""
         for command in self._registry.for_roles(self._conversation.roles):
-            if (
-                reading
-                and command.awaits_text
-                and (call := await command.awaits_text(self._conversation, reading))
-            ):
+            if command.awaits_text and (call := await command.awaits_text(self._conversation, reading)):
                 return call
         return ""
+
+    async def note_held(self, line: str) -> None:
+        """A held line may be work with a deadline."""
+        conversation = self._conversation
+        line = await conversation.hide_stated_passwords(
+            conversation.passwords.masked(self._incoming.chat, line)
+        )
+        for command in self._registry.for_roles(conversation.roles):
+            if line and command.notes_held_text:
+                with suppress(LmsError, TimeoutError):  # the message has its reply
+                    await asyncio.wait_for(command.notes_held_text(conversation, line), NOTE_SECONDS)
 
     async def takes_with_slash(self, line: str) -> bool:
         """Whether a line that begins with a slash, and is no known command, was handled as an answer. A quiz

@@ -43,14 +43,18 @@ class CommandStarter:
             command, Arguments(dict(reading.words), unused=reading.unused), expired, reading.intent, suffix
         )
 
+    async def answer(self, call: str, line: str, expired: Dialog | None = None) -> None:
+        """Passes the line to a call in the form of Reply.on_reply."""
+        if call.endswith(commands.KEEPS_TEXT):
+            line = await self._conversation.hide_stated_passwords(line)
+        await self.start(parser.parse_reply(call, line, self._conversation.registry.arg_names(call)), expired)
+
     async def try_answer(self, expected: str, line: str) -> BadValue | None:
         """Run the command of a Reply.next_message. Returns why the line is no answer to it; None if it is
         one."""
         self._runner.reports_bad_values = False
         try:
-            await self.start(
-                parser.parse_reply(expected, line, self._conversation.registry.arg_names(expected))
-            )
+            await self.answer(expected, line)
         except BadValue as bad:
             self._conversation.running = None
             return bad
@@ -91,9 +95,18 @@ class CommandStarter:
 
     async def repeat(self, request_id: str, replaced: str = "", choice: str = "") -> None:
         """Runs a repeatable dialog. The one with the tag `replaced` ends; its input stays as a draft.
-        `choice` is the key of a button of Conversation.choices."""
+        `choice` is the key of a button of Conversation.choices, which names its dialog by the tag."""
         state = self._conversation.state
-        dialog = next((each for each in state.repeatable if each.request_id == request_id), None)
+        choice, _colon, otherwise = choice.partition(":")
+        found = (
+            each
+            for each in state.repeatable
+            if request_id == (steps.tag(each) if choice else each.request_id)
+        )
+        dialog = next(found, None)
+        if dialog is None and (registry := self._conversation.registry).command_of(otherwise):
+            await self.start(parser.parse_button(otherwise, registry.arg_names(otherwise)))
+            return
         if dialog is None or dialog.command not in self._commands:
             await self._runner.refuse_press(_("This is already done, or the button is too old."))
             return

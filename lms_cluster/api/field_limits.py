@@ -36,7 +36,7 @@ _NAMES = (
 )
 _CODES = (
     *("sha256", "code_sha256", "people_sha256", "staged_sha256", "token_sha256", "undecided_sha256"),
-    *("code", "nonce", "secret", "token", "tokens"),
+    *("code", "nonce", "salt", "secret", "token", "tokens"),
 )
 _OF_CHATS = (
     *("service", "ended_in", "key", "sealed", "ahead", "holder", "place", "language", "app_language"),

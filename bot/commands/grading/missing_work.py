@@ -174,7 +174,11 @@ def _left_out(names: Mapping[str, str], waiting: set[str], begun: set[str]) -> l
         "Left out, because they sent something before the close: {students}. See “Sent earlier” in /pending.",
         students=listed(waiting),
     )
-    unfinished = _("Left out, because they have begun the quiz: {students}.", students=listed(begun))
+    unfinished = _(
+        "Left out, because they have begun the quiz: {students}. A text of theirs may be missing, so ask "
+        "them before you give points with /grade.",
+        students=listed(begun),
+    )
     return [line for line, students in ((sent, waiting), (unfinished, begun)) if students]
 
 

@@ -28,7 +28,6 @@ from bot.core.i18n import N_, AnyText, _, ngettext, words_in_all_languages
 from bot.core.known_passwords import MASK
 from bot.core.messages import Button, Poll, Reply, Role
 from bot.core.richtext import Text, bold, join, lines, plain, units
-from bot.core.stated_passwords import without_stated_passwords
 from bot.core.understanding import Reading
 from bot.quiz_formats.display import (
     OPINION,
@@ -108,9 +107,13 @@ async def _name_of_question(chat: Chat, words: Mapping[str, str]) -> str:
 
 async def _open_question(chat: Chat, reading: Reading) -> str:
     if chat.role is Role.STUDENT and undecided_texts.may_be_work(chat, reading):
-        with suppress(LmsError):  # the next call reports an outage
-            return await undecided_texts.open_question(chat, await find_quizzes(chat), reading)
+        return await undecided_texts.open_question(chat, await find_quizzes(chat))
     return ""
+
+
+async def _note_held(chat: Chat, text: str) -> None:
+    if chat.role is Role.STUDENT:
+        await undecided_texts.note_held(chat, await find_quizzes(chat), text)
 
 
 @router.command(
@@ -162,6 +165,7 @@ async def _open_question(chat: Chat, reading: Reading) -> str:
     takes_any_text=True,
     subject=Subject(("question", "round", "ask"), _name_of_question),
     awaits_text=_open_question,
+    notes_held_text=_note_held,
     lists=("assignments",),
 )
 async def take_quiz(chat: Chat, values: Values) -> Reply:
@@ -171,9 +175,14 @@ async def take_quiz(chat: Chat, values: Values) -> Reply:
     quiz = await chat.lms.quiz(assignment.id)
     if chat.role is Role.INSTRUCTOR:
         return results_card(assignment, quiz)
-    if values["question"] is None:
+    if values["question"] is not None:
+        return await _for_question(chat, assignment, quiz, values)
+    if values["draft"] != text_answers.AGAIN or not quiz.open_question:
         return await _continue(chat, assignment, quiz)
-    return await _for_question(chat, assignment, quiz, values)
+    if not assignment.is_open:
+        return undecided_texts.ask_again(assignment, quiz.open_question)
+    remark = _("I no longer have that message. If it is missing from your answer, send it again.")
+    return await _continue(chat, assignment, quiz, [remark], again=True)
 
 
 # --- students ---
@@ -191,21 +200,21 @@ async def _for_question(chat: Chat, assignment: Assignment, quiz: Quiz, values: 
 
 async def _plain_message(chat: Chat, assignment: Assignment, quiz: Quiz, values: Values) -> Reply:
     """Handles a message that may be an answer, and the button that says what it is."""
-    asked, choice = values["question"], values.get(PREPARED)
-    words = without_stated_passwords(values["answer"], chat.username)
+    asked, choice, words = values["question"], values.get(PREPARED), values["answer"]
+    sent_again = values["draft"] == text_answers.AGAIN
     shown = quiz.questions[asked[0] : asked[0] + 1]
     if choice == undecided_texts.USE and all(each.takes_text for each in shown):
-        return await _keep_text(chat, assignment, quiz, asked, words)
+        return await _keep_text(chat, assignment, quiz, asked, words, sent_again=sent_again)
     if choice in {undecided_texts.USE, text_answers.SAVE}:
         return await _answer(chat, assignment, quiz, asked, words)
     if choice:
         return await undecided_texts.use_otherwise(chat, quiz, asked, words, choice)
     if values["draft"] == text_answers.UNDECIDED or (
-        _may_be_in_time(chat, assignment)
+        (sent_again or _may_be_in_time(chat, assignment))
         and await undecided_texts.may_be_letter(chat, words, is_essay=any(each.essay for each in shown))
     ):
         return await undecided_texts.ask(chat, quiz, asked, words)
-    return await _keep_text(chat, assignment, quiz, asked, words)
+    return await _keep_text(chat, assignment, quiz, asked, words, sent_again=sent_again)
 
 
 async def _practise(chat: Chat, round_: Round | None, words: str) -> Reply:
@@ -243,7 +252,13 @@ def _may_be_in_time(chat: Chat, assignment: Assignment) -> bool:
 
 
 async def _keep_text(
-    chat: Chat, assignment: Assignment, quiz: Quiz, asked: Sequence[int], words: str
+    chat: Chat,
+    assignment: Assignment,
+    quiz: Quiz,
+    asked: Sequence[int],
+    words: str,
+    *,
+    sent_again: bool = False,
 ) -> Reply:
     """Stores a plain message as a draft. It may be only a part of the answer, or mean something else."""
     place, attempt, *shown = asked
@@ -258,6 +273,8 @@ async def _keep_text(
             version=version,
             text=words,
             draft=True,
+            salt=undecided_texts.salt_of(chat, words),
+            sent_again=sent_again,
         )
     except LmsError as error:
         why_not = assignment_rules.refusal(assignment, chat.calendar)
@@ -274,7 +291,10 @@ async def _keep_text(
     if receipt.item is not None:
         title = phrases.item_label(assignment.id, assignment.title)
         headline = _("{quiz} has closed, and your instructors have what you wrote", quiz=title)
-        return as_saved(card(headline, *sent_earlier.details(receipt.item, chat.calendar)), receipt)
+        reply = card(headline, *sent_earlier.details(receipt.item, chat.calendar))
+        if sent_again:  # tomorrow's question for the tutor must not be added; a reply to the prompt still is
+            reply = replace(reply, buttons=((undecided_texts.again_button(quiz),),), next_message="")
+        return as_saved(reply, receipt)
     quiz = await chat.lms.quiz(assignment.id)
     if not quiz.drafts:
         return as_saved(await _continue(chat, assignment, quiz), receipt)
@@ -393,6 +413,8 @@ async def _continue(
         remarks = [*remarks, *_introduction(chat, assignment, quiz)]
     elif assignment.past_due and text_answers.is_in_time(quiz):
         remarks = [*remarks, _("The due date has passed. A further answer makes the whole quiz late.")]
+    if quiz.questions[place].takes_text:
+        await undecided_texts.note_shown(chat, assignment, quiz, place)
     return _ask(chat, assignment, quiz, place, remarks)
 
 
@@ -476,6 +498,8 @@ async def _result(
     buttons = [menu_button("grades"), menu_button("assignments")]
     if quiz.finished and assignment.can_hand_in:
         buttons.insert(0, button(_("Try again"), "quiz", assignment.id, f"question=1/{quiz.attempt}"))
+    if quiz.open_question and not assignment.is_open:
+        buttons.append(undecided_texts.again_button(quiz))
     reply = card(headline, *remarks, *reviewed, *hidden, *receipts, buttons=buttons)
     return replace(reply, next_message="")
 

@@ -24,7 +24,9 @@ SAVE, REMOVE, INSTEAD = "save", "remove", "instead"
 """What a button does with a draft. Its argument adds the tag of the text, so it never acts on another one."""
 UNDECIDED = "undecided"
 """The text becomes a draft only after a question."""
-STEPS = frozenset({SAVE, REMOVE, INSTEAD, UNDECIDED, "add"})
+AGAIN = "again"
+"""The student repeats a text that was not stored."""
+STEPS = frozenset({SAVE, REMOVE, INSTEAD, UNDECIDED, AGAIN, "add"})
 
 PRIVATE_COMMANDS = frozenset({PERSONAL, "moretime"})
 LETTER_COMMANDS = PRIVATE_COMMANDS | {"ask", "regrade"}
@@ -66,7 +68,7 @@ def excerpt(text: str) -> str:
 
 def is_in_time(quiz: Quiz) -> bool:
     """Whether the unfinished attempt was begun before the due date, and has no final answer after it."""
-    has_begun = any(not each.late for each in (*quiz.answers, *quiz.drafts))
+    has_begun = quiz.undecided_in_time or any(not each.late for each in (*quiz.answers, *quiz.drafts))
     return has_begun and not any(each.late for each in quiz.answers)
 
 

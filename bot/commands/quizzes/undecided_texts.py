@@ -3,16 +3,17 @@ so it keeps its time, and no grader reads it."""
 
 from __future__ import annotations
 
-import re
+import hmac
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
 from hashlib import sha256
 
 from bot.chat import Chat
-from bot.client import Assignment, LmsError, Quiz
+from bot.client import Assignment, LmsError, OpenQuestion, Quiz
 from bot.commands.assignments import sent_earlier
 from bot.commands.quizzes.text_answers import (
+    AGAIN,
     LETTER_COMMANDS,
     PRIVATE_COMMANDS,
     UNDECIDED,
@@ -23,10 +24,12 @@ from bot.commands.quizzes.text_answers import (
     other_meanings,
 )
 from bot.core import phrases
-from bot.core.command import KEEPS_TEXT
+from bot.core.command import KEEPS_TEXT, MADE_AT
+from bot.core.context import using
+from bot.core.dialog import request_id_of
 from bot.core.distress import ESSAY_CHARACTERS_MIN, PERSONAL
 from bot.core.i18n import _
-from bot.core.messages import Reply
+from bot.core.messages import Button, Reply
 from bot.core.plain_messages import SURE, VERY_SURE, WORK_CHARACTERS_MIN
 from bot.core.richtext import lines
 from bot.core.understanding import Reading, Sense
@@ -35,47 +38,79 @@ from protos.limits import QUESTION_CHARACTERS_MAX
 
 USE = "use"
 """The choice that makes the message an answer. The others are the keys of its meanings."""
-PROSE_WORDS_MIN = 5
-_ASKS = re.compile(r"(?:wh(?:at|y|o|ich)|how|explain|define|was|warum|wer|wie|welche\w?|erkläre?)\b", re.I)
+
+
+async def note_shown(chat: Chat, assignment: Assignment, quiz: Quiz, place: int) -> None:
+    """Call it before a question for a text is shown. Whatever then keeps the text from the nodes, they know
+    that there may be one."""
+    version = assignment.version
+    if quiz.open_question == OpenQuestion(attempt=quiz.attempt, question=place, version=version):
+        return
+    try:
+        await chat.lms.answer_quiz(
+            f"{chat.request_id}-shown{place}", quiz.id, quiz.attempt, place, version=version, shown=True
+        )
+    except LmsError as error:
+        if not error.needs_upgrade:
+            raise
 
 
 def may_be_work(chat: Chat, reading: Reading) -> bool:
     """For a message for which the chat has no open question."""
-    is_brief = is_short(chat.incoming.text.strip())
     if reading.sense is Sense.COMMAND:
-        return not is_brief or reading.command in LETTER_COMMANDS
-    is_question = is_brief and chat.incoming.ends_with_question_mark
-    return reading.sense in {Sense.QUESTION, Sense.UNCLEAR} and not is_question
+        return not is_short(chat.incoming.text.strip()) or reading.command in LETTER_COMMANDS
+    return reading.sense in {Sense.QUESTION, Sense.UNCLEAR}
 
 
-async def open_question(chat: Chat, assignments: Sequence[Assignment], reading: Reading) -> str:
+async def open_question(chat: Chat, assignments: Sequence[Assignment]) -> str:
     """The call for a question of these quizzes that may wait for the message, and of which the chat knows
     nothing: it was shown on another device, by another bot, or in an earlier session."""
-    text, now = chat.incoming.text.strip(), chat.calendar.now()
-    sent = sent_earlier.sent_time(chat.incoming.sent_at, chat.calendar) or now
-    # The nodes do not know who has seen a first question, so any statement may be for one.
-    asks = reading.sense is Sense.COMMAND or chat.incoming.ends_with_question_mark
-    is_statement = len(text) >= ESSAY_CHARACTERS_MIN or not (asks or (is_short(text) and _ASKS.match(text)))
-    is_prose = is_statement and (len(text.split()) >= PROSE_WORDS_MIN or text.endswith("."))
-    found: list[tuple[int, str]] = []
+    if not (found := await _open_questions(chat, assignments)):
+        return ""
+    assignment, _quiz, shown = max(found, key=lambda each: bool(each[1].drafts))
+    return _call(assignment, shown, UNDECIDED)
+
+
+async def note_held(chat: Chat, assignments: Sequence[Assignment], text: str) -> None:
+    """The note does not say why the core holds the message."""
+    with using(MADE_AT, chat.incoming.sent_at):
+        for _assignment, quiz, shown in await _open_questions(chat, assignments):
+            await _note(chat, quiz, (shown.question, shown.attempt, shown.version), text)
+
+
+async def _open_questions(
+    chat: Chat, assignments: Sequence[Assignment]
+) -> list[tuple[Assignment, Quiz, OpenQuestion]]:
+    """The questions that waited for a text when the message was sent."""
+    sent = sent_earlier.sent_time(chat.incoming.sent_at, chat.calendar) or chat.calendar.now()
+    found = []
     for assignment in assignments:
         is_delayed = assignment.closed_after(sent)
-        if not assignment.can_hand_in and not is_delayed:
-            continue
-        quiz = await chat.lms.quiz(assignment.id)
-        is_begun, attempt = not quiz.finished and bool(quiz.answers or quiz.drafts), quiz.attempt
-        place = quiz.drafts[-1].question if quiz.drafts else quiz.next_question or 0
-        if is_delayed and quiz.finished:
-            parts = (await chat.lms.submission(quiz.submission_id)).essay_attempt
-            if not (parts and parts.unconfirmed):
-                continue
-            is_begun, attempt, place = True, attempt - 1, parts.unconfirmed[0]
-        for question in quiz.questions[place : place + 1]:
-            may_begin = question.essay and is_prose if quiz.finished else is_statement
-            if question.takes_text and (is_begun or may_begin):
-                call = f"{answer_call(assignment, place, attempt)}:draft={UNDECIDED}{KEEPS_TEXT}"
-                found.append((is_begun + (not quiz.finished), call))
-    return max(found, key=lambda each: each[0])[1] if found else ""
+        if is_delayed or assignment.can_hand_in:
+            quiz = await chat.lms.quiz(assignment.id)
+            if (shown := quiz.open_question) and (is_delayed or shown.attempt == quiz.attempt):
+                found.append((assignment, quiz, shown))
+    return found
+
+
+def _call(assignment: Assignment, shown: OpenQuestion, step: str) -> str:
+    return f"{answer_call(assignment, shown.question, shown.attempt, shown.version)}:draft={step}{KEEPS_TEXT}"
+
+
+def again_button(quiz: Quiz) -> Button:
+    return Button(_("Send a missing text again"), f"quiz:{quiz.id}:draft={AGAIN}")
+
+
+def ask_again(assignment: Assignment, shown: OpenQuestion) -> Reply:
+    """After the close. It needs nothing of the chat in which the text was first sent."""
+    prompt = _(
+        "If a text that you sent in time for question {number} of {quiz} is missing, send it again now. An "
+        "instructor decides whether it counts. Otherwise type /cancel.",
+        number=shown.question + 1,
+        quiz=phrases.item_label(assignment.id, assignment.title),
+    )
+    call = _call(assignment, shown, AGAIN)
+    return Reply(lines(prompt), on_reply=call, next_message=call)
 
 
 async def may_be_letter(chat: Chat, text: str, *, is_essay: bool) -> bool:
@@ -103,7 +138,9 @@ async def ask(chat: Chat, quiz: Quiz, asked: Sequence[int], text: str) -> Reply:
     is_new = quiz.finished and asked[1] == quiz.attempt
     labels = {USE: _("Use it for a new attempt") if is_new else _("Use it for the quiz")}
     labels |= {key: each.label for key, each in (await meanings(chat, text)).items()}
-    return Reply(lines(doubt), tuple((each,) for each in chat.choices(labels, {"answer": text})))
+    use, *others = chat.choices(labels, {"answer": text})
+    use = replace(use, data=f"{use.data}:{again_button(quiz).data}")
+    return Reply(lines(doubt), tuple((each,) for each in (use, *others)))
 
 
 async def use_otherwise(chat: Chat, quiz: Quiz, asked: Sequence[int], text: str, choice: str) -> Reply:
@@ -139,16 +176,22 @@ async def already_saved(chat: Chat, assignment: Assignment, quiz: Quiz, place: i
     return Reply(lines(*shown), tuple((each,) for each in buttons), refused=True)
 
 
+def salt_of(chat: Chat, text: str) -> str:
+    """The nodes store no token, so their data is not enough to test a guess of the text."""
+    return hmac.new(chat.token.encode(), text.encode(), "sha256").hexdigest()
+
+
 async def _note(chat: Chat, quiz: Quiz, asked: Sequence[int], text: str, *, remove: bool = False) -> None:
     place, attempt, *shown = asked
+    text = as_stored(quiz, place, text)
     with suppress(LmsError):  # the student must be able to choose, also if the quiz takes no more texts
         await chat.lms.answer_quiz(
-            f"{chat.request_id}-undecided",
+            f"{request_id_of(chat.incoming)}-{quiz.id}-undecided",
             quiz.id,
             attempt,
             place,
             version=shown[0] if shown else None,
             draft=True,
             remove_draft=remove,
-            undecided_sha256=sha256(as_stored(quiz, place, text).encode()).hexdigest(),
+            undecided_sha256=sha256((salt_of(chat, text) + text).encode()).hexdigest(),
         )

@@ -34,7 +34,7 @@ from protos.shared.person_names import person_fit
 from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
 from storage.state.models.people import FormerUsername, User
-from storage.state.models.quizzes import QuizAnswer
+from storage.state.models.quizzes import OpenQuestion, QuizAnswer
 from storage.state.models.submissions import Submission
 from storage.state.models.teams import Team, TeamMember
 from storage.state.sets import records, values
@@ -137,7 +137,8 @@ def _describe_missing_work(items: Sequence[lms.Item], assignment: Assignment, no
     unfinished = QuizAnswer.select(QuizAnswer.student).where(
         QuizAnswer.assignment == assignment.number, QuizAnswer.submission.is_null()
     )
-    begun = set(values(unfinished))
+    writing = OpenQuestion.select(OpenQuestion.student).where(OpenQuestion.assignment == assignment.number)
+    begun = {*values(unfinished), *values(writing)}
     for item in items:
         item.user.has_begun = item.id in begun
         dates = extensions.dates(assignment, item.id)

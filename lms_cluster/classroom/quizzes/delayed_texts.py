@@ -12,6 +12,7 @@ from lms_cluster.classroom.deadlines.due_dates import DueDates
 from lms_cluster.classroom.quiz_content.essays import is_not_held
 from lms_cluster.classroom.quiz_content.quiz_questions import fix_marking_rules
 from lms_cluster.classroom.quizzes.drafts import ANSWER_COLUMNS, fitting_text, settle_drafts
+from lms_cluster.classroom.quizzes.open_questions import open_question
 from lms_cluster.classroom.quizzes.quiz_grades import hold, sheets_of
 from lms_cluster.classroom.quizzes.undecided_texts import UNDECIDED_NOTE
 from lms_cluster.errors import lms_error
@@ -22,15 +23,32 @@ from storage.state.models.quizzes import QuizAnswer
 from storage.state.models.submissions import Submission
 from storage.state.sets import among, insert_rows, next_number
 
+AGAIN_NOTE = "[Sent after the close. The student says that they had sent this text in time:]"
 
-def was_sent_in_time(assignment: Assignment, dates: DueDates, context: ApplyContext) -> bool:
+
+def timely_ms(
+    assignment: Assignment, dates: DueDates, data: lms.NewQuizAnswer, context: ApplyContext
+) -> int | None:
+    """When the text was sent, if that may have been before the close. Of a text that is sent again, the nodes
+    know only when its question was shown."""
+    if data.sent_again:
+        shown = open_question(assignment, context.author.username)
+        is_for_it = shown and (shown.attempt, shown.question) == (data.attempt, data.question)
+        return shown.shown_ms if shown and is_for_it else None
     oldest_ms = context.now_ms - SENT_AGO_MAX // timedelta(milliseconds=1)
     earliest_ms = max(assignment.created_ms, assignment.opens_ms or 0, oldest_ms)
-    return earliest_ms <= context.made_ms and not dates.is_closed(context.made_ms)
+    return (
+        context.made_ms if earliest_ms <= context.made_ms and not dates.is_closed(context.made_ms) else None
+    )
 
 
 def hold_text(
-    assignment: Assignment, quiz: lms.NewQuiz, data: lms.NewQuizAnswer, place: int, context: ApplyContext
+    assignment: Assignment,
+    quiz: lms.NewQuiz,
+    data: lms.NewQuizAnswer,
+    place: int,
+    made_ms: int,
+    context: ApplyContext,
 ) -> int:
     """Returns the number of the held submission. It includes and replaces an earlier one that still waits.
     Raises LmsError QUESTION_ANSWERED, ANSWER_FULL."""
@@ -57,11 +75,13 @@ def hold_text(
         raise lms_error(
             "QUESTION_ANSWERED", assignment=ids.ASSIGNMENT.id(assignment.number), question=place + 1
         )
-    sent_ms = max([context.made_ms, *(row.answered_ms for row in rows)])
+    sent_ms = max([made_ms, *(row.answered_ms for row in rows)])
     copies = [
         (row.question, row.answer, row.text, row.is_draft, row.answered_ms, row.received_ms) for row in rows
     ]
     text = UNDECIDED_NOTE if data.undecided_sha256 else data.text
+    if data.sent_again:  # a row of its own, so that the note takes no room from a short text
+        copies.append((place, "", AGAIN_NOTE, True, sent_ms, context.now_ms))
     copies.append((place, "", fitting_text(quiz, place, text, rows), True, sent_ms, context.now_ms))
     fix_marking_rules(assignment, context.version)
     is_new = QuizAnswer.number >= next_number(QuizAnswer)

@@ -32,6 +32,9 @@ ANSWER_COLUMNS = (
     QuizAnswer.received_ms,
 )
 
+FirstMessage = tuple[str, int, int, int]
+"""A student's first undecided message: the student, the question, the time that counts, and the arrival."""
+
 
 def drafts_for(place: int, rows: Sequence[QuizAnswer]) -> list[QuizAnswer]:
     return [row for row in rows if row.is_draft and row.question == place]
@@ -94,10 +97,17 @@ def add_empty_drafts(assignment: Assignment, quiz: lms.NewQuiz, attempts: Expres
     insert_rows(ANSWER_COLUMNS, empty)
 
 
-def settle_drafts(assignment: Assignment, quiz: lms.NewQuiz, attempts: Expression, *, marks: bool) -> None:
+def settle_drafts(
+    assignment: Assignment,
+    quiz: lms.NewQuiz,
+    attempts: Expression,
+    undecided: Sequence[FirstMessage] = (),
+    *,
+    marks: bool,
+) -> None:
     """Leaves one row for each question of these attempts, with all its drafts, for staff to grade. With
     `marks`, a short text whose last draft is right is an ordinary answer instead. Late drafts do not make a
-    timely text late: they follow LATE_NOTE, and staff decide what they are worth."""
+    timely text or undecided message late: they follow LATE_NOTE, and staff decide what they are worth."""
     attempts &= QuizAnswer.assignment == assignment.number
     rows = QuizAnswer.select(
         QuizAnswer.student, QuizAnswer.question, QuizAnswer.number, QuizAnswer.text, QuizAnswer.answered_ms
@@ -113,11 +123,17 @@ def settle_drafts(assignment: Assignment, quiz: lms.NewQuiz, attempts: Expressio
             late[number] = student
     others = QuizAnswer.select(QuizAnswer.student, fn.MAX(QuizAnswer.answered_ms), QuizAnswer.received_ms)
     others = others.where(attempts, among(QuizAnswer.student, late.values()), ~among(QuizAnswer.number, late))
+    latest = {
+        student: times
+        for student, _, *times in undecided
+        if not has_passed_ms(extensions.due_ms(assignment, student), times[0])
+    }
+    has_text = fn.SUM(QuizAnswer.text != "") | among(QuizAnswer.student, latest)
+    for student, *times in tuples(others.group_by(QuizAnswer.student).having(has_text)):
+        latest[student] = times
     timely = {
         student: times
-        for student, *times in tuples(
-            others.group_by(QuizAnswer.student).having(fn.SUM(QuizAnswer.text != ""))
-        )
+        for student, times in latest.items()
         if not has_passed_ms(extensions.due_ms(assignment, student), times[0])
     }
     rules = marking_rules(assignment)

@@ -40,8 +40,13 @@ from lms_cluster.classroom.quiz_content.quiz_questions import (
     without_right_answers,
 )
 from lms_cluster.classroom.quiz_content.typed_answers import comparable
-from lms_cluster.classroom.quizzes.delayed_texts import hold_text, was_sent_in_time
+from lms_cluster.classroom.quizzes.delayed_texts import hold_text, timely_ms
 from lms_cluster.classroom.quizzes.drafts import delete_drafts, drafts_for, fitting_text, with_drafts
+from lms_cluster.classroom.quizzes.open_questions import (
+    forget_open_question,
+    note_open_question,
+    open_question,
+)
 from lms_cluster.classroom.quizzes.quiz_grades import Sheet, finish
 from lms_cluster.classroom.quizzes.undecided_texts import undecided_for
 from lms_cluster.classroom.submissions.counted_time import WorkTime, time_of_work
@@ -93,6 +98,9 @@ _receipt = CompiledSelect(
         "NewQuizAnswer.draft": 12,
         "NewQuizAnswer.remove_draft": 12,
         "NewQuizAnswer.undecided_sha256": 12,
+        "NewQuizAnswer.salt": 12,
+        "NewQuizAnswer.shown": 12,
+        "NewQuizAnswer.sent_again": 12,
     },
     optional="version",
 )
@@ -101,25 +109,24 @@ def answer_quiz(data: lms.NewQuizAnswer, context: ApplyContext) -> lms.PostRespo
     assignment = existing_assignment(data.assignment_id)
     require_changeable(assignment)
     quiz, student = quiz_of(assignment), context.author.username
-    id_ = ids.ASSIGNMENT.id(assignment.number)
     attempt = 1 + attempt_count(assignment, student)
     (rows, undecided), dates = _unfinished(assignment, student), due_dates(assignment, student)
     time = time_of_work(context, assignment, dates, rows[-1].answered_ms if rows else 0)
-    is_delayed = dates.is_closed(time.counted_ms) and was_sent_in_time(assignment, dates, context)
-    if data.draft and not data.remove_draft and is_delayed and 0 < data.attempt <= attempt:
-        require_open(assignment, dates, data.attempt, context.made_ms)
-        held = hold_text(assignment, quiz, data, _place_of_draft(assignment, quiz, data), context)
+    made_ms = timely_ms(assignment, dates, data, context) if dates.is_closed(time.counted_ms) else None
+    if data.draft and not data.remove_draft and made_ms and 0 < data.attempt <= attempt:
+        require_open(assignment, dates, data.attempt, made_ms)
+        held = hold_text(assignment, quiz, data, _place_of_draft(assignment, quiz, data), made_ms, context)
         delete_drafts(undecided_for(data, undecided))
         (item,) = find_submissions(Search(context.author, own=True, now_ms=context.now_ms, keys=(held,)))
         record_action(context, "submit", item.id)
         return context.accepted(item)
     if data.attempt < attempt:
-        raise lms_error("ATTEMPT_FINISHED", assignment=id_)
+        raise lms_error("ATTEMPT_FINISHED", assignment=ids.ASSIGNMENT.id(assignment.number))
     require_open(assignment, dates, attempt, time.counted_ms)
     fields = Fields()
     if data.attempt != attempt:
         fields.wrong("attempt", "WRONG_VALUE", expected=attempt, sent=data.attempt)
-    elif data.draft or data.remove_draft:
+    elif data.draft or data.remove_draft or data.shown:
         _change_drafts(assignment, quiz, data, rows, undecided, time, context)
         return context.accepted()
     if data.question >= len(quiz.questions):
@@ -139,6 +146,7 @@ def answer_quiz(data: lms.NewQuizAnswer, context: ApplyContext) -> lms.PostRespo
         last = max([confirmed, *answers], key=lambda row: row.answered_ms)
         time = time._replace(counted_ms=last.answered_ms, received_ms=last.received_ms)
     delete_drafts([*drafts, *drafts_for(data.question, undecided)])
+    forget_open_question(assignment, student)
     fix_marking_rules(assignment, context.version)
     is_text = question.short_text or question.essay
     answers.append(
@@ -180,6 +188,9 @@ def _change_drafts(
 ) -> None:
     place = _place_of_draft(assignment, quiz, data)
     _require_unanswered(assignment, place, rows)
+    if data.shown:
+        note_open_question(assignment, context.author.username, data, time.counted_ms)
+        return
     noted = undecided_for(data, drafts_for(place, undecided))
     if data.remove_draft:
         delete_drafts(noted or [row for row in drafts_for(place, rows) if row.text == data.text][-1:])
@@ -213,7 +224,7 @@ def _place_of_draft(assignment: Assignment, quiz: lms.NewQuiz, data: lms.NewQuiz
     """Checks a draft, and returns the index of its question. That may have been moved or reworded while the
     student wrote, who can still remove the draft. Raises LmsError INVALID_FIELD, QUESTION_CHANGED."""
     fields = Fields()
-    if not data.undecided_sha256:
+    if not (data.undecided_sha256 or data.shown):
         fields.text("text", data.text, TEXT_CHARACTERS_MAX)
     fields.done()
     earlier = earlier_version(assignment, data.version) if data.HasField("version") else None
@@ -293,7 +304,12 @@ def _for_student(assignment: Assignment, quiz: lms.NewQuiz, student: str, now_ms
     data.questions.extend(
         question if data.right_answers else without_right_answers(question) for question in quiz.questions
     )
-    answers, own_ms = _unfinished(assignment, student)[0], extensions.due_ms(assignment, student)
+    if shown := open_question(assignment, student):
+        data.open_question.CopyFrom(
+            lms.OpenQuestion(attempt=shown.attempt, question=shown.question, version=shown.version)
+        )
+    (answers, undecided), own_ms = _unfinished(assignment, student), extensions.due_ms(assignment, student)
+    data.undecided_in_time = any(not has_passed_ms(own_ms, row.answered_ms) for row in undecided)
     if not answers:
         answers = _newest_finished(assignment, student)
         if answers:

@@ -8,7 +8,7 @@ from hashlib import sha256
 
 from peewee import Expression, fn
 
-from lms_cluster.classroom.quizzes.drafts import ANSWER_COLUMNS
+from lms_cluster.classroom.quizzes.drafts import ANSWER_COLUMNS, FirstMessage
 from protos import lms_pb2 as lms
 from protos.limits import QUIZ_DRAFT_SEPARATOR
 from storage.state.models.assignments import Assignment
@@ -19,13 +19,10 @@ UNDECIDED_NOTE = (
     "[A message was sent before the close. By then, the student had not said whether it is an answer.]"
 )
 
-FirstMessage = tuple[str, int, int, int]
-"""The student, the question, the time that counts, and the arrival."""
-
 
 def undecided_for(data: lms.NewQuizAnswer, rows: Sequence[QuizAnswer]) -> list[QuizAnswer]:
     """The rows that stand for the text of this request."""
-    digest = data.undecided_sha256 or sha256(data.text.encode()).hexdigest()
+    digest = data.undecided_sha256 or sha256((data.salt + data.text).encode()).hexdigest()
     return [row for row in rows if row.undecided_sha256 == digest]
 
 

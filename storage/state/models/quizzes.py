@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from peewee import AutoField, BlobField, BooleanField, ForeignKeyField, IntegerField, TextField
+from peewee import AutoField, BlobField, BooleanField, CompositeKey, ForeignKeyField, IntegerField, TextField
 
 from protos.lms_pb2 import NewQuiz
 from storage.state.columns import PastTimeField, since
@@ -58,3 +58,21 @@ class QuizAnswer(BaseModel):
     @property
     def given(self) -> str:
         return self.answer or self.text
+
+
+class OpenQuestion(BaseModel):
+    """The question for a text that a student has seen last in a quiz, until they answer it."""
+
+    assignment = ForeignKeyField(Assignment, column_name="assignment")
+    student = ForeignKeyField(User, column_name="student")
+    attempt = IntegerField()
+    question = IntegerField()
+    version = IntegerField()
+    """The version of the assignment in which `question` is the index."""
+    shown_ms = PastTimeField()
+
+    class Meta:
+        since = 11
+        table_name = "open_question"
+        primary_key = CompositeKey("assignment", "student")
+        personal = Owned("student", Fate.DELETED)

@@ -178,7 +178,7 @@ async def test_a_text_is_stored_without_the_password_in_it(ada, stored):
         f"{long}••• {FIRST}": "correct horse ada",
     }
     for text, password in texts.items():
-        assert "in place of a password" in (await ada.say(text.replace("•••", password)))[0]
+        assert "in place of a password" in (await ada.say(text.replace("•••", password)))[-1]
         assert password not in repr(ada.store.load("c1"))
     assert "I did not keep it" in (await ada.say("correct horse ada"))[0]
     assert await stored() == ([], list(texts))
@@ -213,6 +213,7 @@ async def test_the_first_paragraph_of_a_quiz_is_no_question_in_a_new_session(ada
     await sign_in(ada, place)
     for text in ("explain quorums", "What is a quorum?"):
         await ada.say(text, chat=place)
+        await ada.press("Ask the tutor", place)
     assert classroom.kinds["ask"] == 2
     await ada.say(FIRST, chat=place)
     await ada.press("Use it for the quiz", place)

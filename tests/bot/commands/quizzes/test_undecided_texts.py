@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 from datetime import timedelta
+from hashlib import sha256
 
 import pytest
 import pytest_asyncio
 
+from bot.client import LmsClient, LmsError
 from bot.core.messages import Moment, View
+from bot.core.moves import after_move
 from tests.cards.course import FILES, mid_term
 
 pytestmark = pytest.mark.slow
@@ -125,7 +128,13 @@ async def test_a_dispute_is_offered_as_a_regrade_request(course, chat, text):
 
 async def test_fragments_for_a_first_question_do_not_reach_the_tutor(course):
     await course.play(f"ada: {NEW_SESSION}")
-    for text in ("majorities overlap", "because of quorums", "one shared server"):
+    for text in (
+        "majorities overlap",
+        "because of quorums",
+        "one shared server",
+        "Why one leader?",
+        "how votes overlap",
+    ):
         await course.play(f"ada: {text}")
         assert course.button("ada", USE)
     assert not course.classroom.kinds["ask"]
@@ -193,6 +202,136 @@ async def test_a_short_answer_between_backticks_keeps_its_time_too(course, monke
     monkeypatch.setitem(FILES, "short.txt", b"Who elects?\n= most servers\n")
     await course.play('grace: short.txt /newquiz Short "2026-11-05 12:30" | [Confirm]')
     await course.play("grace: /changeassignment A9 cutoff 2026-11-08 | [Confirm]")
-    await course.play(f"clock: 5\nada.2: `most servers`\nclock: 40\nada.2: [{USE}]")
+    await course.play(f"clock: 5\nada: /quiz Short\nada.2: `most servers`\nclock: 40\nada.2: [{USE}]")
     (draft,) = (await lms(course, "ada").quiz("A9")).drafts
     assert (draft.text, draft.late) == ("most servers", False)
+
+
+HELD = {"distress": "I want to kill myself", "forwarded": SECOND, "moved": SECOND}
+AGAIN = "The student says that they had sent this text in time"
+
+
+async def hold(course, why, text):
+    """Returns the button that goes on with the text."""
+    now = course.clock().timestamp()
+    if why == "moved":
+        course.store.save("ada", after_move(course.store.load("ada"), now))
+    await course._send("ada", text=text, forwarded=why == "forwarded", sent_at=now, message="7")
+    buttons = [each for _, reply in course.place.said for row in reply.buttons for each in row]
+    return buttons[-1]
+
+
+async def zeros(course):
+    return next(each for each in (await said(course, "grace: /missing A8")).split("\n") if "nothing" in each)
+
+
+async def unavailable(*_args, **_options):
+    raise LmsError("UNAVAILABLE", "NO_QUORUM", "no majority")
+
+
+@pytest.mark.parametrize("why", HELD)
+async def test_a_held_text_leaves_the_same_note_whatever_the_reason(course, why):
+    await hold(course, why, HELD[why])
+    stored = repr(course.rows())
+    assert HELD[why] not in stored
+    assert sha256(HELD[why].encode()).hexdigest() not in stored
+    assert course.store.load("ada").token.encode() not in course.classroom.state()
+    close(course)
+    assert NOTE in (await lms(course, "grace").submission("S6")).text
+    assert "Ada" not in await zeros(course)
+
+
+@pytest.mark.parametrize("why", HELD)
+async def test_a_held_text_keeps_its_time(course, why):
+    await course.play("grace: /changeassignment A8 cutoff 2026-11-08 | [Confirm]")
+    go_on = await hold(course, why, HELD[why])
+    await course.play("clock: 30")
+    await course.press("ada", go_on)
+    (draft,) = (await lms(course, "ada").quiz("A8")).drafts
+    assert (draft.text, draft.late) == (HELD[why], False)
+
+
+async def test_the_digest_of_a_text_depends_on_the_session(course):
+    await course.play(f"ada: {MORE_TIME}\nada.2: {MORE_TIME}")
+    assert len({row["undecided_sha256"] for row in course.rows().values() if "undecided_sha256" in row}) == 2
+
+
+async def test_a_text_that_never_reached_the_nodes_is_no_zero_and_can_be_sent_again(course):
+    with pytest.MonkeyPatch.context() as outage:
+        outage.setattr(LmsClient, "_post", unavailable)
+        assert "not available" in await said(course, f"ada: {FIRST}")
+    close(course)
+    assert "Ada" not in await zeros(course)
+    await course.play(f"ada.2: /quiz Quorum | [Send a missing] | {FIRST} | [Send a missing] | {SECOND}")
+    work = await lms(course, "grace").submission("S7")
+    assert (FIRST in work.text, SECOND in work.text, AGAIN in work.text, work.held) == (True,) * 4
+
+
+async def test_staff_can_give_a_zero_to_a_student_who_only_looked(course):
+    close(course)
+    await course.play("grace: /grade A8 ada 0")
+    assert "Ada" not in await said(course, "grace: /missing A8")
+
+
+async def test_a_fragment_does_not_reach_the_tutor_after_an_outage_or_the_end_of_a_session(course):
+    with pytest.MonkeyPatch.context() as outage:
+        outage.setattr(LmsClient, "quiz", unavailable)
+        await course.play("ada.2: Why one leader?")
+    await course.play("ada.2: [Try again]")
+    assert course.button("ada.2", USE)
+    await course.classroom.client.as_user(course.store.load("ada.2").token).logout()
+    await course.play("ada.2: Why one leader? | /login ada | correct horse")
+    assert not course.classroom.kinds["ask"]
+
+
+async def test_without_an_open_question_the_tutor_answers_at_once(course):
+    await course.play(f"ada: {FIRST} | [Save my answer]\n" * 2)
+    await course.play("ada: What is a quorum?\nlinus: What is a quorum?")
+    assert course.classroom.kinds["ask"] == 2
+
+
+@pytest.mark.parametrize("begun", ["/grades", f"{FIRST} | [Save my answer]"])
+@pytest.mark.parametrize(
+    ("chat", "loss"),
+    [
+        ("ada", f"ada: {NEW_SESSION}"),
+        ("ada", "clock: 14400"),
+        ("ada", f"ada: {MORE_TIME} too\n" * 8),
+        ("ada.2", "clock: 0"),
+    ],
+    ids=["sign-out", "ten days", "eight offers", "another bot"],
+)
+async def test_a_button_that_has_lost_its_text_asks_for_it_and_staff_decide(course, begun, chat, loss):
+    await course.play(f"ada: {begun} | {MORE_TIME}")
+    use = course.button("ada", USE)
+    await course.play(loss)
+    close(course)
+    assert "send it again now" in (await course.press(chat, use))[0].text.plain
+    await course.play(f"{chat}: {MORE_TIME} | [{USE}]")
+    grace = lms(course, "grace")
+    await course.play("grace: /submissions accept=S7")
+    work = await grace.submission("S8")
+    assert (MORE_TIME in work.text, AGAIN in work.text, work.late, work.graded) == (True, True, False, False)
+    assert (FIRST in work.text) == (FIRST in begun)
+
+
+async def test_a_text_that_is_sent_again_before_the_cut_off_is_marked_and_not_late(course):
+    await course.play(f"grace: /changeassignment A8 cutoff 2026-11-08 | [Confirm]\nada.2: {SECOND}")
+    await course.play("clock: 60")
+    assert "send it again" in (await course.press("ada", course.button("ada.2", USE)))[0].text.plain
+    await course.play(f"ada: {SECOND}\nclock: 9000")
+    assert course.button("ada", "Save, and make the quiz late")
+    close(course)
+    work = await lms(course, "grace").submission("S6")
+    assert (f"due date:] {SECOND}" in work.text, NOTE in work.text, work.late) == (True, True, False)
+
+
+@pytest.mark.parametrize("why", ["", "forwarded", "moved", "outage"])
+async def test_a_message_with_a_stated_password_is_replaced_in_the_chat(course, monkeypatch, why):
+    text = f"{SECOND} My password is ••• btw"
+    if why == "outage":
+        monkeypatch.setattr(LmsClient, "quiz", unavailable)
+    await hold(course, why, text.replace("•••", "hunter2xyz"))
+    assert len(course.place.deleted) == 1
+    assert text in [reply.text.plain for _, reply in course.place.said]
+    assert "hunter2xyz" not in repr((course.place.said, course.store.load("ada"), course.rows()))

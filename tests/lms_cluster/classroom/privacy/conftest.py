@@ -110,6 +110,7 @@ def _work(course: Course) -> None:
     course.accepted(HER, answer_quiz={"assignment_id": "A3", "attempt": 1, "number": "2"})
     essay = {"assignment_id": "A3", "attempt": 1, "question": 1, "text": "zqxopening\nzqxending"}
     course.accepted(HER, answer_quiz=essay)
+    course.accepted(HER, answer_quiz={"assignment_id": "A3", "attempt": 2, "question": 1, "shown": True})
     course.upload(HER, b"zqxunattached")
     drafted = course.upload(HER, b"zqxdraftfile")
     course.accepted(HER, save_drafts={"version": 1, "document": "zqxcollected", "files": [drafted.sha256]})
