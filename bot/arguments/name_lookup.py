@@ -148,8 +148,8 @@ class NameLookup:
 
     async def _person(self, arg: Arg, people: People, typed: str, before: str = "", after: str = "") -> str:
         if owner := (await self.usernames(people, [typed])).get(typed):
-            if owner == typed and len(labels := await self._namesakes(people, owner)) > 1:
-                raise UnclearName(replace(_question(arg, typed, labels), before=before, after=after))
+            if owner == typed:
+                await self._ask_about_namesakes(arg, people, owner, before, after)
             return owner
         found = await self.match(people, typed)
         if not found.usernames:
@@ -170,18 +170,31 @@ class NameLookup:
         }
         raise UnclearName(replace(_question(arg, typed, labels), before=before, after=after))
 
-    async def _namesakes(self, people: People, username: str) -> dict[str, str]:
-        """The labels of all whom somebody may mean by "ben", if the command saves at once. In a script, a
+    async def _ask_about_namesakes(
+        self, arg: Arg, people: People, username: str, before: str, after: str
+    ) -> None:
+        """Raises UnclearName if "ben" may mean several people, and the command saves at once. In a script, a
         button and the answer to this question, a username means its owner."""
         chat = self._chat
-        is_typed = chat.incoming.view is not None and username in _WORD_IN_LIST.findall(chat.incoming.text)
-        if not is_typed or chat.asks_about_name() or people.harmless or self._command.always_confirms:
-            return {}
-        return {
-            each.username: user_label(each)
-            for each in await all_pages(lambda page: chat.lms.users(username, page=page))
-            if _is_among(each, people) and person_fit(username, each.username, each.display_name) >= Fit.WORDS
+        if asked := chat.name_question(arg):
+            is_open = len(after) < len(asked.after)  # the rest of a list
+        else:
+            is_open = chat.incoming.view is not None and username in _WORD_IN_LIST.findall(chat.incoming.text)
+        if not is_open or people.harmless or self._command.always_confirms:
+            return
+        if people.several:  # one read for the whole list
+            users = await self._everybody(people)
+        else:
+            found = await all_pages(lambda page: chat.lms.users(username, page=page))
+            users = {each.username: each for each in found if _is_among(each, people)}
+        names = {name: each.display_name for name, each in users.items()}
+        labels = {
+            each: user_label(users[each])
+            for each in sorted(candidates(username, names))
+            if person_fit(username, each, names[each]) >= Fit.WORDS
         }
+        if len(labels) > 1:
+            raise UnclearName(replace(_question(arg, username, labels), before=before, after=after))
 
     async def _with_people(self, arg: Arg, people: People, text: str) -> str:
         """Keeps the separators, which also divide teams."""
@@ -193,6 +206,8 @@ class NameLookup:
             count = await self._words_of_name(people, words[at : at + NAME_WORDS_MAX], owners)
             end = words[at + count - 1].end()
             typed = text[words[at].start() : end]
+            if owners.get(typed) == typed:
+                await self._ask_about_namesakes(arg, people, typed, done, text[end:])
             username = owners.get(typed) or await self._person(arg, people, typed, done, text[end:])
             if typed not in owners and username not in await self._everybody(people):
                 return done + typed + text[end:]  # the command reports the unknown name

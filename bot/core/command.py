@@ -24,7 +24,7 @@ from bot.core.messages import (
     Role,
     StreamedReply,
 )
-from bot.core.naming import People
+from bot.core.naming import NameQuestion, People
 from bot.core.phrases import shorten
 from bot.core.shown_answers import ShownAnswers
 from bot.core.sign_in_ways import PASSWORDS_AND_LINKS, SignInWays
@@ -289,8 +289,8 @@ class Conversation(Protocol[Client_co]):
 
     async def fetch(self, file: FileRef) -> bytes: ...
 
-    def asks_about_name(self) -> bool:
-        """Whether the open dialog has a question about an unclear name."""
+    def name_question(self, arg: Arg) -> NameQuestion | None:
+        """The open dialog's question about an unclear name in this argument."""
 
     def again(self, label: AnyText, prepared: str) -> Button:
         """A button that runs this command again with the same arguments and other `prepared` input, as a

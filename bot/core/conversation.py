@@ -45,6 +45,7 @@ from bot.core.messages import (
     StreamedReply,
     web_link,
 )
+from bot.core.naming import NameQuestion
 from bot.core.parser import Arguments, parse_arguments
 from bot.core.richtext import Text, lines, plain
 from bot.core.shown_answers import ShownAnswers
@@ -335,8 +336,8 @@ class ChatConversation:
             return replace(dialog, files_done=True, confirmed=True)  # the bot asks nothing in a group
         return replace(dialog, username=self.state.username, origin=request_id if command.collects else "")
 
-    def asks_about_name(self) -> bool:
-        return bool(self.state.dialog and self.state.dialog.unclear)
+    def name_question(self, arg: Arg) -> NameQuestion | None:
+        return steps.name_question(self.state.dialog, arg) if self.state.dialog else None
 
     def again(self, label: AnyText, prepared: str) -> Button:
         dialog = steps.with_prepared(self._running, prepared)

@@ -34,6 +34,8 @@ _FORMS = (
 _EXCLUSION = re.compile(rf"(?<!\S)(?:{'|'.join(_FORMS)})")
 _CORRECTION = re.compile(r"(?:(?:no|nein|sorry|oops) (?:, )?)*(?:not|nicht) ")
 """In "no, not Ada, Bob", the second name is the wanted one."""
+_FAVOUR = re.compile(rf"(?:(?!ITEM |{_ALL}|with |but )\S+ )*?exceptions? (?!of )")
+"""The words "make an exception for Ada" leaves her out only if it follows the request."""
 
 
 def find_exclusions(words: Sequence[Word], mentions: Sequence[Mention]) -> list[range]:
@@ -44,8 +46,8 @@ def find_exclusions(words: Sequence[Word], mentions: Sequence[Mention]) -> list[
             for at in range(each.start, each.end):
                 texts[at] = "PERSON" if each.kind is Kind.PERSON else "ITEM"
     line = "".join(f"{each} " for each in texts)
-    correction = _CORRECTION.match(line)
+    opening = _FAVOUR.match(line) or _CORRECTION.match(line)
     return [
         range(words[line.count(" ", 0, each.start())].start, words[line.count(" ", 0, each.end()) - 1].end)
-        for each in _EXCLUSION.finditer(line, correction.end() if correction else 0)
+        for each in _EXCLUSION.finditer(line, opening.end() if opening else 0)
     ]

@@ -19,7 +19,7 @@ from bot.understanding.values.exports import FORMS
 from bot.understanding.values.numbers import YESTERDAY
 from bot.understanding.values.source import Source
 from bot.understanding.vocabulary import synonyms
-from bot.understanding.wording import FILLERS, MARKS, is_qualifier, wording
+from bot.understanding.wording import FILLERS, MARKS, is_in_time_span, is_qualifier, wording
 from protos.shared.words import Word, words_of
 
 FAMILIES_MIN = 8
@@ -69,10 +69,12 @@ def _ignored_in(
     if (action := _action(clause)) and action[0] in free:
         return action
     places = []
+    typed = {each.start: each.text for each in source.sentence.words}  # "week" can be a word of a title
+    words = [typed.get(each.start, each.text) if each in free else "" for each in clause]
     for at, token in enumerate(clause):
         if token not in free or token.text in more_wording:
             continue
-        if source.sentence.excludes(token.start):
+        if source.sentence.excludes(token.start) or is_in_time_span(words, at, family(intent.name)):
             places.append(at)
         elif token.text in _CONDITIONS or _is_late_work(clause[at : at + 2]):
             places += [at, len(clause) - 1]

@@ -15,7 +15,7 @@ from bot.understanding.intents import QUESTION, Intent, family, value_names
 from bot.understanding.mentions import Kind
 from bot.understanding.values.source import REMARK, Source
 from bot.understanding.vocabulary import synonyms
-from bot.understanding.wording import FILLERS, MARKS, is_qualifier, wording
+from bot.understanding.wording import FILLERS, MARKS, is_in_time_span, is_qualifier, wording
 from protos.shared.words import Word, words_of
 
 REMARK_WORDS_MIN = 3
@@ -72,7 +72,8 @@ def _find(source: Source, name: str, more_wording: frozenset[str]) -> tuple[list
     qualifiers = [
         word
         for at, word in enumerate(sentence.words)
-        if is_qualifier(texts, at, name) and word.text not in more_wording
+        if (is_qualifier(texts, at, name) or is_in_time_span(texts, at, name))
+        and word.text not in more_wording
     ]
 
     def is_wording(word: Word) -> bool:

@@ -25,6 +25,21 @@ _QUALIFIERS = words_of("""
     erste ersten letzte letzten alte alten neue neuen beste besten andere anderen spaeter nicht zurueck
 """)
 """Many examples have these words, but they can also narrow or reverse a request."""
+_UNIT = r"(?:(?:minute|hour|day|night|week|weekend|month|year)s?|stunden?|wochen?|(?:tag|monat|jahr)(?:en?)?)"
+_OTHER = r"(?:last|past|previous|next|coming|(?:letzt|vorig|vergangen|naechst|kommend)e\w?)"
+_TIME_SPAN = re.compile(
+    rf"(?<!\S)(?:(?:{_OTHER}|this|diese\w?) (?:few |paar )?(?:{_UNIT}|morning|afternoon|evening|wochenende)"
+    rf"|{_UNIT} ago|recently|lately|kuerzlich|neulich|(?P<term>{_OTHER} (?:term|semester)s?))(?!\S)"
+)
+_ABOUT_TERMS = frozenset({"term", "newterm"})
+
+
+def is_in_time_span(words: Sequence[str], at: int, name: str) -> bool:
+    """Whether the word belongs to a span such as "last week". That is a value, also where an example of the
+    family `name` has it."""
+    start = sum(len(each) + 1 for each in words[:at])
+    spans = (each for each in _TIME_SPAN.finditer(" ".join(words)) if each.start() <= start < each.end())
+    return any(not (each["term"] and name in _ABOUT_TERMS) for each in spans)
 
 
 def is_qualifier(words: Sequence[str], at: int, name: str) -> bool:

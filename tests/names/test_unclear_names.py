@@ -211,3 +211,14 @@ async def test_a_partner_with_a_capital_is_a_name(course: Course) -> None:
     assert "2 students named Stone" in await ben.say("/team A1 Stone")
     assert "Invited Ben Stone to" in await ben.say("Ben Stone")
     assert "Pat Miller" in await ben.say("/team A1 stone")
+
+
+async def test_each_username_in_a_typed_list_is_asked_about_namesakes(course: Course) -> None:
+    grace, view = await course.sign_in("grace"), View(now := Moment(10**9, 10.0**10), now)
+    question = "Ben Cho (ben); Ben Stone (bstone)"
+    assert question in await grace.say(f"/sections Lab add=ben,{ZOE},ben", view=view)
+    assert question in await grace.press("Ben Cho (ben)")
+    await grace.press("Ben Stone (bstone)")
+    members = await grace.say("/sections Lab")
+    assert all(name in members for name in ("Ben Cho", "Ben Stone", "Zoë"))
+    assert question not in await grace.say(f"/sections Other add=ben,{ZOE}")  # a script

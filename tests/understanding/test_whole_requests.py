@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import replace
 
 import pytest
@@ -60,6 +61,34 @@ async def test_a_reply_says_what_was_not_done(course: Course, user: str, message
     assert person.state.dialog is None
 
 
+@pytest.mark.parametrize(
+    ("user", "message"),
+    [
+        ("okonkwo", "show the submissions from <last week>"),
+        ("okonkwo", "show the questions from <last week>"),
+        ("okonkwo", "who changed what <this week>"),
+        ("okonkwo", "who changed what <recently>"),
+        ("okonkwo", "release the hw1 grades <next week>"),
+        ("okonkwo", "zeig die abgaben von <letzter woche>"),
+        ("amara", "show my grades from <last week>|My grades"),
+        ("amara", "my grades from <last month>|My grades"),
+        ("amara", "I need my grades from <last week>|My grades"),
+        ("amara", "what was due <last week>"),
+        ("amara", "what has been announced <this week>"),
+        ("amara", "show <last week>'s slides"),
+        ("amara", "announcements of the <past few days>|Announcements"),
+    ],
+)
+async def test_a_span_of_time_is_not_dropped(course: Course, user: str, message: str) -> None:
+    """If the request is only offered, the label of its button follows the message."""
+    before, span, after, *offer = re.split("[<>|]", message)
+    person = await course.sign_in(user)
+    shown = await person.say(before + span + after)
+    if offer and f"[{offer[0]}]" in shown:
+        shown = await person.press(offer[0])
+    assert span in shown.partition("these words: ")[2], shown
+
+
 async def test_it_says_so_after_a_question_too(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     await staff.say("remind those who have not handed in")
@@ -102,6 +131,8 @@ async def test_an_ordinary_reply_has_no_such_line(course: Course) -> None:
     for message in (
         "hey, what's due this week please",
         "remind me when hw2 is due",
+        "what is due next week",
+        "was ist nächste woche fällig",
         "when is hw2 due? i am on the train",
         "what do we have to do for a2",
         "what happened since yesterday",
@@ -204,6 +235,10 @@ async def test_a_write_with_an_exception_is_not_started(course: Course) -> None:
         "release the hw1 grades except Bilal's",
         "release the hw1 grades, but not Bilal's",
         "release hw1, not Bilal's",
+        "release the hw1 grades with the exception of Bilal's",
+        "release the hw1 grades, but make an exception for Bilal",
+        "release the hw1 grades. Make an exception for Bilal",
+        "release the hw1 grades, exception: Bilal",
         "release hw1 but don't release Bilal's grade",
         "release the hw1 grades other than S2",
         "release hw1 without Amara and Bilal's grade",
@@ -264,8 +299,15 @@ async def test_a_claim_to_points_does_not_go_to_the_tutor_unasked(course: Course
 
 async def test_a_favour_that_is_called_an_exception_leaves_nobody_out(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
-    for opening in ("as an exception", "exceptionally"):
+    for opening in (
+        "as an exception",
+        "exceptionally",
+        "Make an exception for Bilal,",
+        "please make an exception:",
+    ):
         shown = await staff.say(f"{opening} give Bilal two more days for hw2")
         assert "I cannot make an exception" not in shown
+        if staff.state.dialog is None:
+            await staff.press("Grant an extension")
         assert staff.state.dialog.words["student"] == "bilal"
         await staff.say("/cancel")

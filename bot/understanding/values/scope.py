@@ -44,7 +44,8 @@ def find_days(source: Source) -> str:
             return f"{days.BY}{last}" if (by and last > today) or date.value.startswith("in ") else named
     words = " ".join(source.vocabulary.corrected(word) for word in typed)
     for pattern, name in _NAMED_DAYS.items():
-        if re.search(rf"\b(?:{pattern})\b", words):
+        if found := re.search(rf"\b(?:{pattern})\b", words):
+            source.take_words(words.count(" ", 0, found.start()), words.count(" ", 0, found.end()) + 1)
             source.take(*source.mentions(Kind.DATE, Kind.PERIOD)[:1])
             is_later = by and name in {days.NEXT_WEEK, days.WEEKEND}
             return f"{by}{days.read_days(calendar, name).last}" if is_later else name

@@ -76,6 +76,9 @@ class Chat:
     async def fetch(self, file: FileRef) -> bytes:
         return self.contents[file.handle]
 
+    def name_question(self, arg):
+        return None
+
     def choices(self, labels, words):
         return [self.again(label, key) for key, label in labels.items()]
 
