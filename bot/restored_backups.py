@@ -15,7 +15,7 @@ from functools import partial
 from typing import Any
 
 from bot.client import LmsClient
-from bot.core.chat_state import ChatState, using_locale
+from bot.core.chat_state import ChatState, Session, using_locale
 from bot.core.conversation import send_with_retry
 from bot.core.engine import Engine
 from bot.core.i18n import _
@@ -34,15 +34,18 @@ async def across_restores(
 ) -> None:
     """Runs `serve`, and starts it again after each restore. Raises what it raises, and OSError."""
     numbers: frozenset[str] = frozenset()
+    signed_in: dict[str, Session] = {}
     with suppress(TimeoutError):
         async with asyncio.timeout(START_SECONDS_MAX):
-            numbers = await _restored_cluster(client, store)
+            numbers = await _restored_cluster(client, store, signed_in)
     while True:
         if numbers:
-            aside = store.set_aside()
+            aside = store.set_aside(signed_in.items())
+            signed_in.clear()
             store.keep_cluster_numbers(numbers)
             log.warning("the cluster was restored; earlier chats are in %s until the next erasure", aside)
-        serving, watching = asyncio.create_task(serve()), asyncio.create_task(_until_restore(client, store))
+        serving = asyncio.create_task(serve())
+        watching = asyncio.create_task(_until_restore(client, store, signed_in))
         try:
             await asyncio.wait({serving, watching}, return_when=asyncio.FIRST_COMPLETED)
         finally:
@@ -93,19 +96,27 @@ def _signed_out(state: ChatState) -> str:
     return " ".join([text, _("Your draft may be lost.")]) if state.has_lost_draft else text
 
 
-async def _until_restore(client: LmsClient, store: BotStore) -> frozenset[str]:
+async def _until_restore(client: LmsClient, store: BotStore, signed_in: dict[str, Session]) -> frozenset[str]:
     while True:
         await asyncio.sleep(POLL_SECONDS)
         with suppress(OSError):  # the chats report a full disk
-            if numbers := await _restored_cluster(client, store):
+            if numbers := await _restored_cluster(client, store, signed_in):
                 return numbers
 
 
-async def _restored_cluster(client: LmsClient, store: BotStore) -> frozenset[str]:
-    """The cluster's numbers if it was restored since the store's last use; otherwise none."""
+async def _restored_cluster(
+    client: LmsClient, store: BotStore, signed_in: dict[str, Session]
+) -> frozenset[str]:
+    """The cluster's numbers if it was restored since the store's last use; otherwise none. A chat can notice
+    the end of its session first, so `signed_in` collects the sessions since the old cluster last answered."""
+    current = dict(store.sessions())
+    signed_in.update(current)
     numbers, is_restored = await find_cluster(client, store)
     known = store.cluster_numbers()
     if is_restored and known and known.isdisjoint(numbers):
         return numbers
+    if numbers:
+        signed_in.clear()
+        signed_in.update(current)
     store.keep_cluster_numbers(numbers)
     return frozenset()

@@ -548,9 +548,10 @@ class BotStore:
                 "INSERT OR IGNORE INTO replaced_cluster VALUES (?, ?)", (number, proofs[number])
             )
 
-    def set_aside(self) -> Path:
+    def set_aside(self, earlier: Iterable[tuple[str, Session]] = ()) -> Path:
         """Moves the adapter's rows and files into a new folder, and returns that. Other adapters may be
-        using the file. Browsers stay as visitors, so that they can be told. Raises OSError."""
+        using the file. Browsers stay as visitors, so that they can be told. `earlier` are sessions whose end
+        a chat may have noticed already. Raises OSError."""
         path = self._database.path
         aside = Path(mkdtemp(prefix=ASIDE_PREFIX, dir=path.parent))
         try:
@@ -565,7 +566,8 @@ class BotStore:
             # A browser that has noticed the end of its session has moved its drafts out of its chat.
             authors = {draft.username for chat in self.chats() for draft in self.load(chat).drafts}
             to_tell = {
-                chat: _after_restore(self.load(chat), session, authors) for chat, session in self.sessions()
+                chat: _after_restore(self.load(chat), session, authors)
+                for chat, session in (*earlier, *self.sessions())
             }
             for table in self._tables_with("adapter") - {"cluster_number", "browser"}:
                 self._delete(table)

@@ -789,8 +789,9 @@ class ProviderIdentity(_message.Message):
     AUTHENTICATED_MS_FIELD_NUMBER: _builtins.int
     ISSUED_MS_FIELD_NUMBER: _builtins.int
     ADDRESSES_FIELD_NUMBER: _builtins.int
-    MAIL_DOMAIN_FIELD_NUMBER: _builtins.int
+    STATED_ADDRESS_FIELD_NUMBER: _builtins.int
     DISPLAY_NAME_FIELD_NUMBER: _builtins.int
+    BEGUN_MS_FIELD_NUMBER: _builtins.int
     issuer: _builtins.str
     subject_sha256: _builtins.bytes
     """SHA-256 of the issuer and the subject."""
@@ -804,9 +805,11 @@ class ProviderIdentity(_message.Message):
     """The claim auth_time; 0 if the provider does not tell."""
     issued_ms: _builtins.int
     """The claim iat, which shows how far the provider's clock is off."""
-    mail_domain: _builtins.str
-    """Of the claim email, verified or not. It and the name may be empty."""
+    stated_address: _builtins.str
+    """The claim email in lower case, verified or not. It and the name may be empty."""
     display_name: _builtins.str
+    begun_ms: _builtins.int
+    """When the browser left for the provider, by a node's clock; 0 if that is unknown."""
     @_builtins.property
     def addresses(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """In lower case: the verified e-mail address, and the claim if it is an address."""
@@ -824,12 +827,13 @@ class ProviderIdentity(_message.Message):
         authenticated_ms: _builtins.int = ...,
         issued_ms: _builtins.int = ...,
         addresses: _abc.Iterable[_builtins.str] | None = ...,
-        mail_domain: _builtins.str = ...,
+        stated_address: _builtins.str = ...,
         display_name: _builtins.str = ...,
+        begun_ms: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["claim", b"claim", "email", b"email", "has_unverified_email", b"has_unverified_email", "sourced_id", b"sourced_id", "username", b"username"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["addresses", b"addresses", "authenticated_ms", b"authenticated_ms", "claim", b"claim", "display_name", b"display_name", "email", b"email", "has_unverified_email", b"has_unverified_email", "issued_ms", b"issued_ms", "issuer", b"issuer", "mail_domain", b"mail_domain", "profile_sha256", b"profile_sha256", "sourced_id", b"sourced_id", "subject_sha256", b"subject_sha256", "username", b"username"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["addresses", b"addresses", "authenticated_ms", b"authenticated_ms", "begun_ms", b"begun_ms", "claim", b"claim", "display_name", b"display_name", "email", b"email", "has_unverified_email", b"has_unverified_email", "issued_ms", b"issued_ms", "issuer", b"issuer", "profile_sha256", b"profile_sha256", "sourced_id", b"sourced_id", "stated_address", b"stated_address", "subject_sha256", b"subject_sha256", "username", b"username"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType_claim: _TypeAlias = _typing.Literal["username", "email", "sourced_id", "has_unverified_email"]  # noqa: Y015
     _WhichOneofArgType_claim: _TypeAlias = _typing.Literal["claim", b"claim"]  # noqa: Y015

@@ -586,6 +586,8 @@ class _EventKindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_EventKind.V
     """The receiver's sections, role or permissions have changed. The item is their account."""
     EVENT_KIND_DEVICE_ADDED: _EventKind.ValueType  # 1100
     """To a user whose NewOwnLink was opened."""
+    EVENT_KIND_PROVIDER_CONNECTED: _EventKind.ValueType  # 1101
+    """To a user who has connected an account at the OpenID provider. The item is their account."""
     EVENT_KIND_LATE_DAYS_CHANGED: _EventKind.ValueType  # 170
     """The item is CourseRules. The same is true of the next one."""
     EVENT_KIND_LETTERS_CHANGED: _EventKind.ValueType  # 172
@@ -679,6 +681,8 @@ EVENT_KIND_ACCOUNT_CHANGED: EventKind.ValueType  # 121
 """The receiver's sections, role or permissions have changed. The item is their account."""
 EVENT_KIND_DEVICE_ADDED: EventKind.ValueType  # 1100
 """To a user whose NewOwnLink was opened."""
+EVENT_KIND_PROVIDER_CONNECTED: EventKind.ValueType  # 1101
+"""To a user who has connected an account at the OpenID provider. The item is their account."""
 EVENT_KIND_LATE_DAYS_CHANGED: EventKind.ValueType  # 170
 """The item is CourseRules. The same is true of the next one."""
 EVENT_KIND_LETTERS_CHANGED: EventKind.ValueType  # 172
@@ -1618,7 +1622,7 @@ class User(_message.Message):
     unsubscribed: _builtins.bool
     """Only in KIND_ACCOUNT: has turned off notifications by e-mail."""
     email_unproved: _builtins.bool
-    """Only in KIND_ACCOUNT: a roster has added the address to the account in use, so it gets no sign-in link on request."""
+    """In KIND_ACCOUNT, and for administrators: the address is from a backup or may be a namesake's, so it gets no mail."""
     @_builtins.property
     def former_usernames(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Earlier usernames, which nobody else can get."""

@@ -28,6 +28,7 @@ NO_BACKUP: Final = "no_backup"
 CERTIFICATE: Final = "certificate"
 DISK_LOW: Final = "disk_low"
 SIGN_IN: Final = "sign_in"
+SUBJECTS_CHANGED: Final = "subjects_changed"
 MAIL: Final = "mail"
 """Also the subject of these problems."""
 MAIL_CONTENT: Final = "mail_content"
@@ -49,6 +50,7 @@ KINDS: Final[Mapping[str, Kind]] = {
     CERTIFICATE: Kind(False, 30),
     DISK_LOW: Kind(False, 30),
     SIGN_IN: Kind(True, 30),
+    SUBJECTS_CHANGED: Kind(False, 30),
     MAIL: Kind(False, 120),
     MAIL_CONTENT: Kind(False, 600),
     MAIL_GIVEN_UP: Kind(False, 30),

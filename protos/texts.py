@@ -51,6 +51,10 @@ TEXTS: Mapping[str, str] = {
     "NOT_REPLICATING": "does not answer the leader",
     "NO_BACKUP": "no backup was made since {date}: run lmsctl backup, or send /backup",
     "DISK_LOW": "less than {size} MiB of the disk are free: make room before the node refuses writes",
+    "SUBJECTS_CHANGED": (
+        "people who cannot sign in because their university account has a new id: {count}. If the "
+        "university has changed everybody's id, type /reconnect"
+    ),
     "CLIENT_SECRET_REFUSED": (
         "the sign-in provider refuses the client secret, which may have expired: put a new one into "
         "secret_file of [sign_in] on all nodes, and restart them"

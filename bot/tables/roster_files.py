@@ -90,8 +90,6 @@ class Roster:
     """The name of the column with the student numbers."""
     with_addresses: bool = False
     """Whether the file has a column for the e-mail address."""
-    name_domains: tuple[str, ...] = ()
-    """The domains of the addresses from which user names were made."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -161,8 +159,7 @@ def read_roster(content: bytes, chosen: Mapping[str, str] = MappingProxyType({})
     statuses = {phrases.shorten(each.get("status", "")) for _, each in people}
     if unknown := sorted(status for status in statuses if plain(status) not in _ACTIVE):
         remarks.append(_("Rows with this status are imported too: {statuses}", statuses=listed(unknown)))
-    domains = {each["username"].lower().partition("@")[2] for _, each in people} - {""}
-    if domains:
+    if any("@" in each["username"] for _, each in people):
         remarks.append(_("User names are the part of the e-mail address before the @."))
     if any(each.get("password") for _, each in cells):
         remarks.append(_("The file contains passwords. They are not imported; please delete the file."))
@@ -184,7 +181,6 @@ def read_roster(content: bytes, chosen: Mapping[str, str] = MappingProxyType({})
         (*doubtful, *remarks),
         id_column,
         "email" in columns,
-        tuple(sorted(domains)),
     )
 
 

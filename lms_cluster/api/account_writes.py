@@ -7,7 +7,8 @@ from functools import partial
 
 from lms_cluster.api.auth import Caller, PasswordCheck, Passwords, digest, new_token, require_permission
 from lms_cluster.api.limits import Deadline
-from lms_cluster.classroom.people.accounts import credentials_of
+from lms_cluster.classroom.people.accounts import credentials_of, is_connected
+from lms_cluster.classroom.people.authentications import require_recent_sign_in
 from lms_cluster.classroom.people.sign_in_links import LINK_MS, links_in_force, users_without_access
 from lms_cluster.classroom.rules_versions import PROOF_VERSION
 from lms_cluster.errors import invalid_field
@@ -25,12 +26,19 @@ Codes = dict[str, str]
 
 class AccountWrites:
     def __init__(
-        self, proposer: Proposer, reader: Reader, passwords: Passwords, check: PasswordCheck
+        self,
+        proposer: Proposer,
+        reader: Reader,
+        passwords: Passwords,
+        check: PasswordCheck,
+        *,
+        has_provider: bool,
     ) -> None:
         self._proposer = proposer
         self._reader = reader
         self._passwords = passwords
         self._check = check
+        self._has_provider = has_provider
         self.kinds = {
             "user": self._add_user,
             "link_codes": self._create_link_codes,
@@ -129,11 +137,14 @@ class AccountWrites:
         return await self._proposer.propose(command, deadline)
 
     async def _check_old(self, username: str, password: str, token_sha256: bytes) -> None:
-        """Raises LmsError INVALID_FIELD, and LOCKED after too many wrong ones."""
+        """A new sign-in at the provider stands in for the old password of somebody who has none. Raises
+        LmsError INVALID_FIELD, SIGN_IN_NOT_RECENT, and LOCKED after too many wrong ones."""
         known = self._reader.read_now(lambda: credentials_of(username))
         if known is not None and not known.password_hash:
             if password:
                 raise invalid_field("old_password", "PASSWORD_NOT_SET")
+            if self._has_provider and self._reader.read_now(partial(is_connected, username)):
+                self._reader.read_now(partial(require_recent_sign_in, token_sha256, self._reader.now_ms()))
             return
         session = Caller("", token_sha256.hex())
         if not await self._check.matches(username, known, password, session):

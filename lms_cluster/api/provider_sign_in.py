@@ -21,12 +21,14 @@ from lms_cluster.classroom.invitations.join_requests import join_statuses
 from lms_cluster.classroom.invitations.provider_sign_in import checked_user
 from lms_cluster.classroom.operations import COMMANDS
 from lms_cluster.classroom.people.provider_accounts import connected_user
+from lms_cluster.classroom.people.reconnection import count_locked_out
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.rules_versions import PROOF_VERSION
+from lms_cluster.classroom.times import DAY_MS
 from lms_cluster.config import SignInConfig
 from lms_cluster.errors import LmsError, lms_error, translatable
 from lms_cluster.node.replication import Proposer, Reader, new_command
-from lms_cluster.openid.attempt import Attempt, ProviderError
+from lms_cluster.openid.attempt import Attempt, ProviderError, begun_ms_in
 from lms_cluster.openid.claims import (
     Claims,
     details_in,
@@ -38,7 +40,7 @@ from lms_cluster.openid.claims import (
 from protos import lms_pb2 as lms
 from protos.command_pb2 import AskToJoin, Command
 from protos.limits import DISPLAY_NAME_CHARACTERS_MAX
-from protos.problems import SIGN_IN, problem
+from protos.problems import SIGN_IN, SUBJECTS_CHANGED, problem
 
 if TYPE_CHECKING:
     from lms_cluster.openid.provider import Provider
@@ -60,6 +62,8 @@ class ProviderSignIn:
         self._reader = reader
         self._exchanges = Admission(EXCHANGES_MAX, "TOO_MANY_LOGINS")
         self._by_subject = HourlyUse(SIGN_INS_PER_HOUR)
+        self._changed: dict[bytes, tuple[bytes, int]] = {}
+        """By profile: the new subject for which this node has refused a connected person, and when."""
         self._configured: tuple[SignInConfig, Provider] | None = None
         if config is not None:
             from lms_cluster.openid import provider  # noqa: PLC0415 -- its libraries would slow every start
@@ -72,8 +76,14 @@ class ProviderSignIn:
 
     def problems(self, node_id: str) -> list[lms.Problem]:
         """Each node has its own copy of the client secret."""
-        is_refused = self._configured is not None and self._configured[1].refuses_client
-        return [problem(SIGN_IN, node_id, translatable("CLIENT_SECRET_REFUSED"))] if is_refused else []
+        found = []
+        if self._configured and self._configured[1].refuses_client:
+            found.append(problem(SIGN_IN, node_id, translatable("CLIENT_SECRET_REFUSED")))
+        now_ms = self._reader.now_ms()
+        recent = {profile: new for profile, (new, at_ms) in self._changed.items() if now_ms - at_ms < DAY_MS}
+        if recent and (count := self._reader.read_now(partial(count_locked_out, recent, now_ms))):
+            found.append(problem(SUBJECTS_CHANGED, node_id, translatable("SUBJECTS_CHANGED", count=count)))
+        return found
 
     async def begin(
         self, request: lms.BeginProviderSignInRequest, session_sha256: bytes, deadline: Deadline
@@ -84,9 +94,10 @@ class ProviderSignIn:
         await self._proposer.require_nodes_for(COMMANDS["sign_in_by_provider"], Command())
         if session_sha256:
             await self._reader.principal(session_sha256, deadline)
+        begun_ms = self._reader.now_ms() if self._proposer.rules_version() >= PROOF_VERSION else 0
         with _reported():
             async with deadline.limit():
-                url = await provider.authorization_url(Attempt(request.secret, session_sha256))
+                url = await provider.authorization_url(Attempt(request.secret, session_sha256, begun_ms))
                 return lms.BeginProviderSignInResponse(url=url, sign_out_url=await provider.sign_out_url())
 
     async def finish(
@@ -127,6 +138,7 @@ class ProviderSignIn:
         identity, version = identity_in(claims, config), self._proposer.rules_version()
         if version >= PROOF_VERSION:
             identity.MergeFrom(details_in(claims, config))
+            identity.begun_ms = attempt.begun_ms
         subject = identity.subject_sha256.hex()
         if seconds := self._by_subject.seconds_until(subject, 1):
             raise lms_error("TOO_MANY_SIGN_INS", retry_seconds=max(1.0, seconds))
@@ -140,7 +152,12 @@ class ProviderSignIn:
         if lacks_claim(claims, config) and self._reader.read_now(partial(connected_user, identity)) is None:
             _log.warning("the provider has not sent the claim; check claim and scopes", claim=config.claim)
             raise lms_error("CLAIM_MISSING", claim=config.claim)
-        self._reader.read_now(partial(checked_user, identity, version, self._reader.now_ms()))
+        try:
+            self._reader.read_now(partial(checked_user, identity, version, self._reader.now_ms()))
+        except LmsError as error:
+            if error.reason == "SUBJECT_CHANGED":
+                self._changed[identity.profile_sha256] = identity.subject_sha256, self._reader.now_ms()
+            raise
         request = AskToJoin(token_sha256=token_sha256)
         request.introduction = introduction_in(claims, config)
         request.display_name = name_in(claims) or request.introduction[:DISPLAY_NAME_CHARACTERS_MAX].strip()
@@ -169,8 +186,10 @@ def _parameters(query: str) -> dict[str, str]:
 def _attempt_of(response: Mapping[str, str], secret: str, session_sha256: bytes) -> Attempt:
     """Raises LmsError SIGN_IN_OUTDATED unless the browser with this secret has begun the sign-in."""
     require_secret_length("secret", secret)
-    for attempt in Attempt(secret), Attempt(secret, session_sha256):
-        if hmac.compare_digest(attempt.state.encode(), response.get("state", "").encode()):
+    state = response.get("state", "")
+    for session in b"", session_sha256:
+        attempt = Attempt(secret, session, begun_ms_in(state))
+        if hmac.compare_digest(attempt.state.encode(), state.encode()):
             return attempt
     raise lms_error("SIGN_IN_OUTDATED")
 

@@ -39,12 +39,12 @@ WARNING = """\
   - Do this only if a majority of the nodes is lost for good. If they can come back, wait for them."""
 SURE = "--yes-i-lose-what-the-others-had"
 PASSWORDS_QUESTION = """\
-This data may have passwords and connections to university accounts that were replaced later.
-  keep   They all work, so most people can sign in by themselves.
-  reset  They all end, and everybody needs a sign-in link. Choose this if somebody else may have had one.
+This data cannot tell which passwords were replaced later, or who was disabled later.
+  keep   All its passwords work, also those. University accounts wait for an administrator.
+  reset  Passwords and connections to university accounts end, and everybody needs a sign-in link.
 Type keep or reset: """
 PASSWORDS = {
-    "keep": "Passwords and university accounts work as in this data, even if they were replaced later.",
+    "keep": "Passwords work even if they were replaced or disabled later. --passwords reset ends them.",
     "reset": "All passwords and connections to university accounts have ended too.",
 }
 WAYS_BACK = """\
@@ -52,7 +52,7 @@ All sessions, sign-in links, invitations and runners' tokens have ended.
 {passwords}
 When the nodes run:
   - an administrator who cannot sign in gets a link with: lmsctl administrator reset USER
-  - an administrator imports the current roster, which turns /maillogin on again, and repeats any /disable
+  - an administrator repeats any /disable and imports the roster, which mail and university accounts need
   - others who cannot sign in get a link with /mailinvite newcomers or /linkcode newcomers
   - each runner gets a new token with: lmsctl runners add"""
 

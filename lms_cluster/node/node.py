@@ -414,7 +414,7 @@ class Services:
         short_answers = ShortAnswerWriter(raft_node, self.reader, proposer, tutor)
         delays = DelayReporter(raft_node, self.reader, proposer, tutor, clock)
         reminders = ReminderScheduler(raft_node, self.reader, proposer, clock)
-        accounts = AccountWrites(proposer, self.reader, passwords, check)
+        accounts = AccountWrites(proposer, self.reader, passwords, check, has_provider=sign_in is not None)
         self._previews = Previews(proposer, self.reader, classroom)
         self._writes = Writes(
             proposer, self.reader, self._previews, accounts, self._extractor, hourly.submissions

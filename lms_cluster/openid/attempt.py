@@ -4,6 +4,7 @@ that has only begun, and any node can finish it."""
 from __future__ import annotations
 
 import hmac
+import re
 from base64 import urlsafe_b64encode
 from dataclasses import dataclass, field
 from hashlib import sha256
@@ -14,10 +15,12 @@ class Attempt:
     secret: str = field(repr=False)
     session_sha256: bytes = b""
     """The session whose user connects their account; empty for a sign-in."""
+    begun_ms: int = 0
+    """The state carries it to the node that finishes the sign-in. 0 while a node of 0.5.0 may do that."""
 
     @property
     def state(self) -> str:
-        return self._derived("state")
+        return f"{self._derived('state')}{self.begun_ms or ''}"
 
     @property
     def nonce(self) -> str:
@@ -38,7 +41,13 @@ class Attempt:
         return sha256(self.nonce.encode()).hexdigest()
 
     def _derived(self, purpose: str) -> str:
-        return _base64(hmac.digest(self.secret.encode(), purpose.encode() + self.session_sha256, "sha256"))
+        message = f"{purpose}{self.begun_ms or ''}".encode() + self.session_sha256
+        return _base64(hmac.digest(self.secret.encode(), message, "sha256"))
+
+
+def begun_ms_in(state: str) -> int:
+    found = re.fullmatch(r".{43}([0-9]{1,15})", state)
+    return int(found[1]) if found else 0
 
 
 def _base64(data: bytes) -> str:

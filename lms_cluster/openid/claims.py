@@ -60,7 +60,7 @@ def details_in(claims: Claims, config: SignInConfig) -> ProviderIdentity:
         authenticated_ms=authentication_ms(claims, config),
         issued_ms=int(cast("float", claims["iat"]) * 1000),
         addresses=[each for each in vouched if "@" in each],
-        mail_domain=email.partition("@")[2],
+        stated_address=email,
         display_name=name_in(claims),
     )
 

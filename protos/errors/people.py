@@ -59,6 +59,10 @@ FIELD_ERRORS = {
     "ROLE_FIXED": "{username} is {role}; a role is not changed",
     "REPEATED_ROW": "{username} is in an earlier row already",
     "SOURCED_ID_TAKEN": "is the id of {username}",
+    "OTHER_NUMBER": (
+        "{username} is a past student with another student number; choose another user name, or for the same "
+        "person first add them with /adduser"
+    ),
     "OTHER_PERSON": (
         "{username} belongs to {name}; choose another user name, or for the same person first type "
         "“/rename {username} {username} {sent}”"

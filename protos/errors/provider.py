@@ -53,6 +53,16 @@ ERRORS = {
         "Your university has not asked who you are, and its open session may be somebody else's. Sign out "
         "there, and try again.",
     ),
+    "SIGN_IN_NOT_RECENT": (
+        Code.PERMISSION_DENIED,
+        "First show that this account is yours: sign in again, and repeat this within {minutes} minutes. A "
+        "link from an administrator or by e-mail counts, but not one from /whoami.",
+    ),
+    "CONNECTION_RESTORED": (
+        Code.PERMISSION_DENIED,
+        "The course was restored after a failure, and your university account must be confirmed again. Tell "
+        "an administrator: importing the roster, /reconnect or a sign-in link lets you in.",
+    ),
     "SUBJECT_CHANGED": (
         Code.PERMISSION_DENIED,
         "Your university account has a new id. Tell an administrator: if everybody's has changed, /reconnect "

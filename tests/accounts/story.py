@@ -19,7 +19,7 @@ from tests.accounts.site import Site
 T = TypeVar("T")
 NAMES = ("ann", "ben", "cem", "dee", "eli", "fay", "gus")
 STEP_MS = 660_000
-"""An authentication at the university counts as new for ten minutes."""
+"""No sign-in or authentication of an earlier step counts as recent."""
 
 
 def digest(text: object) -> bytes:
@@ -93,7 +93,7 @@ class Story:
             claim = self.pick(connected).claim
         else:
             claim = self.pick(self.oracle.accounts).name
-        return Identity(f"{claim} {self.random.choice('AAB')}", claim, self.registration)
+        return Identity(f"{claim}.{self.random.choice('aab')}", claim, self.registration)
 
     def root(self) -> bytes:
         """The only administrator always has a way back in."""
@@ -126,13 +126,15 @@ class Story:
     def import_roster(self) -> None:
         name = self.random.choice(NAMES)
         role = lms.ROLE_INSTRUCTOR if name == "gus" else lms.ROLE_STUDENT
-        row = {"username": name, "display_name": name, "role": role, "email": f"{name}@example.org"}
+        email = self.random.choice(("", *(f"{name}.{each}@example.org" for each in "aab")))
+        row = {"username": name, "display_name": name, "role": role, "email": email}
         if not self.send(self.root(), import_roster={"rows": [row]}):
             return
         if not (account := self.oracle.named(name)):
             self.oracle.accounts.append(account := Account(name))
-        account.mailbox_is_owners &= account.email == row["email"]
-        account.is_on_roster, account.email = True, str(row["email"])
+        if email:
+            account.mailbox_is_owners &= account.email == email
+            account.is_on_roster, account.email, account.has_ended_address = True, email, False
 
     def rename(self) -> None:
         account, name = self.member(), self.random.choice(NAMES) + self.random.choice(("", "x"))
@@ -144,8 +146,7 @@ class Story:
         account = self.member()
         (item,) = self.site.items(self.root(), kind=lms.KIND_ERASURE, filter={"person": account.name})
         assert self.send(self.root(), erase=item.erasure.request)
-        self.oracle.change_owner(account)
-        self.oracle.accounts.remove(account)
+        self.oracle.erase(account)
 
     def disable_or_enable(self) -> None:
         account = next((each for each in self.oracle.accounts if each.is_disabled), None) or self.member()
@@ -172,7 +173,8 @@ class Story:
 
     def mail_invitation(self) -> None:
         account = self.member()
-        self.send(self.root(), mail_invitations={"usernames": [account.name]})
+        if self.send(self.root(), mail_invitations={"usernames": [account.name]}):
+            account.has_ended_address = False
         self.deliver(Link(account, self.site.now_ms + 7 * DAY_MS, is_mailed=True))
 
     def deliver(self, link: Link) -> None:
@@ -181,6 +183,7 @@ class Story:
         for number in numbers:
             code = self.new(self.codes)
             if self.send(issue_mail_link={"number": number, "code_sha256": code}):
+                assert not link.account.has_ended_address, "a restore revived an address"
                 self.oracle.links[code] = link
             self.send(record_mail={"number": number})
 
@@ -202,7 +205,8 @@ class Story:
             return
         token = self.introductions[item.join_request.introduction]
         assert token in self.oracle.requests, "a request that had ended was approved"
-        assert takes_over or not account.is_used, "an account in use was given away without a decision"
+        is_used = account.is_used or account.has_lost_use
+        assert takes_over or not is_used, "an account in use was given away without a decision"
         if not account.name:
             account.name = self.site.users_of([token])[token]
             assert not self.oracle.named(account.name)
@@ -233,8 +237,8 @@ class Story:
         if account and is_right:
             self.oracle.open(token, account)
 
-    def request_mail(self) -> None:
-        account = self.member()
+    def request_mail(self, account: Account | None = None) -> None:
+        account = account or self.member()
         self.send(request_mail_link={"username": account.name})
         self.deliver(Link(account, self.site.now_ms + DAY_MS, account.mailbox_is_owners, is_mailed=True))
 
@@ -268,12 +272,23 @@ class Story:
 
     # --- somebody who is signed in ---
 
-    def connect(self) -> None:
-        (token, account), identity = self.session(), self.identity()
+    def sign_in_and_connect(self) -> None:
+        ways: list[Callable[[], object]] = [self.type_password, self.open_link, self.add_device]
+        self.random.choice(ways)()
+        if self.tokens[-1] in self.oracle.sessions:
+            self.connect(self.tokens[-1])
+
+    def connect(self, new_session: bytes = b"") -> None:
+        token, identity = new_session or self.session()[0], self.identity()
+        account, (shown,) = self.oracle.sessions[token], self.site.items(token, kind=lms.KIND_ACCOUNT)
+        is_described = identity.claim == account.name and account.is_on_roster
+        is_described &= account.email in ("", identity.address) and not shown.user.email_unproved
         if self.send(token, connect_provider={"identity": id_token(identity, self.site.now_ms)}):
+            is_proved = new_session and token not in self.oracle.added_devices
+            assert is_described or is_proved, "an unattended session connected a stranger"
             assert all(each is account for each in self.oracle.accounts if each.identity == identity)
             if account.identity != identity:
-                account.is_connected_by_session = identity.claim != account.name or not account.is_on_roster
+                account.is_connected_by_session = not is_described
             self.oracle.connect(account, identity)
 
     def set_password(self) -> None:
@@ -290,6 +305,10 @@ class Story:
         (token, account), code = self.session(), self.new(self.codes)
         if self.send(token, create_own_link={"code_sha256": code, "lifetime_ms": DAY_MS}):
             self.note_link(code, account, token)
+
+    def add_device(self) -> None:
+        self.link_device()
+        self.open_link(self.codes[-1])
 
     def sign_out(self, token: bytes = b"") -> None:
         token = token or self.session()[0]
@@ -309,7 +328,7 @@ class Story:
         self.backups.append((self.site.back_up(), deepcopy(self.oracle.accounts)))
 
     def restore(self) -> None:
-        """Afterwards every old secret is tried, and somebody without a password comes back."""
+        """Afterwards every old way in is tried, and somebody without a password comes back."""
         copy, accounts = self.pick(self.backups)
         recovers, resets = self.random.random() < 0.5, self.random.random() < 0.3
         self.site.go_back(copy, recovers=recovers, resets_passwords=resets)
@@ -326,8 +345,12 @@ class Story:
             self.ask_to_join(invitation)
         for browser in [each for each in self.browsers if each in self.oracle.signed_out]:
             self.press_button(*browser)
+        for each in self.oracle.accounts:
+            self.request_mail(each)
+            namesake = Identity(f"{each.name}.b", each.name, self.registration)
+            self.press_button(each.identity or namesake, self.site.now_ms)
         account = self.member()
-        if not (account.password or account.identity or account.is_disabled):
+        if not (account.password or account.is_disabled):
             assert self.open_link(self.make_link(account, newcomers=True)), "there is no way back in"
 
 
@@ -337,7 +360,8 @@ def id_token(identity: Identity, authenticated_ms: int) -> dict[str, Any]:
         "subject_sha256": digest(identity),
         "profile_sha256": digest(identity.person),
         "username": identity.claim,
-        "addresses": [f"{identity.claim}@example.org"],
+        "addresses": [identity.address],
+        "stated_address": identity.address,
         "authenticated_ms": authenticated_ms,
     }
 
@@ -348,6 +372,6 @@ STEPS: dict[Callable[[Story], object], int] = {
     Story.open_link: 9, Story.type_password: 4, Story.request_mail: 2, Story.ask_to_join: 2,
     Story.sign_in_at_university: 8, Story.use_shared_computer: 4, Story.connect: 4, Story.set_password: 3,
     Story.link_device: 3, Story.sign_out: 3, Story.change_subjects: 1, Story.wait: 1, Story.back_up: 3,
-    Story.restore: 2, Story.visit_library: 10,
+    Story.restore: 2, Story.visit_library: 10, Story.sign_in_and_connect: 4,
 }  # fmt: skip
 """With their weights."""

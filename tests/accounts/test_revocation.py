@@ -76,7 +76,7 @@ def test_no_secret_that_gives_access_is_left(site: Site, recovers: bool, resets:
     passwords = set() if resets else {"User.password_hash"}
     revoked = {"Invitation.code", "JoinRequest.token_sha256"}  # the next test tries them
     assert stored_secrets(site) == {"Chat.token_sha256", "Lease.key_sha256", *revoked, *passwords}
-    assert sign_in_at_provider(site, "ann") is not resets
+    assert not sign_in_at_provider(site, "ann")
     list(site.classroom.verification())
 
 
@@ -102,7 +102,7 @@ def test_the_invitation_and_requests_can_be_read_but_admit_nobody(site: Site, re
     assert site.send(ask_to_join={"code": new.item.invitation.code, **again})
 
 
-def test_a_revoked_request_does_not_contest_the_students_new_one(site: Site) -> None:
+def test_a_new_request_has_no_revoked_rival_but_its_account_may_be_in_use(site: Site) -> None:
     def ask(chat: str) -> None:
         invited = site.send(ROOT, set_invitation={})
         assert invited
@@ -120,7 +120,8 @@ def test_a_revoked_request_does_not_contest_the_students_new_one(site: Site) -> 
     site.send(create_session={"username": "root", "token_sha256": ROOT})
     ask("after")
     *_, old, new = (each.join_request for each in site.items(ROOT, kind=lms.KIND_JOIN_REQUEST))
-    assert (old.revoked, new.revoked, new.match) == (True, False, lms.JOIN_MATCH_EXACT)
+    assert (old.revoked, new.revoked, list(new.rivals)) == (True, False, [])
+    assert (old.match, new.match) == (lms.JOIN_MATCH_EXACT, lms.JOIN_MATCH_TAKEN)
 
 
 def test_settings_notifications_a_closed_invitation_and_the_use_of_an_account_remain(site: Site) -> None:
@@ -166,6 +167,9 @@ def test_a_restored_address_gets_no_link_until_an_administrator_uses_it(site: Si
     site.go_back(site.back_up(), recovers=recovers)
     assert not any(map(gets_link, names))
     site.send(create_session={"username": "root", "token_sha256": ROOT})
+    invited = site.send(ROOT, mail_invitations={"newcomers": True})
+    assert invited
+    assert invited.added == 0
     imported = site.send(ROOT, import_roster={"rows": [rows[0], {**rows[2], "email": ""}]})
     assert imported
     assert imported.changed == 1  # the chat refuses an import that changes nothing

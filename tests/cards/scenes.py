@@ -111,6 +111,11 @@ SCENES = {
     "rephrase": Scene("grace: /rephrase Q3 exam -> test", OTHER_ANSWER, "failed twice"),
     "correct": Scene("grace: /correct Q1 By most.", "alan: /correct Q1 By all. | [Confirm]", "By all."),
     "contact": Scene("grace: /contact Call 111", "alan: /contact Call 222 | [Confirm]", "222"),
+    "adduser": Scene(
+        "root: /newterm Spring 2027-02-15 | 2026-10-12 | [Confirm] | /adduser ada student Ada | -",
+        RENAMED,
+        "Ada King",
+    ),
     "importusers": Scene("root: names.csv /importusers", RENAMED, "Ada King"),
     "resetpassword": Scene("root: /resetpassword ada", RENAMED, "Ada King"),
     "disable": Scene("root: /disable ada", RENAMED, "Ada King"),
@@ -137,8 +142,8 @@ UNRELATED = (
     "alan: final.txt /upload Timetable notify=no",
     "boss: /adduser niklaus student Niklaus Wirth | correct horse niklaus",
 )
-ONLY_UNRELATED = {"newterm": (UNRELATED[0], *UNRELATED[4:6])}
-"""The end of a term concerns all its students, work and questions."""
+ONLY_UNRELATED = {"newterm": (UNRELATED[0], *UNRELATED[4:6]), "adduser": UNRELATED[5:]}
+"""The end of a term concerns all its students, work and questions. After it, nobody hands in."""
 
 
 def scenes():

@@ -37,6 +37,7 @@ from protos.lms_pb2 import (
     GetRequest,
     GetResponse,
     LoginRequest,
+    NewRoster,
     NewUser,
     PostRequest,
     PostResponse,
@@ -243,13 +244,15 @@ class RunningCluster:
             metadata=self.secret,
         )
 
-    async def populate(self) -> dict[str, Person]:
-        """The administrator "root" and PEOPLE, all logged in, through node n1."""
+    async def populate(self, roster: NewRoster | None = None) -> dict[str, Person]:
+        """The administrator "root" and PEOPLE, all logged in, through node n1, after the import."""
         await self.bootstrap()
         root = await self.login("root")
         for name, role in PEOPLE.items():
             new = NewUser(username=name, display_name=name.title(), role=role, password=f"password of {name}")
             await root.post(user=new)
+        if roster:
+            await root.post(roster=roster)
         return {"root": root, **{name: await self.login(name) for name in PEOPLE}}
 
     async def login(self, username: str, node_id: str = "n1") -> Person:

@@ -257,23 +257,42 @@ async def test_a_connection_is_no_way_in_after_the_provider_is_turned_off(
     assert "Sign out without a password?" in text_of(await page.say("/logout"))
 
 
-async def test_an_import_warns_of_user_names_that_are_made_from_addresses(room: Room) -> None:
+async def test_a_user_name_from_an_address_opens_only_the_account_of_that_address(
+    room: Room, provider: ScriptedProvider
+) -> None:
     root, content = await room.open("root"), b"name,email\nGia Smith,smith@x.org\nKen Lo,klo@example.edu"
-    shown = await root.say("/importusers", files=[await root.upload("class.csv", content)])
-    assert "add a column username: example.edu, x.org" in text_of(shown)
+    await root.say("/importusers", files=[await root.upload("class.csv", content)])
+    await root.press("Confirm")
+    for user, name, words in ("smith", "Gia Smith", "asked to join"), ("klo", "Ken Lo", "Signed in as klo"):
+        page, claims = await room.open(), person(user, name=name, email=f"{user}@example.edu")
+        assert words in await come_back(page, await leave(page, provider, claims))
+
+
+async def test_an_added_device_sets_no_password_beside_a_university_account(
+    room: Room, provider: ScriptedProvider
+) -> None:
+    page, added = await room.open(), await room.open()
+    await come_back(page, await leave(page, provider, person("ada")))
+    await added.say(text_of(await page.say("/whoami link")).splitlines()[1])
+    await page.shows("A new device")
+    for each, words in (added, "sign in again"), (page, "Password changed"):
+        await each.say("/password")
+        assert words in text_of(await each.say("a long new secret 42"))
 
 
 async def test_after_a_sign_out_only_a_new_authentication_signs_in(
     room: Room, provider: ScriptedProvider
 ) -> None:
     page, first = await room.open(), int(time.time()) - 5
-    await come_back(page, await leave(page, provider, person("ada", auth_time=first)))
+    earlier = person("ada", auth_time=first - 60)
+    assert "has not asked who you are" in await come_back(page, await leave(page, provider, earlier))
+    await come_back(page, await leave(page, provider, person("ada", auth_time=first, iat=first)))
     assert "still open" in text_of(await page.say("/logout"))
     for auth_time, words in [
         (first, "has not asked who you are"),
         (first - 3600, "has not asked who you are"),
         (None, "the claim “auth_time”"),
-        (first + 5, "Signed in as ada"),
+        (int(time.time()) + 1, "Signed in as ada"),
     ]:
         page = await room.open()
         assert words in await come_back(page, await leave(page, provider, person("ada", auth_time=auth_time)))
@@ -298,10 +317,12 @@ async def test_one_command_reconnects_the_class_and_no_namesake(
     for page, name in (linus, "lt7"), (root, "root"):
         await come_back(page, await leave(page, provider, person(name), connect=True))
     assert "/reconnect" in await arrive(ada | {"sub": "new ada"})
+    assert "has a new id: 1" in text_of(await root.say("/status"))
     shown = text_of(await root.say("/reconnect"))
     assert ("Reconnect 2 university accounts?" in shown, "Root (root)" in shown) == (True, True)
     assert "/reconnect" in await arrive(ada | {"sub": "new ada"})
     assert "2 people can sign in again" in text_of(await root.press("Confirm"))
+    assert "has a new id" not in text_of(await root.say("/status"))
     for namesake in person("linus"), ada | {"name": "Ada Other"}, ada | {"email": "other@example.edu"}:
         assert "You have asked to join" in await arrive(namesake | {"sub": "namesake"})
     assert "Signed in as ada" in await arrive(ada | {"sub": "new ada"})
@@ -325,3 +346,14 @@ async def test_a_guest_without_a_password_adds_a_device(room: Room) -> None:
     assert "signed out everywhere else" in text_of(await laptop.say("/whoami unlink"))
     assert "Signed in as ada" in text_of(await laptop.say("/whoami"))
     assert "Signed in as ada" not in text_of(await phone.say("/whoami"))
+
+
+async def test_a_return_by_name_is_a_question_and_its_address_gets_no_link(room: Room) -> None:
+    await room.open("ada")
+    root, content = await room.open("root"), b"username,name,email\nada,Ada,ada@x.org\nnew,New,new@x.org"
+    await root.say("/newterm Spring 2099-02-15")
+    await root.press("Confirm")
+    shown = await root.say("/importusers", files=[await root.upload("class.csv", content)])
+    assert "past students back (1)? No student number shows it: Ada" in text_of(shown)
+    await root.press("Confirm")
+    assert "leaves out addresses" in text_of(await root.say("/linkcode ada new"))

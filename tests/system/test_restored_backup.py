@@ -104,3 +104,21 @@ def test_a_draft_that_has_left_its_chat_is_reported_to_its_author_only(tmp_path:
         store.save("away:ada", ChatState(drafts=(Dialog("submit", "request", "ada", 0.0),)))
         store.set_aside()
         assert [chat for chat in store.chats() if store.load(chat).has_lost_draft] == ["ada"]
+
+
+async def test_a_chat_that_notices_the_end_of_its_session_before_the_bot_is_told_too(
+    cluster: LocalCluster, client: LmsClient, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(restored_backups, "POLL_SECONDS", 0.01)
+    with closing(BotStore(tmp_path / app.STORE_FILE, "web")) as store:
+        store.save("ada", ChatState(Session("token", "ada", Role.STUDENT)))
+
+        async def serve() -> None:
+            if store.load("ada").session:
+                store.save("ada", ChatState())
+                store.database.execute("DELETE FROM cluster_number")
+                store.keep_cluster_numbers(frozenset({"from before the restore"}))
+                await asyncio.Event().wait()
+
+        await asyncio.wait_for(restored_backups.across_restores(client, store, serve), 60)
+        assert store.load("ada").lost_role == Role.STUDENT.name

@@ -295,6 +295,8 @@ async def _mail_setting(chat: Chat) -> tuple[list[str], list[Button]]:
         return [], []
     if not is_mailable(user.email):
         return [_("No e-mail: the class list has no usable address for you. Ask an administrator.")], []
+    if user.email_unproved:
+        return [_("No e-mail: your address is not confirmed. Ask an administrator for an invitation.")], []
     if user.unsubscribed:
         return [_("No notifications by e-mail.")], [button(_("Notify me by e-mail"), "settings", "mail=on")]
     line = _("Notifications that you have not seen are mailed to {address}.", address=user.email)

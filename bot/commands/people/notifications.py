@@ -26,3 +26,11 @@ def device_added(event: Event, user: User, calendar: Calendar) -> Notice:
             "If that was not you, type /whoami unlink to sign out everywhere else."
         ),
     )
+
+
+@router.notification(User, lms.EVENT_KIND_PROVIDER_CONNECTED)
+def provider_connected(event: Event, user: User, calendar: Calendar) -> Notice:
+    return Notice(
+        _("A university account was connected to your account"),
+        _("If that was not you, type /whoami unlink, and tell an administrator."),
+    )

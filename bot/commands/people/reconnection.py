@@ -24,7 +24,7 @@ async def preview_reconnection(chat: Chat, values: Values) -> Reply:
         ngettext(
             "Reconnect {count} university account?", "Reconnect {count} university accounts?", planned.count
         ),
-        _("Do this only if the university has changed everybody's id, as after a new client registration."),
+        _("Do this only after a restore, or if the university has changed everybody's id."),
         _(
             "People get their account back if the university sends the same user name or number, name and "
             "e-mail address as at their last sign-in. Nobody is signed out."

@@ -121,7 +121,6 @@ async def preview_roster(chat: Chat, values: Values) -> Card:
     ]
     if counts.added and chat.ways.provider:
         details.append(_("New users can sign in with {provider}.", provider=chat.ways.provider))
-        details += _made_up_names(chat, roster)
     elif counts.added:
         details.append(_("New users have no password: invite the class, or send sign-in links."))
     return Card(card(_import_question(counts.added, counts.changed), *details), json.dumps(names))
@@ -196,19 +195,6 @@ async def _import(chat: Chat, roster: Roster, renames: Renames) -> Receipt[Impor
         if not problems:
             raise
         raise BadSheet(problems) from error
-
-
-def _made_up_names(chat: Chat, roster: Roster) -> list[str]:
-    """The user name of smith@gmail.com is that of another Smith at the university."""
-    if not roster.name_domains:
-        return []
-    warning = _(
-        "Whoever has one of these user names at {provider} may get the account. If one of these domains is "
-        "not the university's, cancel and add a column username: {domains}",
-        provider=chat.ways.provider,
-        domains=listed([phrases.shorten(each) for each in roster.name_domains]),
-    )
-    return [warning]
 
 
 def _below(heading: str, lines: Sequence[str]) -> list[str]:

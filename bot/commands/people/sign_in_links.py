@@ -158,6 +158,8 @@ def _links_card(
         details.append(str(ENDS_ACCESS))
     if old:
         details.append(_not_shown_again(old))
+    if any(link.username in users and users[link.username].email_unproved for link in new):
+        details.append(_("The file leaves out addresses that are from a backup or may be a namesake's."))
     files = [_file(chat, new, users)] if new else []
     buttons = []
     if len(receipt.item) == LINK_CODES_MAX:
@@ -174,7 +176,8 @@ def _links_card(
 def _file(chat: Chat, links: Sequence[LinkCode], users: dict[str, User]) -> OutgoingFile:
     rows = []
     for link in links:
-        name, email = (user.display_name, user.email) if (user := users.get(link.username)) else ("", "")
+        name = user.display_name if (user := users.get(link.username)) else ""
+        email = user.email if user and not user.email_unproved else ""
         expires = chat.calendar.absolute(link.expires)
         own, in_browser = chat.sign_in_links(link.code)[0], browser_link(chat, link.code)
         rows.append((link.username, name, own, expires, email, in_browser))

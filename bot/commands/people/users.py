@@ -5,7 +5,7 @@ from __future__ import annotations
 import logging
 
 from bot import arguments
-from bot.arguments.people import USER, find_user, require_user
+from bot.arguments.people import USER, find_user, require_user, user_label
 from bot.arguments.sections import SECTION, by_section
 from bot.chat import Chat
 from bot.client import LmsError, User
@@ -40,6 +40,16 @@ async def _link_choice(chat: Chat, values: Values) -> list[Choice]:
     return [Choice(arguments.NONE, _("A sign-in link"))]
 
 
+async def _ask_about_past_student(chat: Chat, values: Values) -> Reply | None:
+    """Schools give a user name again, often to somebody with the same name."""
+    if (user := await find_user(chat.lms, values["username"])) is None or not user.left:
+        return None
+    return card(
+        _("Is this the past student {user}?", user=user_label(user)),
+        _("They get the old account with its work. For somebody else, cancel and choose another user name."),
+    )
+
+
 @router.command(
     "adduser",
     N_("add a user"),
@@ -65,6 +75,8 @@ async def _link_choice(chat: Chat, values: Values) -> list[Choice]:
         secret=True,
         choices=_link_choice,
     ),
+    confirm=_ask_about_past_student,
+    confirms=N_("It asks first if a past student has the user name."),
     label=N_("Add a user"),
 )
 async def add_user(chat: Chat, values: Values) -> Reply:

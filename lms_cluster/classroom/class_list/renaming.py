@@ -11,7 +11,13 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.class_list.roster import import_roster
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import command
-from lms_cluster.classroom.people.accounts import check_new_username, existing_user, former_owners, user_item
+from lms_cluster.classroom.people.accounts import (
+    ACCOUNT_EVENTS,
+    check_new_username,
+    existing_user,
+    former_owners,
+    user_item,
+)
 from lms_cluster.classroom.people.identities import keep_former_names
 from lms_cluster.classroom.permissions import ADMINISTRATOR
 from lms_cluster.classroom.validation import Fields
@@ -147,8 +153,7 @@ def _move_rows(new: Mapping[str, str]) -> None:
 def _rename_in_records(new: Mapping[str, str]) -> None:
     """Replaces the usernames in the item ids of events and in the lists of audit records."""
     # They are the recipients of these events, which have the new username already.
-    kinds = lms.EVENT_KIND_USER_RENAMED, lms.EVENT_KIND_ACCOUNT_CHANGED, lms.EVENT_KIND_DEVICE_ADDED
-    about_user = Event.kind.in_(kinds) & among(Event.username, new.values())
+    about_user = Event.kind.in_(ACCOUNT_EVENTS) & among(Event.username, new.values())
     Event.update(item_id=Event.username).where(about_user).execute()
     # Other details can be texts that somebody wrote.
     about_team = Audit.object.between(ids.TEAM.id(1), f"{ids.TEAM.letter}:")  # ":" follows the digits

@@ -11,11 +11,11 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.context import Search, without_index
 from lms_cluster.classroom.deadlines.due_dates import Extensions
-from lms_cluster.classroom.mail.addresses import is_unproved
 from lms_cluster.classroom.mail.notifications import is_unsubscribed
 from lms_cluster.classroom.mail.outbox import has_refused_mail
 from lms_cluster.classroom.operations import COLLECTIONS, COMMANDS, collection
 from lms_cluster.classroom.people.accounts import (
+    ACCOUNT_EVENTS,
     current_username,
     former_usernames,
     is_in_class,
@@ -24,6 +24,7 @@ from lms_cluster.classroom.people.accounts import (
     user_items,
 )
 from lms_cluster.classroom.people.arrivals import has_arrived, has_unused_account
+from lms_cluster.classroom.people.mailboxes import is_address_doubtful, with_doubtful_address
 from lms_cluster.classroom.people.sign_in_links import has_unused_link
 from lms_cluster.classroom.permissions import ADMINISTRATOR, EVERYONE, STAFF, role_name, roles_of
 from lms_cluster.classroom.standing.missing_work import is_settled
@@ -48,7 +49,7 @@ _account = CompiledSelect(User.select().where(User.username == PARAMETER))
     lms.KIND_ACCOUNT,
     noun="user",
     see_own=EVERYONE,
-    events=[lms.EVENT_KIND_USER_RENAMED, lms.EVENT_KIND_ACCOUNT_CHANGED, lms.EVENT_KIND_DEVICE_ADDED],
+    events=ACCOUNT_EVENTS,
 )
 def find_account(search: Search) -> list[lms.Item]:
     """Finds the reader's own account, with a compiled query because clients read it often."""
@@ -57,7 +58,7 @@ def find_account(search: Search) -> list[lms.Item]:
     items = [user_item(row) for row in _account.rows(search.principal.username) if row.role != lms.ROLE_GROUP]
     for item in items:
         item.user.unsubscribed = is_unsubscribed(item.id)
-        item.user.email_unproved = bool(item.user.email) and is_unproved(item.id)
+        item.user.email_unproved = bool(item.user.email) and is_address_doubtful(item.id)
     return items
 
 
@@ -120,7 +121,9 @@ def find_users(search: Search) -> list[lms.Item]:
 
 def _items(rows: Sequence[User], past_term: int, search: Search) -> list[lms.Item]:
     items = user_items(rows, past_term)
+    doubtful = set(values(with_doubtful_address())) if search.principal.roles & ADMINISTRATOR else set()
     for row, item in zip(rows, items, strict=True):
+        item.user.email_unproved = bool(row.email) and row.username in doubtful
         if search.filter.with_left:
             item.user.created_at.CopyFrom(timestamp(row.created_ms))
         item.user.unused = search.in_full and has_unused_account(item.id)

@@ -12,7 +12,9 @@ from lms_cluster.classroom.effect import Effect
 from lms_cluster.classroom.effects.assignments import current_tests, last_change
 from lms_cluster.classroom.effects.registry import effects_of, without_effects
 from lms_cluster.classroom.invitations.join_requests import JOIN_REQUEST
+from lms_cluster.classroom.mail.addresses import matched_by_name
 from lms_cluster.classroom.mail.links import uninvited
+from lms_cluster.classroom.mail.outbox import mailed_since
 from lms_cluster.classroom.people.accounts import is_in_class, is_person
 from lms_cluster.classroom.people.arrivals import is_unused
 from lms_cluster.classroom.people.reconnection import is_recognisable
@@ -21,13 +23,16 @@ from lms_cluster.classroom.privacy.erasure import erased_work, people_to_erase
 from lms_cluster.classroom.section_members import sections_by_user
 from lms_cluster.classroom.standing.stored_rules import course_rules, grade_groups
 from protos import lms_pb2 as lms
-from protos.command_pb2 import ResetPassword
+from protos.command_pb2 import AddUser, ResetPassword
 from storage.state.models.invitations import JoinRequest
-from storage.state.models.people import User
+from storage.state.models.mail import Mailbox
+from storage.state.models.people import ProviderAccount, User
 from storage.state.models.sections import SectionMember
 from storage.state.sets import among, records, tuples, values
 
-without_effects("add_user", "start_teaching", "set_sections", "change_staff", "set_invitation", "link_group")
+NAMES_SHOWN_MAX = 20
+
+without_effects("start_teaching", "set_sections", "change_staff", "set_invitation", "link_group")
 without_effects("set_password", "replace_password", "create_own_link", "create_link_codes", "set_mail")
 
 
@@ -50,12 +55,28 @@ def _changing_account(
     return map(_person, _users([(data.code if isinstance(data, ResetPassword) else data).username]))
 
 
+@effects_of("add_user")
+def _adding(data: AddUser, context: ApplyContext) -> Iterator[Effect]:
+    return (_person(user) for user in _users([data.username]) if user.left_term)
+
+
 @effects_of("import_roster")
 def _importing(data: lms.NewRoster, context: ApplyContext) -> Iterator[Effect]:
     usernames = [*(row.username for row in data.rows), *(each.username for each in data.renames)]
     sections = sections_by_user([row.username for row in data.rows if row.sections])
-    for user in _users(usernames):
+    users = _users(usernames)
+    for user in users:
         yield _person(user, user.sourced_id, user.email, user.left_term, sections.get(user.username, []))
+    rows = {row.username: row for row in data.rows}
+    doubtful = matched_by_name([(user, rows[user.username]) for user in users if user.username in rows])
+    past = {user.username for user in users if user.left_term}
+    if returning := [each for each in doubtful if each in past]:
+        yield Effect("RETURNS_BY_NAME", returning, count=len(returning), students=returning[:NAMES_SHOWN_MAX])
+    addressed = {row.username for row in data.rows if row.email}
+    if mailed_since() and (unproved := [each for each in doubtful if each in addressed]):
+        yield Effect("DOUBTS_ADDRESSES", unproved, count=len(unproved), students=unproved[:NAMES_SHOWN_MAX])
+    if Mailbox.select().where(among(Mailbox.user, sorted(addressed)), Mailbox.is_restored).exists():
+        yield Effect("OPENS_RESTORED_ADDRESSES")
 
 
 @effects_of("decide_join_requests")
@@ -86,7 +107,9 @@ def _inviting(data: lms.NewMailInvitations, context: ApplyContext) -> Iterator[E
 
 @effects_of("allow_reconnection")
 def _reconnecting(data: lms.NewReconnection, context: ApplyContext) -> Iterator[Effect]:
-    return map(_person, records(User.select().where(is_recognisable()).order_by(User.username)))
+    if ProviderAccount.select().join(User).where(ProviderAccount.is_restored, is_recognisable()).exists():
+        yield Effect("OPENS_RESTORED_CONNECTIONS")
+    yield from map(_person, records(User.select().where(is_recognisable()).order_by(User.username)))
 
 
 @effects_of("erase")

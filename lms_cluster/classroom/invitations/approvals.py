@@ -13,7 +13,7 @@ from lms_cluster.classroom.invitations.join_requests import JOIN_REQUEST, NewStu
 from lms_cluster.classroom.invitations.matching import Fit, Match, Student, matcher_for
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.people.accounts import is_in_class, user_items
-from lms_cluster.classroom.people.arrivals import is_former_student, is_unused
+from lms_cluster.classroom.people.arrivals import is_expected, is_former_student, is_unused
 from lms_cluster.classroom.people.provider_accounts import connect
 from lms_cluster.classroom.people.sign_in_links import has_unused_link, revoke_access
 from lms_cluster.classroom.permissions import ADMINISTRATOR, ASSISTANT, CLUSTER, STAFF
@@ -56,13 +56,15 @@ def find_join_requests(search: Search) -> list[lms.Item]:
     with_link = unused & _usernames(has_unused_link(search.now_ms))
     if not search.principal.roles & ADMINISTRATOR:
         unused -= with_link
+    # Nobody can approve a revoked request, so it stays as it was before the restore.
+    expected = _usernames(is_expected())
     items = []
     for row in rows:
         match, others = matches[row.number], rivals.get(row.number, [])
         request = lms.JoinRequest(
             introduction=row.introduction,
             asked_at=timestamp(row.asked_ms),
-            match=_verdict(match, bool(others), unused, has_roster),
+            match=_verdict(match, bool(others), expected if row.is_revoked else unused, has_roster),
             candidates=[students[username] for username in match.usernames],
             rivals=map(JOIN_REQUEST.id, others),
             name=row.display_name,

@@ -8,7 +8,7 @@ import re
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.operations import collection, command, event_items
 from lms_cluster.classroom.people.accounts import class_list
-from lms_cluster.classroom.people.arrivals import has_arrived, is_unused
+from lms_cluster.classroom.people.arrivals import has_arrived, is_expected
 from lms_cluster.classroom.permissions import ADMINISTRATOR, INSTRUCTOR, STAFF
 from lms_cluster.classroom.times import DAY_MS, timestamp
 from lms_cluster.classroom.validation import Fields
@@ -101,7 +101,7 @@ def admission_of(row: Invitation) -> lms.Admission.ValueType:
 
 
 def _expects_students() -> bool:
-    return bool(User.select().where(is_unused()).exists())
+    return bool(User.select().where(is_expected()).exists())
 
 
 def count_waiting() -> int:

@@ -6,7 +6,7 @@ from collections import defaultdict
 from collections.abc import Sequence
 
 from lms_cluster.classroom.mail.outbox import add_mailboxes
-from lms_cluster.classroom.people.arrivals import has_arrived
+from lms_cluster.classroom.people.arrivals import may_have_arrived
 from lms_cluster.classroom.people.identities import plain_number
 from lms_cluster.classroom.rules_versions import MAIL_VERSION, PROOF_VERSION
 from protos import lms_pb2 as lms
@@ -36,14 +36,10 @@ def has_own_address(user: User) -> bool:
     return bool(owner_of_address(user.email))
 
 
-def is_unproved(username: str) -> bool:
-    is_doubtful = Mailbox.is_unproved | Mailbox.is_restored
-    return bool(Mailbox.select().where(Mailbox.user == username, is_doubtful).exists())
-
-
 def mark_addresses_restored() -> None:
-    add_mailboxes(values(User.select(User.username).where(User.email != "").order_by(User.username)))
-    Mailbox.update(is_restored=True).execute()
+    addressed = User.select(User.username).where(User.email != "")
+    add_mailboxes(values(addressed.order_by(User.username)))
+    Mailbox.update(is_restored=True).where(Mailbox.user.in_(addressed)).execute()
 
 
 def accept_restored_addresses(usernames: Sequence[str]) -> list[str]:
@@ -58,8 +54,7 @@ def note_new_addresses(changes: Sequence[tuple[User, lms.RosterRow]], version: i
     """Nothing that was meant for the old address works any more. The first link to the new one ends the
     account's sessions, like any link of an administrator, so nobody can read along unnoticed."""
     if version >= PROOF_VERSION:
-        doubtful = among(User.username, [user.username for user, row in changes if _adds_by_name(row, user)])
-        unproved = values(User.select(User.username).where(doubtful, has_arrived()).order_by(User.username))
+        unproved = matched_by_name(changes)
         add_mailboxes(unproved)
         Mailbox.update(is_unproved=True).where(among(Mailbox.user, unproved)).execute()
     usernames = [
@@ -75,11 +70,19 @@ def note_new_addresses(changes: Sequence[tuple[User, lms.RosterRow]], version: i
     Mailbox.update(**renewed).where(among(Mailbox.user, usernames)).execute()
 
 
+def matched_by_name(changes: Sequence[tuple[User, lms.RosterRow]]) -> list[str]:
+    """The accounts in use whose row may be a namesake's."""
+    doubtful = among(User.username, [user.username for user, row in changes if _adds_by_name(row, user)])
+    return values(User.select(User.username).where(doubtful, may_have_arrived()).order_by(User.username))
+
+
 def _adds_by_name(row: lms.RosterRow, user: User) -> bool:
     """Whether the row has an address or a number, and the account has neither of them. A number counts
-    because the next roster could add an address with it."""
+    because the next roster could add an address with it. Schools give a past student's address again."""
     if row.sourced_id and user.sourced_id and plain_number(row.sourced_id) == plain_number(user.sourced_id):
         return False
+    if user.left_term:
+        return True
     if row.email:
         return fixed_unicode.lower(row.email) != fixed_unicode.lower(user.email)
     return bool(row.sourced_id and not user.email)

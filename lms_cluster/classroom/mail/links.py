@@ -17,6 +17,7 @@ from lms_cluster.classroom.mail.addresses import (
 from lms_cluster.classroom.mail.outbox import MINUTE_MS, MailKind, add_mailboxes, owe, require_mail
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import people_among, user_items
+from lms_cluster.classroom.people.mailboxes import is_address_doubtful, with_doubtful_address
 from lms_cluster.classroom.people.passwords import enabled_users
 from lms_cluster.classroom.people.sign_in_links import LINK_MS, cannot_sign_in, with_valid_link
 from lms_cluster.classroom.permissions import ADMINISTRATOR, CLUSTER, roles_of
@@ -42,7 +43,7 @@ EARLIER_LINKS_MAX: Final = 5
     since=11,
 )
 def mail_invitations(data: lms.NewMailInvitations, context: ApplyContext) -> lms.PostResponse:
-    """An invitation replaces the links that were mailed to the person before. An unproved address gets one
+    """An invitation replaces the links that were mailed to the person before. A doubtful address gets one
     only by name, which is a decision about that account."""
     require_mail()
     if data.newcomers:
@@ -51,7 +52,7 @@ def mail_invitations(data: lms.NewMailInvitations, context: ApplyContext) -> lms
         usernames = [user.username for user in enabled_users(data.usernames)]
     reachable = set(owners_of_addresses().values())
     if data.newcomers:
-        reachable -= set(values(Mailbox.select(Mailbox.user).where(Mailbox.is_unproved)))
+        reachable -= set(values(with_doubtful_address()))
     invited = [each for each in usernames if each in reachable]
     skipped = [each for each in usernames if each not in reachable]
     LinkCode.delete().where(among(LinkCode.user, invited), LinkCode.mail != 0).execute()
@@ -107,7 +108,7 @@ def number_of_request(username: str, now_ms: int) -> int:
     if user is None or roles_of(user.role, user.teaching_since) & ADMINISTRATOR:
         return 0
     mailbox: Mailbox = Mailbox.get_or_none(Mailbox.user == username) or Mailbox()
-    if mailbox.is_unproved or mailbox.is_restored:
+    if is_address_doubtful(username):
         return 0
     pause_ms = now_ms - mailbox.link_asked_ms
     asked = mailbox.links_asked if pause_ms < REQUESTED_LINK_MS else 0

@@ -15,6 +15,7 @@ from lms_cluster.classroom.mail.outbox import MailKind, add_mailboxes, mailed_si
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.people.accounts import existing_user
 from lms_cluster.classroom.people.arrivals import has_arrived
+from lms_cluster.classroom.people.mailboxes import with_doubtful_address
 from lms_cluster.classroom.permissions import CLUSTER, EVERYONE, Principal, current_rights
 from lms_cluster.classroom.queries import event_items_of, events_for_reader
 from lms_cluster.classroom.times import REMIND_AHEAD_MS, instant_ms
@@ -57,6 +58,7 @@ def wants_mail() -> Expression:
     condition: Expression = (
         (User.email != "") & ~User.disabled & User.username.not_in(unsubscribed) & has_arrived()
     )
+    condition &= User.username.not_in(with_doubtful_address())
     return condition
 
 

@@ -16,7 +16,7 @@ from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.people.authentications import note_sign_out
 from lms_cluster.classroom.people.erased_users import erased_usernames
 from lms_cluster.classroom.people.identities import check_same_person, keep_former_names
-from lms_cluster.classroom.people.sign_in_links import redeem_link
+from lms_cluster.classroom.people.sign_in_links import is_settled_connection, redeem_link
 from lms_cluster.classroom.permissions import (
     ADMINISTRATOR,
     ASSISTANT,
@@ -61,6 +61,13 @@ RESERVED_USERNAMES = frozenset(
     {"newcomers", "student", "students", "instructor", "instructors", "administrators"}
 )
 """Commands take these words for groups of users."""
+ACCOUNT_EVENTS = (
+    lms.EVENT_KIND_USER_RENAMED,
+    lms.EVENT_KIND_ACCOUNT_CHANGED,
+    lms.EVENT_KIND_DEVICE_ADDED,
+    lms.EVENT_KIND_PROVIDER_CONNECTED,
+)
+"""Their item is the recipient's account."""
 _former_names = CompiledSelect(
     FormerUsername.select(FormerUsername.user, FormerUsername.name)
     .where(FormerUsername.user.in_(LIST_PARAMETER))
@@ -68,7 +75,7 @@ _former_names = CompiledSelect(
 )
 _connected = CompiledSelect(
     ProviderAccount.select(ProviderAccount.user).where(
-        ProviderAccount.user.in_(LIST_PARAMETER), ~ProviderAccount.outdated_ms
+        ProviderAccount.user.in_(LIST_PARAMETER), is_settled_connection()
     )
 )
 
@@ -132,13 +139,20 @@ def create_session(data: CreateSession, context: ApplyContext) -> lms.PostRespon
     """The node has checked the password; a link is checked here. The same token reopens the same session."""
     if len(data.token_sha256) != 32:
         raise lms_error("BAD_CREDENTIALS")
+    adds_device = False
     if data.link_code_sha256:
+        from_session = (LinkCode.author == LinkCode.user) & (LinkCode.mail == 0)
+        adds_device = (
+            LinkCode.select().where(LinkCode.code_sha256 == data.link_code_sha256, from_session).exists()
+        )
         user = redeem_link(data.link_code_sha256, data.token_sha256, context)
     else:
         user = _authenticated(data)
     if user.disabled:
         raise lms_error("ACCOUNT_DISABLED")
     open_session(data.token_sha256, user.username, context.now_ms)
+    if adds_device and context.version >= PROOF_VERSION:
+        Session.update(is_added_device=True).where(Session.token_sha256 == data.token_sha256).execute()
     if context.version >= ARRIVALS_VERSION and not user.arrived:
         User.update(arrived=True).where(User.username == user.username).execute()
     return context.accepted(user_item(user))
@@ -404,6 +418,10 @@ def credentials_of(username: str) -> Credentials | None:
         if user is None
         else Credentials(user.password_hash, user.disabled, roles_of(user.role, user.teaching_since))
     )
+
+
+def is_connected(username: str) -> bool:
+    return any(_connected.tuples([username]))
 
 
 def current_username(username: str) -> str:

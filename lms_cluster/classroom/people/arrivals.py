@@ -21,9 +21,21 @@ def has_arrived() -> Expression:
     return condition
 
 
-def is_unused() -> Expression:
-    """A condition on User: a student of the class who has never signed in and has no password."""
+def may_have_arrived() -> Expression:
+    """A condition on User. What protects an account in use asks this."""
+    condition: Expression = has_arrived() | User.is_restored
+    return condition
+
+
+def is_expected() -> Expression:
+    """A condition on User: a student of the class without a known sign-in, and without a password."""
     condition: Expression = is_in_class() & (User.password_hash == "") & ~has_arrived()
+    return condition
+
+
+def is_unused() -> Expression:
+    """A condition on User: an expected student who has certainly never signed in."""
+    condition: Expression = is_expected() & ~User.is_restored
     return condition
 
 

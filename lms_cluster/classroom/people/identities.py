@@ -27,9 +27,16 @@ def check_same_person(fields: Fields, field: str, row: lms.RosterRow, account: U
     no first address or number with another name: a link by mail would open it."""
     if row.sourced_id and account.sourced_id:
         differs = plain_number(row.sourced_id) != plain_number(account.sourced_id)
+        if differs and account.left_term and version >= PROOF_VERSION:
+            fields.wrong(field, "OTHER_NUMBER", username=account.username)
+            return
     elif account.left_term:
         differs = True  # schools give a username such as jsmith again in a later term
-    elif account.arrived and version >= PROOF_VERSION and not (row.email and account.email):
+    elif (
+        (account.arrived or account.is_restored)
+        and version >= PROOF_VERSION
+        and not (row.email and account.email)
+    ):
         differs = bool(row.email or row.sourced_id)
     else:
         differs = len({fixed_unicode.lower(each.email) for each in (row, account) if each.email}) > 1

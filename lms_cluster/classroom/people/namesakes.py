@@ -22,13 +22,14 @@ def is_named_after_foreign_address(user: User, identity: ProviderIdentity) -> bo
 
 
 def may_be_namesake(identity: ProviderIdentity, user: User) -> bool:
-    """Such a username needs the same name too, and no address in another domain."""
-    if not is_named_after_foreign_address(user, identity):
+    """Whether an equal username leaves a doubt. The addresses decide if both are known, or else the names."""
+    if not identity.username or vouches_for_address(identity, user):
         return False
-    ours, theirs = fixed_unicode.lower(user.email).partition("@")[2], identity.mail_domain
-    if theirs and not (_is_within(ours, theirs) or _is_within(theirs, ours)):
-        return True
-    return not (identity.display_name and is_same_name(identity.display_name, user.display_name))
+    if user.email and identity.stated_address:
+        return identity.stated_address != fixed_unicode.lower(user.email)
+    return is_named_after_foreign_address(user, identity) or not is_same_name(
+        identity.display_name, user.display_name
+    )
 
 
 def _is_within(host: str, domain: str) -> bool:

@@ -15,17 +15,20 @@ from lms_cluster.classroom.people.arrivals import has_arrived
 from lms_cluster.classroom.people.authentications import (
     note_sign_in,
     require_new_authentication,
-    require_recent_authentication,
+    require_own_authentication,
+    require_recent_sign_in,
 )
 from lms_cluster.classroom.people.identities import plain_number
+from lms_cluster.classroom.people.mailboxes import is_address_doubtful
 from lms_cluster.classroom.people.namesakes import may_be_namesake, vouches_for_address
-from lms_cluster.classroom.people.reconnection import earlier_connection
-from lms_cluster.classroom.people.sign_in_links import link_item, store_links
+from lms_cluster.classroom.people.reconnection import earlier_connection, is_reconnecting
+from lms_cluster.classroom.people.sign_in_links import is_settled_connection, link_item, store_links
 from lms_cluster.classroom.permissions import ADMINISTRATOR, EVERYONE, STAFF, roles_of
 from lms_cluster.classroom.rules_versions import PROOF_VERSION
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import ConnectProvider, CreateOwnLink, LinkCodeDigest, ProviderIdentity
+from storage.state.events import Audience
 from storage.state.models.invitations import JoinRequest
 from storage.state.models.mail import Mailbox
 from storage.state.models.people import LinkCode, ProviderAccount, Session, User
@@ -38,7 +41,8 @@ IDENTITY_FIELDS: Final = {
         "authenticated_ms",
         "issued_ms",
         "addresses",
-        "mail_domain",
+        "stated_address",
+        "begun_ms",
         "display_name",
     )
 }
@@ -57,7 +61,16 @@ def proved_connection(identity: ProviderIdentity, now_ms: int) -> ProviderAccoun
     """Raises LmsError."""
     if account := _connection(identity) or earlier_connection(identity, now_ms):
         require_new_authentication(account, identity, now_ms)
+        if account.is_restored and not (
+            _has_current_address(identity, account.user) or is_reconnecting(account, now_ms)
+        ):
+            raise lms_error("CONNECTION_RESTORED")
     return account
+
+
+def _has_current_address(identity: ProviderIdentity, user: User) -> bool:
+    """A backup cannot tell who has got or lost the account later, but a roster that is imported again can."""
+    return vouches_for_address(identity, user) and not is_address_doubtful(user.username)
 
 
 def matching_user(identity: ProviderIdentity) -> User | None:
@@ -83,7 +96,7 @@ def user_of(identity: ProviderIdentity, version: int, now_ms: int) -> User | Non
     account = proved_connection(identity, now_ms)
     user = account.user if account else _claimed_user(identity, version)
     if user is not None and account is None:
-        require_recent_authentication(identity, now_ms)
+        require_own_authentication(identity, now_ms)
     if user is not None and user.disabled:
         raise lms_error("ACCOUNT_DISABLED")
     return user
@@ -110,7 +123,7 @@ def _claimed_user(identity: ProviderIdentity, version: int) -> User | None:
 def _is_prepared(user: User, identity: ProviderIdentity) -> bool:
     """Whether the account is meant for this person, and nobody has used it. Staff hand in no work that would
     show a sign-in from before `User.arrived`, so their password counts as use."""
-    if may_be_namesake(identity, user):
+    if may_be_namesake(identity, user) or (user.is_restored and not _has_current_address(identity, user)):
         return False
     is_used = has_arrived() | User.username.in_(ProviderAccount.select(ProviderAccount.user))
     is_used |= (User.role != lms.ROLE_STUDENT) & (User.password_hash != "")
@@ -123,8 +136,8 @@ def _signs_in_without_provider(user: User) -> bool:
 
 
 def _require_not_connected(username: str, identity: ProviderIdentity) -> None:
-    """An outdated subject does not count, nor one of an earlier issuer."""
-    is_valid = (ProviderAccount.issuer == identity.issuer) & (ProviderAccount.outdated_ms == 0)
+    """An outdated or restored subject does not count, nor one of an earlier issuer."""
+    is_valid = (ProviderAccount.issuer == identity.issuer) & is_settled_connection()
     if ProviderAccount.select().where(ProviderAccount.user == username, is_valid).exists():
         raise lms_error("OTHER_SUBJECT")
 
@@ -164,14 +177,16 @@ def update_connection(username: str, identity: ProviderIdentity) -> None:
     new_fields=IDENTITY_FIELDS,
 )
 def connect_provider(data: ConnectProvider, context: ApplyContext) -> lms.PostResponse:
-    """The author has shown both accounts, so no claim has to match, and no session ends."""
+    """The author has shown both accounts, so no claim has to match, and no session ends. Any session will do
+    only for the person whom the roster describes."""
     identity, username = data.identity, context.author.username
-    require_recent_authentication(identity, context.now_ms)
+    require_own_authentication(identity, context.now_ms)
     connected, matching = connected_user(identity), matching_user(identity)
-    is_namesake = (
-        matching is not None and matching.username != username and not _is_prepared(matching, identity)
-    )
-    if is_namesake and context.version >= PROOF_VERSION:
+    if (
+        matching is not None
+        and context.version >= PROOF_VERSION
+        and not _describes(matching, identity, username)
+    ):
         matching = None
     if (owner := connected or matching) is not None and owner.username != username:
         raise lms_error("SUBJECT_OF_ANOTHER")
@@ -179,8 +194,19 @@ def connect_provider(data: ConnectProvider, context: ApplyContext) -> lms.PostRe
         _require_not_connected(username, identity)
         connect([(username, identity.issuer, identity.subject_sha256)], by_session=matching is None)
         JoinRequest.delete().where(JoinRequest.subject_sha256 == identity.subject_sha256).execute()
+    if context.version >= PROOF_VERSION:
+        if matching is None:
+            require_recent_sign_in(context.token_sha256, context.now_ms)
+        context.notify(lms.EVENT_KIND_PROVIDER_CONNECTED, username, Audience.PERSON, username)
     update_connection(username, identity)
     return context.accepted()
+
+
+def _describes(matching: User, identity: ProviderIdentity, author: str) -> bool:
+    """Whether the account that the claim names is that of this person, and not of a namesake."""
+    if matching.username != author:
+        return _is_prepared(matching, identity)
+    return not (may_be_namesake(identity, matching) or is_address_doubtful(author))
 
 
 @command(

@@ -5,6 +5,7 @@ The roster plays no part. A person is recognised by what the provider said about
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from typing import Final
 
 from peewee import Expression
@@ -19,7 +20,7 @@ from protos import lms_pb2 as lms
 from protos.command_pb2 import ProviderIdentity
 from protos.limits import RECONNECTION_DAYS
 from storage.state.models.people import ProviderAccount, User
-from storage.state.sets import records
+from storage.state.sets import records, tuples
 
 LEFT_OUT_SHOWN_MAX: Final = 20
 
@@ -65,6 +66,19 @@ def earlier_connection(identity: ProviderIdentity, now_ms: int) -> ProviderAccou
     accounts: list[ProviderAccount] = list(ProviderAccount.select().join(User).where(same, is_recognisable()))
     if len(accounts) != 1:
         return None
-    if now_ms >= accounts[0].outdated_ms + RECONNECTION_DAYS * DAY_MS:
+    if not is_reconnecting(accounts[0], now_ms):
         raise lms_error("SUBJECT_CHANGED")
     return accounts[0]
+
+
+def is_reconnecting(account: ProviderAccount, now_ms: int) -> bool:
+    """Whether an administrator's reconnection covers the account."""
+    is_open = now_ms < account.outdated_ms + RECONNECTION_DAYS * DAY_MS
+    return is_open and User.select().where(User.username == account.user_id, is_recognisable()).exists()
+
+
+def count_locked_out(subjects: Mapping[bytes, bytes], now_ms: int) -> int:
+    """How many of these new subjects, by profile, still need a reconnection."""
+    known = ProviderAccount.select(ProviderAccount.profile_sha256, ProviderAccount.subject_sha256)
+    waiting = known.where(ProviderAccount.outdated_ms <= now_ms - RECONNECTION_DAYS * DAY_MS)
+    return sum(subjects.get(profile, subject) != subject for profile, subject in tuples(waiting))

@@ -34,11 +34,19 @@ def has_unused_link(now_ms: int) -> Expression:
     return condition
 
 
+def is_settled_connection() -> Expression:
+    """A condition on ProviderAccount: no restore and no change of the subjects since its last sign-in."""
+    condition: Expression = ~ProviderAccount.outdated_ms & ~ProviderAccount.is_restored
+    return condition
+
+
 def cannot_sign_in() -> Expression:
     """A condition on User: an enabled person of the current term without a password, a session and an
-    account at the provider. An outdated one that cannot be reconnected does not count."""
+    account at the provider. One that is restored or outdated counts only if it is being reconnected."""
     condition: Expression = (User.password_hash == "") & User.username.not_in(Session.select(Session.user))
-    may_work = (ProviderAccount.outdated_ms == 0) | (ProviderAccount.profile_sha256 != b"")
+    may_work = is_settled_connection() | (
+        (ProviderAccount.outdated_ms != 0) & (ProviderAccount.profile_sha256 != b"")
+    )
     condition &= User.username.not_in(ProviderAccount.select(ProviderAccount.user).where(may_work))
     condition &= ~User.disabled & (User.left_term == 0) & (User.role != lms.ROLE_GROUP)
     return condition

@@ -32,7 +32,8 @@ def revoke_secrets(data: RevokeSecrets, context: ApplyContext) -> lms.PostRespon
 
 def revoke_all(*, resets_passwords: bool) -> None:
     """With `resets_passwords`, passwords and the connections to the OpenID provider end too."""
-    # An account must not look unused afterwards, because a stranger with the same name could claim it.
+    User.update(is_restored=True).execute()
+    # Under early rules, only a session shows that somebody has signed in.
     User.update(arrived=True).where(User.username.in_(Session.select(Session.user))).execute()
     if resets_passwords:
         User.update(arrived=True, password_hash="").where(User.password_hash != "").execute()

@@ -42,7 +42,8 @@ class Mailbox(BaseModel):
     is_unproved = since(11, BooleanField(default=False))
     """A row of a roster has matched the account in use by names alone, so the address may be a namesake's."""
     is_restored = since(11, BooleanField(default=False))
-    """A restore may have undone a correction of the address. False after an import or an invitation."""
+    """A restore may have undone a correction of the address. False after an import, or an invitation by
+    name."""
 
     class Meta:
         since = 10

@@ -41,6 +41,8 @@ class User(BaseModel):
     """Has signed in. Rules before version 9 did not record it."""
     self_named = since(10, BooleanField(default=False))
     """The username was made from the name in a request to join. At the provider it may be another's."""
+    is_restored = since(11, BooleanField(default=False))
+    """A restore may have lost the first sign-in, so the account never counts as unused again."""
 
     class Meta:
         personal = Owned("username", Fate.KEPT)
@@ -81,6 +83,8 @@ class Session(BaseModel):
     user = ForeignKeyField(User, column_name="username", object_id_name="user_id")
     user_id: str
     started_ms = PastTimeField()
+    is_added_device = since(11, BooleanField(default=False))
+    """Opened with a link from another session of the user, which proves no more than that session."""
 
     class Meta:
         personal = Owned("user", Fate.DELETED)
@@ -105,7 +109,7 @@ class ProviderAccount(BaseModel):
     ended_ms = since(11, PastTimeField(default=0))
     """By the provider's clock: the latest authentication that is known to have ended."""
     is_restored = since(11, BooleanField(default=False))
-    """A restore may have lost a sign-out. False after the next sign-in."""
+    """A restore may have lost a sign-out, or the end of the connection. False after the next sign-in."""
     outdated_ms = since(11, PastTimeField(default=0))
     """When an administrator said that the subjects have changed; 0 after the next sign-in."""
 

@@ -32,14 +32,13 @@ async def cluster(tmp_path: Path, server: MailServer) -> AsyncIterator[RunningCl
 
 async def enroll(cluster: RunningCluster) -> dict[str, Person]:
     """Returns when mail is on."""
-    people = await cluster.populate()
     rows = [
         lms.RosterRow(
             username=name, display_name=name.title(), role=lms.ROLE_STUDENT, email=f"{name}@example.org"
         )
         for name in (*NEW, "ada")
     ]
-    await people["root"].post(roster=lms.NewRoster(rows=rows))
+    people = await cluster.populate(lms.NewRoster(rows=rows))
     await eventually(lambda: is_mail(people["root"], on=True))
     return people
 

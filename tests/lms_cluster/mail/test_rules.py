@@ -144,7 +144,7 @@ def test_what_a_chat_has_shown_is_not_mailed_even_if_it_is_owed_already(office: 
 
 def test_a_mail_has_no_grade_feedback_or_text_of_a_question(office: Office) -> None:
     course = office.course
-    office.addresses(grace="grace@example.org")
+    office.addresses(version=11, grace="grace@example.org")
     assignment = course.assignment(points=987, due_ms=course.now_ms + 100 * HOUR_MS)
     course.grade(course.submission("ann", assignment, "zqx work"), points=543)
     course.release(assignment)
@@ -168,7 +168,7 @@ def test_a_mail_has_no_grade_feedback_or_text_of_a_question(office: Office) -> N
 def test_a_mail_follows_language_muting_digest_and_quiet_hours(office: Office) -> None:
     course = office.course
     assert datetime.fromtimestamp(course.now_ms / 1000, UTC).hour == 8
-    office.addresses(bob="bob@example.org", alan="alan@example.org")
+    office.addresses(version=11, bob="bob@example.org", alan="alan@example.org")
     office.chat("ann", app_language="de", settings={"muted": ["materials"], "changed_ms": 1})
     office.chat("bob", settings={"quiet_from": "08:05", "quiet_until": "09:00", "changed_ms": 1})
     office.chat("alan", settings={"digest_at": "13:00", "time_zone": "Europe/Berlin", "changed_ms": 1})
@@ -226,7 +226,23 @@ def test_a_notification_that_waited_for_the_old_address_goes_to_the_new_one(offi
     office.course.announcement("No class.")
     office.queue(10)
     office.addresses(ann="lee@example.org")
-    assert office.send(60)["ann"].recipients == ["lee@example.org"]
+    assert not office.send(60)  # it may be a namesake's
+    office.course.accepted("", create_session={"username": "ann", "token_sha256": token("again")})
+    office.course.accepted(
+        "again", connect_provider={"identity": IDENTITY | {"addresses": ["lee@example.org"]}}
+    )
+    mail = office.send(60)["ann"]
+    assert mail.recipients == ["lee@example.org"]
+    assert lines(mail) == ["An announcement", "A university account was connected to your account"]
+
+
+def test_a_restored_address_gets_notifications_only_after_an_import(office: Office) -> None:
+    office.course.announcement()
+    office.course.accepted("", revoke_secrets={})
+    assert not office.send(60)
+    office.course.sign_in("root")
+    office.addresses(ann="Ann@example.org")
+    assert lines(office.send(60)["ann"]) == ["An announcement"]
 
 
 def test_a_repeated_mail_has_the_same_id_and_later_events_get_another(office: Office) -> None:
@@ -384,7 +400,7 @@ def test_a_requested_link_shares_an_account_only_if_the_provider_knows_the_addre
     office: Office, verified: list[str]
 ) -> None:
     office.addresses(noor="noor@example.org")
-    identity = IDENTITY | {"username": "noor", "display_name": "Noor", "addresses": verified}
+    identity = IDENTITY | {"username": "noor", "stated_address": "noor@example.org", "addresses": verified}
     office.course.accepted(
         "", sign_in_by_provider={"identity": identity, "request": {"token_sha256": token("noor")}}
     )
@@ -422,6 +438,9 @@ def test_an_address_that_a_roster_adds_by_name_opens_no_used_account(
 
 def test_an_address_of_a_past_term_may_be_somebody_elses_now(office: Office) -> None:
     office.course.accepted("root", start_term={"name": "Next", "starts": at(office.course.now_ms)})
+    office.request("ann@example.org")
+    assert not office.due()
+    office.addresses(ann="Ann@example.org")
     office.request("ann@example.org")
     assert not office.due()
 

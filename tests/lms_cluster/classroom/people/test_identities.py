@@ -48,3 +48,10 @@ def test_a_past_student_returns_only_with_their_name_or_number(course: Course) -
     assert course.refused("root", add_user=other).violations[0].reason == "OTHER_PERSON"
     course.accepted("root", version=THIRD_RULES_VERSION, add_user=other)
     assert course.accepted("root", import_roster=roster("noor,Noor Khan,04711", "ann,Ann Lee")).changed == 2
+
+
+def test_a_past_students_name_with_another_number_is_no_return(course: Course) -> None:
+    start(course)
+    rows = roster("noor,Noor Müller,999")
+    assert course.refused("root", import_roster=rows).violations[0].reason == "OTHER_NUMBER"
+    course.accepted("root", version=11, import_roster=rows)

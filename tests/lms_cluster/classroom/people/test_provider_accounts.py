@@ -250,9 +250,14 @@ def test_an_authentication_for_another_service_ends_with_the_sign_out_too(
     began = course.now_ms
     old = identity("one", authenticated_ms=began - HOUR_MS)
     assert course.refused("bob", connect_provider={"identity": old}).reason == "NOT_AUTHENTICATED_ANEW"
-    course.accepted("bob", connect_provider={"identity": identity("one", authenticated_ms=began)})
+    course.accepted(
+        "bob", connect_provider={"identity": identity("one", authenticated_ms=began, profile_sha256=b"p")}
+    )
     course.now_ms += 2 * HOUR_MS
     course.accepted(author, **{end: {}})
+    if end == "revoke_secrets":
+        course.sign_in("root")
+        course.accepted("root", allow_reconnection={})
     assert sign_in(course, "one", authenticated_ms=began + HOUR_MS) == "NOT_AUTHENTICATED_ANEW"
     assert sign_in(course, "one", authenticated_ms=course.now_ms - 60_000) == "bob"
 
@@ -297,16 +302,21 @@ def test_a_connection_without_a_profile_is_given_to_nobody(course: Course) -> No
     [
         ("lee@mail.org", {}, "J1"),
         ("lee@mail.org", {"display_name": "Tom Lee"}, "J1"),
-        ("lee@mail.org", {"display_name": "Tom Lee", "mail_domain": "mail.org"}, "J1"),
-        ("Lee@mail.org", {"display_name": "Gina Lee", "mail_domain": "example.edu"}, "J1"),
+        ("lee@mail.org", {"display_name": "Gina Lee"}, "J1"),
+        ("Lee@mail.org", {"display_name": "Gina Lee", "stated_address": "lee@example.edu"}, "J1"),
+        ("gina@mail.org", {"display_name": "Gina Lee", "stated_address": "lee@example.edu"}, "J1"),
+        ("g.lee2@example.edu", {"display_name": "Gina Lee", "stated_address": "g.lee@example.edu"}, "J1"),
+        ("gina@mail.org", {"display_name": "Tom Lee"}, "J1"),
+        ("", {"display_name": "Tom Lee"}, "J1"),
+        ("", {"display_name": "Lee, Gina M.", "stated_address": "lee@example.edu"}, "lee"),
         ("lee@ample.edu", {}, "J1"),
         ("Lee@mail.org", {"addresses": ["lee@mail.org"]}, "lee"),
-        ("lee@students.campus.edu", {"display_name": "Gina Lee", "mail_domain": "campus.edu"}, "lee"),
+        ("Lee@campus.edu", {"display_name": "Regina Lee", "stated_address": "lee@campus.edu"}, "lee"),
         ("lee@example.edu", {}, "lee"),
         ("gina@mail.org", {}, "lee"),
     ],
 )
-def test_a_username_from_a_foreign_address_needs_a_second_sign(
+def test_a_username_opens_no_account_whose_address_or_name_leaves_a_doubt(
     course: Course, address: str, claims: dict[str, Any], expected: str
 ) -> None:
     enroll(course, "lee", display_name="Gina Lee", email=address)
@@ -327,7 +337,7 @@ def test_an_authentication_from_just_before_the_end_opens_nothing(
         approval = {"id": sign_in(course, "one", **aged(5)), "username": "bob", "take_over": True}
         course.accepted("root", decide_join_requests={"approvals": [approval]})
     else:
-        course.accepted("bob", connect_provider={"identity": identity("one", username="bob", **aged(300))})
+        course.accepted("bob", connect_provider={"identity": identity("one", username="bob", **aged(100))})
         if end == "password":
             course.accepted("bob", set_password={"password_hash": HASH})
         else:
@@ -340,13 +350,20 @@ def test_an_authentication_from_just_before_the_end_opens_nothing(
     assert sign_in(course, "one", **aged(0)) == "bob"
 
 
-def test_the_owner_learns_of_an_added_device_and_ends_all_that_it_has_added(course: Course) -> None:
+def test_the_owner_learns_of_an_added_device_and_a_connection_and_ends_both(course: Course) -> None:
     enroll(course, "tom")
     open_link(course)
     course.accepted("tom", create_own_link={"code_sha256": token("own"), "lifetime_ms": 600_000})
     course.accepted("", create_session={"link_code_sha256": token("own"), "token_sha256": token("phone")})
-    course.accepted("phone", connect_provider={"identity": identity("other")})
-    assert course.events("tom")[-1].kind == lms.EVENT_KIND_DEVICE_ADDED
+    assert (
+        course.refused("phone", connect_provider={"identity": identity("other")}).reason
+        == "SIGN_IN_NOT_RECENT"
+    )
+    course.accepted("tom", connect_provider={"identity": identity("other")})
+    assert [each.kind for each in course.events("tom")[-2:]] == [
+        lms.EVENT_KIND_DEVICE_ADDED,
+        lms.EVENT_KIND_PROVIDER_CONNECTED,
+    ]
     course.accepted("tom", end_session={"others": True})
     assert (status(course, "tom"), status(course, "phone"), sign_in(course, "other")) == ("tom", "", "J1")
 
@@ -362,3 +379,61 @@ def test_those_whom_a_reconnection_cannot_recognise_get_links_as_newcomers(cours
     open_link(course)
     course.accepted("tom", connect_provider={"identity": identity("new", username="tom")})
     assert sign_in(course, "new") == "tom"
+
+
+def test_an_unattended_session_connects_only_the_person_of_the_roster(course: Course) -> None:
+    enroll(course, "tom", email="t.lee@example.edu")
+    open_link(course)
+    course.now_ms += 301_000
+    for claims in {}, {"username": "bob"}, {"username": "tom", "stated_address": "t.lee2@example.edu"}:
+        assert (
+            course.refused("tom", connect_provider={"identity": identity("one", **claims)}).reason
+            == "SIGN_IN_NOT_RECENT"
+        )
+    course.accepted(
+        "tom", connect_provider={"identity": identity("one", username="tom", addresses=["t.lee@example.edu"])}
+    )
+
+
+@pytest.mark.parametrize("offset_ms", [-90_000, 90_000])
+@pytest.mark.parametrize(
+    ("begun", "authenticated", "works"), [(20, 15, True), (900, 100, True), (2, 5, False), (900, 130, False)]
+)
+def test_a_new_connection_needs_an_authentication_of_its_own(
+    course: Course, offset_ms: int, begun: int, authenticated: int, works: bool
+) -> None:
+    def times() -> dict[str, Any]:
+        issued_ms = course.now_ms + offset_ms
+        return {
+            "begun_ms": course.now_ms - begun * 1000,
+            "issued_ms": issued_ms,
+            "authenticated_ms": issued_ms - authenticated * 1000,
+        }
+
+    for name in "tom", "noor":
+        enroll(course, name)
+    assert sign_in(course, "one", username="tom", **times()) == ("tom" if works else "NOT_AUTHENTICATED_ANEW")
+    assert (
+        course.outcome("bob", connect_provider={"identity": identity("two", **times())}).HasField("accepted")
+        == works
+    )
+    if works:
+        assert sign_in(course, "three", username="noor") == "CLAIM_MISSING"
+
+
+@pytest.mark.parametrize("was_connected", [False, True])
+@pytest.mark.parametrize("address", ["t.lee@example.edu", "corrected@example.edu"])
+def test_after_a_restore_the_provider_must_verify_the_address_of_the_current_roster(
+    course: Course, was_connected: bool, address: str
+) -> None:
+    claims: dict[str, Any] = {"username": "tom", "addresses": ["t.lee@example.edu"]}
+    refusal = "CONNECTION_RESTORED" if was_connected else "J"
+    enroll(course, "tom", email="t.lee@example.edu")
+    if was_connected:
+        assert sign_in(course, "one", **claims) == "tom"
+    course.accepted("", revoke_secrets={})
+    assert sign_in(course, "one", **claims).startswith(refusal)
+    course.sign_in("root")
+    enroll(course, "tom", email=address)
+    assert sign_in(course, "one", username="tom", stated_address=address).startswith(refusal)
+    assert sign_in(course, "one", **claims).startswith("tom" if address in claims["addresses"] else refusal)
