@@ -146,6 +146,7 @@ def _joining(course: LocalCourse, size: Size) -> None:
         issuer="https://login.example.edu", subject_sha256=token, email="a@example.edu"
     )
     course.send(CLUSTER, sign_in_by_provider=log.SignInByProvider(identity=identity, request=request))
+    identity.username = INSTRUCTOR
     course.send(INSTRUCTOR, connect_provider=log.ConnectProvider(identity=identity))
     course.send(ADMINISTRATOR, allow_reconnection=lms.NewReconnection())
     course.send(INSTRUCTOR, create_own_link=log.CreateOwnLink(code_sha256=token, lifetime_ms=1))

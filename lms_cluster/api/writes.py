@@ -94,6 +94,8 @@ class Writes:
             _fill_material(request, command)
         elif kind in _WITH_TESTS:
             part.request.CopyFrom(data)
+        elif kind == "user":
+            part.username = data.username
         elif kind == "password_reset":
             part.code.username = data.username
         elif isinstance(data, type(part)):

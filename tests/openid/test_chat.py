@@ -351,9 +351,14 @@ async def test_a_guest_without_a_password_adds_a_device(room: Room) -> None:
 async def test_a_return_by_name_is_a_question_and_its_address_gets_no_link(room: Room) -> None:
     await room.open("ada")
     root, content = await room.open("root"), b"username,name,email\nada,Ada,ada@x.org\nnew,New,new@x.org"
-    await root.say("/newterm Spring 2099-02-15")
+    await root.say("/newterm Spring +7d")
+    await root.say("-70d")
     await root.press("Confirm")
     shown = await root.say("/importusers", files=[await root.upload("class.csv", content)])
     assert "past students back (1)? No student number shows it: Ada" in text_of(shown)
     await root.press("Confirm")
     assert "leaves out addresses" in text_of(await root.say("/linkcode ada new"))
+    await root.say("/adduser linus student Linus")
+    assert "Is this the past student" in text_of(await root.say("a long new secret 42"))
+    assert "Added linus" in text_of(await root.press("Confirm"))
+    assert "Signed in" in text_of(await (await room.open()).sign_in("linus", "a long new secret 42"))
