@@ -131,7 +131,7 @@ def _accounts(run: Run) -> Iterator[Example]:
     yield "alan", "set_mail", {"on": True}
     yield "", "expire_join_requests", {}
     identity = {"issuer": "https://login.example.edu", "subject_sha256": token("subject")}
-    yield "ann", "connect_provider", {"identity": identity}
+    yield "ann", "connect_provider", {"identity": identity | {"username": "ann"}}
     yield "", "sign_in_by_provider", {"identity": identity, "request": {"token_sha256": token("browser")}}
     yield "root", "allow_reconnection", {}
     yield "ann", "create_own_link", {"code_sha256": token("own link"), "lifetime_ms": HOUR}
