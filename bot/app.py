@@ -296,8 +296,7 @@ async def run_telegram(config: Config, state: Path, settings: TelegramSettings) 
                     webhook if settings.webhook_url else None,
                     settings.file_bytes_max,
                 )
-                # No browser has a second copy, and Telegram's limits keep the number of writes low.
-                copies = DraftKeeper(client, store, classroom.registry.commands, is_busy=None)
+                copies = DraftKeeper(client, store, classroom.registry.commands)
                 drafts = SharedDrafts(client, store, classroom.registry, adapter, copies, time.time)
                 async with copies.running():
                     await run_adapter(

@@ -85,10 +85,6 @@ class KeptFiles:
         row = self._database.execute(query, (key, username)).fetchone()
         return row and FileRef(row[0], row[1], row[2], key, photo=bool(row[3]))
 
-    def rename(self, key: str, new_key: str) -> None:
-        self._database.execute("UPDATE OR REPLACE kept_file SET key = ? WHERE key = ?", (new_key, key))
-        (self._folder / key).replace(self._folder / new_key)
-
     def remove(self, key: str) -> None:
         self._database.execute("DELETE FROM kept_file WHERE key = ?", (key,))
         (self._folder / key).unlink(missing_ok=True)

@@ -1748,6 +1748,7 @@ class Refusal(_message.Message):
     RETRY_AFTER_MS_FIELD_NUMBER: _builtins.int
     PRESSED_MS_FIELD_NUMBER: _builtins.int
     PRESSED_FOR_FIELD_NUMBER: _builtins.int
+    PRESSED_PARTS_FIELD_NUMBER: _builtins.int
     code: _builtins.int
     """google.rpc.Code."""
     reason: _builtins.str
@@ -1761,6 +1762,10 @@ class Refusal(_message.Message):
     """With `pressed_ms`: the number of the assignment."""
     @_builtins.property
     def violations(self) -> _containers.RepeatedCompositeFieldContainer[Global___FieldViolation]: ...
+    @_builtins.property
+    def pressed_parts(self) -> _containers.RepeatedScalarFieldContainer[_builtins.bytes]:
+        """With `pressed_ms`: digests that prove which files and text existed then."""
+
     def __init__(
         self,
         *,
@@ -1771,10 +1776,11 @@ class Refusal(_message.Message):
         retry_after_ms: _builtins.int = ...,
         pressed_ms: _builtins.int = ...,
         pressed_for: _builtins.int = ...,
+        pressed_parts: _abc.Iterable[_builtins.bytes] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["code", b"code", "message", b"message", "pressed_for", b"pressed_for", "pressed_ms", b"pressed_ms", "reason", b"reason", "retry_after_ms", b"retry_after_ms", "violations", b"violations"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["code", b"code", "message", b"message", "pressed_for", b"pressed_for", "pressed_ms", b"pressed_ms", "pressed_parts", b"pressed_parts", "reason", b"reason", "retry_after_ms", b"retry_after_ms", "violations", b"violations"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -5392,8 +5392,11 @@ class NewSubmission(_message.Message):
     SHOWN_FIELD_NUMBER: _builtins.int
     MEMBERS_FIELD_NUMBER: _builtins.int
     SENT_AT_FIELD_NUMBER: _builtins.int
+    ONLY_TIME_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     text: _builtins.str
+    only_time: _builtins.bool
+    """The student has to check this work first. It is refused with EFFECTS_CHANGED, which keeps its time: see PostRequest.refused_request_id."""
     @_builtins.property
     def files(self) -> _containers.RepeatedCompositeFieldContainer[Global___File]: ...
     @_builtins.property
@@ -5421,10 +5424,11 @@ class NewSubmission(_message.Message):
         shown: Global___Lateness | None = ...,
         members: _abc.Iterable[_builtins.str] | None = ...,
         sent_at: _timestamp_pb2.Timestamp | None = ...,
+        only_time: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["sent_at", b"sent_at", "shown", b"shown"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "files", b"files", "members", b"members", "sent_at", b"sent_at", "shown", b"shown", "text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "files", b"files", "members", b"members", "only_time", b"only_time", "sent_at", b"sent_at", "shown", b"shown", "text", b"text"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -7495,8 +7499,8 @@ class PostRequest(_message.Message):
     """
     refused_request_id: _builtins.str
     """For a submission and its preview: the request that was refused with EFFECTS_CHANGED, within the last day. If that had the same
-    work, its time replaces `made_at`. If it was the student's last such request for the assignment, nothing that was published
-    since makes it late.
+    work, or more files, or more paragraphs at the end, its time replaces `made_at`. If it is the whole work of the student's last such
+    request for the assignment, nothing that was published since makes it late.
     """
     @_builtins.property
     def material(self) -> Global___NewMaterial: ...

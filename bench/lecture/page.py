@@ -153,7 +153,6 @@ class Page:
             try:
                 await self._is_current.wait()
                 body = {"id": str(uuid.uuid4()), "owner": self._snapshot["owner"], **unsent.body}
-                body["draftsFrom"] = ""
                 if unsent.uploads:
                     body["files"] = await asyncio.gather(*map(self._upload, unsent.uploads))
                 await self._request("POST", "api/messages", json=body)

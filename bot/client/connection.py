@@ -511,6 +511,8 @@ class Calls:
         _forget_reads()
         if first_sent := FIRST_SENT.get():
             request.first_sent.FromSeconds(int(first_sent))
+        if consent.only_time:
+            request.submission.only_time = True
         digest = consent.digest if consent.effects is None else 0
         older = lms_pb2.PostRequest(keep_scores=consent.keeps_scores and digest is None)
         if request.WhichOneof("data") in _WITH_DEADLINE and (made_at := MADE_AT.get()):

@@ -25,6 +25,7 @@ UNREADABLE = N_("I can only read plain text, photos and files.")
 OLD_BUTTON = N_("This button no longer works. Use a newer message, or enter the command again.")
 _BEFORE_REMARK = re.compile(r"[,;:.!]\s+|\s[-–—]\s|\s(?=(?:because|weil)\b)", re.IGNORECASE)
 _VALUE_CHARACTERS_MAX = 60
+_DECISIONS = frozenset({"confirm", "cancel", "remove"})
 
 
 def with_sent_files(conversation: ChatConversation, command: Command, dialog: Dialog) -> tuple[Dialog, str]:
@@ -146,7 +147,7 @@ class AnswerHandler:
 
     async def press(self, dialog: Dialog, kind: str, rest: str) -> None:
         """`rest` is the data of the button after its kind and tag."""
-        if kind != "pick" and dialog.origin and draft_versions.is_outdated(f":{rest}", dialog):
+        if kind in _DECISIONS and dialog.origin and draft_versions.is_outdated(f":{rest}", dialog):
             await self._runner.show_other_version(dialog)
         elif kind == "cancel":
             await self._runner.cancel(dialog)

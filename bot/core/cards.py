@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
+from secrets import token_hex
 from typing import Any
 
 from bot.core import dialog as steps
@@ -12,14 +13,25 @@ from bot.core.chat_state import Dialog
 from bot.core.command import PREPARED, Card, Command, NoCard
 from bot.core.context import using
 from bot.core.conversation import ChatConversation
-from bot.core.effects import CONSENT, Consent, Effect, Preview, collecting_previews, remember, shown_effects
+from bot.core.effects import (
+    CONSENT,
+    Consent,
+    Effect,
+    EffectsChanged,
+    Preview,
+    collecting_previews,
+    remember,
+    shown_effects,
+)
+from bot.core.errors import LmsError
 from bot.core.i18n import AnyText, LazyText, _
-from bot.core.messages import Reply
+from bot.core.messages import FileUnavailable, Reply
 from bot.core.rehearsal import ReadOnlyChat, rehearse
 from bot.core.richtext import bold, lines, plain
 from bot.core.score_changes import describe_score_changes
 
 EFFECTS_SHOWN = 10
+_LATE = frozenset({"HANDS_IN_LATE", "HANDS_IN_AFTER_CUTOFF"})
 _SCORES = frozenset({"CHANGES_SCORE", "ENDS_ZERO"})
 """These effects are listed from Preview.scores, which also has the scores before."""
 
@@ -78,6 +90,28 @@ class Cards:
             card = replace(card, text=lines(why, card.text), refused=True, brief=None)
         shown = replace(drawn.dialog, effects=remember(preview), asks_about_effects=drawn.card is None)
         return replace(drawn, dialog=shown, card=card)
+
+    async def keep_time(self, command: Command, drawn: Drawn, *, is_pressed: bool) -> Drawn:
+        """For a draft that has changed since its press. The nodes believe the bot's time only for minutes,
+        so they get the work now, without handing it in. A late part does not replace what they have seen in
+        time, because the user may remove it."""
+        draft, running = drawn.dialog, self._conversation.running
+        is_late = any(each.reason in _LATE for preview in drawn.previews for each in preview.effects)
+        is_known = draft == steps.with_refusal(draft, steps.refused_request(draft))
+        if not drawn.previews or (is_late and draft.refused) or (is_known and not is_pressed):
+            return drawn
+        request = self._conversation.running = replace(draft, request_id=token_hex(16))
+        try:
+            with using(CONSENT, Consent(refused_request=steps.refused_request(draft), only_time=True)):
+                await command.run(self._conversation, steps.values(command, draft, self._secrets))
+        except EffectsChanged:
+            draft = steps.with_refusal(draft, request.request_id)
+        except (LmsError, FileUnavailable):
+            return drawn  # the next press reports it
+        finally:
+            self._conversation.running = running
+        # Without `effects`, the whole card is shown.
+        return await self.draw(command, replace(draft, effects=None))
 
     async def _with_previews(self, command: Command, dialog: Dialog) -> Drawn:
         drawn = await self._own_card(command, dialog)

@@ -116,7 +116,7 @@ class Dialog:
     asks_about_effects: bool = False
     """The command has no card of its own, but got one because of its effects."""
     refused: str = ""
-    """The request that was refused because its effects had changed, and a digest of its input."""
+    """The request that was refused for a second look, and digests of the parts of its input."""
     first_sent: float = 0.0
     """When the request was first sent, if it may have to be sent again. In seconds since the epoch."""
     made_at: float = 0.0
@@ -144,8 +144,8 @@ class Dialog:
     """The draft was opened again after an interruption, and nothing was added since."""
     resumed_card: str = ""
     """The last card that has shown the draft while it was `resumed`."""
-    may_lack_parts: bool = False
-    """The draft may have grown with another bot, which can have died before it saved a copy."""
+    last_input: str = ""
+    """Identifies the last message that has added to the draft, also when it is delivered to another bot."""
     joins: str = ""
     """The origin of the draft to which the user has chosen to add this one."""
     unclear: tuple[NameQuestion, ...] = ()

@@ -11,7 +11,7 @@ import unicodedata
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from itertools import count
-from typing import Any, TypeVar
+from typing import Any, Protocol, TypeVar
 
 from bot.core import dialog as steps
 from bot.core.chat_state import (
@@ -56,8 +56,6 @@ from bot.core.understanding import Reading
 log = logging.getLogger(__name__)
 
 T = TypeVar("T")
-FetchCopy = Callable[[str, ChatState, FileRef], Awaitable[bytes | None]]
-"""Returns the cluster's copy of a file in a draft of this chat, if there is one."""
 
 _KEPT_FOR = "kept_for"
 """The only word of an offer that holds files for `keep_files`. Its value is the item id."""
@@ -69,6 +67,30 @@ FALLBACK_SECONDS = 60.0
 """Most outages are shorter; after that a reply is also tried without its buttons and files."""
 BACKOFF_SECONDS_MIN = 1.0
 BACKOFF_SECONDS_MAX = 10.0
+
+
+class DraftCopies(Protocol):
+    """The copies by which other bots continue a chat's drafts. The methods are called in the chat's turn."""
+
+    async def before(self, incoming: Incoming) -> None:
+        """Prepares the chat's drafts for the message."""
+        ...
+
+    async def save(self, chat: str, state: ChatState) -> bool:
+        """Returns whether the cluster has every part of the user's drafts."""
+        ...
+
+    def after(self, chat: str) -> None:
+        """A message may have changed the drafts."""
+        ...
+
+    async def refresh(self, chat: str) -> None:
+        """Gives the chat all drafts of its user."""
+        ...
+
+    async def download(self, state: ChatState, file: FileRef) -> bytes | None:
+        """A file that another bot has received; None if that has not saved it. Raises LmsError."""
+        ...
 
 
 @dataclass(slots=True)
@@ -141,7 +163,7 @@ class ChatConversation:
         """Changes each reply for the chat."""
         self.history_of: Callable[[Sequence[str]], list[dict[str, object]]] = lambda usernames: []
         """ChatStore.history_of."""
-        self.fetch_copy: FetchCopy | None = None
+        self.draft_copies: DraftCopies | None = None
         self.before_reply: Callable[[], Awaitable[str]] | None = None
         """Returns a line for the reply, or nothing."""
         self._before = state
@@ -316,9 +338,19 @@ class ChatConversation:
         try:
             return await self.adapter.fetch(file)
         except FileUnavailable as unavailable:
-            if self.fetch_copy and (content := await self.fetch_copy(self.incoming.chat, self.state, file)):
+            if self.draft_copies and (content := await self.draft_copies.download(self.state, file)):
                 return content
             raise FileUnavailable(str(unavailable), file) from unavailable
+
+    async def copy_drafts(self) -> bool:
+        """Returns False if another bot could not continue the drafts, although it should."""
+        if self.draft_copies is None:
+            return True
+        known = {each.origin for each in self._before.drafts}
+        if new := [each for each in self.drafts if each.origin not in known]:
+            # After a crash, a chat without a draft would not read the copy, and would add the message again.
+            self._save(replace(self._before, drafts=(*self._before.drafts, *new)))
+        return await self.draft_copies.save(self.incoming.chat, self.state)
 
     @property
     def _running(self) -> Dialog:

@@ -33,6 +33,11 @@ def request_id_of(incoming: Incoming) -> str:
     return _digest("\0".join((incoming.adapter, incoming.chat, incoming.request_id)))
 
 
+def input_id(incoming: Incoming) -> str:
+    """As `request_id_of`, but an album that comes again with more photos has another one."""
+    return _digest(" ".join((request_id_of(incoming), *incoming.parts)))
+
+
 # A rejected request needs a new request id for its next attempt: for the old one the classroom would return
 # the stored rejection. The functions up to `without_file` assign one.
 
@@ -132,17 +137,27 @@ def with_unused(dialog: Dialog, unused: Iterable[str]) -> Dialog:
 
 def after_refusal(dialog: Dialog) -> Dialog:
     """Asks for a new card, because the effects have changed."""
-    return replace(without_prepared(dialog), refused=f"{dialog.request_id} {_input_digest(dialog)}")
+    return with_refusal(without_prepared(dialog), dialog.request_id)
+
+
+def with_refusal(dialog: Dialog, request_id: str) -> Dialog:
+    return replace(dialog, refused=" ".join([request_id, *sorted(_input_parts(dialog))]))
 
 
 def refused_request(dialog: Dialog) -> str:
-    """The id of the request before `after_refusal`; empty if the user has changed the input since."""
-    request_id, _space, digest = dialog.refused.partition(" ")
-    return request_id if digest and digest == _input_digest(dialog) else ""
+    """The id that `with_refusal` has noted; empty if the user has added to the input since."""
+    request_id, *parts = dialog.refused.split(" ")
+    return request_id if parts and _input_parts(dialog).issubset(parts) else ""
 
 
-def _input_digest(dialog: Dialog) -> str:
-    return _digest(repr((sorted(without_prepared(dialog).words.items()), dialog.files)))
+def _input_parts(dialog: Dialog) -> set[str]:
+    """Digests of what can remain when the user removes parts: beginnings of the words, and files. Photos
+    count together, because they become one file."""
+    ends, words = [None, *(part.end for part in dialog.texts)], without_prepared(dialog).words
+    beginnings = [(name, word[:end]) for name, word in words.items() for end in ends]
+    files = [file.handle for file in dialog.files if not file.photo]
+    photos = [file.handle for file in dialog.files if file.photo]
+    return {_digest(ascii(each))[:12] for each in (*beginnings, *files, photos) if each}
 
 
 def fill(dialog: Dialog, arg: Arg, word: str, secrets: dict[str, str], message: str = "") -> Dialog:

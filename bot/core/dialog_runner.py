@@ -58,6 +58,9 @@ _NO_QUORUM = N_(
     "The course servers are not available right now. Nothing was saved. Please try again in a moment; "
     "/status shows their state."
 )
+_NOT_COPIED = N_(
+    "The course servers could not store all of your drafts. Keep your own copy until you have a receipt."
+)
 _FORMATTED_PASSWORD = N_(
     "That password has formatting, so I read it with the characters that Telegram hides: ** around bold, __ "
     "around italics, || around a spoiler, ~~ around strikethrough and ` around code."
@@ -195,14 +198,18 @@ class DialogRunner:
 
     async def show_again(self, dialog: Dialog, why: str) -> None:
         """Shows the open card below the reason. The command does not run, but a hand-in keeps its time."""
-        command, incoming = self._registry.commands[dialog.command], self._conversation.incoming
-        if dialog.origin and (
-            incoming.press.startswith("confirm:") or confirms(incoming.text.strip(), command)
-        ):
-            pressed_at = self._with_send_times(dialog).made_at
-            dialog = replace(dialog, pressed_at=dialog.pressed_at or pressed_at)
+        command = self._registry.commands[dialog.command]
+        dialog = self._with_press(dialog) if self._is_confirmation(command) else dialog
         is_listed = not _has_card(command, dialog)  # by an earlier release
         await self.advance(replace(dialog, asks_about_effects=True) if is_listed else dialog, why)
+
+    def _is_confirmation(self, command: Command) -> bool:
+        incoming = self._conversation.incoming
+        return incoming.press.startswith("confirm:") or confirms(incoming.text.strip(), command)
+
+    def _with_press(self, dialog: Dialog) -> Dialog:
+        is_first = dialog.origin and not dialog.pressed_at
+        return replace(dialog, pressed_at=self._with_send_times(dialog).made_at) if is_first else dialog
 
     async def show_other_version(self, draft: Dialog) -> None:
         """For a decision about a version of the draft that is not the current one."""
@@ -335,13 +342,13 @@ class DialogRunner:
         # Before the card, these words matter where the user can still send them, or repeat them: "lost 3".
         has_number = any(map(str.isdigit, "".join(dialog.unused)))
         shows_unused = arg.rest or arg.files or command.grades or has_number
-        self._store(await self._show(dialog, _with_unused(reply, dialog) if shows_unused else reply))
+        await self._open(dialog, _with_unused(reply, dialog) if shows_unused else reply)
 
     async def _ask_first(self, dialog: Dialog, question: Reply, error: AnyText) -> None:
         if error:
             question = replace(question, text=lines(error, question.text), refused=True)
         await self.suspended.drop()
-        self._store(await self._show(replace(dialog, asking=""), question))
+        await self._open(replace(dialog, asking=""), question)
 
     async def _ask_for_files(
         self, command: Command, dialog: Dialog, error: AnyText, *, repeats_question: bool = True
@@ -365,7 +372,10 @@ class DialogRunner:
             await self.advance(saved[0], error)
             return
         with using(MADE_AT, dialog.made_at or steps.first_confirmed_at(dialog)):
-            drawn = await Cards(self._conversation, self._secrets).draw(command, dialog, refusal)
+            cards = Cards(self._conversation, self._secrets)
+            drawn = await cards.draw(command, dialog, refusal)
+            if dialog.pressed_at and not refusal:
+                drawn = await cards.keep_time(command, drawn, is_pressed=self._is_confirmation(command))
         if drawn.card is not None:
             await self._show_card(command, drawn.card, drawn.dialog, error, drawn.label)
         elif self._conversation.incoming.absence:
@@ -392,8 +402,6 @@ class DialogRunner:
         rows = (*own, answers, *((removals,) if removals else ()))
         await self.suspended.drop()
         card = _with_unused(card, dialog)
-        if dialog.may_lack_parts:
-            card = card.with_line(_("Please check that your draft has every part that you sent."))
         if dialog.resumed:
             card = card.with_line(_("This is your earlier draft. What you send now is added to it."))
         if error:
@@ -401,15 +409,24 @@ class DialogRunner:
         if error or dialog.asking:
             # The user has not seen this card yet.
             card = replace(card, brief=None)
-        shown = await self._show(replace(dialog, asking="", refusals=0), replace(card, buttons=rows))
-        self._store(shown)
+        await self._open(replace(dialog, asking="", refusals=0), replace(card, buttons=rows))
+
+    async def _open(self, dialog: Dialog, reply: Reply) -> None:
+        """Shows a question or a card. That acknowledges the parts of a draft, so they are copied first."""
+        if dialog.origin and (sources := steps.source_messages(dialog)):
+            incoming = self._conversation.incoming
+            if incoming.message and incoming.message in sources:
+                dialog = replace(dialog, last_input=steps.input_id(incoming))
+            await self._report_deleted_draft(dialog)
+            self._store(dialog)
+            if not await self._conversation.copy_drafts():
+                reply = replace(reply, brief=None).with_line(str(_NOT_COPIED))
+        self._store(await self._show(dialog, reply))
 
     async def _show(self, dialog: Dialog, reply: Reply) -> Dialog:
         """A draft has one message. Returns the dialog with the id of its card."""
         reply, earlier_card = self._with_offers(reply), dialog.card
         if dialog.origin:
-            if oldest := self._drafts.replaced_by(dialog):
-                await self._report_deleted_draft(oldest)
             dialog = await self._drafts.show(dialog, reply)
         else:
             messages = await self._conversation.show(reply)
@@ -432,7 +449,9 @@ class DialogRunner:
         offering = StreamedReply(pieces())
         return offering
 
-    async def _report_deleted_draft(self, draft: Dialog) -> None:
+    async def _report_deleted_draft(self, new: Dialog) -> None:
+        if (draft := self._drafts.replaced_by(new)) is None:
+            return
         item = item_of(self._registry.commands[draft.command], draft)
         deleted = _(
             "I keep {count} drafts. Your oldest one was deleted: {draft}",
@@ -459,7 +478,9 @@ class DialogRunner:
             ):
                 reply = await command.run(self._conversation, values)
         except EffectsChanged as changed:
-            await self.advance(steps.after_refusal(dialog), refusal=Refusal(changed.preview))
+            await self.advance(
+                steps.after_refusal(self._with_press(dialog)), refusal=Refusal(changed.preview)
+            )
             return
         # Without the user's name: the log must not reveal who asked a question.
         log.info("/%s done (ref %s)", command.name, _reference(dialog))

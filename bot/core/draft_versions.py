@@ -29,9 +29,9 @@ def with_version(button: Button, dialog: Dialog) -> Button:
 
 
 def is_outdated(press: str, draft: Dialog) -> bool:
-    """Whether the button was shown for other work. Buttons of earlier releases name no version."""
+    """Whether the button may have been shown for other work. Those of earlier releases name no version."""
     named = _VERSION.search(press)
-    return named is not None and named[1] != version_of(draft)
+    return named is None or named[1] != version_of(draft)
 
 
 def precedes_reopening(line: Incoming, draft: Dialog) -> bool:

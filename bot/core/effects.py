@@ -84,6 +84,8 @@ class Consent:
     """Replaces both for a card with several writes. Each may have any of the effects with these digests."""
     refused_request: str = ""
     """The id under which the same input was refused with EffectsChanged."""
+    only_time: bool = False
+    """The user has not seen this work. The nodes note its time, and refuse it with EffectsChanged."""
 
 
 CONSENT: ContextVar[Consent | None] = ContextVar("consent", default=None)

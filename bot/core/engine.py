@@ -13,7 +13,6 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, field, replace
 from functools import partial
-from typing import Protocol
 
 from bot.core import distress, prompts
 from bot.core.chat_state import (
@@ -30,8 +29,8 @@ from bot.core.chat_state import (
 )
 from bot.core.command import PAST_TERM, SHARED_READS, Registry
 from bot.core.context import using
-from bot.core.conversation import ChatConversation
-from bot.core.dialog import is_on_card
+from bot.core.conversation import ChatConversation, DraftCopies
+from bot.core.dialog import input_id, is_on_card
 from bot.core.dialog_runner import DialogRunner
 from bot.core.dispatcher import Dispatcher
 from bot.core.drafts import OUT_OF_SIGHT, draft_with, recent_draft
@@ -41,7 +40,7 @@ from bot.core.i18n import _
 from bot.core.known_passwords import KnownPasswords
 from bot.core.last_message import LastMessage, RecentValues, message_to_go_on_with
 from bot.core.lost_presses import ask_again
-from bot.core.messages import Adapter, ChatGone, FileRef, Incoming, Reply
+from bot.core.messages import Adapter, ChatGone, Incoming, Reply
 from bot.core.progress import show_progress, works_once
 from bot.core.richtext import plain
 
@@ -52,26 +51,6 @@ HANDLED_MAX = 64
 
 SessionListener = Callable[[str, Session | None], None]
 """Called with the chat and its new session, also after a change of the chat's settings."""
-
-
-class DraftCopies(Protocol):
-    """The copies by which other bots continue a chat's drafts. The methods are called in the chat's turn."""
-
-    async def before(self, incoming: Incoming) -> None:
-        """Prepares the chat's drafts for the message."""
-        ...
-
-    def after(self, chat: str, state: ChatState) -> None:
-        """A message may have changed the drafts."""
-        ...
-
-    async def refresh(self, chat: str) -> None:
-        """Gives the chat all drafts of its user."""
-        ...
-
-    async def download(self, chat: str, state: ChatState, file: FileRef) -> bytes | None:
-        """A file that another bot has received; None if that has not saved it. Raises LmsError."""
-        ...
 
 
 @dataclass(slots=True)
@@ -159,7 +138,7 @@ class Engine:
         conversation = ChatConversation(
             self._registry, self._adapter, incoming, before, partial(self._chats.save, chat), self.passwords
         )
-        conversation.fetch_copy = self.draft_copies.download if self.draft_copies else None
+        conversation.draft_copies = self.draft_copies
         conversation.history_of = self._chats.history_of
         on_reply = self._chats.on_reply(chat, incoming.reply_to) if incoming.reply_to else ""
         next_message = self._chats.on_reply(chat, NEXT_MESSAGE)
@@ -188,8 +167,8 @@ class Engine:
     async def _follow_drafts(self, incoming: Incoming, before: ChatState, after: ChatState) -> None:
         """Has their changes copied. After a sign-in, opens the draft on which the user was working."""
         chat = incoming.chat
-        if self.draft_copies:
-            self.draft_copies.after(chat, after)
+        if self.draft_copies and (before.drafts or after.drafts):
+            self.draft_copies.after(chat)
         if after.token not in {"", before.token} and incoming.private:
             if self.draft_copies:
                 await self.draft_copies.refresh(chat)
@@ -203,14 +182,12 @@ class Engine:
             return
         incoming = Incoming(self._adapter.name, chat, "")
         conversation = ChatConversation(self._registry, self._adapter, incoming, state)
-        conversation.fetch_copy = self.draft_copies.download if self.draft_copies else None
+        conversation.draft_copies = self.draft_copies
         with using_locale(state), using(SHARED_READS, {}):
             runner = DialogRunner(conversation, {}, self._clock())
             await runner.advance(replace(draft, resumed=True, below=OUT_OF_SIGHT))
         if conversation.state.session == state.session:  # the next command reports an ended session
             self._chats.save(chat, conversation.state)
-            if self.draft_copies:
-                self.draft_copies.after(chat, conversation.state)
 
     def _note_prompt(
         self, conversation: ChatConversation, before: ChatState, next_message: str, request_id: str
@@ -257,10 +234,14 @@ class Engine:
         chat = incoming.chat
         secrets = self._secrets.setdefault(chat, {})
         self._answering[chat] = conversation
+        holder = next((each for each in conversation.drafts if each.last_input == input_id(incoming)), None)
         try:
             with using_locale(before), using(PAST_TERM, before.past_term), using(SHARED_READS, {}):
                 if incoming.absence is not None:
                     await ask_again(conversation, incoming.absence, self._clock())
+                elif holder:  # a bot has died between the copy of this message and its reply
+                    conversation.state = replace(before, active_at=self._clock(), moved_at=0.0)
+                    await DialogRunner(conversation, {}, self._clock()).advance(holder)
                 elif incoming.private:
                     conversation.state = replace(before, active_at=self._clock())
                     await Dispatcher(conversation, secrets, self._clock(), on_reply).dispatch()

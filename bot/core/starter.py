@@ -129,7 +129,9 @@ class CommandStarter:
         given = [arg for arg in command.args if arg.name in dialog.words and dialog.is_offer]
         draft = Drafts(self._conversation).find(steps.tag(dialog))
         if dialog.confirmed and draft and version_of(draft) != version_of(dialog):
-            await self._runner.show_other_version(draft)
+            await self._runner.show_other_version(
+                replace(draft, pressed_at=draft.pressed_at or dialog.made_at)
+            )
         else:
             await self._runner.advance(dialog, given=given)
         await self.resume_dialog()

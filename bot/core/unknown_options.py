@@ -17,6 +17,7 @@ from bot.core import dialog as steps
 from bot.core import parser
 from bot.core.chat_state import Dialog
 from bot.core.command import Arg, Command
+from bot.core.draft_versions import with_version
 from bot.core.i18n import _
 from bot.core.messages import Button, Reply, Role
 from bot.core.phrases import shorten
@@ -90,7 +91,10 @@ def question(command: Command, dialog: Dialog) -> Reply:
         else _("{command} has no such option. Example: {example}", command=called, example=command.example),
     )
     tag = steps.tag(dialog)
-    buttons = [Button(_("Keep as text"), f"pick:{tag}:{KEEP}"), Button(_("Cancel"), f"cancel:{tag}")]
+    buttons = [
+        Button(_("Keep as text"), f"pick:{tag}:{KEEP}"),
+        with_version(Button(_("Cancel"), f"cancel:{tag}"), dialog),
+    ]
     if _text_with_all(command, dialog) is not None:
         buttons.insert(1, Button(_("Leave it out"), f"pick:{tag}:{LEAVE_OUT}"))
     return Reply(text, (tuple(buttons),))

@@ -31,7 +31,7 @@ Commands = Mapping[str, Command]
 _KEY = re.compile(r"[0-9a-f]{32}")
 _HANDLES = {"web": _KEY, "telegram": re.compile(r"[!-~]{1,500}")}
 """By service. In the web chat, a handle becomes the name of a file on the bot's disk."""
-_REFUSED = re.compile(r"([0-9a-f]{32} [0-9a-f]{32})?")
+_REFUSED = re.compile(r"([0-9a-f]{32}( [0-9a-f]{12})+)?")
 _MESSAGE = re.compile(r"[0-9]{0,18}")
 _TIMES = ("expires_at", "first_sent", "made_at", "pressed_at")
 
@@ -96,8 +96,9 @@ def was_open(copy: DraftCopy, chat: str, draft: Dialog) -> bool:
 
 
 def _united(command: Command, versions: list[Dialog], dropped: Container[str]) -> Dialog:
-    """The newest version, which is the last, with the parts of all."""
-    newest = versions[-1]
+    """The newest version, which is the last, with the parts and the press of all."""
+    pressed = next((each for each in reversed(versions) if each.pressed_at or each.refused), versions[-1])
+    newest = replace(versions[-1], pressed_at=pressed.pressed_at, refused=pressed.refused)
     if {key for key in part_keys(*versions) if key not in dropped} == set(part_keys(newest)):
         return newest
     texts = {part_key(each, part[0]): part for each in versions for part in texts_of(command, each)}
@@ -138,7 +139,16 @@ def _written_draft(command: Command, draft: Dialog) -> dict[str, object]:
     return {
         **{
             name: getattr(draft, name)
-            for name in ("command", "origin", "request_id", "sent", "effects", "refused", *_TIMES)
+            for name in (
+                "command",
+                "origin",
+                "request_id",
+                "sent",
+                "effects",
+                "refused",
+                "last_input",
+                *_TIMES,
+            )
         },
         "item": draft.words.get(command.args[0].name, ""),
         "texts": texts_of(command, draft),
@@ -180,6 +190,7 @@ def _read_draft(commands: Commands, content: dict[str, Any], username: str, serv
         tuple(_read_file(each, service) for each in content["files"]),
         effects=int(content["effects"] or 0) % 2**64,
         refused=_matching(_REFUSED, content["refused"]),
+        last_input=str(content["last_input"]),
         first_sent=_seconds(content["first_sent"]),
         made_at=_seconds(content["made_at"]),
         pressed_at=_seconds(content["pressed_at"]),

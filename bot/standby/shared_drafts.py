@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable, Container, Sequence
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace
 
@@ -13,10 +13,9 @@ from bot.core import dialog as steps
 from bot.core.chat_state import ChatState, Dialog, using_locale
 from bot.core.command import Registry
 from bot.core.draft_versions import version_of
-from bot.core.drafts import DRAFTS_MAX, DROPPED_PARTS_MAX, part_keys, recent_draft, text_of, with_drafts
+from bot.core.drafts import DRAFTS_MAX, part_keys, recent_draft, text_of, with_drafts
 from bot.core.engine import Engine
 from bot.core.i18n import _
-from bot.core.last_message import RecentValues
 from bot.core.messages import Adapter, FileRef, Incoming, Mark, Reply, Role
 from bot.core.progress import DIALOG_BUTTONS
 from bot.core.richtext import plain
@@ -27,8 +26,6 @@ from bot.store import BotStore
 
 WAIT_SECONDS = 3.0
 """Without an answer of the nodes, the chat goes on with the drafts that it has."""
-LATE_COPY_SECONDS = 300.0
-"""For so long after a move, the other process may save a draft that this one does not know."""
 
 
 class SharedDrafts:
@@ -53,16 +50,18 @@ class SharedDrafts:
         self._clock = clock
         self._unread: set[str] = set()
         """The chats that have not got their drafts since a move or a sign-in."""
-        self._moved_at = RecentValues[float]()
 
     def attach(self, engine: Engine) -> None:
         self.engine, engine.draft_copies = engine, self
 
-    def after(self, chat: str, state: ChatState) -> None:
-        self.keeper.note(chat, state)
+    async def save(self, chat: str, state: ChatState) -> bool:
+        return await self.keeper.save(chat, state)
 
-    async def download(self, chat: str, state: ChatState, file: FileRef) -> bytes | None:
-        digest = (await self.keeper.find(chat, state)).digests.get(file.handle)
+    def after(self, chat: str) -> None:
+        self.keeper.note(chat)
+
+    async def download(self, state: ChatState, file: FileRef) -> bytes | None:
+        digest = (await self.keeper.find(state)).digests.get(file.handle)
         return await self._client.as_user(state.token).own_file(digest) if digest else None
 
     async def refresh(self, chat: str) -> None:
@@ -70,23 +69,7 @@ class SharedDrafts:
 
     async def after_move(self, chat: str) -> None:
         """Also opens the draft that was open with the other process."""
-        self._moved_at.keep(chat, self._clock(), self._clock())
         await self._reopen(chat, await self._pull(chat, is_arrival=True))
-
-    async def take_over(self, chat: str, copy: DraftCopy) -> Container[str]:
-        """Merges a copy that can be newer than the cluster's. Returns the handles of the cluster's files."""
-        state = self._store.load(chat)
-        dropped = tuple(dict.fromkeys((*copy.dropped, *state.dropped_parts)))[-DROPPED_PARTS_MAX:]
-        self._store.save(chat, replace(state, dropped_parts=dropped))
-        drafts = merged(self._registry.commands, copy, state).drafts
-        await self._install(chat, drafts, drafts, is_arrival=True)
-        saved = await self._pull(chat, is_arrival=True)
-        await self._reopen(chat, copy)
-        # The cluster notes the end only of parts that it has had, and the other process may bring them back.
-        with suppress(TimeoutError):
-            async with asyncio.timeout(WAIT_SECONDS):
-                await self.keeper.save_now(chat)
-        return saved.digests if saved else ()
 
     async def _reopen(self, chat: str, copy: DraftCopy | None) -> None:
         draft = recent_draft(self._store.load(chat), self._clock())
@@ -95,20 +78,20 @@ class SharedDrafts:
 
     async def before(self, incoming: Incoming) -> None:
         chat, state = incoming.chat, self._store.load(incoming.chat)
+        # A hand-in needs the nodes anyway, and must not miss a part because they are slow.
+        is_patient = incoming.press.startswith("confirm:")
         if incoming.press == "logout" or incoming.text.strip().lower() == "/logout":
             with suppress(TimeoutError):  # the next sign-in may be with another process
                 async with asyncio.timeout(WAIT_SECONDS):
-                    await self.keeper.save_now(chat)
+                    await self.keeper.save_noted(chat)
         elif state.moved_at or chat in self._unread:  # the other process may have saved more since the move
-            copy = await self._pull(chat, is_arrival=True)
+            copy = await self._pull(chat, is_arrival=True, is_patient=is_patient)
             if not (incoming.absence or incoming.press.startswith(DIALOG_BUTTONS)):
                 await self._reopen(chat, copy)
-        elif self._clock() < (self._moved_at.get(chat, self._clock()) or 0.0) + LATE_COPY_SECONDS:
-            await self.refresh(chat)
-        elif state.drafts and chat in self.keeper.copied:
-            await self._pull(chat, is_arrival=False)
+        elif own_drafts(state):
+            await self._pull(chat, is_arrival=False, is_patient=is_patient)
 
-    async def _pull(self, chat: str, *, is_arrival: bool) -> DraftCopy | None:
+    async def _pull(self, chat: str, *, is_arrival: bool, is_patient: bool = False) -> DraftCopy | None:
         """Only on arrival does the chat get drafts that it has not known."""
         state = self._store.load(chat)
         if state.session is None or state.session.role is not Role.STUDENT:
@@ -116,8 +99,8 @@ class SharedDrafts:
         if is_arrival:
             self._unread.add(chat)
         try:
-            async with asyncio.timeout(WAIT_SECONDS):
-                saved = await self.keeper.find(chat, state)
+            async with asyncio.timeout(None if is_patient else WAIT_SECONDS):
+                saved = await self.keeper.find(state)
                 copy = merged(self._registry.commands, saved, state)
                 known = {each.origin for each in state.drafts}
                 others = [each.origin for each in reversed(copy.drafts) if each.origin not in known]
@@ -167,9 +150,9 @@ class SharedDrafts:
         if not (outdated or (is_arrival and found)):
             return
         kept = [
-            replace(own[each.origin], expires_at=each.expires_at, may_lack_parts=True)
+            replace(own[each.origin], expires_at=each.expires_at)
             if each.origin in same
-            else replace(each, card="", may_lack_parts=True)
+            else replace(each, card="")
             for each in drafts
         ]
         of_others = [each for each in before.drafts if each.origin not in own]
@@ -180,7 +163,7 @@ class SharedDrafts:
         changed = next((each for each in kept if each.origin == closed), None)
         # As after a move, a text for the draft that is gone must not go to the tutor.
         self._store.save(chat, replace(state, moved_at=self._clock()) if closed and not changed else state)
-        self.keeper.note(chat, state)
+        self.keeper.note(chat)
         for each in outdated:
             await self._retire_card(chat, each)
         if changed:
@@ -200,7 +183,7 @@ class SharedDrafts:
 
 
 def _content(draft: Dialog | None) -> object:
-    return draft and (version_of(draft), part_keys(draft))
+    return draft and (version_of(draft), part_keys(draft), draft.pressed_at, draft.refused)
 
 
 def _without_dialogs_of(state: ChatState, draft: Dialog) -> ChatState:

@@ -31,19 +31,18 @@ from lms_cluster.classroom.standing.earlier_work import exact_until_ms
 from lms_cluster.classroom.standing.kept_grades import review_grades, reviewed_rules
 from lms_cluster.classroom.standing.recalculation import ScoreChange, recalculate_grades
 from lms_cluster.classroom.submissions.counted_time import quiz_disclosures, require_no_new_disclosure
-from lms_cluster.classroom.submissions.submissions import plan_attempt
+from lms_cluster.classroom.submissions.second_look import note_press, refused_press
 from lms_cluster.classroom.times import utc_offset_changes
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import LmsError, lms_error
 from protos.command_pb2 import Command, Outcome
 from protos.effects import digest_of
-from protos.limits import SECOND_LOOK_MAX_MS
 from protos.lms_pb2 import PostResponse
 from protos.shared import fixed_unicode
 from protos.shared.deadlines import FOREVER_MS, exact_until
 from storage.state.connection import undo_entry_changes
 from storage.state.history import applied_index
-from storage.state.idempotency import find_outcome, last_expired_ms, later_outcomes, store_outcome
+from storage.state.idempotency import find_outcome, last_expired_ms, store_outcome
 from storage.state.touched import recording
 
 
@@ -71,8 +70,8 @@ def _in_context(
     context = ApplyContext(
         index, term, command.time_ms, signed_in, command.token_sha256, command.version, command.made_ms
     )
-    if command.refused_request_id:
-        context.pressed_ms, context.is_last_press = _refused_press(command, declared, context)
+    if command.refused_request_id and kind == "submit":
+        context.pressed_ms, context.is_last_press = refused_press(command, context)
     with (
         utc_offset_changes(command.utc_offset_changes),
         names_by_rules(command.version),
@@ -80,22 +79,6 @@ def _in_context(
         exact_until(exact_until_ms() if command.version >= WHOLE_MINUTES_VERSION else FOREVER_MS),
     ):
         return run(command, declared, context)
-
-
-def _refused_press(command: Command, declared: CommandType, context: ApplyContext) -> tuple[int, bool]:
-    """The time of the refused request or 0, and whether it was the author's last one. Its fingerprint proves
-    that the work existed then. A preview needs no proof, and has none without its files."""
-    refused = find_outcome(_username(context), command.refused_request_id, context.index)
-    data = getattr(command, declared.name)
-    if refused is None or not (
-        command.preview_effects or refused.fingerprint == _fingerprint(declared, data)
-    ):
-        return 0, False
-    refusal = Outcome.FromString(refused.outcome).refused
-    if context.now_ms - refusal.pressed_ms > SECOND_LOOK_MAX_MS:
-        return 0, False
-    later = later_outcomes(_username(context), refused)
-    return refusal.pressed_ms, all(each.refused.pressed_for != refusal.pressed_for for each in later)
 
 
 def _only_effects(command: Command, declared: CommandType, context: ApplyContext) -> Outcome:
@@ -135,8 +118,7 @@ def _run_once(command: Command, declared: CommandType, context: ApplyContext) ->
             is_short = context.version >= SHORT_REFUSALS_VERSION
             refusal = error.stored_short() if is_short else error.stored()
             if error.reason == "EFFECTS_CHANGED" and command.HasField("submit"):
-                planned = plan_attempt(command.submit, context)
-                refusal.pressed_ms, refusal.pressed_for = planned.time.counted_ms, planned.assignment.number
+                note_press(refusal, command.submit, context)
             store(Outcome(refused=refusal))
             raise
         store(outcome)
@@ -160,6 +142,8 @@ def _run(command: Command, declared: CommandType, context: ApplyContext) -> Outc
             accepted = run_by_earlier_rules(declared, data, context)
         else:
             accepted = _run_as_shown(command, declared, data, context)
+            if command.submit.only_time:
+                raise lms_error("EFFECTS_CHANGED")
             if command.keep_scores and accepted.HasField("score_changes"):
                 raise lms_error("SCORES_WOULD_CHANGE")
     except LmsError:

@@ -18,7 +18,6 @@ from lms_cluster.dev_cluster.process import Process, free_ports, is_listening
 from tests.bot.web.browser.tabs import PHONE, SECONDS_MAX, chromium, opened
 from tests.bot.web.room import handed_in
 from tests.system.handing_in import new_assignment
-from tests.world import sign_in
 
 PARTS = (
     "My answer has three parts.",
@@ -92,30 +91,20 @@ async def test_a_hand_in_goes_on_with_the_other_process_and_again_with_the_resta
     balancer: Balancer, client: LmsClient, end: str
 ) -> None:
     await new_assignment(client)
-    own = client.as_user(await sign_in(client, "ada"))
-
-    async def until_saved(files: int) -> None:
-        async with asyncio.timeout(SECONDS_MAX):
-            while len((await own.saved_drafts()).files) != files:  # noqa: ASYNC110
-                await asyncio.sleep(0.05)
-
     phone = PHONE | {"viewport": {"width": 390, "height": 800}}
     async with chromium() as browser, opened(browser, balancer.url, **phone) as ada:
-        ada.failures_allowed = "ERR_|410|428|503"
+        ada.failures_allowed = "ERR_|410|503"
         await ada.sign_in("ada")
         await ada.attach("first.txt", b"first")
         await ada.say(f"/submit Essays {PARTS[0]}", "first.txt")
         await ada.attach("second.txt", b"second")
         await expect(ada.page.locator(".attachments small")).to_have_text("6 B")
         await ada.box.fill(PARTS[1])
-        if end == "kill":
-            await until_saved(1)
         await asyncio.to_thread(getattr(balancer.processes[0], end))
 
         await ada.page.locator(".send").click()
         await ada.shows("second.txt")
         await ada.box.fill(PARTS[2])
-        await until_saved(2)
         await balancer.start(0)
 
         await expect(await ada.shows("This is your earlier draft.")).to_contain_text(PARTS[1])

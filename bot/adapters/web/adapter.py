@@ -50,8 +50,7 @@ from bot.store import BotStore
 QUOTED_CHARACTERS_MAX = 100
 PIECE_SECONDS = 0.15
 """A reply that is being written is sent at most so often."""
-BUSY_MESSAGES = 8
-"""With so many unanswered messages, the copies of drafts wait."""
+QUIET_SECONDS = 2.0
 STOP_SECONDS = 8.0
 PICTURE_TYPES = frozenset({"image/png", "image/jpeg", "image/gif", "image/webp"})
 
@@ -98,7 +97,7 @@ class WebAdapter:
         self.timelines = Timelines(store, clock)
         self.browsers = Browsers(store, self.timelines, clock)
         self.records = Records(client, store, self.browsers, self.timelines, clock)
-        keeper = DraftKeeper(client, store, registry.commands, lambda: len(self._running) >= BUSY_MESSAGES)
+        keeper = DraftKeeper(client, store, registry.commands, QUIET_SECONDS)
         self.drafts = self.records.drafts = SharedDrafts(client, store, registry, self, keeper, clock)
         self.is_stopping = False
         self.arrivals = Arrivals()
@@ -134,7 +133,7 @@ class WebAdapter:
             async with asyncio.timeout(STOP_SECONDS):
                 if self._running:
                     await asyncio.wait(self._running.values(), timeout=STOP_SECONDS / 4)
-                await self.drafts.keeper.save_now()
+                await self.drafts.keeper.save_backlog()
 
     # --- from the page ---
 

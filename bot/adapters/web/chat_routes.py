@@ -15,7 +15,6 @@ from aiohttp import web
 from bot import arguments
 from bot.adapters.web import limits, provider_routes
 from bot.adapters.web.adapter import WebAdapter
-from bot.adapters.web.browser_copies import COPY_BYTES_MAX, BrowserCopies, files_of
 from bot.adapters.web.browsers import digest
 from bot.adapters.web.file_routes import file_bytes_max
 from bot.adapters.web.limits import Rate
@@ -30,7 +29,6 @@ from bot.adapters.web.visitors import (
     language_of,
     page_cursor,
     set_cookie,
-    signed_in,
 )
 from bot.core.chat_state import ChatState
 from bot.core.command import signs_in
@@ -65,7 +63,6 @@ class ChatRoutes:
         self._adapter = adapter
         self._store = adapter.store
         self._timelines = adapter.timelines
-        self._copies = BrowserCopies(adapter.client, adapter.store, adapter.registry.commands)
         self._completer = Completer(adapter.registry, time.monotonic)
         self._new_browsers = Rate(limits.NEW_BROWSERS_MAX, adapter.clock)
         self._visitor_messages = Rate(limits.VISITOR_POSTS_MAX, adapter.clock)
@@ -79,7 +76,6 @@ class ChatRoutes:
         routes.get("/api/events", allow_head=False)(self._events)
         routes.get("/api/messages", allow_head=False)(self._older)
         routes.post("/api/messages")(self._post)
-        routes.post("/api/drafts")(self._take_over_drafts)
         routes.post("/api/completions")(self._completions)
         routes.post("/api/demo")(self._open_demo_account)
 
@@ -107,7 +103,6 @@ class ChatRoutes:
                 "user": browser.username if browser else "",
                 "owner": _owner(chat, state),
                 "browser": digest(chat)[:16],
-                "process": self._store.name,
                 "hasEnded": bool(state.waiting and state.waiting.username and not state.session),
                 "messages": [*map(_shown, messages)],
                 "more": more,
@@ -189,35 +184,18 @@ class ChatRoutes:
         self._refuse_copy(request, state, request_id)
         is_held = self._adapter.engine.held_lines.has(line, state.token, self._adapter.clock())
         fields: Json = {"held": True} if is_held else {}
-        if "draftsFrom" in body:
-            is_own = body.get("owner") == _owner(chat, state)
-            fields["drafts"] = self._copies.written(chat, state) if is_own else None
         return await self._handled(request, **fields)
 
     def _sent_at(self, chat: str, body: Json) -> float:
-        """Raises Refusal while the browser has drafts from another process. Also after this one has hung: the
-        user may have gone on elsewhere, and an old draft must not replace their newer work. The page repeats
-        the message, which keeps its time."""
+        """Raises Refusal after this process has hung: the user may have gone on elsewhere, and an old draft
+        must not replace their newer work. The page repeats the message, which keeps its time."""
         now, age = self._adapter.clock(), self._adapter.arrivals.age_seconds()
-        content, earlier = hash(json.dumps(body | {"draftsFrom": ""})), self._to_repeat.take(chat, now)
+        content, earlier = hash(json.dumps(body)), self._to_repeat.take(chat, now)
         sent_at = earlier[1] if earlier and earlier[0] == content else now - age
-        lacks_drafts = field_of(body, "draftsFrom", "") not in {"", self._store.name}
-        if age > GIVEN_UP_SECONDS or lacks_drafts:
+        if age > GIVEN_UP_SECONDS:
             self._to_repeat.keep(chat, (content, sent_at), now)
-            raise Refusal(428, _("I have moved to another server.")) if lacks_drafts else limits.too_busy()
+            raise limits.too_busy()
         return sent_at
-
-    async def _take_over_drafts(self, request: web.Request) -> web.Response:
-        adapter, chat = self._adapter, browser_of(request).chat
-        await signed_in(request)
-        signed = field_of(await body_of(request.clone(client_max_size=COPY_BYTES_MAX)), "copy", "")
-        async with adapter.engine.turn(chat):
-            if (copy := await self._copies.read(signed, self._store.load(chat))) is None:
-                raise bad_request()
-            saved = await adapter.drafts.take_over(chat, copy)
-        state = self._store.load(chat)
-        missing = [each for each in files_of(state) if not (each in saved or self._store.files.has(each))]
-        return json_response({"missing": missing, "drafts": self._copies.written(chat, state)})
 
     def _refuse_copy(self, request: web.Request, state: ChatState, request_id: str) -> None:
         """Another tab of the same browser has the new cookie when it tries again."""

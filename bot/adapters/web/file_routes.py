@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import hashlib
 import mimetypes
 import os
 from typing import IO, BinaryIO
@@ -12,7 +11,6 @@ from aiohttp import web
 
 from bot.adapters.web import limits
 from bot.adapters.web.adapter import WebAdapter
-from bot.adapters.web.browser_copies import files_of, is_signed, signature
 from bot.adapters.web.responses import Refusal, bad_request, file_headers, json_response
 from bot.adapters.web.visitors import signed_in
 from bot.core.chat_state import ChatState
@@ -42,10 +40,7 @@ class FileRoutes:
         )
 
     async def _upload(self, request: web.Request) -> web.Response:
-        """The file is on the disk before the response. The nodes get it when a command needs it.
-
-        A file of a draft from another process gets its earlier id, if its content is the same.
-        """
+        """The file is on the disk before the response. The nodes get it when a command needs it."""
         chat = (await signed_in(request)).chat
         name, size = request.query.get("name", ""), request.content_length
         if size is None:
@@ -65,7 +60,7 @@ class FileRoutes:
             raise no_room from None
         try:
             with self._files.create(key) as opened:
-                sha256 = await _receive(request, opened, size)
+                await _receive(request, opened, size)
         except BaseException as error:
             self._files.remove(key)
             if isinstance(error, TimeoutError | ConnectionError | web.RequestPayloadError):
@@ -73,17 +68,7 @@ class FileRoutes:
             if isinstance(error, OSError):
                 raise no_room from error
             raise
-        if earlier := request.query.get("id", ""):
-            if not (
-                earlier in files_of(chat.state)
-                and is_signed(request.query.get("proof", ""), chat.state, earlier, sha256)
-            ):
-                self._files.remove(key)
-                raise bad_request()
-            self._files.rename(key, earlier)
-            self._adapter.drafts.keeper.note(chat.incoming.chat, chat.state)
-            key = earlier
-        return json_response({"id": key, "proof": signature(chat.state, key, sha256)})
+        return json_response({"id": key})
 
     async def _download(self, request: web.Request) -> web.StreamResponse:
         visitor = await signed_in(request)
@@ -121,9 +106,8 @@ async def send_from_disk(
     return response
 
 
-async def _receive(request: web.Request, file: BinaryIO, size: int) -> str:
-    """Returns the SHA-256. Raises TimeoutError, and ConnectionError if the body does not have the size."""
-    digest = hashlib.sha256()
+async def _receive(request: web.Request, file: BinaryIO, size: int) -> None:
+    """Raises TimeoutError, and ConnectionError if the body does not have the size."""
     async with asyncio.timeout(limits.UPLOAD_SECONDS_MAX):
         while file.tell() < size:
             async with asyncio.timeout(limits.STALL_SECONDS):
@@ -131,7 +115,5 @@ async def _receive(request: web.Request, file: BinaryIO, size: int) -> str:
             if not chunk:
                 raise ConnectionError("the upload has ended early")
             file.write(chunk)
-            digest.update(chunk)
     file.flush()
     await asyncio.to_thread(os.fsync, file.fileno())
-    return digest.hexdigest()

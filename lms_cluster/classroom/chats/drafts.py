@@ -6,9 +6,18 @@ from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.permissions import STUDENT
 from protos import lms_pb2 as lms
+from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models.files import FileOwner
 from storage.state.models.saved_drafts import DraftFile, SavedDrafts
-from storage.state.sets import among, insert_rows, values
+from storage.state.sets import delete_rows, insert_rows
+
+_document = CompiledSelect(
+    SavedDrafts.select(SavedDrafts.version, SavedDrafts.document).where(SavedDrafts.user == PARAMETER)
+)
+_files = CompiledSelect(DraftFile.select(DraftFile.file).where(DraftFile.user == PARAMETER))
+_own_files = CompiledSelect(
+    FileOwner.select(FileOwner.file).where(FileOwner.user == PARAMETER, FileOwner.file.in_(LIST_PARAMETER))
+)
 
 
 @command(
@@ -24,22 +33,17 @@ def save_drafts(data: lms.SavedDrafts, context: ApplyContext) -> lms.PostRespons
     """Ignores all but the next version, so that a late or repeated request undoes nothing."""
     username = context.author.username
     if data.version == saved_drafts(username).version + 1:
-        SavedDrafts.delete().where(SavedDrafts.user == username).execute()
-        SavedDrafts.insert(
-            user=username, version=data.version, document=data.document, saved_ms=context.now_ms
-        ).execute()
-        DraftFile.delete().where(DraftFile.user == username).execute()
+        delete_rows([SavedDrafts.user], [[username]])
+        delete_rows([DraftFile.user], [[username]])
+        columns = [SavedDrafts.user, SavedDrafts.version, SavedDrafts.document, SavedDrafts.saved_ms]
+        insert_rows(columns, [[username, data.version, data.document, context.now_ms]])
         # Otherwise, knowing the digest would be enough to read somebody else's work.
-        own = FileOwner.select(FileOwner.file).where(
-            FileOwner.user == username, among(FileOwner.file, list(data.files))
-        )
-        insert_rows([DraftFile.user, DraftFile.file], ([username, each] for each in sorted(values(own))))
+        own = sorted(_own_files.tuples(username, list(data.files)))
+        insert_rows([DraftFile.user, DraftFile.file], ([username, each] for (each,) in own))
     return context.accepted()
 
 
 def saved_drafts(username: str) -> lms.SavedDrafts:
-    row = SavedDrafts.get_or_none(SavedDrafts.user == username)
-    if row is None:
-        return lms.SavedDrafts()
-    files = values(DraftFile.select(DraftFile.file).where(DraftFile.user == username))
-    return lms.SavedDrafts(version=row.version, document=row.document, files=sorted(files))
+    version, document = _document.first(username) or (0, "")
+    files = sorted(each for (each,) in _files.tuples(username))
+    return lms.SavedDrafts(version=version, document=document, files=files)

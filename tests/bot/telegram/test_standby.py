@@ -141,13 +141,16 @@ async def test_a_bot_without_its_disk_has_sessions_settings_and_positions_and_sa
 
 
 async def test_a_draft_that_was_handed_in_with_another_bot_does_not_come_back(
-    bot: Bots, client: LmsClient, ada: Person, grace: Person
+    bot: Bots, client: LmsClient, ada: Person, grace: Person, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    monkeypatch.setattr(draft_keeper.DraftKeeper, "run", lambda self: asyncio.Event().wait())
+    own = client.as_user(await sign_in(client, "ada"))
     async with bot("first"):
         assignment = await set_assignment(grace)
         await enter(ada, "ada")
         ada.say(f"/submit {assignment} First text.")
         await ada.hears("First text.")
+        assert "First text." in (await own.saved_drafts()).document
     async with bot("second"):
         ada.say("A majority elects it. Again.")
         ada.tap(card := await ada.hears("Again."), "Hand in")
@@ -168,6 +171,7 @@ async def test_a_draft_without_a_copy_is_reported_and_returns_with_its_bot(
             await enter(ada, "ada")
             ada.say(f"/submit {assignment} First text.")
             card = await ada.hears("First text.")
+            assert "could not store all of your drafts" in card.text
     async with bot("second"):
         await ada.hears("have lost a draft")
     async with bot("first"):

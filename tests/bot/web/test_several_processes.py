@@ -18,6 +18,7 @@ from bot.adapters.web.limits import DAY_SECONDS
 from bot.client import Admission, LmsClient, LmsError
 from bot.client.connection import exhausted
 from bot.standby import keeper, shared_drafts
+from bot.standby.draft_keeper import DraftKeeper
 from lms_cluster.classroom.chats.recipients import Recipient, recipients
 from tests.bot.web.client import PATIENCE_SECONDS, Json, Page, Refused, buttons_of, text_of
 from tests.bot.web.room import Room, announce, handed_in, set_assignment
@@ -28,6 +29,7 @@ from tests.world import sign_in
 pytestmark = pytest.mark.slow
 
 MOVED = "I have moved to another server"
+NOT_COPIED = "could not store all of your drafts"
 
 
 @pytest_asyncio.fixture
@@ -113,7 +115,6 @@ async def test_a_draft_that_was_handed_in_with_another_process_does_not_come_bac
     await set_assignment(await room.open("grace"))
     ada = await room.open("ada")
     await ada.say("/submit Essay First text.")
-    await room.served.adapter.drafts.keeper.save_now()
     ada.url = other.url
     await ada.load()
     await ada.say("/submit Essay First text.")
@@ -263,17 +264,16 @@ ONE, TWO, THREE = "My answer has two parts.", "A leader needs a majority of vote
 
 @pytest_asyncio.fixture
 async def writer(room: Room, other: Served, monkeypatch: pytest.MonkeyPatch) -> Page:
-    """Ada, whose draft with a text and a file is in the cluster. Later changes get there only by `save`."""
-    monkeypatch.setattr("bot.standby.draft_keeper._Backlog._due", lambda *_arguments: [])
+    """Ada, whose draft with a text and a file is in the cluster. Only `save` copies after a reply."""
+    monkeypatch.setattr(DraftKeeper, "run", lambda self: asyncio.Event().wait())
     await set_assignment(await room.open("grace"))
     ada = await room.open("ada")
     await ada.say(f"/submit Essay {ONE}", files=[await ada.upload("proof.txt", b"By induction.")])
-    await save(room.served)
     return ada
 
 
 async def save(served: Served) -> None:
-    await served.adapter.drafts.keeper.save_now()
+    await served.adapter.drafts.keeper.save_backlog()
 
 
 async def move(page: Page, served: Served) -> None:
@@ -281,10 +281,16 @@ async def move(page: Page, served: Served) -> None:
     await page.load()
 
 
+async def say_without_copy(page: Page, text: str, **fields: object) -> None:
+    with pytest.MonkeyPatch.context() as outage:
+        outage.setattr(LmsClient, "save_drafts", AsyncMock(side_effect=exhausted(maybe_saved=False)))
+        assert NOT_COPIED in text_of(await page.say(text, **fields))
+
+
 async def test_what_a_crashed_process_had_not_saved_joins_the_draft_when_the_browser_returns(
     room: Room, other: Served, writer: Page
 ) -> None:
-    await writer.say(TWO)
+    await say_without_copy(writer, TWO)
     await move(writer, other)
     await writer.press("Remove “My answer")
     await writer.say(THREE)
@@ -299,9 +305,7 @@ async def test_what_a_crashed_process_had_not_saved_joins_the_draft_when_the_bro
 async def test_a_press_that_reaches_another_process_hands_in_only_what_its_card_showed(
     room: Room, other: Served, writer: Page, is_saved: bool
 ) -> None:
-    await writer.say(TWO)
-    if is_saved:
-        await save(room.served)
+    await (writer.say(TWO) if is_saved else say_without_copy(writer, TWO))
     writer.url = other.url
     await writer.press("Hand in")
     assert await handed_in(room.classroom.client) == [(f"{ONE}\n\n{TWO}", [b"By induction."])] * is_saved
@@ -357,14 +361,13 @@ async def test_a_text_for_a_draft_that_is_not_open_does_not_go_to_the_tutor(room
     assert not room.classroom.kinds["ask"]
 
 
-async def test_no_reply_waits_for_a_copy_and_work_that_is_handed_in_first_needs_none(
-    room: Room, writer: Page
-) -> None:
-    linus, before = await room.open("linus"), room.classroom.kinds["save_drafts"]
-    await linus.say(f"/submit Essay {ONE}")
+async def test_a_part_costs_one_write_and_its_file_is_sent_once(room: Room, writer: Page) -> None:
+    linus, kinds = await room.open("linus"), room.classroom.kinds
+    before = kinds.copy()
+    await linus.say(f"/submit Essay {ONE}", files=[await linus.upload("b.txt", b"By cases.")])
     await linus.press("Hand in")
-    await save(room.served)
-    assert room.classroom.kinds["save_drafts"] == before
+    writes = {kind: count for kind, count in (kinds - before).items() if kind != "save_chats"}
+    assert writes == {"put_chunk": 1, "put_file": 1, "save_drafts": 1, "submit": 1}
 
 
 async def test_a_saved_draft_opens_no_file_of_somebody_else_or_of_the_server(
@@ -384,23 +387,26 @@ async def test_a_saved_draft_opens_no_file_of_somebody_else_or_of_the_server(
     assert "Draft for" not in text_of(await (await room.open("linus")).say("/submissions"))
 
 
-async def test_a_draft_that_is_saved_only_after_the_move_still_arrives(
+async def test_a_copy_that_has_failed_is_repeated_without_a_second_upload(
     room: Room, other: Served, writer: Page
 ) -> None:
-    linus = await room.open("linus")
-    await linus.say(f"/submit Essay {ONE}")
-    await move(linus, other)
-    assert "I have not used it" in text_of(await linus.say(TWO))
+    await say_without_copy(writer, TWO, files=[await writer.upload("b.txt", b"By cases.")])
     await save(room.served)
-    assert ONE in text_of(await linus.say("/submit Essay"))
+    await move(writer, other)
+    await writer.press("Hand in")
+    assert await handed_in(room.classroom.client) == [(f"{ONE}\n\n{TWO}", [b"By induction.", b"By cases."])]
+    assert room.classroom.kinds["put_file"] == 2
 
 
+@pytest.mark.parametrize("has_version", [True, False], ids=["now", "0.5.0"])
 @pytest.mark.parametrize("label", ["Hand in", "Cancel", "Remove proof.txt", "Remove “My answer"])
 @pytest.mark.parametrize("change", ["added", "removed"])
 async def test_a_button_does_nothing_to_a_draft_that_another_tab_has_changed(
-    room: Room, writer: Page, label: str, change: str
+    room: Room, writer: Page, label: str, change: str, has_version: bool
 ) -> None:
     old = press_of(writer, label)
+    if not has_version:
+        old["press"] = old["press"].partition(":#")[0]
     await (writer.say(TWO) if change == "added" else writer.press("Remove proof.txt"))
     await writer.post(**old, view={"before": []})
     await writer.poll()
@@ -437,74 +443,93 @@ async def test_an_old_try_again_drops_no_later_part(
     assert await handed_in(room.classroom.client) == [(f"{ONE}\n\n{TWO}", [b"By induction."])]
 
 
-@pytest.mark.parametrize(("is_typed", "adds_late"), [(False, False), (True, False), (False, True)])
-async def test_a_second_look_after_a_move_keeps_the_time_of_the_press_but_not_for_a_late_part(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, is_typed: bool, adds_late: bool
+@pytest.mark.parametrize(
+    ("press", "actions", "parts", "is_late"),
+    [
+        ("button", "wait", [ONE, TWO], False),
+        ("button", "wait announce", [ONE, TWO], False),
+        ("typed", "wait", [ONE, TWO], False),
+        ("0.5.0", "wait", [ONE, TWO], False),
+        ("button", "wait switch", [ONE, TWO], False),
+        ("button", "add wait", [ONE, TWO, THREE], False),
+        ("button", "switch add wait", [ONE, TWO, THREE], False),
+        ("button", "wait remove", [ONE], False),
+        ("button", "wait add remove", [ONE, TWO], False),
+        ("button", "wait add", [ONE, TWO, THREE], True),
+        ("button", "wait announce remove", [ONE], True),
+    ],
+)
+async def test_after_a_press_in_time_the_parts_that_came_in_time_are_not_late(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, press: str, actions: str, parts: list[str], is_late: bool
 ) -> None:
     monkeypatch.setattr(keeper, "WAIT_SECONDS_MAX", PATIENCE_SECONDS)
     monkeypatch.setattr(shared_drafts, "WAIT_SECONDS", PATIENCE_SECONDS)
-    monkeypatch.setattr("bot.standby.draft_keeper._Backlog._due", lambda *_arguments: [])
-    now = [time.time() - 300]  # the core believes no time of the future
+    now = [time.time() - 3000]  # the core believes no time of the future
     async with (
         seated(lambda: datetime.fromtimestamp(now[0], UTC)) as classroom,
-        serving(classroom.client, tmp_path / "first", clock=lambda: now[0]) as first,
-        serving(classroom.client, tmp_path / "second", url=first.url, clock=lambda: now[0]) as second,
-        Page(first.url) as ada,
+        serving(classroom.client, tmp_path, clock=lambda: now[0]) as served,
+        Page(served.url) as laptop,
+        Page(served.url) as phone,
     ):
-        grace = classroom.client.as_user(await sign_in(classroom.client, "grace"))
+        grace, ada = classroom.client.as_user(await sign_in(classroom.client, "grace")), laptop
         await grace.add_assignment("the-essay", "Essay", "", 10, datetime.fromtimestamp(now[0] + 60, UTC))
         await ada.sign_in("ada")
-        await ada.say(f"/submit Essay {ONE}")
-        await save(first)
-        await ada.say(TWO)
+        await ada.say(f"/submit Essay {ONE}", files=[await ada.upload("proof.txt", b"By induction.")])
+        old, view = press_of(ada, "Hand in"), dict.fromkeys(("began", "sent"), ada.chat["moment"])
+        await phone.sign_in("ada")
+        await phone.say(TWO)
         now[0] += 30
-        ada.url, view = second.url, dict.fromkeys(("began", "sent"), ada.chat["moment"])
-        assert "Not handed in yet" in text_of(
-            await (ada.say("yes", view=view) if is_typed else ada.press("Hand in"))
-        )
-        now[0] += 200
-        assert ("LATE" in text_of(await ada.say(THREE if adds_late else "done"))) == adds_late
+        if press == "0.5.0":
+            old["press"] = old["press"].partition(":#")[0]
+        await (ada.post(text="yes", view=view) if press == "typed" else ada.post(**old))
+        await ada.shows("You pressed in time")
+        assert not (await grace.submissions()).items
+        for action in actions.split():
+            now[0] += 1800 if action == "wait" else 1
+            if action == "switch":
+                ada = phone
+            elif action == "announce":
+                await grace.announce("the-solution", "The solution is two.")
+            elif action != "wait":
+                card = await (ada.say(THREE) if action == "add" else ada.press("Remove “"))
+                assert not is_late or "LATE" in text_of(card)
         await ada.press("Hand in")
-        assert [work.late for work in (await grace.submissions()).items] == [adds_late]
-
-
-async def test_another_process_takes_from_the_browser_only_what_the_first_one_has_signed(
-    room: Room, other: Served, writer: Page
-) -> None:
-    upload = await writer.request("POST", "api/uploads", params={"name": "b.txt"}, data=b"In time.")
-    await writer.press("Remove proof.txt")
-    body = {"id": "the-second-paragraph", "owner": writer.chat["owner"], "text": TWO, "draftsFrom": ""}
-    kept = (await writer.request("POST", "api/messages", json=body | {"files": [upload["id"]]}))["drafts"]
-    await writer.poll()
-    press, writer.url = press_of(writer, "Hand in"), other.url
-    with pytest.raises(Refused, match="428"):
-        await writer.post(**press, draftsFrom=kept["process"])
-    for page, copy in ((writer, kept["copy"].replace(TWO, THREE)), (await room.open("linus"), kept["copy"])):
-        with pytest.raises(Refused, match="400"):
-            await page.request("POST", "api/drafts", json={"copy": copy})
-    assert (await writer.request("POST", "api/drafts", json=kept))["missing"] == [upload["id"]]
-    with pytest.raises(Refused, match="400"):
-        await writer.request("POST", "api/uploads", params=upload, data=b"Too late")
-    await writer.request("POST", "api/uploads", params=upload, data=b"In time.")
-    await writer.post(**press)
-    assert await handed_in(room.classroom.client) == [(f"{ONE}\n\n{TWO}", [b"In time."])]
-    for served in (other, room.served):
-        await save(served)
-    assert "Draft for" not in text_of(await (await room.open("ada")).say("/submissions"))
+        work = [(each.text, each.late) for each in (await grace.submissions()).items]
+        assert (work, classroom.kinds["put_file"]) == ([("\n\n".join(parts), is_late)], 1)
 
 
 @pytest.mark.parametrize("browser", ["another", "same", "returning"])
-async def test_every_card_of_a_draft_that_can_lack_a_part_asks_to_check_it(
+async def test_every_process_has_a_part_that_was_acknowledged(
     room: Room, other: Served, writer: Page, browser: str
 ) -> None:
-    check = "check that your draft has every part"
-    assert check not in text_of(writer.last)
-    if browser == "returning":
+    if browser != "same":
         await move(writer, other)
-    await writer.say(TWO)
+    assert NOT_COPIED not in text_of(
+        await writer.say(TWO, files=[await writer.upload("b.txt", b"By cases.")])
+    )
     if browser == "another":
         writer = await room.open("ada")
     else:
         await move(writer, other if browser == "same" else room.served)
-    for card in (text_of(writer.last), text_of(await writer.say(THREE))):
-        assert (ONE in card, TWO in card, check in card) == (True, False, True)
+    await writer.press("Hand in")
+    assert await handed_in(room.classroom.client) == [(f"{ONE}\n\n{TWO}", [b"By induction.", b"By cases."])]
+
+
+@pytest.mark.parametrize("is_first", [True, False])
+@pytest.mark.parametrize("moves", [True, False])
+async def test_a_part_that_was_copied_but_not_answered_is_added_once(
+    room: Room, other: Served, writer: Page, monkeypatch: pytest.MonkeyPatch, is_first: bool, moves: bool
+) -> None:
+    if is_first:
+        await writer.press("Cancel")
+    message = {"id": "the-second-paragraph", "text": f"/submit Essay {TWO}" if is_first else TWO}
+    with monkeypatch.context() as crash:
+        crash.setattr("bot.core.drafts.Drafts.show", AsyncMock(side_effect=asyncio.CancelledError))
+        with pytest.raises(Refused, match="503"):
+            await writer.post(**message)
+    writer.url = other.url if moves else writer.url
+    await writer.post(**message)
+    await writer.load()
+    await writer.press("Hand in")
+    ((text, _files),) = await handed_in(room.classroom.client)
+    assert text == (TWO if is_first else f"{ONE}\n\n{TWO}")

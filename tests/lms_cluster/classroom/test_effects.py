@@ -78,6 +78,20 @@ def test_only_the_same_work_of_the_same_student_counts_from_a_refused_press(cour
     assert stored.late is is_late
 
 
+@pytest.mark.parametrize(
+    ("text", "is_late"),
+    [("A1\n\nB\n\nC", False), ("A1\n\nB", False), ("A1", False), ("A", True), ("B", True), ("A1\n\nC", True)],
+)
+def test_work_keeps_its_time_without_its_last_paragraphs_but_not_as_another_text(course, text, is_late):
+    assignment = course.assignment(due_ms=course.now_ms + MINUTE_MS)
+    pressed = lms.NewSubmission(assignment_id=assignment, text="A1\n\nB\n\nC", only_time=True)
+    assert course.refused("ann", "first-press", submit=pressed).reason == "EFFECTS_CHANGED"
+    course.now_ms += 30 * MINUTE_MS
+    new = lms.NewSubmission(assignment_id=assignment, text=text)
+    work = course.accepted("ann", submit=new, refused_request_id="first-press").item.submission
+    assert (work.attempt, work.late) == (1, is_late)
+
+
 @pytest.mark.parametrize(("chosen", "is_late"), [("version-one", True), ("version-two", False)])
 def test_after_a_solution_only_the_last_refused_work_is_in_time(course, chosen, is_late):
     new = lms.NewSubmission(assignment_id=course.assignment(due_ms=course.now_ms + MINUTE_MS))

@@ -6,7 +6,6 @@ import { input, isTouch, keepFocus, typeIntoInput } from "./focus.js";
 import { History } from "./history.js";
 import { icon } from "./icons.js";
 import { isSignOut, outbox, press } from "./outbox.js";
-import { handOverAfterMoves } from "./sent_drafts.js";
 import { followDocuments, openPanel, Side, side } from "./side.js";
 import { AccountsCard, AccountsDialog, begin, LinkCard } from "./sign_in.js";
 import { keepSignOut } from "./sign_out.js";
@@ -119,7 +118,6 @@ function stayAboveKeyboard() {
 
 keepUnsent();
 keepSignOut();
-handOverAfterMoves();
 followDocuments();
 begin();
 keepFocus();

@@ -31,7 +31,6 @@ export const chat = new Store(
     user: "",
     owner: "",
     browser: "",
-    process: "",
     hasEnded: false,
     messages: [],
     more: false,

@@ -2,7 +2,6 @@
 
 import { randomId } from "./api.js";
 import { forgetOtherFiles, keepFile } from "./kept_files.js";
-import { sentDrafts } from "./sent_drafts.js";
 
 /**
  * @typedef {object} Unsent
@@ -45,7 +44,7 @@ export function saveCopy(unsent, isClosed) {
   }
   copiedFor = unsent?.owner ?? "";
   const [before, files] = [fileKeys, unsent ? filesOf(unsent) : []];
-  fileKeys = keysWithSent(files);
+  fileKeys = files.map(({ key }) => key);
   for (const { key, file } of files) if (file && !before.includes(key)) keepFile(key, file);
   if (before.some((key) => !fileKeys.includes(key))) deleteCopies(() => false);
   return unsent !== null;
@@ -57,15 +56,7 @@ export function saveCopy(unsent, isClosed) {
  */
 export function deleteCopies(isObsolete) {
   for (const { tab } of copies().filter(isObsolete)) localStorage.removeItem(tab);
-  void forgetOtherFiles(() => keysWithSent(copies().flatMap(filesOf)));
-}
-
-/**
- * The keys of these files, and of those that the bot has collected for a hand-in.
- * @param {{key?: string}[]} files
- */
-function keysWithSent(files) {
-  return [...files, ...(sentDrafts()?.files ?? [])].map(({ key }) => key ?? "");
+  void forgetOtherFiles(() => copies().flatMap((copy) => filesOf(copy).map(({ key }) => key)));
 }
 
 /** The newest first. */

@@ -3,7 +3,6 @@
 import { exchange, RequestError, randomId } from "./api.js";
 import { backOff, chat, refresh, wake } from "./chat.js";
 import { draft, EMPTY, isEmpty } from "./draft.js";
-import { handOver, keepSentDrafts, sentDrafts } from "./sent_drafts.js";
 import { Store } from "./store.js";
 import { _ } from "./texts.js";
 import { beginView, endView, noteRequest } from "./view.js";
@@ -230,16 +229,15 @@ async function deliver(item) {
     const { owner } = chat.state;
     try {
       update(item, { posted: true });
-      const { status, body } = await postAfterDrafts(item, owner);
+      const { status, body } = await post(item, owner);
       if (status === 202) continue;
-      keepSentDrafts(body.drafts, owner, item.files);
       if (body.held) dropPressesAfter(item);
       if (item.signsIn || body.reset) await refresh(); // the next item needs the new owner
       return remove(item);
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
       const isBrief = error.retryAfter > 0 && error.retryAfter <= SILENT_WAIT_SECONDS_MAX;
-      if (error.isOutage || isBrief || error.status === 428) {
+      if (error.isOutage || isBrief) {
         if (error.isOutage) update(item, { status: "waiting" });
         await backOff(failures++, error);
         continue;
@@ -259,27 +257,11 @@ async function deliver(item) {
  * @param {Item} item
  * @param {string} owner
  */
-async function postAfterDrafts(item, owner) {
-  try {
-    return await post(item, owner);
-  } catch (error) {
-    if (!(error instanceof RequestError && error.status === 428)) throw error;
-    await handOver();
-    return post(item, owner);
-  }
-}
-
-/**
- * @param {Item} item
- * @param {string} owner
- */
 function post({ id, account, provider, press, pressedOn, text, files, replyTo, seen, view, secret }, owner) {
   if (account) return exchange("api/demo", { body: { username: account } });
   if (provider) return exchange("api/messages", { body: { id, owner, provider } });
   const content = press
     ? { press, pressedOn, view }
     : { text, files: files.map((file) => file.state.id), replyTo: replyTo?.id, seen, view, secret };
-  return exchange("api/messages", {
-    body: { id, owner, draftsFrom: sentDrafts()?.process ?? "", ...content },
-  });
+  return exchange("api/messages", { body: { id, owner, ...content } });
 }

@@ -54,7 +54,6 @@ export interface Snapshot {
   user: string;
   owner: string;
   browser: string;
-  process: string;
   hasEnded: boolean;
   messages: Message[];
   more: boolean;
@@ -68,12 +67,6 @@ export interface Snapshot {
 
 export interface Changes extends Pick<Snapshot, "cursor" | "moment" | "messages" | "secret" | "writing"> {
   deleted: number[];
-}
-
-export interface DraftsCopy {
-  process: string;
-  copy: string;
-  files: string[];
 }
 
 export interface Suggestion {

@@ -6,7 +6,6 @@ import { chat } from "./chat.js";
 import { copies, deleteCopies, goneTabs, saveCopy, TAB } from "./closed_tabs.js";
 import { discardDraft, draft, EMPTY, isEmpty } from "./draft.js";
 import { isSignOut, mayHoldCredentials, outbox, replaceItems } from "./outbox.js";
-import { deleteSentDrafts, sentDrafts } from "./sent_drafts.js";
 import { _ } from "./texts.js";
 import { Upload } from "./uploads.js";
 
@@ -48,7 +47,6 @@ export function keepUnsent() {
     if (outbox.state.items.some(isSignOut)) {
       // The tab may be closed before the reply.
       interrupted = null;
-      deleteSentDrafts();
       deleteCopies(() => true);
     }
     save();
@@ -199,8 +197,6 @@ function withUploads(content) {
  */
 function settleCopies(reloaded) {
   const { user } = chat.state;
-  const sent = sentDrafts();
-  if (sent && !isCurrent(sent)) deleteSentDrafts();
   deleteCopies((copy) => (user ? copy.user !== user : Date.now() > copy.savedAt + INTERRUPTED_MS_MAX));
   void goneTabs().then((isGone) => {
     const gone = copies().filter(

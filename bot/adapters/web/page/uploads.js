@@ -10,7 +10,7 @@ const STALLED_SECONDS = 45;
 /** While the rest of the chat works. A proxy may cut off every upload of this size. */
 const FAILURES_MAX = 4;
 
-/** @typedef {{name: string, size: number, id: string, proof?: string, key?: string, photo?: boolean}} SavedUpload */
+/** @typedef {{name: string, size: number, id: string, key?: string, photo?: boolean}} SavedUpload */
 
 /** @type {Promise<unknown>} */
 let queue = Promise.resolve();
@@ -20,7 +20,6 @@ let queue = Promise.resolve();
  * @extends {Store<{id: string, sent: number, waiting: boolean, error: string}>}
  */
 export class Upload extends Store {
-  #earlier = "";
   #cancelled = new AbortController();
   /** Resolves when the file has an id or an error, or is cancelled. */
   settled = Promise.resolve();
@@ -37,18 +36,9 @@ export class Upload extends Store {
     this.photo = saved?.photo ?? photo;
     /** Finds the content in the browser's storage. */
     this.key = saved?.key ?? randomId();
-    /** The server's signature of the id and the content. */
-    this.proof = saved?.proof ?? "";
     this.file = source instanceof File ? source : null;
     if (saved?.id) this.set({ id: saved.id });
     else this.start();
-  }
-
-  /** Gives another process of the server the file under the same id. */
-  restore() {
-    this.#earlier = `&id=${this.state.id}&proof=${this.proof}`;
-    this.start();
-    return this.settled;
   }
 
   start() {
@@ -67,8 +57,8 @@ export class Upload extends Store {
 
   /** @returns {SavedUpload} */
   toJSON() {
-    const { name, size, proof, key, photo } = this;
-    return { name, size, id: this.state.id, proof, key, photo };
+    const { name, size, key, photo } = this;
+    return { name, size, id: this.state.id, key, photo };
   }
 
   /** @param {File} file */
@@ -77,9 +67,7 @@ export class Upload extends Store {
     for (let attempt = 0, failures = 0; !signal.aborted; attempt++) {
       try {
         await file.slice(0, 1).arrayBuffer(); // fails for a folder, and for a file that has changed
-        const { id, proof } = await this.#post(file);
-        this.proof = proof;
-        return this.set({ id, waiting: false });
+        return this.set({ id: (await this.#post(file)).id, waiting: false });
       } catch (error) {
         if (signal.aborted) return;
         if (!(error instanceof RequestError)) {
@@ -100,7 +88,7 @@ export class Upload extends Store {
   /**
    * Unlike fetch, XMLHttpRequest reports progress.
    * @param {File} file
-   * @returns {Promise<{id: string, proof: string}>}
+   * @returns {Promise<{id: string}>}
    */
   async #post(file) {
     const { signal } = this.#cancelled;
@@ -116,7 +104,7 @@ export class Upload extends Store {
     signal.addEventListener("abort", abort);
     post.open(
       "POST",
-      `api/uploads?name=${encodeURIComponent(file.name)}${this.photo ? "&photo=1" : ""}${this.#earlier}`,
+      `api/uploads?name=${encodeURIComponent(file.name)}${this.photo ? "&photo=1" : ""}`,
     );
     post.setRequestHeader("Content-Type", file.type || "application/octet-stream");
     await new Promise((resolve) => {

@@ -5,13 +5,10 @@ from __future__ import annotations
 import asyncio
 import re
 import time
-from unittest.mock import AsyncMock
 
 import pytest
 from playwright.async_api import Route, expect
 
-from bot.client import LmsClient
-from bot.client.connection import exhausted
 from bot.erased_people import ErasedPeople
 from tests.bot.web.browser.tabs import PHONE, SECONDS_MAX, Tab
 from tests.bot.web.client import text_of
@@ -361,25 +358,16 @@ async def test_the_text_of_an_ended_session_outlives_its_tabs_and_returns_only_t
         assert "long answer" not in await kept_by(tab)
 
 
-@pytest.mark.parametrize("then", ["press", "next tab", "sign out"])
-async def test_the_browser_has_the_parts_that_a_dead_process_had_not_copied(site, monkeypatch, then) -> None:
+@pytest.mark.parametrize("then", ["press", "next tab"])
+async def test_a_hand_in_goes_on_after_its_process_has_lost_its_disk(site, then) -> None:
     await set_assignment(await site.other("grace"))
     ada = await site.open("ada", **PHONE | {"viewport": {"width": 390, "height": 800}})
-    ada.failures_allowed = "ERR_|428|503"
+    ada.failures_allowed = "ERR_|503"
     await ada.say("/submit Essay One.", "Hand in Essay")
-    await site.served.adapter.drafts.keeper.save_now()
-    with monkeypatch.context() as lag:
-        lag.setattr(LmsClient, "save_drafts", AsyncMock(side_effect=exhausted(maybe_saved=False)))
-        await ada.attach("proof.txt", b"By induction.")
-        await ada.say("The second part.", "proof.txt")
-        await expect(ada.page.locator(".working")).to_have_count(0)
-        await until_stored_files(ada, 1)
-        await site.stop()
-    if then == "sign out":
-        await ada.page.locator(".header").get_by_role("button", name="Sign out").click()
-        await until_stored_files(ada, 0)
-        assert "second part" not in await ada.page.evaluate("JSON.stringify({...localStorage})")
-        return
+    await ada.attach("proof.txt", b"By induction.")
+    await ada.say("The second part.", "proof.txt")
+    await expect(ada.page.locator(".working")).to_have_count(0)
+    await site.stop()
     await (ada.button("Hand in").press("Enter") if then == "press" else ada.page.close())
     site.lose_disk()
     await site.start()
