@@ -70,7 +70,15 @@ class ChatCalls(Calls):
                 return found
 
     async def saved_drafts(self) -> lms_pb2.SavedDrafts:
-        """The user's own. Nodes of an earlier release have none."""
+        """The user's own."""
+        return (await self._get_drafts()).drafts
+
+    async def storage_key(self) -> bytes:
+        """Encrypts what the user has not sent yet."""
+        return (await self._get_drafts()).storage_key
+
+    async def _get_drafts(self) -> lms_pb2.GetDraftsResponse:
+        """Empty from nodes of an earlier release."""
         request = lms_pb2.GetDraftsRequest()
         try:
             response: lms_pb2.GetDraftsResponse = await self._nodes.call(
@@ -79,10 +87,10 @@ class ChatCalls(Calls):
             )
         except LmsError as error:
             if error.code == "UNIMPLEMENTED":
-                return lms_pb2.SavedDrafts()
+                return lms_pb2.GetDraftsResponse()
             raise
         self._nodes.draft_files.keep(str(self._bearer), frozenset(response.drafts.files), time.monotonic())
-        return response.drafts
+        return response
 
     async def save_drafts(self, drafts: lms_pb2.SavedDrafts) -> lms_pb2.SavedDrafts:
         """Returns what the nodes have afterwards."""

@@ -12,7 +12,7 @@ from hashlib import sha256
 
 from lms_cluster.api.auth import Caller, digest
 from lms_cluster.api.limits import Deadline, HourlyUse
-from lms_cluster.classroom.chats.drafts import saved_drafts
+from lms_cluster.classroom.chats.drafts import account_label, saved_drafts
 from lms_cluster.classroom.chats.leases import lease_changes, lease_state, stored_lease
 from lms_cluster.classroom.chats.records import changed_rows, chats_with_key, ended_chats
 from lms_cluster.classroom.operations import COMMANDS
@@ -23,6 +23,7 @@ from protos import lms_pb2 as lms
 from protos.command_pb2 import Command, HoldLease, SaveChats, SavedChat
 from protos.limits import CHAT_KEY_BYTES
 from protos.shared.settings_messages import language_tag, settings_message, settings_of
+from raft.runtime.secret import ClusterSecret
 from storage.state.history import applied_index
 
 NEW_LEASES_PER_ADDRESS_MAX = 20
@@ -39,7 +40,8 @@ _NUMBER = re.compile(r"[0-9]{0,18}")
 
 
 class Chats:
-    def __init__(self, proposer: Proposer, reader: Reader) -> None:
+    def __init__(self, proposer: Proposer, reader: Reader, secret: ClusterSecret) -> None:
+        self._secret = secret
         self._proposer = proposer
         self._reader = reader
         self._new_leases = HourlyUse(NEW_LEASES_PER_ADDRESS_MAX)
@@ -89,7 +91,13 @@ class Chats:
     async def drafts(self, token_sha256: bytes, deadline: Deadline) -> lms.GetDraftsResponse:
         """Raises LmsError."""
         await self._reader.barrier(deadline)
-        return lms.GetDraftsResponse(drafts=self._drafts_of(token_sha256))
+
+        def read() -> lms.GetDraftsResponse:
+            username = principal_of(token_sha256).username
+            key = bytes.fromhex(self._secret.sign(f"storage of {account_label(username)}"))
+            return lms.GetDraftsResponse(drafts=saved_drafts(username), storage_key=key)
+
+        return self._reader.read_now(read)
 
     def _drafts_of(self, token_sha256: bytes) -> lms.SavedDrafts:
         return self._reader.read_now(lambda: saved_drafts(principal_of(token_sha256).username))

@@ -428,7 +428,7 @@ class Services:
             EventStreams(self.reader, self._feed, self._student_files),
             Spelling(self.reader, tutor),
             Joining(proposer, self.reader),
-            Chats(proposer, self.reader),
+            Chats(proposer, self.reader, secret),
             self._provider,
             MailRequests(proposer, self.reader, mails_links=passwords.allowed_for(STUDENT)),
         )

@@ -29,6 +29,7 @@ from bot.adapters.web.visitors import (
     language_of,
     page_cursor,
     set_cookie,
+    storage_key,
 )
 from bot.core.chat_state import ChatState
 from bot.core.command import signs_in
@@ -83,9 +84,13 @@ class ChatRoutes:
 
     async def _snapshot(self, request: web.Request) -> web.Response:
         adapter, settings = self._adapter, self._adapter.settings
+        key = token = ""
         if BROWSER in request:
             chat, cookie = request[BROWSER].chat, ""
-            await check_session_briefly(adapter, chat, with_record=True)
+            token = self._store.load(chat).token
+            key, _checked = await asyncio.gather(
+                storage_key(adapter, token), check_session_briefly(adapter, chat, with_record=True)
+            )
             adapter.browsers.note_use(request[BROWSER])
         else:
             _count(self._new_browsers, address_of(request))
@@ -103,6 +108,7 @@ class ChatRoutes:
                 "user": browser.username if browser else "",
                 "owner": _owner(chat, state),
                 "browser": digest(chat)[:16],
+                "storageKey": key if browser and browser.username and token == state.token else "",
                 "hasEnded": bool(state.waiting and state.waiting.username and not state.session),
                 "messages": [*map(_shown, messages)],
                 "more": more,

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+from base64 import b64encode
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from ipaddress import IPv6Address, ip_address, ip_network
@@ -118,6 +119,14 @@ async def check_session_briefly(adapter: WebAdapter, chat: str, *, with_record: 
             await check_session(adapter, chat)
             if with_record:
                 await adapter.records.note_opening(chat)
+
+
+async def storage_key(adapter: WebAdapter, token: str) -> str:
+    """In Base64. Empty unless the nodes confirm the session."""
+    with suppress(TimeoutError, LmsError):
+        async with asyncio.timeout(CHECK_SECONDS):
+            return b64encode(await adapter.client.as_user(token).storage_key()).decode() if token else ""
+    return ""
 
 
 @dataclass(frozen=True, slots=True)

@@ -8,9 +8,11 @@ from lms_cluster.classroom.permissions import STUDENT
 from protos import lms_pb2 as lms
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models.files import FileOwner
+from storage.state.models.people import User
 from storage.state.models.saved_drafts import DraftFile, SavedDrafts
 from storage.state.sets import delete_rows, insert_rows
 
+_created = CompiledSelect(User.select(User.created_ms).where(User.username == PARAMETER))
 _document = CompiledSelect(
     SavedDrafts.select(SavedDrafts.version, SavedDrafts.document).where(SavedDrafts.user == PARAMETER)
 )
@@ -47,3 +49,9 @@ def saved_drafts(username: str) -> lms.SavedDrafts:
     version, document = _document.first(username) or (0, "")
     files = sorted(each for (each,) in _files.tuples(username))
     return lms.SavedDrafts(version=version, document=document, files=files)
+
+
+def account_label(username: str) -> str:
+    """Differs for a later account with the same username."""
+    ((created_ms,),) = _created.tuples(username)
+    return f"{username} {created_ms}"

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import json
 import time
+from base64 import b64decode
 from collections.abc import AsyncIterator
 from datetime import UTC, datetime
 from pathlib import Path
@@ -533,3 +534,19 @@ async def test_a_part_that_was_copied_but_not_answered_is_added_once(
     await writer.press("Hand in")
     ((text, _files),) = await handed_in(room.classroom.client)
     assert text == (TWO if is_first else f"{ONE}\n\n{TWO}")
+
+
+async def test_only_the_same_account_gets_the_key_of_its_unsent_text(room: Room, other: Served) -> None:
+    ada, again, linus, root = [await room.open(name) for name in ("ada", "ada", "linus", "root")]
+    await move(again, other)
+    key = ada.chat["storageKey"]
+    assert again.chat["storageKey"] == key not in {"", linus.chat["storageKey"]}
+    await root.say("/erase ada")
+    await root.press("Erase")
+    await ada.load()
+    assert not ada.chat["storageKey"]
+    await root.say("/adduser ada student Ada Other")
+    await root.press("A sign-in link")
+    assert await room.classroom.client.as_user(room.classroom.open_session("ada")).storage_key() != b64decode(
+        key
+    )

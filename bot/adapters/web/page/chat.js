@@ -9,6 +9,8 @@ import { setLanguage } from "./texts.js";
 const RETRY_SECONDS_MAX = 8;
 /** Without its cookie, each snapshot begins a chat, and a network may begin only so many. */
 const NO_COOKIE_SECONDS = 600;
+/** The snapshot has no `storageKey` while the course servers do not answer. */
+const NO_KEY_SECONDS = 30;
 const PAGES_READ_AGAIN_MAX = 10;
 
 /**
@@ -31,6 +33,7 @@ export const chat = new Store(
     user: "",
     owner: "",
     browser: "",
+    storageKey: "",
     hasEnded: false,
     messages: [],
     more: false,
@@ -45,6 +48,7 @@ export const chat = new Store(
 
 let poll = new AbortController();
 let needsSnapshot = true;
+let askingForKey = 0;
 /** @type {(() => void)[]} */
 const waitingForSnapshot = [];
 /** @type {Set<() => void>} */
@@ -132,6 +136,7 @@ async function readSnapshot() {
   const known = chat.state;
   let news = known.loaded ? newsIn(snapshot.messages.slice(-1), []) : [];
   if (snapshot.owner === known.owner) {
+    if (snapshot.user) snapshot.storageKey ||= known.storageKey;
     // The reader keeps their place, and no gap opens after a long absence.
     const oldest = known.messages[0]?.id ?? Infinity;
     for (let n = 0; n < PAGES_READ_AGAIN_MAX && snapshot.more && snapshot.messages[0].id > oldest; n++) {
@@ -146,6 +151,9 @@ async function readSnapshot() {
   needsSnapshot = false;
   shown.cursor = snapshot.cursor;
   const generation = known.generation + (continues(snapshot, known) ? 0 : 1);
+  snapshot.storageKey ??= ""; // from a server of 0.5.0
+  clearTimeout(askingForKey);
+  if (snapshot.user && !snapshot.storageKey) askingForKey = setTimeout(refresh, NO_KEY_SECONDS * 1000);
   chat.set({ ...snapshot, news, generation, loaded: true, failure: null });
   for (const resolve of waitingForSnapshot.splice(0, waiting)) resolve();
   if (known.failure) wake();

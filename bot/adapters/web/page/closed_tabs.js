@@ -1,24 +1,32 @@
-// Keeps a copy of each tab's unsent messages in localStorage, and gives those of closed tabs to the next one.
+// Keeps an encrypted copy of each tab's unsent messages in localStorage, for the same user's next tab.
 
 import { randomId } from "./api.js";
+import { encryptJson } from "./encryption.js";
 import { forgetOtherFiles, keepFile } from "./kept_files.js";
 
 /**
  * @typedef {object} Unsent
- * @property {string} user
  * @property {string} owner
- * @property {string} browser
  * @property {import("./draft.js").Content} draft
  * @property {import("./outbox.js").Item[]} items
  *
- * @typedef {Unsent & {tab: string, savedAt: number, isClosed: boolean}} Copy
+ * @typedef {object} Copy
+ * @property {string} name in localStorage
+ * @property {string} tab
+ * @property {string} owner
+ * @property {number} savedAt
+ * @property {boolean} isClosed
+ * @property {string[]} files their keys
+ * @property {string} encrypted the Unsent
  */
 
 const PREFIX = `homeroom-unsent:${location.pathname}:`;
-/** Without HTTPS there are no locks, and a tab that has been silent for so long counts as crashed. */
+/** In a browser without locks, a tab that has been silent for so long counts as crashed. */
 const SILENT_MS_MAX = 3600_000;
+/** The owner of the text of a session that has ended. */
+const ENDED = "ended";
 
-/** The key of this tab's copy, and the name of a lock that the browser releases also after a crash. */
+/** The name of this tab's copy, and of a lock that the browser releases also after a crash. */
 export const TAB = PREFIX + randomId();
 navigator.locks?.request(TAB, () => new Promise(() => {})).catch(() => {});
 
@@ -26,28 +34,67 @@ navigator.locks?.request(TAB, () => new Promise(() => {})).catch(() => {});
 let copiedFor = "";
 /** @type {string[]} */
 let fileKeys = [];
+/** Keeps the writes in order. */
+let writing = Promise.resolve(true);
 
 /**
- * Returns whether the next tab will find it.
+ * Resolves to whether the next tab will find it.
  * @param {Unsent | null} unsent
+ * @param {string} storageKey
  * @param {boolean} isClosed
  */
-export function saveCopy(unsent, isClosed) {
+export async function saveCopy(unsent, storageKey, isClosed) {
   try {
     // Another tab has deleted the copy for a sign-out, of which this one may never hear.
     if (unsent?.owner === copiedFor && !localStorage.getItem(TAB)) return false;
-    if (unsent)
-      localStorage.setItem(TAB, JSON.stringify({ ...unsent, tab: TAB, savedAt: Date.now(), isClosed }));
-    else localStorage.removeItem(TAB);
+    if (unsent?.owner !== copiedFor) localStorage.removeItem(TAB);
+    const written = unsent !== null && write(TAB, unsent, storageKey, isClosed);
+    copiedFor = unsent?.owner ?? "";
+    const [before, files] = [fileKeys, unsent ? filesOf(unsent) : []];
+    fileKeys = files.map(({ key }) => key);
+    for (const { key, file } of files)
+      if (file && !before.includes(key)) void keepFile(key, file, neededFiles);
+    if (before.some((key) => !fileKeys.includes(key))) deleteCopies(() => false);
+    return written;
   } catch {
     return false; // the browser's storage is turned off or full
   }
-  copiedFor = unsent?.owner ?? "";
-  const [before, files] = [fileKeys, unsent ? filesOf(unsent) : []];
-  fileKeys = files.map(({ key }) => key);
-  for (const { key, file } of files) if (file && !before.includes(key)) keepFile(key, file);
-  if (before.some((key) => !fileKeys.includes(key))) deleteCopies(() => false);
-  return unsent !== null;
+}
+
+/**
+ * Keeps the text of an ended session apart from what this tab's next user writes. Resolves as `saveCopy`.
+ * @param {Unsent["draft"]} draft
+ * @param {string} storageKey
+ */
+export async function setAside(draft, storageKey) {
+  try {
+    return write(PREFIX + randomId(), { owner: ENDED, draft, items: [] }, storageKey, false);
+  } catch {
+    return false;
+  }
+}
+
+/**
+ * Writes all but the content at once, because a tab that closes may not get to encrypt that.
+ * @param {string} name
+ * @param {Unsent} unsent
+ * @param {string} storageKey
+ * @param {boolean} isClosed
+ */
+function write(name, unsent, storageKey, isClosed) {
+  const stored = () => JSON.parse(localStorage.getItem(name) ?? "{}");
+  /** @param {Partial<Copy>} fields */
+  const update = (fields) => localStorage.setItem(name, JSON.stringify({ ...stored(), ...fields }));
+  const files = filesOf(unsent).map(({ key }) => key);
+  update({ name, tab: TAB, owner: unsent.owner, savedAt: Date.now(), isClosed, files });
+  writing = Promise.all([encryptJson(storageKey, unsent), writing])
+    .then(([encrypted]) => {
+      const isWanted = stored().owner === unsent.owner;
+      if (isWanted) update({ encrypted });
+      return isWanted;
+    })
+    .catch(() => false);
+  return writing;
 }
 
 /**
@@ -55,8 +102,12 @@ export function saveCopy(unsent, isClosed) {
  * @param {(copy: Copy) => boolean} isObsolete
  */
 export function deleteCopies(isObsolete) {
-  for (const { tab } of copies().filter(isObsolete)) localStorage.removeItem(tab);
-  void forgetOtherFiles(() => copies().flatMap((copy) => filesOf(copy).map(({ key }) => key)));
+  for (const { name } of copies().filter(isObsolete)) localStorage.removeItem(name);
+  void forgetOtherFiles(neededFiles);
+}
+
+function neededFiles() {
+  return copies().flatMap(({ files }) => files);
 }
 
 /** The newest first. */
@@ -70,12 +121,12 @@ export function copies() {
   }
 }
 
-/** Resolves to a function that tells whether the tab of a copy is closed or has crashed. */
-export async function goneTabs() {
+/** The copies of tabs that are closed or have crashed, and those that this tab has set aside. */
+export async function leftCopies() {
   const locks = await navigator.locks?.query().catch(() => null);
   const isOpen = (/** @type {Copy} */ { tab, savedAt }) =>
     locks?.held?.some(({ name }) => name === tab) ?? Date.now() < savedAt + SILENT_MS_MAX;
-  return (/** @type {Copy} */ copy) => copy.tab !== TAB && (copy.isClosed || !isOpen(copy));
+  return copies().filter((copy) => (copy.tab === TAB ? copy.name !== TAB : copy.isClosed || !isOpen(copy)));
 }
 
 /** @param {Unsent} unsent */

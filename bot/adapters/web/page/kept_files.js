@@ -1,5 +1,8 @@
-// The content of attached files, in IndexedDB until they are used. An upload can then be repeated after a
-// closed tab, and with another process of the server.
+// The content of attached files, encrypted in IndexedDB until they are used. An upload can then be repeated
+// after a closed tab, and with another process of the server.
+
+import { chat } from "./chat.js";
+import { decrypt, encrypt } from "./encryption.js";
 
 const NAME = `homeroom:${location.pathname}`;
 
@@ -39,20 +42,26 @@ async function run(request) {
 /**
  * @param {string} key
  * @param {File} file
+ * @param {() => string[]} needed as for `forgetOtherFiles`
  */
-export function keepFile(key, file) {
-  void run((files) => files.put(file, key));
+export async function keepFile(key, file, needed) {
+  try {
+    const content = await encrypt(chat.state.storageKey, await file.arrayBuffer());
+    if (needed().includes(key)) await run((files) => files.put({ type: file.type, content }, key));
+  } catch {
+    // The upload reports a file that cannot be read.
+  }
 }
 
 /**
  * A copy in memory, which outlives the stored one.
  * @param {string} key
+ * @param {string} name
  */
-export async function keptFile(key) {
-  /** @type {File | undefined} */
-  const file = await run((files) => files.get(key));
-  const content = await file?.arrayBuffer().catch(() => null);
-  return file && content ? new File([content], file.name, { type: file.type }) : null;
+export async function keptFile(key, name) {
+  const kept = await run((files) => files.get(key));
+  const content = kept && (await decrypt(chat.state.storageKey, kept.content).catch(() => null));
+  return content ? new File([content], name, { type: kept.type }) : null;
 }
 
 /** @param {() => string[]} needed returns the keys of the files that stay */

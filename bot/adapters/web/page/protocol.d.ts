@@ -54,6 +54,7 @@ export interface Snapshot {
   user: string;
   owner: string;
   browser: string;
+  storageKey: string;
   hasEnded: boolean;
   messages: Message[];
   more: boolean;

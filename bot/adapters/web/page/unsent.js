@@ -1,15 +1,16 @@
 // Keeps the draft and the outbox over a reload and a closed tab, and deletes them when the chat gets another
-// owner. If a session ends without a sign-out, they wait for the same user.
+// owner. If a session ends without a sign-out, they wait for the same account, encrypted.
 
 import { randomId } from "./api.js";
 import { chat } from "./chat.js";
-import { copies, deleteCopies, goneTabs, saveCopy, TAB } from "./closed_tabs.js";
+import { copies, deleteCopies, leftCopies, saveCopy, setAside, TAB } from "./closed_tabs.js";
 import { discardDraft, draft, EMPTY, isEmpty } from "./draft.js";
+import { decryptJson } from "./encryption.js";
 import { isSignOut, mayHoldCredentials, outbox, replaceItems } from "./outbox.js";
 import { _ } from "./texts.js";
 import { Upload } from "./uploads.js";
 
-/** @import { Copy } from "./closed_tabs.js" */
+/** @import { Unsent } from "./closed_tabs.js" */
 /** @import { Content } from "./draft.js" */
 /** @import { Item } from "./outbox.js" */
 
@@ -18,26 +19,29 @@ const KEY = `homeroom:${location.pathname}`;
 const RESEND_MS_MAX = 600_000;
 /** For so long, the text of an ended session waits for its author. */
 const INTERRUPTED_MS_MAX = 7 * 86_400_000;
-/** The owner of such a text. */
-const ENDED = "ended";
 
 /** Whether the draft was begun before the user's last action, which can have been in another tab. */
 let draftIsOlder = false;
 let isSaved = true;
+let lastSaving = Promise.resolve(true);
 let isClosed = false;
-/** @type {(Content & {user: string}) | null} */
+/**
+ * The text of an ended session, while the browser's storage does not have it.
+ * @type {(Content & {user: string, storageKey?: string}) | null}
+ */
 let interrupted = null;
 
 export function keepUnsent() {
   chat.subscribe((before) => {
-    const { loaded, user, owner, secret } = chat.state;
-    if (loaded && !before.loaded) settleCopies(restoreOwn());
+    const { loaded, user, owner, secret, storageKey } = chat.state;
+    if (loaded && !before.loaded) void settleCopies(restoreOwn());
     else if (owner !== before.owner || (before.user && !user)) {
       const left = changeOwner(before.user);
-      if (user === before.user || !wasSignedOut(before)) keepInterrupted(before.user, left);
+      if (user === before.user || !wasSignedOut(before)) keepInterrupted(before, left);
       else if (before.user) deleteCopies((copy) => copy.owner === before.owner);
-      settleCopies();
+      void settleCopies();
     } else if (secret && !before.secret) hideEarlyPassword();
+    else if (storageKey !== before.storageKey) void settleCopies();
     else return;
     resumeInterrupted();
     save();
@@ -124,19 +128,21 @@ function isCurrent({ owner }) {
   return Boolean(chat.state.user) && owner === chat.state.owner;
 }
 
-/** @param {Copy} copy */
-function contentsOf(copy) {
-  return [...copy.items, copy.draft];
-}
-
 /**
- * @param {string} user
+ * @param {{user: string, storageKey?: string}} author
  * @param {(Content & {hidden?: boolean})[]} unsent
  */
-function keepInterrupted(user, unsent) {
+function keepInterrupted({ user, storageKey }, unsent) {
   const all = [...(interrupted?.user === user ? [{ ...interrupted, hidden: false }] : []), ...unsent];
   const kept = all.filter((each) => !isEmpty(each) && !each.hidden && !mayHoldCredentials(each.text));
-  if (user && kept.length > 0) interrupted = { ...joined(kept), user };
+  if (!user || kept.length === 0) return;
+  interrupted = { ...joined(kept), user, storageKey };
+  if (!storageKey || storageKey === chat.state.storageKey) return;
+  const content = interrupted;
+  interrupted = null;
+  void setAside(joined(kept), storageKey).then((isStored) => {
+    if (!isStored) interrupted = content;
+  });
 }
 
 /** @param {Content[]} contents */
@@ -146,37 +152,41 @@ function joined(contents) {
   return { text: texts.join("\n"), files, replyTo: null, view: contents[0].view };
 }
 
-/** The text is not sent, because the question that it answered may no longer be open. */
 function resumeInterrupted() {
   if (!interrupted || !chat.state.user) return;
   const content = interrupted;
   interrupted = null;
-  if (content.user !== chat.state.user) return;
+  const { user, storageKey } = chat.state;
+  if (content.storageKey ? content.storageKey === storageKey : content.user === user) resume(content);
+}
+
+/**
+ * The text is not sent, because the question that it answered may no longer be open.
+ * @param {Content} content
+ */
+function resume(content) {
   draft.set(joined([withUploads(content), draft.state]));
   draftIsOlder = true;
 }
 
 function save() {
-  const { loaded, user, owner, browser } = chat.state;
+  const { loaded, user, owner, browser, storageKey } = chat.state;
   if (!loaded) return;
   const { text, files, replyTo, view } = mayHoldCredentials(draft.state.text) ? EMPTY : draft.state;
   const items = outbox.state.items.filter((item) => !item.hidden && !item.account);
   const hasUnsent = user && (text || files.length > 0 || items.length > 0);
   const unsent = hasUnsent ? { user, owner, browser, draft: { text, files, replyTo, view }, items } : null;
-  const waiting = interrupted && {
-    user: interrupted.user,
-    owner: ENDED,
-    browser,
-    draft: interrupted,
-    items: [],
-  };
-  isSaved = saveCopy(items.some(isSignOut) ? null : (unsent ?? waiting), isClosed);
+  isSaved = false;
+  const saving = saveCopy(storageKey && !items.some(isSignOut) ? unsent : null, storageKey, isClosed);
+  lastSaving = saving;
+  void saving.then((isStored) => {
+    isSaved = isStored && saving === lastSaving;
+  });
   try {
-    if (unsent || interrupted)
-      sessionStorage.setItem(KEY, JSON.stringify({ ...unsent, interrupted, tab: TAB }));
+    if (unsent) sessionStorage.setItem(KEY, JSON.stringify({ ...unsent, tab: TAB }));
     else sessionStorage.removeItem(KEY);
   } catch {
-    isSaved = false; // the browser's storage is turned off or full
+    // The browser's storage is turned off or full.
   }
 }
 
@@ -192,31 +202,37 @@ function withUploads(content) {
 }
 
 /**
- * Deletes the copies of other users, and continues those of this user's closed tabs.
- * @param {string} [reloaded] the key of a copy that this tab has restored already
+ * Deletes expired copies, and continues those that this user's key opens.
+ * @param {string} [reloaded] the name of a copy that this tab has restored already
  */
-function settleCopies(reloaded) {
-  const { user } = chat.state;
-  deleteCopies((copy) => (user ? copy.user !== user : Date.now() > copy.savedAt + INTERRUPTED_MS_MAX));
-  void goneTabs().then((isGone) => {
-    const gone = copies().filter(
-      (copy) => isGone(copy) && (copy.user === chat.state.user || copy.tab === reloaded),
-    );
-    for (const copy of gone) if (copy.tab !== reloaded) takeOver(copy);
-    deleteCopies(({ tab }) => gone.some((copy) => copy.tab === tab));
-  });
+async function settleCopies(reloaded) {
+  const { storageKey } = chat.state;
+  deleteCopies((copy) => !isCurrent(copy) && Date.now() > copy.savedAt + INTERRUPTED_MS_MAX);
+  for (const { name, tab, encrypted, savedAt } of await leftCopies()) {
+    if (name !== reloaded) {
+      const unsent = await decryptJson(storageKey, encrypted).catch(() => null);
+      // Meanwhile the user can have changed, or another tab can have taken the copy.
+      if (!unsent || storageKey !== chat.state.storageKey || !localStorage.getItem(name)) continue;
+      if (tab === TAB) resume(unsent.draft);
+      else takeOver(unsent, savedAt);
+    }
+    deleteCopies((copy) => copy.name === name);
+  }
 }
 
-/** Returns the key that this tab's copy had before a reload. */
+/** Returns the name that this tab's copy had before a reload, unless that copy is still needed. */
 function restoreOwn() {
   try {
     const saved = JSON.parse(sessionStorage.getItem(KEY) ?? "{}");
-    interrupted = saved.interrupted ? { ...EMPTY, ...saved.interrupted } : null;
+    interrupted = saved.interrupted ? { ...EMPTY, ...saved.interrupted } : null; // from 0.5.0
     if (saved.draft && isCurrent(saved)) {
       draft.set(withUploads(saved.draft));
       draftIsOlder = !isEmpty(draft.state);
       replaceItems(saved.items.map(withUploads));
-    } else if (saved.draft && !wasSignedOut(saved)) keepInterrupted(saved.user, contentsOf(saved));
+    } else if (saved.draft && !wasSignedOut(saved)) {
+      if (copies().some(({ name, encrypted }) => name === saved.tab && encrypted)) return "";
+      keepInterrupted(saved, [...saved.items, saved.draft]);
+    }
     return saved.tab;
   } catch {
     return ""; // The chat works without the browser's storage.
@@ -225,14 +241,15 @@ function restoreOwn() {
 
 /**
  * Texts of several tabs are never joined, because each may answer another question.
- * @param {Copy} copy
+ * @param {Unsent} copy
+ * @param {number} savedAt
  */
-function takeOver(copy) {
+function takeOver(copy, savedAt) {
   /** @type {(item: Content & {id: string}) => Item} */
   const held = (item) => ({ ...item, status: "refused", reason: _("Its tab was closed."), posted: false });
   const arrived = chat.state.messages.map(({ request }) => request);
   let items = copy.items.filter(({ id }) => !arrived.includes(id)).map(withUploads);
-  const isOld = !isCurrent(copy) || Date.now() > copy.savedAt + RESEND_MS_MAX;
+  const isOld = !isCurrent(copy) || Date.now() > savedAt + RESEND_MS_MAX;
   if (isOld) items = items.filter((item) => !isEmpty(item)).map(held);
   if (isEmpty(draft.state)) {
     draft.set(withUploads(copy.draft));

@@ -44,7 +44,7 @@ export class Upload extends Store {
   start() {
     this.set({ id: "", sent: 0, error: "" });
     this.settled = queue.then(async () => {
-      this.file ??= await keptFile(this.key);
+      this.file ??= await keptFile(this.key, this.name);
       if (this.file) await this.#upload(this.file);
       else this.set({ error: _("The upload was interrupted. Attach the file again.") });
     });
@@ -102,10 +102,7 @@ export class Upload extends Store {
       this.set({ sent: loaded, waiting: false });
     };
     signal.addEventListener("abort", abort);
-    post.open(
-      "POST",
-      `api/uploads?name=${encodeURIComponent(file.name)}${this.photo ? "&photo=1" : ""}`,
-    );
+    post.open("POST", `api/uploads?name=${encodeURIComponent(file.name)}${this.photo ? "&photo=1" : ""}`);
     post.setRequestHeader("Content-Type", file.type || "application/octet-stream");
     await new Promise((resolve) => {
       post.onloadend = resolve;

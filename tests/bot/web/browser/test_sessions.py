@@ -270,14 +270,19 @@ async def next_tab(tab: Tab) -> Tab:
     return new
 
 
-async def until_stored_files(tab: Tab, count: int) -> None:
+async def stored_files(tab: Tab) -> list[str]:
     script = """() => new Promise((resolve) => {
         indexedDB.open(`homeroom:${location.pathname}`).onsuccess = ({target: {result}}) => {
             const files = result.transaction("files").objectStore("files");
-            files.count().onsuccess = ({target}) => resolve(target.result);
+            files.getAll().onsuccess = ({target}) =>
+                resolve(target.result.map(({content}) => new TextDecoder().decode(content)));
         }})"""
+    return await tab.page.evaluate(script)
+
+
+async def until_stored_files(tab: Tab, count: int) -> None:
     async with asyncio.timeout(SECONDS_MAX):
-        while await tab.page.evaluate(script) != count:
+        while len(await stored_files(tab)) != count:
             pass
 
 
@@ -340,22 +345,31 @@ async def test_the_text_of_an_ended_session_outlives_its_tabs_and_returns_only_t
     ada = await site.open("ada")
     ada.failures_allowed = "401|409"
     await ada.box.fill("A long answer")
+    await ada.attach("private.txt", b"private words")
+    await until_stored_files(ada, 1)
+    key = await ada.page.evaluate("fetch('api/chat').then(async (got) => (await got.json()).storageKey)")
     if has_noticed:
         ((_chat, session),) = site.served.adapter.store.sessions()
         await site.client.as_user(session.token).logout()
         await expect(ada.page.locator(".titles")).to_contain_text("Not signed in")
+        assert not re.findall("long answer|private", await kept_by(ada))
     await ada.page.close()
     await ada.page.context.clear_cookies()
     visitor = await next_tab(ada)
     await visitor.shows("Welcome")
-    assert await visitor.box.input_value() == ""
+    assert not re.findall(f"long answer|private|{re.escape(key)}", await kept_by(visitor))
+    assert ["private" in each for each in await stored_files(visitor)] == [False]
     await visitor.page.close()
     tab = await next_tab(ada)
     await tab.sign_in(next_user)
-    if next_user == "ada":
-        await expect(tab.box).to_have_value("A long answer")
-    else:
-        assert "long answer" not in await kept_by(tab)
+    if next_user != "ada":
+        await tab.say("/whoami", "Download my data")
+        assert not re.findall("long answer|private", await kept_by(tab))
+        await tab.page.context.clear_cookies()
+        await tab.page.reload()
+        await tab.sign_in("ada")
+    await expect(tab.box).to_have_value("A long answer")
+    await expect(tab.page.locator(".attachments")).to_contain_text("private.txt")
 
 
 @pytest.mark.parametrize("then", ["press", "next tab"])
