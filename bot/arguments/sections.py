@@ -81,7 +81,7 @@ def find_section(words: str, names: Collection[str]) -> str:
 
 
 def listed(names: Collection[str]) -> str:
-    return ", ".join([*[*names][:NAMES_SHOWN], *phrases.and_more(len(names) - NAMES_SHOWN)])
+    return ", ".join(phrases.first_lines(names, NAMES_SHOWN))
 
 
 def describe_sections(names: Sequence[str]) -> str:

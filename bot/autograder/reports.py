@@ -90,8 +90,7 @@ def summary(report: TestReport) -> list[Text | str]:
 
 def failed_names(report: TestReport, count: int) -> list[str]:
     failed = _failed(report)
-    lines = [f"{MARKS[each.status]} {short_name(each.name)}" for each in failed[:count]]
-    return [*lines, *phrases.and_more(len(failed) - count)]
+    return phrases.first_lines((f"{MARKS[each.status]} {short_name(each.name)}" for each in failed), count)
 
 
 def short_name(name: str) -> str:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
 from bot.core.i18n import N_, AnyText, _, decimal, ngettext
 from bot.core.references import LABEL_CHARACTERS_MAX, has_references, reference
@@ -85,9 +85,10 @@ def role_names(role: str, *, administers: bool) -> str:
     return ", ".join(map(role_name, [role, "administrator"] if administers else [role]))
 
 
-def first_lines(lines: Sequence[object], count: int) -> list[str]:
+def first_lines(lines: Iterable[object], count: int) -> list[str]:
     """So many lines, and one that counts the others."""
-    return [*map(str, lines[:count]), *and_more(len(lines) - count)]
+    found = list(lines)
+    return [*map(str, found[:count]), *and_more(len(found) - count)]
 
 
 def and_more(count: int) -> list[str]:

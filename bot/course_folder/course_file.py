@@ -59,8 +59,7 @@ class Problems:
     def done(self) -> None:
         """Raises BadFiles if a problem was recorded."""
         if self._found:
-            shown = list(self._found)[:PROBLEMS_SHOWN]
-            raise BadFiles("\n".join([*shown, *phrases.and_more(len(self._found) - len(shown))]))
+            raise BadFiles("\n".join(phrases.first_lines(self._found, PROBLEMS_SHOWN)))
 
 
 @dataclass(frozen=True, slots=True)

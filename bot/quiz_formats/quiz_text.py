@@ -136,8 +136,7 @@ def parse_questions(words: str) -> tuple[QuizQuestion, ...]:
 
 
 def _listed(problems: Sequence[Problem]) -> str:
-    shown = [phrases.capitalize(str(problem)) for problem in problems[:PROBLEMS_SHOWN]]
-    return "\n".join([*shown, *phrases.and_more(len(problems) - PROBLEMS_SHOWN)])
+    return "\n".join(phrases.first_lines(map(phrases.capitalize, map(str, problems)), PROBLEMS_SHOWN))
 
 
 def _question(draft: Draft, place: int, key: QuizQuestion) -> QuizQuestion:

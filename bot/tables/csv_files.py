@@ -54,10 +54,6 @@ class Problem:
         return _("line {line}: {problem}", line=self.line, problem=self.sentence)
 
 
-def first_problems(problems: Sequence[Problem]) -> list[str]:
-    return phrases.first_lines(problems, PROBLEMS_SHOWN)
-
-
 class BadSheet(BadFiles):
     """The file is rejected. The message lists the errors by line."""
 
@@ -68,7 +64,7 @@ class BadSheet(BadFiles):
             "The file has {count} errors. Nothing was changed.",
             len(self.problems),
         )
-        super().__init__("\n".join([headline, *first_problems(problems)]))
+        super().__init__("\n".join([headline, *phrases.first_lines(problems, PROBLEMS_SHOWN)]))
 
 
 @dataclass(frozen=True, slots=True)

@@ -25,7 +25,7 @@ from bot.tables.columns import (
     plain,
     unknown_column,
 )
-from bot.tables.csv_files import BadSheet, Problem, Sheet, first_problems
+from bot.tables.csv_files import BadSheet, Problem, Sheet
 from bot.tables.grade_export import POINTS_POSSIBLE
 from bot.tables.roster_sections import count_members, read_sections, section_columns
 from bot.tables.spoilt_cells import may_be_spoilt, please_check, repaired_id, why_lost
@@ -296,8 +296,8 @@ def _spoilt_cells(
         if not is_none and (why := why_lost(cell, row)):
             lost.append(Problem(row.line, f"{phrases.shorten(sheet.columns[place])}: {why}"))
         elif may_be_spoilt(cell, row, is_id=meaning in {"username", "sourced_id"}):
-            doubtful.append(Problem(row.line, please_check(cell)))
-    return lost, list(map(phrases.capitalize, first_problems(doubtful)))
+            doubtful.append(phrases.capitalize(str(Problem(row.line, please_check(cell)))))
+    return lost, phrases.first_lines(doubtful, csv_files.PROBLEMS_SHOWN)
 
 
 def _is_of_gradebook(row: Row, cells: Mapping[str, str]) -> bool:

@@ -169,8 +169,7 @@ async def check_sheet(
     result = await _dry_run(chat, found.grades, differing)
     reasons_shown = [
         *([_("Skipped, because the file is out of date:")] if skipped else []),
-        *map(str, skipped[:CHANGES_SHOWN]),
-        *phrases.and_more(len(skipped) - CHANGES_SHOWN),
+        *phrases.first_lines(skipped, CHANGES_SHOWN),
     ]
     if skipped and not result.changes:
         return CheckedSheet(details=reasons_shown, nothing=BadSheet(skipped))

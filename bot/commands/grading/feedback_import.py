@@ -205,7 +205,7 @@ def _files_of_students(feedback: Mapping[str, tuple[object, Sequence[FeedbackFil
 
 def _feedback_lines(feedback: Feedback) -> list[str]:
     lines = [f"{work.name}: {', '.join(file.name for file in files)}" for work, files in feedback.values()]
-    return [*lines[:LINES_SHOWN], *phrases.and_more(len(lines) - LINES_SHOWN)]
+    return phrases.first_lines(lines, LINES_SHOWN)
 
 
 def _left_out(matched: Matched) -> list[str]:
@@ -234,4 +234,4 @@ def _left_out(matched: Matched) -> list[str]:
 def _listed(heading: str, lines: Sequence[str]) -> list[str]:
     if not lines:
         return []
-    return [heading, *lines[:LINES_SHOWN], *phrases.and_more(len(lines) - LINES_SHOWN)]
+    return [heading, *phrases.first_lines(lines, LINES_SHOWN)]

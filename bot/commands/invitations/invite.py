@@ -150,8 +150,7 @@ async def _not_arrived(chat: Chat) -> Reply:
     table = csv_files.write([("username", "name", "email", "section"), *rows])
     return card(
         ngettext("{count} student has not arrived", "{count} students have not arrived", len(students)),
-        *(user_label(each) for each in students[:NAMES_SHOWN_MAX]),
-        *phrases.and_more(len(students) - NAMES_SHOWN_MAX),
+        *phrases.first_lines(map(user_label, students), NAMES_SHOWN_MAX),
         *waiting,
         buttons=buttons,
         files=[OutgoingFile("not-arrived.csv", "text/csv", table)],

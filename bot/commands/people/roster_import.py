@@ -198,7 +198,7 @@ async def _import(chat: Chat, roster: Roster, renames: Renames) -> Receipt[Impor
 
 
 def _below(heading: str, lines: Sequence[str]) -> list[str]:
-    return [heading, *lines[:CHANGES_SHOWN], *phrases.and_more(len(lines) - CHANGES_SHOWN)] if lines else []
+    return [heading, *phrases.first_lines(lines, CHANGES_SHOWN)] if lines else []
 
 
 async def _doubtful_owners(chat: Chat, roster: Roster, users: Sequence[User]) -> list[str]:

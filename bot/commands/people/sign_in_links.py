@@ -124,8 +124,7 @@ async def _unused_links(chat: Chat) -> Reply:
             "{count} people have a sign-in link, but have not signed in yet",
             len(users),
         ),
-        *(user_label(user) for user in users[:NAMES_SHOWN_MAX]),
-        *phrases.and_more(len(users) - NAMES_SHOWN_MAX),
+        *phrases.first_lines(map(user_label, users), NAMES_SHOWN_MAX),
         _("If you create new links, the earlier ones no longer work."),
         buttons=[chat.again(_("Create new links for them"), prepared)],
     )

@@ -203,5 +203,5 @@ async def _without_penalty(chat: Chat) -> list[str]:
     ]
     if not titles:
         return []
-    named = ", ".join([*titles[:TITLES_SHOWN], *phrases.and_more(len(titles) - TITLES_SHOWN)])
+    named = ", ".join(phrases.first_lines(titles, TITLES_SHOWN))
     return [_("Without a late penalty, so late work there spends no days: {assignments}", assignments=named)]
