@@ -21,6 +21,7 @@ from bot.course_folder.held_back import answer_in, any_of, is_private, words_of
 from bot.course_folder.kinds import Kind, is_for_data, kind_of
 from documents.archives import Archive, ArchiveError
 from documents.student_copy import UNPACKED_BYTES_MAX
+from documents.tables.workbook import has_formulas
 from protos.material_formats import Format, format_of
 
 WORDS_PER_REQUEST_MAX = 200
@@ -307,8 +308,7 @@ def _has_formulas(file: _File) -> bool:
     if format_of(file.path.name) is not Format.WORKBOOK:
         return False
     with suppress(ArchiveError):
-        sheets = Archive(file.source.read(), UNPACKED_BYTES_MAX, only=lambda path: "/worksheets/" in path)
-        return any(re.search(rb"<(?:\w++:)?f[ >]", sheets.read(each)) for each in sheets.members)
+        return has_formulas(file.source.read(), UNPACKED_BYTES_MAX)
     return True
 
 

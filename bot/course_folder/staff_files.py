@@ -11,6 +11,7 @@ from bot.course_folder.held_back import any_of, words_of
 from bot.course_folder.kinds import Kind
 from documents.archives import Archive, ArchiveError
 from documents.student_copy import UNPACKED_BYTES_MAX
+from documents.tables.workbook import first_texts
 from protos.material_formats import Format, format_of
 
 BYTES_READ = 100_000
@@ -63,11 +64,7 @@ def _beginning(file: FolderFile) -> str:
     content = file.read()
     if format_of(file.path.name) is Format.WORKBOOK:
         with suppress(ArchiveError):
-            archive = Archive(content, UNPACKED_BYTES_MAX)
-            for part in ("xl/sharedStrings.xml", "xl/worksheets/sheet1.xml"):
-                if part in archive:
-                    cells = re.findall(rb"<t\b[^<>]*+>([^<]*+)", archive.read_part(part)[:BYTES_READ])
-                    return b",".join(cells).decode(errors="replace")
+            return ",".join(first_texts(Archive(content, UNPACKED_BYTES_MAX), BYTES_READ))
     start = content[:BYTES_READ]
     if start.startswith((b"\xff\xfe", b"\xfe\xff")):
         return start.decode("utf-16", errors="replace")

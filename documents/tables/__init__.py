@@ -9,7 +9,7 @@ COLUMNS_MAX = 200
 TITLE_ROWS_MAX = 20
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(slots=True)  # a frozen one takes several times as long to create
 class Row:
     """A row with content. `cells` are trimmed, and include the hidden ones."""
 
@@ -23,6 +23,8 @@ class Row:
 
     @property
     def visible(self) -> tuple[str, ...]:
+        if not self.hidden:
+            return self.cells
         return tuple("" if place in self.hidden else cell for place, cell in enumerate(self.cells))
 
 

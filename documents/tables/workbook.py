@@ -31,8 +31,11 @@ ELEMENTS_MAX = 600_000
 of bytes for each."""
 
 _MAIN = "{http://schemas.openxmlformats.org/spreadsheetml/2006/main}"
+_COLUMN, _ROW, _VALUE = f"{_MAIN}col", f"{_MAIN}row", f"{_MAIN}v"
 _STYLES = "xl/styles.xml"
 _FORMAT_LITERAL = re.compile(r'"[^"]*"|[\\_*].')
+_HIDES_NUMBERS = re.compile(r'[" ;]*|(?:[" ]*;){3}.*')
+_HIDES_TEXTS = re.compile(r'(?:[^;]*+;){3}[" ]*')
 _FORMAT_CHARACTERS_MAX = 255
 
 
@@ -67,6 +70,19 @@ class Workbook:
 
 def is_workbook(content: bytes) -> bool:
     return has_member(content, "xl/workbook.xml")
+
+
+def has_formulas(content: bytes, bytes_max: int) -> bool:
+    """Searches without parsing, so it is fast for large files too. Raises ArchiveError."""
+    sheets = Archive(content, bytes_max, only=lambda path: "/worksheets/" in path)
+    return any(re.search(rb"<(?:\w++:)?f[ >]", sheets.read(each)) for each in sheets.members)
+
+
+def first_texts(archive: Archive, bytes_read: int) -> list[str]:
+    """The texts that were stored first, also hidden ones, found without parsing. Raises ArchiveError."""
+    parts = (path for path in ("xl/sharedStrings.xml", "xl/worksheets/sheet1.xml") if path in archive)
+    found = (re.findall(rb"<t\b[^<>]*+>([^<]*+)", archive.read_part(path)[:bytes_read]) for path in parts)
+    return [text.decode(errors="replace") for text in next(filter(None, found), [])]
 
 
 def _open_small(content: bytes) -> Archive:
@@ -124,11 +140,11 @@ class _Reader:
 
         line, hidden_columns = 0, set[int]()
         for _event, element in iterparse(self._book.archive.open(path)):
-            if element.tag == f"{_MAIN}col" and self._is_hidden(element, "width"):
+            if element.tag == _COLUMN and self._is_hidden(element, "width"):
                 places = range(int(element.get("min")) - 1, min(int(element.get("max")), SHEET_COLUMNS))
                 self._count(len(places))
                 hidden_columns.update(places)
-            elif element.tag == f"{_MAIN}row":
+            elif element.tag == _ROW:
                 above, line = line, int(float(element.get("r", line + 1)))
                 row = self._row(line, element, hidden_columns)
                 element.clear()
@@ -149,12 +165,15 @@ class _Reader:
         return is_hidden
 
     def _row(self, line: int, row: Any, hidden_columns: set[int]) -> Row:
-        from openpyxl.utils import coordinate_to_tuple  # noqa: PLC0415
+        from openpyxl.utils import column_index_from_string  # noqa: PLC0415
 
         texts, hidden, uncalculated = {}, set(), set()
         place, is_hidden = -1, self._is_hidden(row, "ht")
         for cell in row.findall(f"{_MAIN}c"):
-            place = coordinate_to_tuple(cell.get("r"))[1] - 1 if cell.get("r") else place + 1
+            letters = cell.get("r", "").rstrip("0123456789")
+            place = column_index_from_string(letters) - 1 if letters else place + 1
+            if not len(cell):
+                continue  # it has only a style
             # Some programs name a style that they do not save.
             format_ = self._formats.get(cell.get("s", "0"), _GENERAL)
             text = self._text(cell, format_)
@@ -168,7 +187,7 @@ class _Reader:
         return Row(line, cells, frozenset(hidden), frozenset(uncalculated))
 
     def _text(self, cell: Any, format_: _Format) -> str:
-        kind, stored = cell.get("t", "n"), str(cell.findtext(f"{_MAIN}v", "")).strip()
+        kind, stored = cell.get("t", "n"), str(cell.findtext(_VALUE, "")).strip()
         if kind == "inlineStr":
             runs = [*cell.findall(f"{_MAIN}is"), *cell.findall(f"{_MAIN}is/{_MAIN}r")]
             return "".join(run.findtext(f"{_MAIN}t", "") for run in runs).strip()
@@ -184,7 +203,7 @@ class _Reader:
 def _formula_without_result(cell: Any) -> str:
     """Programs other than spreadsheets save formulas without results. An empty text is a result."""
     formula = cell.findtext(f"{_MAIN}f")
-    has_result = cell.get("t") in {"str", "s"} and cell.find(f"{_MAIN}v") is not None
+    has_result = cell.get("t") in {"str", "s"} and cell.find(_VALUE) is not None
     return "" if formula is None or has_result else f"={formula or '…'}"
 
 
@@ -199,9 +218,7 @@ class _Format:
 
     def hides(self, kind: str) -> bool:
         """A code has sections for positive numbers, negative ones, zero and texts, so ;;; shows nothing."""
-        sections = self.code.split(";")
-        shown = sections[:3] if kind == "n" else sections[3:]
-        return bool(shown) and not "".join(shown).strip('" ')
+        return bool((_HIDES_NUMBERS if kind == "n" else _HIDES_TEXTS).fullmatch(self.code))
 
     def number(self, stored: str) -> str:
         if self.is_percent:
