@@ -154,3 +154,8 @@ def title_of(file_name: str) -> str:
         return file_name[:TITLE_CHARACTERS_MAX]
     stem = PurePath(file_name).stem
     return re.sub(r"[\s_-]+", " ", stem).strip()[:TITLE_CHARACTERS_MAX] or file_name
+
+
+def original_id(submission: Submission) -> str:
+    """Returns the submission's id or, in a team, that of the member who handed the work in."""
+    return submission.team[0].submission_id if submission.team else submission.id

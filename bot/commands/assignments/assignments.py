@@ -14,7 +14,6 @@ from bot.client import Assignment, AssignmentChange, Extension, LmsError
 from bot.client.paging import all_pages
 from bot.commands.assignments import agenda, first_lines, router
 from bot.commands.assignments.assignment_lines import assignment_line, open_button, own_work, state_words
-from bot.commands.assignments.due_date_calendar import calendar_file, google_link, outlook_link
 from bot.commands.assignments.student_view import PREVIEW, preview_assignment, preview_button
 from bot.commands.routing import menu_button
 from bot.core import phrases
@@ -27,6 +26,7 @@ from bot.files.hidden_parts import removed_from_assignment
 from bot.reading.display import ShownPage, assignment_document, shown_instructions
 from bot.replies import PAGE, PAGE_ITEMS, attached_files, button, card, file_buttons, file_card, paginate
 from bot.replies.assignment_changes import describe_change
+from bot.replies.due_date_calendar import calendar_file, google_link, outlook_link
 from bot.replies.earlier_files import EARLIER, EarlierFiles
 from bot.replies.late_day_lines import late_days_available
 from documents.student_copy import student_text

@@ -17,14 +17,14 @@ from bot.commands.gradebook.grade_import import CheckedSheet, check_sheet, run_i
 from bot.commands.gradebook.grade_requests import stage
 from bot.commands.grading import router
 from bot.commands.grading.grading import release_buttons
-from bot.commands.grading.returned_feedback import Contents, FeedbackFile, Matched, ReturnedArchives, match
-from bot.commands.submissions.submission_folders import Work
 from bot.core import phrases
 from bot.core.command import PREPARED, STAFF, Arg, BadFiles, BadValue, Card, Values
 from bot.core.i18n import N_, _, duration, ngettext
 from bot.core.messages import Reply
 from bot.files.archives import UNPACKED_BYTES_MAX
 from bot.replies import card, saved_card
+from bot.submission_archives.returned_feedback import Contents, FeedbackFile, Matched, ReturnedArchives, match
+from bot.submission_archives.submission_folders import Work
 
 LINES_SHOWN = 10
 ANNOUNCED_BYTES_MIN = 16 * 1024 * 1024

@@ -13,19 +13,19 @@ from bot.client import Assignment, User
 from bot.client.paging import all_pages
 from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices, find_assignment
 from bot.commands.submissions import router
-from bot.commands.submissions.submission_folders import (
-    Folder,
-    SubmittedFile,
-    folders_of,
-    sheet_rows,
-    works_of,
-)
 from bot.core import phrases
 from bot.core.command import STAFF, Arg, BadValue, Values
 from bot.core.i18n import N_, _, megabytes, ngettext
 from bot.core.messages import Button, OutgoingFile, Reply
 from bot.files.archives import ArchiveWriter, divided, numbered, packed_size
 from bot.replies import button, card
+from bot.submission_archives.submission_folders import (
+    Folder,
+    SubmittedFile,
+    folders_of,
+    sheet_rows,
+    works_of,
+)
 from bot.tables import csv_files
 
 DOWNLOAD_BYTES_MAX = 1024 * 1024 * 1024

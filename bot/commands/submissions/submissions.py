@@ -10,7 +10,7 @@ from bot import arguments
 from bot.arguments import assignment_rules
 from bot.arguments.people import STUDENT, require_instructor, require_student, student_names
 from bot.arguments.sections import SECTION, by_section
-from bot.arguments.titles import submission_label
+from bot.arguments.titles import original_id, submission_label
 from bot.autograder import runs
 from bot.chat import Chat
 from bot.client import PAGE_SIZE, Assignment, Grade, LmsClient, LmsError, Part, Submission
@@ -408,11 +408,6 @@ def one_for_each_team(submissions: Iterable[Submission]) -> list[Submission]:
         team = tuple(member for member in same[0].team if member.username in students)
         found.append(replace(same[0], team=team))
     return found
-
-
-def original_id(submission: Submission) -> str:
-    """Returns the submission's id or, in a team, that of the member who handed the work in."""
-    return submission.team[0].submission_id if submission.team else submission.id
 
 
 def student_names_of(submission: Submission) -> str:

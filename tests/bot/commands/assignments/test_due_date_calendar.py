@@ -8,7 +8,7 @@ from datetime import UTC, datetime, timedelta
 from urllib.parse import parse_qs, urlsplit
 
 from bot.client import Assignment, AssignmentRules, Placement
-from bot.commands.assignments.due_date_calendar import calendar_file, google_link, outlook_link
+from bot.replies.due_date_calendar import calendar_file, google_link, outlook_link
 
 DUE = datetime(2026, 12, 31, 17, 0, tzinfo=UTC)
 HOSTILE = Assignment(

@@ -6,8 +6,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from bot.arguments import number_of
+from bot.arguments.titles import original_id
 from bot.client import Assignment, File, Grade, Submission, User
-from bot.commands.submissions.submissions import original_id
 from bot.core import phrases
 from bot.core.dates import Calendar
 from bot.files.archives import NamesInFolder, portable_name

@@ -8,14 +8,14 @@ import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 
+from bot.arguments.titles import original_id
 from bot.chat import Chat
 from bot.client import UPLOAD_BYTES_MAX, Grade, LmsClient, LmsError, Submission
-from bot.commands.submissions.submission_folders import Work, works_of
-from bot.commands.submissions.submissions import original_id
 from bot.core import phrases
 from bot.core.i18n import _
 from bot.core.messages import FileRef, file_too_large
 from bot.files.archives import NamesInFolder, PackedFile, ReceivedArchive, portable_name
+from bot.submission_archives.submission_folders import Work, works_of
 from protos.limits import FILES_MAX
 
 _FOLDER = re.compile(r"\(([a-z0-9._-]{2,32})\) (S[1-9]\d{0,8})(?!\d)")

@@ -1,0 +1,1 @@
+"""The archives in which instructors get submissions and return feedback."""
