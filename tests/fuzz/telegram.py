@@ -54,10 +54,10 @@ def violations(seen: Round) -> Iterator[tuple[Sequence[object], str]]:
     """A sentence for each thing that does not hold, and after which updates."""
     for heard in seen.heard:
         yield from ((heard.updates, f"trouble: {trouble}") for trouble in heard.troubles)
-        # Each caption of an album is a message of its own: one may be refused, and another saved.
-        captions = sum("caption" in update.get("message", ()) for update in heard.updates)
-        if heard.refused and heard.written and captions <= 1:
-            yield heard.updates, f"refused, and yet other rows in {', '.join(sorted(heard.written))}"
+        yield from ((heard.updates, f"a caption was lost: {caption!r}") for caption in heard.lost_captions())
+        for turn in heard.turns:
+            if turn.refused and turn.written:
+                yield heard.updates, f"refused, and yet other rows in {', '.join(sorted(turn.written))}"
     everything = [update for heard in seen.heard for update in heard.updates]
     yield from ((everything, f"trouble: {trouble}") for trouble in seen.troubles)
 

@@ -21,6 +21,7 @@ from bot.commands.registry import build_registry
 from bot.core.chat_state import Session
 from bot.core.conversation import ChatConversation
 from bot.core.dates import Calendar
+from bot.core.engine import Engine
 from bot.core.messages import Incoming, Role
 from bot.core.shown_answers import ShownAnswers
 from bot.store import BotStore
@@ -30,7 +31,7 @@ from tests.bot.telegram.protocol import Json
 from tests.bot.telegram.server import BotApiServer
 from tests.fuzz.ledger import Ledger
 from tests.fuzz.room import Commands, listening
-from tests.fuzz.telegram_watched import Heard, WatchedAdapter, WatchedInbox
+from tests.fuzz.telegram_watched import Heard, Turn, WatchedAdapter, WatchedInbox
 from tests.solo.classroom import seated
 from tests.transcripts.quoting_tutor import quoting_tutor
 from tests.world import PEOPLE
@@ -99,7 +100,9 @@ class TelegramRoom:
             await self.see_signed_in()
             self._inbox = WatchedInbox(folder / "inbox.db")
             self.adapter = WatchedAdapter(self.server, menus(self.registry), self._inbox)
-            self._work = asyncio.create_task(run_adapter(self.adapter, room, self.store))
+            self._work = asyncio.create_task(
+                run_adapter(self.adapter, room, self.store, with_engine=self._watch)
+            )
             stack.push_async_callback(self._end)
             self._ledger = Ledger(self.classroom)
             self._stack = stack.pop_all()
@@ -136,8 +139,8 @@ class TelegramRoom:
 
     async def hear(self, things: Sequence[Sequence[Json]], redelivered: bool = False) -> Round:
         """Deliver the updates of each thing done, no two of them in one chat, all at once; and observe."""
-        seen = Round([Heard(chat_of(updates[0]), updates) for updates in things])
-        sessions = {heard.chat: [self._session(heard.chat)] for heard in seen.heard}
+        by_chat = {chat_of(updates[0]): updates for updates in things}
+        seen = Round([Heard(chat, updates, [self._session(chat)]) for chat, updates in by_chat.items()])
         self._ledger.clear()
         self.adapter.hearing = {heard.chat: heard for heard in seen.heard}
         updates = [update for heard in seen.heard for update in heard.updates]
@@ -155,12 +158,30 @@ class TelegramRoom:
                     heard.troubles.append("never done with")
         self.adapter.hearing = {}
         for heard in seen.heard:
-            # Who has signed in by it has written as who they are now.
-            heard.written = self._ledger.take(*sessions[heard.chat], self._session(heard.chat))
+            self._end_turn(heard)
         seen.troubles.extend(self._new_troubles())
         if tables := self._ledger.rest():
             seen.troubles.append(f"rows in {', '.join(sorted(tables))} were written by nobody who was heard")
         return seen
+
+    def _watch(self, engine: Engine) -> None:
+        """Notes where each message begins, once the engine has finished the chat's previous one."""
+        handle = engine._handle
+
+        async def in_turn(incoming: Incoming) -> None:
+            if heard := self.adapter.hearing.get(int(incoming.chat)):
+                if heard.turns[-1].incoming:
+                    self._end_turn(heard)
+                    heard.turns.append(Turn())
+                heard.turns[-1].incoming = incoming
+            await handle(incoming)
+
+        engine._handle = in_turn  # type: ignore[method-assign]
+
+    def _end_turn(self, heard: Heard) -> None:
+        # Who has signed in by it has written as who they are now.
+        heard.sessions.append(self._session(heard.chat))
+        heard.turns[-1].written = self._ledger.take(*heard.sessions)
 
     def _deliver(self, updates: Sequence[Json]) -> None:
         for update in updates:

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from bot.adapters.telegram import Inbox, Menus, TelegramAdapter
-from bot.core.messages import Reply, StreamedReply
+from bot.core.messages import Incoming, Reply, StreamedReply
 from bot.core.parser import start_code
 from bot.core.richtext import Style, without_control_characters
 from tests.bot.telegram.protocol import BotMessage, Json
@@ -20,20 +20,48 @@ _KINDS = {Style.BOLD: "bold", Style.ITALIC: "italic", Style.CODE: "code", Style.
 
 
 @dataclass(slots=True)
+class Turn:
+    """What came of one message. An album is several if it has over ten parts, or if a part comes late."""
+
+    incoming: Incoming | None = None
+    replies: list[Reply] = field(default_factory=list)
+    """In the chat itself, notices apart."""
+    written: set[str] = field(default_factory=set)
+    """The tables that have other rows for it."""
+
+    @property
+    def refused(self) -> bool:
+        return any(reply.refused for reply in self.replies)
+
+
+@dataclass(slots=True)
 class Heard:
     """What came of one thing done in one chat, while other things were done in others."""
 
     chat: int
     updates: Sequence[Json]
-    replies: list[Reply] = field(default_factory=list)
-    """In the chat itself, notices apart."""
-    written: set[str] = field(default_factory=set)
-    """The tables that have other rows for it."""
+    sessions: list[bytes]
+    """Those that the chat has had meanwhile."""
+    turns: list[Turn] = field(default_factory=lambda: [Turn()])
     troubles: list[str] = field(default_factory=list)
 
     @property
+    def replies(self) -> list[Reply]:
+        return [reply for turn in self.turns for reply in turn.replies]
+
+    @property
+    def written(self) -> set[str]:
+        return {table for turn in self.turns for table in turn.written}
+
+    @property
     def refused(self) -> bool:
-        return any(reply.refused for reply in self.replies)
+        return any(turn.refused for turn in self.turns)
+
+    def lost_captions(self) -> list[str]:
+        """The captions that the core did not get. In a group, most are not meant for the bot."""
+        read = _dense("".join(turn.incoming.text for turn in self.turns if turn.incoming))
+        captions = [update.get("message", {}).get("caption", "") for update in self.updates]
+        return [caption for caption in captions if self.chat > 0 and _dense(caption) not in read]
 
 
 class WatchedInbox(Inbox):
@@ -84,7 +112,7 @@ class WatchedAdapter(TelegramAdapter):
         shown = [message for message in self._server.said[before:] if message.chat == chat]
         troubles = self.troubles
         if chat in self.hearing and not reply.text.plain.startswith("🔔"):
-            self.hearing[chat].replies.append(reply)
+            self.hearing[chat].turns[-1].replies.append(reply)
             troubles = self.hearing[chat].troubles
         troubles.extend(_differences(reply, shown))
 

@@ -7,16 +7,16 @@ from dataclasses import replace
 
 import pytest
 
-from bot.adapters.telegram import api_calls, replies
-from bot.core.command import EVERYONE, Command, Conversation, Registry, Values
+from bot.adapters.telegram import api_calls, incoming, replies
+from bot.core.command import EVERYONE, Arg, Command, Conversation, Registry, Values
 from bot.core.errors import LmsError
 from bot.core.i18n import N_
 from bot.core.messages import Reply
-from bot.core.richtext import Style, Text
+from bot.core.richtext import Style, Text, plain
 from bot.store import BotStore
 from tests.fuzz.telegram import compare, violations
 from tests.fuzz.telegram_people import message_in
-from tests.fuzz.telegram_room import CHATS, STRANGER, TelegramRoom
+from tests.fuzz.telegram_room import CHATS, STRANGER, Round, TelegramRoom
 
 pytestmark = pytest.mark.slow
 
@@ -27,6 +27,13 @@ async def found_of(room: TelegramRoom, lines: Mapping[int, str]) -> list[tuple[s
     """After which updates, and what, when these lines are said at once."""
     seen = await room.hear([[message_in(room, chat, text=line)] for chat, line in lines.items()])
     return [(str(updates), what) for updates, what in violations(seen)]
+
+
+async def album_of(room: TelegramRoom, *captions: str) -> Round:
+    """The instructor sends one file for each caption, which may be empty."""
+    file = {"file_id": room.server.keep_file(b"text"), "file_unique_id": "unique", "file_name": "a.txt"}
+    album = {"document": file, "media_group_id": str(captions)}
+    return await room.hear([[message_in(room, CHATS["grace"], caption=each, **album) for each in captions]])
 
 
 def unescaped(text: Text) -> str:
@@ -80,6 +87,40 @@ async def test_a_refusal_that_has_written_is_found_among_those_who_write_rightly
         ((updates, what),) = await found_of(room, lines)
     assert "/broken" in updates
     assert what == "refused, and yet other rows in announcement, audit, event"
+
+
+@pytest.mark.slow
+async def test_each_caption_of_an_album_is_checked(monkeypatch: pytest.MonkeyPatch) -> None:
+    async def act(conversation: Conversation, values: Values) -> Reply:
+        if "write" in values["how"]:
+            client = room.classroom.client.as_user(conversation.token)
+            await client.announce(conversation.request_id, f"News {conversation.request_id}")
+        return Reply(plain("Over."), refused="refuse" in values["how"])
+
+    def with_act(registry: Registry) -> Registry:
+        args = (
+            Arg("how", N_("How?"), rest=True),
+            Arg("files", N_("Which files?"), files=True, sent_together=True),
+        )
+        registry.add([Command("act", N_("act"), "/act", act, EVERYONE, args)])
+        return registry
+
+    async def found(*captions: str) -> list[str]:
+        seen = await album_of(room, *captions)
+        return [what for _, what in violations(seen)]
+
+    wrong = ["refused, and yet other rows in announcement, audit, event"]
+    async with TelegramRoom(with_act) as room:
+        # Each album is complete after two parts, and not after a time.
+        with monkeypatch.context() as patch:
+            patch.setattr(incoming, "ALBUM_FILES_MAX", 2)
+            patch.setattr(incoming, "TOGETHER_SECONDS", 60.0)
+            assert await found("/act write", "", "/act refuse", "") == []
+            assert await found("/act write", "refuse") == wrong
+            assert await found("/act write", "", "/act write refuse", "") == wrong
+            assert await found("/act write refuse", "", "/act write", "") == wrong
+            patch.setattr(incoming, "_with_words", lambda messages: messages[:1])
+            assert await found("/act write", "more") == ["a caption was lost: 'more'"]
 
 
 async def test_what_is_heard_again_when_it_comes_again_is_found(monkeypatch: pytest.MonkeyPatch) -> None:
