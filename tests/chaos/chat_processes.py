@@ -7,13 +7,14 @@ import os
 import shutil
 import time
 from collections.abc import Mapping
-from itertools import pairwise
 from pathlib import Path
 
 from aiohttp import web
 
 from lms_cluster.dev_cluster.process import Process, free_ports, is_listening
 from tests.bot.telegram.server import TOKEN, BotApiServer
+from tests.chaos import timed_bot
+from tests.chaos.bot_turns import Request
 
 BOTS = ("bot1", "bot2")
 WEBS = ("web1", "web2")
@@ -27,8 +28,7 @@ class WatchedTelegram(BotApiServer):
     def __init__(self) -> None:
         super().__init__()
         self.ports = dict(zip(BOTS, free_ports(len(BOTS)), strict=True))
-        self.callers: list[tuple[float, str]] = []
-        """The monotonic time and the bot of each call."""
+        self.requests: list[Request] = []
 
     async def listen_for_each(self) -> None:
         assert self._runner is not None
@@ -37,16 +37,13 @@ class WatchedTelegram(BotApiServer):
 
     async def _called(self, request: web.Request) -> web.Response:
         bot = next(bot for bot, port in self.ports.items() if port == request.url.port)
-        self.callers.append((time.monotonic(), bot))
+        begun_at = float(request.headers[timed_bot.BEGUN_AT])
+        self.requests.append(Request(bot, request.match_info["method"], begun_at, time.monotonic()))
         return await super()._called(request)
 
     @property
     def acting(self) -> str:
-        return self.callers[-1][1] if self.callers else ""
-
-    def pauses(self) -> list[float]:
-        """The seconds between the last call of one bot and the first of the other."""
-        return [later - at for (at, one), (later, other) in pairwise(self.callers) if one != other]
+        return max(self.requests, key=lambda request: request.begun_at).bot
 
 
 class ChatProcesses:
@@ -59,7 +56,7 @@ class ChatProcesses:
         self.all = {
             name: Process(
                 name,
-                "bot",
+                timed_bot.__name__ if name in BOTS else "bot",
                 (*kind, "--nodes", ",".join(nodes.values()), "--state", str(folder / name)),
                 folder / "run",
             )

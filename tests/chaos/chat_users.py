@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import re
 from abc import ABC, abstractmethod
 from collections.abc import Sequence
 from contextlib import suppress
@@ -28,6 +29,11 @@ class ChatUser(ABC):
     @abstractmethod
     def shown(self) -> list[str]:
         """The latest text of each message of the bot, the oldest first."""
+
+    @property
+    def receipts(self) -> set[str]:
+        """The ids of the submissions."""
+        return set(re.findall(r"Receipt: (S\d+)-", "\n".join(self.shown)))
 
     @abstractmethod
     async def say(self, text: str) -> None: ...

@@ -8,13 +8,14 @@ import re
 import signal
 import time
 from collections import Counter
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from contextlib import AsyncExitStack, suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 from random import Random
 
 from bot.client import LmsClient, LmsError
+from tests.chaos import bot_turns
 from tests.chaos.chat_processes import ORIGIN, WEBS, ChatProcesses, WatchedTelegram
 from tests.chaos.chat_users import BalancedPage, BrowserUser, ChatUser, TelegramUser
 from tests.chaos.classroom import GRADERS, STUDENTS, Classroom
@@ -29,8 +30,9 @@ ANNOUNCE_SECONDS = 3.0
 THINK_SECONDS = (2.0, 5.0)
 CALM_SECONDS = (8.0, 20.0)
 DOWN_SECONDS = (1.0, 8.0)
-APART_SECONDS_MIN = 1.0
-"""Calls of different bots that are closer show that both have acted."""
+WEB_FAULTS = ("disk lost",)
+BOT_FAULTS = ("SIGSTOP", "disk lost")
+"""Every run begins with these, whatever its seed. So the bot that was paused has to take over again."""
 ZONE = "Asia/Tokyo"
 NOT_SAVED = "this change is lost if"
 
@@ -66,6 +68,7 @@ class Chats:
         self._processes = ChatProcesses(folder, nodes, self._telegram)
         self._users: list[ChatUser] = []
         self._announced: list[str] = []
+        self._pauses: list[bot_turns.Pause] = []
         self._following: list[asyncio.Task[None]] = []
         self._open = AsyncExitStack()
 
@@ -108,30 +111,37 @@ class Chats:
         await self._client.close()
 
     async def disturb(self, seconds: float, faults: Counter[str], note: Note) -> None:
-        """Returns when the last fault that began within `seconds` is over."""
+        """Continues after `seconds` until WEB_FAULTS and BOT_FAULTS have happened."""
         ends = time.monotonic() + seconds
 
-        async def repeat(fault: Callable[[Random], Awaitable[str]], random: Random) -> None:
+        async def repeat(
+            target: str, kinds: Sequence[str], fault: Callable[[str, Random], Awaitable[None]]
+        ) -> None:
+            random = Random(f"{target} {self._seed}")
+            missing = list(kinds)
             while True:
-                await asyncio.sleep(random.uniform(*CALM_SECONDS))
-                if time.monotonic() > ends:
+                await asyncio.sleep(min(random.uniform(*CALM_SECONDS), ends - time.monotonic()))
+                if not missing and time.monotonic() >= ends:
                     return
+                kind = missing.pop(0) if missing else random.choice((*kinds, "kill -9"))
+                name = f"{target}: {kind}"
+                note("begins", name)
                 try:
                     async with asyncio.timeout(SECONDS_MAX):
-                        kind = await fault(random)
+                        await fault(kind, random)
                 except TimeoutError:
-                    self._record.accuse(
-                        f"{fault.__name__}: no process has continued after {SECONDS_MAX:.0f} s"
-                    )
+                    self._record.accuse(f"{name}: no process has continued after {SECONDS_MAX:.0f} s")
                     return
-                faults[kind] += 1
-                note("over", kind)
+                faults[name] += 1
+                note("over", name)
+                if not all(await asyncio.gather(*(self._gets_receipt(user, name) for user in self._users))):
+                    return
 
         working = [asyncio.create_task(each) for each in (self._announce(), *map(self._hand_in, self._users))]
         try:
             await asyncio.gather(
-                repeat(self._break_web, Random(f"web {self._seed}")),
-                repeat(self._break_bot, Random(f"bot {self._seed}")),
+                repeat("web", WEB_FAULTS, self._break_web),
+                repeat("bot", BOT_FAULTS, self._break_bot),
             )
         finally:
             for task in working:
@@ -140,16 +150,24 @@ class Chats:
                 if isinstance(ended, Exception):
                     self._record.accuse(f"a user of the chat has failed: {ended!r}")
 
-    async def _break_web(self, random: Random) -> str:
-        name, loses_disk = random.choice(WEBS), random.random() < 0.5
-        await self._processes.kill(name, loses_disk=loses_disk)
+    async def _gets_receipt(self, user: ChatUser, after: str) -> bool:
+        known, ends = user.receipts, time.monotonic() + SECONDS_MAX
+        while user.receipts <= known:
+            if time.monotonic() > ends:
+                self._record.accuse(f"{user.name} has got no receipt after {after}: {user.shown[-6:]}")
+                return False
+            await asyncio.sleep(0.5)
+        return True
+
+    async def _break_web(self, kind: str, random: Random) -> None:
+        name = random.choice(WEBS)
+        await self._processes.kill(name, loses_disk=kind == "disk lost")
         await asyncio.sleep(random.uniform(*DOWN_SECONDS))
         self._processes.start(name)
         await self._processes.until_listening(name)
-        return "web: disk lost" if loses_disk else "web: kill -9"
 
-    async def _break_bot(self, random: Random) -> str:
-        kind, name = random.choice(("kill -9", "disk lost", "SIGSTOP")), self._telegram.acting
+    async def _break_bot(self, kind: str, random: Random) -> None:
+        name = self._telegram.acting
         if kind == "SIGSTOP":
             self._processes.all[name].signal(signal.SIGSTOP)
         else:
@@ -160,10 +178,11 @@ class Chats:
                 await asyncio.sleep(0.1)
             self.figures.takeover_seconds.append(time.monotonic() - since)
             await asyncio.sleep(random.uniform(*DOWN_SECONDS))
+            if kind == "SIGSTOP":
+                self._pauses.append(bot_turns.Pause(name, ended_at=time.monotonic()))
         finally:
             self._processes.all[name].signal(signal.SIGCONT)
             self._processes.start(name)
-        return f"bot: {kind}"
 
     async def _announce(self) -> None:
         instructor = self._client.as_user(self._classroom.tokens[GRADERS[0]])
@@ -180,7 +199,7 @@ class Chats:
             self._record.unknown_texts.add(text)
             line = f"/submit {self._classroom.texts_assignment} {text}"
             if await user.cancel(REPLY_SECONDS) and await user.ask(line, text, REPLY_SECONDS):
-                await user.ask("Confirm", "Receipt", REPLY_SECONDS)
+                await user.press("Hand in")  # a typed word confirms nothing below a notification
             await asyncio.sleep(random.uniform(*THINK_SECONDS))
 
     async def judge(self) -> None:
@@ -188,14 +207,13 @@ class Chats:
         for name, process in self._processes.all.items():
             if process.pid() is None:
                 self._record.accuse(f"{name} ended by itself. Its last words:\n{process.last_lines(15)}")
-        for pause in self._telegram.pauses():
-            if pause < APART_SECONDS_MIN:
-                self._record.accuse(f"both bots have called Telegram within {pause:.2f} s")
+        for violation in bot_turns.violations(self._telegram.requests, self._pauses):
+            self._record.accuse(violation)
         await asyncio.gather(*map(self._judge_user, self._users))
         token, assignment = self._classroom.tokens[GRADERS[0]], self._classroom.texts_assignment
         stored = {each.id: each.text for each in await all_submissions(self._client, token, assignment)}
         for user in self._users:
-            for submission in set(re.findall(r"Receipt: (S\d+)-", "\n".join(user.shown))):
+            for submission in user.receipts:
                 self.figures.receipts += 1
                 if not stored.get(submission, "").startswith(f"text {user.name}-"):
                     self._record.accuse(f"{user.name} has a receipt for {submission}, which is lost")

@@ -140,20 +140,26 @@ class ChaosRun:
         await asyncio.gather(self.cluster.close(), self._open.aclose(), client.close())
 
     async def _disturb(self, workload: Workload, tell: Callable[[str], None]) -> None:
-        """Run the clients until all faults are over."""
+        async with asyncio.TaskGroup() as group:
+            watching = group.create_task(self.cluster.watch_for_deaths())
+            faults = [self._disturb_nodes(workload, tell)]
+            if self._chats:
+                faults.append(self._chats.disturb(self._seconds, self.outcome.faults, self._note))
+            await asyncio.wait([group.create_task(each) for each in faults])
+            watching.cancel()
+
+    async def _disturb_nodes(self, workload: Workload, tell: Callable[[str], None]) -> None:
+        """Run the clients until all faults of the nodes are over."""
         self._began = time.monotonic()
         record = self.outcome.record
         progress = Progress(self.cluster.quorums, lambda: record.last_write_at)
         beside = [
-            asyncio.create_task(self.cluster.watch_for_deaths()),
             asyncio.create_task(progress.watch()),
             asyncio.create_task(self._tell(progress, tell)),
         ]
         working = asyncio.create_task(workload.run())
         try:
             async with asyncio.TaskGroup() as group:
-                if self._chats:
-                    group.create_task(self._chats.disturb(self._seconds, self.outcome.faults, self._note))
                 for fault in schedule(self._seed, self._seconds, len(self.cluster.members)):
                     await asyncio.sleep(max(0.0, self._began + fault.at - time.monotonic()))
                     group.create_task(self._carry_out(fault))

@@ -36,14 +36,13 @@ async def test_a_run_that_hangs_has_a_verdict_and_says_where(
     assert "> Event.wait" in (tmp_path / "chaos.log").read_text()
 
 
-@pytest.mark.long
+@pytest.mark.slow
 async def test_chats_lose_no_work_and_no_notification_when_their_processes_die(tmp_path: Path) -> None:
-    """With this seed, a bot and a web process lose their disks. No bot is paused: the pause could hit it just
-    after it has checked its lease."""
-    run = ChaosRun(tmp_path / "classroom", seed=134, seconds=20.0, node_count=3, with_chats=True)
+    run = ChaosRun(tmp_path / "classroom", seed=107, seconds=20.0, node_count=3, with_chats=True)
     outcome = await run.run(lambda line: None)
     assert outcome.record.violations == []
+    assert set(outcome.faults) > {"bot: SIGSTOP", "bot: disk lost", "web: disk lost"}
     assert outcome.chats is not None
-    assert outcome.faults["bot: disk lost"]
-    assert outcome.faults["web: disk lost"]
-    assert outcome.chats.notifications
+    # Each of four users, after each of two takeovers.
+    assert outcome.chats.receipts >= 8
+    assert outcome.chats.notifications >= 8

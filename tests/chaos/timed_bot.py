@@ -1,0 +1,26 @@
+"""`python -m tests.chaos.timed_bot`: the bot, with a header that says when it began a request to Telegram."""
+
+from __future__ import annotations
+
+import time
+from unittest.mock import patch
+
+from telegram.request import RequestData
+
+from bot.__main__ import main
+from bot.adapters.telegram import http_client
+
+BEGUN_AT = "X-Begun-At"
+"""By the monotonic clock, which all processes of a machine share, just before the check of the lease."""
+
+_encoded = http_client._encoded
+
+
+def _encoded_with_time(data: RequestData | None) -> tuple[dict[str, str], bytes]:
+    headers, body = _encoded(data)
+    return headers | {BEGUN_AT: str(time.monotonic())}, body
+
+
+if __name__ == "__main__":
+    with patch.object(http_client, "_encoded", _encoded_with_time):
+        main()
