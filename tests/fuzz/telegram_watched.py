@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import json
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
@@ -60,7 +61,8 @@ class Heard:
     def lost_captions(self) -> list[str]:
         """The captions that the core did not get. In a group, most are not meant for the bot."""
         read = _dense("".join(turn.incoming.text for turn in self.turns if turn.incoming))
-        captions = [update.get("message", {}).get("caption", "") for update in self.updates]
+        sent = json.loads(json.dumps(self.updates))  # joins the halves of a surrogate pair
+        captions = [update.get("message", {}).get("caption", "") for update in sent]
         return [caption for caption in captions if self.chat > 0 and _dense(caption) not in read]
 
 
