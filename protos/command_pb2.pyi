@@ -1749,6 +1749,7 @@ class Refusal(_message.Message):
     PRESSED_MS_FIELD_NUMBER: _builtins.int
     PRESSED_FOR_FIELD_NUMBER: _builtins.int
     PRESSED_PARTS_FIELD_NUMBER: _builtins.int
+    SHORTER_PARTS_FIELD_NUMBER: _builtins.int
     code: _builtins.int
     """google.rpc.Code."""
     reason: _builtins.str
@@ -1766,6 +1767,10 @@ class Refusal(_message.Message):
     def pressed_parts(self) -> _containers.RepeatedScalarFieldContainer[_builtins.bytes]:
         """With `pressed_ms`: digests that prove which files and text existed then."""
 
+    @_builtins.property
+    def shorter_parts(self) -> _containers.RepeatedScalarFieldContainer[_builtins.bytes]:
+        """The same for NewSubmission.shorter_files."""
+
     def __init__(
         self,
         *,
@@ -1777,10 +1782,11 @@ class Refusal(_message.Message):
         pressed_ms: _builtins.int = ...,
         pressed_for: _builtins.int = ...,
         pressed_parts: _abc.Iterable[_builtins.bytes] | None = ...,
+        shorter_parts: _abc.Iterable[_builtins.bytes] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["code", b"code", "message", b"message", "pressed_for", b"pressed_for", "pressed_ms", b"pressed_ms", "pressed_parts", b"pressed_parts", "reason", b"reason", "retry_after_ms", b"retry_after_ms", "violations", b"violations"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["code", b"code", "message", b"message", "pressed_for", b"pressed_for", "pressed_ms", b"pressed_ms", "pressed_parts", b"pressed_parts", "reason", b"reason", "retry_after_ms", b"retry_after_ms", "shorter_parts", b"shorter_parts", "violations", b"violations"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

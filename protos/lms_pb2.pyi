@@ -5393,6 +5393,7 @@ class NewSubmission(_message.Message):
     MEMBERS_FIELD_NUMBER: _builtins.int
     SENT_AT_FIELD_NUMBER: _builtins.int
     ONLY_TIME_FIELD_NUMBER: _builtins.int
+    SHORTER_FILES_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     text: _builtins.str
     only_time: _builtins.bool
@@ -5415,6 +5416,10 @@ class NewSubmission(_message.Message):
         Ignored if it is in the future, more than 7 days ago or before the assignment opened, and until all nodes know it.
         """
 
+    @_builtins.property
+    def shorter_files(self) -> _containers.RepeatedCompositeFieldContainer[Global___File]:
+        """With `only_time`: the names and digests of what remains of a file if the student removes pages. They need no upload."""
+
     def __init__(
         self,
         *,
@@ -5425,10 +5430,11 @@ class NewSubmission(_message.Message):
         members: _abc.Iterable[_builtins.str] | None = ...,
         sent_at: _timestamp_pb2.Timestamp | None = ...,
         only_time: _builtins.bool = ...,
+        shorter_files: _abc.Iterable[Global___File] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["sent_at", b"sent_at", "shown", b"shown"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "files", b"files", "members", b"members", "only_time", b"only_time", "sent_at", b"sent_at", "shown", b"shown", "text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "files", b"files", "members", b"members", "only_time", b"only_time", "sent_at", b"sent_at", "shorter_files", b"shorter_files", "shown", b"shown", "text", b"text"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -315,8 +315,10 @@ class CourseworkCalls(Calls):
         text: str,
         files: tuple[File, ...],
         sent_at: datetime | None = None,
+        shorter_files: Sequence[File] = (),
     ) -> Receipt[Submission]:
         request = _submission(request_id, assignment_id, text, files, sent_at)
+        request.submission.shorter_files.extend(map(to_file, shorter_files))
         response = await self._post_with_optional(request, "sent_at")
         run = from_message(TestRun, response.test_run) if response.HasField("test_run") else None
         return Receipt(item_of(Submission, response.item), response.index, response.term, test_run=run)

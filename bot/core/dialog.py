@@ -151,13 +151,11 @@ def refused_request(dialog: Dialog) -> str:
 
 
 def _input_parts(dialog: Dialog) -> set[str]:
-    """Digests of what can remain when the user removes parts: beginnings of the words, and files. Photos
-    count together, because they become one file."""
+    """Digests of what can remain when the user removes parts: beginnings of the words, and files."""
     ends, words = [None, *(part.end for part in dialog.texts)], without_prepared(dialog).words
     beginnings = [(name, word[:end]) for name, word in words.items() for end in ends]
-    files = [file.handle for file in dialog.files if not file.photo]
-    photos = [file.handle for file in dialog.files if file.photo]
-    return {_digest(ascii(each))[:12] for each in (*beginnings, *files, photos) if each}
+    files = [file.handle for file in dialog.files]
+    return {_digest(ascii(each))[:12] for each in (*beginnings, *files)}
 
 
 def fill(dialog: Dialog, arg: Arg, word: str, secrets: dict[str, str], message: str = "") -> Dialog:

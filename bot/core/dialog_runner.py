@@ -376,6 +376,10 @@ class DialogRunner:
             drawn = await cards.draw(command, dialog, refusal)
             if dialog.pressed_at and not refusal:
                 drawn = await cards.keep_time(command, drawn, is_pressed=self._is_confirmation(command))
+            elif dialog.pressed_at and sum(file.photo for file in dialog.files) > 1:
+                # The refusal has noted only the PDF with all photos.
+                kept = await cards.keep_time(command, drawn, is_pressed=True)
+                drawn = replace(drawn, dialog=replace(drawn.dialog, refused=kept.dialog.refused))
         if drawn.card is not None:
             await self._show_card(command, drawn.card, drawn.dialog, error, drawn.label)
         elif self._conversation.incoming.absence:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
+from hashlib import sha256
 from io import BytesIO
 
 from PIL import Image, ImageOps, UnidentifiedImageError
@@ -55,6 +56,18 @@ async def upload_work(chat: Chat, files: Sequence[FileRef]) -> tuple[File, ...]:
         return await upload_files(chat, files)
     others = [file for file in files if file not in photos]
     return (*await upload_files(chat, others), stored)
+
+
+async def with_fewer_photos(chat: Chat, files: Sequence[FileRef]) -> list[File]:
+    """Describes each file that replaces the PDF if the student removes the last photos."""
+    photos, shorter = joined_photos(files)[:-1], []
+    async with chat.lms.room_for(sum(photo.size for photo in photos)):
+        contents = [await chat.fetch(photo) for photo in photos]
+        for count, photo in enumerate(photos, 1):
+            pdf = count > 1 and await asyncio.wrap_future(_joining.submit(_pdf, contents[:count]))
+            name, content = (PDF_NAME, pdf) if pdf else (photo.name, contents[count - 1])
+            shorter.append(File(sha256=sha256(content).hexdigest(), name=name))
+    return shorter
 
 
 async def _upload_joined(chat: Chat, photos: Sequence[FileRef]) -> File | None:

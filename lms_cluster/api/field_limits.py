@@ -123,6 +123,7 @@ COUNTS: Mapping[str, int] = {
     "graders": limits.GRADERS_MAX,
     "grades": limits.GRADES_MAX,
     "muted": FEW,
+    "shorter_files": limits.FILES_MAX,
     "people": limits.FILTER_PEOPLE_MAX,
     "records": limits.CHATS_AT_ONCE,
     "renames": limits.RENAMES_MAX,

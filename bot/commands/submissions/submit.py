@@ -34,11 +34,11 @@ from bot.core.command import (
     Values,
 )
 from bot.core.dates import Calendar, elapsed
-from bot.core.effects import Preview
+from bot.core.effects import CONSENT, Preview
 from bot.core.i18n import N_, AnyText, _, percentage
 from bot.core.messages import FileRef, FileUnavailable, Reply
 from bot.core.richtext import Text, quote
-from bot.files.photos import describe_files, upload_work
+from bot.files.photos import describe_files, upload_work, with_fewer_photos
 from bot.replies import as_saved, card
 from bot.replies.code_check import syntax_warnings
 from bot.replies.grade_lines import grade_points
@@ -269,6 +269,8 @@ async def _open_choices(chat: Chat, values: Values) -> list[Choice]:
 )
 async def submit(chat: Chat, values: Values) -> Reply:
     files = await upload_work(chat, values["files"])
+    consent = CONSENT.get()
+    shorter = await with_fewer_photos(chat, values["files"]) if consent and consent.only_time else []
     try:
         receipt = await chat.lms.submit(
             chat.request_id,
@@ -276,6 +278,7 @@ async def submit(chat: Chat, values: Values) -> Reply:
             values["text"] or "",
             files,
             _sent_at(chat, values),
+            shorter,
         )
     except LmsError as error:
         if error.reason in _CLOSED_REASONS:

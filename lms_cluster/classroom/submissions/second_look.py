@@ -20,6 +20,8 @@ def note_press(refusal: Refusal, work: lms.NewSubmission, context: ApplyContext)
     planned = plan_attempt(work, context)
     refusal.pressed_ms, refusal.pressed_for = planned.time.counted_ms, planned.assignment.number
     refusal.pressed_parts.extend(_parts(work, REMOVABLE_PARAGRAPHS_MAX))
+    shorter = lms.NewSubmission(assignment_id=work.assignment_id, files=work.shorter_files)
+    refusal.shorter_parts.extend(_parts(shorter, 0))
 
 
 def refused_press(command: Command, context: ApplyContext) -> tuple[int, bool]:
@@ -30,7 +32,7 @@ def refused_press(command: Command, context: ApplyContext) -> tuple[int, bool]:
         return 0, False
     refusal = Outcome.FromString(refused.outcome).refused
     parts, is_preview = list(refusal.pressed_parts), command.preview_effects
-    has_existed = is_preview or set(_parts(command.submit, 0)) <= set(parts)
+    has_existed = is_preview or set(_parts(command.submit, 0)) <= {*parts, *refusal.shorter_parts}
     if not has_existed or context.now_ms - refusal.pressed_ms > SECOND_LOOK_MAX_MS:
         return 0, False
     is_whole = is_preview or _parts(command.submit, REMOVABLE_PARAGRAPHS_MAX) == parts
@@ -44,9 +46,7 @@ def _parts(work: lms.NewSubmission, removable: int) -> list[bytes]:
     """A digest of each file, of the text, and of the text without up to `removable` last paragraphs. Digests
     of single paragraphs would let a student compose a new text from them."""
     item = sha256(work.assignment_id.encode()).digest()
-    parts = [
-        sha256(item + b"file" + each.SerializeToString(deterministic=True)).digest() for each in work.files
-    ]
+    parts = [sha256(item + f"file {each.sha256} {each.name}".encode()).digest() for each in work.files]
     beginning = sha256(item + b"text")
     for paragraph in work.text.encode().rsplit(_BREAK, removable) if work.text else ():
         beginning.update(paragraph + _BREAK)

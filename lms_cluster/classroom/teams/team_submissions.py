@@ -95,6 +95,7 @@ def gets_new_work(assignment: Assignment, member: str, author: str, time_ms: int
         "NewSubmission.members": 8,
         "NewSubmission.sent_at": 9,
         "NewSubmission.only_time": 12,
+        "NewSubmission.shorter_files": 12,
         "Lateness.late_days": 9,
     },
     optional="sent_at",

@@ -8,11 +8,13 @@ import time
 from base64 import b64decode
 from collections.abc import AsyncIterator
 from datetime import UTC, datetime
+from io import BytesIO
 from pathlib import Path
 from unittest.mock import AsyncMock
 
 import pytest
 import pytest_asyncio
+from PIL import Image
 
 from bot.adapters.web import retention
 from bot.adapters.web.limits import DAY_SECONDS
@@ -497,6 +499,36 @@ async def test_after_a_press_in_time_the_parts_that_came_in_time_are_not_late(
         await ada.press("Hand in")
         work = [(each.text, each.late) for each in (await grace.submissions()).items]
         assert (work, classroom.kinds["put_file"]) == ([("\n\n".join(parts), is_late)], 1)
+
+
+@pytest.mark.parametrize(("changed", "photos"), [("draft", 2), ("draft", 3), ("effects", 3)])
+async def test_removing_a_photo_at_the_second_look_makes_the_others_not_late(
+    tmp_path: Path, changed: str, photos: int
+) -> None:
+    now = [time.time() - 3000]
+    async with (
+        seated(lambda: datetime.fromtimestamp(now[0], UTC)) as classroom,
+        serving(classroom.client, tmp_path, clock=lambda: now[0]) as served,
+        Page(served.url) as ada,
+    ):
+        grace, own = [classroom.client.as_user(classroom.open_session(name)) for name in ("grace", "ada")]
+        await grace.add_assignment("the-essay", "Essay", "", 10, datetime.fromtimestamp(now[0] + 60, UTC))
+        await ada.sign_in("ada")
+        presses = []
+        for shade in range(photos):
+            Image.new("L", (8, 8), shade).save(photo := BytesIO(), "PNG")
+            query = {"name": "photo.png", "photo": "1"}
+            upload = await ada.request("POST", "api/uploads", params=query, data=photo.getvalue())
+            await ada.say("/submit Essay", files=[upload["id"]])
+            presses.append(press_of(ada, "Hand in"))
+        if changed == "effects":
+            await own.submit("other-work", "A1", ONE, ())
+        await ada.post(**presses[0 if changed == "draft" else -1])
+        await ada.shows("You pressed in time")
+        now[0] += 1800
+        await ada.press("Remove photo")
+        await ada.press("Hand in")
+        assert [work.late for work in (await own.submissions()).items if work.files] == [False]
 
 
 @pytest.mark.parametrize("browser", ["another", "same", "returning"])
