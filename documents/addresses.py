@@ -16,7 +16,7 @@ T = TypeVar("T")
 
 PHOTOS = (".png", ".jpg", ".jpeg", ".webp")
 """Chat services show these. Other pictures are sent as files."""
-PICTURES = (*PHOTOS, ".gif", ".svg", ".bmp", ".tif", ".tiff", ".heic", ".eps")
+PICTURES = (*PHOTOS, ".gif", ".svg", ".bmp", ".tif", ".tiff", ".heic", ".heif", ".eps")
 FIGURES = (*PICTURES, ".pdf")
 PAGES = (".md", ".qmd", ".rmd", ".ipynb", ".rst", ".tex", "/index.md", "/readme.md")
 ALTERNATIVES = " | "

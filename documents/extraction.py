@@ -1,63 +1,73 @@
-"""`python -m documents.extraction FORMAT CPU_SECONDS MEMORY_BYTES` reads a file from stdin and prints
-its sections as JSON.
-
-Prints {"sections": [[place, heading, text], …], "skipped_files": […], "skipped_count": n} or
-{"unreadable": reason, "values": {…}} and exits with 0. Anything else is a crash.
-"""
+"""The text of a course file, as the nodes store it for the search, the tutor and the chat."""
 
 from __future__ import annotations
 
-import json
-import sys
-from collections.abc import Callable
-from functools import partial
+from collections.abc import Sequence
+from dataclasses import dataclass
 
+from documents.addresses import is_picture
 from documents.archives import ArchiveError
-from documents.formats import read_sections
-from documents.formats.zip import read_zip
+from documents.errors import TOO_BIG, ExtractionError
+from documents.formats import format_of, reader_of, readers
 from documents.layout import arrange
-from documents.model import (
-    SKIPPED_FILES_MAX,
-    TEXT_BYTES_MAX,
-    ExtractionError,
-    Section,
-    check_content,
-)
+from documents.model import Block, Element, Section, plain_text, text_of
 from documents.office import extraction_error
+from documents.passages import sections_of
 from documents.student_copy import student_file
 from documents.text import clean
-from documents.worker.limits import limit_resources
-from protos.material_formats import Format
 
-MARKDOWN = (Format.MARKDOWN, Format.NOTEBOOK)
+EXTRACTION_VERSION = 5
+"""Increase it when files give a better text than before: nodes then extract stored materials again."""
+
+TEXT_BYTES_MAX = 2 * 1024 * 1024
+"""The limit for all headings and texts of a file together, in UTF-8."""
+
+SKIPPED_FILES_MAX = 50
 
 
-def extract(
-    format_: Format, content: bytes, skip: Callable[[str], None] = lambda _name: None
-) -> list[Section]:
-    """The sections with text. `skip` gets the names of the files in an archive that are not read. Raises
-    ExtractionError."""
-    found = _read(format_, content, skip)
+@dataclass(frozen=True, slots=True)
+class Extracted:
+    sections: list[Section]
+    skipped_files: list[str]
+    """The first SKIPPED_FILES_MAX files of a zip archive that were not read."""
+    skipped_count: int
+
+
+def format_named(name: str) -> str:
+    """The format for a file name. Raises ExtractionError."""
+    if is_picture(name):
+        raise ExtractionError("PICTURE")
+    format_ = format_of(name)
+    if format_ is None:
+        raise ExtractionError("UNKNOWN_FORMAT", formats=", ".join(readers()))
+    return format_
+
+
+def extracted(format_: str, content: bytes) -> Extracted:
+    """The sections that have text, without hidden parts. Run it in a worker. Raises ExtractionError."""
+    blocks, reader = read_for_students(format_, content), reader_of(format_)
+    found = sections_of(blocks, infer_headings=not reader.has_typed_headings)
     cleaned = (Section(s.place, clean(s.heading).replace("\n", " "), clean(arrange(s.text))) for s in found)
     sections = [section for section in cleaned if section.heading or section.text]
     if not sections:
         raise ExtractionError("NO_TEXT")
-    if format_ not in MARKDOWN or not any(section.text for section in sections):
+    if not reader.has_typed_headings or not any(section.text for section in sections):
         # Only text is searched and quoted.
         sections = [Section(each.place, each.heading, each.text or each.heading) for each in sections]
     if sum(len(s.heading.encode()) + len(s.text.encode()) for s in sections) > TEXT_BYTES_MAX:
         raise ExtractionError("TOO_MUCH_TEXT", max=TEXT_BYTES_MAX // 1024 // 1024)
-    return sections
+    skipped = [text_of(each) for each in blocks if isinstance(each, Element) and each.kind == "skipped"]
+    return Extracted(sections, skipped[:SKIPPED_FILES_MAX], len(skipped))
 
 
-def _read(format_: Format, content: bytes, skip: Callable[[str], None]) -> list[Section]:
-    check_content(format_, content)
+def read_for_students(format_: str, content: bytes) -> Sequence[Block]:
+    """The blocks of the students' copy. Run it in a worker. Raises ExtractionError."""
+    reader = reader_of(format_)
+    reader.check(content)
     try:
-        if format_ is Format.ZIP:
-            return read_zip(content, partial(_read, skip=skip), skip)
-        return read_sections(format_, student_file(format_, content).content)
+        return reader.read(student_file(format_, content).content if reader.without_hidden else content)
     except MemoryError:
-        raise ExtractionError("EXTRACTION_TOO_BIG") from None
+        raise ExtractionError(TOO_BIG) from None
     except RecursionError:
         raise ExtractionError("NESTED_TOO_DEEPLY") from None
     except ArchiveError as error:
@@ -68,26 +78,14 @@ def _read(format_: Format, content: bytes, skip: Callable[[str], None]) -> list[
         raise ExtractionError("BROKEN_FILE", format=format_.upper()) from error
 
 
-def answer_for(format_: Format, content: bytes) -> bytes:
-    """The JSON that the process prints."""
-    skipped: list[str] = []
+def beginning(format_: str, content: bytes, pages: int, characters: int) -> str:
+    """The first lines of what students would get, by which a folder is screened. Empty for a broken file.
+    Run it in a worker."""
+    reader = reader_of(format_)
     try:
-        sections = extract(format_, content, skipped.append)
-        answer: dict[str, object] = {
-            "sections": [[s.place, s.heading, s.text] for s in sections],
-            "skipped_files": skipped[:SKIPPED_FILES_MAX],
-            "skipped_count": len(skipped),
-        }
-    except ExtractionError as error:
-        answer = {"unreadable": error.reason, "values": error.values}
-    return json.dumps(answer, ensure_ascii=False).encode()
-
-
-def main() -> None:
-    format_, cpu_seconds, memory_bytes = sys.argv[1:]
-    limit_resources(int(cpu_seconds), int(memory_bytes))
-    sys.stdout.buffer.write(answer_for(Format(format_), sys.stdin.buffer.read()))
-
-
-if __name__ == "__main__":
-    main()
+        shown = student_file(format_, content).content if reader.without_hidden else content
+        return (reader.skim(shown, pages) if reader.skim else plain_text(reader.read(shown)))[:characters]
+    except MemoryError:
+        raise
+    except Exception:
+        return ""

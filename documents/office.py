@@ -1,14 +1,24 @@
-"""Opens zip archives with the limits for course files."""
+"""What the zipped formats share: their limits, their XML, and the signs of hidden parts."""
 
 from __future__ import annotations
 
+import re
+from collections.abc import Iterable, Iterator, Mapping
+
+from lxml import etree
+
 from documents.archives import MEMBERS_MAX, Archive, ArchiveError, Fault
-from documents.model import ExtractionError
+from documents.errors import ExtractionError
+from documents.hidden.findings import Unseen
 
 UNPACKED_BYTES_MAX = 128 * 1024 * 1024
 RATIO_MAX = 100
 """Maximum compression ratio; ordinary documents have less than 20."""
 RATIO_MATTERS_FROM = 1024 * 1024
+SLIDES_MAX = 1000
+STYLES_DEEP_MAX = 50
+"""So many parents of a style are followed. They can form a cycle."""
+HIDDEN_SHAPE = rb'<\w++:(?:cNvPr|docPr)\b[^<>]*\bhidden="(?:1|true)"'
 
 
 def open_archive(content: bytes) -> Archive:
@@ -31,3 +41,21 @@ def extraction_error(error: ArchiveError) -> ExtractionError:
             return ExtractionError("XML_ENTITIES")
         case Fault.DAMAGED | Fault.UNUSUAL_COMPRESSION:
             return ExtractionError("BROKEN_ARCHIVE")
+
+
+def parsed_xml(part: bytes) -> etree._Element:
+    parser = etree.XMLParser(
+        resolve_entities=False, no_network=True, huge_tree=True, remove_comments=True, remove_pis=True
+    )
+    return etree.fromstring(part, parser)
+
+
+def signs_in(parts: Iterable[bytes], signs: Mapping[Unseen, bytes]) -> set[Unseen]:
+    """The hidden parts whose pattern is in one of the parts of a file."""
+    return {unseen for part in parts for unseen, sign in signs.items() if re.search(sign, part)}
+
+
+def parts_named(content: bytes, pattern: str) -> Iterator[bytes]:
+    """Raises ArchiveError."""
+    archive = Archive(content, UNPACKED_BYTES_MAX, only=re.compile(pattern).fullmatch)
+    return (archive.read_part(member.path) for member in archive.members)

@@ -9,35 +9,23 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 from dataclasses import dataclass
+from functools import partial
 
-from documents import text_files
+from documents import text_files, worker
 from documents.archives import Archive, ArchiveError, Fault
-from documents.formats.latex.hidden import filter_latex
-from documents.formats.markdown.hidden import filter_html, filter_markdown
-from documents.formats.notebook.hidden import filter_notebook
-from documents.hidden.code import filter_source_file
-from documents.hidden.findings import Findings, Part
-from protos.material_formats import Format, format_of
+from documents.errors import CRASHED, CannotCheck, ExtractionError
+from documents.formats import Format, format_of, reader_of
+from documents.hidden.findings import Findings
 from protos.shared.text_caches import text_cache
-
-__all__ = ["CannotCheck", "Findings", "Part", "StudentFile", "can_hide_parts", "student_file", "student_text"]
 
 UNPACKED_BYTES_MAX = 200 * 1024 * 1024
 ARCHIVE_DEPTH_MAX = 3
 TEXTS_CACHED = 512
 
-_FILTERS: dict[Format | None, Callable[[str, Findings], str]] = {
-    Format.MARKDOWN: filter_markdown,
-    Format.HTML: filter_html,
-    Format.LATEX: filter_latex,
-    Format.NOTEBOOK: filter_notebook,
-    Format.CODE: filter_source_file,
-}
+IN_PROCESS_BYTES_MAX = 32 * 1024
+"""Filtering such a short text takes less time than asking a worker."""
+
 _BACKUP_ENDING = re.compile(r"(?:~|\.bak|\.orig)$")
-
-
-class CannotCheck(Exception):
-    """The file may have hidden parts, but it is broken or too large to remove them."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,17 +35,31 @@ class StudentFile:
     findings: Findings
 
 
-def can_hide_parts(format_: Format | None) -> bool:
-    return format_ in _FILTERS or format_ is Format.ZIP
+def can_hide_parts(format_: str | None) -> bool:
+    """Whether the students' copy can differ from the file."""
+    return format_ is Format.ZIP or bool(format_ and reader_of(format_).without_hidden)
 
 
-def student_file(format_: Format | None, content: bytes) -> StudentFile:
-    """The file as students get it. Raises CannotCheck."""
+def needs_worker(format_: str | None, content: bytes) -> bool:
+    return len(content) > IN_PROCESS_BYTES_MAX or bool(format_ and reader_of(format_).signature)
+
+
+def student_file(format_: str | None, content: bytes) -> StudentFile:
+    """The file as students get it. Call it in a thread. Raises CannotCheck."""
+    job = partial(filtered_file, format_, content)
+    try:
+        return worker.run(job) if can_hide_parts(format_) and needs_worker(format_, content) else job()
+    except ExtractionError as error:
+        raise CannotCheck from error
+
+
+def filtered_file(format_: str | None, content: bytes) -> StudentFile:
+    """The job of `student_file`. Raises ExtractionError."""
     filter_ = _FileFilter()
     try:
         return StudentFile(filter_.filtered(format_, content), filter_.findings)
     except (ArchiveError, ValueError, RecursionError) as error:
-        raise CannotCheck from error
+        raise ExtractionError(CRASHED) from error
 
 
 @text_cache(TEXTS_CACHED)
@@ -66,9 +68,11 @@ def student_text(instructions: str) -> str:
     return _filtered_text(Format.MARKDOWN, instructions, Findings())
 
 
-def _filtered_text(format_: Format | None, text: str, findings: Findings) -> str:
+def _filtered_text(format_: str, text: str, findings: Findings) -> str:
+    if (without_hidden := reader_of(format_).without_hidden) is None:
+        return text
     own = Findings()
-    shown = _FILTERS[format_](re.sub(r"\r\n?", "\n", text.removeprefix("\ufeff")), own)
+    shown = without_hidden(re.sub(r"\r\n?", "\n", text.removeprefix("\ufeff")), own)
     if own.shows_all:
         return text
     findings.add(own)
@@ -82,10 +86,10 @@ class _FileFilter:
         self.findings = Findings()
         self._unpacked_bytes = 0
 
-    def filtered(self, format_: Format | None, content: bytes, depth: int = 0) -> bytes:
+    def filtered(self, format_: str | None, content: bytes, depth: int = 0) -> bytes:
         if format_ is Format.ZIP and content.startswith(b"PK"):
             return self._archive(content, depth)
-        if format_ not in _FILTERS:
+        if format_ is None or not can_hide_parts(format_):
             return content
         text = _decoded(content)
         shown = _filtered_text(format_, text, self.findings)
@@ -96,7 +100,7 @@ class _FileFilter:
         """Filters the files of an archive. Files that cannot have hidden parts are unpacked only if a copy is
         needed, so an archive of data may have any size."""
         if depth == ARCHIVE_DEPTH_MAX:
-            raise CannotCheck
+            raise ValueError("nested too deeply")
         try:
             archive = self._open(content, only=lambda path: can_hide_parts(member_format(path)))
         except ArchiveError as error:
@@ -116,7 +120,7 @@ class _FileFilter:
         return archive
 
 
-def member_format(path: str) -> Format | None:
+def member_format(path: str) -> str | None:
     """An editor's backup has the same hidden parts as its file."""
     return format_of(_BACKUP_ENDING.sub("", path))
 

@@ -1,4 +1,4 @@
-"""Plain text, and the characters of every format."""
+"""The characters and lines of every format."""
 
 from __future__ import annotations
 
@@ -7,8 +7,8 @@ import unicodedata
 from collections.abc import Sequence
 
 from documents import text_files
-from documents.layout import unwrapped
-from documents.model import ExtractionError, Section
+from documents.errors import ExtractionError
+from documents.model import Section
 
 COLOUR_CODE = re.compile(r"\x1b\[[0-9;?]*[A-Za-z]")
 """The escape sequences of terminals, whose output was pasted or saved."""
@@ -74,10 +74,9 @@ def clean(text: str) -> str:
     return BLANK_LINES.sub("\n\n", text).strip()
 
 
-def read_plain(content: bytes) -> list[Section]:
-    """Raises ExtractionError."""
-    sections = plain_sections(decode(content).splitlines())
-    return [Section(each.place, "", "\n".join(unwrapped(each.text.split("\n")))) for each in sections]
+def as_written(content: bytes, _pages: int) -> str:
+    """Skims a file whose source is its text. Raises ExtractionError."""
+    return decode(content)
 
 
 def plain_sections(lines: Sequence[str], header: str = "") -> list[Section]:

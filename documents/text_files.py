@@ -27,6 +27,7 @@ _UTF_16 = (
     ("utf-16-be", re.compile(rb"(?:\0[\t\n\r -~]){2}")),
 )
 """How UTF-16 without a byte order mark begins."""
+_CONTROL = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\x7f-\x9f\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]")
 _WESTERN = "cp1252"
 _BEYOND_ASCII = re.compile(rb"[\x80-\xff]")
 _LETTER = re.compile(rb"[A-Za-z\x80-\xff]")
@@ -79,3 +80,14 @@ def split_front_matter(markdown: str) -> tuple[str, str]:
     title = line[1].strip() if line else ""
     is_quoted = title.startswith(("'", '"')) and title.endswith(title[0])
     return title[1:-1].strip() if is_quoted else title, markdown[settings.end() :]
+
+
+def without_control_characters(text: str) -> str:
+    """Removes control characters except tabs and line breaks, and the invisible characters that change the
+    direction of text. Programs that show the text could act on them."""
+    return _CONTROL.sub("", text)
+
+
+def decoded(content: bytes) -> str:
+    """Raises ValueError if it is no text."""
+    return without_control_characters(re.sub(r"\r\n?", "\n", decode(content).text))

@@ -11,7 +11,7 @@ from dataclasses import dataclass, replace
 
 import structlog
 
-from protos.material_formats import DOUBTFUL
+from documents.model import DOUBTFUL
 from tutor.answer import cut_quote, passage_reference, render
 from tutor.backends.base import Generator
 from tutor.backends.chat_completion import NOT_COVERED, after_turns

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cache, partial
 
-from protos.material_formats import DOUBTFUL
+from documents.model import DOUBTFUL
 from protos.shared.typed_text import has_code, has_flattened_code
 from tutor.answer import combine, render, with_short_answers
 from tutor.backends.base import LEXICAL_MODEL_NAME, Reranker, usable_threads

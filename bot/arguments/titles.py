@@ -14,8 +14,8 @@ from bot.client.paging import all_pages
 from bot.core import phrases, references
 from bot.core.i18n import _
 from bot.core.messages import Reply, Role
+from documents.formats import Format, format_of
 from protos.limits import TITLE_CHARACTERS_MAX
-from protos.material_formats import Format, format_of
 from protos.shared.name_search import Fit, called
 
 log = logging.getLogger(__name__)

@@ -6,20 +6,14 @@ Each adapter renders the spans in its own way, so text from users can never beco
 from __future__ import annotations
 
 import json
-import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from enum import Enum
 from unicodedata import category
 
 from bot.core.i18n import AnyText
-
-_WORDS = r"[^$\\\n]{0,2000}?[A-Za-z]{3}[,.;:]? [A-Za-z]{3}"
-FORMULA = re.compile(
-    r"\$\$([^$]{1,2000})\$\$|\$(?!" + _WORDS + r")([^\s$](?:[^$\n]{0,2000}[^\s$\\])?)\$(?!\w)"
-)
-"""LaTeX between dollars, but not "$5 or $10", and not words without a command, as in "$USER, from 5$"."""
-_CONTROL = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\x7f-\x9f\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]")
+from documents.formulas import FORMULA
+from documents.text_files import without_control_characters as without_control_characters  # noqa: PLC0414
 
 
 class Style(Enum):
@@ -143,12 +137,6 @@ def label(words: str) -> str:
         if not changes_direction(character)
     )
     return " ".join("".join(kept).split()) or "…"
-
-
-def without_control_characters(text: str) -> str:
-    """Removes control characters except tabs and line breaks, and the invisible characters that change the
-    direction of text. Programs that show the text could act on them."""
-    return _CONTROL.sub("", text)
 
 
 def changes_direction(character: str) -> bool:

@@ -20,9 +20,9 @@ from bot.course_folder.gaps import REQUEST, Gaps, gaps_in
 from bot.course_folder.held_back import answer_in, any_of, is_private, words_of
 from bot.course_folder.kinds import Kind, is_for_data, kind_of
 from documents.archives import Archive, ArchiveError
+from documents.formats import Format, format_of
 from documents.student_copy import UNPACKED_BYTES_MAX
 from documents.tables.workbook import has_formulas
-from protos.material_formats import Format, format_of
 
 WORDS_PER_REQUEST_MAX = 200
 OUTPUTS_PER_GAP_MAX = 3

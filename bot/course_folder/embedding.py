@@ -35,8 +35,8 @@ from bot.reading.reading import (
     shown_text,
 )
 from documents.addresses import FIGURES, find_by_path, is_picture, path_key
+from documents.formats import format_of
 from protos.limits import EMBEDDED_FILES_MAX, FILE_BYTES_MAX
-from protos.material_formats import format_of
 
 _NAME = re.compile(r"[\w.+-]+")
 _INCLUDING = re.compile(

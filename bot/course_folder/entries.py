@@ -21,9 +21,9 @@ from bot.course_folder.course_file import Table, text_of
 from bot.course_folder.folder import Folder, FolderFile
 from bot.course_folder.screening import names_exactly
 from documents import text_files
+from documents.formats import Format, format_of
 from documents.student_copy import student_text
 from protos.limits import TITLE_CHARACTERS_MAX
-from protos.material_formats import Format, format_of
 
 _CONTROL = re.compile(r"[\x00-\x1f\x7f\u2028\u2029]")
 _UNDERLINE = re.compile(r"=+[ \t]*(?:\n|$)")

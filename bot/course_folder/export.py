@@ -40,7 +40,7 @@ from bot.files.archives import portable_name
 from bot.quiz_formats.quiz_text import source
 from bot.reading.reading import WITH_PICTURES
 from bot.replies.assignment_changes import late_words
-from protos.material_formats import Format, format_of
+from documents.formats import Format, format_of
 
 READS_MAX = 3
 

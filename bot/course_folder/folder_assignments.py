@@ -36,6 +36,7 @@ from bot.course_folder.folder_tests import TEST_KEYS, FolderTests, tests_of
 from bot.course_folder.held_back import is_private
 from bot.course_folder.screening import Screening, is_meant_by
 from bot.quiz_formats.quiz_files import XML_BYTES_MAX, read_quiz_file
+from documents.formats import Format, format_of
 from documents.student_copy import student_text
 from protos.limits import (
     ATTEMPTS_MAX,
@@ -45,7 +46,6 @@ from protos.limits import (
     POINTS_MAX,
     TEXT_CHARACTERS_MAX,
 )
-from protos.material_formats import Format, format_of
 
 _SHARED_KEYS = (
     *("file", "title", "instructions", "files", "week", "opens", "due", "cutoff", "attempts", "late", "min"),

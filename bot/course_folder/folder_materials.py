@@ -35,8 +35,8 @@ from bot.course_folder.screening import Screening, is_meant_by, names_exactly
 from bot.course_folder.staff_files import personal_or_secret
 from bot.reading.reading import shown_text
 from documents.addresses import is_picture
+from documents.formats import Format, format_of
 from protos.limits import FILE_BYTES_MAX, TITLE_CHARACTERS_MAX
-from protos.material_formats import Format, format_of
 
 _KEYS = ("file", "id", "title", "topic", "week", "opens", "tutor", "notify")
 _ABOUT_THE_FOLDER = re.compile(

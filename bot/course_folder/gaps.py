@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-import json
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import NamedTuple
 
 from bot.course_folder.first_pages import MARKUP_BYTES_MAX
 from bot.course_folder.folder import FolderFile
-from documents.student_copy import CannotCheck, student_file
-from protos.material_formats import Format, format_of
+from documents.errors import CannotCheck
+from documents.formats import Format, format_of
+from documents.formats.notebook.cells import Source, sources_of
+from documents.student_copy import student_file
 
 LINE_CHARACTERS_MAX = 500
 
@@ -57,12 +57,6 @@ _ASSIGNMENT_WITH_COMMENT = re.compile(r"[\w\s.,*\[\]]++(?:[-+*/]?=|<-)[^#/]*+(?:
 _CHUNK = re.compile(r"^```+ ?\{[a-zA-Z].*\n((?>(?:(?!```).*\n)*))```", re.MULTILINE)
 
 
-class _Cell(NamedTuple):
-    text: str
-    is_code: bool
-    has_output: bool = False
-
-
 @dataclass(slots=True)
 class Gaps:
     open: int = 0
@@ -82,24 +76,22 @@ def gaps_in(file: FolderFile) -> Gaps | None:
     try:
         text = student_file(format_, file.read()).content.decode(errors="replace").replace("\r\n", "\n")
         cells = list(_cells(format_, text))
-    except (CannotCheck, ValueError, LookupError, TypeError, AttributeError, RecursionError):
+    except (CannotCheck, ValueError):
         return None
     return _count(cells) if any(cell.is_code for cell in cells) else None
 
 
-def _cells(format_: Format | None, text: str) -> Iterator[_Cell]:
+def _cells(format_: str | None, text: str) -> Iterator[Source]:
     if format_ is Format.CODE:
-        yield _Cell(text[:MARKUP_BYTES_MAX], is_code=True)
+        yield Source(text[:MARKUP_BYTES_MAX], is_code=True)
     elif format_ is Format.NOTEBOOK:
-        for cell in json.loads(text)["cells"]:
-            has_output = any(each.get("output_type") != "error" for each in cell.get("outputs", ()))
-            yield _Cell("".join(cell["source"]), cell["cell_type"] == "code", has_output)
+        yield from sources_of(text)
     else:
         for place, part in enumerate(_CHUNK.split(text[:MARKUP_BYTES_MAX])):
-            yield _Cell(part, is_code=place % 2 == 1)
+            yield Source(part, is_code=place % 2 == 1)
 
 
-def _count(cells: list[_Cell]) -> Gaps:
+def _count(cells: list[Source]) -> Gaps:
     gaps, is_asked, follows_text = Gaps(), False, False
     for cell in cells:
         if not cell.is_code:

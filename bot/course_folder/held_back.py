@@ -16,8 +16,9 @@ from bot.core.i18n import _
 from bot.core.phrases import shorten
 from bot.course_folder.first_pages import MARKUP_BYTES_MAX, first_pages
 from bot.course_folder.folder import FolderFile
-from documents.student_copy import CannotCheck, student_file
-from protos.material_formats import Format, format_of
+from documents.errors import CannotCheck
+from documents.formats import Format, format_of
+from documents.student_copy import student_file
 
 TITLE_LINES = 6
 TITLE_WORDS_MAX = 12

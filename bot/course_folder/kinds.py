@@ -9,7 +9,7 @@ from pathlib import PurePosixPath
 
 from bot.core.i18n import ngettext
 from documents.addresses import is_picture
-from protos.material_formats import Format, format_of
+from documents.formats import Format, format_of
 
 
 class Kind(Enum):

@@ -24,7 +24,7 @@ from bot.course_folder.steps import Plan, overwritten
 from bot.files.archives import portable_name
 from bot.files.hidden_parts import removed_from_file
 from bot.reading.reading import WITH_PICTURES
-from protos.material_formats import Format, format_of
+from documents.formats import Format, format_of
 
 _LABELS = {
     "title": N_("Title"),

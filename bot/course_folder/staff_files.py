@@ -10,9 +10,9 @@ from bot.course_folder.folder import FolderFile
 from bot.course_folder.held_back import any_of, words_of
 from bot.course_folder.kinds import Kind
 from documents.archives import Archive, ArchiveError
+from documents.formats import Format, format_of
 from documents.student_copy import UNPACKED_BYTES_MAX
 from documents.tables.workbook import first_texts
-from protos.material_formats import Format, format_of
 
 BYTES_READ = 100_000
 COLUMN_WORDS_MAX = 4

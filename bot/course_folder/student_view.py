@@ -9,9 +9,10 @@ from bot.core.messages import OutgoingFile, file_too_large
 from bot.course_folder.entries import described
 from bot.course_folder.folder import Folder
 from bot.files.hidden_parts import removed_from_file
-from documents.student_copy import CannotCheck, student_file
+from documents.errors import CannotCheck
+from documents.formats import format_of
+from documents.student_copy import student_file
 from protos.limits import FILE_BYTES_MAX
-from protos.material_formats import format_of
 
 
 def student_view(folder: Folder, path: str) -> tuple[str, OutgoingFile | None]:

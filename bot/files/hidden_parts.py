@@ -8,8 +8,10 @@ import logging
 from bot.chat import Chat
 from bot.client import Assignment, File, LmsError
 from bot.core.i18n import _, ngettext
-from documents.student_copy import CannotCheck, Part, can_hide_parts, student_file
-from protos.material_formats import Format, format_of
+from documents.errors import CannotCheck
+from documents.formats import Format, format_of
+from documents.hidden.findings import Part
+from documents.student_copy import can_hide_parts, student_file
 
 log = logging.getLogger(__name__)
 
@@ -46,7 +48,7 @@ async def removed_from_assignment(chat: Chat, assignment: Assignment) -> list[st
     return [line for line in lines if line]
 
 
-def _describe(format_: Format | None, content: bytes) -> str:
+def _describe(format_: str | None, content: bytes) -> str:
     try:
         removed = student_file(format_, content).findings.removed
     except CannotCheck:

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import asyncio
-import json
 import re
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from pathlib import PurePosixPath
 
@@ -17,6 +17,7 @@ from bot.core.messages import Document, OutgoingFile
 from bot.core.richtext import Text, bold, code, quote, without_control_characters
 from bot.files.archives import ReceivedArchive
 from bot.replies import attached_files
+from documents.formats.notebook.cells import source_text
 from documents.text_files import decode
 
 SHOWN_CHARACTERS = 7_000
@@ -71,7 +72,8 @@ class Preview:
         if text is None or suffix == ".svg":
             return False
         if suffix == ".ipynb":
-            self._write(_cells_in(text), is_prose=False)
+            with suppress(ValueError):
+                self._write(source_text(text), is_prose=False)
             self.lines.append(_("Outputs and pictures are only in the file."))
             return False
         return self._write(text, is_prose=suffix in _PROSE)
@@ -147,12 +149,3 @@ def text_in(content: bytes) -> str | None:
     except UnicodeDecodeError:
         return None
     return None if _DOCUMENT.match(content) or _BINARY.search(text) else text
-
-
-def _cells_in(notebook: str) -> str:
-    """The source of a Jupyter notebook's cells; empty if it is damaged."""
-    try:
-        sources = ["".join(cell["source"]).strip("\n") for cell in json.loads(notebook)["cells"]]
-    except (ValueError, KeyError, TypeError, RecursionError):
-        return ""
-    return "\n\n".join(filter(None, sources))

@@ -1,52 +1,38 @@
-"""Runs the check in a separate process with limits, since the code is untrusted."""
+"""Runs the check in a worker, since the code is untrusted."""
 
 from __future__ import annotations
 
-import asyncio
-import json
-import sys
+import time
 from collections.abc import Sequence
 from contextlib import suppress
-from dataclasses import astuple
-from pathlib import Path
-from subprocess import DEVNULL, PIPE
+from functools import partial
 
 from bot.python_check.faults import Fault, faults_in_file, faults_in_message
-from documents.worker.limits import limit_resources
+from documents import worker
+from documents.errors import ExtractionError
+from documents.worker.limits import Limits
 
 BYTES_MAX = 100_000
 CPU_SECONDS_MAX = 2
 MEMORY_BYTES_MAX = 512 * 1024 * 1024
 
-_ENVIRONMENT = {"PYTHONPATH": str(Path(__file__).resolve().parents[2])}
-
 
 async def check(sources: Sequence[str | bytes]) -> list[list[Fault]]:
-    """The faults of each message (str) or file (bytes). The list ends before one that exceeds a limit of the
-    process. The caller sets the deadline: the process ends when this is cancelled."""
-    request = [{"message": each} if isinstance(each, str) else {"file": each.hex()} for each in sources]
-    command = [sys.executable, "-B", "-P", "-m", __name__, str(CPU_SECONDS_MAX), str(MEMORY_BYTES_MAX)]
-    process = await asyncio.create_subprocess_exec(
-        *command, stdin=PIPE, stdout=PIPE, stderr=DEVNULL, env=_ENVIRONMENT
-    )
-    try:
-        printed, _errors = await process.communicate(json.dumps(request).encode())
-    finally:
-        with suppress(ProcessLookupError):
-            process.kill()
-        await process.wait()
-    return [[Fault(*each) for each in json.loads(line)] for line in printed.split(b"\n")[:-1]]
+    """The faults of each message (str) or file (bytes). The list ends where the sources exceed a limit. The
+    caller sets the deadline: the worker ends when this is cancelled."""
+    limits = Limits(cpu_seconds=CPU_SECONDS_MAX, memory_bytes=MEMORY_BYTES_MAX)
+    found, used = [], 0.0
+    with suppress(ExtractionError):
+        for source in sources:
+            faults, seconds = await worker.run_async(partial(_faults, source), limits)
+            found.append(faults)
+            if (used := used + seconds) > CPU_SECONDS_MAX:
+                break
+    return found
 
 
-def main() -> None:
-    limit_resources(cpu_seconds=int(sys.argv[1]), memory_bytes=int(sys.argv[2]))
-    for each in json.load(sys.stdin):
-        if "file" in each:
-            found = faults_in_file(bytes.fromhex(each["file"]))
-        else:
-            found = faults_in_message(each["message"])
-        print(json.dumps([astuple(fault) for fault in found]), flush=True)
-
-
-if __name__ == "__main__":
-    main()
+def _faults(source: str | bytes) -> tuple[list[Fault], float]:
+    """Also returns the CPU time of the job."""
+    return faults_in_message(source) if isinstance(source, str) else faults_in_file(
+        source
+    ), time.process_time()

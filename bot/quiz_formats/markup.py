@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from html import escape, unescape
 from typing import TypeAlias
 
@@ -13,15 +13,15 @@ from bot.core.command import BadValue
 from bot.core.i18n import _
 from bot.quiz_formats.accounting import Line
 from bot.quiz_formats.imported import GAP, PICTURE
+from documents.formats.html import html_blocks
+from documents.model import BLOCKS, Node, text_of
 
 Element: TypeAlias = etree._Element
 
 _QUESTIONS = frozenset({"question", "item", "bankentry_item", "sourcebank_ref"})
-_BLOCKS = frozenset("p div li tr ul ol table blockquote h1 h2 h3 h4 h5 h6".split())  # noqa: SIM905
-_MEDIA = frozenset("img svg math video audio object embed iframe".split())  # noqa: SIM905
-_EMPHASIS = {"b": "**", "strong": "**", "mark": "**", "i": "*", "em": "*"}
+_EMPHASIS = {"bold": "**", "highlighted": "**", "italic": "*"}
 """Kept only in a text that speaks of it, as in "the word in bold"."""
-_MARKS = {**_EMPHASIS, "u": "_", "ins": "_", "s": "~~", "del": "~~", "strike": "~~"}
+_MARKS = {"underlined": "_", "struck": "~~"}
 _BREAK = "\ue000"
 """Marks the edge of an HTML block. Several of them make one line break."""
 _TAG = re.compile(r"</\w+>|<br ?/?>|<img\s", re.IGNORECASE)
@@ -30,7 +30,6 @@ _LINE_END = re.compile(r"(</(?:t[dhr]|li)>\s*|<(?:tr|ol)>\s*|<\w[^<>]*>)|\n")
 _ENTITY = re.compile(r"&#?\w{1,8};")
 _MARKDOWN_CODE = re.compile(r"`[^`]+`")
 _CODE_OR_COMMENT = re.compile(r"(?<!`)(`{1,8})(?!`).*?\1|(?P<comment><!--(?:(?!<!--).)*?-->)", re.DOTALL)
-_INVISIBLE = re.compile(r"(?<![\w-])(?:display\s*:\s*none|visibility\s*:\s*hidden)", re.IGNORECASE)
 _MARKDOWN_MEDIA = re.compile(r"!\[[^][]*\][(\[]|@@PLUGINFILE@@|<(?:img|video|audio|iframe|embed|object)\s")
 _NAMES_EMPHASIS = re.compile(r"\b(?:bold|italic|highlighted|fett|kursiv|hervorgehoben)", re.IGNORECASE)
 
@@ -101,58 +100,38 @@ def without_comments(markdown: str) -> str:
 
 def html_text(html: str) -> str:
     """Converts HTML to text, with `code`, _underlining_, link addresses, and PICTURE for media."""
-    parser = etree.HTMLParser(encoding="utf-8", remove_comments=True, remove_pis=True)
-    root = etree.fromstring(f"<html><body>{html}".encode(), parser)
-    for element in root.xpath("body//*[@hidden or @style]"):
-        if "hidden" in element.attrib or _INVISIBLE.search(element.get("style", "")):
-            element.clear(keep_tail=True)
-    if not _NAMES_EMPHASIS.search("".join(map(str, root.itertext()))):
-        etree.strip_tags(root, *_EMPHASIS)
-    text = re.sub(rf" ?{_BREAK}[{_BREAK} ]*", "\n", _inner(root))
+    (root,) = html_blocks(f"<html><body>{html}", without_doubtful=True)
+    marks = _MARKS | (_EMPHASIS if _NAMES_EMPHASIS.search(text_of(root)) else {})
+    text = re.sub(rf" ?{_BREAK}[{_BREAK} ]*", "\n", _text(root, marks))
     return re.sub(r"\n{3,}", "\n\n", text.replace("\xa0", " ")).strip()
 
 
-def _inner(element: Element) -> str:
-    parts = [_collapsed(element.text)]
-    for place, child in enumerate(element, start=1):
-        parts += [_outer(child, place), _collapsed(child.tail)]
-    return "".join(parts)
-
-
-def _collapsed(text: str | None) -> str:
-    return re.sub(r"[ \t\r\n]+", " ", text or "")
-
-
-def _outer(element: Element, place: int) -> str:  # noqa: PLR0911
-    tag = str(element.tag)
-    if tag in {"script", "style"}:
-        return ""
-    if tag in _MEDIA:
-        # Canvas shows formulas as pictures, and keeps their LaTeX.
-        return element.get("data-equation-content") or PICTURE
-    if tag in {"pre", "code"}:
-        for inner in element.iter("br", "div", "p"):
-            inner.tail = "\n" + (inner.tail or "")
-        code = "".join(map(str, element.itertext())).strip("\r\n").rstrip()
-        if tag == "pre" or "\n" in code:
+def _text(node: Node, marks: Mapping[str, str]) -> str:  # noqa: PLR0911
+    if isinstance(node, str):
+        return node.replace("\n", _BREAK)
+    if node.kind in {"picture", "missing", "equation", "formula"}:
+        return str(node.values.get("written", PICTURE))
+    if node.kind in {"code", "literal"}:
+        code = text_of(node).strip("\r\n").rstrip()
+        if node.kind == "code" or "\n" in code:
             return f"{_BREAK}```\n{code}\n```{_BREAK}"
         return f"`{code}`" if code else ""
-    text = _inner(element)
-    if tag == "a":
-        return _link(text, element.get("href", "").strip())
-    mark = "_" if "underline" in element.get("style", "") else _MARKS.get(tag, "")
-    if mark and (words := text.strip(f"{_BREAK} \xa0")):
+    parts = [_text(child, marks) for child in node.children]
+    text = " | ".join(each.strip(f"{_BREAK} ") for each in parts) if node.kind == "row" else "".join(parts)
+    if node.kind == "link":
+        return _link(text, node.values["address"])
+    if (mark := marks.get(node.kind)) and (words := text.strip(f"{_BREAK} \xa0")):
         text = text.replace(words, f"{mark}{words}{mark}", 1)
     elif mark == "_" and text.count("\xa0") > 1:
         text = GAP
-    if tag in {"sup", "sub"} and text.strip():
-        return ("^" if tag == "sup" else "_") + (text if re.fullmatch(r"-?\w+", text) else f"({text})")
-    if tag in {"td", "th"}:
-        return text.strip(f"{_BREAK} ") + (" | " if element.getnext() is not None else "")
-    if tag == "li":
-        is_numbered = element.getparent().tag == "ol"
-        text = (f"({place}) " if is_numbered else "· ") + text.lstrip(f"{_BREAK} ")
-    return f"{_BREAK}{text}{_BREAK}" if tag in _BLOCKS or tag == "br" else text
+    if node.kind in {"above", "below"} and text.strip():
+        return ("^" if node.kind == "above" else "_") + (
+            text if re.fullmatch(r"-?\w+", text) else f"({text})"
+        )
+    if node.kind == "item":
+        number = node.values["marker"].strip("-.")
+        text = (f"({number}) " if number else "· ") + text.lstrip(f"{_BREAK} ")
+    return f"{_BREAK}{text}{_BREAK}" if node.kind in BLOCKS else text
 
 
 def _link(text: str, address: str) -> str:

@@ -12,6 +12,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 from itertools import chain
 from pathlib import PurePosixPath
 
@@ -34,9 +35,10 @@ from bot.quiz_formats.quiz_text import own_marks, read_quiz
 from bot.quiz_formats.stray_keys import without_stray_key
 from bot.quiz_formats.table import read_table
 from bot.quiz_formats.text2qti import read_text2qti, refuse_feedback, text2qti_marks
-from bot.quiz_formats.word import loses_underlining, word_text
+from bot.quiz_formats.word import word_text
 from bot.tables import csv_files
-from documents import text_files
+from documents import text_files, worker
+from documents.errors import ExtractionError
 from documents.tables.workbook import is_workbook
 from protos.limits import QUIZ_ESSAYS_MAX, QUIZ_QUESTIONS_MAX
 
@@ -142,22 +144,26 @@ def _in_xml(content: bytes, file: str = "", *, is_survey: bool = False) -> Readi
 def _read_archive(name: str, content: bytes, places: range, title: str) -> ReadQuiz:
     archive = ReceivedArchive(name, content)
     files = {"/".join([*file.folders, file.name]): file for file in archive.files}
-    is_word = "word/document.xml" in files
-    paths: list[str]
-    if is_word:
-        paths = [path for path in ("word/document.xml", "word/numbering.xml") if path in files]
-    else:
-        # The export of a course has each quiz twice, and all its questions only in the .qti file.
-        paths = sorted(path for path in files if path.endswith(".qti"))
-        paths += sorted(path for path in files if path.lower().endswith(_SETTINGS_FILE if paths else ".xml"))
+    if document := files.get("word/document.xml"):
+        _require_size(name, document.size, XML_BYTES_MAX)
+        return _read_word(name, content, places, title)
+    # The export of a course has each quiz twice, and all its questions only in the .qti file.
+    paths = sorted(path for path in files if path.endswith(".qti"))
+    paths += sorted(path for path in files if path.lower().endswith(_SETTINGS_FILE if paths else ".xml"))
     _require_size(name, sum(files[path].size for path in paths), XML_BYTES_MAX)
-    parts = {path: archive.read(files[path]) for path in paths}
-    if not is_word:
-        return _quiz_of(_in_export(parts), places, title)
-    document, *numbering = map(parse_xml, parts.values())
-    quiz = read_questions(word_text(document, next(iter(numbering), None)), places, name, title)
+    return _quiz_of(_in_export({path: archive.read(files[path]) for path in paths}), places, title)
+
+
+def _read_word(name: str, content: bytes, places: range, title: str) -> ReadQuiz:
+    try:
+        text, loses_underlining = worker.run(partial(word_text, content))
+    except ExtractionError:
+        raise BadValue(
+            _("I cannot read this Word file: it is damaged or too large. Please save it again.")
+        ) from None
+    quiz = read_questions(text, places, name, title)
     lost = _("Whole lines and answers lose their underlining, because it could give the answer away.")
-    return replace(quiz, remarks=(*quiz.remarks, lost)) if loses_underlining(document) else quiz
+    return replace(quiz, remarks=(*quiz.remarks, lost)) if loses_underlining else quiz
 
 
 def _in_export(files: Mapping[str, bytes]) -> Reading:

@@ -3,17 +3,16 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from itertools import groupby
 from operator import itemgetter
 from string import ascii_lowercase
 
 from bot.quiz_formats.imported import GAP, PICTURE
-from bot.quiz_formats.markup import Element
+from documents.extraction import read_for_students
+from documents.formats import Format
+from documents.model import BLOCKS, Block, Element, Node, within
 
-_WORD = "{http://schemas.openxmlformats.org/wordprocessingml/2006/main}"
-_SIGNS = {"tab": "\t", "br": "\n", "cr": "\n", "noBreakHyphen": "-"}
-_NO_TEXT = ("drawing", "pict", "object", "oMath")
 _LABEL = re.compile(
     r"\s*(?:=|(?:correct )?(?:answer|ans|antwort|lösung) ?:).*|[-*\s]*(?:\[.\]|\(?\w{1,3}[.)]|\w+:)?",
     re.IGNORECASE,
@@ -21,46 +20,30 @@ _LABEL = re.compile(
 """The start of a line that says what the line is, or all of a line with the answer."""
 
 
-def word_text(document: Element, numbering: Element | None) -> str:
-    return "\n".join(_lines(document, {} if numbering is None else _list_formats(numbering)))
+def word_text(content: bytes) -> tuple[str, bool]:
+    """The text, and whether some underlining was dropped. A job for a worker. Raises ExtractionError."""
+    paragraphs = list(_paragraphs(read_for_students(Format.WORD, content)))
+    return "\n".join(_lines(paragraphs)), any(_paragraph_text(each)[1] for each in paragraphs)
 
 
-def loses_underlining(document: Element) -> bool:
-    return any(_paragraph_text(paragraph)[1] for paragraph in _paragraphs(document))
+def _paragraphs(blocks: Iterable[Block | str]) -> Iterator[Element]:
+    """Without headers and footnotes, which can have the answers."""
+    for block in blocks:
+        if not isinstance(block, Element) or block.kind == "margin" or block.values.get("form") == "note":
+            continue
+        yield from (
+            [block] if block.kind in {"typed", "heading", "item", "code"} else _paragraphs(block.children)
+        )
 
 
-def _paragraphs(document: Element) -> Iterator[Element]:
-    return (each for each in document.iter("p") if next(each.iterancestors("p"), None) is None)
-
-
-def _value(element: Element, path: str) -> str:
-    child = element.find(path)
-    return "" if child is None else child.get(f"{_WORD}val", "")
-
-
-def _list_formats(numbering: Element) -> dict[tuple[str, str], str]:
-    """Maps the id and the level of each list to its format, such as "bullet"."""
-    lists = {
-        each.get(f"{_WORD}abstractNumId"): each.findall("lvl")[:9] for each in numbering.iter("abstractNum")
-    }
-    return {
-        (each.get(f"{_WORD}numId", ""), level.get(f"{_WORD}ilvl", "")): _value(level, "numFmt")
-        for each in numbering.iter("num")
-        for level in lists.get(_value(each, "abstractNumId"), ())
-    }
-
-
-def _lines(document: Element, formats: dict[tuple[str, str], str]) -> Iterator[str]:
+def _lines(paragraphs: Iterable[Element]) -> Iterator[str]:
     number = letter = 0
-    for paragraph in _paragraphs(document):
-        text = _paragraph_text(paragraph)[0]
-        style = _value(paragraph, "pPr/pStyle")
-        level = (_value(paragraph, "pPr/numPr/numId"), _value(paragraph, "pPr/numPr/ilvl") or "0")
-        form = formats.get(level) or {"ListBullet": "bullet", "ListNumber": "decimal"}.get(style, "")
+    for paragraph in paragraphs:
+        text, form = _paragraph_text(paragraph)[0], paragraph.values.get("form", "")
         star, rest = ("*", text[1:].lstrip()) if text.startswith("*") else ("", text)
         if not text.strip():
             yield ""
-        elif not form and style.startswith(("Heading", "Title")):
+        elif not form and paragraph.kind == "heading":
             letter = 0
             yield f"\n## {text}"
         elif form.endswith("Letter"):
@@ -78,7 +61,7 @@ def _paragraph_text(paragraph: Element) -> tuple[str, bool]:
     """Returns the text with _underlining_, and whether some underlining was dropped. A choice that is
     underlined as a whole would give the answer away."""
     lines, underlined = [], bytearray()
-    runs = [(_text(run), _is_underlined(run)) for run in paragraph.iter("r", "oMath")]
+    runs = list(_runs(paragraph))
     for text, is_underlined in runs:
         underlined += bytes([is_underlined]) * len(text)
     start, is_lost = 0, False
@@ -88,10 +71,6 @@ def _paragraph_text(paragraph: Element) -> tuple[str, bool]:
         is_lost |= any(flags) and lines[-1] == line
         start += len(line) + 1
     return "\n".join(lines), is_lost
-
-
-def _is_underlined(run: Element) -> bool:
-    return run.find("rPr/u") is not None and _value(run, "rPr/u") != "none"
 
 
 def _with_underlining(line: str, flags: bytearray) -> str:
@@ -108,10 +87,13 @@ def _with_underlining(line: str, flags: bytearray) -> str:
     return "".join(parts)
 
 
-def _text(run: Element) -> str:
-    if run.tag == "oMath" or next(run.iter(*_NO_TEXT), None) is not None:
-        return PICTURE
-    if run.find("rPr/vanish") is not None or next(run.iterancestors("oMath", "moveFrom"), None) is not None:
-        return ""
-    text = "".join(part.text or "" if part.tag == "t" else _SIGNS.get(str(part.tag), "") for part in run)
-    return {"superscript": "^", "subscript": "_"}.get(_value(run, "rPr/vertAlign"), "") + text
+def _runs(node: Node, *, is_underlined: bool = False) -> Iterator[tuple[str, bool]]:
+    if isinstance(node, str):
+        yield node, is_underlined
+    elif node.kind in {"missing", "equation"}:
+        yield PICTURE, is_underlined
+    elif next(within(node, "noted"), node).kind != "noted" or node.kind in BLOCKS:
+        # The mark of a footnote is left out, since it can give a choice away.
+        yield {"above": "^", "below": "_"}.get(node.kind, ""), is_underlined
+        for child in node.children:
+            yield from _runs(child, is_underlined=is_underlined or node.kind == "underlined")

@@ -26,7 +26,7 @@ from bot.core.messages import (
 from bot.core.rehearsal import REHEARSING
 from bot.core.richtext import Text, bold, lines
 from bot.core.richtext import label as as_label
-from protos.material_formats import DOUBTFUL
+from documents.model import DOUBTFUL
 
 T = TypeVar("T")
 

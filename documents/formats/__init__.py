@@ -1,83 +1,112 @@
-"""The reader for each format. Its module is imported only for a file that needs it, since some parsers take
-long to load."""
+"""One module or package for each format. It declares its `Reader` as a constant, and needs no other entry.
 
-# ruff: noqa: PLC0415, PLR0911, PLR0912
+Every process imports these modules to learn the endings of files, so they import a large library only when
+they read.
+"""
 
 from __future__ import annotations
 
-from documents.model import Section
-from protos.material_formats import Format
+from collections.abc import Callable, Iterable, Sequence
+from dataclasses import dataclass
+from enum import StrEnum
+from functools import cache
+from importlib import import_module
+from pathlib import PurePath
+from pkgutil import iter_modules
+
+from documents.errors import ExtractionError
+from documents.hidden.findings import Findings, Unseen
+from documents.model import Block, Element
+
+PDF_SIGNATURE = b"%PDF-"
+SIGNATURE_WITHIN = 1024
+"""PDF readers accept this much before the signature."""
+ZIP_SIGNATURE = b"PK\x03\x04"
+OLE_SIGNATURE = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"
+"""Word and PowerPoint files before 2007, and encrypted ones of today."""
 
 
-def read_sections(format_: Format, content: bytes) -> list[Section]:
-    match format_:
-        case Format.MARKDOWN:
-            from documents.formats.markdown import passages as markdown
+class Format(StrEnum):
+    """Names for code that treats a format in a special way. A new format needs none."""
 
-            return markdown.read_markdown(content)
-        case Format.TEXT:
-            from documents import text
+    MARKDOWN = "md"
+    TEXT = "txt"
+    HTML = "html"
+    PDF = "pdf"
+    WORD = "docx"
+    SLIDES = "pptx"
+    DOCUMENT = "odt"
+    PRESENTATION = "odp"
+    RTF = "rtf"
+    EPUB = "epub"
+    LATEX = "tex"
+    RST = "rst"
+    NOTEBOOK = "ipynb"
+    CSV = "csv"
+    WORKBOOK = "xlsx"
+    SRT = "srt"
+    VTT = "vtt"
+    ZIP = "zip"
+    CODE = "source code"
 
-            return text.read_plain(content)
-        case Format.HTML:
-            from documents.formats.html import reader as html
 
-            return html.read_html(content)
-        case Format.PDF:
-            from documents.formats.pdf import reader as pdf
+@dataclass(frozen=True, slots=True)
+class Reader:
+    """Everything that Homeroom knows about a format."""
 
-            return pdf.read_pdf(content)
-        case Format.WORD:
-            from documents.formats.word import reader as word
+    format: str
+    endings: tuple[str, ...]
+    """In lower case. One that does not begin with a dot is the whole name of a file."""
+    read: Callable[[bytes], Sequence[Block]]
+    """What a reader of the file sees. For a broken file it may raise anything."""
+    signature: bytes = b""
+    """How the files begin. Text files have none."""
+    without_hidden: Callable[[str, Findings], str] | None = None
+    """Makes the students' copy of a text file, and notes its hidden parts and doubts."""
+    unseen: Callable[[bytes], Iterable[Unseen]] | None = None
+    """Finds the hidden parts of a file from which they cannot be removed."""
+    related_endings: tuple[str, ...] = ()
+    """Files that `unseen` understands too, but whose text is not read."""
+    skim: Callable[[bytes, int], str] | None = None
+    """The text of so many pages, where `read` takes too long for a whole folder, or omits some source."""
+    figures: Callable[[str], Iterable[Element]] | None = None
+    """The pictures and includes that a text names, for the chat, which shows its extracted text."""
+    has_typed_headings: bool = False
+    """Its headings are certain. Otherwise a short line in bold is one too."""
+    imports: tuple[str, ...] = ()
+    """The modules that `read` imports. A worker loads them once."""
 
-            return word.read_word(content)
-        case Format.SLIDES:
-            from documents.formats import powerpoint as slides
+    def check(self, content: bytes) -> None:
+        """Raises ExtractionError if the content does not match the file name."""
+        if self.signature == ZIP_SIGNATURE and content.startswith(OLE_SIGNATURE):
+            raise ExtractionError("ENCRYPTED_OR_OLD", format=self.format.upper())
+        if self.signature not in content[:SIGNATURE_WITHIN]:
+            raise ExtractionError("NOT_IN_FORMAT", format=self.format.upper())
+        if not self.signature and content.startswith((PDF_SIGNATURE, ZIP_SIGNATURE, OLE_SIGNATURE)):
+            raise ExtractionError("NOT_TEXT")
 
-            return slides.read_slides(content)
-        case Format.DOCUMENT:
-            from documents.formats import opendocument
 
-            return opendocument.read_document(content)
-        case Format.PRESENTATION:
-            from documents.formats import opendocument
+@cache
+def readers() -> dict[str, Reader]:
+    modules = (import_module(f"{__name__}.{found.name}") for found in iter_modules(__path__))
+    found = {
+        each.format: each for module in modules for each in vars(module).values() if isinstance(each, Reader)
+    }
+    return dict(sorted(found.items()))
 
-            return opendocument.read_slides(content)
-        case Format.RTF:
-            from documents.formats import rtf as text_formats
 
-            return text_formats.read_rtf(content)
-        case Format.EPUB:
-            from documents.formats import zip as packages
+def reader_of(format_: str) -> Reader:
+    return readers()[format_]
 
-            return packages.read_epub(content)
-        case Format.LATEX:
-            from documents.formats.latex import reader as latex
 
-            return latex.read_latex(content)
-        case Format.RST:
-            from documents.formats import rtf as text_formats
+def format_of(name: str) -> str | None:
+    """The format that the file's name indicates, or None if its text is not read."""
+    path = PurePath(name.lower())
+    return (None if path.name.startswith(".") else _by_ending().get(path.name)) or _by_ending().get(
+        path.suffix
+    )
 
-            return text_formats.read_rst(content)
-        case Format.NOTEBOOK:
-            from documents.formats import rtf as text_formats
 
-            return text_formats.read_notebook(content)
-        case Format.CSV:
-            from documents.formats import tables
-
-            return tables.read_csv(content)
-        case Format.WORKBOOK:
-            from documents.formats import tables
-
-            return tables.read_workbook(content)
-        case Format.SRT | Format.VTT:
-            from documents.formats import rtf as text_formats
-
-            return text_formats.read_subtitles(content)
-        case Format.CODE:
-            from documents.formats import source_code
-
-            return source_code.read_code(content)
-        case _:
-            raise ValueError(f"{format_} has no reader")
+@cache
+def _by_ending() -> dict[str, str]:
+    return {ending: reader.format for reader in readers().values() for ending in reader.endings}

@@ -2,16 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import re
+from collections.abc import Mapping, Sequence
 from html import escape
 
 from lxml import etree
 
 from documents.archives import Archive
-from documents.formats.html.reader import sections_of
+from documents.errors import ExtractionError
+from documents.formats import OLE_SIGNATURE, ZIP_SIGNATURE, Format, Reader
+from documents.formats.html import html_blocks
 from documents.formulas.markup import formula_text
-from documents.model import SLIDES_MAX, ExtractionError, Section
-from documents.office import open_archive
+from documents.hidden.findings import Unseen
+from documents.model import Element, Section
+from documents.office import SLIDES_MAX, STYLES_DEEP_MAX, open_archive, parsed_xml, parts_named, signs_in
+from documents.passages import sections_of
 
 _OFFICE = "{urn:oasis:names:tc:opendocument:xmlns:office:1.0}"
 _TEXT = "{urn:oasis:names:tc:opendocument:xmlns:text:1.0}"
@@ -29,6 +34,7 @@ _HTML = {
     f"{_TABLE}table": "table",
     f"{_TABLE}table-row": "tr",
     f"{_TABLE}table-cell": "td",
+    f"{_DRAW}image": "object",
     "ol": "ol",
     "b": "b",
     "sup": "sup",
@@ -42,29 +48,92 @@ _UNSEEN = frozenset(
         f"{_TEXT}tracked-changes",
         f"{_TEXT}table-of-content",
         f"{_TEXT}note-citation",
-        f"{_TEXT}hidden-text",
         f"{_OFFICE}annotation",
         f"{_OFFICE}forms",
         f"{_TABLE}covered-table-cell",
     }
 )
+_SIGNS = {
+    Unseen.NOTES: rb'presentation:class="notes"[^<>]{0,500}+>(?:<(?:draw|text):[^<>]*+>){2,6}[^<]',
+    Unseen.SLIDES: rb'presentation:visibility="hidden"',
+    Unseen.COMMENTS: rb"<office(?:ooo)?:annotation\b",
+    Unseen.CHANGES: rb"<(?:text:changed-region|table:(?:cell-content-change|deletion))\b",
+    Unseen.SHEETS: rb'table:display="false"',
+    Unseen.ROWS: rb'table:visibility="(?:collapse|filter)"',
+    Unseen.OBJECTS: rb'draw(?:ooo)?:display="none"',
+}
+_HIDING = {
+    f"{_TEXT}display": {"none", "condition"},
+    f"{_PRESENTATION}visibility": {"hidden"},
+    f"{_DRAW}display": {"none"},
+    "{http://openoffice.org/2010/draw}display": {"none"},
+}
+"""The attributes of styles, sections and shapes that hide, with those values."""
 
 
-def read_document(content: bytes) -> list[Section]:
-    """Raises ExtractionError."""
+def read_document(content: bytes) -> list[Element]:
     archive = open_archive(content)
-    return _sections(_body(archive), archive)
+    return html_blocks(_as_html(_body(archive), archive))
 
 
-def _xml(archive: Archive, name: str) -> etree._Element:
-    parser = etree.XMLParser(resolve_entities=False, no_network=True, huge_tree=True)
-    return etree.fromstring(archive.read_part(name), parser)
+def unseen_parts(content: bytes) -> set[Unseen]:
+    """Also reads the flat formats, which are one XML file."""
+    is_zipped = content.startswith((ZIP_SIGNATURE, OLE_SIGNATURE))
+    parts = list(parts_named(content, r"(?:content|styles)\.xml")) if is_zipped else [content]
+    found = signs_in(parts, _SIGNS)
+    if any(re.search(rb":display=|:hidden-", part) for part in parts):
+        roots = [*map(parsed_xml, parts)]
+        bodies = (body for root in roots for body in root.iter(f"{_OFFICE}body"))
+        found |= {Unseen.TEXT for body in bodies if _remove_hidden(body, _hiding_styles(roots))}
+    return found
 
 
 def _body(archive: Archive) -> etree._Element:
-    root = _xml(archive, "content.xml")
-    _mark_styles(root, [root, _xml(archive, "styles.xml")] if "styles.xml" in archive else [root])
-    return root.find(f"{_OFFICE}body")
+    parts = [parsed_xml(archive.read_part(name)) for name in ("styles.xml", "content.xml") if name in archive]
+    body = parts[-1].find(f"{_OFFICE}body")
+    _remove_hidden(body, _hiding_styles(parts))
+    _mark_styles(body, parts)
+    return body
+
+
+def _hides(markup: etree._Element) -> bool | None:
+    """None if it does not say."""
+    return next((markup.get(name) in values for name, values in _HIDING.items() if markup.get(name)), None)
+
+
+def _hiding_styles(parts: Sequence[etree._Element]) -> dict[str, bool | None]:
+    """Whether each style hides, by itself or by the nearest parent that says so."""
+    styles = {each.get(f"{_STYLE}name"): each for part in parts for each in part.iter(f"{_STYLE}style")}
+
+    def resolved(name: str, depth: int = STYLES_DEEP_MAX) -> bool | None:
+        if name not in styles or not depth:
+            return None
+        own = [said for each in styles[name] if (said := _hides(each)) is not None]
+        return own[0] if own else resolved(styles[name].get(f"{_STYLE}parent-style-name"), depth - 1)
+
+    return {name: resolved(name) for name in styles}
+
+
+def _remove_hidden(
+    markup: etree._Element, styles: Mapping[str, bool | None], is_hidden: bool = False
+) -> bool:
+    """Returns whether it had hidden text. A span can show itself in a hidden paragraph."""
+    name = markup.get(f"{_TEXT}style-name") or markup.get(f"{_DRAW}style-name")
+    if (by_style := styles.get(name)) is not None:
+        is_hidden = by_style
+    is_text = markup.tag.startswith(_TEXT)
+    is_field = markup.tag == f"{_TEXT}hidden-text" or markup.find(f"{_TEXT}hidden-paragraph") is not None
+    if is_field or _hides(markup) or (is_hidden and not is_text):
+        had_words = is_field or bool("".join(markup.itertext()).strip())
+        markup.clear(keep_tail=True)
+        return had_words and not (by_style and markup.tag == f"{_DRAW}page")
+    found = [_remove_hidden(child, styles, is_hidden) for child in markup.iterchildren("*")]
+    if is_hidden:
+        found += [bool(each.strip()) for each in markup.xpath("text()")]
+        markup.text = None
+        for child in markup:
+            child.tail = None
+    return any(found)
 
 
 def _mark_styles(root: etree._Element, styles: Sequence[etree._Element]) -> None:
@@ -106,14 +175,10 @@ def read_slides(content: bytes) -> list[Section]:
             if frame.get(f"{_PRESENTATION}class") == "title" and not heading:
                 heading = " ".join("".join(frame.itertext()).split())
                 frame.getparent().remove(frame)
-        parts = _sections(page, archive)
+        parts = sections_of(html_blocks(_as_html(page, archive)))
         texts = [part.text if part.heading in part.text else f"{part.heading}\n{part.text}" for part in parts]
         found.append(Section(f"slide {number}", heading, "\n".join(texts)))
     return found
-
-
-def _sections(body: etree._Element, archive: Archive) -> list[Section]:
-    return sections_of(f"<html><body>{_as_html(body, archive)}</body></html>")
 
 
 def _as_html(element: etree._Element, archive: Archive) -> str:
@@ -146,7 +211,20 @@ def _as_html(element: etree._Element, archive: Archive) -> str:
 def _formula(element: etree._Element, archive: Archive) -> str:
     """The text of an embedded formula; empty for other objects."""
     try:
-        root = _xml(archive, f"{element.get(_HREF, '').removeprefix('./')}/content.xml")
+        root = parsed_xml(archive.read_part(f"{element.get(_HREF, '').removeprefix('./')}/content.xml"))
     except KeyError:
         return ""
     return formula_text(root) if etree.QName(root).localname == "math" else ""
+
+
+DOCUMENT = Reader(
+    Format.DOCUMENT,
+    (".odt",),
+    read_document,
+    signature=ZIP_SIGNATURE,
+    unseen=unseen_parts,
+    related_endings=(".ods", ".odg", ".ott", ".otp", ".ots", ".fodt", ".fodp", ".fods"),
+)
+PRESENTATION = Reader(
+    Format.PRESENTATION, (".odp",), read_slides, signature=ZIP_SIGNATURE, unseen=unseen_parts
+)

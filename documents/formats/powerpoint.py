@@ -1,37 +1,53 @@
-"""PPTX: a section for each slide, with its notes."""
+"""PPTX: a section for each slide that is shown, with its notes."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from typing import Any
 
-import pptx
 from lxml import etree
-from pptx.enum.shapes import PP_PLACEHOLDER
 
+from documents.errors import ExtractionError
+from documents.formats import ZIP_SIGNATURE, Format, Reader
 from documents.formulas.markup import OFFICE_MATH, formula_text, index_text
+from documents.hidden.findings import Unseen
 from documents.layout import CELL_BORDER, HEADER
-from documents.model import SLIDES_MAX, ExtractionError, Section
-from documents.office import open_archive
+from documents.model import Section
+from documents.office import HIDDEN_SHAPE, SLIDES_MAX, open_archive, parsed_xml, parts_named, signs_in
 
 GROUPS_DEEP_MAX = 20
-BODIES = (PP_PLACEHOLDER.BODY, PP_PLACEHOLDER.OBJECT)
+BODIES = ("BODY", "OBJECT")
 COMPATIBILITY = "{http://schemas.openxmlformats.org/markup-compatibility/2006}"
 DRAWING = "{http://schemas.openxmlformats.org/drawingml/2006/main}"
 DIAGRAM = "{http://schemas.openxmlformats.org/drawingml/2006/diagram}"
 RELATIONSHIP = "{http://schemas.openxmlformats.org/officeDocument/2006/relationships}"
+_SIGNS = {
+    # An empty page of notes has only fields, such as the number of its slide.
+    Unseen.NOTES: rb"(?s)\A(?>.{0,200}<p:notes\b).*?<a:r>(?:<[^<>]*+>|\s)*?<a:t>\s*+[^<]",
+    Unseen.SLIDES: rb'<p:sld\b[^<>]*\bshow="(?:0|false)"',
+    Unseen.COMMENTS: rb"<p\d*:cm\b",
+    Unseen.OBJECTS: HIDDEN_SHAPE,
+}
 
 
 def read_slides(content: bytes) -> list[Section]:
     """Raises ExtractionError."""
+    import pptx
+
     slides = pptx.Presentation(open_archive(content).copy_for_library()).slides  # noqa: TID251
     if len(slides) > SLIDES_MAX:
         raise ExtractionError("TOO_MANY_SLIDES", max=SLIDES_MAX)
-    return [_slide_section(number, slide) for number, slide in enumerate(slides, 1)]
+    return [
+        _slide_section(number, slide)
+        for number, slide in enumerate(slides, 1)
+        if slide._element.get("show") not in {"0", "false"}
+    ]
 
 
 def _slide_section(number: int, slide: Any) -> Section:
     _unfold(slide._element)
+    for shape in slide._element.xpath(".//*[*/p:cNvPr[@hidden = '1' or @hidden = 'true']]"):
+        shape.getparent().remove(shape)
     _write_indexes(slide._element)
     title = slide.shapes.title
     heading = " ".join(title.text_frame.text.split()) if title is not None else ""
@@ -87,7 +103,7 @@ def _texts(shapes: Iterable[Any], depth: int) -> Iterator[str]:
 def _paragraphs(shape: Any) -> Iterator[str]:
     """The paragraphs with their bullets. A slide's body inherits bullets, but one paragraph is no list."""
     paragraphs = [paragraph for paragraph in shape.text_frame.paragraphs if paragraph.text.strip()]
-    is_list = shape.is_placeholder and shape.placeholder_format.type in BODIES and len(paragraphs) > 1
+    is_list = shape.is_placeholder and shape.placeholder_format.type.name in BODIES and len(paragraphs) > 1
     number = 0
     for paragraph in paragraphs:
         marks = {mark.tag.removeprefix(DRAWING) for mark in paragraph._p.iterfind(f"{DRAWING}pPr/*")}
@@ -104,10 +120,22 @@ def _paragraphs(shape: Any) -> Iterator[str]:
 def _diagram_texts(shape: Any) -> Iterator[str]:
     """The texts of a SmartArt graphic, whose data is in a part of its own."""
     for reference in shape._element.iter(f"{DIAGRAM}relIds"):
-        data = etree.fromstring(
-            shape.part.related_part(reference.get(f"{RELATIONSHIP}dm")).blob,
-            etree.XMLParser(resolve_entities=False, no_network=True),
-        )
+        data = parsed_xml(shape.part.related_part(reference.get(f"{RELATIONSHIP}dm")).blob)
         for paragraph in data.iter(f"{DRAWING}p"):
             if text := "".join(piece.text or "" for piece in paragraph.iter(f"{DRAWING}t")):
                 yield text
+
+
+def unseen_parts(content: bytes) -> set[Unseen]:
+    return signs_in(parts_named(content, r"ppt/(?:slides|notesSlides|comments)/.*\.xml"), _SIGNS)
+
+
+SLIDES = Reader(
+    Format.SLIDES,
+    (".pptx",),
+    read_slides,
+    signature=ZIP_SIGNATURE,
+    unseen=unseen_parts,
+    related_endings=(".pptm", ".ppsx", ".ppsm", ".potx"),
+    imports=("pptx",),
+)

@@ -1,95 +1,32 @@
-"""Formats that are text inside: notebooks, subtitles, reStructuredText and RTF."""
+"""RTF."""
 
 from __future__ import annotations
 
-import json
 import re
 from collections.abc import Iterator
-from itertools import groupby
 
-from docutils.core import publish_string
 from striprtf.striprtf import rtf_to_text
 
-from documents.formats.html.reader import sections_of
-from documents.formats.markdown.passages import markdown_sections
+from documents.errors import ExtractionError
+from documents.formats import Format, Reader
 from documents.formulas.markup import index_text
-from documents.model import ExtractionError, Section
-from documents.text import decode, plain_sections, with_line_feeds
-
-CODE_FENCE = "`" * 12
-RST_SETTINGS = {
-    "file_insertion_enabled": False,
-    "raw_enabled": False,
-    "report_level": 5,
-    "halt_level": 5,
-    "embed_stylesheet": False,
-    "stylesheet_path": None,
-    "math_output": "MathML",
-    "output_encoding": "unicode",
-    "section_self_link": False,
-}
+from documents.hidden.findings import Unseen
+from documents.model import Section
+from documents.office import signs_in
+from documents.text import decode, plain_sections
 
 _RTF_TEXT = "[^{}]*+"
 for _ in range(4):  # groups in groups
     _RTF_TEXT = rf"(?>(?:[^{{}}]|\{{{_RTF_TEXT}\}})*)"
 _RTF_NOTE = re.compile(rf"\{{(?:\\\*)?\\footnote\b ?({_RTF_TEXT})\}}")
-_RTF_HIDDEN = re.compile(
-    r"\\v(?![a-z0-9-])(?>(?:\s*\\(?!v0)[a-z]++-?\d*+)*) ?[^{}\\]*"
-    r"|\\bin(?!\d)"  # the start of a picture, which the library cannot skip
-)
+_RTF_TOKEN = re.compile(r"[{}]|\\'..|\\(?P<word>[a-z]++)(?P<value>-?\d++)? ?|\\.|[^{}\\]++", re.DOTALL)
+_SIGNS = {
+    Unseen.COMMENTS: rb"\\annotation\b",
+    Unseen.CHANGES: rb"\\(?:deleted|revised)\b",
+    Unseen.TEXT: rb"\\v(?![a-z0])",
+}
 _RTF_INDEX = re.compile(r"(\\(super|sub)(?![a-z])(?:\s*\\[a-z]++-?\d*+){0,50} )([^\\{}\r\n]++)")
 _RTF_MARKUP = re.compile(r"\\[a-z]++-?\d*+ ?|[{}\r\n]")
-_TIME = re.compile(r"(?:(\d+):)?(\d\d):(\d\d)[.,]\d{3}[ \t]+-->.*")
-_CUE_MARKUP = re.compile(r"</?[a-z][^<>\n]{0,200}>|<[\d:.]+>|\{\\[^{}\n]{0,200}\}", re.IGNORECASE)
-_WITHOUT_TEXT = ("NOTE", "STYLE", "REGION")
-
-
-def read_notebook(content: bytes) -> list[Section]:
-    """Text and code of a Jupyter notebook, without the results. Raises ExtractionError."""
-    notebook = json.loads(decode(content))
-    cells = notebook["cells"] if "cells" in notebook else notebook["worksheets"][0]["cells"]
-    return markdown_sections(*_cells(cells))
-
-
-def _cells(cells: list[dict[str, object]]) -> Iterator[str]:
-    for cell in cells:
-        source = cell.get("source", cell.get("input", ""))
-        text = with_line_feeds("".join(source) if isinstance(source, list) else str(source))
-        if cell["cell_type"] == "code":
-            yield f"{CODE_FENCE}\n{text}\n{CODE_FENCE}"
-        elif cell["cell_type"] == "heading":
-            yield f"{'#' * int(str(cell.get('level', 1)))} {text}"
-        else:
-            yield text
-
-
-def read_subtitles(content: bytes) -> list[Section]:
-    """SRT and WebVTT, with a section for each minute. Raises ExtractionError."""
-    lines = [line.strip() for line in decode(content).splitlines()]
-    found: list[tuple[int, str]] = []
-    minute = -1
-    in_note = False
-    for before, line, after in zip(["", *lines], lines, [*lines[1:], ""], strict=False):
-        in_note = bool(line) and (in_note or (not before and line.startswith(_WITHOUT_TEXT)))
-        is_identifier = not before and _TIME.match(after)
-        if start := _TIME.match(line):
-            minute = 60 * int(start[1] or 0) + int(start[2])
-        elif minute >= 0 and not in_note and not is_identifier:
-            words = _CUE_MARKUP.sub("", line).strip()
-            if words and (not found or found[-1][1] != words):  # automatic subtitles repeat lines
-                found.append((minute, words))
-    if minute < 0:
-        raise ExtractionError("BROKEN_FILE", format="SRT / VTT")
-    return [
-        Section(f"minute {minute + 1}", "", " ".join(text for _, text in texts))
-        for minute, texts in groupby(found, key=lambda line: line[0])
-    ]
-
-
-def read_rst(content: bytes) -> list[Section]:
-    """Raises ExtractionError."""
-    text = decode(content)
-    return sections_of(publish_string(text, writer="html5", settings_overrides=RST_SETTINGS))
 
 
 def _rtf_source(content: bytes) -> str:
@@ -107,7 +44,32 @@ def _rtf_index(index: re.Match[str]) -> str:
 
 def read_rtf(content: bytes) -> list[Section]:
     """Raises ExtractionError."""
-    source = _RTF_HIDDEN.sub("", _rtf_source(content))
+    source = "".join(_visible(_rtf_source(content)))
     source = _RTF_INDEX.sub(_rtf_index, source)
     text = rtf_to_text(_RTF_NOTE.sub(r"{ (\1)}", source), errors="replace")
     return plain_sections(text.splitlines())
+
+
+def _visible(source: str) -> Iterator[str]:
+    """The source without hidden and deleted text. A setting holds to the end of its group."""
+    hiding = [frozenset[str]()]
+    for token in _RTF_TOKEN.finditer(source):
+        word = token["word"]
+        if token[0] == "{":
+            hiding.append(hiding[-1])
+        elif token[0] == "}":
+            del hiding[max(1, len(hiding) - 1) :]
+        elif word in {"v", "deleted"}:
+            hiding[-1] = hiding[-1] - {word} if token["value"] == "0" else hiding[-1] | {word}
+        elif word == "plain":
+            hiding[-1] = frozenset()
+        elif word == "bin" and not token["value"]:
+            continue  # the start of a picture, which the library cannot skip
+        elif hiding[-1] and word in {None, "u"} and token[0] != r"\*":
+            continue
+        yield token[0]
+
+
+RTF = Reader(
+    Format.RTF, (".rtf",), read_rtf, signature=rb"{\rtf", unseen=lambda content: signs_in([content], _SIGNS)
+)

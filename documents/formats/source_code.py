@@ -7,8 +7,10 @@ from collections.abc import Iterator, Sequence
 from itertools import pairwise
 from textwrap import dedent
 
+from documents.formats import Format, Reader
+from documents.hidden.code import filter_source_file
 from documents.model import Section
-from documents.text import code, decode
+from documents.text import as_written, code, decode
 
 SECTION_LINES_MAX = 80
 LINE_CHARACTERS_MAX = 300
@@ -16,6 +18,11 @@ LINE_CHARACTERS_MAX = 300
 INDENT_MAX = 4
 """The deepest indentation of a definition, which is that of a method."""
 
+_CODE_SUFFIXES = """
+    py pyi java kt scala groovy c h cc cpp cxx hh hpp cs go rs swift m js mjs jsx ts tsx vue css scss php rb
+    pl lua r jl dart hs ml mli fs ex exs erl clj lisp scm rkt elm lean agda v vhd vhdl sv s asm f f90
+    pas adb ads sql sh bash zsh ps1 bat ino pde cu zig nim proto cmake mk
+"""
 _DEFINITIONS = [
     re.compile(form)
     for form in (
@@ -63,3 +70,12 @@ def _heading(name: str) -> str:
     """The name followed by its words, by which students ask: "findMax (find max)"."""
     words = _WORD.findall(name)
     return f"{name} ({' '.join(words).lower()})" if len(words) > 1 else name
+
+
+CODE = Reader(
+    Format.CODE,
+    ("makefile", "dockerfile", "cmakelists.txt", *(f".{suffix}" for suffix in _CODE_SUFFIXES.split())),
+    read_code,
+    without_hidden=filter_source_file,
+    skim=as_written,
+)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from documents.formats import ZIP_SIGNATURE, Format, Reader
 from documents.layout import CELL_BORDER, HEADER
 from documents.model import Section, numbered_sections
 from documents.office import open_archive
@@ -33,3 +34,15 @@ def _sections(table: Iterable[Row]) -> list[Section]:
     header = header_row(rows)
     lines[header] = HEADER + lines[header]
     return plain_sections(lines, header=lines[header])
+
+
+CSV = Reader(Format.CSV, (".csv",), read_csv)
+WORKBOOK = Reader(
+    Format.WORKBOOK,
+    (".xlsx",),
+    read_workbook,
+    signature=ZIP_SIGNATURE,
+    unseen=lambda content: workbook.read_workbook(content, open_archive).hidden,
+    related_endings=(".xlsm", ".xltx"),
+    imports=("openpyxl",),
+)

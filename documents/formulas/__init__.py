@@ -1,1 +1,11 @@
 """Formulas as one line of text."""
+
+from __future__ import annotations
+
+import re
+
+_WORDS = r"[^$\\\n]{0,2000}?[A-Za-z]{3}[,.;:]? [A-Za-z]{3}"
+FORMULA = re.compile(
+    r"\$\$([^$]{1,2000})\$\$|\$(?!" + _WORDS + r")([^\s$](?:[^$\n]{0,2000}[^\s$\\])?)\$(?!\w)"
+)
+"""LaTeX between dollars, but not "$5 or $10", and not words without a command, as in "$USER, from 5$"."""

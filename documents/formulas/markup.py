@@ -9,7 +9,7 @@ from itertools import islice
 from lxml import etree
 
 from documents.formulas.latex import fraction, is_mixed_number, operand, stands_alone
-from protos.material_formats import DOUBTFUL
+from documents.model import DOUBTFUL
 
 OFFICE_MATH = "{http://schemas.openxmlformats.org/officeDocument/2006/math}"
 NEIGHBOURS_MAX = 20

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
+from dataclasses import dataclass, field
 from enum import Enum, auto
 
 QUOTE_CHARACTERS_MAX = 200
@@ -18,15 +19,28 @@ class Part(Enum):
     """Removed because it is not certain that students may have it."""
 
 
+class Unseen(Enum):
+    """A part that its author may not see, and that stays in the students' copy."""
+
+    NOTES = auto()
+    SLIDES = auto()
+    COMMENTS = auto()
+    CHANGES = auto()
+    TEXT = auto()
+    SHEETS = auto()
+    ROWS = auto()
+    OBJECTS = auto()
+
+
+@dataclass(slots=True)
 class Findings:
-    def __init__(self) -> None:
-        self.removed: Counter[Part] = Counter()
-        self.unclear = ""
-        """The beginning of the first unclear part."""
-        self.marker = ""
-        """The first sign of a solution that could not be removed. Students get what it marks."""
-        self.shows_all = False
-        """Whether the author publishes the file with its hidden parts."""
+    removed: Counter[Part] = field(default_factory=Counter)
+    unclear: str = ""
+    """The beginning of the first unclear part."""
+    marker: str = ""
+    """The first sign of a solution that could not be removed. Students get what it marks."""
+    shows_all: bool = False
+    """Whether the author publishes the file with its hidden parts."""
 
     def count(self, part: Part, quote: str = "") -> None:
         self.removed[part] += 1

@@ -11,11 +11,11 @@ import warnings
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from datetime import date, datetime, time
-from enum import Enum, auto
 from itertools import islice
 from typing import Any
 
 from documents.archives import Archive, ArchiveError, Fault, has_member
+from documents.hidden.findings import Unseen
 from documents.tables import Row
 
 DIGITS_MAX = 15
@@ -39,19 +39,10 @@ _HIDES_TEXTS = re.compile(r'(?:[^;]*+;){3}[" ]*')
 _FORMAT_CHARACTERS_MAX = 255
 
 
-class Hidden(Enum):
-    COMMENTS = auto()
-    CHANGES = auto()
-    SHEETS = auto()
-    CELLS = auto()
-    """Rows, columns, or cells with a format that shows nothing."""
-    OBJECTS = auto()
-
-
 _BESIDE_CELLS = {
-    Hidden.COMMENTS: re.compile(rb"<(?:\w++:)?(?:comment|threadedComment)\s"),
-    Hidden.CHANGES: re.compile(rb"<(?:\w++:)?revisions\b"),
-    Hidden.OBJECTS: re.compile(rb"""<(?:\w++:)?cNvPr\b[^<>]*\bhidden=["'](?:1|true)"""),
+    Unseen.COMMENTS: re.compile(rb"<(?:\w++:)?(?:comment|threadedComment)\s"),
+    Unseen.CHANGES: re.compile(rb"<(?:\w++:)?revisions\b"),
+    Unseen.OBJECTS: re.compile(rb"""<(?:\w++:)?cNvPr\b[^<>]*\bhidden=["'](?:1|true)"""),
 }
 
 
@@ -65,7 +56,7 @@ class Sheet:
 class Workbook:
     sheets: list[Sheet]
     """Without the hidden ones."""
-    hidden: frozenset[Hidden]
+    hidden: frozenset[Unseen]
 
 
 def is_workbook(content: bytes) -> bool:
@@ -112,7 +103,7 @@ class _Reader:
 
         # Its warnings quote cells and names, which must not reach the log.
         warnings.filterwarnings("ignore", module="openpyxl")
-        self._hidden: set[Hidden] = set()
+        self._hidden: set[Unseen] = set()
         self._cells = self._characters = 0
         self._book = ExcelReader(archive.copy_for_library(self._note_hidden), keep_links=False)
         self._book.read_manifest()
@@ -130,7 +121,7 @@ class _Reader:
         sheets = []
         for sheet, part in self._book.parser.find_sheets():
             if sheet.state in {"hidden", "veryHidden"}:
-                self._hidden.add(Hidden.SHEETS)
+                self._hidden.add(Unseen.SHEETS)
             elif part.target in self._book.valid_files and "chartsheet" not in part.Type:
                 sheets.append(Sheet(sheet.name, list(islice(self._rows(part.target), rows_max))))
         return Workbook(sheets, frozenset(self._hidden))
@@ -161,7 +152,7 @@ class _Reader:
     def _is_hidden(self, row_or_column: Any, size: str) -> bool:
         is_hidden = row_or_column.get("hidden") in {"1", "true"} or float(row_or_column.get(size) or 1) < 0.1
         if is_hidden:
-            self._hidden.add(Hidden.CELLS)
+            self._hidden.add(Unseen.ROWS)
         return is_hidden
 
     def _row(self, line: int, row: Any, hidden_columns: set[int]) -> Row:
@@ -180,7 +171,7 @@ class _Reader:
             if not text and (text := _formula_without_result(cell)):
                 uncalculated.add(text)
             if text and (is_hidden or place in hidden_columns or format_.hides(cell.get("t", "n"))):
-                self._hidden.add(Hidden.CELLS)
+                self._hidden.add(Unseen.ROWS)
                 hidden.add(place)
             texts[place] = text
         cells = tuple(texts.get(place, "") for place in range(max(texts, default=-1) + 1))

@@ -6,6 +6,7 @@ import os
 import resource
 import sys
 import time
+from dataclasses import dataclass
 from threading import Thread
 
 OUT_OF_MEMORY = 71
@@ -13,9 +14,21 @@ OUT_OF_MEMORY = 71
 WATCH_SECONDS = 0.02
 
 
+@dataclass(frozen=True, slots=True)
+class Limits:
+    """The limits of one job."""
+
+    wall_seconds: float = 30.0
+    cpu_seconds: int = 25
+    memory_bytes: int = 1024 * 1024 * 1024
+
+
+USUAL_LIMITS = Limits()
+
+
 def limit_resources(cpu_seconds: int, memory_bytes: int) -> None:
     """Limits this process's CPU time and memory, and forbids writing files. A limit that the system refuses
-    is skipped: the node's deadline then bounds the time, and a thread the memory. macOS refuses RLIMIT_AS."""
+    is skipped: the job's alarm then bounds the time, and a thread the memory. macOS refuses RLIMIT_AS."""
     for limit, value in (
         (resource.RLIMIT_CPU, cpu_seconds),
         (resource.RLIMIT_FSIZE, 0),

@@ -9,7 +9,7 @@ from functools import partial
 from hashlib import sha256
 from itertools import chain
 
-from lms_cluster.api.extractor import Limits
+from documents.worker.limits import Limits
 from lms_cluster.api.limits import Admission, Deadline, HourlyUse
 from lms_cluster.api.page_pictures import PagePictures
 from lms_cluster.api.student_files import StudentFiles

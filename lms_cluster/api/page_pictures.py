@@ -6,16 +6,19 @@ import asyncio
 import json
 from collections import OrderedDict
 from collections.abc import Awaitable, Callable
+from functools import partial
 
-from documents.model import ExtractionError
-from lms_cluster.api.extractor import TOO_SLOW, WAITING_MAX, Limits, run_process
+from documents import worker
+from documents.errors import TOO_SLOW, ExtractionError
+from documents.formats import Format, format_of
+from documents.formats.pdf import draw_page
+from documents.worker.limits import Limits
+from lms_cluster.api.extractor import WAITING_MAX
 from lms_cluster.api.limits import Admission
 from lms_cluster.errors import invalid_field
 from protos import lms_pb2 as lms
-from protos.material_formats import Format, format_of
 
 MODULE = "documents.formats.pdf.page_picture"
-PICTURE_BYTES_MAX = 4 * 1024 * 1024
 PICTURES_KEPT = 16
 """The latest pictures are cached, because the students of a class open the same quotes."""
 BUSY = "NODE_BUSY"
@@ -37,17 +40,15 @@ class PagePictures:
         """A JPEG. Raises LmsError."""
         if format_of(file.name) is not Format.PDF:
             raise invalid_field("page", "NOT_IN_FORMAT", file=file.name, format="PDF")
-        request = json.dumps([page.number, list(page.quotes)]).encode() + b"\n"
+        request = json.dumps([page.number, list(page.quotes)]).encode()
         key = file.sha256, request
         if key not in self._kept:
             with self._waiting.admitted(), self._waiting_per_user.admitted(username):
                 try:
                     async with asyncio.timeout(self._limits.wall_seconds), self._drawing:
                         if key not in self._kept:
-                            given = request + await content()
-                            self._kept[key] = await run_process(
-                                MODULE, Format.PDF, given, self._limits, PICTURE_BYTES_MAX
-                            )
+                            job = partial(draw_page, await content(), page.number, list(page.quotes))
+                            self._kept[key] = await worker.run_async(job, self._limits, [MODULE])
                 except TimeoutError:
                     raise invalid_field("page", TOO_SLOW, file=file.name) from None
                 except ExtractionError as error:

@@ -21,7 +21,7 @@ from threading import Lock
 
 from peewee import fn
 
-from documents.model import EXTRACTION_VERSION
+from documents.extraction import EXTRACTION_VERSION
 from documents.student_copy import student_text
 from lms_cluster.api.limits import Admission, Deadline
 from lms_cluster.classroom import ids

@@ -17,10 +17,11 @@ from typing import Any
 
 from google.protobuf.message import Message
 
-from documents.student_copy import CannotCheck, can_hide_parts
+from documents.errors import CannotCheck
+from documents.formats import format_of
+from documents.student_copy import IN_PROCESS_BYTES_MAX, can_hide_parts
 from lms_cluster.api.extractor import ExtractorBusy
 from lms_cluster.api.student_copies import (
-    IN_PROCESS_BYTES_MAX,
     WAITING_MAX,
     StudentCopies,
     StudentCopy,
@@ -28,7 +29,6 @@ from lms_cluster.api.student_copies import (
 from lms_cluster.errors import LmsError, lms_error
 from lms_cluster.node.replication import Reader
 from protos import lms_pb2 as lms
-from protos.material_formats import Format, format_of
 from storage.state.blobs import public_digests
 
 DIGESTS_KEPT = 20_000
@@ -36,7 +36,7 @@ DIGESTS_KEPT = 20_000
 _UNFILTERED_ITEMS = frozenset({"submission", "grade", "query", "audit"})
 """The files of every other kind of item are filtered, so a new kind is covered."""
 
-_Key = tuple[Format | None, str]
+_Key = tuple[str | None, str]
 _Version = tuple[str, int]
 """The digest and the size."""
 

@@ -10,7 +10,8 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from functools import partial
 
-from documents.model import Extracted, ExtractionError
+from documents.errors import ExtractionError
+from documents.extraction import Extracted
 from lms_cluster.api.account_writes import AccountWrites, has_stored_outcome
 from lms_cluster.api.auth import require_permission
 from lms_cluster.api.autograder_archives import stored_archive

@@ -7,9 +7,10 @@ from functools import partial
 
 import structlog
 
-from documents.model import EXTRACTION_VERSION, ExtractionError
-from documents.student_copy import CannotCheck
-from lms_cluster.api.extractor import TOO_SLOW, Extractor, ExtractorBusy
+from documents.errors import TOO_SLOW, CannotCheck, ExtractionError
+from documents.extraction import EXTRACTION_VERSION
+from documents.formats import Format, format_of
+from lms_cluster.api.extractor import Extractor, ExtractorBusy
 from lms_cluster.api.limits import Deadline
 from lms_cluster.api.student_copies import StudentCopies
 from lms_cluster.classroom.materials.reextraction import (
@@ -22,7 +23,6 @@ from lms_cluster.classroom.rules_versions import UNCLEAR_PARTS_VERSION
 from lms_cluster.errors import LmsError
 from lms_cluster.node.replication import Proposer, Reader, new_command
 from protos.command_pb2 import ReextractMaterial, Section
-from protos.material_formats import Format, format_of
 from raft import Role
 from raft.runtime.raft_node import RaftNode
 

@@ -6,7 +6,6 @@ import pytest
 
 from bot.core import engine
 from tests.bot.place import Chatting
-from tests.solo.extraction import short_texts_in_process  # noqa: F401 -- a fixture
 
 
 @pytest.fixture

@@ -10,7 +10,6 @@ import pytest
 from bot.generate import full_registry
 from tests.docs.conversations import TRANSCRIPTS, transcript_of, typed_commands, with_conversations
 from tests.docs.pages import DOCS, PAGES
-from tests.solo.extraction import short_texts_in_process  # noqa: F401 -- a fixture
 
 
 @pytest.mark.slow

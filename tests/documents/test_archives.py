@@ -18,11 +18,11 @@ from bot.quiz_formats.quiz_files import read_quiz_file
 from bot.tables import csv_files, workbooks
 from bot.tables.roster_files import read_roster
 from documents.archives import Archive, ArchiveError
-from documents.extraction import extract
-from documents.model import ExtractionError
-from documents.student_copy import CannotCheck, student_file
+from documents.errors import CannotCheck, ExtractionError
+from documents.formats import Format
+from documents.student_copy import student_file
 from documents.tables import workbook
-from protos.material_formats import Format
+from tests.documents.reading import extract
 from tests.lms_cluster.course_files import repacked, slides, zipped
 
 MB = 1024 * 1024

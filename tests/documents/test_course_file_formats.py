@@ -11,9 +11,10 @@ import openpyxl
 import pptx
 import pytest
 
-from documents.extraction import extract
-from documents.model import ExtractionError, Section
-from protos.material_formats import Format
+from documents.errors import ExtractionError
+from documents.formats import Format
+from documents.model import Section
+from tests.documents.reading import extract
 from tests.lms_cluster import course_files
 from tests.lms_cluster.course_files import word_xml, zipped
 

@@ -12,8 +12,10 @@ from typing import Any
 import pytest
 
 from documents.archives import MEMBERS_MAX, Archive
-from documents.student_copy import CannotCheck, Part, student_file, student_text
-from protos.material_formats import Format
+from documents.errors import CannotCheck
+from documents.formats import Format
+from documents.hidden.findings import Part
+from documents.student_copy import student_file, student_text
 
 HIDDEN = {
     Format.MARKDOWN: [

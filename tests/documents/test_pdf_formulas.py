@@ -9,14 +9,15 @@ from pathlib import Path
 import pytest
 from PIL import Image, ImageChops
 
-from documents.extraction import extract
+from documents.formats import Format
 from documents.formats.pdf import reader as pdf
 from documents.formats.pdf.page_picture import SIDE_PIXELS, page_picture
-from lms_cluster.api.extractor import Limits
+from documents.model import DOUBTFUL
+from documents.worker.limits import Limits
 from lms_cluster.api.page_pictures import PagePictures
 from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
-from protos.material_formats import DOUBTFUL, Format
+from tests.documents.reading import extract
 from tests.lms_cluster.drawn_pdf import BOLD, TOP, document, rules, text
 
 FOLDER = Path(__file__).parent / "formulas"

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from documents.extraction import extract
+from documents.formats import Format
 from documents.model import Section
-from protos.material_formats import Format
+from tests.documents.reading import extract
 from tests.lms_cluster.drawn_pdf import (
     BOLD,
     FIXED,

@@ -10,7 +10,8 @@ import pytest
 from openpyxl import Workbook
 from openpyxl.comments import Comment
 
-from documents.tables.workbook import Hidden, read_workbook
+from documents.hidden.findings import Unseen
+from documents.tables.workbook import read_workbook
 
 
 def saved(book: Workbook) -> bytes:
@@ -51,7 +52,7 @@ def test_exactly_the_cells_that_a_spreadsheet_shows_are_visible(seed: int) -> No
     shown = {sheet.cell(row, column, f"w{row}{column}") for row in range(2, 7) for column in range(1, 6)}
     for way in chance.sample(["row", "height", "columns", "format", "sheet", "comment"], seed % 4):
         cell = sheet.cell(chance.randint(2, 6), chance.randint(1, 5))
-        kinds.add({"sheet": Hidden.SHEETS, "comment": Hidden.COMMENTS}.get(way, Hidden.CELLS))
+        kinds.add({"sheet": Unseen.SHEETS, "comment": Unseen.COMMENTS}.get(way, Unseen.ROWS))
         if way in {"row", "height"}:
             setattr(sheet.row_dimensions[cell.row], *(("hidden", True) if way == "row" else ("height", 1e-9)))
             shown -= set(sheet[cell.row])

@@ -10,11 +10,13 @@ from pathlib import Path
 
 import pytest
 
-from documents.extraction import extract
-from documents.formats.markdown.passages import markdown_sections
-from documents.model import ExtractionError, Section, format_named
-from lms_cluster.api import extractor as sandbox
-from lms_cluster.api.extractor import Extractor, ExtractorBusy, Limits
+from documents import worker
+from documents.errors import ExtractionError
+from documents.extraction import format_named
+from documents.model import Section
+from documents.worker.limits import Limits
+from lms_cluster.api.extractor import Extractor, ExtractorBusy
+from tests.documents.reading import extract, markdown_sections
 from tests.lms_cluster import course_files
 
 
@@ -257,7 +259,9 @@ async def test_a_system_that_refuses_limits_reads_files_and_still_bounds_the_mem
 ) -> None:
     system = REFUSING_SYSTEM.format(platform=platform, unit=unit, refused=refused)
     (tmp_path / "sitecustomize.py").write_text(system)
-    monkeypatch.setattr(sandbox, "ROOT", f"{tmp_path}{os.pathsep}{sandbox.ROOT}")
+    path = f"{tmp_path}{os.pathsep}{worker._ENVIRONMENT['PYTHONPATH']}"
+    monkeypatch.setitem(worker._ENVIRONMENT, "PYTHONPATH", path)
+    monkeypatch.setattr(worker, "_idle", {})
     extractor = Extractor(Limits(memory_bytes=100_000_000))
     assert await read(extractor, "notes.txt", "Übung".encode()) == [Section("lines 1-1", "", "Übung")]
     with pytest.raises(ExtractionError, match="needs too much memory to read"):

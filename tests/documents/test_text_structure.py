@@ -9,10 +9,11 @@ import docx
 import pptx
 import pytest
 
-from documents.extraction import extract
-from documents.model import ExtractionError, Section
-from protos.material_formats import Format
+from documents.errors import ExtractionError
+from documents.formats import Format
+from documents.model import Section
 from storage.state.search import split_passages
+from tests.documents.reading import extract
 
 HEADER = ["Topic", "Reading"]
 ROWS = [[f"Roots {'ab'[number % 2]}", "The chapter on water and the notes on soil"] for number in range(30)]

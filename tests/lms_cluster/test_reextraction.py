@@ -10,7 +10,7 @@ import pytest
 from bot.client.events import _event
 from bot.core.dates import Calendar
 from bot.notifications import notification
-from documents.model import EXTRACTION_VERSION
+from documents.extraction import EXTRACTION_VERSION
 from lms_cluster.classroom.materials.reextraction import next_to_reextract
 from lms_cluster.classroom.questions.outdated_answers import current_text
 from lms_cluster.node import reextractor

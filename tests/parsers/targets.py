@@ -34,10 +34,10 @@ from bot.tables import csv_files, workbooks
 from bot.tables.grade_columns import guess_columns, parse_grade_columns
 from bot.tables.grade_files import read_grades
 from bot.tables.roster_files import read_roster
-from documents.extraction import extract
+from documents.errors import CannotCheck, ExtractionError
+from documents.formats import Format
 from documents.formulas.latex import formula_as_text
-from documents.model import ExtractionError
-from documents.student_copy import CannotCheck, student_file
+from documents.student_copy import student_file
 from lms_cluster.api.autograder_archives import archive_of
 from lms_cluster.classroom.invitations.introductions import read_introduction
 from lms_cluster.mail.replies import Reply
@@ -45,11 +45,11 @@ from lms_cluster.runner import gradescope, junit
 from lms_cluster.runner.plain_pytest import Progress
 from lms_cluster.runner.reports import BrokenTests
 from protos.limits import INTRODUCTION_CHARACTERS_MAX, QUESTION_CHARACTERS_MAX
-from protos.material_formats import Format
 from protos.shared import names, words
 from protos.shared.person_names import people_called
 from tests.bot.commands.gradebook.test_gradebook import BOOK, NOW
 from tests.bot.quiz_formats import test_quiz_files as quizzes
+from tests.documents.reading import extract
 from tests.lms_cluster.course_files import repacked, zipped
 from tests.parsers import samples
 from tutor.inline_code import constructs

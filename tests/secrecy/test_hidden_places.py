@@ -23,9 +23,9 @@ from bot.client import AssignmentRules, EmbeddedFile, Recipient
 from bot.commands.registry import build_registry
 from bot.core.dates import Calendar
 from bot.core.shown_answers import ShownAnswers
+from documents.formats import Format
 from protos import lms_pb2 as lms
 from protos.lms_pb2_grpc import LmsServiceStub
-from protos.material_formats import Format
 from protos.tutor_pb2 import ANSWER_MODE_QUOTED, GetLLMAnswerRequest, GetLLMAnswerResponse
 from tests.bot.commands.chatting import Chat, chat_of
 from tests.bot.web.client import Page

@@ -8,7 +8,6 @@ import os
 import pytest
 
 from bot.commands.questions import ask
-from tests.solo.extraction import short_texts_in_process  # noqa: F401 -- a fixture
 from tests.transcripts.played import Played
 
 collect_ignore = ["files"]

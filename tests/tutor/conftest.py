@@ -17,7 +17,6 @@ import pytest
 
 from protos import tutor_pb2
 from protos.tutor_pb2_grpc import TutorServiceStub
-from tests.solo.extraction import short_texts_in_process  # noqa: F401 -- a fixture
 from tutor.__main__ import WEIGHTS, WRITER
 from tutor.backends import embedder
 from tutor.backends.answer_finder import ADAPTER, answer_finder, convert

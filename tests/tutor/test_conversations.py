@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from protos.material_formats import DOUBTFUL
+from documents.model import DOUBTFUL
 from protos.shared.typed_text import has_code
 from tests.solo.real_tutor import PAGE, pipeline_of_words
 from tutor.__main__ import WEIGHTS

@@ -7,8 +7,8 @@ from pathlib import Path
 import numpy as np
 import pytest
 
+from documents.model import DOUBTFUL
 from protos import tutor_pb2
-from protos.material_formats import DOUBTFUL
 from protos.shared.text_caches import clear_text_caches
 from tests.tutor.conftest import COURSE, FixedScores, WordBackend, request, serving, weighted
 from tutor.__main__ import WEIGHTS

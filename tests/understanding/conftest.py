@@ -4,7 +4,6 @@ from collections.abc import AsyncIterator
 
 import pytest_asyncio
 
-from tests.solo.extraction import short_texts_in_process  # noqa: F401 -- a fixture
 from tests.understanding.course import Course, demo_course
 
 

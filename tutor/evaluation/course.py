@@ -12,9 +12,11 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TypeVar
 
-from documents.formats.markdown.passages import read_markdown
-from documents.model import ExtractionError
+from documents.errors import ExtractionError
+from documents.formats import Format, format_of
+from documents.formats.markdown import read_markdown
 from documents.model import Section as Extracted
+from documents.passages import sections_of
 from documents.text import clean
 from lms_cluster.api.extractor import Extractor
 from lms_cluster.api.limits import Deadline
@@ -24,7 +26,6 @@ from lms_cluster.classroom.questions.tutoring import passages_for
 from lms_cluster.tutor_client.client import TutorClient
 from lms_cluster.tutor_client.meaning_search import MeaningSearch
 from protos import tutor_pb2
-from protos.material_formats import Format, format_of
 from storage.state.connection import bound_to, open_database
 from storage.state.models.files import StoredFile
 from storage.state.models.materials import Material, MaterialText
@@ -110,7 +111,7 @@ def markdown_passages(pages: Sequence[str]) -> tuple[Passage, ...]:
     return tuple(
         Passage(f"M{number}", "", section.place, clean(section.heading), text, 0.0, offset)
         for number, page in enumerate(pages, 1)
-        for section in read_markdown(page.encode())
+        for section in sections_of(read_markdown(page.encode()), infer_headings=False)
         for offset, text in split_passages(clean(section.text))
     )
 

@@ -9,7 +9,8 @@ from functools import cache
 from pathlib import Path, PurePosixPath
 from typing import Any, TypeVar
 
-from documents.formats.markdown.passages import read_markdown
+from documents.formats.markdown import read_markdown
+from documents.passages import sections_of
 from documents.text import clean
 from tutor.errors import SetupError
 from tutor.evaluation.course import Course
@@ -222,7 +223,15 @@ def _is_named(path: str, names: Iterable[str]) -> bool:
 
 
 def _without_markup(sentence: str) -> str:
-    return clean(" ".join(section.text for section in read_markdown(sentence.encode()))) or sentence
+    return (
+        clean(
+            " ".join(
+                section.text
+                for section in sections_of(read_markdown(sentence.encode()), infer_headings=False)
+            )
+        )
+        or sentence
+    )
 
 
 def single_spaced(text: str) -> str:

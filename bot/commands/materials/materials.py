@@ -53,8 +53,8 @@ from bot.replies import (
 )
 from bot.replies.earlier_files import EARLIER, EarlierFiles
 from documents.addresses import PHOTOS
+from documents.formats import Format, format_of
 from protos.limits import TITLE_CHARACTERS_MAX
-from protos.material_formats import Format, format_of
 
 log = logging.getLogger(__name__)
 

@@ -23,7 +23,7 @@ from bot.core.references import reference
 from bot.core.richtext import Text, bold, code, italic, join, lines, plain, quote
 from bot.replies import button, card, doubtful_notes
 from bot.replies.text_edits import describe_edits
-from protos.material_formats import Format, format_of
+from documents.formats import Format, format_of
 
 _WHICH_ANSWER = N_("Which question? Open it with /questions: its buttons show the sources.")
 FROM_CLASSROOM = "classroom"

@@ -23,7 +23,7 @@ from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply
 from bot.quiz_formats.quiz_text import source
 from bot.replies import card
-from protos.material_formats import DOUBTFUL
+from documents.model import DOUBTFUL
 
 GAP = "____"
 QUESTIONS_MAX = 8

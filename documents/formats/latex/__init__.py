@@ -1,1 +1,55 @@
 """LaTeX."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from documents.addresses import ALTERNATIVES
+from documents.formats import Format, Reader
+from documents.formats.latex.hidden import filter_latex
+from documents.model import Element, Section, element
+from documents.text import decode
+
+_IN_LATEX = re.compile(
+    r"\\(includegraphics|input|include|subfile|lstinputlisting)\*?"
+    r"(?:<[^<>]*+>)?\s*+(?:\[[^\[\]]*+\]\s*+)?\{([^{}#]++)\}"
+)
+_GRAPHICS_PATH = re.compile(r"\\graphicspath\s*+\{((?:[\s,]*+\{[^{}]{1,100}\}){1,8})")
+_LATEX_TITLE = re.compile(r"\\(?:(?:sub)?title|[lcr]head)\b.*")
+_LATEX_MARKUP = re.compile(r"\\(?:begin|end|[vh]space\*?|label|\w*style)\{[^{}]*\}|\\[A-Za-z]+\*?|[{}\\~]")
+
+
+def _read(content: bytes) -> list[Section]:
+    from documents.formats.latex.reader import read_latex
+
+    return read_latex(content)
+
+
+def _without_commands(content: bytes, _pages: int) -> str:
+    preamble, _, body = decode(content).rpartition(r"\begin{document}")
+    text = "\n".join([*_LATEX_TITLE.findall(preamble), body])
+    return _LATEX_MARKUP.sub(" ", re.sub(r"\\(?:begin\{)?(question|problem|exercise)\b", r"\n\1 1", text))
+
+
+def _figures(text: str) -> Iterator[Element]:
+    declared = _GRAPHICS_PATH.search(text)
+    folders = ["", *re.findall(r"\{(.*?)\}", declared[1] if declared else "")]
+    for command, address in _IN_LATEX.findall(text.rpartition(r"\begin{document}")[2]):
+        if command == "includegraphics":
+            yield element(
+                "picture", address=ALTERNATIVES.join(folder + address.strip() for folder in folders)
+            )
+        else:
+            yield element("include", address=address, is_supported=False)
+
+
+LATEX = Reader(
+    Format.LATEX,
+    (".tex", ".ltx", ".latex", ".rnw"),
+    _read,
+    without_hidden=filter_latex,
+    skim=_without_commands,
+    figures=_figures,
+    imports=(f"{__name__}.reader",),
+)

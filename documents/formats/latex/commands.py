@@ -20,7 +20,7 @@ from pylatexenc.macrospec import EnvironmentSpec, MacroSpec
 
 from documents.formulas.latex import formula_as_text, operand
 from documents.formulas.markup import is_ordinal
-from protos.material_formats import DRAWING
+from documents.model import DRAWING
 
 HEADINGS = ("part", "chapter", "section", "subsection", "subsubsection", "paragraph")
 SHOWN = {

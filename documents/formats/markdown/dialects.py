@@ -7,12 +7,12 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import PurePosixPath
 
-from bot.course_folder.held_back import is_private
 from documents import text_files
 from documents.addresses import ALTERNATIVES, is_external, is_picture
+from documents.formats import Format, format_of
 from documents.hidden.code import chunk_pictures, options_of
+from documents.hidden.conditions import is_sensitive
 from protos.limits import EMBEDDED_FILES_MAX
-from protos.material_formats import Format, format_of
 
 INCLUDE = "include"
 """The title of an image that stands for an include whose text is not at hand."""
@@ -32,6 +32,7 @@ _CODE_OR_TEMPLATE = re.compile(
     rf"(?P<arguments>(?:{_ARGUMENT.pattern}){{1,20}})\s*+-?%\}}"
 )
 _FIGURE_OR_NOTE = re.compile(r"figure|image|img|picture|photo|note")
+_PRIVATE = re.compile(r"private|draft|secret|hidden|internal|exam(?!ple)|(?<![a-z])(?:ta|tutor)s?(?![a-z])")
 _ARGUMENTS_WITH_TEXT = ("title", "caption", "description", "note", "content", "text")
 _OPTIONS_FOR_PARTS = ("lines", "start-", "end-", "pyobject")
 _NOTES = re.compile(r"attention|caution|danger|error|hint|important|note|tip|warning|exercise|solution")
@@ -152,7 +153,7 @@ def _with_figures_and_notes(line: str) -> str:
 
     def shown(found: re.Match[str]) -> str:
         name = found["name"] or ""
-        if not _FIGURE_OR_NOTE.search(name) or is_private(name):
+        if not _FIGURE_OR_NOTE.search(name) or is_sensitive(name) or _PRIVATE.search(name):
             return found[0]
         values = {key: double or single for key, double, single in _ARGUMENT.findall(found["arguments"])}
         text = " ".join(values.pop(key) for key in _ARGUMENTS_WITH_TEXT if key in values)

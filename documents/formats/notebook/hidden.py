@@ -7,8 +7,9 @@ import json
 import re
 from collections.abc import Iterator
 from typing import Any
+from urllib.parse import unquote
 
-from documents.formats.markdown.hidden import filter_markdown
+from documents.formats.notebook.cells import Cell, opened, source_key, source_of
 from documents.hidden.code import (
     ANSWER_STUB,
     CODE_STUB,
@@ -17,10 +18,10 @@ from documents.hidden.code import (
     options_of,
 )
 from documents.hidden.conditions import mentions_secrets
+from documents.hidden.css import sheets_in
 from documents.hidden.findings import Findings, Part
 from documents.hidden.markers import is_placeholder
-
-Cell = dict[str, Any]
+from documents.hidden.markup import filter_markdown, without_examples
 
 _OTTER_BORDER = re.compile(r"\s*(?:```otter\s+)?# ?(BEGIN|END) (QUESTION|SOLUTION|TESTS|PROMPT)\b", re.I)
 _OTTER_ANSWER = re.compile(r"\s*(?:\*\*|<strong>)SOLUTION:?(?:\*\*|</strong>)")
@@ -38,26 +39,22 @@ def filter_notebook(text: str, findings: Findings) -> str:
     """Raises ValueError for a broken notebook."""
     if '"cell_type"' not in text:
         return text
-    notebook = json.loads(text)
-    try:
-        for sheet in notebook.get("worksheets", [notebook]):
-            sheet["cells"] = list(_shown_cells(sheet["cells"], findings))
+    with opened(text) as (notebook, sheets):
+        for cells in sheets:
+            cells[:] = list(_shown_cells(cells, findings))
             if findings.removed[Part.SOLUTION] or findings.removed[Part.UNCLEAR]:
                 # Any later cell can print what a solution has computed.
-                for cell in sheet["cells"]:
+                for cell in cells:
                     _clear_outputs(cell)
                 notebook.get("metadata", {}).pop("widgets", None)  # has the outputs of interactive cells
         _remove_hidden_cases(notebook.get("metadata", {}).get("otter", {}).get("tests", {}), findings)
-    except (AttributeError, KeyError, TypeError) as error:
-        raise ValueError("not a notebook") from error
     return json.dumps(notebook, ensure_ascii=False, indent=1) + "\n"
 
 
 def _shown_cells(cells: list[Cell], findings: Findings) -> Iterator[Cell]:
-    otter_block = ""
+    otter_block, styles = "", [sheet for cell in cells for sheet in _styles(cell)]
     for cell in cells:
-        key = "input" if "input" in cell else "source"
-        source = "".join(cell.get(key, "")).replace("\r\n", "\n")
+        key, source = source_key(cell), source_of(cell)
         metadata = cell.get("metadata") or {}
         tags = [tag.replace("_", "-") for tag in metadata.get("tags") or []]
         border = _OTTER_BORDER.match(source) if cell["cell_type"] != "code" else None
@@ -80,13 +77,13 @@ def _shown_cells(cells: list[Cell], findings: Findings) -> Iterator[Cell]:
             if part is Part.CELL and hides_only_code and not hides_output:
                 yield {**cell, key: []}
             continue
-        shown = _shown_source(cell, source, findings, in_solution=otter_block == "SOLUTION")
+        shown = _shown_source(cell, source, findings, styles, in_solution=otter_block == "SOLUTION")
         if not is_placeholder(shown):
             findings.add_marker(_marker_in_metadata(metadata))
         if shown != source:
             cell[key] = shown.splitlines(keepends=True)
             _clear_outputs(cell)
-            for name in [name for name in cell.get("attachments", {}) if name not in shown]:
+            for name in [name for name in cell.get("attachments", {}) if unquote(name) not in unquote(shown)]:
                 del cell["attachments"][name]
         elif hides_output and cell.get("outputs"):
             findings.count(Part.CELL)
@@ -94,13 +91,22 @@ def _shown_cells(cells: list[Cell], findings: Findings) -> Iterator[Cell]:
         yield cell
 
 
-def _shown_source(cell: Cell, source: str, findings: Findings, *, in_solution: bool) -> str:
+def _styles(cell: Cell) -> list[str]:
+    """The style sheets of one cell apply to all."""
+    source = source_of(cell)
+    is_markup = cell["cell_type"] != "code" or re.search(r"(?i)%%html|\bHTML\(", source)
+    return sheets_in(without_examples(source)) if is_markup else []
+
+
+def _shown_source(
+    cell: Cell, source: str, findings: Findings, styles: list[str], *, in_solution: bool
+) -> str:
     """A solution cell without markers is a solution as a whole."""
     is_code, inner = cell["cell_type"] == "code", Findings()
     if is_code:
         shown = filter_source_file(source, inner)
     else:
-        shown = filter_markdown(_OTTER_EXPORT.sub("\0\\1\0", source), inner)
+        shown = filter_markdown(_OTTER_EXPORT.sub("\0\\1\0", source), inner, styles)
         shown = _PROTECTED_EXPORT.sub(r"<!-- \1 -->", shown)
     findings.shows_all |= inner.shows_all
     grading = (cell.get("metadata") or {}).get("nbgrader") or {}

@@ -1,1 +1,71 @@
-"""PDF."""
+"""PDF. `reader` has the text, and `page_picture` the pages as they look."""
+
+from __future__ import annotations
+
+import re
+import zlib
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from itertools import islice
+
+from documents.formats import PDF_SIGNATURE, Format, Reader
+from documents.hidden.findings import Unseen
+from documents.model import Section
+from documents.office import signs_in
+
+_PDF_OBJECTS = re.compile(rb"/ObjStm\b[^>]{0,300}+>>\s*+stream\r?\n")
+_SIGNS = {
+    Unseen.COMMENTS: rb"/Subtype\s*+/(?:Text|Popup)\b",
+    Unseen.OBJECTS: rb"/OFF\s*+\[\s*+\d|/BaseState\s*+/OFF",  # layers that are switched off
+}
+OBJECT_BYTES_MAX = 50 * 1024 * 1024
+
+
+def _read(content: bytes) -> list[Section]:
+    from documents.formats.pdf.reader import read_pdf
+
+    return read_pdf(content)
+
+
+def draw_page(content: bytes, number: int, quotes: Sequence[str]) -> bytes:
+    """A JPEG. A job for a worker, which a node can name without loading the libraries."""
+    from documents.formats.pdf.page_picture import page_picture
+
+    return page_picture(content, number, quotes)
+
+
+def _first_pages(content: bytes, pages: int) -> str:
+    """Keeps the running headers, which can call the file a solution."""
+    from pypdfium2 import PdfDocument
+
+    return "\n".join(page.get_textpage().get_text_bounded() for page in islice(PdfDocument(content), pages))
+
+
+def _objects(content: bytes) -> Iterator[bytes]:
+    yield content
+    # A PDF may compress the descriptions of its comments.
+    bytes_left = OBJECT_BYTES_MAX
+    for stream in _PDF_OBJECTS.finditer(content):
+        end = content.find(b"endstream", stream.end())
+        bytes_left -= end - stream.end()
+        if end < 0 or bytes_left <= 0:
+            return
+        with suppress(zlib.error):
+            objects = zlib.decompressobj().decompress(content[stream.end() : end], bytes_left)
+            bytes_left -= len(objects)
+            yield objects
+
+
+def unseen_parts(content: bytes) -> set[Unseen]:
+    return signs_in(_objects(content), _SIGNS)
+
+
+PDF = Reader(
+    Format.PDF,
+    (".pdf",),
+    _read,
+    signature=PDF_SIGNATURE,
+    unseen=unseen_parts,
+    skim=_first_pages,
+    imports=(f"{__name__}.reader",),
+)

@@ -13,7 +13,7 @@ from itertools import pairwise
 
 from documents.formats.pdf.layout import Style
 from documents.formulas.markup import index_text, is_ordinal
-from protos.material_formats import DOUBTFUL
+from documents.model import DOUBTFUL
 
 AXIS = 0.25
 """The height of a minus and of a fraction bar. Like all distances here, in font sizes."""

@@ -18,8 +18,7 @@ from documents.layout import (
     heading_path,
     is_labelled_fact,
 )
-from documents.model import Section
-from protos.material_formats import DOUBTFUL
+from documents.model import DOUBTFUL, Section
 
 LARGER = 1.12
 WORDS_MAX = 20

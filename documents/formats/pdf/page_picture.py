@@ -1,47 +1,71 @@
-"""A page of a PDF as a picture, with quotes highlighted.
-
-`python -m documents.formats.pdf.page_picture pdf CPU_SECONDS MEMORY_BYTES` reads a line with
-[page, quotes] as JSON and then the file from stdin, and prints a JPEG.
-"""
+"""The pages of a PDF as pictures, with quotes highlighted."""
 
 from __future__ import annotations
 
+import ctypes
 import io
-import json
-import sys
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
 from difflib import SequenceMatcher
+from itertools import islice
 from operator import attrgetter
 
 from PIL import Image, ImageChops, ImageDraw
-from pypdfium2 import PdfDocument
+from pypdfium2 import PdfDocument, PdfPage, raw
 
 from documents.formats.pdf.characters import read_page
 from documents.formats.pdf.layout import Page, Word
 from documents.text import clean
-from documents.worker.limits import limit_resources
+from documents.text_files import without_control_characters
 
 SIDE_PIXELS = 1_600
 """The length of the longer side of a page."""
+PAGE_CHARACTERS_MAX = 50_000
+COMMENTS_MAX = 200
 YELLOW = (255, 240, 120)
 MATCH_LETTERS_MIN = 10
 """A shorter piece of a quote can be anywhere."""
 
 
-def page_picture(content: bytes, number: int, quotes: Sequence[str]) -> bytes:
-    """A paragraph is cited with the page on which it starts, so the picture has the next page too, or only
-    that one, if the quotes are there. Raises ValueError and PdfiumError."""
+@dataclass(frozen=True, slots=True)
+class DrawnPage:
+    number: int
+    picture: Image.Image
+    quote_top: float | None
+    """Where the first quote begins, as a share of the height."""
+    text: str
+    comments: list[str]
+
+
+def drawn_pages(
+    content: bytes, number: int, quotes: Sequence[str], pixels: int
+) -> tuple[list[DrawnPage], int]:
+    """A paragraph is cited with the page on which it starts, so this has the next page too, or only that one,
+    if the quotes are there. Too high a number gives the last page. Also returns the number of pages. Raises
+    PdfiumError."""
     document = PdfDocument(content)
-    first = read_page(document, number - 1) if 1 <= number <= len(document) else None
-    if first is None:
-        raise ValueError("there is no such page")
-    following = read_page(document, number) if number < len(document) else None
-    pages = [first, following] if following else [first]
+    document.init_forms()
+    number = min(number, len(document))
+    indexes = range(len(document))[number - 1 : number + 1] if quotes else ()
+    pages = [page for index in indexes if (page := read_page(document, index))]
     words = [(page, word) for page in pages for word in _words(page)]
     texts = [_letters(word.text) for _page, word in words]
     quoted = [words[at] for quote in quotes for at in _places(quote, texts)]
-    shown = [page for page in pages if any(owner is page for owner, _word in quoted)] or [first]
-    pictures = [_drawn(document, page, [word for owner, word in quoted if owner is page]) for page in shown]
+    drawn = []
+    for page in pages:
+        if own := [word for owner, word in quoted if owner is page]:
+            source = document[page.number - 1]
+            source.set_rotation(90 * page.turns)
+            drawn.append(_drawn(source, page.number, own, pixels))
+    return drawn or [_drawn(document[number - 1], number, [], pixels)], len(document)
+
+
+def page_picture(content: bytes, number: int, quotes: Sequence[str]) -> bytes:
+    """The `drawn_pages` as one JPEG. Raises ValueError and PdfiumError."""
+    pages, count = drawn_pages(content, max(1, number), quotes, SIDE_PIXELS)
+    if not 1 <= number <= count:
+        raise ValueError("there is no such page")
+    pictures = [page.picture for page in pages]
     whole = Image.new(
         "RGB", (max(each.width for each in pictures), sum(each.height for each in pictures)), "white"
     )
@@ -75,11 +99,8 @@ def _places(quote: str, texts: Sequence[str]) -> list[int]:
     return [at for start, size in spans for at in range(owners[start], owners[start + size - 1] + 1)]
 
 
-def _drawn(document: PdfDocument, page: Page, quoted: Sequence[Word]) -> Image.Image:
-    scale = SIDE_PIXELS / max(page.width, page.height)
-    source = document[page.number - 1]
-    if page.lines:
-        source.set_rotation(90 * page.turns)
+def _drawn(source: PdfPage, number: int, quoted: Sequence[Word], pixels: int) -> DrawnPage:
+    scale = pixels / max(source.get_size())
     picture: Image.Image = source.render(scale=scale).to_pil().convert("RGB")
     marker = Image.new("RGB", picture.size, "white")
     for word in quoted:
@@ -91,15 +112,27 @@ def _drawn(document: PdfDocument, page: Page, quoted: Sequence[Word]) -> Image.I
             word.baseline + 0.3 * size,
         )
         ImageDraw.Draw(marker).rectangle([side * scale for side in box], fill=YELLOW)
-    return ImageChops.multiply(picture, marker)
+    tops = [(word.baseline - word.style.points) * scale / picture.height for word in quoted]
+    text = source.get_textpage().get_text_bounded()[:PAGE_CHARACTERS_MAX].replace("\x02", "-\n")
+    return DrawnPage(
+        number,
+        ImageChops.multiply(picture, marker) if quoted else picture,
+        min(tops, default=None),
+        without_control_characters(text.replace("\r", "")).strip(),
+        list(islice(_comments(source), COMMENTS_MAX)),
+    )
 
 
-def main() -> None:
-    _format, cpu_seconds, memory_bytes = sys.argv[1:]
-    limit_resources(int(cpu_seconds), int(memory_bytes))
-    number, quotes = json.loads(sys.stdin.buffer.readline())
-    sys.stdout.buffer.write(page_picture(sys.stdin.buffer.read(), number, quotes))
-
-
-if __name__ == "__main__":
-    main()
+def _comments(page: PdfPage) -> Iterator[str]:
+    """The texts of notes and highlights, for which the picture of the page has only an icon or a colour."""
+    others = {raw.FPDF_ANNOT_LINK, raw.FPDF_ANNOT_POPUP, raw.FPDF_ANNOT_WIDGET}
+    unseen = raw.FPDF_ANNOT_FLAG_HIDDEN | raw.FPDF_ANNOT_FLAG_NOVIEW
+    for at in range(raw.FPDFPage_GetAnnotCount(page)):
+        comment = raw.FPDFPage_GetAnnot(page, at)
+        size = raw.FPDFAnnot_GetStringValue(comment, b"Contents", None, 0)
+        units = (ctypes.c_ushort * (size // 2))()
+        if raw.FPDFAnnot_GetSubtype(comment) not in others and not raw.FPDFAnnot_GetFlags(comment) & unseen:
+            raw.FPDFAnnot_GetStringValue(comment, b"Contents", units, size)
+        raw.FPDFPage_CloseAnnot(comment)
+        if text := " ".join(bytes(units).decode("utf-16-le", "replace").rstrip("\0").split()):
+            yield without_control_characters(text[:PAGE_CHARACTERS_MAX])

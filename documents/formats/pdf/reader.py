@@ -11,6 +11,7 @@ from collections import Counter
 
 from pypdfium2 import PdfDocument, PdfiumError, raw
 
+from documents.errors import ExtractionError
 from documents.formats.pdf.characters import read_outline, read_page
 from documents.formats.pdf.grids import take_ruled_tables
 from documents.formats.pdf.headings import sections_of
@@ -18,7 +19,7 @@ from documents.formats.pdf.hyphens import with_hyphens_resolved
 from documents.formats.pdf.layout import Page, Style
 from documents.formats.pdf.margins import remove_margins
 from documents.formats.pdf.paragraphs import blocks_of
-from documents.model import ExtractionError, Section
+from documents.model import Section
 
 PAGES_MAX = 2000
 PLAIN_PAGES_IN_TIME = 800

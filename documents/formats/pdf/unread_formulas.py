@@ -10,7 +10,7 @@ from itertools import groupby
 from documents.formats.pdf.layout import Word
 from documents.formats.pdf.runs import Run
 from documents.formats.pdf.tex_fonts import BULLETS, Family
-from protos.material_formats import DOUBTFUL
+from documents.model import DOUBTFUL
 
 BITMAP_SIGNS_MAX = 4
 """So few different signs can be bullets and the marks of footnotes."""

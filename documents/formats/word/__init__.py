@@ -1,1 +1,247 @@
-"""Word files."""
+"""DOCX. Inserted text belongs to it, deleted and hidden text does not.
+
+A grader must not take a missing part for a missing answer. So unknown markup keeps its text, and a `missing`
+element stands in the place of each drawing.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from lxml import etree
+
+from documents.formats import ZIP_SIGNATURE, Format, Reader
+from documents.formats.word.styles import (
+    OFF,
+    WORD,
+    Numbering,
+    Settings,
+    Styles,
+    name_of,
+    number_in,
+    paragraph_settings,
+    settings_of,
+)
+from documents.formulas.markup import OFFICE_MATH, formula_text
+from documents.hidden.findings import Unseen
+from documents.model import Element, Node, element, plain_text
+from documents.office import HIDDEN_SHAPE, open_archive, parsed_xml, parts_named, signs_in
+from documents.text_files import without_control_characters
+
+COLUMNS_MAX = 63
+"""Word's own limit."""
+_STRICT = re.compile(rb"http://purl\.oclc\.org/ooxml/(wordprocessingml|officeDocument)/(main|math)")
+_CHARACTERS = {"tab": "\t", "ptab": "\t", "br": "\n", "cr": "\n", "noBreakHyphen": "-"}
+_NO_TEXT = frozenset({"drawing", "pict", "object", "contentPart", "altChunk"})
+_STYLES = {
+    "struck": ("strike", "dstrike"),
+    "underlined": ("u",),
+    "highlighted": ("highlight",),
+    "bold": ("b",),
+}
+_POSITIONS = {"superscript": "above", "subscript": "below"}
+_JOINED = frozenset({"above", "below", "code"})
+_SYMBOLS = {
+    "Symbol": dict(
+        enumerate(
+            " !∀#∃%&∋()∗+,−./0123456789:;<=>?≅ΑΒΧΔΕΦΓΗΙϑΚΛΜΝΟΠΘΡΣΤΥςΩΞΨΖ[∴]⊥_‾αβχδεφγηιϕκλμνοπθρστυϖωξψζ{|}∼"
+            + " " * 33
+            + "€ϒ′≤⁄∞ƒ♣♦♥♠↔←↑→↓°±″≥×∝∂•÷≠≡≈…⏐⎯↵ℵℑℜ℘⊗⊕∅∩∪⊃⊇⊄⊂⊆∈∉∠∇®©™∏√⋅¬∧∨⇔⇐⇑⇒⇓◊⟨®©™∑⎛⎜⎝⎡⎢⎣⎧⎨⎩⎪ ⟩∫",
+            0x20,
+        )
+    ),
+    "Wingdings": dict(
+        zip(b"JLlno\x9f\xa7\xa8\xdf\xe0\xe7\xe8\xf0\xf3\xfb\xfc\xfd\xfe", "☺☹●■☐•▪☐←→⇐⇒⇒⇔✗✓☒☑", strict=True)
+    ),
+}
+"""The characters of two fonts by their codes."""
+_SIGNS = {
+    Unseen.COMMENTS: rb"<\w++:comment(?:Reference)?\b",
+    Unseen.CHANGES: rb"<(?!a:)\w++:(?:ins|del|delText|moveFrom|moveTo)\b",
+    Unseen.OBJECTS: HIDDEN_SHAPE,
+}
+
+
+class _Document:
+    def __init__(self, content: bytes) -> None:
+        self._archive = open_archive(content)
+        self._styles = Styles(self._parts("styles"))
+        self._numbering = Numbering(self._parts("numbering"))
+        self._noted: dict[tuple[str, str], int] = {}
+        """The numbers of the footnotes and endnotes to which visible text refers."""
+        self._settings: dict[etree._Element, Settings] = {}
+        """Those of each visible run."""
+        self.has_hidden_text = False
+        self._body, self._notes, self._margins = (
+            self._visible(self._parts(name))
+            for name in ("document", "(?:foot|end)notes", "(?:header|footer)")
+        )
+
+    def _parts(self, name: str) -> etree._Element:
+        """An element around the parts with this name."""
+        root = etree.Element("parts")
+        for path in sorted({each.path for each in self._archive.members}):
+            if re.fullmatch(rf"word/{name}\d*\.xml", path):
+                part = self._archive.read_part(path)
+                root.append(parsed_xml(_STRICT.sub(rb"http://schemas.openxmlformats.org/\1/2006/\2", part)))
+        return root
+
+    def _visible(self, root: etree._Element) -> etree._Element:
+        """Removes what Word does not show."""
+        unseen = [*root.iter(f"{WORD}del", f"{WORD}moveFrom"), *root.iterfind(f".//{WORD}trPr[{WORD}del]/..")]
+        unseen += [each.getparent() for each in root.iter("{*}docPr") if each.get("hidden", "") not in OFF]
+        unseen += [other for each in root.iter("{*}AlternateContent") for other in each[1:]]
+        for paragraph in root.iter(f"{WORD}p"):
+            table = next(paragraph.iterancestors(f"{WORD}tbl"), None)
+            of_table = None if table is None else settings_of(table, "w:tblPr").get("tblStyle", "")
+            around = settings_of(paragraph, "w:pPr")
+            # The runs of a text box come again with their own paragraph, which then counts.
+            for run in paragraph.iter(f"{WORD}r", f"{OFFICE_MATH}r"):
+                own = settings_of(run, "w:rPr")
+                styled = self._styles.of_run(of_table, around.get("pStyle", ""), own.get("rStyle", ""))
+                self._settings[run] = styled | own | ({"mayVanish": ""} if "vanish" in own else {})
+        for run in root.iter(f"{WORD}r", f"{OFFICE_MATH}r"):
+            settings = self._settings.get(run, {})
+            is_hidden = settings.get("vanish", "") not in OFF
+            if is_hidden or settings.get("mayVanish") or self._is_white_on_white(run, settings):
+                self.has_hidden_text |= bool(
+                    run.xpath("*[local-name() != 'instrText'][normalize-space()]")
+                ) or any(
+                    name_of(each) in {*_NO_TEXT, "footnoteReference", "endnoteReference", "sym"}
+                    for each in run
+                )
+            unseen += [run] if is_hidden else []
+        for markup in dict.fromkeys(unseen):
+            markup.getparent().remove(markup)
+        return root
+
+    def _is_white_on_white(self, run: etree._Element, settings: Settings) -> bool:
+        if settings.get("color", "").upper() != "FFFFFF" or settings.keys() & {"shd", "highlight"}:
+            return False
+        own = paragraph_settings(next(run.iterancestors(f"{WORD}p")))
+        is_shaded = "shd" in self._styles.of_paragraph(own.get("pStyle", "")) | own
+        return not is_shaded and next(run.iterancestors(f"{WORD}tbl", f"{WORD}txbxContent"), None) is None
+
+    def blocks(self) -> list[Element]:
+        if not len(self._body):
+            raise ValueError("not a Word file")
+        found = [element("margin", *self._content(self._margins)), element("box", *self._content(self._body))]
+        notes = {(name_of(each), each.get(f"{WORD}id")): each for part in self._notes for each in part}
+        for key, number in list(self._noted.items()):
+            if key in notes:
+                found.append(element("item", *self._content(notes[key]), marker=f"{number}.", form="note"))
+        return found
+
+    def _content(self, parent: etree._Element) -> list[Node]:
+        """Word cuts text into runs anywhere, and code into paragraphs. Equal neighbours are joined."""
+        nodes: list[Node] = []
+        for node in (node for child in parent for node in self._nodes(child)):
+            _append(nodes, node)
+        return nodes
+
+    def _nodes(self, markup: etree._Element) -> Iterator[Node]:
+        name = name_of(markup)
+        if name == "t":
+            yield without_control_characters(markup.text or "")
+        elif name == "r":
+            yield from self._run(markup)
+        elif name == "p":
+            yield self._paragraph(markup)
+        elif name == "tbl":
+            yield self._table(markup)
+        elif name == "oMath":
+            yield element("equation", without_control_characters(formula_text(markup)))
+        elif name in _CHARACTERS:
+            yield " " if markup.get(f"{WORD}type") in {"page", "column"} else _CHARACTERS[name]
+        elif name == "sym":
+            code = int(markup.get(f"{WORD}char", "0"), 16) & 0xFF
+            yield _SYMBOLS.get(markup.get(f"{WORD}font"), {}).get(code) or element("missing")
+        elif name in {"footnoteReference", "endnoteReference"}:
+            key = name.removesuffix("Reference"), markup.get(f"{WORD}id")
+            yield element("noted", f"[{self._noted.setdefault(key, len(self._noted) + 1)}]")
+        elif name in _NO_TEXT:
+            yield from [element("missing"), *self._content(markup)]
+        elif not name.endswith("Pr"):
+            yield from self._content(markup)
+
+    def _run(self, run: etree._Element) -> list[Node]:
+        """The text with those styles that change its meaning."""
+        nodes, settings = self._content(run), self._settings.get(run, {})
+        if "link" in settings.get("rStyle", "").lower():
+            settings = settings | {"u": ""}
+        kinds = [
+            kind
+            for kind, names in _STYLES.items()
+            if any(settings.get(each, "") not in OFF for each in names)
+        ]
+        for kind in filter(None, [*kinds, _POSITIONS.get(settings.get("vertAlign", ""))]):
+            nodes = nodes and [Element(kind, nodes)]
+        return nodes
+
+    def _paragraph(self, markup: etree._Element) -> Element:
+        own = paragraph_settings(markup)
+        settings, content = self._styles.of_paragraph(own.get("pStyle", "")) | own, self._content(markup)
+        if not content:
+            return element("typed")
+        marker, form = self._numbering.next_marker(
+            settings.get("numId", ""), number_in(settings.get("ilvl", ""))
+        )
+        if heading := re.fullmatch("title|heading([1-6])?", settings["name"]):
+            return element("heading", *content, level=int(heading[1] or 1), form=form)
+        if settings["name"] == "code":
+            return element("code", plain_text(content))
+        paragraph = Element("typed", content)
+        return element("item", paragraph, marker=marker, form=form) if marker else paragraph
+
+    def _table(self, markup: etree._Element) -> Element:
+        table = element("table")
+        above: dict[int, Element] = {}
+        """The latest cell in each column."""
+        for row in _own(markup, "tr"):
+            table.children.append(cells := element("row"))
+            column, is_header = 0, settings_of(row, "w:trPr").get("tblHeader", "") not in OFF
+            for cell in _own(row, "tc"):
+                settings, content = settings_of(cell, "w:tcPr"), self._content(cell)
+                columns = min(number_in(settings.get("gridSpan", "")) or 1, COLUMNS_MAX)
+                if settings.get("vMerge", "restart") != "restart" and column in above:
+                    above[column].values["rows"] += 1
+                    above[column].children += content
+                else:
+                    above[column] = element("cell", *content, is_header=is_header, rows=1, columns=columns)
+                    cells.children.append(above[column])
+                column += columns
+        return table
+
+
+def _own(parent: etree._Element, name: str) -> Iterator[etree._Element]:
+    """The rows or cells, also those in content controls, but not those of an inner table."""
+    for child in parent:
+        yield from [child] if name_of(child) == name else _own(child, name)
+
+
+def _append(nodes: list[Node], node: Node) -> None:
+    last = nodes[-1] if nodes else ""
+    if isinstance(last, Element) and isinstance(node, Element) and last.kind == node.kind in _JOINED:
+        last.children += ["\n", *node.children] if node.kind == "code" else node.children
+    elif node:
+        nodes.append(node)
+
+
+def read_word(content: bytes) -> list[Element]:
+    return _Document(content).blocks()
+
+
+def unseen_parts(content: bytes) -> set[Unseen]:
+    parts = parts_named(content, r"word/(?:document|comments|header|footer|footnotes|endnotes)\d*\.xml")
+    return signs_in(parts, _SIGNS) | ({Unseen.TEXT} if _Document(content).has_hidden_text else set())
+
+
+DOCX = Reader(
+    Format.WORD,
+    (".docx",),
+    read_word,
+    signature=ZIP_SIGNATURE,
+    unseen=unseen_parts,
+    related_endings=(".docm", ".dotx"),
+)

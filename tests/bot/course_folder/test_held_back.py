@@ -11,7 +11,7 @@ from pathlib import PurePosixPath
 import pytest
 from matplotlib.figure import Figure
 
-from bot import pdf_first_pages
+from bot.course_folder import first_pages
 from bot.course_folder.folder import FolderFile
 from bot.course_folder.held_back import is_private, reasons_to_hold_back, solutions_by_links
 from tests.bot.course_folder.test_contents import zipped
@@ -133,5 +133,5 @@ def test_a_page_can_name_files_as_solutions() -> None:
 
 
 def test_a_pdf_that_takes_too_long_is_held_back(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(pdf_first_pages, "SECONDS_MAX", 0)
+    monkeypatch.setattr(first_pages, "SECONDS_MAX", 0)
     assert reasons({"a.pdf": b"%PDF-slow"}) == {"a.pdf": "Its first page could not be checked."}

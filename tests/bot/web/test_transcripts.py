@@ -22,7 +22,6 @@ from bot.transcript_player import Acts, Player, Transcript, TranscriptFailed
 from tests.bot.web.client import PATIENCE_SECONDS, Json, Page, Refused, buttons_of, text_of
 from tests.bot.web.serving import PUBLIC, serving
 from tests.solo.classroom import seated
-from tests.solo.extraction import short_texts_in_process  # noqa: F401 -- a fixture
 from tests.transcripts.meddling import meddling, without_nodes
 from tests.transcripts.plays import transcripts
 from tests.transcripts.quoting_tutor import quoting_tutor

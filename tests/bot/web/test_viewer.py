@@ -7,10 +7,10 @@ import base64
 import io
 import json
 import re
-import subprocess
 import sys
 from contextlib import AsyncExitStack
 from dataclasses import dataclass
+from functools import partial
 from urllib.parse import urlencode
 from uuid import uuid4
 
@@ -22,7 +22,6 @@ from PIL import Image
 from bot.adapters.console.output import render
 from bot.adapters.telegram.api_calls import html
 from bot.adapters.web.texts import PAGE, page_texts
-from bot.adapters.web.viewer import workers
 from bot.adapters.web.viewer.elements import ELEMENTS_MAX
 from bot.adapters.web.viewer.highlighting import LINES_MAX
 from bot.adapters.web.viewer.pictures import SIDE_PIXELS
@@ -33,12 +32,12 @@ from bot.quiz_formats.markdown import formatted
 from bot.reading.blocks import text_of as text_of_blocks
 from bot.reading.reading import read_blocks
 from bot.tables.workbooks import write_workbook
+from documents import worker
 from tests.bot.web.client import Json, Page, Refused, text_of
 from tests.bot.web.documents import DRAWING, HOSTILE, LAB, NOTES, SCRIPT, SORT, Course, in_days, notebook, png
 from tests.bot.web.serving import Served, serving
 from tests.lms_cluster.course_files import pdf, word, word_xml, zipped
 from tests.solo.classroom import seated
-from tests.solo.extraction import short_texts_in_process  # noqa: F401 -- a fixture
 from tests.transcripts.quoting_tutor import quoting_tutor
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
@@ -411,19 +410,18 @@ async def test_a_file_that_needs_too_much_memory_is_refused_and_the_next_one_is_
 
 async def test_an_idle_worker_ends_and_the_next_file_starts_another(room: Room, monkeypatch) -> None:
     await room.shown("a.py", "x")
-    *_others, used_last = workers._idle
-    monkeypatch.setattr(workers, "IDLE_SECONDS", 0)
+    *_others, used_last = worker._idle
+    monkeypatch.setattr(worker, "IDLE_SECONDS", 0)
     await room.shown("a.py", "y")
     await asyncio.to_thread(used_last.wait, 60)
     monkeypatch.undo()
     assert texts(await room.shown("a.py", "z"), "line") == ["z"]
 
 
-async def test_a_worker_loads_neither_the_server_nor_numpy() -> None:
-    report = "import sys; print(*(name for name, module in sys.modules.items() if module))"
-    command = [*workers._COMMAND[:-1], f"{workers._COMMAND[-1]}; {report}"]
-    ended = await asyncio.to_thread(subprocess.run, command, input="", capture_output=True, text=True)
-    loaded = set(ended.stderr.split())
+async def test_a_worker_loads_neither_the_server_nor_numpy(monkeypatch) -> None:
+    job = partial(eval, "{name for name, module in __import__('sys').modules.items() if module}")
+    monkeypatch.setattr(worker, "_idle", {})
+    loaded = await worker.run_async(job, imports=["bot.adapters.web.viewer.libraries"])
     assert "openpyxl" in loaded
     assert not loaded & {"aiohttp", "numpy", "bot.store"}
 

@@ -1,30 +1,11 @@
-"""The tree from which the page builds a document. It has no markup, so users' text stays text."""
+"""Notes in a document, and the limits of its size. page/viewer/elements.js shows each kind of element."""
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
-from typing import Any
+from documents.model import Element, element
 
 CHARACTERS_MAX = 1_000_000
 ELEMENTS_MAX = 60_000
-
-
-@dataclass(slots=True)
-class Element:
-    kind: str
-    """page/viewer/elements.js shows each kind."""
-    children: list[Node] = field(default_factory=list)
-    values: dict[str, Any] = field(default_factory=dict)
-
-    def as_json(self) -> dict[str, Any]:
-        return {"kind": self.kind, "children": self.children, **self.values}
-
-
-Node = Element | str
-
-
-def element(kind: str, *children: Node, **values: object) -> Element:
-    return Element(kind, list(children), values)
 
 
 def note(text: str) -> Element:

@@ -10,24 +10,26 @@ from typing import Any
 
 from pypdfium2 import PdfiumError
 
-from bot.adapters.web.viewer.elements import Element, element, trim
+from bot.adapters.web.viewer.elements import trim
 from bot.adapters.web.viewer.highlighting import code_element, first_lines
 from bot.adapters.web.viewer.jobs import INSTRUCTIONS, TYPED, Job, Shown
 from bot.adapters.web.viewer.pictures import loses_frames, page_element, picture_data
 from bot.adapters.web.viewer.prose import Prose
 from bot.adapters.web.viewer.quotes import mark
 from bot.adapters.web.viewer.tables import csv_table, table_element, workbook_table
-from bot.adapters.web.viewer.word import word_element
 from bot.core.command import BadFiles
 from bot.core.i18n import _
 from bot.core.richtext import without_control_characters
 from bot.files.previews import own_work_in, text_in
-from bot.reading.reading import decoded, instruction_parts, read_parts
+from bot.reading.reading import instruction_parts, read_parts
 from bot.replies import doubtful_notes
 from documents.addresses import PICTURES, find_by_path, path_key
+from documents.formats import Format, format_of
 from documents.formats.markdown.dialects import language_of
+from documents.formats.word import read_word
+from documents.model import Element, element
+from documents.text_files import decoded
 from protos.limits import FILE_BYTES_MAX
-from protos.material_formats import Format, format_of
 
 ADDRESSES_MAX = 300
 """Of each kind in one text: includes, pictures and links."""
@@ -119,7 +121,11 @@ class _View:
             return table
         if text_in(job.content) is not None:
             return self._text(decoded(job.content))
-        if format_ is Format.WORD and not job.extracted and (root := word_element(job.content)).children:
+        if (
+            format_ is Format.WORD
+            and not job.extracted
+            and (root := self.prose.convert(read_word(job.content))).children
+        ):
             self.is_only_text = True
             return root
         if not job.extracted.strip():

@@ -13,7 +13,8 @@ from pygments.lexers import get_lexer_by_name, get_lexer_for_filename
 from pygments.token import Token
 from pygments.util import ClassNotFound
 
-from bot.adapters.web.viewer.elements import CHARACTERS_MAX, Element, element
+from bot.adapters.web.viewer.elements import CHARACTERS_MAX
+from documents.model import Element, element
 
 LINES_MAX = 10_000
 HIGHLIGHTED_LINES_MAX = 4_000

@@ -24,7 +24,7 @@ from bot.core.references import plain_titles, reference
 from bot.reading.display import Display
 from bot.tables.gradebook import grades_table, read_gradebook
 from documents.addresses import FIGURES, is_picture, path_key, written_paths
-from protos.material_formats import Format, format_of
+from documents.formats import Format, format_of
 
 Item = Material | Scheduled | Assignment | Submission
 Json = dict[str, Any]

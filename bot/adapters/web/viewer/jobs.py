@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 
 from bot.client import Heading
+from bot.core.i18n import set_language
 
 INSTRUCTIONS, TYPED = "instructions", "typed"
 
@@ -51,3 +52,11 @@ class Shown:
     """The addresses of the included files that the job lacks."""
     pictures: list[str]
     links: list[str]
+
+
+def convert(language: str, job: Job) -> Shown:
+    """Runs in the worker. The server loads none of its libraries."""
+    from bot.adapters.web.viewer.formats import show  # noqa: PLC0415
+
+    set_language(language)
+    return show(job)

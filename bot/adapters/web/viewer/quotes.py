@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence
 from difflib import SequenceMatcher
 from itertools import groupby
 
-from bot.adapters.web.viewer.elements import Element, Node, element
+from documents.model import Element, Node, element, text_of
 
 MATCH_LETTERS_MIN = 10
 """A shorter piece of a quote can be anywhere."""
@@ -31,7 +31,7 @@ def quoted_characters(text: str, quotes: Sequence[str], position: float = 0.0) -
 
 def mark(root: Element, quotes: Sequence[str], position: float) -> bool:
     """Puts the quoted text into elements of the kind "mark". Returns whether there is any."""
-    quoted = quoted_characters("".join(_texts(root)), quotes, position)
+    quoted = quoted_characters(text_of(root), quotes, position)
     offset = 0
 
     def marked(node: Node) -> Iterator[Node]:
@@ -40,7 +40,7 @@ def mark(root: Element, quotes: Sequence[str], position: float) -> bool:
             node.children = [each for child in node.children for each in marked(child)]
             yield node
             return
-        start, offset = offset, offset + len("".join(_texts(node)))
+        start, offset = offset, offset + len(text_of(node))
         if quoted.isdisjoint(range(start, offset)):
             yield node
         elif isinstance(node, Element):
@@ -53,14 +53,6 @@ def mark(root: Element, quotes: Sequence[str], position: float) -> bool:
     if quoted:
         next(marked(root))
     return bool(quoted)
-
-
-def _texts(node: Node) -> Iterator[str]:
-    if isinstance(node, str):
-        yield node
-    else:
-        for child in node.children:
-            yield from _texts(child)
 
 
 def _letters(text: str) -> tuple[str, list[int]]:

@@ -6,10 +6,10 @@ from __future__ import annotations
 import json
 from collections.abc import Sequence
 
-from bot.adapters.web.viewer.elements import Element, element
 from bot.autograder import reports
 from bot.client import TestReport
 from bot.core.phrases import capitalize
+from documents.model import Element, element
 
 
 def report_view(report: TestReport, notes: Sequence[str], *, for_staff: bool) -> bytes:

@@ -24,10 +24,11 @@ from bot.adapters.web.responses import (
 )
 from bot.adapters.web.viewer import items
 from bot.adapters.web.viewer.jobs import Place
-from bot.adapters.web.viewer.workers import WORKERS, LimitExceeded
+from bot.adapters.web.viewer.workers import WORKERS
 from bot.adapters.web.visitors import ADAPTER, Visitor, signed_in
 from bot.core.i18n import _
 from bot.core.messages import GRADEBOOK, OutgoingFile
+from documents.errors import ExtractionError
 
 TURNS = WORKERS + 1
 """So many files are in memory at once: one is downloaded while the workers are busy."""
@@ -63,7 +64,7 @@ class PanelRoutes:
         async with self._turn(visitor):
             try:
                 view = await _view(visitor, body)
-            except LimitExceeded:
+            except ExtractionError:
                 raise Refusal(422, _("This file is too large or too complex to show. Download it.")) from None
             if "gzip" in request.headers.get("Accept-Encoding", ""):
                 view = await asyncio.to_thread(zlib.compress, view, zlib.Z_BEST_SPEED, _GZIP_BITS)

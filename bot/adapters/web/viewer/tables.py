@@ -6,10 +6,9 @@ import re
 from collections.abc import Iterable, Sequence
 from itertools import islice
 
-from lxml import etree, html
-
-from bot.adapters.web.viewer.elements import Element, element
 from bot.core.phrases import excerpt
+from documents.formats.html import html_blocks
+from documents.model import Element, element, text_of, within
 from documents.tables import COLUMNS_MAX, delimited
 from documents.tables.workbook import read_workbook
 
@@ -62,15 +61,8 @@ def output_table(markup: str) -> tuple[Element, bool] | None:
     """The text of the only table in a piece of HTML, as pandas and R write it. None if cells span rows."""
     if markup.count("<table") != 1:
         return None
-    try:
-        table = html.document_fromstring(markup).find(".//table")
-    except (etree.LxmlError, ValueError):
+    rows = [list(within(row, "cell")) for row in within(html_blocks(markup)[0], "row")]
+    if any(max(cell.values["rows"], cell.values["columns"]) > 1 for row in rows for cell in row):
         return None
-    if table is None or table.xpath(".//*[@rowspan > 1 or @colspan > 1]"):
-        return None
-    etree.strip_elements(table, "script", "style", with_tail=False)
-    rows = (
-        [" ".join(cell.text_content().split()) for cell in row.iter("th", "td")] for row in table.iter("tr")
-    )
-    shown = table_element(rows)
+    shown = table_element([" ".join(text_of(cell).split()) for cell in row] for row in rows)
     return shown if shown[0].children else None

@@ -7,8 +7,8 @@ import pytest
 from bot.core.richtext import Span, Style, bold, units
 from bot.reading.blocks import PAGE_UNITS, Block, Kind, pages, text_of
 from bot.reading.reading import read_blocks
-from documents.extraction import extract
-from protos.material_formats import Format
+from documents.formats import Format
+from tests.documents.reading import extract
 
 MARKDOWN = b"""# Clocks
 

@@ -9,7 +9,7 @@ from hashlib import sha256
 import pytest
 
 from bot.client import AssignmentContent, AssignmentRules, LmsError, QuizQuestion, assignment_change
-from lms_cluster.api.student_copies import IN_PROCESS_BYTES_MAX
+from documents.student_copy import IN_PROCESS_BYTES_MAX
 from lms_cluster.api.student_files import StudentFiles
 from lms_cluster.classroom.rules_versions import FOURTH_RULES_VERSION
 from lms_cluster.node.replication import Proposer

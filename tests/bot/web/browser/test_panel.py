@@ -11,7 +11,6 @@ from tests.bot.web.browser.conftest import Site
 from tests.bot.web.browser.tabs import PHONE, Tab
 from tests.bot.web.documents import HOSTILE, LAB, NOTES, SORT, Course, png
 from tests.lms_cluster.course_files import pdf, zipped
-from tests.solo.extraction import short_texts_in_process  # noqa: F401 -- a fixture
 from tests.solo.real_tutor import real_tutor
 from tests.solo.runner import PlayedRunner
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from functools import cached_property
 
 from documents.hidden.code import (
@@ -17,7 +17,9 @@ from documents.hidden.code import (
     options_of,
 )
 from documents.hidden.conditions import hidden_branch, is_for_staff, is_sensitive
+from documents.hidden.css import START_TAG, Hidden, hidden_elements, sheets_in
 from documents.hidden.findings import Findings, Part
+from documents.hidden.kramdown import filter_kramdown
 from documents.hidden.markers import marker_in_markup
 from documents.hidden.scanner import Scanner
 
@@ -26,7 +28,7 @@ NESTING_MAX = 20
 _IN_HTML = (
     r"(?P<comment><!--)",
     r"(?P<liquid>\{%-?\s*+(?P<tag>#|\w++)(?P<condition>(?:(?!\{%|%\})[\s\S])*?)%\})",
-    r"(?P<element><(?P<name>(?i:div|span|p|section|details|aside|script|style))\b(?P<attributes>[^<>]*+)>)",
+    rf"(?P<element>{START_TAG})",
     r"(?P<notes>\?(?<=\n\?)\?\?[ \t]*+\n)",
 )
 _IN_MARKDOWN = (
@@ -46,7 +48,7 @@ _IN_MARKDOWN = (
     r"(?P<literal>\\[<`\\]|(?<!`)(?P<ticks>`{1,3}+)(?!`)"
     r"(?:[^\n]|\n(?![ \t]*+(?:\n|<!--|```|:::|\{%))){1,500}?(?<!`)(?P=ticks)(?!`))",
 )
-_HTML = re.compile("|".join(_IN_HTML))
+_HTML = re.compile(f"(?=[<{{?])(?:{'|'.join(_IN_HTML)})")
 _MARKDOWN = re.compile("|".join((*_IN_MARKDOWN, *_IN_HTML)), re.MULTILINE)
 _LIQUID = re.compile(_IN_HTML[1])
 _SETTINGS = re.compile(r"---[ \t]*\n(?=[\w-]+:|---|#.*\n\S)(?:.*\n)*?---")
@@ -73,31 +75,45 @@ _LIQUID_CASES = r"\{%-?\s*+(?:(?P<open>case)|(?P<close>endcase))\b[^{%]*+%\}"
 _HASH_COMMENT = re.compile(r"^[ \t]*+#.*", re.MULTILINE)
 _FORMULA = re.compile(r"\s*<math\b")
 """Pages hide the source of a formula beside its picture."""
+_EMPTY_TAGS = frozenset({"img", "input", "br", "hr", "meta", "link", "source", "embed", "col", "area", "wbr"})
+_WITHOUT_END_TAG = frozenset({"p", "li", "dt", "dd", "tr", "td", "th", "thead", "tbody", "tfoot", "option"})
+_EXAMPLE = re.compile(r"^(?![-*+<!?]|\d+[.)])\S.*\n\n++((?:(?: {4}|\t).*\n*+)+)", re.MULTILINE)
+"""A sentence, and the indented code below it."""
+_CODE = re.compile(
+    r"^[ \t>]*+(`{3,}+|~{3,}+)(?!\{(?:=html|raw))[^`\n]*+\n(?s:.*?)(?:^[ \t>]*+\1|\Z)|`[^`\n]++`",
+    re.MULTILINE,
+)
+_STYLE_CHUNK = re.compile(r"^```+ ?\{css\b(?!.*eval ?= ?F).*\n((?>(?:(?!```).*\n)*))", re.MULTILINE)
 _DIVS = r"^[ \t]*+:{3,}+[ \t]*+(?:(?P<close>$)|(?P<open>.+))"
 
 
-def filter_markdown(text: str, findings: Findings) -> str:
-    shown = _Markup(text, findings).filtered(_MARKDOWN)
+def filter_markdown(text: str, findings: Findings, sheets: Sequence[str] = ()) -> str:
+    """`sheets` are the style sheets from outside the text."""
+    shown = _Markup(text, findings, sheets).filtered(_MARKDOWN)
     if any(map(_hidden_by_attributes, re.findall(r"\{:[^{}\n]*+\}", shown))):
-        # Few texts need the parser of Markdown, so a node does not load it when it starts.
-        from documents.formats.markdown.kramdown import filter_kramdown  # noqa: PLC0415
-
         shown = filter_kramdown(re.sub(r"\r\n?", "\n", shown), findings, _hidden_by_attributes)
     findings.add_marker(marker_in_markup(shown))
     return shown
 
 
-def filter_html(text: str, findings: Findings) -> str:
-    shown = _Markup(text, findings).filtered(_HTML)
+def filter_html(text: str, findings: Findings, sheets: Sequence[str] = ()) -> str:
+    """`sheets` are the style sheets from outside the text."""
+    shown = _Markup(text, findings, sheets).filtered(_HTML)
     findings.add_marker(marker_in_markup(shown))
     return shown
+
+
+def without_examples(markdown: str) -> str:
+    """The text with blanks in place of the tags in its code."""
+    return _CODE.sub(lambda code: code[0].replace("<", " "), markdown)
 
 
 class _Markup(Scanner):
     """Has a method for each kind of token. Examples of markup in code stay."""
 
-    def __init__(self, text: str, findings: Findings, depth: int = 0) -> None:
+    def __init__(self, text: str, findings: Findings, sheets: Sequence[str], depth: int = 0) -> None:
         super().__init__(text, findings)
+        self._sheets = sheets
         self._depth = depth
         self._settings = found[0] if (found := _SETTINGS.match(text)) else ""
         settings = options_of(self._settings)
@@ -107,7 +123,6 @@ class _Markup(Scanner):
         self._check_labels: set[str] = set()
         """The labels of the chunks with which learnr grades the exercises so far."""
         self._is_myst = depth > 0 or bool(_MYST.search(text))
-        self._has_scripts = "<script" in text
         self._last_comment_end = text.rfind("-->")
         self._raw_until = 0
         self._is_markdown = False
@@ -149,10 +164,9 @@ class _Markup(Scanner):
     @cached_property
     def _comments_in_code(self) -> set[int]:
         """Where comments start in indented examples of HTML, or of code such as `f() {/* to do */}`."""
-        example = re.compile(r"^(?![-*+<!?]|\d+[.)])\S.*\n\n++((?:(?: {4}|\t).*\n*+)+)", re.MULTILINE)
         return {
             block.start(1) + comment.start()
-            for block in example.finditer(self.text)
+            for block in _EXAMPLE.finditer(self.text)
             for comment in re.finditer(r"<!--|\{/\*" if re.search("<[a-z]", block[1]) else r"\{/\*", block[1])
         }
 
@@ -224,22 +238,54 @@ class _Markup(Scanner):
         elif _R_CONDITION.search(code) and is_sensitive(code):
             self.cut(*token.span(), Part.UNCLEAR)
 
+    @cached_property
+    def _page(self) -> str:
+        return without_examples(self.text) if self._is_markdown else self.text
+
+    @cached_property
+    def _all_sheets(self) -> list[str]:
+        return [*self._sheets, *sheets_in(self._page), *_STYLE_CHUNK.findall(self.text)]
+
+    @cached_property
+    def _has_scripts(self) -> bool:
+        return "<script" in self._page
+
+    @cached_property
+    def _hidden(self) -> dict[int, Hidden]:
+        return hidden_elements(self._page, self._all_sheets, self.findings)
+
     def _element(self, token: re.Match[str]) -> None:
-        """On a page with scripts, a hidden element is usually a menu or a tab."""
-        name, attributes = token["name"].lower(), _attributes(token["attributes"])
-        is_hidden = "hidden" in attributes or "display:none" in attributes.get("style", "").replace(" ", "")
-        is_solution = is_for_staff(f"{attributes.get('class')} {attributes.get('id')}")
-        is_notes = name == "aside" and "notes" in attributes.get("class", "").split()
-        if name in {"script", "style"}:
-            if not self._is_markdown:
-                self.position = self.find(f"(?i)</{name}")[1]
-        elif token[0].endswith("/>") or _FORMULA.match(self.text, self.position):
+        """What a script or a click may show is removed if it is named like a solution, and else a doubt."""
+        name, hidden = token["name"].lower(), self._hidden.get(token.start())
+        if name in {"script", "style"} and not self._is_markdown:
+            self.position = self.find(f"(?i)</{name}")[1]
             return
-        elif (is_hidden and (is_solution or not self._has_scripts)) or is_notes:
-            # The next paragraph also ends one.
-            borders = rf"(?i)(?P<open><{name}\b)|(?P<close></{name}\s*>)"
-            _, end = self.find(r"(?i)</p>|(?=<p\b)") if name == "p" else self.closing(borders)
-            self.cut(token.start(), end, Part.SOLUTION if is_solution else Part.BLOCK)
+        if (hidden or name == "aside") and not _FORMULA.match(self.text, self.position):
+            attributes = _attributes(token["attributes"])
+            is_solution = is_for_staff(f"{attributes.get('class')} {attributes.get('id')}")
+            is_notes = name == "aside" and "notes" in attributes.get("class", "").split()
+            if is_notes or (hidden and (is_solution or (hidden.is_certain and not self._has_scripts))):
+                self.cut(
+                    token.start(), self._end(token, hidden), Part.SOLUTION if is_solution else Part.BLOCK
+                )
+                return
+            if hidden and hidden.is_content:
+                self.findings.add_marker(token[0])
+        self.position = token.end("name")  # its attributes can have conditions
+
+    def _end(self, token: re.Match[str], hidden: Hidden | None) -> int:
+        name = token["name"].lower()
+        if name in _EMPTY_TAGS or token[0].endswith("/>"):
+            return token.end()
+        if hidden is None or name not in _WITHOUT_END_TAG:
+            return self.closing(rf"(?i)(?P<open><{name}(?![\w-]))|(?P<close></{name}\s*>)")[1]
+        # The next element ends it too, and so does the end of its parent.
+        inside = Scanner(self.text[token.end() : hidden.next_start], Findings())
+        own = inside.closing(rf"(?i)(?P<open><{name}\b)|(?P<close></{name}\s*>)")[1]
+        parent = re.escape(hidden.parent)
+        return token.end() + min(
+            own, inside.closing(rf"(?i)(?P<open><{parent}\b)|(?P<close></{parent}\b)")[0]
+        )
 
     def _span(self, token: re.Match[str]) -> None:
         if part := _hidden_by_attributes(token["span_classes"]):
@@ -301,7 +347,7 @@ class _Markup(Scanner):
         if self._depth == NESTING_MAX:
             self.findings.count(Part.BLOCK)
             return ""
-        return _Markup(body, self.findings, self._depth + 1).filtered(pattern)
+        return _Markup(body, self.findings, self._all_sheets, self._depth + 1).filtered(pattern)
 
 
 def _attributes(text: str) -> dict[str, str]:

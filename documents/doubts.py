@@ -1,0 +1,128 @@
+"""Finds why the inside of a file needs an instructor's yes before students get it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+from enum import Enum, auto
+from functools import partial
+from pathlib import PurePosixPath
+
+from documents import worker
+from documents.archives import Archive
+from documents.errors import CannotCheck, ExtractionError
+from documents.formats import Format, Reader, format_of, readers
+from documents.hidden.findings import Findings, Unseen
+from documents.hidden.markers import marker_in_any_text
+from documents.office import UNPACKED_BYTES_MAX
+from documents.student_copy import (
+    ARCHIVE_DEPTH_MAX,
+    can_hide_parts,
+    member_format,
+    needs_worker,
+    student_file,
+)
+
+TEXT_BYTES_MAX = 2 * 1024 * 1024
+"""So much of a file of an unknown kind is searched for markers."""
+
+_UNREADABLE = (
+    *(".doc", ".ppt", ".pps", ".xls", ".key", ".pages", ".numbers"),
+    *(".7z", ".rar", ".tar", ".tgz", ".tar.gz", ".tar.bz2", ".tar.xz"),
+)
+"""Documents and archives that can hide parts, in formats without a reader."""
+_DATA = (".png", ".jpg", ".jpeg", ".gif", ".svg", ".wav", ".mp3", ".mp4", ".csv", ".tsv", ".json", ".npy")
+
+
+class Cause(Enum):
+    UNCHECKED = auto()
+    UNSEEN = auto()
+    MARKER = auto()
+    UNCLEAR = auto()
+    HISTORY = auto()
+    """An archive has a folder .git."""
+
+
+@dataclass(frozen=True, slots=True)
+class Doubt:
+    cause: Cause
+    quote: str = ""
+    unseen: frozenset[Unseen] = frozenset()
+    members: tuple[str, ...] = ()
+    """The path of the file in each archive around it."""
+
+
+def doubts_in(name: str, content: bytes) -> list[Doubt]:
+    """Call it in a thread."""
+    if name.lower().endswith(_DATA):
+        return []
+    job, reader = partial(_all_doubts, name, content), _reader_of_unseen(name)
+    try:
+        if reader or needs_worker(format_of(name), content):
+            return worker.run(job, imports=reader.imports if reader else ())
+        return job()
+    except ExtractionError:
+        return [Doubt(Cause.UNCHECKED)]
+
+
+def _all_doubts(name: str, content: bytes) -> list[Doubt]:
+    return _Inspection().doubts(name, content)
+
+
+def _reader_of_unseen(name: str) -> Reader | None:
+    found = (
+        each for each in readers().values() if name.lower().endswith(each.endings + each.related_endings)
+    )
+    return next((each for each in found if each.unseen), None)
+
+
+class _Inspection:
+    """Looks into one file, or into an archive with all its files."""
+
+    def __init__(self) -> None:
+        self._bytes_left = UNPACKED_BYTES_MAX
+
+    def doubts(self, name: str, content: bytes, depth: int = 0) -> list[Doubt]:
+        try:
+            return list(self._doubts(name, content, depth))
+        except CannotCheck:
+            return []  # students cannot download it
+        except Exception:  # parsers fail in many ways
+            return [Doubt(Cause.UNCHECKED)]
+
+    def _doubts(self, name: str, content: bytes, depth: int) -> Iterator[Doubt]:
+        # The nodes filter an editor's backup only inside an archive.
+        format_, findings = member_format(name) if depth else format_of(name), Findings()
+        if name.lower().endswith(_UNREADABLE):
+            yield Doubt(Cause.UNCHECKED)
+        elif (reader := _reader_of_unseen(name)) and reader.unseen:
+            if unseen := frozenset(reader.unseen(content)):
+                yield Doubt(Cause.UNSEEN, unseen=unseen)
+        elif format_ is Format.ZIP:
+            yield from self._in_archive(content, depth)
+        elif can_hide_parts(format_):
+            findings = student_file(format_, content).findings
+        elif b"\0" not in content[:TEXT_BYTES_MAX]:
+            findings.add_marker(marker_in_any_text(content[:TEXT_BYTES_MAX].decode(errors="replace")))
+        if findings.marker:
+            yield Doubt(Cause.MARKER, findings.marker)
+        if findings.unclear:
+            yield Doubt(Cause.UNCLEAR, findings.unclear)
+
+    def _in_archive(self, content: bytes, depth: int) -> Iterator[Doubt]:
+        if depth == ARCHIVE_DEPTH_MAX:
+            raise CannotCheck
+        history = set()
+
+        def is_read(path: str) -> bool:
+            if ".git" in PurePosixPath(path).parts:
+                history.add(path)
+            return not (history or path.lower().endswith(_DATA) or path.startswith("__MACOSX/"))
+
+        archive = Archive(content, self._bytes_left, only=is_read)
+        self._bytes_left -= archive.unpacked_size
+        if history:
+            yield Doubt(Cause.HISTORY)
+        for member in archive.members:
+            for doubt in self.doubts(member.path, archive.read(member), depth + 1):
+                yield replace(doubt, members=(member.path, *doubt.members))

@@ -1,0 +1,63 @@
+"""EPUB: the chapters of a book in reading order."""
+
+from __future__ import annotations
+
+import posixpath
+from collections.abc import Iterator
+from contextlib import suppress
+from pathlib import PurePosixPath
+from urllib.parse import unquote
+
+from documents.archives import Archive
+from documents.errors import ExtractionError
+from documents.formats import ZIP_SIGNATURE, Format, Reader
+from documents.formats.html import decoded_page, html_blocks
+from documents.hidden.findings import Findings, Part, Unseen
+from documents.hidden.markup import filter_html
+from documents.model import Section, numbered_sections
+from documents.office import open_archive, parsed_xml
+from documents.passages import sections_of
+
+_CONTAINER = "META-INF/container.xml"
+_CHAPTERS = frozenset({"application/xhtml+xml", "text/html"})
+
+
+def read_epub(content: bytes) -> list[Section]:
+    found = [each for page in _pages(content, Findings()) for each in sections_of(html_blocks(page))]
+    return numbered_sections((each.heading, each.text) for each in found)
+
+
+def unseen_parts(content: bytes) -> list[Unseen]:
+    findings = Findings()
+    _pages(content, findings)
+    removed = [Unseen.COMMENTS if part is Part.COMMENT else Unseen.TEXT for part in findings.removed]
+    return removed + [Unseen.TEXT] * bool(findings.marker)
+
+
+def _pages(content: bytes, findings: Findings) -> list[str]:
+    """The chapters without their hidden parts."""
+    archive, pages = open_archive(content), []
+    sheets = {
+        posixpath.basename(each.path): archive.read(each).decode(errors="replace")
+        for each in archive.members
+        if each.path.endswith(".css")
+    }
+    for chapter in _chapters(archive):
+        with suppress(ExtractionError):  # a cover without text
+            page = decoded_page(archive.read_part(chapter))
+            pages.append(filter_html(page, findings, [css for name, css in sheets.items() if name in page]))
+    return pages
+
+
+def _chapters(archive: Archive) -> Iterator[str]:
+    container = parsed_xml(archive.read_part(_CONTAINER))
+    package_name = container.find(".//{*}rootfile").get("full-path")
+    package = parsed_xml(archive.read_part(package_name))
+    files = {item.get("id"): item for item in package.iterfind("{*}manifest/{*}item")}
+    for reference in package.iterfind("{*}spine/{*}itemref"):
+        item = files[reference.get("idref")]
+        if item.get("media-type") in _CHAPTERS and "nav" not in item.get("properties", "").split():
+            yield posixpath.normpath(PurePosixPath(package_name).parent / unquote(item.get("href")))
+
+
+EPUB = Reader(Format.EPUB, (".epub",), read_epub, signature=ZIP_SIGNATURE, unseen=unseen_parts)
