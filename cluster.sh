@@ -142,7 +142,7 @@ need() {
     rm -f "$INSTALL_LOG"
     install_site_generator "${versions[@]}" &
     # The processes that read uploaded files may not write, so they cannot store what they compile.
-    .venv/bin/python -m compileall -qq -j 0 -x "$NOT_PRECOMPILED" .venv/lib bot lms_cluster protos >/dev/null || true
+    .venv/bin/python -m compileall -qq -j 0 -x "$NOT_PRECOMPILED" .venv/lib bot documents lms_cluster protos >/dev/null || true
     learn_new_examples
     wait $!
     for part in homeroom ${extras//,/ }; do

@@ -42,7 +42,7 @@ _MORE_DATA = re.compile(
 )
 _FOR_DATA = re.compile("data|datasets?|daten", re.IGNORECASE)
 _FOR_FIGURES = re.compile(r"_.*|.*_files|figs?|figures?|im(?:g|age)s?|plots|graphics|static|assets", re.I)
-_BY_FORMAT = {
+_BY_FORMAT: dict[str, Kind] = {
     Format.PDF: Kind.PDF,
     Format.NOTEBOOK: Kind.NOTEBOOK,
     Format.CODE: Kind.CODE,

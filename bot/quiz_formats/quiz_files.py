@@ -18,7 +18,7 @@ from pathlib import PurePosixPath
 
 from bot.client import QuizQuestion
 from bot.core import phrases
-from bot.core.command import BadValue
+from bot.core.command import BadFiles, BadValue
 from bot.core.i18n import _
 from bot.core.messages import file_too_large
 from bot.core.richtext import without_control_characters
@@ -158,7 +158,7 @@ def _read_word(name: str, content: bytes, places: range, title: str) -> ReadQuiz
     try:
         text, loses_underlining = worker.run(partial(word_text, content))
     except ExtractionError:
-        raise BadValue(
+        raise BadFiles(
             _("I cannot read this Word file: it is damaged or too large. Please save it again.")
         ) from None
     quiz = read_questions(text, places, name, title)

@@ -32,8 +32,8 @@ def chat_blocks(elements: Iterable[Element]) -> list[Block]:
             groups.append([embedded_block(each)])
         elif each.kind == "output":
             groups.append([Block(Kind.TEXT, _output(each))])
-        elif listing := (each if each.kind == "code" else next(within(each, "code"), None)):
-            groups.append([Block(Kind.CODE, code(text_of(listing), listing.values.get("language", "")))])
+        elif each.kind == "code":
+            groups.append([Block(Kind.CODE, code(text_of(each), each.values.get("language", "")))])
         else:
             block, (start, end) = _paragraph(each, marker), each.values.get("lines", (0, -1))
             if each.kind == "heading":
@@ -77,7 +77,8 @@ def _output(output: Element) -> Text:
 def _paragraph(parent: Element, marker: str = "") -> Block:
     spans = (Span(marker), *_spans(parent.children, Span("")))
     links = tuple(each.values["address"] for each in within(parent, "reference"))
-    return Block(Kind.TEXT, Text(tuple(span for span in spans if span.text)), links=links)
+    kind = Kind.CODE if next(within(parent, "code"), None) else Kind.TEXT
+    return Block(kind, Text(tuple(span for span in spans if span.text)), links=links)
 
 
 def _spans(nodes: Sequence[Node], style: Span) -> Iterator[Span]:
@@ -85,7 +86,7 @@ def _spans(nodes: Sequence[Node], style: Span) -> Iterator[Span]:
     for before, node in pairwise(["", *nodes]):
         if isinstance(node, str):
             yield replace(style, text=node)
-        elif node.kind == "literal":
+        elif node.kind in {"literal", "code"}:
             yield Span(text_of(node), Style.CODE)
         elif node.kind == "formula":
             latex, marks = text_of(node), "$$" if node.values["display"] else "$"

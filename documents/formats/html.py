@@ -69,9 +69,10 @@ def html_blocks(text: str, *, without_doubtful: bool = False) -> list[Element]:
     root = parsed_page(text)
     doubtful = hidden_markup(root, text, sheets_in(text))[0] if without_doubtful else {}
     # Wikipedia hides the markup and shows a picture of the formula.
-    for formula in root.xpath("//*[contains(@class, 'mwe-math-element')]//math"):
-        place = formula.xpath("ancestor::*[contains(@class, 'mwe-math-element')]")[0]
+    for formula in root.xpath("//*[contains(@class, 'mwe-math-')]//math"):
+        place = formula.xpath("ancestor::*[contains(@class, 'mwe-math-')]")[0]
         place[:] = [formula]
+        place.set("style", "")
     etree.strip_elements(root, *UNSEEN, with_tail=False)
     for markup in [*doubtful, *filter(hides_itself, root.xpath("//*[@hidden or @style]")), *NAVIGATION(root)]:
         if markup.getparent() is not None:

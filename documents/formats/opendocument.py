@@ -81,7 +81,7 @@ def unseen_parts(content: bytes) -> set[Unseen]:
     is_zipped = content.startswith((ZIP_SIGNATURE, OLE_SIGNATURE))
     parts = list(parts_named(content, r"(?:content|styles)\.xml")) if is_zipped else [content]
     found = signs_in(parts, _SIGNS)
-    if any(re.search(rb":display=|:hidden-", part) for part in parts):
+    if any(re.search(rb"(?<!table):display=|:hidden-", part) for part in parts):
         roots = [*map(parsed_xml, parts)]
         bodies = (body for root in roots for body in root.iter(f"{_OFFICE}body"))
         found |= {Unseen.TEXT for body in bodies if _remove_hidden(body, _hiding_styles(roots))}

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-_WORDS = r"[^$\\\n]{0,2000}?[A-Za-z]{3}[,.;:]? [A-Za-z]{3}"
+_WORDS = r"[^$\\\n]{0,2000}?[A-Za-z]{3}[,.;:]? [A-Za-z]{3}|[\d.,]++ (?:or|and|to) "
 FORMULA = re.compile(
     r"\$\$([^$]{1,2000})\$\$|\$(?!" + _WORDS + r")([^\s$](?:[^$\n]{0,2000}[^\s$\\])?)\$(?!\w)"
 )

@@ -21,10 +21,13 @@ _ENDING = r"(?:only|notes?|box|block|text|version|mode)?"
 _FOR_STAFF = re.compile(_SHOWING + _SUBJECT + _ENDING)
 _HIDDEN_TESTS = re.compile("(?:hidden|secret|private)tests?")
 _MENTION = re.compile(
-    r".*(?:(?<!\bre)(?<!dis)(?<!perre)solution|answer|(?<!auf)l(?:ö|oe)sung|instructor|teacher).*"
+    r".*(?:(?<!\bre)(?<!dis)(?<!perre)solution|answer|(?<!auf)l(?:ö|oe)sung|instructor|teacher"
+    r"|(?<!ver)antwort|(?<!re)soluci|(?<!ri)soluzion|respuesta|corrig|gabarito|uitwerking|dozent|lehrer|spoiler).*"
     rf"|(?:if)?(?:{_SHOWING}|{_HIDING}|hw|pset|lab|exam|quiz){_SUBJECT}{_ENDING}|{_HIDDEN_TESTS.pattern}"
 )
-_ONLY_IN_CONDITIONS = re.compile(rf"(?:{_SHOWING}|{_HIDING})(?:tests?|key|students?|grad(?:er|ing)){_ENDING}")
+_ONLY_IN_CONDITIONS = re.compile(
+    rf"(?:{_SHOWING}|{_HIDING})(?:tests?|key|students?|grad(?:er|ing)|reveal|prof|lecturer){_ENDING}"
+)
 _ASSISTANT = re.compile(r"""(?i)["'](?:tas?|tutors?|graders?)["']|\b(?:is|for)_?(?:ta|tutor|grader)\b""")
 _NEGATIONS = frozenset({"no", "not", "hide", "without", "your", "student"})
 _WORD = re.compile(r"[A-Z]+(?![a-zö])|[A-Z]?[a-zö]+")

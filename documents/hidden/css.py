@@ -121,22 +121,27 @@ def hidden_markup(
     return found, is_complete
 
 
-def hidden_elements(text: str, sheets: Sequence[str], findings: Findings) -> dict[int, Hidden]:
-    """By the position of their start tags."""
+def hidden_elements(text: str, sheets: Sequence[str], findings: Findings) -> dict[int, Hidden | None]:
+    """By the position of their start tags; None for a visible one. It lacks tags that the parser took for
+    text."""
     if not (sheets or re.search("(?i)style|hidden|<font|<template", text)):
         return {}
-    hidden, is_complete = hidden_markup(parsed_page(_TAG_OR_SHEET.sub(_with_place, text)), text, sheets)
+    root = parsed_page(_TAG_OR_SHEET.sub(_with_place, text))
+    hidden, is_complete = hidden_markup(root, text, sheets)
     findings.add_marker("" if is_complete else "<style>")
-    found = {}
+    found: dict[int, Hidden | None] = dict.fromkeys(map(_place, root.iter()))
     for markup, is_certain in hidden.items():
         around = [markup, *markup.iterancestors()]
-        following = (each.get(_PLACE) for outer in around for each in outer.itersiblings())
-        parent, next_start = (
-            around[1].tag if around[1:] else "",
-            int(next(filter(None, following), len(text))),
-        )
-        found[int(markup.get(_PLACE, -1))] = Hidden(is_certain, _is_content(around), parent, next_start)
+        following = (_place(each) for outer in around for each in outer.itersiblings())
+        parent = around[1].tag if around[1:] else ""
+        next_start = next((place for place in following if place > 0), len(text))
+        found[_place(markup)] = Hidden(is_certain, _is_content(around), parent, next_start)
     return found
+
+
+def _place(markup: html.HtmlElement) -> int:
+    """-1 for an element that the parser has supplied."""
+    return int(markup.get(_PLACE)) if re.fullmatch("[0-9]{1,9}", markup.get(_PLACE, "")) else -1
 
 
 def _with_place(found: re.Match[str]) -> str:

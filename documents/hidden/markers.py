@@ -17,12 +17,14 @@ from documents.hidden.conditions import (
     words_of,
 )
 
+SHORT_COMMENT_LINES = 3
 LINE_CHARACTERS_MAX = 300
 """So much is read before and after a suspicious word."""
 
 _SUSPICIOUS = re.compile(
     r"solution|answer|sung|corrige|markscheme|instructor|teacher|staff|student|test|(?:soln?s?|ans)(?![a-z])"
-    r"|tutor|grader|(?:\b|_|is|for)tas?\b"
+    r"|key|antwort|solu[cz]i|respuesta|r.ponse|corrig|gabarito|uitwerking|dozent|lehrer|spoiler|before|scheme"
+    r"|distribut|решени|ответ|答案|解答|tutor|grader|(?:\b|_|is|for)tas?\b"
 )
 """Finds the few lines that are worth a closer look, in lower case."""
 _OPENING = re.compile("begin|start|hide|hidden|remove|strip|secret|private|only")
@@ -35,6 +37,35 @@ _AROUND_SUBJECT = re.compile(
 _PEOPLE = re.compile("instructors?|teachers?|staff")
 _PLACEHOLDER = re.compile(r"(?i)[\W_]*+(?:$|pass$|raise NotImpl)|.*\b(?:your|here|todo|hier)\b")
 
+_OF_SOLUTIONS = re.compile(
+    r"(?<![a-z])(?:solutions?|solns?|answers?|(?:muster)?l(?:ö|oe)sung(?:en)?|antwort(?:en)?"
+    r"|soluci[oó]n(?:es)?|soluzion[ei]|respuestas?"
+    r"|r[eé]ponses?|corrig[eé]s?|gabarito|uitwerking|spoilers?|mark(?:ing)? ?scheme"
+    r"|(?:begin|start|end|grading|exam|quiz)[ _-]key|key[ _-](?:begins?|starts?|ends?|follows|below))(?![a-z])"
+    r"|решени|\bответ|答案|解答"
+)
+_FOR_STAFF = re.compile(
+    r"\b(?:instructor|teacher|staff|ta|tutor|grader)'?s?[ _-](?:eyes )?(?:only|version|copy)\b"
+    r"|\b(?:only for|note (?:to|for)) (?:the )?(?:instructor|teacher|staff|ta|tutor|grader)s?\b"
+    r"|\b(?:not (?:for|show|give)|(?:hid(?:e|den)|remove|strip|delete) .{0,30}?(?:from|for))"
+    r" .{0,20}?students?\b"
+    r"|\b(?:remove|delete|strip|hide|cut)\b.{0,40}"
+    r"\bbefore (?:we |you )?(?:releas|publish|post|distribut|handing out)"
+)
+_ORDINARY = re.compile(
+    # It speaks to the student, or says what the code does, or means a solution in mathematics.
+    r"\b(?:your?|deine?|ihre?|votre|tu|goes here|no answers?|no solutions?)\b|ваш"
+    r"|\b(?:return|print|comput|calculat|find|check|stor|sav|plot|writ|enter|typ|put|get|read|ask"
+    r"|compar|test|add|updat|initiali[sz]|submit|explain|verif|count|display|fill|replac|assign"
+    r"|evaluat|round|implement)\w{0,3}\b"
+    r"(?: \S+){0,4} (?:solution|answer)|^\W*+answer (?:the|these|all|each)\b|(?:answer|solution) here"
+    r"|\b(?:exact|analytic\w*|numeric\w*|optimal|best|initial|current|general|feasible|approximate|unique)"
+    r" solution|solutions? (?:of (?!(?:the )?(?:ex|task|prob|q))|vector|space|set\b)"
+)
+"""The known ways in which a comment mentions a solution without giving or marking one."""
+_STATES_IT = re.compile(
+    r"(?i)(?:solution|answer|lösung|antwort)\w*+[ \d*]*+(?::|=| is| are)\W*+(?!begin|start|on\b|below)\w"
+)
 _COMMENT = re.compile(r"(?:^|\s)(?:#|//|/\*|\(\*|\{-|--|%|;|<!--|\*(?= ))[#/*%;!@|-]*+(?P<text>.*)")
 _CODE_CONDITION = re.compile(
     r"^\s*+(?:#(?:el)?if\w*+|# ++(?:el)?if(?:n?def| !?defined)|#!?\[cfg|ifn?(?:def|eq)\b)"
@@ -59,6 +90,10 @@ _TEMPLATES = (
     # Handlebars and Hugo, ERB and PHP
     re.compile(r"\{\{[-# ]*+(?:if|unless|with)\b(?P<condition>[^}]*+)"),
     re.compile(r"<(?:%|\?php)[-\s]*+(?:if|unless)\b(?P<condition>[^>]*+)"),
+    # Any other tool that puts a sign before its conditions, such as @if(…), $if(…)$ and <c:if …>
+    re.compile(
+        r"(?i)(?:(?:^|\s)[@$!%.\[<]++[#!]?|<\w++:)(?:if(?:n?def)?|unless|only)\b(?P<condition>[^>\]]*+)"
+    ),
 )
 _MARKUP = _TEMPLATES + tuple(
     map(
@@ -67,6 +102,8 @@ _MARKUP = _TEMPLATES + tuple(
             # Liquid and Jinja, Hugo, Handlebars
             r"\{%-?\s*+(?!if|unless|els|end|for|link|post_url)(?P<name>[^%\"']*+)",
             r"\{\{[<%#]\s*+(?!(?:rel)?ref|include|var|meta)(?P<name>[^\s}]++)(?P<title>[^}]*+)",
+            # A line of its own in an unknown notation, such as [SOLUTION] or BEGIN ANSWER
+            r"^\s*+(?:[\[{@%;=~]|//|<<|--|(?i:(?=begin|start)))(?P<title>[^()]{1,60})$",
             # HTML and XML
             r"\s(?:(?:v|x|ng)-(?:if|show)|\*ngIf)=[\"'](?P<condition>[^\"']*+)",
             r"^\s*+<(?P<name>[A-Za-z][\w:-]*+)[ >]",
@@ -116,11 +153,22 @@ def is_placeholder(text: str) -> bool:
     return all(_PLACEHOLDER.match(line[:LINE_CHARACTERS_MAX]) for line in text.split("\n"))
 
 
+def speaks_of_solutions(comment: str) -> bool:
+    """Whether it does so in another way than the harmless ones that are known."""
+    words = comment.lower()
+    return bool(_FOR_STAFF.search(words) or (_OF_SOLUTIONS.search(words) and not _ORDINARY.search(words)))
+
+
 def marker_in_comment(comment: str) -> str:
-    """The last line of a removed comment, if it announces a solution that follows the comment."""
-    line = next((line for line in reversed(comment.split("\n")) if re.search(r"\w", line)), "")
-    is_disabled_command = re.search(r"\\(?!begin)", line)
-    return line if is_marker(line) and not is_disabled_command else ""
+    """The line of a removed comment that may speak of a solution outside it; empty if there is none."""
+    lines = [line[:LINE_CHARACTERS_MAX] for line in comment.split("\n") if re.search(r"\w", line)]
+    if not lines or re.search(r"\\(?!begin)", lines[-1]):
+        return ""  # a command that is switched off
+    if is_marker(lines[-1]):
+        return lines[-1]
+    # A long comment is text that was set aside. Only its end can announce what follows.
+    words = " ".join(lines if len(lines) <= SHORT_COMMENT_LINES else lines[-1:])
+    return words if speaks_of_solutions(words) and not _STATES_IT.search(words) else ""
 
 
 def marker_in_markup(text: str) -> str:
@@ -140,7 +188,9 @@ def marker_in_template(text: str) -> str:
 def marker_in_latex(text: str) -> str:
     """The first line that is only for a version with solutions; empty if there is none."""
     lines = (line for line, _ in _suspicious_lines(text))
-    return next((line for line in lines if _has_markup(line, (_LATEX_VERSIONS,)) or _has_title(line)), "")
+    return next(
+        (line for line in lines if _has_markup(line, (_LATEX_VERSIONS, *_TEMPLATES)) or _has_title(line)), ""
+    )
 
 
 def marker_in_code(text: str) -> str:
@@ -164,7 +214,7 @@ def _first_line_with(text: str, patterns: tuple[re.Pattern[str], ...]) -> str:
 
 def _suspicious_lines(text: str) -> Iterator[tuple[str, str]]:
     """The lines that may have a marker, each with the next one that has text. Long lines come in parts."""
-    position, lower = 0, text.encode("ascii", "replace").lower().decode()  # keeps the positions
+    position, lower = 0, text.replace("İ", "i").lower()  # keeps the positions
     while word := _SUSPICIOUS.search(lower, position):
         before = text[max(0, word.start() - LINE_CHARACTERS_MAX) : word.start()].rpartition("\n")[2]
         rest, is_whole, after = text[word.start() : word.start() + LINE_CHARACTERS_MAX].partition("\n")
@@ -211,7 +261,7 @@ def _marks_code(line: str, following: str) -> bool:
         return False
     label, _, answer = comment["text"].partition(":")
     if not is_marker(label):
-        return False
+        return speaks_of_solutions(comment["text"])
     if any(map(_OPENING.fullmatch, words_of(label))):
         return True
     if line[: comment.start()].strip():

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Sequence
+from dataclasses import replace
 from functools import cached_property
 
 from documents.hidden.code import (
@@ -105,7 +106,7 @@ def filter_html(text: str, findings: Findings, sheets: Sequence[str] = ()) -> st
 
 def without_examples(markdown: str) -> str:
     """The text with blanks in place of the tags in its code."""
-    return _CODE.sub(lambda code: code[0].replace("<", " "), markdown)
+    return _CODE.sub(lambda code: code[0].replace("<", " "), markdown) if "<" in markdown else markdown
 
 
 class _Markup(Scanner):
@@ -251,12 +252,19 @@ class _Markup(Scanner):
         return "<script" in self._page
 
     @cached_property
-    def _hidden(self) -> dict[int, Hidden]:
+    def _hidden(self) -> dict[int, Hidden | None]:
         return hidden_elements(self._page, self._all_sheets, self.findings)
+
+    def _how_hidden(self, tag: re.Match[str]) -> Hidden | None:
+        """A tag that the parser of HTML has not seen, as after a `<!--` in code, is judged alone."""
+        if tag.start() in self._hidden:
+            return self._hidden[tag.start()]
+        alone = hidden_elements(f"{tag[0]}text", self._all_sheets, self.findings).get(0)
+        return alone and replace(alone, next_start=self.find(rf"(?i)<{tag['name']}\b")[0])
 
     def _element(self, token: re.Match[str]) -> None:
         """What a script or a click may show is removed if it is named like a solution, and else a doubt."""
-        name, hidden = token["name"].lower(), self._hidden.get(token.start())
+        name, hidden = token["name"].lower(), self._how_hidden(token)
         if name in {"script", "style"} and not self._is_markdown:
             self.position = self.find(f"(?i)</{name}")[1]
             return

@@ -109,3 +109,5 @@ QUIZ_DRAFTS_VERSION: Final = 12
 """Unconfirmed texts count when a quiz closes, the close discards no essay, and essays can be longer."""
 PARTNER_NAMES_VERSION: Final = 12
 """A partner's name may have any spelling. With a capital, it is not only the owner of that username."""
+STYLES_VERSION: Final = 12
+"""Nodes use version 5 of the text extraction, which leaves out what styles hide."""

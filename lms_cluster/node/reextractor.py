@@ -7,19 +7,21 @@ from functools import partial
 
 import structlog
 
+from documents.doubts import doubts_in
 from documents.errors import TOO_SLOW, CannotCheck, ExtractionError
 from documents.extraction import EXTRACTION_VERSION
 from documents.formats import Format, format_of
-from lms_cluster.api.extractor import Extractor, ExtractorBusy
+from documents.hidden.findings import Part, Unseen
+from documents.student_copy import student_file
+from lms_cluster.api.extractor import Extractor
 from lms_cluster.api.limits import Deadline
-from lms_cluster.api.student_copies import StudentCopies
 from lms_cluster.classroom.materials.reextraction import (
     StoredMaterial,
     differs_only_in_markup,
     loses_words,
     next_to_reextract,
 )
-from lms_cluster.classroom.rules_versions import UNCLEAR_PARTS_VERSION
+from lms_cluster.classroom.rules_versions import STYLES_VERSION
 from lms_cluster.errors import LmsError
 from lms_cluster.node.replication import Proposer, Reader, new_command
 from protos.command_pb2 import ReextractMaterial, Section
@@ -32,6 +34,8 @@ FILTERED_EXTRACTION = 3
 """The first version of the extraction that left out hidden parts."""
 SLOW_ATTEMPTS_MAX = 3
 """A file can take too long only because the machine is busy."""
+_NEVER_LOST = frozenset({Unseen.NOTES, Unseen.COMMENTS, Unseen.CHANGES})
+"""Every version of the extraction treats these alike."""
 
 _log = structlog.get_logger(__name__)
 
@@ -57,7 +61,7 @@ class Reextractor:
 
     async def _next(self) -> StoredMaterial | None:
         leads = self._raft_node.status().role is Role.LEADER
-        if not leads or self._proposer.rules_version() < UNCLEAR_PARTS_VERSION:
+        if not leads or self._proposer.rules_version() < STYLES_VERSION:
             return None
         return await self._reader.read(partial(next_to_reextract, EXTRACTION_VERSION))
 
@@ -67,11 +71,15 @@ class Reextractor:
         is_shorter = partial(loses_words, material.material_id, sections)
         if material.extraction >= FILTERED_EXTRACTION and not await self._reader.read(is_shorter):
             return False
-        content = partial(self._reader.file_content, material.sha256)
+        original = await self._reader.file_content(material.sha256)
         try:
-            return await StudentCopies().copy_of(material.file_name, material.sha256, content) is not None
-        except (CannotCheck, ExtractorBusy):
+            copy = await asyncio.to_thread(student_file, format_of(material.file_name), original)
+        except CannotCheck:
             return True
+        # A better reader also loses words, such as markup. Comments were left out from the start.
+        known = {Part.COMMENT} if material.extraction >= FILTERED_EXTRACTION else set()
+        doubts = await asyncio.to_thread(doubts_in, material.file_name, original) if sections else []
+        return bool(copy.findings.removed.keys() - known) or any(each.unseen - _NEVER_LOST for each in doubts)
 
     async def _is_no_better(self, material: StoredMaterial, sections: list[Section]) -> bool:
         """Stored Markdown has its tables and lists already, so other markup for the same words is not worth

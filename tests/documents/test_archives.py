@@ -17,6 +17,7 @@ from bot.course_folder.folder import read_archive
 from bot.quiz_formats.quiz_files import read_quiz_file
 from bot.tables import csv_files, workbooks
 from bot.tables.roster_files import read_roster
+from documents import worker
 from documents.archives import Archive, ArchiveError
 from documents.errors import CannotCheck, ExtractionError
 from documents.formats import Format
@@ -75,8 +76,9 @@ def workbook_with(rows: str) -> bytes:
     ],
 )
 def test_a_member_that_understates_its_size_is_not_unpacked(
-    path: str, read: Callable[[bytes], object]
+    path: str, read: Callable[[bytes], object], monkeypatch
 ) -> None:
+    monkeypatch.setattr(worker, "run", lambda job: job())  # so that its memory is counted
     assert peak_bytes_until_refused(partial(read, understated(path))) < MB
 
 

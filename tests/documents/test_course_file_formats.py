@@ -12,6 +12,7 @@ import pptx
 import pytest
 
 from documents.errors import ExtractionError
+from documents.extraction import extracted
 from documents.formats import Format
 from documents.model import Section
 from tests.documents.reading import extract
@@ -185,7 +186,7 @@ def test_markdown_settings_are_no_text_and_code_stays_as_written() -> None:
         (r"It has $\frac{n}{2}+1$ of $n$ members.", "It has n/2+1 of n members."),
         ("$$\n\\sum_{i=1}^{n} i\n$$", "∑_(i=1)^n i"),
         ("`$x_1$` costs $5, $6 or 7$ now.", "$x_1$ costs $5, $6 or 7$ now."),
-        ('<a href="x"><img src="y.png"></a>10<sup>9</sup> bits<br/>', "10^9 bits"),
+        ('<a href="x"><img src="y.png"></a>10<sup>9</sup> bits<br/>', "10⁹ bits"),
         ("If a <b and c> d, write `<br>`.", "If a <b and c> d, write <br>."),
     ],
 )
@@ -469,9 +470,9 @@ def test_a_zip_is_read_without_its_stray_files_and_each_is_named() -> None:
     content = zipped(
         {**stray, "notes.txt": "Logs.", ".git/HEAD": "x", ".git/a.txt": "x", "__MACOSX/._a": "x"}
     )
-    skipped: list[str] = []
-    assert extract(Format.ZIP, content, skipped.append) == [Section("section 1", "notes.txt", "Logs.")]
-    assert sorted(skipped) == sorted([*stray, ".git"])
+    found = extracted(Format.ZIP, content)
+    assert found.sections == [Section("section 1", "notes.txt", "Logs.")]
+    assert sorted(found.skipped_files) == sorted([*stray, ".git"])
 
 
 def test_a_zip_without_a_readable_file_is_refused() -> None:

@@ -36,7 +36,8 @@ def hidden_parts_found(event: Event, found: MaterialsWithHiddenParts, calendar: 
     )
     advice = _(
         "Students and the tutor no longer get these parts. Students may have read them before the upgrade. "
-        "Open a material to see what is removed."
+        "Open a material to see what is removed. Office files and e-books keep these parts in the download, "
+        "so replace those."
     )
     return Notice(headline, "\n".join([advice, *found.titles, *and_more(found.count - len(found.titles))]))
 

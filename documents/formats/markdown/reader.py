@@ -156,8 +156,8 @@ def _leaf(token: Token) -> Node:
         if title in (INCLUDE, UNSUPPORTED):
             return element("include", address=address, is_supported=title == INCLUDE)
         return element("picture", *_inline(token.children or [], " "), address=address)
-    if token.type == "code_inline":
-        return element("literal", words)
+    if token.type in {"code", "code_inline"}:
+        return element("code" if token.type == "code" else "literal", words)
     if token.type == "formula":
         return element("formula", words, display=token.markup == "$$")
     if token.type == "markup":

@@ -49,7 +49,10 @@ _OTHER_MARKUP = re.compile(
     re.IGNORECASE | re.DOTALL,
 )
 """Other words in angle brackets are text, such as List<String>."""
-_UNSEEN_BLOCK = re.compile(r"<!--(?:(?!<!--).)*?-->|<(script|style)\b(?:(?!<\1).)*?</\1>", re.I | re.DOTALL)
+_PREFORMATTED = re.compile(r"<pre(?:\s[^<>]*+)?>((?:(?!<pre).)*?)</pre>", re.DOTALL)
+_WITHOUT_MARKDOWN = re.compile(
+    r"<!--(?:(?!<!--).)*?-->|<(script|style|pre)\b(?:(?!<\1).)*?</\1>", re.I | re.DOTALL
+)
 
 
 def _push_link(state: StateInline, label: str, address: str) -> None:
@@ -85,6 +88,12 @@ def _push_without_dollars(state: StateInline, formula: re.Match[str]) -> None:
 def _push_style(state: StateInline, tag: re.Match[str]) -> None:
     """Its nesting is 0, since authors forget to close tags."""
     state.push("tag_close" if tag[1] else "tag_open", tag[2], 0).markup = tag[0]
+
+
+def _push_code(state: StateInline, tag: re.Match[str]) -> None:
+    state.push("code", "", 0).content = html.unescape(_STYLE_TAG.sub("", _LAYOUT_TAG.sub("", tag[1]))).strip(
+        "\n"
+    )
 
 
 def _push_markup(state: StateInline, markup: re.Match[str]) -> None:
@@ -155,7 +164,7 @@ def markdown_parser(*, as_typed: bool) -> MarkdownIt:
     else:
         parser.block.ruler.before("fence", "latex", partial(_as_one_paragraph, _IN_LATEX))
         parser.block.ruler.before(
-            "table", "unseen", partial(_as_one_paragraph, _UNSEEN_BLOCK), {"alt": ["paragraph"]}
+            "table", "html", partial(_as_one_paragraph, _WITHOUT_MARKDOWN), {"alt": ["paragraph"]}
         )
         add(_IN_LATEX, _push_without_dollars)
         add(_IN_KRAMDOWN, lambda state, found: _push_latex(state, found[1], is_displayed=False))
@@ -163,6 +172,7 @@ def markdown_parser(*, as_typed: bool) -> MarkdownIt:
         add(_LINK_TAG, lambda state, tag: _push_link(state, html.unescape(tag[2]), html.unescape(tag[1])))
         add(_ANCHOR, lambda _state, _found: None)
         add(_LAYOUT_TAG, lambda state, tag: _push_text(state, "\n" if tag[1] == "br" else ""))
+        add(_PREFORMATTED, _push_code)
         add(_OTHER_MARKUP, _push_markup)
     parser.parse("*text*")  # compiles the rules before threads share them
     return parser

@@ -45,7 +45,10 @@ def sources_of(text: str) -> list[Source]:
             Source(
                 source_of(cell),
                 cell.get("cell_type") == "code",
-                any(each.get("output_type") != "error" for each in cell.get("outputs", ())),
+                any(
+                    isinstance(each, dict) and each.get("output_type") != "error"
+                    for each in cell.get("outputs", ())
+                ),
             )
             for cells in sheets
             for cell in cells

@@ -11,10 +11,11 @@ from itertools import islice
 from operator import attrgetter
 
 from PIL import Image, ImageChops, ImageDraw
-from pypdfium2 import PdfDocument, PdfPage, raw
+from pypdfium2 import PdfPage, raw
 
 from documents.formats.pdf.characters import read_page
 from documents.formats.pdf.layout import Page, Word
+from documents.formats.pdf.reader import opened_pdf
 from documents.text import clean
 from documents.text_files import without_control_characters
 
@@ -42,8 +43,8 @@ def drawn_pages(
 ) -> tuple[list[DrawnPage], int]:
     """A paragraph is cited with the page on which it starts, so this has the next page too, or only that one,
     if the quotes are there. Too high a number gives the last page. Also returns the number of pages. Raises
-    PdfiumError."""
-    document = PdfDocument(content)
+    ExtractionError."""
+    document = opened_pdf(content)
     document.init_forms()
     number = min(number, len(document))
     indexes = range(len(document))[number - 1 : number + 1] if quotes else ()
@@ -61,7 +62,7 @@ def drawn_pages(
 
 
 def page_picture(content: bytes, number: int, quotes: Sequence[str]) -> bytes:
-    """The `drawn_pages` as one JPEG. Raises ValueError and PdfiumError."""
+    """The `drawn_pages` as one JPEG. Raises ValueError and ExtractionError."""
     pages, count = drawn_pages(content, max(1, number), quotes, SIDE_PIXELS)
     if not 1 <= number <= count:
         raise ValueError("there is no such page")

@@ -26,14 +26,19 @@ PLAIN_PAGES_IN_TIME = 800
 """So many pages are read well within the time limit. The formulas of a page cost as much as two more."""
 
 
-def read_pdf(content: bytes) -> list[Section]:
-    """Damaged pages are left out. Raises ExtractionError."""
+def opened_pdf(content: bytes) -> PdfDocument:
+    """Raises ExtractionError."""
     try:
-        document = PdfDocument(content)
+        return PdfDocument(content)
     except PdfiumError as error:
         if error.err_code == raw.FPDF_ERR_PASSWORD:
             raise ExtractionError("ENCRYPTED") from None
         raise ExtractionError("BROKEN_FILE", format="PDF") from error
+
+
+def read_pdf(content: bytes) -> list[Section]:
+    """Damaged pages are left out. Raises ExtractionError."""
+    document = opened_pdf(content)
     if len(document) > PAGES_MAX:
         raise ExtractionError("TOO_MANY_PAGES", max=PAGES_MAX)
     with_formulas = (PLAIN_PAGES_IN_TIME - len(document)) // 2

@@ -19,6 +19,7 @@ from lms_cluster.classroom.questions.tutoring import passages_meant, unquotable_
 from lms_cluster.classroom.rules_versions import (
     HIDDEN_PARTS_VERSION,
     SECOND_EXTRACTION_VERSION,
+    STYLES_VERSION,
     UNCLEAR_PARTS_VERSION,
 )
 from lms_cluster.classroom.times import timestamp
@@ -101,6 +102,8 @@ def checked_file(data: PublishMaterial, context: ApplyContext) -> lms.File:
 
 def extraction_of(context: ApplyContext) -> int:
     """The oldest version of the text extraction that the accepting node can have had."""
+    if context.version >= STYLES_VERSION:
+        return 5
     if context.version >= UNCLEAR_PARTS_VERSION:
         return 4
     if context.version >= HIDDEN_PARTS_VERSION:

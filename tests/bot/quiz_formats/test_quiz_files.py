@@ -16,6 +16,7 @@ from bot.quiz_formats.markup import html_text
 from bot.quiz_formats.quiz_files import XML_BYTES_MAX, ReadQuiz, read_quiz_file
 from bot.quiz_formats.quiz_text import parse_questions, source
 from bot.tables.workbooks import write_workbook
+from documents.formats.word.styles import WORD
 
 ONE = QuizQuestion(text="Who leads?", points=1, choices=("a client", "a server"), right=(1,))
 ALL = QuizQuestion(
@@ -171,12 +172,14 @@ def test_a_title_and_an_explanation_are_part_of_no_question() -> None:
     assert read.left_out == ("Not part of a question, and left out: line 1 (“Week 2”).",)
 
 
+WORD_NAMES = f"xmlns='{WORD[1:-1]}' xmlns:w='{WORD[1:-1]}'"
+
+
 def test_a_word_document_has_the_letters_of_its_lists() -> None:
     def paragraph(level: int, text: str) -> str:
         listed = f"<numPr><ilvl w:val='{level}'/><numId w:val='1'/></numPr>"
         return f"<p><pPr>{listed}</pPr><r><t>{text}</t></r><del><r><delText>old</delText></r></del></p>"
 
-    space = "xmlns:w='http://schemas.openxmlformats.org/wordprocessingml/2006/main'"
     body = paragraph(0, "Who leads?") + paragraph(1, "a client") + paragraph(1, "*a server")
     levels = (
         "<lvl w:ilvl='0'><numFmt w:val='decimal'/></lvl><lvl w:ilvl='1'><numFmt w:val='lowerLetter'/></lvl>"
@@ -184,8 +187,8 @@ def test_a_word_document_has_the_letters_of_its_lists() -> None:
     lists = f"<abstractNum w:abstractNumId='7'>{levels}</abstractNum>"
     lists += "<num w:numId='1'><abstractNumId w:val='7'/></num>"
     files = {
-        "word/document.xml": f"<d {space}>{body * 2}</d>",
-        "word/numbering.xml": f"<n {space}>{lists}</n>",
+        "word/document.xml": f"<d {WORD_NAMES}>{body * 2}</d>",
+        "word/numbering.xml": f"<n {WORD_NAMES}>{lists}</n>",
     }
     assert read_quiz_file("quiz.docx", zipped(files)).questions == (ONE, ONE)
 
@@ -202,7 +205,9 @@ def test_a_word_document_has_the_letters_of_its_lists() -> None:
 def test_underlining_in_word_is_kept_or_named_and_gives_no_answer_away(choices: str, is_named: bool) -> None:
     body = f"In “we |le||ad |now”, it is |   |?;{choices}".replace(";", "</t></r></p><p><r><t>")
     body = re.sub(r"\|(.*?)\|", r"</t></r><r><rPr><u/></rPr><t>\1</t></r><r><t>", body)
-    quiz = read_quiz_file("a.docx", zipped({"word/document.xml": f"<d><p><r><t>{body}</t></r></p></d>"}))
+    quiz = read_quiz_file(
+        "a.docx", zipped({"word/document.xml": f"<d {WORD_NAMES}><p><r><t>{body}</t></r></p></d>"})
+    )
     assert quiz.questions == (
         QuizQuestion(
             text="In “we _lead_ now”, it is _____?", points=1, choices=("a noun", "a verb"), right=(1,)

@@ -8,8 +8,6 @@ from contextlib import suppress
 from pathlib import PurePosixPath
 from typing import Any
 
-from pypdfium2 import PdfiumError
-
 from bot.adapters.web.viewer.elements import trim
 from bot.adapters.web.viewer.highlighting import code_element, first_lines
 from bot.adapters.web.viewer.jobs import INSTRUCTIONS, TYPED, Job, Shown
@@ -24,6 +22,7 @@ from bot.files.previews import own_work_in, text_in
 from bot.reading.reading import instruction_parts, read_parts
 from bot.replies import doubtful_notes
 from documents.addresses import PICTURES, find_by_path, path_key
+from documents.errors import ExtractionError
 from documents.formats import Format, format_of
 from documents.formats.markdown.dialects import language_of
 from documents.formats.word import read_word
@@ -176,7 +175,7 @@ class _View:
     def _page(self) -> Element:
         try:
             return page_element(self._job.content, self._job.place.page, self._job.place.quotes)
-        except PdfiumError:
+        except ExtractionError:
             raise CannotShow(
                 _("I cannot read this PDF: it is damaged, or has a password. Download it.")
             ) from None

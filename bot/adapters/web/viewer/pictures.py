@@ -57,7 +57,7 @@ def loses_frames(content: bytes, data: str) -> bool:
 
 
 def page_element(content: bytes, number: int, quotes: Sequence[str]) -> Element:
-    """Raises PdfiumError."""
+    """Raises ExtractionError."""
     (page, *_next), count = drawn_pages(content, number, quotes, SIDE_PIXELS)
     return element(
         "page",

@@ -1,0 +1,90 @@
+"""A hidden word is in nothing that a student can get, and a visible word is in every rendering."""
+
+from __future__ import annotations
+
+import json
+import random
+import re
+from itertools import count
+
+import pytest
+
+from bot.adapters.web.viewer.jobs import Job, Place, convert
+from bot.quiz_formats.markup import html_text
+from bot.quiz_formats.word import word_text
+from bot.reading.blocks import text_of
+from bot.reading.reading import read_blocks
+from documents import worker
+from documents.archives import Archive
+from documents.doubts import Cause, Doubt, doubts_in
+from documents.extraction import beginning, extracted
+from documents.formats import Format, format_of, readers
+from documents.formats.word import read_word
+from documents.hidden.findings import Unseen
+from documents.model import plain_text
+from documents.student_copy import can_hide_parts, student_file
+from tests.documents.sample_files import SAMPLES, paragraph, word
+
+
+def renderings(name, content):
+    format_ = format_of(name)
+    copy = student_file(format_, content).content
+    text = plain_text(extracted(format_, content).sections)
+    found = {"tutor": text, "chat": text_of(read_blocks(name, content, text)).plain}
+    jobs = {"page": Job(name, copy, Place(member=0), extracted=text)}
+    if format_ is Format.WORD:
+        jobs["page of a submission"] = Job(name, content, Place())
+        found["quiz"] = word_text(content)[0]
+    if format_ is Format.HTML:
+        found["quiz"] = html_text(content.decode())
+    if format_ is not Format.ZIP:
+        found["screening"] = beginning(format_, content, 3, 100_000)
+    if can_hide_parts(format_):
+        found["download"] = (
+            Archive(copy, 100_000).read_part("a.md") if format_ is Format.ZIP else copy
+        ).decode()
+    return found | {key: convert("en", job).view.decode() for key, job in jobs.items()}
+
+
+def test_every_format_has_samples():
+    assert {format_of(f"a.{ending}") for ending in SAMPLES} == set(readers())
+
+
+@pytest.mark.parametrize("ending", SAMPLES)
+def test_hidden_words_are_nowhere_and_visible_ones_everywhere(ending, monkeypatch):
+    monkeypatch.setattr(worker, "run", lambda job, **_: job())
+    make, (first, *others) = SAMPLES[ending]
+    mixes = [random.Random(seed).choices([first, *others], k=6) for seed in range(4)]
+    numbers = count(1000)
+    for chosen in [*([each] for each in others), *mixes]:
+        forms = [
+            re.sub("SEEN|GONE", lambda mark: f"{mark[0]}{next(numbers)}", each) for each in (first, *chosen)
+        ]
+        name, content, source = f"a.{ending}", make(forms), "".join(forms)
+        found = renderings(name, content)
+        for place, text in found.items():
+            assert set(re.findall(r"(?:SEEN|GONE)\d{4}", text)) == set(re.findall(r"SEEN\d{4}", source)), (
+                place,
+                forms,
+            )
+        # A download that still has the word needs the instructor's yes.
+        assert bool(doubts_in(name, content)) == ("GONE" in source and "download" not in found), forms
+
+
+@pytest.mark.parametrize("run", ['<rStyle w:val="Aside"/>', '<vanish w:val="0"/><color w:val="FFFFFF"/>'])
+def test_text_that_word_shows_but_its_author_may_not_see_needs_a_yes(run):
+    content = word([paragraph("heron", "Key", run)])
+    assert "heron" in plain_text(read_word(content))
+    assert doubts_in("a.docx", content) == [Doubt(Cause.UNSEEN, unseen=frozenset({Unseen.TEXT}))]
+
+
+@pytest.mark.parametrize("key", ["a b.png", "a%20b.png"])
+@pytest.mark.parametrize("address", ["<attachment:a b.png>", "attachment:a%20b.png"])
+def test_a_picture_in_a_notebook_is_found_however_its_name_is_escaped(key, address):
+    cell = {
+        "cell_type": "markdown",
+        "source": f"![]({address})<!-- a -->",
+        "attachments": {key: {"image/png": "QQ=="}},
+    }
+    (picture,) = read_blocks("a.ipynb", json.dumps({"cells": [cell]}).encode(), "")
+    assert picture.address == "data:image/png;base64,QQ=="
