@@ -41,8 +41,8 @@ _OF_SOLUTIONS = re.compile(
     r"(?<![a-z])(?:solutions?|solns?|answers?|(?:muster)?l(?:ö|oe)sung(?:en)?|antwort(?:en)?"
     r"|soluci[oó]n(?:es)?|soluzion[ei]|respuestas?"
     r"|r[eé]ponses?|corrig[eé]s?|gabarito|uitwerking|spoilers?|mark(?:ing)? ?scheme"
-    r"|(?:begin|start|end|grading|exam|quiz)[ _-]key|key[ _-](?:begins?|starts?|ends?|follows|below))(?![a-z])"
-    r"|решени|\bответ|答案|解答"
+    r"|(?:begin|start|end|grading|exam|quiz)[ _-]key|key[ _-](?:begins?|starts?|ends?|follows|below))"
+    r"(?![a-z])|решени|\bответ|答案|解答"
 )
 _FOR_STAFF = re.compile(
     r"\b(?:instructor|teacher|staff|ta|tutor|grader)'?s?[ _-](?:eyes )?(?:only|version|copy)\b"
@@ -58,13 +58,13 @@ _ORDINARY = re.compile(
     r"|\b(?:return|print|comput|calculat|find|check|stor|sav|plot|writ|enter|typ|put|get|read|ask"
     r"|compar|test|add|updat|initiali[sz]|submit|explain|verif|count|display|fill|replac|assign"
     r"|evaluat|round|implement)\w{0,3}\b"
-    r"(?: \S+){0,4} (?:solution|answer)|^\W*+answer (?:the|these|all|each)\b|(?:answer|solution) here"
+    r"(?: [\w'-]+){0,3} (?:solution|answer)|^\W*+answer (?:the|these|all|each)\b|(?:answer|solution) here"
     r"|\b(?:exact|analytic\w*|numeric\w*|optimal|best|initial|current|general|feasible|approximate|unique)"
     r" solution|solutions? (?:of (?!(?:the )?(?:ex|task|prob|q))|vector|space|set\b)"
 )
 """The known ways in which a comment mentions a solution without giving or marking one."""
 _STATES_IT = re.compile(
-    r"(?i)(?:solution|answer|lösung|antwort)\w*+[ \d*]*+(?::|=| is| are)\W*+(?!begin|start|on\b|below)\w"
+    r"(?i)(?:solution|answer|lösung|antwort)\w*+[ \d*]*+(?::|=|is |are )\W*+(?!begin|start|on\b|below)\w"
 )
 _COMMENT = re.compile(r"(?:^|\s)(?:#|//|/\*|\(\*|\{-|--|%|;|<!--|\*(?= ))[#/*%;!@|-]*+(?P<text>.*)")
 _CODE_CONDITION = re.compile(
