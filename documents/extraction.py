@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from documents.addresses import is_picture
 from documents.archives import ArchiveError
-from documents.errors import TOO_BIG, ExtractionError
+from documents.errors import CRASHED, TOO_BIG, ExtractionError
 from documents.formats import format_of, reader_of, readers
 from documents.layout import arrange
 from documents.model import Block, Element, Section, plain_text, text_of
@@ -79,13 +79,15 @@ def read_for_students(format_: str, content: bytes) -> Sequence[Block]:
 
 
 def beginning(format_: str, content: bytes, pages: int, characters: int) -> str:
-    """The first lines of what students would get, by which a folder is screened. Empty for a broken file.
-    Run it in a worker."""
+    """The first lines of what students would get, by which a folder is screened. Empty for a broken text
+    or PDF. Run it in a worker. Raises ExtractionError."""
     reader = reader_of(format_)
     try:
         shown = student_file(format_, content).content if reader.without_hidden else content
         return (reader.skim(shown, pages) if reader.skim else plain_text(reader.read(shown)))[:characters]
     except MemoryError:
         raise
-    except Exception:
+    except Exception as error:
+        if reader.signature and not reader.skim:
+            raise ExtractionError(CRASHED) from error  # an office program may still open it
         return ""

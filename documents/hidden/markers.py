@@ -55,7 +55,7 @@ _FOR_STAFF = re.compile(
 _ORDINARY = re.compile(
     # It speaks to the student, or says what the code does, or means a solution in mathematics.
     r"\b(?:your?|deine?|ihre?|votre|tu|goes here|no answers?|no solutions?)\b|ваш"
-    r"|\b(?:return|print|comput|calculat|find|check|stor|sav|plot|writ|enter|typ|put|get|read|ask"
+    r"|\b(?:see if|return|print|comput|calculat|find|check|stor|sav|plot|writ|enter|typ|put|get|read|ask"
     r"|compar|test|add|updat|initiali[sz]|submit|explain|verif|count|display|fill|replac|assign"
     r"|evaluat|round|implement)\w{0,3}\b"
     r"(?: [\w'-]+){0,3} (?:solution|answer)|^\W*+answer (?:the|these|all|each)\b|(?:answer|solution) here"

@@ -177,7 +177,7 @@ async def test_instructors_hear_only_of_materials_whose_text_showed_more_under_t
 
 @pytest.mark.slow
 async def test_a_stored_pdf_gets_its_formulas(course: Course, monkeypatch: pytest.MonkeyPatch) -> None:
-    content = (Path(__file__).parent / "formulas" / "unnamed.pdf").read_bytes()
+    content = (Path(__file__).parents[1] / "documents" / "formulas" / "unnamed.pdf").read_bytes()
     course.accepted("grace", version=9, publish_material=stored(course, content, "roots.pdf"))
     course.classroom.checkpoint()
     monkeypatch.setattr(reextractor, "POLL_SECONDS", 0.01)
@@ -226,13 +226,13 @@ async def test_the_leader_reads_each_file_once_when_all_nodes_know_how(
     table.sections[0].text = "|Part|Weight|\n|-|-|\n|Exam|40|"
     course.accepted("grace", version=8, publish_material=table)
     course.classroom.checkpoint()
-    versions = [9, 10]
+    versions = [10, 11]
     applied_before: list[int] = []
 
     def rules_version(proposer: Proposer) -> int:
         if versions:
             applied_before.append(classroom.kinds.total())
-        return versions.pop() if versions else 11
+        return versions.pop() if versions else 12
 
     monkeypatch.setattr(reextractor, "POLL_SECONDS", 0.01)
     monkeypatch.setattr(Proposer, "rules_version", rules_version)

@@ -30,6 +30,9 @@ from tests.bot.commands.conftest import Clock
 from tests.bot.commands.sync.test_sync import Chats
 from tests.bot.course_folder.syncing import Files, planned, request_id, synced
 from tests.bot.course_folder.test_contents import zipped
+from tests.documents import sample_files
+from tests.lms_cluster import course_files
+from tests.lms_cluster.course_files import word_xml
 from tests.seeds import seeds
 from tests.solo.classroom import SoloClassroom
 from tests.world import PEOPLE
@@ -212,23 +215,16 @@ SOLVED = notebook(f"# Exercise 1\n{SHEET}", CODE)
             {"c.zip": zipped({"page1.jpg": "a scan"})},
         ),
         (
-            {"a.xlsx": zipped({"xl/worksheets/sheet1.xml": "<c><v>1</v></c>"})},
-            {"b.xlsx": zipped({"xl/worksheets/sheet1.xml": "<c><f>SUM(A:A)</f></c>"})},
+            {"a.xlsx": sample_files.workbook(["nothing 1"])},
+            {"b.xlsx": sample_files.workbook(["nothing =SUM(B:B)"])},
         ),
         (
             {"a.ipynb": notebook("# Run this cell.", CODE)},
             {"b.ipynb": notebook("# Birds\n1. Write a function that counts.", CODE)},
         ),
         (
-            {"a.pptx": zipped({"ppt/slides/slide1.xml": "<p>Why?</p>"})},
-            {
-                "b.pptx": zipped(
-                    {
-                        f"ppt/slides/slide{n}.xml": f"<p>{text}</p>"
-                        for n, text in ((1, "Why?"), (2, "Answer: So."))
-                    }
-                )
-            },
+            {"a.pptx": course_files.slides(("Why?", ""))},
+            {"b.pptx": course_files.slides(("Why?", ""), ("Answer: So.", ""))},
         ),
         # Copies of a task or a solution.
         ({"a.md": SHEET}, {"b.md": SHEET + "\nIt rests the other leg." * 9}),
@@ -408,7 +404,7 @@ async def test_the_summary_of_a_large_folder_fits_one_screen_and_the_list_has_ev
     folders = [*(f"unit{n}" for n in range(9)), *(f"thing{n}" for n in range(9))]
     names = ("a.md", "b.tex", "c.cfg", "solution.md")
     files = {f"{each}/{name}": f"{each} {name}" for each in folders for name in names}
-    with_comment = zipped({"word/document.xml": "<w:commentReference/>"})
+    with_comment = word_xml("<w:commentReference/>")
     files |= {"unit1/d.docx": with_comment, "unit2/d.docx": with_comment, "unit1/b.pdf": "%PDF-"}
     values = {"export": None, "file": (grace.attach("c.zip", zipped(files)),)}
 

@@ -22,6 +22,7 @@ from tests.bot.commands.conftest import Clock
 from tests.bot.commands.sync.test_sync import TERM, Chats, titles
 from tests.bot.course_folder.syncing import planned, request_id, synced
 from tests.bot.course_folder.test_contents import zipped
+from tests.lms_cluster.course_files import word_xml
 
 pytestmark = pytest.mark.slow
 
@@ -371,9 +372,9 @@ async def test_the_file_of_a_quiz_is_not_attached_and_may_be_private(chat: Chats
 
 
 async def test_packed_quizzes_without_an_entry_are_held_back(chat: Chats) -> None:
-    paragraphs = "".join(f"<w:p>{line}</w:p>" for line in ("1. Which?", "a) one", "*b) two"))
+    paragraphs = "".join(f"<w:p><w:t>{line}</w:t></w:p>" for line in ("1. Which?", "a) one", "*b) two"))
     files = {
-        "a.docx": zipped({"word/document.xml": paragraphs}),
+        "a.docx": word_xml(paragraphs),
         "b.zip": zipped({"imsmanifest.xml": "<a/>"}),
     }
     assert (await synced(await chat("grace"), files)).count("a quiz with its answers") == 2

@@ -15,6 +15,7 @@ from bot.course_folder import first_pages
 from bot.course_folder.folder import FolderFile
 from bot.course_folder.held_back import is_private, reasons_to_hold_back, solutions_by_links
 from tests.bot.course_folder.test_contents import zipped
+from tests.lms_cluster.course_files import word_xml
 
 DOUBTFUL = """
     midtermsol.pdf hw1-key.pdf hw1_solved.py model-answer.md markscheme.pdf finalexam.pdf hwsol.py hw_key.py
@@ -76,7 +77,7 @@ def test_the_first_page_counts_as_students_would_get_it() -> None:
         "b.md": "# Physics 101\n\nMidterm Examination",
         "c.md": "---\npublished: false\n---\nText",
         "p.md": "+++\ndraft = true\n+++\nText",
-        "e.docx": zipped({"word/document.xml": "<w:p><w:t>Answer </w:t><w:t>key</w:t></w:p>"}),
+        "e.docx": word_xml("<w:p><w:r><w:t>Answer </w:t><w:t>key</w:t></w:r></w:p>"),
         "f.zip": zipped({"lab/solution.py": "x"}),
         "l.txt": "What repeats?\n* a loop\n- a name",
         "m.txt": "What repeats?\nA. a loop\nB. a name\nANSWER: A",
