@@ -100,10 +100,12 @@ def read_workbook(
 class _Reader:
     def __init__(self, archive: Archive) -> None:
         from openpyxl.reader.excel import ExcelReader  # noqa: PLC0415
+        from openpyxl.utils import column_index_from_string  # noqa: PLC0415
 
         # Its warnings quote cells and names, which must not reach the log.
         warnings.filterwarnings("ignore", module="openpyxl")
         self._hidden: set[Unseen] = set()
+        self._column_number = column_index_from_string
         self._cells = self._characters = 0
         self._book = ExcelReader(archive.copy_for_library(self._note_hidden), keep_links=False)
         self._book.read_manifest()
@@ -156,13 +158,11 @@ class _Reader:
         return is_hidden
 
     def _row(self, line: int, row: Any, hidden_columns: set[int]) -> Row:
-        from openpyxl.utils import column_index_from_string  # noqa: PLC0415
-
         texts, hidden, uncalculated = {}, set(), set()
         place, is_hidden = -1, self._is_hidden(row, "ht")
         for cell in row.findall(f"{_MAIN}c"):
             letters = cell.get("r", "").rstrip("0123456789")
-            place = column_index_from_string(letters) - 1 if letters else place + 1
+            place = self._column_number(letters) - 1 if letters else place + 1
             if not len(cell):
                 continue  # it has only a style
             # Some programs name a style that they do not save.
@@ -209,7 +209,9 @@ class _Format:
 
     def hides(self, kind: str) -> bool:
         """A code has sections for positive numbers, negative ones, zero and texts, so ;;; shows nothing."""
-        return bool((_HIDES_NUMBERS if kind == "n" else _HIDES_TEXTS).fullmatch(self.code))
+        return ";" in self.code and bool(
+            (_HIDES_NUMBERS if kind == "n" else _HIDES_TEXTS).fullmatch(self.code)
+        )
 
     def number(self, stored: str) -> str:
         if self.is_percent:
