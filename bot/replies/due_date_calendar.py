@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 from datetime import UTC, datetime, timedelta
 from urllib.parse import quote, urlencode
 
@@ -14,22 +14,29 @@ from bot.core.richtext import label
 FILE_NAME = "due-dates.ics"
 LENGTH = timedelta(minutes=30)
 """An event ends when the assignment is due, so that a reminder arrives before."""
-LINE_BYTES_MAX = 75
 SEQUENCE_START = datetime(2026, 1, 1, tzinfo=UTC)
 """For an assignment without the time of its creation. A SEQUENCE has 31 bits, which last 68 years."""
 
 
 def calendar_file(assignments: Iterable[Assignment], now: datetime) -> OutgoingFile:
-    lines = [
-        "BEGIN:VCALENDAR",
-        "VERSION:2.0",
-        "PRODID:-//Homeroom//EN",
-        "CALSCALE:GREGORIAN",
-        *(line for each in assignments for line in _event(each, now)),
-        "END:VCALENDAR",
-    ]
-    content = "".join(f"{folded}\r\n" for line in lines for folded in _folded(line))
-    return OutgoingFile(FILE_NAME, "text/calendar", content.encode())
+    import icalendar  # noqa: PLC0415 -- few chats need it, and it would delay every start
+
+    calendar = icalendar.Calendar(version="2.0", prodid="-//Homeroom//EN", calscale="GREGORIAN")
+    for each in assignments:
+        begin, end = _times(each)
+        event = icalendar.Event.new(
+            # Another course can have an A1 too. The same UID with a higher SEQUENCE moves the event.
+            uid=f"{each.id}-{_utc(each.created_at) if each.created_at else 0}@homeroom",
+            # The time, because an extension also moves a due date, and is no new version of the assignment.
+            sequence=max(0, (now - (each.created_at or SEQUENCE_START)) // timedelta(seconds=1)),
+            stamp=now,
+            last_modified=now,
+            start=begin,
+            end=end,
+            summary=_title(each),
+        )
+        calendar.add_component(event)
+    return OutgoingFile(FILE_NAME, "text/calendar", calendar.to_ical())
 
 
 def google_link(assignment: Assignment) -> str:
@@ -50,22 +57,6 @@ def outlook_link(assignment: Assignment) -> str:
     return f"https://outlook.office.com/calendar/0/deeplink/compose?{urlencode(wanted, quote_via=quote)}"
 
 
-def _event(assignment: Assignment, now: datetime) -> Iterator[str]:
-    # Another course can have an A1 too. The same UID with a higher SEQUENCE moves the event.
-    created = _utc(assignment.created_at) if assignment.created_at else "0"
-    yield "BEGIN:VEVENT"
-    yield f"UID:{assignment.id}-{created}@homeroom"
-    yield f"DTSTAMP:{_utc(now)}"
-    # The time, because a due date also moves with an extension, which is no new version of the assignment.
-    yield f"SEQUENCE:{max(0, (now - (assignment.created_at or SEQUENCE_START)) // timedelta(seconds=1))}"
-    yield f"LAST-MODIFIED:{_utc(now)}"
-    begin, end = _times(assignment)
-    yield f"DTSTART:{_utc(begin)}"
-    yield f"DTEND:{_utc(end)}"
-    yield f"SUMMARY:{_escaped(_title(assignment))}"
-    yield "END:VEVENT"
-
-
 def _times(assignment: Assignment) -> tuple[datetime, datetime]:
     """An exam on paper begins at its date."""
     begin = assignment.due if assignment.rules.on_paper else assignment.due - LENGTH
@@ -80,21 +71,3 @@ def _title(assignment: Assignment) -> str:
 
 def _utc(moment: datetime) -> str:
     return f"{moment.astimezone(UTC):%Y%m%dT%H%M%SZ}"
-
-
-def _escaped(text: str) -> str:
-    """Text from users must not add lines or values."""
-    for character in "\\;,":
-        text = text.replace(character, f"\\{character}")
-    return text
-
-
-def _folded(line: str) -> Iterator[str]:
-    """Longer lines go on in the next one, after a space."""
-    part = ""
-    for character in line:
-        if len(f"{part}{character}".encode()) > LINE_BYTES_MAX:
-            yield part
-            part = " "
-        part += character
-    yield part

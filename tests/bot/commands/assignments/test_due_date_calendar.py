@@ -33,7 +33,7 @@ def test_a_calendar_file_has_each_due_date_once_and_titles_stay_text() -> None:
     whole = "\n".join(lines).replace("\n ", "")
     assert "SUMMARY:Due: Clocks\\; a\\, b\\\\ END:VEVENT" in whole
     assert "DTEND:20261231T170000Z" in whole
-    assert "DTSTART:20270102T080000Z\nDTEND:20270102T083000Z\nSUMMARY:Due: Logs" in whole
+    assert "SUMMARY:Due: Logs\nDTSTART:20270102T080000Z\nDTEND:20270102T083000Z" in whole
     assert "UID:A1-20261201T000000Z@homeroom" in whole
 
 
