@@ -8,12 +8,12 @@ from __future__ import annotations
 
 import threading
 import uuid
-from collections import OrderedDict
 from collections.abc import Sequence
 from itertools import chain
 from typing import NamedTuple, Protocol
 
 import numpy as np
+from cachetools import LRUCache
 from numpy.typing import NDArray
 
 from protos.tutor_index import INDEXED_CHARS_MAX, passage_key
@@ -52,8 +52,7 @@ class Index:
     def __init__(self, embedder: Embedding) -> None:
         self.id = uuid.uuid4().hex
         self._embedder = embedder
-        self._vectors: OrderedDict[bytes, NDArray[np.float16]] = OrderedDict()
-        self._count = 0
+        self._vectors: LRUCache[bytes, NDArray[np.float16]] = LRUCache(VECTORS_MAX, getsizeof=len)
         self._lock = threading.Lock()
 
     def add(self, heading: str, text: str) -> bytes:
@@ -68,7 +67,7 @@ class Index:
         """Drops the other passages, and all questions."""
         with self._lock:
             for key in self._vectors.keys() - set(keys):
-                self._count -= len(self._vectors.pop(key))
+                del self._vectors[key]
 
     def missing(self, keys: Sequence[bytes]) -> list[int]:
         """The positions of the keys that were not added."""
@@ -119,15 +118,10 @@ class Index:
 
     def _get(self, key: bytes) -> NDArray[np.float16] | None:
         with self._lock:
-            if key in self._vectors:
-                self._vectors.move_to_end(key)
             return self._vectors.get(key)
 
     def _put(self, key: bytes, vectors: Sequence[Vectors]) -> NDArray[np.float16]:
         stored = np.array(vectors, np.float16)
         with self._lock:
-            self._count += len(stored) - len(self._vectors.get(key, ()))
             self._vectors[key] = stored
-            while self._count > VECTORS_MAX:
-                self._count -= len(self._vectors.popitem(last=False)[1])
         return stored

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Sequence
 from dataclasses import dataclass
 
@@ -89,7 +88,7 @@ class ChatCalls(Calls):
             if error.code == "UNIMPLEMENTED":
                 return lms_pb2.GetDraftsResponse()
             raise
-        self._nodes.draft_files.keep(str(self._bearer), frozenset(response.drafts.files), time.monotonic())
+        self._nodes.draft_files[str(self._bearer)] = frozenset(response.drafts.files)
         return response
 
     async def save_drafts(self, drafts: lms_pb2.SavedDrafts) -> lms_pb2.SavedDrafts:
@@ -100,7 +99,7 @@ class ChatCalls(Calls):
             CHATS_SECONDS,
             writes=True,
         )
-        self._nodes.draft_files.keep(str(self._bearer), frozenset(response.drafts.files), time.monotonic())
+        self._nodes.draft_files[str(self._bearer)] = frozenset(response.drafts.files)
         return response.drafts
 
     async def hold_lease(self, request: lms_pb2.HoldLeaseRequest) -> lms_pb2.HoldLeaseResponse:

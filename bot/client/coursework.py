@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import base64
 import hashlib
-import time
 from collections.abc import AsyncIterator, Iterable, Sequence
 from contextlib import AbstractAsyncContextManager
 from dataclasses import dataclass
@@ -102,7 +101,7 @@ class CourseworkCalls(Calls):
             parts = _upload_parts(file, content)
             return await stub.Upload(parts, timeout=seconds, metadata=self._bearer)
 
-        if file.sha256 in (self._nodes.draft_files.get(str(self._bearer), time.monotonic()) or ()):
+        if file.sha256 in (self._nodes.draft_files.get(str(self._bearer)) or ()):
             return file_from(
                 lms_pb2.File(sha256=file.sha256, name=file.name, media_type=file.media_type, size=file.size)
             )

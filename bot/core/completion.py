@@ -10,8 +10,10 @@ import logging
 import re
 from collections.abc import Awaitable, Callable, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from functools import partial
+
+from cachetools import TTLCache
 
 from bot.core import parser
 from bot.core.command import SHARED_READS, Arg, BadValue, Choice, Command, Registry, Values
@@ -53,19 +55,11 @@ class _Place:
     takes_people: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class _Cached:
-    place: _Place
-    until: float
-
-
-@dataclass(slots=True)
 class Completer:
-    """`clock` is monotonic."""
-
-    registry: Registry
-    clock: Callable[[], float]
-    _cache: dict[tuple[str, ...], _Cached] = field(default_factory=dict)
+    def __init__(self, registry: Registry, clock: Callable[[], float]) -> None:
+        """`clock` is monotonic."""
+        self.registry = registry
+        self._cache = TTLCache[tuple[str, ...], _Place](CACHE_SIZE, CACHE_SECONDS, clock)
 
     async def suggestions(self, conversation: ChatConversation, line: str) -> list[Suggestion]:
         """The completions of `line`, the most likely first. Raises nothing."""
@@ -128,14 +122,9 @@ class Completer:
         self, conversation: ChatConversation, key: tuple[str, ...], read: Callable[[], Awaitable[_Place]]
     ) -> _Place:
         key = (conversation.state.session.token if conversation.state.session else "", *key)
-        now = self.clock()
-        cached = self._cache.pop(key, None)
-        if cached is None or cached.until <= now:
-            cached = _Cached(await read(), now + CACHE_SECONDS)
-        self._cache[key] = cached
-        while len(self._cache) > CACHE_SIZE:
-            del self._cache[next(iter(self._cache))]
-        return cached.place
+        if (place := self._cache.get(key)) is None:
+            place = self._cache[key] = await read()
+        return place
 
 
 async def _place_after(conversation: ChatConversation, command: Command, before: str) -> _Place:

@@ -14,6 +14,8 @@ from contextvars import ContextVar
 from dataclasses import dataclass, replace
 from datetime import datetime
 
+from cachetools import LRUCache
+
 from bot.core.context import using
 from bot.core.i18n import LazyText
 from bot.core.messages import BUTTON_BYTES_MAX, Button
@@ -90,7 +92,7 @@ class Consent:
 
 CONSENT: ContextVar[Consent | None] = ContextVar("consent", default=None)
 PREVIEWS: ContextVar[list[Preview] | None] = ContextVar("previews", default=None)
-_shown: dict[int, frozenset[int]] = {}
+_shown = LRUCache[int, frozenset[int]](SHOWN_MAX)
 
 
 @contextmanager
@@ -120,10 +122,7 @@ def several_writes() -> Iterator[None]:
 
 def remember(preview: Preview) -> int:
     """Returns its digest. Only numbers are kept, so an erasure finds nothing here."""
-    _shown.pop(preview.digest, None)
     _shown[preview.digest] = preview.digests
-    if len(_shown) > SHOWN_MAX:
-        del _shown[next(iter(_shown))]
     return preview.digest
 
 

@@ -83,9 +83,9 @@ class Engine:
         self._queues: dict[str, _Queue] = {}
         self._answering: dict[str, ChatConversation] = {}
         self._secrets: dict[str, dict[str, str]] = {}
-        self._last_messages = RecentValues[LastMessage]()
-        self._opened_ids = RecentValues[str]()
-        self.held_lines = HeldLines()
+        self._last_messages = RecentValues[LastMessage](clock)
+        self._opened_ids = RecentValues[str](clock)
+        self.held_lines = HeldLines(clock)
         self.passwords = KnownPasswords()
 
     async def run(self) -> None:
@@ -130,10 +130,9 @@ class Engine:
         ):
             return
         before = replace(before, language=incoming.language or before.language)
-        last = self._last_messages.take(chat, self._clock())
-        held = message_to_go_on_with(last, incoming) or self.held_lines.take(
-            incoming, before.token, self._clock()
-        )
+        self._last_messages.expire()
+        last = self._last_messages.pop(chat, None)
+        held = message_to_go_on_with(last, incoming) or self.held_lines.take(incoming, before.token)
         incoming = held or incoming
         conversation = ChatConversation(
             self._registry, self._adapter, incoming, before, partial(self._chats.save, chat), self.passwords
@@ -145,7 +144,7 @@ class Engine:
         expected = "" if incoming.reply_to else next_message
         conversation.prompts = prompts.prompts_of(self._registry, before, next_message)
         conversation.expected, conversation.last, conversation.was_held = expected, last, held is not None
-        conversation.opened_id = self._opened_ids.take(chat, self._clock()) or ""
+        conversation.opened_id = self._opened_ids.pop(chat, "")
         conversation.before_reply = self._saving_changes(conversation)
         await self._dispatch(conversation, on_reply)
         self._note_prompt(conversation, before, next_message, request_ids[0])
@@ -153,9 +152,9 @@ class Engine:
         is_press_of_same_user = bool(incoming.press) and after.session == before.session
         earlier_distress = distress.after_press(last) if is_press_of_same_user else None
         if kept := earlier_distress or conversation.to_remember:
-            self._last_messages.keep(chat, kept, self._clock())
+            self._last_messages[chat] = kept
         if conversation.opened_id and incoming.private and after.session == before.session:
-            self._opened_ids.keep(chat, conversation.opened_id, self._clock())
+            self._opened_ids[chat] = conversation.opened_id
         self._save(conversation, request_ids)
         if after.token != before.token:
             self.on_reader(chat, after.session)
@@ -199,7 +198,7 @@ class Engine:
         known = prompts.after_message(conversation, before, expected, request_id, self._clock())
         conversation.state = replace(conversation.state, prompts=known if known != (prompts.NOTHING,) else ())
         if conversation.outcome.holds_line:
-            self.held_lines.keep(conversation.incoming, before.token, self._clock())
+            self.held_lines.keep(conversation.incoming, before.token)
 
     def _saving_changes(self, conversation: ChatConversation) -> Callable[[], Awaitable[str]]:
         known = conversation.state
@@ -305,7 +304,7 @@ class Engine:
         for a sign-in."""
         async with self.turn(chat):
             if self._chats.load(chat).token == token:
-                self._last_messages.take(chat, self._clock())
+                self._last_messages.pop(chat, None)
                 if self._adapter.capabilities.has_history:
                     self.passwords.forget(chat)
                 self.on_reader(chat, None)

@@ -5,7 +5,7 @@ The line stays in the chat. Each button has it handled again, as the answer to o
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import replace
 
@@ -31,20 +31,21 @@ NO_LONGER_HELD = N_("That message was used already, or the button is too old. Yo
 class HeldLines:
     """In memory only, because a line can be a password. `token` is that of the chat's session."""
 
-    def __init__(self) -> None:
-        self._lines = RecentValues[Incoming]()
+    def __init__(self, clock: Callable[[], float]) -> None:
+        self._lines = RecentValues[Incoming](clock)
 
-    def keep(self, line: Incoming, token: str, now: float) -> None:
-        self._lines.keep(f"{token} {line.chat} {_tag(line)}", line, now)
+    def keep(self, line: Incoming, token: str) -> None:
+        self._lines[f"{token} {line.chat} {_tag(line)}"] = line
 
-    def has(self, line: Incoming, token: str, now: float) -> bool:
-        return self._lines.get(f"{token} {line.chat} {_tag(line)}", now) is not None
+    def has(self, line: Incoming, token: str) -> bool:
+        return f"{token} {line.chat} {_tag(line)}" in self._lines
 
-    def take(self, press: Incoming, token: str, now: float) -> Incoming | None:
+    def take(self, press: Incoming, token: str) -> Incoming | None:
         """The line of the pressed button, with the prompt that the button names."""
+        self._lines.expire()
         kind, _colon, rest = press.press.partition(":")
         tag, _colon, key = rest.partition(":")
-        line = self._lines.take(f"{token} {press.chat} {tag}", now) if kind == USE_LINE else None
+        line = self._lines.pop(f"{token} {press.chat} {tag}", None) if kind == USE_LINE else None
         return line and replace(line, chosen_prompt=key)
 
 

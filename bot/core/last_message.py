@@ -3,8 +3,12 @@ only."""
 
 from __future__ import annotations
 
+import time
+from collections.abc import Callable
 from dataclasses import dataclass
-from typing import Generic, TypeVar
+from typing import TypeVar
+
+from cachetools import TTLCache
 
 from bot.core.messages import Incoming
 from bot.core.understanding import Reading
@@ -52,27 +56,9 @@ def message_to_go_on_with(last: LastMessage | None, press: Incoming) -> Incoming
     return last.held if press.press == f"{GO_ON}:{last.tag}" else None
 
 
-class RecentValues(Generic[T]):
-    """Values that are forgotten after KEPT_SECONDS, for example one for each chat."""
+class RecentValues(TTLCache[str, T]):
+    """Values that are forgotten after KEPT_SECONDS, for example one for each chat. They leave the memory with
+    the next write, or with `expire`."""
 
-    def __init__(self) -> None:
-        self._kept: dict[str, tuple[float, T]] = {}
-        """Each value with its time, the oldest first."""
-
-    def keep(self, key: str, value: T, now: float) -> None:
-        self.take(key, now)
-        self._kept[key] = now, value
-
-    def take(self, key: str, now: float) -> T | None:
-        """Returns the key's value, and forgets it."""
-        value = self.get(key, now)
-        self._kept.pop(key, None)
-        return value
-
-    def get(self, key: str, now: float) -> T | None:
-        while self._kept:
-            oldest, (kept_at, _value) = next(iter(self._kept.items()))
-            if now < kept_at + KEPT_SECONDS and len(self._kept) < VALUES_MAX:
-                break
-            del self._kept[oldest]
-        return self._kept.get(key, (now, None))[1]
+    def __init__(self, clock: Callable[[], float] = time.monotonic) -> None:
+        super().__init__(VALUES_MAX, KEPT_SECONDS, clock)

@@ -150,7 +150,7 @@ class DraftKeeper:
                 if saved.document != wanted.document:
                     continue  # another process was faster
                 for handle in uploaded:
-                    self._uploaded.take(handle, time.monotonic())
+                    self._uploaded.pop(handle, None)
                 if saved.files != wanted.files:
                     continue  # an erasure has deleted the unused uploads
             return set(part_keys(*own_drafts(state))) <= {*part_keys(*copy.drafts), *copy.dropped}
@@ -159,9 +159,9 @@ class DraftKeeper:
 
     async def _upload(self, client: LmsClient, file: FileRef) -> str:
         """Returns the digest."""
-        if not (digest := self._uploaded.get(file.handle, time.monotonic())):
+        if not (digest := self._uploaded.get(file.handle)):
             async with client.room_for(file.size):
                 content = await asyncio.to_thread(self._store.files.read, file.handle)
                 digest = (await client.upload(file.name, file.media_type, content)).sha256
-            self._uploaded.keep(file.handle, digest, time.monotonic())
+            self._uploaded[file.handle] = digest
         return digest

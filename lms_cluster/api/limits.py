@@ -10,6 +10,8 @@ from contextlib import asynccontextmanager, contextmanager
 from dataclasses import dataclass, field
 from typing import Protocol
 
+from cachetools import LRUCache
+
 from lms_cluster.errors import lms_error
 
 ANSWER_SECONDS = 0.1
@@ -87,11 +89,9 @@ class HourlyUse:
     def __init__(self, limit: int, clock: Callable[[], float] = time.monotonic) -> None:
         self._limit = limit
         self._clock = clock
-        self._used: dict[str, deque[tuple[float, int]]] = {}
+        self._used = LRUCache[str, deque[tuple[float, int]]](NAMES_MAX)
 
     def add(self, username: str, amount: int) -> None:
-        if len(self._used) >= NAMES_MAX and username not in self._used:
-            del self._used[next(iter(self._used))]
         self._used.setdefault(username, deque()).append((self._clock(), amount))
 
     def left(self, username: str) -> int:
@@ -136,6 +136,7 @@ class LoginLimiter:
     def __init__(self, clock: Callable[[], float] = time.monotonic, wrong_max: int = WRONG_MAX) -> None:
         self._clock = clock
         self._wrong_max = wrong_max
+        # No LRUCache: it would drop a lock for each attempt that merely runs.
         self._names: OrderedDict[Hashable, Attempt] = OrderedDict()
 
     def __len__(self) -> int:

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import asyncio
 import json
-from collections import OrderedDict
 from collections.abc import Awaitable, Callable
 from functools import partial
+
+from cachetools import LRUCache
 
 from documents import worker
 from documents.errors import TOO_SLOW, ExtractionError
@@ -32,7 +33,7 @@ class PagePictures:
         self._drawing = asyncio.Lock()
         self._waiting = Admission(WAITING_MAX, BUSY)
         self._waiting_per_user = Admission(1, BUSY)
-        self._kept: OrderedDict[tuple[str, bytes], bytes] = OrderedDict()
+        self._kept = LRUCache[tuple[str, bytes], bytes](PICTURES_KEPT)
 
     async def picture(
         self, file: lms.File, page: lms.QuotedPage, username: str, content: Callable[[], Awaitable[bytes]]
@@ -53,7 +54,4 @@ class PagePictures:
                     raise invalid_field("page", TOO_SLOW, file=file.name) from None
                 except ExtractionError as error:
                     raise invalid_field("page", error.reason, file=file.name) from None
-        self._kept.move_to_end(key)
-        if len(self._kept) > PICTURES_KEPT:
-            self._kept.popitem(last=False)
         return self._kept[key]

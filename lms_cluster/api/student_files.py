@@ -8,13 +8,14 @@ rules: clients hold its digest already.
 from __future__ import annotations
 
 import asyncio
-from collections import Counter, OrderedDict
+from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from functools import cache, partial
 from hashlib import sha256
 from typing import Any
 
+from cachetools import LRUCache
 from google.protobuf.message import Message
 
 from documents.errors import CannotCheck
@@ -47,7 +48,7 @@ class StudentFiles:
     def __init__(self, reader: Reader) -> None:
         self._reader = reader
         self._copies = StudentCopies()
-        self._versions: OrderedDict[_Key, _Version | None] = OrderedDict()
+        self._versions = LRUCache[_Key, _Version | None](DIGESTS_KEPT)
         """None for a file that cannot be checked."""
         self._pending: dict[_Key, asyncio.Task[None]] = {}
         self._small, self._large = asyncio.Lock(), asyncio.Lock()
@@ -124,8 +125,6 @@ class StudentFiles:
     def _keep(self, file: lms.File, version: _Version | None) -> None:
         if _can_differ(file):
             self._versions[_key(file)] = version
-            if len(self._versions) > DIGESTS_KEPT:
-                self._versions.popitem(last=False)
 
     def _filter_soon(self, file: lms.File) -> asyncio.Task[None] | None:
         """The task that finds the version of the file, unless it is known. It outlasts the read."""

@@ -5,10 +5,12 @@ The accepting node adds what apply must not compute: time, password hashes, one-
 
 from __future__ import annotations
 
-from collections import Counter, OrderedDict
+from collections import Counter
 from collections.abc import Iterator
 from contextlib import contextmanager
 from functools import partial
+
+from cachetools import FIFOCache
 
 from documents.errors import ExtractionError
 from documents.extraction import Extracted
@@ -55,7 +57,7 @@ class Writes:
         self._submissions_per_hour = submissions_per_hour
         self._submitting: Counter[str] = Counter()
         """The number of submissions that are being stored, by student."""
-        self._seen: OrderedDict[bytes, None] = OrderedDict()
+        self._seen = FIFOCache[bytes, None](SEEN_TOKENS_MAX)
 
     async def post(
         self, request: lms.PostRequest, token_sha256: bytes, deadline: Deadline
@@ -170,8 +172,6 @@ class Writes:
         """Keeps requests without a session out of the log. Apply checks whether it has ended since."""
         if token_sha256 not in self._seen:
             await self._reader.principal(token_sha256, deadline)
-            if len(self._seen) >= SEEN_TOKENS_MAX:
-                self._seen.popitem(last=False)
             self._seen[token_sha256] = None
 
     async def _post_material(

@@ -10,6 +10,7 @@ from threading import Event
 from typing import Final, TypeVar
 
 import structlog
+from cachetools import LRUCache
 
 from lms_cluster.runner.client import ClaimLost, ClusterClient, NotAdmitted, Refused
 from lms_cluster.runner.reports import failure
@@ -34,7 +35,7 @@ class Runner:
         self._client = client
         self._sandboxes = sandboxes
         self._offered = offered
-        self._tests: dict[str, bytes] = {}
+        self._tests = LRUCache[str, bytes](CACHED_TESTS)
 
     async def serve(self, slots: int) -> None:
         """Runs until it is cancelled, which also ends its runs. Raises NotAdmitted, Refused."""
@@ -86,9 +87,9 @@ class Runner:
 
     async def _download(self, run: api.Run) -> dict[str, bytes]:
         digest = run.settings.tests.sha256
-        tests = self._tests.pop(digest, None) or await self._client.download(run.claim, digest)
-        self._tests = dict([*self._tests.items(), (digest, tests)][-CACHED_TESTS:])
-        contents = {digest: tests}
+        if digest not in self._tests:
+            self._tests[digest] = await self._client.download(run.claim, digest)
+        contents = {digest: self._tests[digest]}
         for file in run.files:
             if file.sha256 not in contents:
                 contents[file.sha256] = await self._client.download(run.claim, file.sha256)

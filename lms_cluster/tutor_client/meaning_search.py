@@ -8,13 +8,13 @@ from __future__ import annotations
 
 import asyncio
 import time
-from collections import OrderedDict
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import replace
 from functools import partial
 from typing import NamedTuple, Protocol, TypeVar
 
 import structlog
+from cachetools import LRUCache
 
 from lms_cluster.api.limits import Deadline
 from lms_cluster.classroom.meaning import WORDS_ALONE, Meaning
@@ -69,7 +69,7 @@ class MeaningSearch:
         self._texts = IndexedTexts()
         self._grouped: tuple[Sequence[str], Meaning] = ((), WORDS_ALONE)
         """The last questions that were grouped, and the result."""
-        self._recent: OrderedDict[str, asyncio.Task[_SearchResult]] = OrderedDict()
+        self._recent = LRUCache[str, asyncio.Task[_SearchResult]](RECENT_MAX)
         """The latest searches for questions, by `question_key`."""
         self._searched: object = None
         """The texts and indexes that the latest searches have used."""
@@ -127,8 +127,6 @@ class MeaningSearch:
         task = self._recent.get(key)
         if task is None or (task.done() and (task.exception() or not task.result().is_final)):
             task = self._recent[key] = asyncio.create_task(self._for_question(question, catalog, deadline))
-            if len(self._recent) > RECENT_MAX:
-                self._recent.popitem(last=False)
         return (await asyncio.shield(task)).meaning
 
     async def _for_question(self, question: str, catalog: Catalog, deadline: Deadline) -> _SearchResult:

@@ -6,6 +6,8 @@ import json
 from collections.abc import Iterator, Mapping
 from typing import Final
 
+from cachetools import FIFOCache
+
 from lms_cluster.watch.incident import clock_time
 from lms_cluster.watch.recording import Event
 
@@ -19,7 +21,7 @@ class TextView:
         """`names`: the nodes' ids by number."""
         self._names = dict(names)
         self._states: dict[int, Event] = {}
-        self._labels: dict[int, str] = {}
+        self._labels = FIFOCache[int, str](ENTRIES_REMEMBERED)
         """Of entries that are not committed yet, by index."""
         self._committed = 0
         self._refused = 0
@@ -40,8 +42,6 @@ class TextView:
             case "entry":
                 if event["index"] > self._committed:
                     self._labels[event["index"]] = event["label"]
-                    if len(self._labels) > ENTRIES_REMEMBERED:
-                        del self._labels[next(iter(self._labels))]
             case "refused" if event["index"] > self._refused:
                 yield from self._refuse(event["index"])
             case "truncate":

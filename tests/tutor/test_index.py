@@ -61,9 +61,10 @@ def test_a_passage_is_related_if_it_is_to_any_question(index: Index) -> None:
 
 
 def test_the_passages_that_were_used_least_recently_are_dropped(
-    index: Index, monkeypatch: pytest.MonkeyPatch
+    embedder: WordEmbedder, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("tutor.index.VECTORS_MAX", 3)
+    index = Index(embedder)
     keys = [index.add("", text) for text in ("one", "two", "three")]
     assert index.missing(keys[:1]) == []
     keys.append(index.add("", "four"))

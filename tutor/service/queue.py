@@ -5,13 +5,14 @@
 
 import asyncio
 import time
-from collections import OrderedDict, deque
+from collections import deque
 from collections.abc import AsyncGenerator, Callable, Hashable, Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import aclosing
 from dataclasses import dataclass, field
 from functools import partial
 
+from cachetools import TTLCache
 from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram
 
 from tutor.backends.base import writer_threads
@@ -82,7 +83,6 @@ class Job:
         self.stop = Stop()
         self.failure: Exception | None = None
         self.finished = False
-        self.created_at = time.monotonic()
         self._work: Callable[[Stop], Iterable[Part]] | None = work
         self._parts: list[Part] = []
         self._position: QueuePosition | None = None
@@ -162,21 +162,15 @@ class _Lane:
     limit: int
     waiting: deque[Job] = field(default_factory=deque)
     running: set[Job] = field(default_factory=set)
-    shared: OrderedDict[Hashable, Job] = field(default_factory=OrderedDict)
-    """The jobs by their keys, oldest first: those that wait, run, or have finished recently."""
+    shared: TTLCache[Hashable, Job] = field(default_factory=lambda: TTLCache(CACHED_MAX, CACHED_SECONDS))
+    """The jobs by their keys: those that wait, run, or have finished recently."""
 
     def known(self, key: Hashable) -> Job | None:
         """The job that a caller with this key can share."""
-        oldest = time.monotonic() - CACHED_SECONDS
-        while self.shared and (
-            len(self.shared) > CACHED_MAX or next(iter(self.shared.values())).created_at < oldest
-        ):
-            self.shared.popitem(last=False)
         job = self.shared.get(key)
         return None if job is None or job.failure or job.stop.is_set else job
 
     def add(self, key: Hashable, job: Job) -> None:
-        self.shared.pop(key, None)
         self.shared[key] = job
         self.waiting.append(job)
 

@@ -8,14 +8,14 @@ from __future__ import annotations
 
 import asyncio
 import re
-import time
-from collections import Counter, OrderedDict
+from collections import Counter
 from collections.abc import Callable, Coroutine, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from string import ascii_lowercase
 from typing import Any
 
+from cachetools import LRUCache
 from telegram import (
     Animation,
     Audio,
@@ -165,7 +165,7 @@ class Edits:
     because a message can be a password."""
 
     def __init__(self) -> None:
-        self._hashes: OrderedDict[tuple[int, int], int] = OrderedDict()
+        self._hashes = LRUCache[tuple[int, int], int](CONTENTS_KEPT_MAX)
         """The hash of each message's content, by chat and message."""
         self._albums = RecentValues[tuple[str, list[Message]]]()
         """The Incoming.message and the parts of each recent album, by its media_group_id."""
@@ -174,7 +174,7 @@ class Edits:
         """The core knows an album as one message, but Telegram reports the edit of a single part."""
         parts = [update.message for update in updates if update.message]
         if len(parts) > 1 and parts[0].media_group_id:
-            self._albums.keep(parts[0].media_group_id, (incoming.message, parts), time.monotonic())
+            self._albums[parts[0].media_group_id] = (incoming.message, parts)
 
     def incoming_of(self, update: Update, adapter: str) -> Incoming | None:
         """The whole message after the edit. None if it has neither text nor files: Telegram also reports each
@@ -183,7 +183,7 @@ class Edits:
         if edit is None or edit.chat.type != ChatType.PRIVATE or not (shown_text([edit]) or _files(edit)):
             return None
         message, parts = str(edit.id), [edit]
-        album = self._albums.get(edit.media_group_id or "", time.monotonic())
+        album = self._albums.get(edit.media_group_id or "")
         if album is not None and edit in album[1]:  # messages with the same id are equal
             message, parts = album
             parts[parts.index(edit)] = edit
@@ -208,10 +208,8 @@ class Edits:
         attachment = message.photo[-1] if message.photo else message.effective_attachment
         content = hash((typed_text([message]), getattr(attachment, "file_unique_id", "")))
         key = (message.chat.id, message.message_id)
-        before = self._hashes.pop(key, None)
+        before = self._hashes.get(key)
         self._hashes[key] = content
-        if len(self._hashes) > CONTENTS_KEPT_MAX:
-            self._hashes.popitem(last=False)
         return update.edited_message is not None and content == before
 
 

@@ -4,10 +4,10 @@ these. Also removes buttons that no longer work, and closes polls."""
 from __future__ import annotations
 
 import logging
-from collections import OrderedDict
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass
 
+from cachetools import LRUCache
 from telegram import Bot, InlineKeyboardMarkup
 from telegram.error import TelegramError
 
@@ -33,11 +33,11 @@ class ShownMessages:
     def __init__(self, bot: Bot, calls: ChatCalls, background: BackgroundTasks) -> None:
         self._bot = bot
         self._calls = calls
-        self._shown: OrderedDict[tuple[str, str], _Shown] = OrderedDict()
+        self._shown = LRUCache[tuple[str, str], _Shown](MESSAGES_MAX)
         self._background = background
 
     def keep(self, chat: str, message: str, text: Text, markup: InlineKeyboardMarkup | None) -> None:
-        self._keep(chat, message, _Shown(hash(text), markup))
+        self._shown[chat, message] = _Shown(hash(text), markup)
 
     def shows(self, chat: str, message: str, text: Text, markup: InlineKeyboardMarkup | None) -> bool:
         """Whether the message is known to look like this."""
@@ -46,10 +46,10 @@ class ShownMessages:
     def keep_buttons(self, chat: str, message: str, markup: InlineKeyboardMarkup | None) -> None:
         """Telegram says which buttons an otherwise unknown message has."""
         if (chat, message) not in self._shown:
-            self._keep(chat, message, _Shown(0, markup))
+            self._shown[chat, message] = _Shown(0, markup)
 
     def deleted(self, chat: str, message: str) -> None:
-        self._keep(chat, message, _Shown(0, None))
+        self._shown[chat, message] = _Shown(0, None)
 
     def remove_buttons(self, chat: str, message: str, data: Sequence[str]) -> None:
         """Removes the buttons whose data starts with one of `data`, or all if they are unknown."""
@@ -59,7 +59,7 @@ class ShownMessages:
         if shown is not None and sum(map(len, kept)) == sum(map(len, rows)):
             return
         left = InlineKeyboardMarkup(list(filter(None, kept))) if any(kept) else None
-        self._keep(chat, message, _Shown(shown.text_hash if shown else 0, left))
+        self._shown[chat, message] = _Shown(shown.text_hash if shown else 0, left)
         self._background.start(
             self._edit(
                 chat, lambda to: self._bot.edit_message_reply_markup(to, int(message), reply_markup=left)
@@ -74,9 +74,3 @@ class ShownMessages:
             await self._calls.with_retry(chat, edit)
         except (TelegramError, ChatGone) as refusal:
             log.info("an old question still looks open: %s", refusal)
-
-    def _keep(self, chat: str, message: str, shown: _Shown) -> None:
-        self._shown[chat, message] = shown
-        self._shown.move_to_end((chat, message))
-        if len(self._shown) > MESSAGES_MAX:
-            self._shown.popitem(last=False)

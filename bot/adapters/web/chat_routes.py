@@ -69,7 +69,7 @@ class ChatRoutes:
         self._visitor_messages = Rate(limits.VISITOR_POSTS_MAX, adapter.clock)
         self._wrong_passwords = Rate(limits.WRONG_PASSWORDS_MAX, adapter.clock)
         self._wrong_for_user = Rate(limits.WRONG_PASSWORDS_FOR_USER_MAX, adapter.clock)
-        self._to_repeat = RecentValues[tuple[int, float]]()
+        self._to_repeat = RecentValues[tuple[int, float]](adapter.clock)
         """By chat: the hash and the time of a message that the page has to repeat."""
 
     def add_to(self, routes: web.RouteTableDef) -> None:
@@ -188,7 +188,7 @@ class ChatRoutes:
             return json_response({}, 202)
         state, line = self._store.load(chat), Incoming(self._adapter.name, chat, request_id)
         self._refuse_copy(request, state, request_id)
-        is_held = self._adapter.engine.held_lines.has(line, state.token, self._adapter.clock())
+        is_held = self._adapter.engine.held_lines.has(line, state.token)
         fields: Json = {"held": True} if is_held else {}
         return await self._handled(request, **fields)
 
@@ -196,10 +196,10 @@ class ChatRoutes:
         """Raises Refusal after this process has hung: the user may have gone on elsewhere, and an old draft
         must not replace their newer work. The page repeats the message, which keeps its time."""
         now, age = self._adapter.clock(), self._adapter.arrivals.age_seconds()
-        content, earlier = hash(json.dumps(body)), self._to_repeat.take(chat, now)
+        content, earlier = hash(json.dumps(body)), self._to_repeat.pop(chat, None)
         sent_at = earlier[1] if earlier and earlier[0] == content else now - age
         if age > GIVEN_UP_SECONDS:
-            self._to_repeat.keep(chat, (content, sent_at), now)
+            self._to_repeat[chat] = (content, sent_at)
             raise limits.too_busy()
         return sent_at
 

@@ -7,6 +7,8 @@ from collections import Counter, deque
 from collections.abc import Callable, Hashable, Iterator
 from contextlib import contextmanager
 
+from cachetools import TTLCache
+
 from bot.adapters.web.responses import Refusal
 from bot.core.i18n import _
 from bot.core.messages import FILE_BYTES_MAX
@@ -57,8 +59,7 @@ class Rate:
     def __init__(self, count_max: int, clock: Callable[[], float] = time.monotonic) -> None:
         self._count_max = count_max
         self._clock = clock
-        self._times: dict[Hashable, deque[float]] = {}
-        """The key that was counted last is the last one."""
+        self._times = TTLCache[Hashable, deque[float]](KEYS_MAX, WINDOW_SECONDS, clock)
 
     def seconds_to_wait(self, key: Hashable) -> float:
         """0 if the key is below its limit."""
@@ -66,12 +67,9 @@ class Rate:
         return max(0.0, times[0] + WINDOW_SECONDS - self._clock()) if len(times) == self._count_max else 0.0
 
     def count(self, key: Hashable) -> None:
-        times = self._times.pop(key, None) or deque(maxlen=self._count_max)
+        times = self._times.get(key) or deque(maxlen=self._count_max)
         times.append(self._clock())
         self._times[key] = times
-        oldest, its_times = next(iter(self._times.items()))
-        if len(self._times) > KEYS_MAX or not its_times or its_times[-1] < self._clock() - WINDOW_SECONDS:
-            del self._times[oldest]
 
     def take_back(self, key: Hashable) -> None:
         if times := self._times.get(key):

@@ -53,7 +53,7 @@ class Records:
         self._browsers = browsers
         self._timelines = timelines
         self._clock = clock
-        self._came_from = RecentValues[str]()
+        self._came_from = RecentValues[str](clock)
         """By chat: the queue of another process that its pages have read last."""
         self.keeper = RecordKeeper(client, store, self._describe)
 
@@ -148,7 +148,7 @@ class Records:
         """An open page may come back from another process."""
 
         def is_new() -> bool:
-            return self._came_from.get(chat, self._clock()) != page_cursor.partition("-")[0]
+            return self._came_from.get(chat) != page_cursor.partition("-")[0]
 
         if self._timelines.is_foreign(page_cursor) and is_new() and self._store.load(chat).access:
             found = None
@@ -181,7 +181,7 @@ class Records:
         """On a page that is just being opened, the user sees no question that they could answer. `used_at`
         is that of the record, by the other process's clock."""
         self._browsers.set_last_use(chat, max(self._clock(), used_at))
-        self._came_from.keep(chat, page_cursor.partition("-")[0], self._clock())
+        self._came_from[chat] = page_cursor.partition("-")[0]
         state = self._store.load(chat)
         note_move(
             self._store, chat, replace(state, has_lost_draft=False), self._clock() if page_cursor else 0.0

@@ -12,6 +12,8 @@ from collections import deque
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
+from cachetools import FIFOCache
+
 from bot.adapters.web.limits import BROWSER_POLLS_MAX
 from bot.history import IDS_PER_SECOND, Json, Message
 from bot.store import BotStore
@@ -64,8 +66,8 @@ class Timelines:
         self._name = store.name
         self._last_id = store.history.last_id()
         self._queues: dict[str, _Queue] = {}
-        self._transient: dict[str, dict[int, Message]] = {}
-        """By chat: the messages that are in memory only. The chat with the latest one is the last."""
+        self._transient = FIFOCache[str, dict[int, Message]](TRANSIENT_CHATS_MAX)
+        """By chat: the messages that are in memory only. The chat with the latest one is dropped last."""
         self.writing: dict[str, list[Json]] = {}
         """By chat: the spans of the reply that is being written."""
 
@@ -79,8 +81,6 @@ class Timelines:
         """Also stores a message that was transient."""
         if transient:
             kept = self._transient[chat] = self._transient.pop(chat, {})
-            if len(self._transient) > TRANSIENT_CHATS_MAX:
-                del self._transient[next(iter(self._transient))]
             kept[message.id] = message
             if len(kept) > TRANSIENT_MAX:
                 self._changed(chat, kept.pop(next(iter(kept))).id)

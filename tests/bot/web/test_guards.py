@@ -169,11 +169,11 @@ async def test_an_address_can_open_only_so_many_chats(room: Room, monkeypatch) -
 
 def test_a_rate_forgets_old_counts_and_old_keys(monkeypatch) -> None:
     now = [0.0]
+    monkeypatch.setattr(limits, "KEYS_MAX", 1)
     rate = Rate(2, lambda: now[0])
     for now[0] in 0.0, 100.0:
         rate.count("a")
     assert (rate.seconds_to_wait("a"), rate.seconds_to_wait("b")) == (limits.WINDOW_SECONDS - 100, 0)
-    monkeypatch.setattr(limits, "KEYS_MAX", 1)
     rate.count("b")
     assert rate.seconds_to_wait("a") == 0
 
