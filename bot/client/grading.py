@@ -11,7 +11,7 @@ from bot.client.types import ImportCounts, Page, Part, Receipt, Window, from_mes
 from bot.client.values import File, Regrade
 from bot.core.command import SECTIONS
 from bot.core.effects import Preview
-from bot.core.errors import LmsError
+from bot.core.errors import unless_outdated
 from protos import lms_pb2
 from protos.lms_pb2 import PostRequest
 
@@ -92,12 +92,9 @@ class GradingCalls(Calls):
 
     async def ended_zeros(self, assignment_id: str, students: Iterable[str]) -> list[Grade]:
         """The zeros for missing work that no longer count. A node of an earlier release has none."""
-        try:
-            grades = await self._list_of(Grade, lms_pb2.KIND_GRADE, students, assignment_id, with_ended=True)
-        except LmsError as error:
-            if not error.needs_upgrade:
-                raise
-            return []
+        grades = await unless_outdated(
+            self._list_of(Grade, lms_pb2.KIND_GRADE, students, assignment_id, with_ended=True), []
+        )
         return [grade for grade in grades if grade.ended]
 
     async def grade(self, submission_id: str) -> Grade:

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Awaitable, Iterator, Mapping
 from contextlib import contextmanager
+from typing import TypeVar
 
 from bot.core.i18n import AnyText
 from bot.core.phrases import capitalize
 from bot.core.references import plain_titles
+
+T = TypeVar("T")
 
 UNKNOWN_FIELD = "UNKNOWN_FIELD"
 """The reason if a node of an earlier release does not know a field of the request."""
@@ -44,6 +47,16 @@ class LmsError(Exception):
     def needs_upgrade(self) -> bool:
         """Whether the request works only after all nodes were upgraded."""
         return self.reason in {"NODES_OUTDATED", "UNKNOWN_KIND", UNKNOWN_FIELD}
+
+
+async def unless_outdated(read: Awaitable[T], otherwise: T) -> T:
+    """The result of the read, or `otherwise` if the nodes need an upgrade for it."""
+    try:
+        return await read
+    except LmsError as error:
+        if not error.needs_upgrade:
+            raise
+        return otherwise
 
 
 class BadArgument(LmsError):

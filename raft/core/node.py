@@ -270,11 +270,6 @@ class Node:
         """The latest membership in the log, committed or not."""
         return self._core.membership
 
-    @property
-    def membership_index(self) -> Index:
-        """The index of the entry with `membership`, or of the snapshot from which this node has it."""
-        return self._core.log.memberships.changed_index
-
     def status(self) -> Status:
         core = self._core
         role_state = core.role_state

@@ -30,7 +30,7 @@ from bot.commands.assignments.section_dates import (
 from bot.core import phrases
 from bot.core.command import MAY_EXTEND, Arg, BadValue, Choice, Part, Values
 from bot.core.dates import continues_date
-from bot.core.errors import BadArgument
+from bot.core.errors import BadArgument, unless_outdated
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
 from bot.core.naming import People
@@ -292,13 +292,8 @@ async def allow_attempt(chat: Chat, values: Values) -> Reply:
 
 async def _with_team(chat: Chat, assignment_id: str, username: str, name: str) -> dict[str, str]:
     """Maps user names to names, for the student's team or else the student alone."""
-    try:
-        teams = await chat.lms.teams_of(assignment_id, [username])
-    except LmsError as error:
-        # A node of 0.1.0 knows no teams. It also refuses the attempt, with a better explanation.
-        if not error.needs_upgrade:
-            raise
-        teams = []
+    # A node of 0.1.0 knows no teams. It also refuses the attempt, with a better explanation.
+    teams = await unless_outdated(chat.lms.teams_of(assignment_id, [username]), [])
     found = [team.joined for team in teams if any(each.username == username for each in team.joined)]
     return {member.username: member.display_name for member in found[0]} if found else {username: name}
 

@@ -7,9 +7,10 @@ from datetime import UTC, datetime
 
 from bot.arguments.titles import submission_label
 from bot.chat import Chat
-from bot.client import Assignment, LmsError, Part, Submission, Window
+from bot.client import Assignment, Part, Submission, Window
 from bot.core import phrases
 from bot.core.dates import Calendar
+from bot.core.errors import unless_outdated
 from bot.core.i18n import _, duration, ngettext, percentage
 from bot.core.messages import Button, Role
 from bot.replies import button
@@ -127,12 +128,9 @@ async def read_waiting(
 ) -> Window[Submission]:
     """Reads the first `count` submissions that wait to be accepted. Nodes of an earlier release have none."""
     part = Part(0, count, one_per_team=chat.role is Role.INSTRUCTOR and not student)
-    try:
-        return await chat.lms.submissions_part(part, assignment_id, student, sent_earlier=True)
-    except LmsError as error:
-        if not error.needs_upgrade:
-            raise
-        return Window((), 0)
+    return await unless_outdated(
+        chat.lms.submissions_part(part, assignment_id, student, sent_earlier=True), Window((), 0)
+    )
 
 
 async def waiting_students(chat: Chat, assignment_id: str) -> set[str]:

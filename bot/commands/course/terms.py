@@ -8,7 +8,6 @@ from datetime import date, datetime, time, timedelta
 from bot import arguments
 from bot.chat import Chat
 from bot.client import (
-    LmsError,
     MovedAssignment,
     Term,
     TermEffects,
@@ -29,7 +28,7 @@ from bot.core.command import (
     Values,
 )
 from bot.core.dates import Calendar, continues_date
-from bot.core.errors import BadArgument
+from bot.core.errors import BadArgument, unless_outdated
 from bot.core.i18n import N_, AnyText, LazyText, _, ngettext, words_in_all_languages
 from bot.core.messages import Reply, Role
 from bot.replies import button, card, saved_card
@@ -42,12 +41,8 @@ _CURRENT_WORDS = words_in_all_languages(N_("current"))
 
 
 async def _terms(chat: Chat) -> list[Term]:
-    try:
-        return await all_pages(lambda page: chat.lms.terms(page=page))
-    except LmsError as error:
-        if not error.needs_upgrade:
-            raise
-        return []  # A node of 0.1.0: no term can have started.
+    # A node of 0.1.0: no term can have started.
+    return await unless_outdated(all_pages(lambda page: chat.lms.terms(page=page)), [])
 
 
 def _day(calendar: Calendar, name: str, prompt: LazyText) -> Arg:

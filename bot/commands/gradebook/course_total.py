@@ -14,7 +14,6 @@ from bot.client import (
     GradeGroup,
     GradeWeights,
     GroupTotal,
-    LmsError,
     Progress,
     Receipt,
     weights_change,
@@ -23,7 +22,7 @@ from bot.client.paging import all_pages
 from bot.commands.gradebook import router
 from bot.core import phrases
 from bot.core.command import MAY_ASSIGN, PREPARED, Arg, BadValue, Card, Values
-from bot.core.errors import asking_again
+from bot.core.errors import asking_again, unless_outdated
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import Reply
 from bot.replies import button, card, saved_card
@@ -187,12 +186,7 @@ def group_lines(groups: Iterable[GradeGroup]) -> list[str]:
 
 async def find_weights(chat: Chat) -> GradeWeights | None:
     """The definition of the course total, or None if there is none or the nodes are too old for it."""
-    try:
-        return await chat.lms.grade_weights()
-    except LmsError as error:
-        if not error.needs_upgrade:
-            raise
-        return None
+    return await unless_outdated(chat.lms.grade_weights(), None)
 
 
 async def preview_weights(chat: Chat, values: Values) -> Card | None:

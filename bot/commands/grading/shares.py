@@ -8,10 +8,11 @@ from collections.abc import Sequence
 from bot import arguments
 from bot.arguments.people import all_users
 from bot.chat import Chat
-from bot.client import Division, LmsError, User
+from bot.client import Division, User
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import Arg, BadValue
+from bot.core.errors import unless_outdated
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import Reply
 from bot.core.naming import People
@@ -66,13 +67,8 @@ def _grader(name: str, staff: Sequence[User]) -> str:
 
 async def shares_of(chat: Chat, assignment_id: str) -> list[str]:
     """The lines that /pending shows about the shares, unless no share has work left."""
-    try:
-        division = await chat.lms.division(assignment_id)
-    except LmsError as error:
-        if not error.needs_upgrade:
-            raise
-        return []
-    return describe_division(division) if any(each.left for each in division.shares) else []
+    division = await unless_outdated(chat.lms.division(assignment_id), None)
+    return describe_division(division) if division and any(each.left for each in division.shares) else []
 
 
 def describe_division(division: Division) -> list[str]:

@@ -14,6 +14,7 @@ from bot.client.paging import all_pages
 from bot.commands.people import router
 from bot.core import phrases
 from bot.core.command import ADMINISTRATORS, PREPARED, Arg, BadValue, Choice, Values
+from bot.core.errors import unless_outdated
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply
 from bot.core.naming import People
@@ -109,12 +110,7 @@ async def make_links(chat: Chat, values: Values) -> Reply:
 async def _unused_links(chat: Chat) -> Reply:
     """Lists who has not used their link, and offers new links. The bot asks first, because the old ones may
     have been sent already."""
-    try:
-        users = await all_pages(lambda page: chat.lms.users_with_unused_links(page=page))
-    except LmsError as error:
-        if not error.needs_upgrade:
-            raise
-        users = []
+    users = await unless_outdated(all_pages(lambda page: chat.lms.users_with_unused_links(page=page)), [])
     if not users:
         raise BadValue(_("Everyone can already sign in."))
     prepared = " ".join(user.username for user in users)

@@ -14,7 +14,7 @@ from bot.arguments.people import require_student, student_names
 from bot.arguments.sections import SECTION, by_section
 from bot.arguments.titles import id_of, items_of
 from bot.chat import Chat
-from bot.client import PAGE_SIZE, LmsError, Part, Receipt, Team, TeamMember, team_change
+from bot.client import PAGE_SIZE, Part, Receipt, Team, TeamMember, team_change
 from bot.client.paging import all_pages
 from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.assignments.assignments import (
@@ -40,7 +40,7 @@ from bot.core.command import (
     Values,
 )
 from bot.core.effects import with_digest
-from bot.core.errors import BadArgument, asking_again
+from bot.core.errors import BadArgument, asking_again, unless_outdated
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import Button, Reply, Role
 from bot.core.naming import People
@@ -316,12 +316,7 @@ def team_buttons(team: Team) -> list[Button]:
 
 async def own_teams(chat: Chat, assignment_id: str) -> list[Team]:
     """The team of a student, and those that they are invited to. Empty if the nodes do not know teams yet."""
-    try:
-        return await all_pages(lambda page: chat.lms.teams(assignment_id, page=page))
-    except LmsError as error:
-        if not error.needs_upgrade:
-            raise
-        return []
+    return await unless_outdated(all_pages(lambda page: chat.lms.teams(assignment_id, page=page)), [])
 
 
 def _members(words: str) -> list[str]:
