@@ -141,10 +141,12 @@ need() {
     fi
     rm -f "$INSTALL_LOG"
     install_site_generator "${versions[@]}" &
+    local generator=$!
+    learn_new_examples &
+    local learning=$!
     # The processes that read uploaded files may not write, so they cannot store what they compile.
     .venv/bin/python -m compileall -qq -j 0 -x "$NOT_PRECOMPILED" .venv/lib bot documents lms_cluster protos >/dev/null || true
-    learn_new_examples
-    wait $!
+    wait "$generator" "$learning"
     for part in homeroom ${extras//,/ }; do
         touch ".venv/installed-$part-$state"
     done
@@ -172,7 +174,7 @@ case "$command" in
         room=$(df -Pk /dev/shm 2>/dev/null | awk 'NR == 2 { print $4 }') || true
         [ "${room:-0}" -lt "$TEST_ROOM_KB" ] || export TMPDIR=/dev/shm
         # In the first run, all workers would compile the same modules at the same time. They report any errors.
-        [ -d tests/system/__pycache__ ] || .venv/bin/python -m pytest --collect-only >/dev/null || true
+        [ $# -gt 0 ] || [ -d tests/system/__pycache__ ] || .venv/bin/python -m pytest --collect-only >/dev/null || true
         learn_new_examples
         exec .venv/bin/python -m pytest --numprocesses auto --dist loadfile --no-loadscope-reorder "$@"
         ;;

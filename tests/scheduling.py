@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import zlib
+from itertools import chain
 from pathlib import Path
 
 import pytest
@@ -20,9 +21,17 @@ WITH_PYTORCH = (
     "tests/tutor/test_short_answers.py",
     "tests/tutor/training/",
 )
-"""One worker runs them all, because importing PyTorch takes longer than most of them."""
-FIRST = (*WITH_PYTORCH, "tests/transcripts/test_over_solo.py", "tests/system/test_transcripts.py")
-"""The files that take longest."""
+GROUPS = (WITH_PYTORCH, ("tests/system/",), ("tests/names/",), ("tests/cards/",), ("tests/storage/faults/",))
+"""One worker runs each group, because its files share what takes seconds to prepare: the import of PyTorch,
+the processes from which nodes are forked, or a filled classroom."""
+FIRST = (
+    *chain(*GROUPS),
+    "tests/chaos/test_chaos.py",
+    "tests/secrecy/",
+    "tests/transcripts/test_over_solo.py",
+    "tests/understanding/test_whole_requests.py",
+)
+"""The groups and files that take longest."""
 LAST = ("tests/bot/commands/", "tests/lms_cluster/classroom/", "tests/raft/core/")
 """Short files that never wait, so that all workers end together."""
 WORKERS_MAX = 6
@@ -30,7 +39,7 @@ WORKERS_MAX = 6
 
 class Scheduling(LoadFileScheduling):
     def _split_scope(self, nodeid: str) -> str:
-        return "PyTorch" if nodeid.startswith(WITH_PYTORCH) else super()._split_scope(nodeid)
+        return next((paths[0] for paths in GROUPS if nodeid.startswith(paths)), super()._split_scope(nodeid))
 
 
 def position(nodeid: str) -> tuple[bool, bool, int]:
@@ -39,13 +48,13 @@ def position(nodeid: str) -> tuple[bool, bool, int]:
     return not file.startswith(FIRST), file.startswith(LAST), zlib.crc32(file.encode())
 
 
-def worker_count(config: pytest.Config) -> int:
+def worker_count(config: pytest.Config, *, is_quick: bool) -> int:
     """Two more than CPUs, because tests wait for a third of their time. Still more would slow down those that
-    use real time. 0 runs the tests without workers."""
+    use real time. Quick tests wait less, and each worker has to import them all. 0 means no workers."""
     paths = {Path(argument.partition("::")[0]) for argument in config.args}
     is_one_file = len(paths) == 1 and paths.pop().is_file()
     # Workers cannot print, and one could read a transcript while another records it.
     if is_one_file or config.getoption("capture") == "no" or config.getoption("record", default=False):
         return 0
     cpus = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
-    return min(WORKERS_MAX, cpus + 2)
+    return min(WORKERS_MAX, cpus + (1 if is_quick else 2))

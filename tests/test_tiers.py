@@ -8,7 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.tiers import SLICES, slice_for, too_slow
+from tests.scheduling import FIRST, LAST
+from tests.tiers import SLICES, SLOW_PATHS, slice_for, too_slow
 
 ROOT = Path(__file__).parents[1]
 FILES = {
@@ -58,6 +59,10 @@ def test_the_arguments_select_a_tier(tmp_path: Path, arguments: str, expected: s
 
     assert set(re.findall(r"(?m)^PASSED .*::test_(\w+)", output)) == expected
     assert ("[gw0]" in output) == ("-n auto" in arguments)
+
+
+def test_the_paths_that_decide_about_tiers_and_workers_exist():
+    assert [path for path in (*SLOW_PATHS, *FIRST, *LAST) if not (ROOT / path).exists()] == []
 
 
 def test_a_test_is_too_slow_in_comparison_with_the_others():
