@@ -18,9 +18,7 @@ _TO_RELAY: Final = """\
         proxy_ssl_verify on;
         proxy_ssl_name client;
         proxy_ssl_protocols TLSv1.3;
-        proxy_set_header Connection "";
-        # A relay answers 502 while its web chat is down.
-        proxy_next_upstream error timeout http_502;"""
+        proxy_set_header Connection "";"""
 _RELAY: Final = """\
 # The relay to this machine's web chat. It passes on X-Forwarded-For, so it accepts only the cluster's nginx.
 server {{
@@ -41,6 +39,11 @@ server {{
         client_max_body_size 0;
         proxy_request_buffering off;
         proxy_buffering off;
+        error_page 502 = @down;
+    }}
+    # Hangs up. The calling nginx would count a 502 to a POST as a success, and not use the standby.
+    location @down {{
+        return 444;
     }}
 }}
 """
@@ -68,6 +71,7 @@ def template_values(addresses: Sequence[str], url: str) -> dict[str, str]:
     else:
         first, standby = map(relay_of, addresses)
         upstreams = [
+            "zone homeroom 1m",  # otherwise each worker process chooses a web chat by itself
             f"server {first} max_fails=2 fail_timeout=60s",
             f"server {standby} backup max_fails=0",
             "keepalive 64",

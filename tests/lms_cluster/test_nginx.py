@@ -47,8 +47,9 @@ def localized(folder: Path, ports: dict[str, int | None]) -> str:
     return str(whole)
 
 
+@pytest.mark.parametrize("body", [b"", b"work", bytes(100_000)], ids=["reads", "messages", "uploads"])
 async def test_only_the_clusters_nginx_reaches_a_web_chat_and_the_standby_takes_over(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, body: bytes
 ) -> None:
     folder = tmp_path / "cluster"
     prepare(
@@ -83,5 +84,6 @@ async def test_only_the_clusters_nginx_reaches_a_web_chat_and_the_standby_takes_
         assert (await call(relay)).status_code == 400
         assert (await call(relay.replace("https", "http"))).status_code == 400
         await first.close()
-        for body in (b"", b"", b"work"):
-            assert (await call(public, body=body)).text == f"standby 127.0.0.1 {len(body)}"
+        for _ in range(2):  # nginx repeats only reads; the page repeats the rest
+            assert (await call(public, body=body)).status_code in ({200, 502} if body else {200})
+        assert (await call(public, body=b"work")).text == "standby 127.0.0.1 4"
