@@ -142,8 +142,6 @@ def _run(command: Command, declared: CommandType, context: ApplyContext) -> Outc
             accepted = run_by_earlier_rules(declared, data, context)
         else:
             accepted = _run_as_shown(command, declared, data, context)
-            if command.submit.only_time:
-                raise lms_error("EFFECTS_CHANGED")
             if command.keep_scores and accepted.HasField("score_changes"):
                 raise lms_error("SCORES_WOULD_CHANGE")
     except LmsError:
@@ -161,7 +159,7 @@ def _run_as_shown(
 ) -> PostResponse:
     """Raises LmsError EFFECTS_CHANGED if the command does not do what its author has seen, unless it is
     refused anyway."""
-    if not (command.preview_effects or command.HasField("effects_digest")):
+    if not (command.preview_effects or command.HasField("effects_digest") or command.submit.only_time):
         return _run_by_current_rules(declared, data, context)[0]
     effects = find_effects(declared.name, data, context)
     if context.made_ms and _digest(effects) != command.effects_digest and AFTER_CUTOFF not in effects:
@@ -173,7 +171,9 @@ def _run_as_shown(
         effects += map(score_effect, scores)
     if command.preview_effects:
         accepted.preview.CopyFrom(preview_message(effects))
-    elif _digest(effects) != command.effects_digest and AFTER_CUTOFF not in effects:
+    elif command.submit.only_time or (
+        _digest(effects) != command.effects_digest and AFTER_CUTOFF not in effects
+    ):
         raise lms_error("EFFECTS_CHANGED")
     return accepted
 

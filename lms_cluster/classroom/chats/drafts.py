@@ -37,7 +37,7 @@ def save_drafts(data: lms.SavedDrafts, context: ApplyContext) -> lms.PostRespons
     if data.version == saved_drafts(username).version + 1:
         delete_rows([SavedDrafts.user], [[username]])
         delete_rows([DraftFile.user], [[username]])
-        columns = [SavedDrafts.user, SavedDrafts.version, SavedDrafts.document, SavedDrafts.saved_ms]
+        columns = (SavedDrafts.user, SavedDrafts.version, SavedDrafts.document, SavedDrafts.saved_ms)
         insert_rows(columns, [[username, data.version, data.document, context.now_ms]])
         # Otherwise, knowing the digest would be enough to read somebody else's work.
         own = sorted(_own_files.tuples(username, list(data.files)))
