@@ -54,6 +54,7 @@ def site(tmp_path: Path) -> Iterator[Site]:
 
 def sign_in_at_provider(site: Site, name: str) -> bool:
     identity = {"issuer": "university", "subject_sha256": token(f"subject {name}"), "username": name}
+    identity["profile_sha256"] = token(name)
     request = {"token_sha256": token(name)}
     return site.send(sign_in_by_provider={"identity": identity, "request": request}) is not None
 
@@ -77,6 +78,9 @@ def test_no_secret_that_gives_access_is_left(site: Site, recovers: bool, resets:
     revoked = {"Invitation.code", "JoinRequest.token_sha256"}  # the next test tries them
     assert stored_secrets(site) == {"Chat.token_sha256", "Lease.key_sha256", *revoked, *passwords}
     assert not sign_in_at_provider(site, "ann")
+    site.send(create_session={"username": "root", "token_sha256": ROOT})
+    site.send(ROOT, allow_reconnection={})
+    assert sign_in_at_provider(site, "ann") is not resets
     list(site.classroom.verification())
 
 

@@ -5,6 +5,9 @@ from __future__ import annotations
 from tests.mutants.mutant import Mutant
 
 MODEL = "tests/accounts/test_model.py"
+# For faults that need an order of steps which the model's first seed does not have.
+PROVIDER_RULES = "tests/lms_cluster/classroom/people/test_provider_accounts.py"
+RESTORE_RULES = "tests/accounts/test_revocation.py"
 PEOPLE = "lms_cluster/classroom/people"
 REVOCATION = "lms_cluster/classroom/privacy/revocation.py"
 
@@ -14,7 +17,7 @@ ACCOUNTS = (
         "if user is not None and account is None:",
         "if False:",
         "a session that was left at the university claims an account again after a restore",
-        MODEL,
+        PROVIDER_RULES,
     ),
     Mutant(
         "lms_cluster/node/data_dir.py", "node_id, revoke)", "node_id)", "a restore revokes nothing", MODEL
@@ -39,7 +42,7 @@ ACCOUNTS = (
         "unique=True), OnRestore.REVOKED",
         "unique=True), OnRestore.KEPT",
         "a restore revives requests to join",
-        MODEL,
+        RESTORE_RULES,
     ),
     Mutant(
         REVOCATION,
@@ -53,7 +56,7 @@ ACCOUNTS = (
         "ProviderAccount.delete().execute()",
         "pass",
         "a restore with a reset keeps university accounts",
-        MODEL,
+        RESTORE_RULES,
     ),
     Mutant(REVOCATION, "is_restored=True, ", "", "a restore undoes a sign-out at a shared computer", MODEL),
     Mutant(
@@ -97,7 +100,7 @@ ACCOUNTS = (
         "ProviderAccount.profile_sha256 == identity.profile_sha256",
         "ProviderAccount.user == identity.username",
         "a namesake is reconnected",
-        MODEL,
+        PROVIDER_RULES,
     ),
     Mutant(
         f"{PEOPLE}/reconnection.py",
@@ -111,7 +114,7 @@ ACCOUNTS = (
         "update(signed_out_ms=now_ms, ended_ms=ProviderAccount.authenticated_ms)",
         "update(signed_out_ms=0)",
         "the university's session outlasts a sign-out",
-        MODEL,
+        PROVIDER_RULES,
     ),
     Mutant(
         f"{PEOPLE}/sign_in_links.py",
