@@ -199,9 +199,12 @@ class CourseworkCalls(Calls):
         return await self._one(Assignment, lms_pb2.KIND_ASSIGNMENT, assignment_id)
 
     async def assignment_for(self, assignment_id: str, student: str) -> Assignment:
-        """For staff: an existing assignment with the student's dates, attempts and state."""
+        """For staff: an assignment with the student's dates, attempts and state."""
         wanted = lms_pb2.Filter(assignment_id=assignment_id, state_of=student, without_counts=True)
-        return (await self._list(Assignment, lms_pb2.KIND_ASSIGNMENT, wanted, "")).items[0]
+        found = await self._list(Assignment, lms_pb2.KIND_ASSIGNMENT, wanted, "")
+        if not found.items:
+            await self.assignment(assignment_id)  # raises the nodes' NOT_FOUND
+        return found.items[0]
 
     async def submissions(
         self, assignment_id: str = "", pending: bool = False, *, own_share: bool = False, page: str = ""

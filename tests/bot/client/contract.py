@@ -215,6 +215,12 @@ class LmsClientContract(GradingContract):
         seen = await client.as_user(ada).assignment(made.id)
         assert (seen.title, seen.instructions, seen.points, seen.due) == ("Clocks", "Draw one.", 30, due)
 
+    async def test_an_unknown_assignment_is_not_found_for_a_student_either(self, client: LmsClient) -> None:
+        grace = client.as_user(await sign_in(client, "grace"))
+        with pytest.raises(LmsError) as raised:
+            await grace.assignment_for("A9999", "ada")
+        assert raised.value.code == "NOT_FOUND"
+
     async def test_attempts_count_for_each_student_apart(self, client: LmsClient) -> None:
         assignment_id = await new_assignment(client)
         await new_submission(client, "ada", assignment_id, "one")
