@@ -22,7 +22,7 @@ def removed_from_file(name: str, content: bytes) -> str:
 
 
 def removed_from_text(instructions: str) -> str:
-    """A line that names the hidden parts of the instructions, empty if they have none."""
+    """A line that names the hidden parts of the instructions, if they have any. Call it in a thread."""
     return _describe(Format.MARKDOWN, instructions.encode())
 
 
@@ -42,7 +42,7 @@ async def removed_from_stored(chat: Chat, item_id: str, file: File) -> list[str]
 
 async def removed_from_assignment(chat: Chat, assignment: Assignment) -> list[str]:
     """A line for the instructions and for each file, if they have hidden parts."""
-    lines = [removed_from_text(assignment.instructions)]
+    lines = [await asyncio.to_thread(removed_from_text, assignment.instructions)]
     for file in assignment.rules.files:
         lines += [f"{line} ({file.name})" for line in await removed_from_stored(chat, assignment.id, file)]
     return [line for line in lines if line]

@@ -33,6 +33,5 @@ async def check(sources: Sequence[str | bytes]) -> list[list[Fault]]:
 
 def _faults(source: str | bytes) -> tuple[list[Fault], float]:
     """Also returns the CPU time of the job."""
-    return faults_in_message(source) if isinstance(source, str) else faults_in_file(
-        source
-    ), time.process_time()
+    faults = faults_in_message(source) if isinstance(source, str) else faults_in_file(source)
+    return faults, time.process_time()

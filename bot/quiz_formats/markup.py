@@ -101,8 +101,11 @@ def without_comments(markdown: str) -> str:
 def html_text(html: str) -> str:
     """Converts HTML to text, with `code`, _underlining_, link addresses, and PICTURE for media."""
     (root,) = html_blocks(f"<html><body>{html}", without_doubtful=True)
-    marks = _MARKS | (_EMPHASIS if _NAMES_EMPHASIS.search(text_of(root)) else {})
-    text = re.sub(rf" ?{_BREAK}[{_BREAK} ]*", "\n", _text(root, marks))
+    try:
+        marks = _MARKS | (_EMPHASIS if _NAMES_EMPHASIS.search(text_of(root)) else {})
+        text = re.sub(rf" ?{_BREAK}[{_BREAK} ]*", "\n", _text(root, marks))
+    except RecursionError:
+        return PICTURE
     return re.sub(r"\n{3,}", "\n\n", text.replace("\xa0", " ")).strip()
 
 

@@ -47,8 +47,8 @@ KINDS = {
     "title": "margin",
 }
 """The kind of element for each tag that has no values. Unknown tags are boxes."""
-MEDIA = frozenset({"svg", "video", "audio", "object", "embed", "iframe"})
-_MATHJAX = re.compile(r"\\\((.{1,2000}?)\\\)|\\\[(.{1,2000}?)\\\]", re.DOTALL)
+MEDIA = frozenset({"svg", "video", "audio", "object", "iframe"})
+_MATHJAX = re.compile(r"\\\(((?:(?!\\\().){1,2000}?)\\\)|\\\[((?:(?!(?<!\\)\\\[).){1,2000}?)\\\]", re.DOTALL)
 _SPACES = re.compile(r"[ \t\r\n]+")
 _DECLARED = re.compile(
     rb"<(?:meta[^>]*?charset|\?xml[^>]*?encoding)\s*=\s*[\"']?\s*([\w.:-]{1,40})", re.IGNORECASE
@@ -121,6 +121,8 @@ def _container(markup: html.HtmlElement, content: list[Node]) -> Element:
         found = element("link", *content, address=markup.get("href", "").strip())
     elif re.fullmatch("h[1-6]", tag):
         found = element("heading", *content, level=int(tag[1]))
+    elif tag == "embed":  # it has no end tag, so the parser puts the following text into it
+        found = element("text", element("missing"), *content)
     elif tag == "li":
         found = element("item", *content, marker="-")
     elif tag == "ul":

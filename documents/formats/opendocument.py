@@ -124,7 +124,7 @@ def _remove_hidden(
     is_text = markup.tag.startswith(_TEXT)
     is_field = markup.tag == f"{_TEXT}hidden-text" or markup.find(f"{_TEXT}hidden-paragraph") is not None
     if is_field or _hides(markup) or (is_hidden and not is_text):
-        had_words = is_field or bool("".join(markup.itertext()).strip())
+        had_words = is_field or bool("".join(markup.itertext()).strip() or [*markup.iter(f"{_DRAW}frame")])
         markup.clear(keep_tail=True)
         return had_words and not (by_style and markup.tag == f"{_DRAW}page")
     found = [_remove_hidden(child, styles, is_hidden) for child in markup.iterchildren("*")]

@@ -3,27 +3,31 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
-from itertools import count, groupby, pairwise
+from itertools import groupby, pairwise
 from operator import itemgetter
 from typing import Any
 
 import cssselect2
 import tinycss2
 from lxml import etree, html
+from tinycss2.color4 import parse_color
 
 from documents.hidden.findings import Findings
 from protos.shared.text_caches import text_cache
 
-STEPS_PER_CHARACTER = 20
+STEPS_PER_CHARACTER = 10
 """A selector can make the search try every combination of an element's ancestors."""
 NESTING_MAX = 8
+NESTED_SELECTOR_CHARACTERS_MAX = 300
+OFF_SCREEN = -999
 _NOT_IN_XML = re.compile(
     "[\x00-\x08\x0b\x0c\x0e-\x1f\x7f\ufffe\uffff]"
-    "|&#(?:x0*(?:[0-8bcef]|1[0-9a-f])|0*(?:[0-8]|1[124-9]|2[0-9]|3[01]));",
+    "|&#(?:x0*(?:[0-8bcef]|1[0-9a-f]|fff[ef])(?![0-9a-f])"
+    "|0*(?:[0-8]|1[124-9]|2[0-9]|3[01]|6553[45])(?![0-9]));?",
     re.IGNORECASE,
 )
 """Characters that the parser reads, but refuses to write."""
@@ -32,7 +36,7 @@ START_TAG = (
     r"""(?P<attributes>(?=[\s/>])(?>(?:=\s*+"[^"]*+"|=\s*+'[^']*+'|[^<>=]++|=)*))>"""
 )
 _TAG_OR_SHEET = re.compile(
-    r"<!--.*?(?:-->|\Z)|<script\b.*?(?:</script|\Z)"
+    r"<!--.*?(?:-->|\Z)|<script\b(?:[^<]*+<)*?(?:/script|[^<]*+\Z)"
     rf"|<style\b(?P<settings>[^<>]*+)>(?P<css>.*?)(?:</style|\Z)|{START_TAG}",
     re.DOTALL | re.IGNORECASE,
 )
@@ -46,19 +50,25 @@ _HIDING = {
     "font-size": {_ZERO},
     "color": {"transparent"},
 }
+_PLACING = frozenset({"height", "max-height", "left", "top", "text-indent"})
 _INHERITED = frozenset({"visibility", "font-size", "color"})
 """An element can show itself again inside one that these hide."""
-_WHITE = frozenset({"white", "fff", "ffffff"})
+_SHOWN_BY = {"opacity": "animation", "visibility": "animation", "color": "background-clip"}
+"""Beside these properties, text may fade in, or take the colours of its background."""
+_BACKGROUND = re.compile("background|bgcolor", re.IGNORECASE)
 _STATES = frozenset({"hover", "focus", "focus-within", "active", "target", "checked", "has"})
 """Selectors that hold at times, such as after a click."""
 _FOR_SCREENS = frozenset({"", "all", "screen", "only screen", "not print"})
-_CONTROLS = ("nav", "header", "footer", "button", "select", "label", "svg", "head", "noscript")
+_CONTROLS = ("nav", "button", "select", "svg", "head", "noscript")
 _CONTROL_NAME = re.compile(
-    "nav|menu|toc|search|sidebar|anchor|headerlink|prompt|button|icon|tooltip", re.IGNORECASE
+    "(?<![a-z])(?:nav|toc|search|anchor|prompt|icon|sr-only|skip)|menu|sidebar|headerlink|button|tooltip",
+    re.IGNORECASE,
 )
 
 _Setting = tuple[str, bool | None, bool]
 """A property, whether its value hides (None if it may), and whether it is !important."""
+_Rule = tuple[str, Sequence[_Setting], bool]
+"""Selectors, their settings, and whether they hold on every screen."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,32 +109,42 @@ def hidden_markup(
 ) -> tuple[dict[html.HtmlElement, bool], bool]:
     """The elements of a parsed text that may be hidden, each with whether that is certain. Also returns
     whether the sheets were applied: they can be too complex."""
-    styled = root.xpath("//*[@style or @hidden or @color] | //template")
+    styled = root.xpath("//*[@style or @hidden or @color] | //template | //dialog")
     states, is_complete = {each: _cascade(each, ()) for each in styled}, True
+    rules = _sheet_rules(tuple(sheets))
     try:
-        matcher = _matcher(tuple(sheets))
+        suspects = set()
+        # Most rules hide nothing. They matter only in an element that another one may hide.
         for wrapper in _bounded(root, STEPS_PER_CHARACTER * len(text)).iter_subtree() if sheets else ():
-            if matches := matcher.match(wrapper):
-                states[wrapper.etree_element] = _cascade(wrapper.etree_element, matches)
-    except (ValueError, RecursionError, SyntaxError):
+            markup = wrapper.etree_element
+            is_suspect = markup.getparent() in suspects or {*states.get(markup, {}).values()} - {False}
+            if is_suspect or rules.hiding.match(wrapper):
+                states[markup] = state = _cascade(markup, rules.all.match(wrapper))
+                if markup.getparent() in suspects or any(map(state.get, _INHERITED)):
+                    suspects.add(markup)
+    except (ValueError, RecursionError):
         is_complete = False
-    has_colours = any(re.search("(?i)background|bgcolor|stylesheet", each) for each in (text, *sheets))
+    has_colours = rules.has_background or root.find(".//link[@rel='stylesheet']") is not None
     found = {}
     for markup, state in states.items():
-        if has_colours and state.get("color") is None:
-            state.pop("color", None)  # white text may be readable
+        if state.get("color", False) is None and (has_colours or _has_background(markup)):
+            del state["color"]  # white text may be readable
         if markup.tag != "br" and any(hides is not False for hides in state.values()):
             hiding = {name for name, hides in state.items() if hides}
             for inner in markup.iterdescendants() if hiding & _INHERITED else ():
                 hiding -= {name for name in _INHERITED if states.get(inner, {}).get(name) is False}
             found[markup] = bool(hiding)
-    return found, is_complete
+    return found, is_complete and rules.is_complete
+
+
+def _has_background(markup: html.HtmlElement) -> bool:
+    return any(_BACKGROUND.search(str(each.attrib)[:1000]) for each in (markup, *markup.iterancestors()))
 
 
 def hidden_elements(text: str, sheets: Sequence[str], findings: Findings) -> dict[int, Hidden | None]:
     """By the position of their start tags; None for a visible one. It lacks tags that the parser took for
     text."""
-    if not (sheets or re.search("(?i)style|hidden|<font|<template", text)):
+    if not (sheets or re.search("(?i)style|hidden|<font|<template|<dialog", text)):
         return {}
     root = parsed_page(_TAG_OR_SHEET.sub(_with_place, text))
     hidden, is_complete = hidden_markup(root, text, sheets)
@@ -141,7 +161,7 @@ def hidden_elements(text: str, sheets: Sequence[str], findings: Findings) -> dic
 
 def _place(markup: html.HtmlElement) -> int:
     """-1 for an element that the parser has supplied."""
-    return int(markup.get(_PLACE)) if re.fullmatch("[0-9]{1,9}", markup.get(_PLACE, "")) else -1
+    return int(place) if (place := markup.get(_PLACE, "")[:9]).isdecimal() else -1
 
 
 def _with_place(found: re.Match[str]) -> str:
@@ -156,24 +176,44 @@ def _is_content(around: Sequence[html.HtmlElement]) -> bool:
         f"{markup.get('class')} {markup.get('id')}"
     ):
         return False
-    return any(re.search(r"\w", each) for each in markup.itertext()) or markup.find(".//img") is not None
+    return any(re.search(r"\w", each) for each in markup.itertext()) or bool([*markup.iter("img")])
 
 
 def _bounded(root: html.HtmlElement, steps: int) -> Any:
     """The root for the library's search, which raises ValueError after so many steps."""
-    taken = count()
+    weight = 1
 
     def walk(start: Any, link: str) -> Iterator[Any]:
         while (start := getattr(start, link)) is not None:
-            if next(taken) > steps:
-                raise ValueError("the selectors are too complex")
+            start.spend()
             yield start
 
     class Wrapper(cssselect2.ElementWrapper):  # type: ignore[misc]
         ancestors = property(partial(walk, link="parent"))
         previous_siblings = property(partial(walk, link="previous"))
 
+        def spend(self, times: int = 1, new_weight: int = 0) -> None:
+            nonlocal steps, weight
+            weight = new_weight or weight
+            if (steps := steps - times * weight) < 0:
+                raise ValueError("the selectors are too complex")
+
+        def iter_children(self) -> Any:
+            self.spend(len(self.etree_children))
+            return super().iter_children()
+
     return Wrapper.from_html_root(root)
+
+
+def _counted(test: Callable[[Any], bool], source: str) -> Callable[[Any], bool]:
+    """The steps of a long selector weigh more, and one that counts siblings has a step for each."""
+    weight, counts_siblings = 1 + len(source) // 50, "of-type" in source.lower()
+
+    def counted(wrapper: Any) -> bool:
+        wrapper.spend(len(wrapper.etree_siblings) if counts_siblings else 1, weight)
+        return test(wrapper)
+
+    return counted
 
 
 def _cascade(markup: html.HtmlElement, matches: Iterable[Any]) -> dict[str, bool | None]:
@@ -181,6 +221,8 @@ def _cascade(markup: html.HtmlElement, matches: Iterable[Any]) -> dict[str, bool
     rules: list[tuple[Sequence[_Setting], bool]] = []
     if "hidden" in markup.attrib or markup.tag == "template":
         rules.append(([("display", True, False)], True))
+    elif markup.tag == "dialog" and "open" not in markup.attrib:
+        rules.append(([("display", None, False)], True))
     if markup.tag == "font":
         rules.append((_own_settings(f"color:{markup.get('color', '')}"), True))
     rules += [rule for _specificity, _order, pseudo, rule in matches if not pseudo]
@@ -195,39 +237,56 @@ def _cascade(markup: html.HtmlElement, matches: Iterable[Any]) -> dict[str, bool
     return state
 
 
-@text_cache(4)
-def _matcher(sheets: tuple[str, ...]) -> Any:
-    """The cells of a notebook and the chapters of a book have the same sheets."""
-    matcher = cssselect2.Matcher()
-    for sheet in sheets:
-        _add_rules(matcher, tinycss2.parse_stylesheet(sheet, skip_comments=True), "", is_always=True)
-    return matcher
+class _SheetRules:
+    """The rules that bear on what is hidden."""
 
+    def __init__(self, sheets: tuple[str, ...]) -> None:
+        self.hiding, self.all = cssselect2.Matcher(), cssselect2.Matcher()
+        self.has_background = any(map(_BACKGROUND.search, sheets))
+        self.is_complete = True
+        for sheet in sheets:
+            try:
+                for rule in _rules(tinycss2.parse_stylesheet(sheet, skip_comments=True), "", is_always=True):
+                    self._add(*rule)
+            except Exception:  # the libraries fail in many ways on broken CSS
+                self.is_complete = False
 
-def _add_rules(matcher: Any, rules: Sequence[Any], outer: str, *, is_always: bool, depth: int = 0) -> None:
-    """`outer` is the selector of the rule around them. `is_always`: it holds on every screen."""
-    if depth > NESTING_MAX:
-        raise ValueError("the rules are nested too deeply")
-    if outer and (settings := _settings(rules)):
-        with suppress(cssselect2.SelectorError):  # browsers ignore such a rule too
-            for tokens in _split(tinycss2.parse_component_value_list(outer)):
-                steady = _without_states(tokens)
-                for selector in cssselect2.compile_selector_list(steady):
+    def _add(self, selectors: str, settings: Sequence[_Setting], is_always: bool) -> None:
+        may_hide = any(
+            hides or (hides is None and not (name == "color" and self.has_background))
+            for name, hides, _ in settings
+        )
+        for tokens in _split(tinycss2.parse_component_value_list(selectors)):
+            steady = _without_states(tokens)
+            with suppress(cssselect2.SelectorError):  # such as the states of a form's fields
+                (selector,) = cssselect2.compile_selector_list(steady)
+                selector.test = _counted(selector.test, tinycss2.serialize(steady))
+                for matcher in (self.all, self.hiding) if may_hide else (self.all,):
                     matcher.add_selector(selector, (settings, is_always and steady == tokens))
+
+
+_sheet_rules = text_cache(4)(_SheetRules)
+"""The cells of a notebook and the chapters of a book have the same sheets."""
+
+
+def _rules(rules: Sequence[Any], outer: str, *, is_always: bool, depth: int = 0) -> Iterator[_Rule]:
+    """`outer` is the selector of the rule around them."""
+    if outer and (settings := _settings(rules)):
+        yield outer, settings, is_always
     for rule in rules:
         if getattr(rule, "content", None) is None:
             continue
-        inner, prelude = (
-            tinycss2.parse_blocks_contents(rule.content),
-            tinycss2.serialize(rule.prelude).strip(),
-        )
+        if depth == NESTING_MAX or len(outer) > NESTED_SELECTOR_CHARACTERS_MAX:
+            raise ValueError("the rules are nested too deeply")
+        inner = tinycss2.parse_blocks_contents(rule.content)
+        prelude = tinycss2.serialize(rule.prelude).strip()
         if rule.type == "qualified-rule":
             nested = (prelude if "&" in prelude else f"& {prelude}").replace("&", f":is({outer})", 2)
-            _add_rules(matcher, inner, nested if outer else prelude, is_always=is_always, depth=depth + 1)
+            yield from _rules(inner, nested if outer else prelude, is_always=is_always, depth=depth + 1)
         elif rule.lower_at_keyword in {"media", "supports", "layer", "container"}:
             media = {each.strip() for each in prelude.lower().split(",")}
             holds = rule.lower_at_keyword in {"supports", "layer"} or not media.isdisjoint(_FOR_SCREENS)
-            _add_rules(matcher, inner, outer, is_always=is_always and holds, depth=depth + 1)
+            yield from _rules(inner, outer, is_always=is_always and holds, depth=depth + 1)
 
 
 def _split(tokens: Sequence[Any]) -> list[list[Any]]:
@@ -247,17 +306,37 @@ def _without_states(tokens: Sequence[Any]) -> list[Any]:
 
 @text_cache(256)
 def _own_settings(style: str) -> Sequence[_Setting]:
-    return _settings(tinycss2.parse_blocks_contents(style)) if style else ()
+    try:
+        return _settings(tinycss2.parse_blocks_contents(style))
+    except Exception:  # such as a number with thousands of digits
+        return [("display", None, False)]
 
 
-def _settings(declarations: Iterable[Any]) -> list[_Setting]:
-    found: list[_Setting] = []
+def _settings(rules: Iterable[Any]) -> list[_Setting]:
+    declarations = [each for each in rules if each.type == "declaration"]
+    names = " ".join({each.lower_name for each in declarations})
+    found: dict[tuple[str, bool], bool | None] = {}
     for each in declarations:
-        if each.type == "declaration" and each.lower_name in _HIDING:
-            token = tinycss2.parse_one_component_value(each.value, skip_comments=True)
-            value = getattr(token, "value", "")
-            word = _ZERO if value == 0 else str(value).lower()
-            is_variable = each.lower_name in {"display", "visibility"} and token.type == "function"
-            hides = None if is_variable or word in _WHITE else word in _HIDING[each.lower_name]
-            found += [] if word == "inherit" else [(each.lower_name, hides, each.important)]
-    return found
+        name = "font-size" if each.lower_name == "font" else each.lower_name
+        if name not in _HIDING and name not in _PLACING:
+            continue
+        token = tinycss2.parse_one_component_value(each.value, skip_comments=True)
+        value = getattr(token, "value", "")
+        word = _ZERO if value == 0 else str(value).lower()
+        if name in _PLACING:
+            is_flat = name.endswith("height") and word == _ZERO and "overflow" in names
+            if is_flat or (token.type == "dimension" and token.value <= OFF_SCREEN):
+                found[name, each.important] = None
+        elif word != "inherit" and (name, word) != ("display", "hidden"):
+            hides = word in _HIDING[name]
+            is_unclear = _SHOWN_BY.get(name, "?") in names if hides else _may_hide(name, token)
+            found[name, each.important] = None if is_unclear else hides
+    return [(name, hides, is_important) for (name, is_important), hides in found.items()]
+
+
+def _may_hide(name: str, token: Any) -> bool:
+    """Whether the value is a variable, or a colour that is invisible on white."""
+    if name != "color":
+        return name in {"display", "visibility"} and token.type == "function"
+    colour = parse_color(token)
+    return hasattr(colour, "alpha") and (colour.alpha == 0 or colour.coordinates == (1, 1, 1))

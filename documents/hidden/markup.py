@@ -6,6 +6,7 @@ import re
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import cached_property
+from html import escape
 
 from documents.hidden.code import (
     ANSWER_STUB,
@@ -76,6 +77,8 @@ _LIQUID_CASES = r"\{%-?\s*+(?:(?P<open>case)|(?P<close>endcase))\b[^{%]*+%\}"
 _HASH_COMMENT = re.compile(r"^[ \t]*+#.*", re.MULTILINE)
 _FORMULA = re.compile(r"\s*<math\b")
 """Pages hide the source of a formula beside its picture."""
+_WITH_MARKUP = re.compile(r"text/(?:template|markdown|html)")
+"""The types of scripts that hold slides."""
 _EMPTY_TAGS = frozenset({"img", "input", "br", "hr", "meta", "link", "source", "embed", "col", "area", "wbr"})
 _WITHOUT_END_TAG = frozenset({"p", "li", "dt", "dd", "tr", "td", "th", "thead", "tbody", "tfoot", "option"})
 _EXAMPLE = re.compile(r"^(?![-*+<!?]|\d+[.)])\S.*\n\n++((?:(?: {4}|\t).*\n*+)+)", re.MULTILINE)
@@ -85,14 +88,21 @@ _CODE = re.compile(
     re.MULTILINE,
 )
 _STYLE_CHUNK = re.compile(r"^```+ ?\{css\b(?!.*eval ?= ?F).*\n((?>(?:(?!```).*\n)*))", re.MULTILINE)
+_FROM_MARKDOWN = "".join(
+    f"<{name}></{name}>" for name in re.findall(r"\w+", "blockquote pre code em strong del h1 h2 h3 h4 h5 h6")
+)
+"""Elements that have no tags in the source, so they cannot be cut if a style sheet hides them."""
 _DIVS = r"^[ \t]*+:{3,}+[ \t]*+(?:(?P<close>$)|(?P<open>.+))"
 
 
 def filter_markdown(text: str, findings: Findings, sheets: Sequence[str] = ()) -> str:
     """`sheets` are the style sheets from outside the text."""
-    shown = _Markup(text, findings, sheets).filtered(_MARKDOWN)
-    if any(map(_hidden_by_attributes, re.findall(r"\{:[^{}\n]*+\}", shown))):
-        shown = filter_kramdown(re.sub(r"\r\n?", "\n", shown), findings, _hidden_by_attributes)
+    markup = _Markup(text, findings, sheets)
+    shown = markup.filtered(_MARKDOWN)
+    if any(map(markup.hidden_by, re.findall(r"\{:[^{}\n]*+\}", shown))):
+        shown = filter_kramdown(re.sub(r"\r\n?", "\n", shown), findings, markup.hidden_by)
+    if any(hidden_elements(_FROM_MARKDOWN, markup.all_sheets, findings).values()):
+        findings.add_marker("<style>")
     findings.add_marker(marker_in_markup(shown))
     return shown
 
@@ -125,6 +135,7 @@ class _Markup(Scanner):
         """The labels of the chunks with which learnr grades the exercises so far."""
         self._is_myst = depth > 0 or bool(_MYST.search(text))
         self._last_comment_end = text.rfind("-->")
+        self._has_templates = "</template" in text.lower()
         self._raw_until = 0
         self._is_markdown = False
 
@@ -244,8 +255,13 @@ class _Markup(Scanner):
         return without_examples(self.text) if self._is_markdown else self.text
 
     @cached_property
-    def _all_sheets(self) -> list[str]:
-        return [*self._sheets, *sheets_in(self._page), *_STYLE_CHUNK.findall(self.text)]
+    def all_sheets(self) -> list[str]:
+        found = [*sheets_in(self._page), *(_STYLE_CHUNK.findall(self.text) if self._is_markdown else ())]
+        own = [each for each in found if each not in self._sheets]
+        if own and self._sheets and self._is_markdown:
+            self.findings.add_marker("<style>")  # each such block would have all sheets compiled again
+            return list(self._sheets)
+        return [*self._sheets, *own]
 
     @cached_property
     def _has_scripts(self) -> bool:
@@ -253,29 +269,50 @@ class _Markup(Scanner):
 
     @cached_property
     def _hidden(self) -> dict[int, Hidden | None]:
-        return hidden_elements(self._page, self._all_sheets, self.findings)
+        return hidden_elements(self._page, self.all_sheets, self.findings)
 
     def _how_hidden(self, tag: re.Match[str]) -> Hidden | None:
         """A tag that the parser of HTML has not seen, as after a `<!--` in code, is judged alone."""
         if tag.start() in self._hidden:
             return self._hidden[tag.start()]
-        alone = hidden_elements(f"{tag[0]}text", self._all_sheets, self.findings).get(0)
+        alone = hidden_elements(f"{tag[0]}text", self.all_sheets, self.findings).get(0)
         return alone and replace(alone, next_start=self.find(rf"(?i)<{tag['name']}\b")[0])
+
+    def hidden_by(self, text: str) -> Part | None:
+        """The kind of part that attributes of Pandoc or kramdown hide, by themselves or by a style."""
+        if part := _hidden_by_attributes(text):
+            return part
+        found = _attributes(text.replace("{:", "{") if "{" in text else f".{text}")
+        for name, sign in (("class", "."), ("id", "#")):
+            found[name] = " ".join([found.get(name, ""), *(key[1:] for key in found if key[0] == sign)])
+        written = " ".join(f'{name}="{escape(value.strip())}"' for name, value in found.items())
+        hidden = hidden_elements(f"<div {written}>text", self.all_sheets, self.findings).get(0)
+        if hidden and hidden.is_certain and not self._has_scripts:
+            return Part.BLOCK
+        self.findings.add_marker(text if hidden else "")
+        return None
 
     def _element(self, token: re.Match[str]) -> None:
         """What a script or a click may show is removed if it is named like a solution, and else a doubt."""
         name, hidden = token["name"].lower(), self._how_hidden(token)
-        if name in {"script", "style"} and not self._is_markdown:
-            self.position = self.find(f"(?i)</{name}")[1]
+        if name in {"script", "style"} and not (self._is_markdown or _WITH_MARKUP.search(token[0])):
+            start, end = self.position, self.find(f"(?i)</{name}")[0]
+            self.findings.add_marker(token[0] if end == len(self.text) else "")
+            code = self.text[start:end]
+            has_liquid = "{%" in code and start >= self._raw_until
+            self.cut(
+                token.start(), end, None, token[0] + (self._nested(code, _LIQUID) if has_liquid else code)
+            )
             return
+        if name == "template" and not self._has_templates:
+            return  # a word in a sentence, as in List<Template>
         if (hidden or name == "aside") and not _FORMULA.match(self.text, self.position):
             attributes = _attributes(token["attributes"])
             is_solution = is_for_staff(f"{attributes.get('class')} {attributes.get('id')}")
             is_notes = name == "aside" and "notes" in attributes.get("class", "").split()
             if is_notes or (hidden and (is_solution or (hidden.is_certain and not self._has_scripts))):
-                self.cut(
-                    token.start(), self._end(token, hidden), Part.SOLUTION if is_solution else Part.BLOCK
-                )
+                part = Part.SOLUTION if is_solution else Part.BLOCK
+                self.cut(token.start(), self._end(token, hidden), part)
                 return
             if hidden and hidden.is_content:
                 self.findings.add_marker(token[0])
@@ -284,19 +321,26 @@ class _Markup(Scanner):
     def _end(self, token: re.Match[str], hidden: Hidden | None) -> int:
         name = token["name"].lower()
         if name in _EMPTY_TAGS or token[0].endswith("/>"):
+            # In XHTML such a tag is empty, but in HTML it hides what follows.
+            self.findings.add_marker(token[0] if name in {"div", "span", "p", "section"} else "")
             return token.end()
         if hidden is None or name not in _WITHOUT_END_TAG:
-            return self.closing(rf"(?i)(?P<open><{name}(?![\w-]))|(?P<close></{name}\s*>)")[1]
+            start, end = self.closing(self._borders(name))
+            if start == end:  # it is never closed, and takes the rest of the text with it
+                self.findings.count(Part.UNCLEAR, token[0])
+            return end
         # The next element ends it too, and so does the end of its parent.
         inside = Scanner(self.text[token.end() : hidden.next_start], Findings())
-        own = inside.closing(rf"(?i)(?P<open><{name}\b)|(?P<close></{name}\s*>)")[1]
-        parent = re.escape(hidden.parent)
-        return token.end() + min(
-            own, inside.closing(rf"(?i)(?P<open><{parent}\b)|(?P<close></{parent}\b)")[0]
-        )
+        own, parent = inside.closing(self._borders(name)), inside.closing(self._borders(hidden.parent))
+        return token.end() + min(own[1], parent[0])
+
+    def _borders(self, name: str) -> str:
+        """The pattern for `closing`. Tags in comments and in code do not count."""
+        name, code = re.escape(name), r"|`[^`\n]++`" * self._is_markdown
+        return rf"(?is)(?P<open><{name}(?![\w-]))|(?P<close></{name}\s*>)|<!--.*?(?:-->|\Z){code}"
 
     def _span(self, token: re.Match[str]) -> None:
-        if part := _hidden_by_attributes(token["span_classes"]):
+        if part := self.hidden_by(token["span_classes"]):
             self.cut(*token.span(), part)
         elif not token[0].startswith("`"):
             self.position = token.start() + 1
@@ -304,7 +348,7 @@ class _Markup(Scanner):
     def _div(self, token: re.Match[str]) -> None:
         if re.match(r"\{[\w:-]+\}", token["classes"]):
             self._block(token, token["colons"], token["classes"])
-        elif part := _hidden_by_attributes(token["classes"]):
+        elif part := self.hidden_by(token["classes"]):
             self.cut(token.start(), self.closing(_DIVS)[1], part)
 
     def _block(self, token: re.Match[str], marks: str, info: str) -> None:
@@ -329,7 +373,7 @@ class _Markup(Scanner):
 
     def _hidden_block(self, name: str, label: str, info: str, body: str) -> Part | None:
         if not name:
-            return _hidden_by_attributes(info) if "{" in info else hidden_cell(body, options_of("", info))
+            return self.hidden_by(info) if "{" in info else hidden_cell(body, options_of("", info))
         if part := _hidden_by_attributes(info.partition("}")[0]):
             return part
         options = {**self._defaults, "label": label, **options_of(body, info)}
@@ -355,7 +399,7 @@ class _Markup(Scanner):
         if self._depth == NESTING_MAX:
             self.findings.count(Part.BLOCK)
             return ""
-        return _Markup(body, self.findings, self._all_sheets, self._depth + 1).filtered(pattern)
+        return _Markup(body, self.findings, self.all_sheets, self._depth + 1).filtered(pattern)
 
 
 def _attributes(text: str) -> dict[str, str]:

@@ -1,7 +1,7 @@
 """Runs a function in another process with limits, so that no file can block a server or use up its memory.
 
-A worker has an empty environment, and ends after a minute without a job. Callers bound how many jobs they
-run at once.
+A worker has an empty environment, and ends after a minute without a job. Callers of `run_async` bound how
+many jobs they run at once.
 """
 
 from __future__ import annotations
@@ -32,6 +32,7 @@ from protos.limits import FILE_BYTES_MAX
 T = TypeVar("T")
 
 IDLE_SECONDS = 60.0
+BLOCKING_JOBS_MAX = 4
 RESPONSE_BYTES_MAX = FILE_BYTES_MAX + 4 * 1024 * 1024
 SIZE = struct.Struct("!I")
 """The start of a job's settings, and of a response."""
@@ -46,6 +47,8 @@ _COMMAND = (sys.executable, "-B", "-P", "-X", "utf8", "-m", __name__)
 _ENVIRONMENT = {"PYTHONPATH": str(Path(__file__).resolve().parents[2])}
 
 _in_worker = threading.Event()
+_turns = threading.Semaphore(BLOCKING_JOBS_MAX)
+"""Without it, each thread of a server could start a worker. The limits of the other jobs end the wait."""
 _threads = ThreadPoolExecutor(16, "documents")
 """They wait for workers. In the default pool they would keep other work waiting."""
 _idle: dict[subprocess.Popen[bytes], threading.Timer] = {}
@@ -57,7 +60,7 @@ def run(job: partial[T], limits: Limits = USUAL_LIMITS, imports: Sequence[str] =
     job's module and `imports` loaded. Call it in a thread. Raises ExtractionError for every failure."""
     if _in_worker.is_set():
         return job()
-    with _worker() as process:
+    with _turns, _worker() as process:
         return _exchange(process, job, limits, imports)
 
 

@@ -30,7 +30,7 @@ def joined(start="", end=""):
 
 CSS = r"""/* .a {display: none} */ .b, #c > i {DISPLAY : /* so */ NONE} .b.d {display: inline}
 .e {d\69splay: none !important} @media print {.f {display: none}} @media screen {.g {visibility: hidden}}
-.h { & u {font-size: 0px} } .a::after {display: none} li:nth-child(2) {display: none}"""
+.h { & u {font-size: 0px} } .a::after {display: none} input:invalid, li:nth-child(2) {display: none}"""
 HTML = [
     "<p class=a>SEEN <!-- GONE --></p>",
     '<p><b class=b>GONE</b> <b class="b d">SEEN</b> <b class=b style="display: inline">SEEN</b></p>',
@@ -43,9 +43,16 @@ HTML = [
     '<p title="a > b" style="color: red;\n display\n:none">GONE</p>',
     """<p style="content: 'display:none'">SEEN</p> <p style="display: none; display: block">SEEN</p>""",
     '<p><a hidden href=x>GONE</a> <span style="opacity: 0.0">GONE</span> <template>GONE</template></p>',
+    "<div hidden><!-- </div> -->GONE</div> <div hidden><!-- <div> -->GONE</div> SEEN",
+    '<p hidden style="display: hidden">GONE</p> <p><embed src=a>SEEN</p>',
+    '<h2 style="background-clip: text; color: transparent">SEEN</h2>',
+    "<p><b hidden>GONE</b>&#1 &#xFFFE; SEEN</p>",
 ]
 MARKDOWN = [
     *HTML,
+    '::: b\nGONE\n:::\n\n::: {style="display: none"}\nGONE\n:::\n\n[GONE]{.b} [SEEN]{.b .d}',
+    "GONE\n{: .e}",
+    "<span hidden>`</span>` GONE</span>",
     "# SEEN\n\n- SEEN\n  1. **SEEN** [SEEN](a.md)",
     "| SEEN |\n|---|\n| SEEN | SEEN |",
     "```html\n<style>p {display: none}</style><p hidden> SEEN </p>\n```",
@@ -69,7 +76,7 @@ def epub(forms):
     return zipped({"META-INF/container.xml": container, "a.opf": package, "a.css": CSS, "a.html": page})
 
 
-def word(forms):
+def word(forms, **others):
     def style(kind, name, settings, base=""):
         inside = f'<basedOn w:val="{base}"/><rPr>{settings}</rPr>'
         return f'<style w:type="{kind}" w:styleId="{name}">{inside}</style>'
@@ -83,7 +90,7 @@ def word(forms):
         style("table", "Keys", "<vanish/>"),
     ]
     names = f'xmlns="{WORD[1:-1]}" xmlns:w="{WORD[1:-1]}" xmlns:m="{OFFICE_MATH[1:-1]}"'
-    parts = {"document": forms, "styles": styles}
+    parts = {"document": forms, "styles": styles, **others}
     return zipped(
         {f"word/{name}.xml": f"<{name} {names}>{''.join(each)}</{name}>" for name, each in parts.items()}
     )
@@ -100,6 +107,7 @@ IN_WORD = [
     *(paragraph("SEEN", "Key", f'<vanish w:val="{value}"/>') for value in ("0", "false", "off")),
     paragraph("GONE", run='<rStyle w:val="Aside"/>'),
     paragraph("GONE", "Key", '<rStyle w:val="Plain"/>'),
+    "<p><r><AlternateContent><Choice><symEx/></Choice><Fallback><t>SEEN</t></Fallback></AlternateContent></r></p>",
     paragraph("SEEN", run="<webHidden/>"),
     f'<tbl><tblPr><tblStyle w:val="Keys"/></tblPr><tr><tc>{paragraph("GONE")}</tc></tr></tbl>',
     f"<tbl><sdt><tr><tc>{paragraph('SEEN')}</tc></tr></sdt></tbl>",
@@ -128,6 +136,7 @@ IN_OPEN_DOCUMENT = [
     "<text:p>SEEN</text:p>",
     '<text:p text:style-name="Heir">GONE<text:span text:style-name="Open">SEEN</text:span>GONE</text:p>',
     '<text:section text:display="none"><text:p>GONE</text:p></text:section>',
+    '<text:section text:display="none"><draw:frame draw:name="GONE"/></text:section>',
     "<text:p><text:hidden-paragraph/>GONE</text:p>",
     "<text:p>SEEN<office:annotation>GONE</office:annotation></text:p>",
 ]

@@ -78,6 +78,32 @@ def test_text_that_word_shows_but_its_author_may_not_see_needs_a_yes(run):
     assert doubts_in("a.docx", content) == [Doubt(Cause.UNSEEN, unseen=frozenset({Unseen.TEXT}))]
 
 
+@pytest.mark.parametrize(("fill", "is_asked"), [("auto", True), ("FFFFFF", True), ("000080", False)])
+def test_white_text_in_a_table_needs_a_yes_unless_its_cell_has_a_colour(fill, is_asked):
+    text = paragraph("heron", run='<color w:val="FFFFFF"/>')
+    cell = f'<tc><tcPr><shd w:val="clear" w:fill="{fill}"/></tcPr>{text}</tc>'
+    assert bool(doubts_in("a.docx", word([f"<tbl><tr>{cell}</tr></tbl>"]))) == is_asked
+
+
+def test_a_hidden_drawing_needs_a_yes():
+    drawing = "<AlternateContent><Choice><drawing/></Choice></AlternateContent>"
+    (doubt,) = doubts_in("a.docx", word([f"<p><r><rPr><vanish/></rPr>{drawing}</r></p>"]))
+    assert doubt.unseen == {Unseen.TEXT}
+
+
+def test_a_grader_sees_what_is_struck_or_missing_in_code_and_each_paragraph_of_a_footnote():
+    picture = '<p><pPr><pStyle w:val="Code"/></pPr><r><drawing/><footnoteReference w:id="1"/></r></p>'
+    note = f'<footnote w:id="1">{paragraph("4")}{paragraph("2")}</footnote>'
+    content = word([paragraph("x = 1", "Code", "<strike/>"), picture], footnotes=[note])
+    root = json.loads(convert("en", Job("a.docx", content, Place())).view)["root"]
+    struck, missing, *notes = (each["children"] for each in root["children"])
+    assert (struck[0]["kind"], missing[0]["kind"], notes) == ("struck", "note", [["1. ", "4"], ["2"]])
+
+
+def test_a_question_that_is_nested_too_deeply_counts_as_one_with_a_picture():
+    assert html_text("<sup style=underline>" * 250) == html_text("<img>")
+
+
 @pytest.mark.parametrize("key", ["a b.png", "a%20b.png"])
 @pytest.mark.parametrize("address", ["<attachment:a b.png>", "attachment:a%20b.png"])
 def test_a_picture_in_a_notebook_is_found_however_its_name_is_escaped(key, address):

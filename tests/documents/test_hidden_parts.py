@@ -188,6 +188,8 @@ MARKED = {
         "<details><summary>Show the answer</summary>42</details>",
         '::: {.callout-tip title="Solution to exercise 1"}\n42\n:::',
         "```{dropdown} Answer\n42\n```",
+        "<style>blockquote {display: none}</style>\n\n> 42",
+        "[42]{style='color: white'}",
         "```{r answer-1}\n42\n```",
         "```{r, eval=params$solutions}\n42\n```",
         "```{r}\nif (params$solutions) 42\n```",
@@ -200,6 +202,25 @@ MARKED = {
         '<p style="visibility: hidden">42<b style="visibility: visible">a</b></p>',
         '<p style="display: var(--shown)">42</p>',
         f"<style>q {'b ' * 30} {{display: none}}</style>{'<b>' * 90}42",
+        "<script></script><footer><label hidden class=protocol>42</label></footer>",
+        "<script></script><img hidden src=42.png>",
+        "<script src=a /><!-- 42 -->",
+        "<div hidden/>42</div>",
+        "<dialog>42</dialog>",
+        'Some background <p style="color: rgb(255, 255, 255)">42</p>',
+        '<p style="color: #0000">42</p>',
+        '<p style="height: 0; overflow: hidden">42</p>',
+        '<p style="position: absolute; left: -9999px">42</p>',
+        '<p style="opacity: 0; animation: appear 1s forwards">42</p>',
+        '<div style="font-size: 0"><p style="font: 12px serif">42</p></div>',
+        # The libraries fail on these, or would take minutes.
+        f'<p style="opacity: {"1" * 5000}">42</p>',
+        *(
+            f"<style>{selector} {{display: none}}</style>{'<b>' * 200}42"
+            for selector in ("[*|a]", ":nth-child(+)", ":nth-child(n+)", ":not(:has(:has(:has(:has(q)))))")
+        ),
+        f"<style>{'* {display: block} ' * 200}</style>{'<p hidden>' * 900}",
+        f"<style>{'a,' * 99}a {{{'&& {color: red;' * 7}</style><p>",
         "<Solution>42</Solution>",
         '<div id="solution">42</div>',
         "<p lang=en id=hw1-solution>42</p>",
@@ -323,6 +344,12 @@ def test_each_form_is_removed_or_kept_alone_and_among_the_others(format_: Format
     [
         (Format.MARKDOWN, "shown\n\n<!-- zebra"),
         (Format.MARKDOWN, "shown <!-- shown"),
+        (Format.MARKDOWN, "shown List<Template> shown"),
+        (
+            Format.HTML,
+            "<script type=text/template>shown <!-- zebra --><aside class=notes>zebra</aside></script>",
+        ),
+        (Format.HTML, "<script>shown {% if false %} zebra {% endif %}</script>"),
         (Format.MARKDOWN, "shown\n{% comment %} zebra"),
         (Format.MARKDOWN, "```\nshown\n\n<!-- zebra -->"),
         (Format.MARKDOWN, "---\nexecute:\n  echo: false\n---\n```{r}\nzebra\n```\n```{r echo=T}\nshown\n```"),
@@ -358,6 +385,10 @@ def test_what_is_not_understood_is_reported(format_: Format) -> None:
     assert [text for text in UNCLEAR.get(format_, ()) if not reported(text)[0]] == []
     assert [text for text in MARKED[format_] if not reported(text)[1]] == []
     assert [text for text in UNMARKED.get(format_, ()) if any(reported(text))] == []
+
+
+def test_a_hidden_element_without_an_end_needs_a_yes() -> None:
+    assert student_file(Format.HTML, b"<p><b hidden>42</p><p>Task 2</p>").findings.unclear == "<b hidden>"
 
 
 def test_show_all_in_a_string_needs_a_yes() -> None:

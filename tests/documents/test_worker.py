@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 
 import pytest
@@ -17,6 +18,13 @@ def test_a_worker_has_no_secrets_and_each_job_a_process_of_its_own(monkeypatch):
     assert worker.run(partial(os.getenv, "HOMEROOM_TOKEN")) is None
     assert len({worker.run(partial(os.getpid)) for _ in range(3)}) == 3
     assert len({worker.run(partial(os.getppid)) for _ in range(3)}) == 1
+
+
+@pytest.mark.slow
+def test_many_threads_share_a_few_workers(monkeypatch):
+    monkeypatch.setattr(worker, "_idle", {})
+    with ThreadPoolExecutor(12) as threads:
+        assert len(set(threads.map(worker.run, [partial(os.getppid)] * 12))) <= worker.BLOCKING_JOBS_MAX
 
 
 @pytest.mark.parametrize(

@@ -25,7 +25,7 @@ from documents.formats.word.styles import (
 )
 from documents.formulas.markup import OFFICE_MATH, formula_text
 from documents.hidden.findings import Unseen
-from documents.model import Element, Node, element, plain_text
+from documents.model import Element, Node, element, plain_text, within
 from documents.office import HIDDEN_SHAPE, open_archive, parsed_xml, parts_named, signs_in
 from documents.text_files import without_control_characters
 
@@ -91,7 +91,9 @@ class _Document:
         """Removes what Word does not show."""
         unseen = [*root.iter(f"{WORD}del", f"{WORD}moveFrom"), *root.iterfind(f".//{WORD}trPr[{WORD}del]/..")]
         unseen += [each.getparent() for each in root.iter("{*}docPr") if each.get("hidden", "") not in OFF]
-        unseen += [other for each in root.iter("{*}AlternateContent") for other in each[1:]]
+        for choices in root.iter("{*}AlternateContent"):
+            # An emoji is text only in the last choice.
+            unseen += choices[1:] if choices.find("*/{*}symEx") is None else choices[:-1]
         for paragraph in root.iter(f"{WORD}p"):
             table = next(paragraph.iterancestors(f"{WORD}tbl"), None)
             of_table = None if table is None else settings_of(table, "w:tblPr").get("tblStyle", "")
@@ -105,23 +107,23 @@ class _Document:
             settings = self._settings.get(run, {})
             is_hidden = settings.get("vanish", "") not in OFF
             if is_hidden or settings.get("mayVanish") or self._is_white_on_white(run, settings):
-                self.has_hidden_text |= bool(
-                    run.xpath("*[local-name() != 'instrText'][normalize-space()]")
-                ) or any(
-                    name_of(each) in {*_NO_TEXT, "footnoteReference", "endnoteReference", "sym"}
-                    for each in run
-                )
+                self.has_hidden_text |= any(map(_is_content, run.iter()))
             unseen += [run] if is_hidden else []
         for markup in dict.fromkeys(unseen):
             markup.getparent().remove(markup)
         return root
 
     def _is_white_on_white(self, run: etree._Element, settings: Settings) -> bool:
-        if settings.get("color", "").upper() != "FFFFFF" or settings.keys() & {"shd", "highlight"}:
+        if settings.get("color", "").upper() != "FFFFFF":
             return False
-        own = paragraph_settings(next(run.iterancestors(f"{WORD}p")))
-        is_shaded = "shd" in self._styles.of_paragraph(own.get("pStyle", "")) | own
-        return not is_shaded and next(run.iterancestors(f"{WORD}tbl", f"{WORD}txbxContent"), None) is None
+        layers = [settings]
+        for outer in run.iterancestors(*(WORD + name for name in ("p", "tc", "tbl", "txbxContent"))):
+            own = settings_of(outer, f"w:{name_of(outer)}Pr")
+            if name_of(outer) == "txbxContent" or self._styles.shades_table(own.get("tblStyle", "")):
+                return False
+            layers.append(self._styles.of_paragraph(own.get("pStyle", "")) | own)
+        colours = {each.get(name, "").lower() for each in layers for name in ("shd", "highlight")}
+        return colours <= {*OFF, "auto", "nil", "clear", "white", "ffffff"}
 
     def blocks(self) -> list[Element]:
         if not len(self._body):
@@ -189,9 +191,9 @@ class _Document:
         )
         if heading := re.fullmatch("title|heading([1-6])?", settings["name"]):
             return element("heading", *content, level=int(heading[1] or 1), form=form)
-        if settings["name"] == "code":
-            return element("code", plain_text(content))
         paragraph = Element("typed", content)
+        if settings["name"] == "code" and not any(within(paragraph, "missing", "struck", "above", "below")):
+            return element("code", plain_text(content))
         return element("item", paragraph, marker=marker, form=form) if marker else paragraph
 
     def _table(self, markup: etree._Element) -> Element:
@@ -212,6 +214,12 @@ class _Document:
                     cells.children.append(above[column])
                 column += columns
         return table
+
+
+def _is_content(markup: etree._Element) -> bool:
+    name = name_of(markup)
+    has_text = name != "instrText" and bool((markup.text or "").strip())
+    return has_text or name in {*_NO_TEXT, "footnoteReference", "endnoteReference", "sym"}
 
 
 def _own(parent: etree._Element, name: str) -> Iterator[etree._Element]:

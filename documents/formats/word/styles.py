@@ -26,9 +26,9 @@ def name_of(markup: etree._Element) -> str:
 
 
 def settings_of(markup: etree._Element | None, path: str) -> Settings:
-    """The properties at a path such as "w:rPr". One without a value is on."""
+    """The properties at a path such as "w:rPr". One without a value is on, and a shading has its colour."""
     found = () if markup is None else markup.iterfind(f"{path}/*", _NAMES)
-    return {name_of(each): each.get(f"{WORD}val", "1") for each in found}
+    return {name_of(each): each.get(f"{WORD}fill") or each.get(f"{WORD}val", "1") for each in found}
 
 
 def paragraph_settings(markup: etree._Element) -> Settings:
@@ -55,6 +55,9 @@ class Styles:
             found.insert(0, self._styles[key])
             key = settings_of(found[0], ".").get("basedOn", "")
         return found
+
+    def shades_table(self, key: str) -> bool:
+        return any(style.find(f".//{WORD}shd") is not None for style in self._lineage("table", key))
 
     def _of_paragraph(self, key: str) -> Settings:
         """Also has the `name` of the style, in lower case and without spaces."""

@@ -20,7 +20,6 @@ from protos.limits import PATH_CHARACTERS_MAX
 
 INLINE_PICTURES_CHARACTERS_MAX = 8_000_000
 OUTPUT_CHARACTERS_MAX = 20_000
-COLUMNS_MAX = 63
 _KINDS = {
     **{kind: kind for kind in ("heading", "paragraph", "typed", "quote", "rule", "list", "item", "cell")},
     **{kind: kind for kind in ("bold", "italic", "struck", "literal", "above", "below", "formula")},
@@ -63,8 +62,9 @@ class Prose:
                 yield element("table", *self._rows(part))
             case "item" if "form" in part.values:
                 # Word's numbers and letters can be those of the exercises.
-                words = [each for paragraph in part.children for each in getattr(paragraph, "children", ())]
-                yield element("typed", f"{part.values['marker']} ", *self._nodes(words))
+                first, *rest = self._nodes(part.children) or [""]
+                words = first.children if isinstance(first, Element) and first.kind == "typed" else [first]
+                yield from [element("typed", f"{part.values['marker']} ", *words), *rest]
             case kind if kind in {"margin", "code"} or (kind == "typed" and not part.children):
                 pass
             case kind if kind in _KINDS and not part.values.get("is_tight"):
@@ -81,7 +81,7 @@ class Prose:
             for cell in getattr(row, "children", ()):
                 while covered_until.get(len(cells), 0) > number:
                     cells.append(element("cell"))
-                for column in range(min(cell.values.get("columns") or 1, COLUMNS_MAX)):
+                for column in range(cell.values.get("columns", 1)):
                     covered_until[len(cells)] = number + cell.values.get("rows", 1)
                     cells += [element("cell")] if column else self._shown(cell)
             yield Element("row", cells)
