@@ -32,7 +32,7 @@ _IDS = (
 _NAMES = (
     *("username", "usernames", "new_username", "student", "person", "people", "members", "graders"),
     *("name", "criterion", "letter", "media_type", "sections", "choices", "texts", "number", "tolerance"),
-    *("object", "without_team", "without_work", "AddLearnersEntry.key", "AddLearnersEntry.value"),
+    *("object", "state_of", "without_team", "without_work", "AddLearnersEntry.key", "AddLearnersEntry.value"),
 )
 _CODES = (
     *("sha256", "code_sha256", "people_sha256", "staged_sha256", "token_sha256", "undecided_sha256"),
