@@ -95,7 +95,10 @@ def answer_quiz(story: Story) -> None:
     typed = story.mark(is_staff, lambda reader: reader is student)
     answers: list[dict[str, Any]] = [{"text": typed}, {"choices": [1]}, {"number": "2"}]
     answers += [{"text": f"{typed}\n{typed}"}, {"choices": [1, 0]}]
-    for place, given in enumerate(answers[: story.pick((1, 5))]):
+    count = story.pick((1, 5))
+    if count == 1:
+        answers[0] |= {"draft": True, "salt": story.mark()}
+    for place, given in enumerate(answers[:count]):
         story.send("answer_quiz", student, assignment_id=task.id, attempt=1, question=place, **given)
 
 
