@@ -12,16 +12,18 @@ import copy
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping, Sequence
 from contextlib import AsyncExitStack, asynccontextmanager
-from datetime import UTC
+from datetime import UTC, datetime
 from random import Random
-from typing import TYPE_CHECKING, Self, TypeVar
+from typing import TYPE_CHECKING, Self, TypeVar, cast
 from uuid import uuid4
 
 import grpc
 from google.protobuf.message import DecodeError
 from google.rpc import error_details_pb2, status_pb2
 
+from bot.client.derived import Assignment
 from bot.client.memory_budget import MemoryBudget
+from bot.client.outdated_nodes import with_estimated_state
 from bot.client.types import (
     FETCHED_PAGES_MAX,
     Page,
@@ -649,4 +651,7 @@ def item_of(kind: type[T], item: lms_pb2.Item) -> T:
     message = getattr(item, item.WhichOneof("data") or "", item)
     if message.DESCRIPTOR.name != kind.__name__:
         raise unexpected_answer()
-    return from_message(kind, message, id=item.id)
+    value = from_message(kind, message, id=item.id)
+    if isinstance(value, Assignment) and not item.assignment.access:
+        return cast(T, with_estimated_state(value, datetime.now(UTC)))
+    return value

@@ -56,6 +56,8 @@ class Assignment(AssignmentFields):
     everybodys_due: datetime = field(metadata={"message": "due"})
     rules: AssignmentRules
     access: Access = Access.OPEN
+    is_estimated: bool = False
+    """The state is from `outdated_nodes`, because the node has sent none."""
 
     @property
     def is_owed(self) -> bool:
@@ -68,7 +70,6 @@ class Assignment(AssignmentFields):
 
     @property
     def can_hand_in(self) -> bool:
-        """Also true from nodes up to 0.5.0, which say nothing before they refuse the work."""
         return self.access is Access.OPEN
 
     @property

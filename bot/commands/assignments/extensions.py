@@ -76,10 +76,9 @@ async def extension_warnings(chat: Chat, assignment: Assignment, student: str, d
     if chat.calendar.is_past(due):
         return [_("It only excuses work that was handed in until then.")]
     warnings = await answers_warning(chat, assignment, due)
-    if (
-        assignment.rules.attempts_max
-        and not (await chat.lms.assignment_for(assignment.id, student)).attempts_left
-    ):
+    if assignment.rules.attempts_max:
+        assignment = await unless_outdated(chat.lms.assignment_for(assignment.id, student), assignment)
+    if assignment.attempts_left == 0:
         name = await _student_name(chat, student)
         warnings.append(_("{student} has no attempts left. /allowattempt gives another one.", student=name))
     return warnings

@@ -6,7 +6,6 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from bot import arguments
-from bot.arguments.assignment_rules import opens_later
 from bot.chat import Chat
 from bot.client import Assignment, QuizQuestion
 from bot.commands.assignments.assignments import ASSIGNMENT, find_quiz
@@ -52,8 +51,7 @@ async def send_polls(chat: Chat, values: Values) -> Reply:
     instructor = await instructor_in_group(chat)
     quiz = await find_quiz(chat, values["assignment"])
     title = phrases.item_label(quiz.id, quiz.title)
-    # Nodes up to 0.5.0 do not say it, and the questions are read with the rights of the instructor.
-    if quiz.opens_later or opens_later(quiz.rules, chat.calendar.now()):
+    if quiz.opens_later:
         raise BadValue(_("{quiz} has not opened yet.", quiz=title))
     content = await chat.client.as_user(instructor.token).quiz(quiz.id)
     if not content.practice:
