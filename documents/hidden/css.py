@@ -17,6 +17,7 @@ from lxml import etree, html
 from tinycss2.color4 import parse_color
 
 from documents.hidden.findings import Findings
+from documents.hidden.markers import speaks_of_solutions
 from protos.shared.text_caches import text_cache
 
 STEPS_PER_CHARACTER = 10
@@ -55,10 +56,14 @@ _INHERITED = frozenset({"visibility", "font-size", "color"})
 """An element can show itself again inside one that these hide."""
 _SHOWN_BY = {"opacity": "animation", "visibility": "animation", "color": "background-clip"}
 """Beside these properties, text may fade in, or take the colours of its background."""
-_BACKGROUND = re.compile("background|bgcolor", re.IGNORECASE)
+_BACKGROUND = "background"
+"""Is in the state of an element on which white text can be read."""
 _STATES = frozenset({"hover", "focus", "focus-within", "active", "target", "checked", "has"})
 """Selectors that hold at times, such as after a click."""
 _FOR_SCREENS = frozenset({"", "all", "screen", "only screen", "not print"})
+_SHOWN_ON_DESKTOPS = re.compile(r"(?:only )?(?:screen and )?(?:print|\(max-[^()]*\))")
+"""The author sees what only such media hide."""
+CONTROL_WORDS_MAX = 4
 _CONTROLS = ("nav", "button", "select", "svg", "head", "noscript")
 _CONTROL_NAME = re.compile(
     "(?<![a-z])(?:nav|toc|search|anchor|prompt|icon|sr-only|skip)|menu|sidebar|headerlink|button|tooltip",
@@ -109,36 +114,40 @@ def hidden_markup(
 ) -> tuple[dict[html.HtmlElement, bool], bool]:
     """The elements of a parsed text that may be hidden, each with whether that is certain. Also returns
     whether the sheets were applied: they can be too complex."""
-    styled = root.xpath("//*[@style or @hidden or @color] | //template | //dialog")
+    for table in root.xpath("//table[tr]") if sheets else ():
+        rows = table.findall("tr")
+        rows[0].addprevious(body := html.Element("tbody"))  # as browsers do
+        body.extend(rows)
+    styled = root.xpath("//*[@style or @hidden or @color or @bgcolor] | //template | //dialog")
     states, is_complete = {each: _cascade(each, ()) for each in styled}, True
     rules = _sheet_rules(tuple(sheets))
     try:
-        suspects = set()
+        suspects, matched = set(), set()
         # Most rules hide nothing. They matter only in an element that another one may hide.
         for wrapper in _bounded(root, STEPS_PER_CHARACTER * len(text)).iter_subtree() if sheets else ():
             markup = wrapper.etree_element
             is_suspect = markup.getparent() in suspects or {*states.get(markup, {}).values()} - {False}
             if is_suspect or rules.hiding.match(wrapper):
                 states[markup] = state = _cascade(markup, rules.all.match(wrapper))
+                for outer in wrapper.ancestors if state.get("color", False) is None else ():
+                    if outer.etree_element not in matched:
+                        states[outer.etree_element] = _cascade(outer.etree_element, rules.all.match(outer))
+                        matched.add(outer.etree_element)
                 if markup.getparent() in suspects or any(map(state.get, _INHERITED)):
                     suspects.add(markup)
     except (ValueError, RecursionError):
         is_complete = False
-    has_colours = rules.has_background or root.find(".//link[@rel='stylesheet']") is not None
     found = {}
     for markup, state in states.items():
-        if state.get("color", False) is None and (has_colours or _has_background(markup)):
-            del state["color"]  # white text may be readable
+        around = (markup, *markup.iterancestors()) if state.get("color", False) is None else ()
+        if any(_BACKGROUND in states.get(each, ()) for each in around):
+            del state["color"]
         if markup.tag != "br" and any(hides is not False for hides in state.values()):
             hiding = {name for name, hides in state.items() if hides}
             for inner in markup.iterdescendants() if hiding & _INHERITED else ():
                 hiding -= {name for name in _INHERITED if states.get(inner, {}).get(name) is False}
             found[markup] = bool(hiding)
     return found, is_complete and rules.is_complete
-
-
-def _has_background(markup: html.HtmlElement) -> bool:
-    return any(_BACKGROUND.search(str(each.attrib)[:1000]) for each in (markup, *markup.iterancestors()))
 
 
 def hidden_elements(text: str, sheets: Sequence[str], findings: Findings) -> dict[int, Hidden | None]:
@@ -153,10 +162,19 @@ def hidden_elements(text: str, sheets: Sequence[str], findings: Findings) -> dic
     for markup, is_certain in hidden.items():
         around = [markup, *markup.iterancestors()]
         following = (_place(each) for outer in around for each in outer.itersiblings())
-        parent = around[1].tag if around[1:] else ""
+        parent = next((each.tag for each in around[1:] if each.tag != "tbody" or _place(each) >= 0), "")
         next_start = next((place for place in following if place > 0), len(text))
         found[_place(markup)] = Hidden(is_certain, _is_content(around), parent, next_start)
     return found
+
+
+def first_hidden_by(sheet: str, text: str) -> str:
+    """The start tag of the first element with content that only this sheet hides; empty if there is none."""
+    alone = hidden_elements(text, (), Findings())
+    for place, hidden in hidden_elements(text, [sheet], Findings()).items():
+        if hidden and hidden.is_certain and hidden.is_content and place >= 0 and not alone.get(place):
+            return text[place : text.find(">", place) + 1]
+    return ""
 
 
 def _place(markup: html.HtmlElement) -> int:
@@ -175,7 +193,13 @@ def _is_content(around: Sequence[html.HtmlElement]) -> bool:
     if any(each.tag in _CONTROLS for each in around) or _CONTROL_NAME.search(
         f"{markup.get('class')} {markup.get('id')}"
     ):
-        return False
+        # A menu has links and short labels.
+        words = " ".join(markup.xpath(".//text()[not(ancestor::a or parent::script or parent::style)]"))
+        return (
+            len(words.split()) > CONTROL_WORDS_MAX
+            or bool(re.search(r"\d", words))
+            or speaks_of_solutions(words)
+        )
     return any(re.search(r"\w", each) for each in markup.itertext()) or bool([*markup.iter("img")])
 
 
@@ -223,8 +247,9 @@ def _cascade(markup: html.HtmlElement, matches: Iterable[Any]) -> dict[str, bool
         rules.append(([("display", True, False)], True))
     elif markup.tag == "dialog" and "open" not in markup.attrib:
         rules.append(([("display", None, False)], True))
-    if markup.tag == "font":
-        rules.append((_own_settings(f"color:{markup.get('color', '')}"), True))
+    for attribute, name in (("color", "color"), ("bgcolor", _BACKGROUND)):
+        if value := markup.get(attribute):
+            rules.append((_own_settings(f"{name}:{value}"), True))
     rules += [rule for _specificity, _order, pseudo, rule in matches if not pseudo]
     rules.append((_own_settings(markup.get("style", "")), True))
     state: dict[str, bool | None] = {}
@@ -232,7 +257,7 @@ def _cascade(markup: html.HtmlElement, matches: Iterable[Any]) -> dict[str, bool
     for name, hides, _is_important, is_always in sorted(settings, key=itemgetter(2)):
         if is_always:
             state[name] = hides
-        elif state.get(name) and not hides:
+        elif bool(state.get(name)) != bool(hides):
             state[name] = None
     return state
 
@@ -242,7 +267,6 @@ class _SheetRules:
 
     def __init__(self, sheets: tuple[str, ...]) -> None:
         self.hiding, self.all = cssselect2.Matcher(), cssselect2.Matcher()
-        self.has_background = any(map(_BACKGROUND.search, sheets))
         self.is_complete = True
         for sheet in sheets:
             try:
@@ -252,10 +276,7 @@ class _SheetRules:
                 self.is_complete = False
 
     def _add(self, selectors: str, settings: Sequence[_Setting], is_always: bool) -> None:
-        may_hide = any(
-            hides or (hides is None and not (name == "color" and self.has_background))
-            for name, hides, _ in settings
-        )
+        may_hide = any(hides is not False for _, hides, _ in settings)
         for tokens in _split(tinycss2.parse_component_value_list(selectors)):
             steady = _without_states(tokens)
             with suppress(cssselect2.SelectorError):  # such as the states of a form's fields
@@ -286,7 +307,9 @@ def _rules(rules: Sequence[Any], outer: str, *, is_always: bool, depth: int = 0)
         elif rule.lower_at_keyword in {"media", "supports", "layer", "container"}:
             media = {each.strip() for each in prelude.lower().split(",")}
             holds = rule.lower_at_keyword in {"supports", "layer"} or not media.isdisjoint(_FOR_SCREENS)
-            yield from _rules(inner, outer, is_always=is_always and holds, depth=depth + 1)
+            only_shows = all(map(_SHOWN_ON_DESKTOPS.fullmatch, media))
+            for found, own, always in _rules(inner, outer, is_always=is_always and holds, depth=depth + 1):
+                yield found, [each for each in own if not (only_shows and each[1])], always
 
 
 def _split(tokens: Sequence[Any]) -> list[list[Any]]:
@@ -318,12 +341,15 @@ def _settings(rules: Iterable[Any]) -> list[_Setting]:
     found: dict[tuple[str, bool], bool | None] = {}
     for each in declarations:
         name = "font-size" if each.lower_name == "font" else each.lower_name
-        if name not in _HIDING and name not in _PLACING:
+        is_background = name.removesuffix("-color") in {_BACKGROUND, "background-image", "background-clip"}
+        if not (is_background or name in _HIDING or name in _PLACING):
             continue
         token = tinycss2.parse_one_component_value(each.value, skip_comments=True)
         value = getattr(token, "value", "")
         word = _ZERO if value == 0 else str(value).lower()
-        if name in _PLACING:
+        if is_background:
+            found |= {} if word == "none" or _may_hide("color", token) else {(_BACKGROUND, False): False}
+        elif name in _PLACING:
             is_flat = name.endswith("height") and word == _ZERO and "overflow" in names
             if is_flat or (token.type == "dimension" and token.value <= OFF_SCREEN):
                 found[name, each.important] = None

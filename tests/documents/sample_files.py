@@ -30,8 +30,10 @@ def joined(start="", end=""):
 
 CSS = r"""/* .a {display: none} */ .b, #c > i {DISPLAY : /* so */ NONE} .b.d {display: inline}
 .e {d\69splay: none !important} @media print {.f {display: none}} @media screen {.g {visibility: hidden}}
+#t > tbody td + td {display: none} .n {background: navy} .n p {color: white}
 .h { & u {font-size: 0px} } .a::after {display: none} input:invalid, li:nth-child(2) {display: none}"""
 HTML = [
+    "<table id=t><tr><td>SEEN <td>GONE</table> <div class=n><p>SEEN</p></div>",
     "<p class=a>SEEN <!-- GONE --></p>",
     '<p><b class=b>GONE</b> <b class="b d">SEEN</b> <b class=b style="display: inline">SEEN</b></p>',
     "<p id=c><i>GONE</i> <b><i>SEEN</i></b></p>",

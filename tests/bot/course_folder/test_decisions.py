@@ -76,6 +76,16 @@ async def test_a_block_that_only_another_file_hides_is_held_back(chat: Chats) ->
     assert (list(plan.screening.held_back), [each.key for each in plan.changes]) == (["a.tex"], ["b.tex"])
 
 
+async def test_a_page_with_a_part_that_only_its_linked_sheet_hides_is_held_back(chat: Chats) -> None:
+    link = '<link rel="stylesheet" href="css/site.css">'
+    files = {
+        "css/site.css": ".k {display: none}",
+        "a.html": f"{link}<p class=k>42",
+        "b.html": f"{link}<p>Why?",
+    }
+    assert list((await planned(await chat("grace"), files)).screening.held_back) == ["a.html"]
+
+
 async def test_a_question_about_an_entry_without_a_file_is_answered_by_its_title(
     chat: Chats, clock: Clock
 ) -> None:

@@ -65,7 +65,9 @@ class Prose:
                 first, *rest = self._nodes(part.children) or [""]
                 words = first.children if isinstance(first, Element) and first.kind == "typed" else [first]
                 yield from [element("typed", f"{part.values['marker']} ", *words), *rest]
-            case kind if kind in {"margin", "code"} or (kind == "typed" and not part.children):
+            case kind if kind in {"margin", "code"} and not text_of(part).strip():
+                pass
+            case "typed" if not part.children:
                 pass
             case kind if kind in _KINDS and not part.values.get("is_tight"):
                 values = {name: part.values[name] for name in _VALUES if name in part.values}
