@@ -64,7 +64,7 @@ async def with_fewer_photos(chat: Chat, files: Sequence[FileRef]) -> list[File]:
     async with chat.lms.room_for(sum(photo.size for photo in photos)):
         contents = [await chat.fetch(photo) for photo in photos]
         for count, photo in enumerate(photos, 1):
-            pdf = count > 1 and await asyncio.wrap_future(_joining.submit(_pdf, contents[:count]))
+            pdf = await asyncio.wrap_future(_joining.submit(_pdf, contents[:count])) if count > 1 else b""
             name, content = (PDF_NAME, pdf) if pdf else (photo.name, contents[count - 1])
             shorter.append(File(sha256=sha256(content).hexdigest(), name=name))
     return shorter
