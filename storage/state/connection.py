@@ -57,6 +57,8 @@ class BaseModel(Model):
 
     class Meta:
         database = current_database
+        legacy_table_names = False
+        """The table of GradeVersion is grade_version. A renamed model needs its old `table_name`."""
         since = FIRST_SCHEMA_VERSION
         """The version of the schema that added the table."""
         derived = False

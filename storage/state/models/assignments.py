@@ -81,7 +81,6 @@ class AssignmentVersion(BaseModel):
 
     class Meta:
         since = 7
-        table_name = "assignment_version"
         primary_key = CompositeKey("assignment", "version")
         personal = SHARED
 
@@ -98,7 +97,6 @@ class AssignmentVersionFile(BaseModel):
 
     class Meta:
         since = 7
-        table_name = "assignment_version_file"
         primary_key = CompositeKey("assignment", "version", "place")
 
 
@@ -110,7 +108,6 @@ class RubricLine(BaseModel):
     points = IntegerField()
 
     class Meta:
-        table_name = "rubric_line"
         primary_key = CompositeKey("assignment", "place")
 
 
@@ -124,7 +121,6 @@ class AssignmentFile(BaseModel):
     media_type = impersonal(TextField())
 
     class Meta:
-        table_name = "assignment_file"
         primary_key = CompositeKey("assignment", "place")
 
 
@@ -161,7 +157,6 @@ class ExtraAttempt(BaseModel):
 
     class Meta:
         since = 7
-        table_name = "extra_attempt"
         personal = Owned("student", Fate.KEPT)
 
 

@@ -99,7 +99,6 @@ class SubmissionRun(BaseModel):
 
     class Meta:
         since = 10
-        table_name = "submission_run"
         # The export has what the student may see instead.
         personal = Owned("submission", Fate.DELETED, exported=False)
 
@@ -146,7 +145,6 @@ class TrialFile(BaseModel):
 
     class Meta:
         since = 10
-        table_name = "trial_file"
         primary_key = CompositeKey("trial", "place")
         personal = Owned("trial", Fate.DELETED, exported=False)
 
@@ -168,7 +166,6 @@ class RunnerEnvironment(BaseModel):
 
     class Meta:
         since = 10
-        table_name = "runner_environment"
         primary_key = CompositeKey("runner", "name")
 
 

@@ -26,7 +26,6 @@ class CourseTerm(BaseModel):
 
     class Meta:
         since = 7
-        table_name = "course_term"
 
 
 class TermStudent(BaseModel):
@@ -39,7 +38,6 @@ class TermStudent(BaseModel):
 
     class Meta:
         since = 7
-        table_name = "term_student"
         primary_key = CompositeKey("term", "student")
         personal = Owned("student", Fate.KEPT)
 
@@ -75,7 +73,6 @@ class TextVersion(BaseModel):
 
     class Meta:
         since = 7
-        table_name = "text_version"
         primary_key = CompositeKey("item_id", "answer", "version")
         personal = SHARED
 

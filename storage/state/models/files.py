@@ -31,9 +31,6 @@ class StoredFile(BaseModel):
     has_private_digest = since(10, BooleanField(default=False))
     """Students learn only the digest and size of their own version. False before rules 11."""
 
-    class Meta:
-        table_name = "stored_file"
-
 
 class FileChunk(BaseModel):
     file = ForeignKeyField(StoredFile, column_name="file_sha256", object_id_name="file_id", backref="chunks")
@@ -44,7 +41,6 @@ class FileChunk(BaseModel):
     chunk_id: bytes
 
     class Meta:
-        table_name = "file_chunk"
         primary_key = CompositeKey("file", "place")
 
 
@@ -57,6 +53,5 @@ class FileOwner(BaseModel):
     user_id: str
 
     class Meta:
-        table_name = "file_owner"
         primary_key = CompositeKey("file", "user")
         personal = Owned("user", Fate.DELETED, exported=False)

@@ -60,7 +60,6 @@ class GradeVersion(BaseModel):
         return self.earned - self.deducted_hundredths
 
     class Meta:
-        table_name = "grade_version"
         primary_key = CompositeKey("submission", "version")
         personal = Owned("submission", Fate.EMPTIED)
 
@@ -78,7 +77,6 @@ class KeptPenalty(BaseModel):
 
     class Meta:
         since = 9
-        table_name = "kept_penalty"
         primary_key = CompositeKey("submission", "earned")
         personal = Owned("submission", Fate.KEPT, exported=False)
 
@@ -94,7 +92,6 @@ class MissingWorkZero(BaseModel):
 
     class Meta:
         since = 10
-        table_name = "missing_work_zero"
         personal = Owned("submission", Fate.KEPT, exported=False)
 
 
@@ -107,7 +104,6 @@ class ExactDeadlines(BaseModel):
 
     class Meta:
         since = 10
-        table_name = "exact_deadlines"
 
 
 class GradeReview(BaseModel):
@@ -118,7 +114,6 @@ class GradeReview(BaseModel):
 
     class Meta:
         since = 9
-        table_name = "grade_review"
 
 
 class RubricScore(BaseModel):
@@ -133,7 +128,6 @@ class RubricScore(BaseModel):
     """0 to 99, in addition to `points`."""
 
     class Meta:
-        table_name = "rubric_score"
         primary_key = CompositeKey("submission", "version", "place")
         personal = Owned("submission", Fate.KEPT)
 
@@ -149,7 +143,6 @@ class FeedbackFile(BaseModel):
     media_type = impersonal(TextField())
 
     class Meta:
-        table_name = "feedback_file"
         primary_key = CompositeKey("submission", "version", "place")
         personal = Owned("submission", Fate.DELETED)
 
@@ -177,7 +170,6 @@ class RegradeMessage(BaseModel):
     written_ms = PastTimeField()
 
     class Meta:
-        table_name = "regrade_message"
         primary_key = CompositeKey("regrade", "place")
         personal = Owned("regrade", Fate.EMPTIED)
 
@@ -198,5 +190,4 @@ class GradeWeights(BaseModel):
 
     class Meta:
         since = 7
-        table_name = "grade_weights"
         personal = SHARED

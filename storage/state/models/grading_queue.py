@@ -24,7 +24,6 @@ class EvenGrader(BaseModel):
 
     class Meta:
         since = 8
-        table_name = "even_grader"
         primary_key = CompositeKey("assignment", "place")
         personal = Owned("grader", Fate.DELETED)
 
@@ -84,6 +83,5 @@ class ChosenComment(BaseModel):
 
     class Meta:
         since = 8
-        table_name = "chosen_comment"
         primary_key = CompositeKey("submission", "comment")
         personal = Owned("submission", Fate.DELETED, exported=False)

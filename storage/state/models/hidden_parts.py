@@ -16,4 +16,3 @@ class HiddenPartsNotice(BaseModel):
 
     class Meta:
         since = 9
-        table_name = "hidden_parts_notice"

@@ -57,4 +57,3 @@ class JoinRequest(BaseModel):
 
     class Meta:
         since = 8
-        table_name = "join_request"

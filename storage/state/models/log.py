@@ -34,7 +34,6 @@ class ChainCheckpoint(BaseModel):
 
     class Meta:
         derived = True
-        table_name = "chain_checkpoint"
 
 
 class StoredOutcome(BaseModel):
@@ -50,7 +49,6 @@ class StoredOutcome(BaseModel):
     """A serialized Outcome."""
 
     class Meta:
-        table_name = "stored_outcome"
         primary_key = CompositeKey("request_id", "username")
         personal = Owned("username", Fate.DELETED, exported=False)
 

@@ -80,5 +80,4 @@ class OwedMail(BaseModel):
 
     class Meta:
         since = 10
-        table_name = "owed_mail"
         personal = Owned("user", Fate.DELETED)

@@ -62,7 +62,6 @@ class MaterialVersion(BaseModel):
 
     class Meta:
         since = 7
-        table_name = "material_version"
         primary_key = CompositeKey("material", "version")
         personal = SHARED
 
@@ -73,9 +72,6 @@ class MaterialText(BaseModel):
     material = ForeignKeyField(Material, column_name="material", primary_key=True)
     material_id: int
     text = verbatim(TextField())
-
-    class Meta:
-        table_name = "material_text"
 
 
 class Passage(BaseModel):

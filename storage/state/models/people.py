@@ -57,7 +57,6 @@ class FormerUsername(BaseModel):
 
     class Meta:
         since = 7
-        table_name = "former_username"
         personal = Owned("user", Fate.DELETED)
 
 
@@ -72,7 +71,6 @@ class FormerName(BaseModel):
 
     class Meta:
         since = 9
-        table_name = "former_name"
         personal = Owned("user", Fate.DELETED)
 
 
@@ -115,7 +113,6 @@ class ProviderAccount(BaseModel):
 
     class Meta:
         since = 10
-        table_name = "provider_account"
         personal = Owned("user", Fate.DELETED)
 
 
@@ -132,7 +129,6 @@ class CourseGroup(BaseModel):
 
     class Meta:
         since = 7
-        table_name = "course_group"
         personal = SHARED
 
 
@@ -153,7 +149,6 @@ class LinkCode(BaseModel):
     """The session with which the link ends; empty for none."""
 
     class Meta:
-        table_name = "link_code"
         personal = Owned("user", Fate.DELETED)
 
 
@@ -170,5 +165,4 @@ class ErasedUser(BaseModel):
 
     class Meta:
         since = 8
-        table_name = "erased_user"
         personal = SHARED

@@ -107,7 +107,6 @@ class TimeRequest(BaseModel):
 
     class Meta:
         since = 9
-        table_name = "time_request"
         personal = Owned("query", Fate.DELETED)
 
 
@@ -124,7 +123,6 @@ class FollowUp(BaseModel):
     asked_ms = PastTimeField()
 
     class Meta:
-        table_name = "follow_up"
         primary_key = CompositeKey("query", "place")
         personal = Owned("query", Fate.DELETED)
 
@@ -170,7 +168,6 @@ class QuestionFile(BaseModel):
 
     class Meta:
         since = 9
-        table_name = "question_file"
         primary_key = CompositeKey("query", "place")
         personal = Owned("query", Fate.DELETED)
 
@@ -190,7 +187,6 @@ class AnswerCitation(BaseModel):
     quote_end = BigIntegerField(default=0)
 
     class Meta:
-        table_name = "answer_citation"
         primary_key = CompositeKey("query", "answer_place", "place")
         personal = Owned("query", Fate.DELETED)
 
@@ -211,7 +207,6 @@ class AnswerPart(BaseModel):
 
     class Meta:
         since = 8
-        table_name = "answer_part"
         primary_key = CompositeKey("query", "place")
         personal = Owned("query", Fate.DELETED)
 
@@ -227,7 +222,6 @@ class ShortAnswerSlot(BaseModel):
 
     class Meta:
         since = 8
-        table_name = "short_answer_slot"
         primary_key = CompositeKey("query", "place")
         personal = Owned("query", Fate.DELETED, exported=False)
 
@@ -257,7 +251,6 @@ class AnswerRating(BaseModel):
     """Set when the answer was first rated as wrong, and the instructors were notified."""
 
     class Meta:
-        table_name = "answer_rating"
         personal = Owned("query", Fate.DELETED)
 
 
@@ -275,7 +268,6 @@ class KnownAnswer(BaseModel):
     known_ms = PastTimeField()
 
     class Meta:
-        table_name = "known_answer"
         personal = Owned("query", Fate.DELETED)
 
 

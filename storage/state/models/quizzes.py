@@ -52,7 +52,6 @@ class QuizAnswer(BaseModel):
 
     class Meta:
         since = 7
-        table_name = "quiz_answer"
         personal = Owned("student", Fate.EMPTIED)
 
     @property
@@ -73,6 +72,5 @@ class OpenQuestion(BaseModel):
 
     class Meta:
         since = 11
-        table_name = "open_question"
         primary_key = CompositeKey("assignment", "student")
         personal = Owned("student", Fate.DELETED)

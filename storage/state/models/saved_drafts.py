@@ -21,7 +21,6 @@ class SavedDrafts(BaseModel):
     saved_ms = PastTimeField(index=True)
 
     class Meta:
-        table_name = "saved_drafts"
         since = 11
         personal = Owned("user", Fate.DELETED)
 
@@ -33,7 +32,6 @@ class DraftFile(BaseModel):
     file_id: str
 
     class Meta:
-        table_name = "draft_file"
         primary_key = CompositeKey("user", "file")
         since = 11
         personal = Owned("user", Fate.DELETED)

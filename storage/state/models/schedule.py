@@ -59,7 +59,6 @@ class ScheduledText(BaseModel):
 
     class Meta:
         since = 8
-        table_name = "scheduled_text"
 
 
 def is_waiting() -> Expression:

@@ -23,7 +23,6 @@ class SectionMember(BaseModel):
 
     class Meta:
         since = 8
-        table_name = "section_member"
         primary_key = CompositeKey("past_term", "section", "user")
         personal = Owned("user", Fate.KEPT)
 
@@ -40,7 +39,6 @@ class SectionDue(BaseModel):
 
     class Meta:
         since = 8
-        table_name = "section_due"
         primary_key = CompositeKey("assignment", "section")
 
 
@@ -53,7 +51,6 @@ class AnnouncementSection(BaseModel):
 
     class Meta:
         since = 8
-        table_name = "announcement_section"
         primary_key = CompositeKey("announcement", "section")
 
 

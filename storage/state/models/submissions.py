@@ -79,7 +79,6 @@ class SubmissionFile(BaseModel):
     media_type = impersonal(TextField())
 
     class Meta:
-        table_name = "submission_file"
         primary_key = CompositeKey("submission", "place")
         personal = Owned("submission", Fate.DELETED)
 
@@ -94,5 +93,4 @@ class SubmissionReceipt(BaseModel):
     term = BigIntegerField()
 
     class Meta:
-        table_name = "submission_receipt"
         personal = Owned("submission", Fate.DELETED)

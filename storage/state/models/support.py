@@ -16,4 +16,3 @@ class SupportContact(BaseModel):
 
     class Meta:
         since = 9
-        table_name = "support_contact"

@@ -17,7 +17,6 @@ class CourseRules(BaseModel):
 
     class Meta:
         since = 8
-        table_name = "course_rules"
 
 
 class ExtraLateDays(BaseModel):
@@ -31,6 +30,5 @@ class ExtraLateDays(BaseModel):
 
     class Meta:
         since = 8
-        table_name = "extra_late_days"
         personal = Owned("student", Fate.KEPT)
         primary_key = CompositeKey("past_term", "student")

@@ -41,7 +41,6 @@ class EmbeddedFile(BaseModel):
 
     class Meta:
         since = 9
-        table_name = "embedded_file"
 
 
 class FileDecision(BaseModel):
@@ -54,4 +53,3 @@ class FileDecision(BaseModel):
 
     class Meta:
         since = 9
-        table_name = "file_decision"

@@ -38,6 +38,5 @@ class TeamMember(BaseModel):
 
     class Meta:
         since = 7
-        table_name = "team_member"
         primary_key = CompositeKey("team", "student")
         personal = Owned("student", Fate.KEPT)
