@@ -3,9 +3,10 @@
 The checksum (CRC-32C) of an entry continues that of the previous entry. So a corrupted, missing, misplaced or
 outdated entry breaks the chain at its index.
 
-The statements are built once, because that takes Peewee longer than SQLite needs to run them. The models
-belong to no database: a process may contain several nodes, so each statement is run on an explicit
-connection.
+entries   The log. Rows up to the base's index are compacted entries: they are ignored, and deleted later.
+head      A single row: the hard state, the base, the end of the log, and the ids of the node and the cluster.
+          Without the end, a page that fell back to an older version would only make the log look shorter.
+evidence  At most one row, with a `raft.Evidence`.
 """
 
 from __future__ import annotations
@@ -16,7 +17,7 @@ from dataclasses import astuple
 from typing import Final
 
 from google_crc32c import extend
-from peewee import BlobField, BooleanField, Database, IntegerField, Model, SqliteDatabase, TextField, fn
+from peewee import Database
 
 from raft import (
     UNKNOWN_CLUSTER,
@@ -82,55 +83,6 @@ def decode_evidence(data: bytes, crc: int) -> Evidence | None:
     )
 
 
-class EntryRow(Model):
-    """A log entry. `crc` continues the checksum of the previous row. Rows up to the base's index are
-    compacted entries: they are ignored, and deleted later."""
-
-    log_index = IntegerField(primary_key=True)
-    term = IntegerField()
-    kind = IntegerField()
-    data = BlobField()
-    crc = IntegerField()
-
-    class Meta:
-        table_name = "entries"
-
-
-class HeadRow(Model):
-    """A single row: the hard state, the base, the end of the log, and the ids of the node and the cluster.
-    Without the end, a page that fell back to an older version would only make the log look shorter."""
-
-    id = IntegerField(primary_key=True)
-    term = IntegerField()
-    vote = TextField(null=True)
-    synced = BooleanField()
-    last_index = IntegerField()
-    last_crc = IntegerField()
-    crc = IntegerField()
-    base_index = IntegerField()
-    base_term = IntegerField()
-    base_chain_crc = IntegerField()
-    base_membership = BlobField()
-    node_id = TextField()
-    """Empty until the node starts for the first time."""
-    cluster_id = TextField()
-    """An encoded ClusterId."""
-
-    class Meta:
-        table_name = "head"
-
-
-class EvidenceRow(Model):
-    """At most one row, with a `raft.Evidence`."""
-
-    id = IntegerField(primary_key=True)
-    data = BlobField()
-    crc = IntegerField()
-
-    class Meta:
-        table_name = "evidence"
-
-
 def _create_tables(database: Database) -> None:
     """Create the tables with the head of a new node: no term, no vote, no entries, not synced."""
     database.execute_sql(
@@ -169,59 +121,28 @@ def _add_evidence(database: Database) -> None:
 
 SCHEMA: Final = Schema(first_version=2, create=_create_tables, migrations=(_add_ids, _add_evidence))
 
-_COLUMNS: Final = (EntryRow.log_index, EntryRow.term, EntryRow.kind, EntryRow.data, EntryRow.crc)
+INSERT_ENTRY: Final = "INSERT INTO entries (log_index, term, kind, data, crc) VALUES (?, ?, ?, ?, ?)"
+DELETE_FROM: Final = "DELETE FROM entries WHERE log_index >= ?"
+DELETE_UP_TO: Final = "DELETE FROM entries WHERE log_index <= ?"
+DELETE_ALL: Final = "DELETE FROM entries"
+SELECT_SIZES: Final = (
+    "SELECT log_index, length(data) FROM entries WHERE log_index <= ? ORDER BY log_index LIMIT ?"
+)
+SELECT_ENTRIES: Final = (
+    "SELECT log_index, term, kind, data, crc FROM entries WHERE log_index >= ? AND log_index < ?"
+    " ORDER BY log_index"
+)
+SELECT_CRC: Final = "SELECT crc FROM entries WHERE log_index = ?"
 
-INSERT_ENTRY: Final[str] = EntryRow.insert_many([(0, 0, 0, b"", 0)], fields=_COLUMNS).sql()[0]
-"""Takes index, term, kind, data, crc."""
-DELETE_FROM: Final[str] = EntryRow.delete().where(EntryRow.log_index >= 0).sql()[0]
-"""Takes the first index to go."""
-DELETE_UP_TO: Final[str] = EntryRow.delete().where(EntryRow.log_index <= 0).sql()[0]
-"""Takes the last index to go."""
-DELETE_ALL: Final[str] = EntryRow.delete().sql()[0]
-SELECT_SIZES: Final[str] = (
-    EntryRow.select(EntryRow.log_index, fn.LENGTH(EntryRow.data))
-    .where(EntryRow.log_index <= 0)
-    .order_by(EntryRow.log_index)
-    .limit(1)
-    .sql()[0]
+UPDATE_HEAD: Final = (
+    "UPDATE head SET term = ?, vote = ?, synced = ?, last_index = ?, last_crc = ?, crc = ?, node_id = ?,"
+    " cluster_id = ?"
 )
-"""Takes the last index and a row limit; returns index and data size."""
-SELECT_ENTRIES: Final[str] = (
-    EntryRow.select(*_COLUMNS)
-    .where((EntryRow.log_index >= 0) & (EntryRow.log_index < 0))
-    .order_by(EntryRow.log_index)
-    .sql()[0]
+UPDATE_BASE: Final = "UPDATE head SET base_index = ?, base_term = ?, base_chain_crc = ?, base_membership = ?"
+SELECT_HEAD: Final = (
+    "SELECT term, vote, synced, last_index, last_crc, crc, node_id, cluster_id,"
+    " base_index, base_term, base_chain_crc, base_membership FROM head"
 )
-"""Takes low and high; returns index, term, kind, data, crc for low ≤ index < high."""
-SELECT_CRC: Final[str] = EntryRow.select(EntryRow.crc).where(EntryRow.log_index == 0).sql()[0]
-"""Takes an index."""
-_END_COLUMNS: Final = (
-    HeadRow.term,
-    HeadRow.vote,
-    HeadRow.synced,
-    HeadRow.last_index,
-    HeadRow.last_crc,
-    HeadRow.crc,
-    HeadRow.node_id,
-    HeadRow.cluster_id,
-)
-_BASE_COLUMNS: Final = (
-    HeadRow.base_index,
-    HeadRow.base_term,
-    HeadRow.base_chain_crc,
-    HeadRow.base_membership,
-)
-UPDATE_HEAD: Final[str] = HeadRow.update(dict.fromkeys(_END_COLUMNS, 0)).sql()[0]
-"""Takes term, vote, synced, last_index, last_crc, crc, node_id, cluster_id."""
-UPDATE_BASE: Final[str] = HeadRow.update(dict.fromkeys(_BASE_COLUMNS, 0)).sql()[0]
-"""Takes index, term, chain_crc, membership."""
-SELECT_HEAD: Final[str] = HeadRow.select(*_END_COLUMNS, *_BASE_COLUMNS).sql()[0]
-"""Returns the columns of both updates."""
-REPLACE_EVIDENCE: Final[str] = (
-    EvidenceRow.insert_many([(0, b"", 0)], fields=(EvidenceRow.id, EvidenceRow.data, EvidenceRow.crc))
-    .on_conflict_replace()
-    .bind(SqliteDatabase(None))
-    .sql()[0]
-)
-"""Takes 1, data, crc."""
-SELECT_EVIDENCE: Final[str] = EvidenceRow.select(EvidenceRow.data, EvidenceRow.crc).sql()[0]
+
+REPLACE_EVIDENCE: Final = "INSERT OR REPLACE INTO evidence (id, data, crc) VALUES (1, ?, ?)"
+SELECT_EVIDENCE: Final = "SELECT data, crc FROM evidence"

@@ -163,7 +163,7 @@ class SqliteLogStore:
     def save_evidence(self, evidence: Evidence) -> None:
         """Raises StorageFailed."""
         with self._transaction():
-            self._writer.execute_sql(REPLACE_EVIDENCE, (1, *encode_evidence(evidence)))
+            self._writer.execute_sql(REPLACE_EVIDENCE, encode_evidence(evidence))
         self._evidence = evidence
 
     def hard_state(self) -> HardState:
