@@ -197,144 +197,93 @@ def create_version_6(database: Database) -> None:
     database.execute_sql("INSERT INTO applied VALUES (1, 0, 0, zeroblob(32), 0, ?)", (Membership().encode(),))
 
 
-def _add_teaching_since(database: Database) -> None:
-    database.execute_sql("ALTER TABLE user ADD COLUMN teaching_since INTEGER NOT NULL DEFAULT 0")
-
-
-def _add_material_versions(database: Database) -> None:
-    for statement in (
-        "ALTER TABLE material ADD COLUMN withdrawn INTEGER NOT NULL DEFAULT 0",
-        "ALTER TABLE material ADD COLUMN version INTEGER NOT NULL DEFAULT 1",
-        "ALTER TABLE answer ADD COLUMN outdated INTEGER NOT NULL DEFAULT 0",
-        """CREATE TABLE material_version (
+_ADDED_IN_7: Final = (
+    # Administrators who teach
+    "ALTER TABLE user ADD COLUMN teaching_since INTEGER NOT NULL DEFAULT 0",
+    # Assignment versions
+    "ALTER TABLE assignment ADD COLUMN withdrawn_ms INTEGER",
+    "CREATE TABLE assignment_version (assignment INTEGER NOT NULL REFERENCES assignment, "
+    "version INTEGER NOT NULL, content BLOB NOT NULL, author TEXT NOT NULL REFERENCES user, "
+    "replaced_ms INTEGER NOT NULL, log_index INTEGER NOT NULL, "
+    "PRIMARY KEY (assignment, version)) WITHOUT ROWID",
+    "CREATE INDEX assignment_version_log_index ON assignment_version (log_index)",
+    "CREATE TABLE assignment_version_file (assignment INTEGER NOT NULL REFERENCES assignment, "
+    "version INTEGER NOT NULL, place INTEGER NOT NULL, file_sha256 TEXT NOT NULL REFERENCES stored_file, "
+    "PRIMARY KEY (assignment, version, place)) WITHOUT ROWID",
+    "CREATE INDEX assignment_version_file_file_sha256 ON assignment_version_file (file_sha256)",
+    # Material versions
+    "ALTER TABLE material ADD COLUMN withdrawn INTEGER NOT NULL DEFAULT 0",
+    "ALTER TABLE material ADD COLUMN version INTEGER NOT NULL DEFAULT 1",
+    "ALTER TABLE answer ADD COLUMN outdated INTEGER NOT NULL DEFAULT 0",
+    """CREATE TABLE material_version (
           material INTEGER NOT NULL REFERENCES material, version INTEGER NOT NULL, title TEXT NOT NULL,
           topic TEXT NOT NULL, file_sha256 TEXT NOT NULL REFERENCES stored_file, file_name TEXT NOT NULL,
           media_type TEXT NOT NULL, author TEXT NOT NULL REFERENCES user, published_ms INTEGER NOT NULL,
           unquotable INTEGER NOT NULL, text TEXT NOT NULL, PRIMARY KEY (material, version)) WITHOUT ROWID""",
-        "CREATE INDEX material_version_file_sha256 ON material_version (file_sha256)",
-    ):
-        database.execute_sql(statement)
-
-
-def _add_assignment_versions(database: Database) -> None:
-    for statement in (
-        "ALTER TABLE assignment ADD COLUMN withdrawn_ms INTEGER",
-        "CREATE TABLE assignment_version (assignment INTEGER NOT NULL REFERENCES assignment, "
-        "version INTEGER NOT NULL, content BLOB NOT NULL, author TEXT NOT NULL REFERENCES user, "
-        "replaced_ms INTEGER NOT NULL, log_index INTEGER NOT NULL, "
-        "PRIMARY KEY (assignment, version)) WITHOUT ROWID",
-        "CREATE INDEX assignment_version_log_index ON assignment_version (log_index)",
-        "CREATE TABLE assignment_version_file (assignment INTEGER NOT NULL REFERENCES assignment, "
-        "version INTEGER NOT NULL, place INTEGER NOT NULL, file_sha256 TEXT NOT NULL REFERENCES stored_file, "
-        "PRIMARY KEY (assignment, version, place)) WITHOUT ROWID",
-        "CREATE INDEX assignment_version_file_file_sha256 ON assignment_version_file (file_sha256)",
-    ):
-        database.execute_sql(statement)
-
-
-def _add_terms(database: Database) -> None:
-    for statement in (
-        "ALTER TABLE user ADD COLUMN left_term INTEGER NOT NULL DEFAULT 0",
-        "ALTER TABLE announcement ADD COLUMN past_term INTEGER NOT NULL DEFAULT 0",
-        "ALTER TABLE assignment ADD COLUMN past_term INTEGER NOT NULL DEFAULT 0",
-        "ALTER TABLE material ADD COLUMN only_term INTEGER NOT NULL DEFAULT 0",
-        "ALTER TABLE query ADD COLUMN past_term INTEGER NOT NULL DEFAULT 0",
-        "CREATE TABLE course_term (number INTEGER PRIMARY KEY, name TEXT NOT NULL, "
-        "starts_ms INTEGER NOT NULL, ended_ms INTEGER)",
-        "CREATE INDEX course_term_ended_ms ON course_term (ended_ms)",
-        "CREATE TABLE term_student (term INTEGER NOT NULL REFERENCES course_term, "
-        "student TEXT NOT NULL REFERENCES user, PRIMARY KEY (term, student)) WITHOUT ROWID",
-        "CREATE INDEX term_student_student ON term_student (student)",
-    ):
-        database.execute_sql(statement)
-
-
-def _add_quizzes(database: Database) -> None:
-    for statement in (
-        "CREATE TABLE quiz (assignment INTEGER PRIMARY KEY REFERENCES assignment, content BLOB NOT NULL)",
-        "CREATE INDEX quiz_assignment ON quiz (assignment)",
-        "CREATE TABLE quiz_answer (number INTEGER PRIMARY KEY, "
-        "assignment INTEGER NOT NULL REFERENCES assignment, student TEXT NOT NULL REFERENCES user, "
-        "question INTEGER NOT NULL, answer TEXT NOT NULL, answered_ms INTEGER NOT NULL, "
-        "submission INTEGER REFERENCES submission)",
-        "CREATE INDEX quiz_answer_student ON quiz_answer (assignment, student)",
-        "CREATE INDEX quiz_answer_submission ON quiz_answer (submission)",
-    ):
-        database.execute_sql(statement)
-
-
-def _add_teams(database: Database) -> None:
-    for statement in (
-        "ALTER TABLE assignment ADD COLUMN team_max INTEGER NOT NULL DEFAULT 0",
-        "ALTER TABLE submission ADD COLUMN team_submission INTEGER REFERENCES submission",
-        "CREATE INDEX submission_team_submission ON submission (team_submission)",
-        "CREATE TABLE team (number INTEGER PRIMARY KEY, assignment INTEGER NOT NULL REFERENCES assignment, "
-        "fixed INTEGER NOT NULL)",
-        "CREATE INDEX team_assignment ON team (assignment)",
-        "CREATE TABLE team_member (team INTEGER NOT NULL REFERENCES team, "
-        "student TEXT NOT NULL REFERENCES user, joined INTEGER NOT NULL, since_ms INTEGER NOT NULL, "
-        "PRIMARY KEY (team, student)) WITHOUT ROWID",
-        "CREATE INDEX team_member_student ON team_member (student)",
-    ):
-        database.execute_sql(statement)
-
-
-def _add_extra_attempts(database: Database) -> None:
-    for statement in (
-        "CREATE TABLE extra_attempt (number INTEGER PRIMARY KEY, "
-        "assignment INTEGER NOT NULL REFERENCES assignment, student TEXT NOT NULL REFERENCES user, "
-        "attempts_max INTEGER NOT NULL, author TEXT NOT NULL REFERENCES user, allowed_ms INTEGER NOT NULL)",
-        "CREATE INDEX extra_attempt_student ON extra_attempt (student, assignment)",
-    ):
-        database.execute_sql(statement)
-
-
-def _add_corrections(database: Database) -> None:
-    for statement in (
-        "ALTER TABLE query ADD COLUMN wording TEXT NOT NULL DEFAULT ''",
-        "CREATE TABLE text_version (item_id TEXT NOT NULL, answer INTEGER NOT NULL, "
-        "version INTEGER NOT NULL, text TEXT NOT NULL, author TEXT NOT NULL REFERENCES user, "
-        "replaced_ms INTEGER NOT NULL, PRIMARY KEY (item_id, answer, version)) WITHOUT ROWID",
-        "CREATE INDEX text_version_author ON text_version (author)",
-        "CREATE TABLE former_username (name TEXT NOT NULL PRIMARY KEY, "
-        "username TEXT NOT NULL REFERENCES user) WITHOUT ROWID",
-        "CREATE INDEX former_username_username ON former_username (username)",
-        "CREATE INDEX user_display_name ON user (display_name COLLATE NOCASE)",
-    ):
-        database.execute_sql(statement)
-
-
-def _add_exact_grades(database: Database) -> None:
-    for statement in (
-        "ALTER TABLE grade_version ADD COLUMN hundredths INTEGER NOT NULL DEFAULT 0",
-        "ALTER TABLE grade_version ADD COLUMN excused INTEGER NOT NULL DEFAULT 0",
-        "ALTER TABLE rubric_score ADD COLUMN hundredths INTEGER NOT NULL DEFAULT 0",
-        "CREATE TABLE grade_weights (number INTEGER PRIMARY KEY, content BLOB NOT NULL, "
-        "author TEXT NOT NULL REFERENCES user, set_ms INTEGER NOT NULL, "
-        "past_term INTEGER NOT NULL DEFAULT 0)",
-        "CREATE INDEX grade_weights_past_term ON grade_weights (past_term)",
-    ):
-        database.execute_sql(statement)
-
-
-def _add_groups(database: Database) -> None:
-    for statement in (
-        "CREATE TABLE course_group (number INTEGER PRIMARY KEY, username TEXT NOT NULL REFERENCES user, "
-        "author TEXT NOT NULL REFERENCES user)",
-        "CREATE INDEX course_group_username ON course_group (username)",
-        "CREATE INDEX course_group_author ON course_group (author)",
-    ):
-        database.execute_sql(statement)
+    "CREATE INDEX material_version_file_sha256 ON material_version (file_sha256)",
+    # Terms
+    "ALTER TABLE user ADD COLUMN left_term INTEGER NOT NULL DEFAULT 0",
+    "ALTER TABLE announcement ADD COLUMN past_term INTEGER NOT NULL DEFAULT 0",
+    "ALTER TABLE assignment ADD COLUMN past_term INTEGER NOT NULL DEFAULT 0",
+    "ALTER TABLE material ADD COLUMN only_term INTEGER NOT NULL DEFAULT 0",
+    "ALTER TABLE query ADD COLUMN past_term INTEGER NOT NULL DEFAULT 0",
+    "CREATE TABLE course_term (number INTEGER PRIMARY KEY, name TEXT NOT NULL, "
+    "starts_ms INTEGER NOT NULL, ended_ms INTEGER)",
+    "CREATE INDEX course_term_ended_ms ON course_term (ended_ms)",
+    "CREATE TABLE term_student (term INTEGER NOT NULL REFERENCES course_term, "
+    "student TEXT NOT NULL REFERENCES user, PRIMARY KEY (term, student)) WITHOUT ROWID",
+    "CREATE INDEX term_student_student ON term_student (student)",
+    # Quizzes
+    "CREATE TABLE quiz (assignment INTEGER PRIMARY KEY REFERENCES assignment, content BLOB NOT NULL)",
+    "CREATE INDEX quiz_assignment ON quiz (assignment)",
+    "CREATE TABLE quiz_answer (number INTEGER PRIMARY KEY, "
+    "assignment INTEGER NOT NULL REFERENCES assignment, student TEXT NOT NULL REFERENCES user, "
+    "question INTEGER NOT NULL, answer TEXT NOT NULL, answered_ms INTEGER NOT NULL, "
+    "submission INTEGER REFERENCES submission)",
+    "CREATE INDEX quiz_answer_student ON quiz_answer (assignment, student)",
+    "CREATE INDEX quiz_answer_submission ON quiz_answer (submission)",
+    # Teams
+    "ALTER TABLE assignment ADD COLUMN team_max INTEGER NOT NULL DEFAULT 0",
+    "ALTER TABLE submission ADD COLUMN team_submission INTEGER REFERENCES submission",
+    "CREATE INDEX submission_team_submission ON submission (team_submission)",
+    "CREATE TABLE team (number INTEGER PRIMARY KEY, assignment INTEGER NOT NULL REFERENCES assignment, "
+    "fixed INTEGER NOT NULL)",
+    "CREATE INDEX team_assignment ON team (assignment)",
+    "CREATE TABLE team_member (team INTEGER NOT NULL REFERENCES team, "
+    "student TEXT NOT NULL REFERENCES user, joined INTEGER NOT NULL, since_ms INTEGER NOT NULL, "
+    "PRIMARY KEY (team, student)) WITHOUT ROWID",
+    "CREATE INDEX team_member_student ON team_member (student)",
+    # Extra attempts
+    "CREATE TABLE extra_attempt (number INTEGER PRIMARY KEY, "
+    "assignment INTEGER NOT NULL REFERENCES assignment, student TEXT NOT NULL REFERENCES user, "
+    "attempts_max INTEGER NOT NULL, author TEXT NOT NULL REFERENCES user, allowed_ms INTEGER NOT NULL)",
+    "CREATE INDEX extra_attempt_student ON extra_attempt (student, assignment)",
+    # Corrections
+    "ALTER TABLE query ADD COLUMN wording TEXT NOT NULL DEFAULT ''",
+    "CREATE TABLE text_version (item_id TEXT NOT NULL, answer INTEGER NOT NULL, "
+    "version INTEGER NOT NULL, text TEXT NOT NULL, author TEXT NOT NULL REFERENCES user, "
+    "replaced_ms INTEGER NOT NULL, PRIMARY KEY (item_id, answer, version)) WITHOUT ROWID",
+    "CREATE INDEX text_version_author ON text_version (author)",
+    "CREATE TABLE former_username (name TEXT NOT NULL PRIMARY KEY, "
+    "username TEXT NOT NULL REFERENCES user) WITHOUT ROWID",
+    "CREATE INDEX former_username_username ON former_username (username)",
+    "CREATE INDEX user_display_name ON user (display_name COLLATE NOCASE)",
+    # Exact grades
+    "ALTER TABLE grade_version ADD COLUMN hundredths INTEGER NOT NULL DEFAULT 0",
+    "ALTER TABLE grade_version ADD COLUMN excused INTEGER NOT NULL DEFAULT 0",
+    "ALTER TABLE rubric_score ADD COLUMN hundredths INTEGER NOT NULL DEFAULT 0",
+    "CREATE TABLE grade_weights (number INTEGER PRIMARY KEY, content BLOB NOT NULL, "
+    "author TEXT NOT NULL REFERENCES user, set_ms INTEGER NOT NULL, "
+    "past_term INTEGER NOT NULL DEFAULT 0)",
+    "CREATE INDEX grade_weights_past_term ON grade_weights (past_term)",
+    # Groups
+    "CREATE TABLE course_group (number INTEGER PRIMARY KEY, username TEXT NOT NULL REFERENCES user, "
+    "author TEXT NOT NULL REFERENCES user)",
+    "CREATE INDEX course_group_username ON course_group (username)",
+    "CREATE INDEX course_group_author ON course_group (author)",
+)
 
 
 def migrate_to_7(database: Database) -> None:
-    _add_teaching_since(database)
-    _add_assignment_versions(database)
-    _add_material_versions(database)
-    _add_terms(database)
-    _add_quizzes(database)
-    _add_teams(database)
-    _add_extra_attempts(database)
-    _add_corrections(database)
-    _add_exact_grades(database)
-    _add_groups(database)
+    for statement in _ADDED_IN_7:
+        database.execute_sql(statement)
