@@ -119,8 +119,6 @@ class Classroom:
 
     `apply` has the only writing connection; one thread may call it at a time. Every `reading()` has its own
     connection, so readers see neither each other nor half a batch.
-
-    `on_corrupted` is called when corruption is detected, from the thread that detects it.
     """
 
     _writer: SqliteDatabase
@@ -129,7 +127,6 @@ class Classroom:
 
     def __init__(self, path: Path, apply_command: ApplyCommand) -> None:
         """Open the file, or create it. Raises StorageFailed."""
-        self.on_corrupted: Callable[[StateCorrupted], None] = lambda error: None
         self.failed_entries = 0
         """How many entries raised an exception in `apply` since the file was opened. Each one is a bug."""
         self._path = path
@@ -345,6 +342,4 @@ class Classroom:
 
     def _failed(self, failure: StorageFailed) -> StorageFailed:
         self._failure = self._failure or failure
-        if isinstance(failure, StateCorrupted):
-            self.on_corrupted(failure)
         return failure

@@ -83,8 +83,6 @@ def test_a_zeroed_or_misplaced_page_is_detected_and_not_served(
 
 def test_damage_met_while_reading_ends_all_reading_and_applying(path: Path) -> None:
     with closing(opened(path)) as classroom:
-        told: list[StateCorrupted] = []
-        classroom.on_corrupted = told.append
         with path.open("r+b") as file:
             file.seek(PAGE)
             file.write(b"\x55" * (path.stat().st_size - PAGE))
@@ -94,7 +92,6 @@ def test_damage_met_while_reading_ends_all_reading_and_applying(path: Path) -> N
             pytest.fail("a damaged state was read")
         with pytest.raises(StorageFailed):
             classroom.apply([joins(26, "one more")])
-        assert len(told) == 1
 
 
 def test_damage_met_while_applying_is_not_taken_for_a_bad_entry(path: Path) -> None:
@@ -111,12 +108,12 @@ def test_damage_met_while_applying_is_not_taken_for_a_bad_entry(path: Path) -> N
 
 def test_a_chunk_that_is_not_what_its_digest_says_is_not_served(path: Path) -> None:
     edit(path, "UPDATE chunk SET data = zeroblob(length(data))")
-    with closing(opened(path)) as classroom:
-        told: list[StateCorrupted] = []
-        classroom.on_corrupted = told.append
-        with pytest.raises(StateCorrupted, match="chunk"), classroom.reading():
-            blobs.read_chunk(Chunk.select(Chunk.sha256).scalar())
-        assert told
+    with (
+        closing(opened(path)) as classroom,
+        pytest.raises(StateCorrupted, match="chunk"),
+        classroom.reading(),
+    ):
+        blobs.read_chunk(Chunk.select(Chunk.sha256).scalar())
 
 
 @pytest.mark.parametrize(
