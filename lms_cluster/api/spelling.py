@@ -27,7 +27,7 @@ from lms_cluster.api.limits import Admission, Deadline
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.deadlines.opening import has_opened
 from lms_cluster.classroom.people.erased_users import last_erasure
-from lms_cluster.classroom.validation import Fields
+from lms_cluster.classroom.validation import require_text
 from lms_cluster.node.replication import Reader
 from lms_cluster.tutor_client.client import TutorClient, TutorUnavailable
 from lms_cluster.tutor_client.meaning_search import Read
@@ -304,9 +304,7 @@ class Spelling:
         self, request: lms.CorrectSpellingRequest, token_sha256: bytes, deadline: Deadline
     ) -> lms.CorrectSpellingResponse:
         """Raises LmsError INVALID_FIELD, SESSION_ENDED, NO_QUORUM and NODE_BUSY."""
-        fields = Fields()
-        fields.text("text", request.text, QUESTION_CHARACTERS_MAX)
-        fields.done()
+        require_text("text", request.text, QUESTION_CHARACTERS_MAX)
         principal = await self._reader.principal(token_sha256, deadline)
         if principal.left_term:  # the vocabulary has the words of later materials
             return lms.CorrectSpellingResponse(text=request.text)

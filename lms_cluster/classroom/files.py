@@ -104,8 +104,7 @@ def with_expired_drafts(now_ms: int) -> list[str]:
 
 def all_attached(files: Sequence[lms.File], context: ApplyContext, fields: Fields) -> list[lms.File]:
     """Validates the files of a request. Raises LmsError INVALID_FIELD with all violations of the request."""
-    if len(files) > FILES_MAX:
-        fields.wrong("files", "TOO_HIGH", max=FILES_MAX, sent=len(files))
+    fields.at_most("files", len(files), FILES_MAX, "TOO_HIGH")
     fields.done()
     found = [attached(f"files[{place}]", file, context, fields) for place, file in enumerate(files)]
     fields.done()

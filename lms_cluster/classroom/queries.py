@@ -136,8 +136,7 @@ def _check_request(request: lms.GetRequest, collection: Collection) -> None:
         fields.wrong("page_size", "OUT_OF_RANGE", min=0, max=PAGE_SIZE_MAX, sent=request.page_size)
     fields.text("filter.words", request.filter.words, QUESTION_CHARACTERS_MAX, optional=True)
     for name, values in (("people", request.filter.people), ("sections", request.filter.sections)):
-        if len(values) > FILTER_PEOPLE_MAX:
-            fields.wrong(f"filter.{name}", "TOO_MANY", max=FILTER_PEOPLE_MAX, sent=len(values))
+        fields.at_most(f"filter.{name}", len(values), FILTER_PEOPLE_MAX)
     if request.HasField("window") and (
         not collection.windows
         or (request.filter.words and request.kind != lms.KIND_USER)

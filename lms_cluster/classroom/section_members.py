@@ -67,6 +67,5 @@ class SectionNames:
 
 
 def _limited(fields: Fields, field: str, names: Sequence[str]) -> list[str]:
-    if len(names) > SECTIONS_MAX:
-        fields.wrong(field, "TOO_MANY", max=SECTIONS_MAX, sent=len(names))
+    fields.at_most(field, len(names), SECTIONS_MAX)
     return [name.strip() for name in names[:SECTIONS_MAX]]

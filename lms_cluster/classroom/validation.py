@@ -58,9 +58,16 @@ class Fields:
         if len(value) > characters_max:
             self.wrong(field, "TOO_LONG", max=characters_max, sent=len(value))
 
+    def between(self, field: str, value: int, least: int, most: int, reason: str = "OUT_OF_RANGE") -> None:
+        if not least <= value <= most:
+            self.wrong(field, reason, min=least, max=most, sent=value)
+
+    def at_most(self, field: str, value: int, most: int, reason: str = "TOO_MANY") -> None:
+        if value > most:
+            self.wrong(field, reason, max=most, sent=value)
+
     def points(self, field: str, value: int, points_max: int) -> None:
-        if not 0 <= value <= points_max:
-            self.wrong(field, "OUT_OF_RANGE", min=0, max=points_max, sent=value)
+        self.between(field, value, 0, points_max)
 
     def one_of(self, field: str, value: int, allowed: Sequence[int], reason: str) -> None:
         if value not in allowed:
@@ -91,7 +98,11 @@ class Fields:
         return well_formed
 
     def request_id(self, value: str) -> None:
-        if not REQUEST_ID_MIN <= len(value) <= REQUEST_ID_MAX:
-            self.wrong(
-                "request_id", "LENGTH_OUT_OF_RANGE", min=REQUEST_ID_MIN, max=REQUEST_ID_MAX, sent=len(value)
-            )
+        self.between("request_id", len(value), REQUEST_ID_MIN, REQUEST_ID_MAX, "LENGTH_OUT_OF_RANGE")
+
+
+def require_text(field: str, value: str, characters_max: int, *, optional: bool = False) -> None:
+    """Checks a request that has only this field to check. Raises LmsError INVALID_FIELD."""
+    fields = Fields()
+    fields.text(field, value, characters_max, optional=optional)
+    fields.done()

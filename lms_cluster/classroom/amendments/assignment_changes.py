@@ -164,8 +164,7 @@ def _checked(
     criterion = autograder.settings.criterion if (autograder := autograder_of(assignment)) else ""
     if criterion and criterion not in [line.criterion for line in data.rubric]:
         fields.wrong("rubric", "CRITERION_HAS_TESTS", criterion=criterion)
-    if len(data.files) > FILES_MAX:
-        fields.wrong("files", "TOO_HIGH", max=FILES_MAX, sent=len(data.files))
+    fields.at_most("files", len(data.files), FILES_MAX, "TOO_HIGH")
     # The author has not uploaded the files of other instructors, which stay.
     files = {(file.sha256, file.name): file for file in before.files}
     new = [file for file in data.files if (file.sha256, file.name) not in files]

@@ -228,8 +228,7 @@ def check_rules(data: lms.NewAssignment, due_ms: int | None, fields: Fields, con
         fields.wrong("opens", "OPENS_AFTER_DUE", due=utc(due_ms), sent=utc(opens_ms))
     if due_ms is not None and cutoff_ms is not None and cutoff_ms < due_ms:
         fields.wrong("cutoff", "CUTOFF_BEFORE_DUE", due=utc(due_ms), sent=utc(cutoff_ms))
-    if data.attempts_max > ATTEMPTS_MAX:
-        fields.wrong("attempts_max", "TOO_HIGH", max=ATTEMPTS_MAX, sent=data.attempts_max)
+    fields.at_most("attempts_max", data.attempts_max, ATTEMPTS_MAX, "TOO_HIGH")
     if data.HasField("late"):
         _check_late(data.late, fields)
     fields.points("late_days_max", data.late_days_max, LATE_DAYS_MAX)
@@ -289,12 +288,8 @@ def existing_assignment(assignment_id: str) -> Assignment:
 
 def _check_late(late: lms.LatePolicy, fields: Fields) -> None:
     least, most = LATE_INTERVAL_SECONDS_MIN, LATE_INTERVAL_SECONDS_MAX
-    if not 1 <= late.percent <= 100:
-        fields.wrong("late.percent", "OUT_OF_RANGE", min=1, max=100, sent=late.percent)
-    if not least <= late.interval_seconds <= most:
-        fields.wrong(
-            "late.interval_seconds", "SECONDS_OUT_OF_RANGE", min=least, max=most, sent=late.interval_seconds
-        )
+    fields.between("late.percent", late.percent, 1, 100)
+    fields.between("late.interval_seconds", late.interval_seconds, least, most, "SECONDS_OUT_OF_RANGE")
     if late.minimum_percent > 100:
         fields.wrong("late.minimum_percent", "OUT_OF_RANGE", min=0, max=100, sent=late.minimum_percent)
 

@@ -27,8 +27,7 @@ def check_report(report: lms.TestReport) -> None:
     fields = Fields(named_max=5)
     if (size := report.ByteSize()) > limits.REPORT_BYTES_MAX:
         fields.wrong("report", "BYTES_OUT_OF_RANGE", min=0, max=limits.REPORT_BYTES_MAX, sent=size)
-    if len(report.tests) > limits.REPORT_TESTS_MAX:
-        fields.wrong("tests", "TOO_MANY", max=limits.REPORT_TESTS_MAX, sent=len(report.tests))
+    fields.at_most("tests", len(report.tests), limits.REPORT_TESTS_MAX)
     scores = [report.score, *(score for test in report.tests for score in (test.score, test.max_score))]
     if (highest := max(map(abs, scores))) > limits.SCORE_MAX:
         fields.wrong("score", "TOO_HIGH", max=limits.SCORE_MAX, sent=highest)

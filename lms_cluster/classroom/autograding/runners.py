@@ -73,8 +73,7 @@ def change_runner(data: lms.ChangeRunnerRequest, context: ApplyContext) -> lms.P
 def check_environments(data: RecordEnvironments) -> None:
     """Raises LmsError INVALID_FIELD."""
     fields = Fields(named_max=5)
-    if len(data.environments) > ENVIRONMENTS_MAX:
-        fields.wrong("environments", "TOO_MANY", max=ENVIRONMENTS_MAX, sent=len(data.environments))
+    fields.at_most("environments", len(data.environments), ENVIRONMENTS_MAX)
     for each in data.environments:
         check_short_name("name", each.name, fields)
         fields.line("description", each.description, TITLE_CHARACTERS_MAX, optional=True)

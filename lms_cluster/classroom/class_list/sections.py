@@ -47,8 +47,7 @@ def put_into_sections(wanted: Mapping[str, list[str]], context: ApplyContext) ->
 def set_sections(data: lms.NewSections, context: ApplyContext) -> lms.PostResponse:
     fields = Fields()
     sections = SectionNames().checked(fields, "sections", data.sections)
-    if not 1 <= len(data.usernames) <= ROSTER_ROWS_MAX:
-        fields.wrong("usernames", "COUNT_OUT_OF_RANGE", min=1, max=ROSTER_ROWS_MAX, sent=len(data.usernames))
+    fields.between("usernames", len(data.usernames), 1, ROSTER_ROWS_MAX, "COUNT_OUT_OF_RANGE")
     fields.done()
     usernames = list(dict.fromkeys(data.usernames))
     people = people_among(usernames)

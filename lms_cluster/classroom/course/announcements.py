@@ -17,7 +17,7 @@ from lms_cluster.classroom.questions.outdated_answers import mark_replaced
 from lms_cluster.classroom.section_members import SectionNames, members, sections_of
 from lms_cluster.classroom.text_versions import ITEM, changed_words, describe_edits, edits_of, replace_text
 from lms_cluster.classroom.times import timestamp
-from lms_cluster.classroom.validation import Fields
+from lms_cluster.classroom.validation import Fields, require_text
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.limits import TEXT_CHARACTERS_MAX
@@ -116,9 +116,7 @@ def edit_announcement(data: lms.NewAnnouncementEdit, context: ApplyContext) -> l
         require_allowed(context.author, lms.PERMISSION_ANNOUNCEMENTS, "edit_announcement")
     sections = _sections_of(row)
     require_own_sections(sections, context.author)
-    fields = Fields()
-    fields.text("text", data.text, TEXT_CHARACTERS_MAX)
-    fields.done()
+    require_text("text", data.text, TEXT_CHARACTERS_MAX)
     id_ = ids.ANNOUNCEMENT.id(row.number)
     replace_text(id_, ITEM, row.text, data.text, context, data.edits)
     context.detail = changed_words(row.text, data.text)

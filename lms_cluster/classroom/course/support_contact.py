@@ -5,7 +5,7 @@ from __future__ import annotations
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import ADMINISTRATOR, INSTRUCTOR
-from lms_cluster.classroom.validation import Fields
+from lms_cluster.classroom.validation import require_text
 from protos import lms_pb2 as lms
 from protos.limits import SUPPORT_CONTACT_CHARACTERS_MAX
 from storage.state.models.support import SupportContact
@@ -21,9 +21,7 @@ from storage.state.models.support import SupportContact
 )
 def set_support_contact(data: lms.NewSupportContact, context: ApplyContext) -> lms.PostResponse:
     """An empty text removes the contact."""
-    fields = Fields()
-    fields.text("text", data.text, SUPPORT_CONTACT_CHARACTERS_MAX, optional=True)
-    fields.done()
+    require_text("text", data.text, SUPPORT_CONTACT_CHARACTERS_MAX, optional=True)
     SupportContact.delete().execute()
     if data.text.strip():
         SupportContact.create(id=1, text=data.text)

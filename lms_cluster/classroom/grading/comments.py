@@ -62,8 +62,7 @@ def check_comment(new: lms.Comment, assignment: Assignment) -> None:
     """Raises LmsError INVALID_FIELD."""
     fields = Fields()
     fields.text("text", new.text, COMMENT_CHARACTERS_MAX)
-    if len(new.deductions) > RUBRIC_LINES_MAX:
-        fields.wrong("deductions", "TOO_MANY", max=RUBRIC_LINES_MAX, sent=len(new.deductions))
+    fields.at_most("deductions", len(new.deductions), RUBRIC_LINES_MAX)
     most = {"": assignment.maximum, **maximums(assignment)}
     for each in new.deductions[:RUBRIC_LINES_MAX]:
         if each.criterion not in most:

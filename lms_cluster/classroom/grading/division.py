@@ -66,8 +66,7 @@ def _checked_graders(data: lms.NewDivision) -> list[str]:
     fields = Fields()
     if data.graders and not data.evenly:
         fields.wrong("graders", "ONLY_WITH_EVENLY")
-    if len(data.graders) > GRADERS_MAX:
-        fields.wrong("graders", "TOO_MANY", max=GRADERS_MAX, sent=len(data.graders))
+    fields.at_most("graders", len(data.graders), GRADERS_MAX)
     for username in data.graders[:GRADERS_MAX]:
         if username not in staff:
             fields.wrong("graders", "NOT_A_GRADER", username=username[:32])

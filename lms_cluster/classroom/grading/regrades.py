@@ -13,7 +13,7 @@ from lms_cluster.classroom.permissions import STAFF, STUDENT
 from lms_cluster.classroom.standing.grade_versions import counting_attempt, grades_by_work
 from lms_cluster.classroom.submissions.submissions import of_students
 from lms_cluster.classroom.times import timestamp
-from lms_cluster.classroom.validation import Fields
+from lms_cluster.classroom.validation import require_text
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.limits import REGRADE_REASON_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
@@ -39,9 +39,7 @@ def request_regrade(data: lms.NewRegrade, context: ApplyContext) -> lms.PostResp
     assignment = existing_assignment(data.assignment_id)
     if assignment.past_term:
         raise lms_error("PAST_TERM", item=data.assignment_id)
-    fields = Fields()
-    fields.text("reason", data.reason, REGRADE_REASON_CHARACTERS_MAX)
-    fields.done()
+    require_text("reason", data.reason, REGRADE_REASON_CHARACTERS_MAX)
     regrade = _open_request(assignment, context.author.username)
     if regrade is None:
         submission = _graded_submission(assignment, context.author.username)
@@ -65,9 +63,7 @@ def reply_regrade(data: lms.NewRegradeReply, context: ApplyContext) -> lms.PostR
     regrade = None if number is None else Regrade.get_or_none(Regrade.number == number)
     if regrade is None:
         raise lms_error("NO_SUCH_ITEM", kind=ids.REGRADE.noun, id=data.regrade_id)
-    fields = Fields()
-    fields.text("text", data.text, TEXT_CHARACTERS_MAX, optional=data.resolve)
-    fields.done()
+    require_text("text", data.text, TEXT_CHARACTERS_MAX, optional=data.resolve)
     id_ = ids.REGRADE.id(regrade.number)
     if regrade.resolved:
         raise lms_error("ALREADY_RESOLVED", item=id_)

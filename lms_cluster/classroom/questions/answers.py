@@ -40,7 +40,7 @@ from lms_cluster.classroom.questions.visibility import (
 )
 from lms_cluster.classroom.rules_versions import PRIVATE_QUESTIONS_VERSION, UNSURE_ANSWERS_VERSION
 from lms_cluster.classroom.text_versions import ITEM, replace_text
-from lms_cluster.classroom.validation import Fields
+from lms_cluster.classroom.validation import require_text
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import RecordTutorAnswer, ReportTutorDelay
@@ -100,9 +100,7 @@ def answer(data: lms.NewAnswer, context: ApplyContext) -> lms.PostResponse:
 def _answer_gap(query: Query, data: lms.NewAnswer, context: ApplyContext) -> lms.PostResponse:
     """Gives the same answer to several questions. Only `query` is added to the FAQ."""
     others = [each for each in named_questions("same_query_ids", data.same_query_ids) if each != query]
-    fields = Fields()
-    fields.text("wording", data.wording, QUESTION_CHARACTERS_MAX, optional=not data.wording)
-    fields.done()
+    require_text("wording", data.wording, QUESTION_CHARACTERS_MAX, optional=not data.wording)
     given = _new_answer(query, data, context, correction=False)
     if data.publish:
         if query.private and not data.wording:
@@ -199,9 +197,7 @@ def edit_answer(data: lms.NewAnswerEdit, context: ApplyContext) -> lms.PostRespo
     given = Answer.get_or_none(this & Answer.author.is_null(False))
     if given is None:
         raise lms_error("NOT_AN_INSTRUCTORS_ANSWER", question=id_)
-    fields = Fields()
-    fields.text("text", data.text, TEXT_CHARACTERS_MAX)
-    fields.done()
+    require_text("text", data.text, TEXT_CHARACTERS_MAX)
     replace_text(id_, given.place, given.text, data.text, context, data.edits)
     outdated = given.outdated if is_outdated(query.number, data.text) else 0
     Answer.update(text=data.text, outdated=outdated).where(this).execute()
@@ -231,9 +227,7 @@ def reword_question(data: lms.NewWording, context: ApplyContext) -> lms.PostResp
     # A private question has a wording only if an instructor wrote one for the FAQ.
     if query.private and (data.publish or not query.wording):
         raise lms_error("QUESTION_PRIVATE", question=id_)
-    fields = Fields()
-    fields.text("text", data.text, QUESTION_CHARACTERS_MAX)
-    fields.done()
+    require_text("text", data.text, QUESTION_CHARACTERS_MAX)
     _require_public(data.text, [query])
     replace_text(id_, ITEM, query.wording or query.text, data.text, context)
     query.wording = data.text
@@ -409,9 +403,7 @@ def report_tutor_delay(data: ReportTutorDelay, context: ApplyContext) -> lms.Pos
 def _new_answer(
     query: Query, data: lms.NewAnswer | lms.NewCorrection, context: ApplyContext, *, correction: bool
 ) -> Answer:
-    fields = Fields()
-    fields.text("text", data.text, TEXT_CHARACTERS_MAX)
-    fields.done()
+    require_text("text", data.text, TEXT_CHARACTERS_MAX)
     place = _next_place(query)
     attach(query, data.files, context, answer_place=place)
     return Answer.create(

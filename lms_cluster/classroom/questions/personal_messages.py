@@ -21,7 +21,7 @@ from lms_cluster.classroom.questions.questions import (
 )
 from lms_cluster.classroom.questions.visibility import readable_question
 from lms_cluster.classroom.times import timestamp, utc
-from lms_cluster.classroom.validation import Fields
+from lms_cluster.classroom.validation import Fields, require_text
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from protos.limits import QUESTION_CHARACTERS_MAX
@@ -43,9 +43,7 @@ GRANTED, DECLINED = lms.TIME_REQUEST_STATE_GRANTED, lms.TIME_REQUEST_STATE_DECLI
 def send_personal_message(data: lms.NewPersonalMessage, context: ApplyContext) -> lms.PostResponse:
     """With an assignment and a date, it is a request for more time."""
     asks_for_time = bool(data.assignment_id) or data.HasField("due")
-    fields = Fields()
-    fields.text("text", data.text, QUESTION_CHARACTERS_MAX, optional=asks_for_time)
-    fields.done()
+    require_text("text", data.text, QUESTION_CHARACTERS_MAX, optional=asks_for_time)
     require_below_limit(lms.RECIPIENT_INSTRUCTOR, context, named=True)
     query = Query.create(
         asker=context.author.username,

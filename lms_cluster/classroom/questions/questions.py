@@ -48,7 +48,7 @@ from lms_cluster.classroom.rules_versions import (
 )
 from lms_cluster.classroom.text_versions import describe_edits, edits_of
 from lms_cluster.classroom.times import HOUR_MS, timestamp
-from lms_cluster.classroom.validation import Fields
+from lms_cluster.classroom.validation import Fields, require_text
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.limits import QUESTION_CHARACTERS_MAX, REVEAL_REASON_CHARACTERS_MAX
@@ -366,9 +366,7 @@ def _opened_id(data: lms.NewQuery, context: ApplyContext) -> str:
 def follow_up(data: lms.NewFollowUp, context: ApplyContext) -> lms.PostResponse:
     """Sends the question to the instructors and reopens it."""
     query = _own_question(data.query_id, context)
-    fields = Fields()
-    fields.text("text", data.text, QUESTION_CHARACTERS_MAX, optional=True)
-    fields.done()
+    require_text("text", data.text, QUESTION_CHARACTERS_MAX, optional=True)
     place = int(FollowUp.select().where(FollowUp.query == query).count())
     with_instructors = query.recipient == lms.RECIPIENT_INSTRUCTOR or place > 0
     id_ = ids.QUERY.id(query.number)
@@ -482,9 +480,7 @@ def _can_be_rated(query: Query, context: ApplyContext) -> bool:
 )
 def reveal(data: lms.NewReveal, context: ApplyContext) -> lms.PostResponse:
     """Shows an administrator who asked. The audit record has the question and the reason."""
-    fields = Fields()
-    fields.text("reason", data.reason, REVEAL_REASON_CHARACTERS_MAX)
-    fields.done()
+    require_text("reason", data.reason, REVEAL_REASON_CHARACTERS_MAX)
     query = existing_question(data.query_id)
     require_anonymous(query)
     context.object, context.detail = ids.QUERY.id(query.number), data.reason

@@ -317,8 +317,7 @@ def _check_teams(data: lms.NewTeams) -> None:
     seen: set[str] = set()
     for place, team in enumerate(data.teams):
         field = f"teams[{place}]"
-        if not 1 <= len(team.members) <= TEAM_SIZE_MAX:
-            fields.wrong(field, "OUT_OF_RANGE", min=1, max=TEAM_SIZE_MAX, sent=len(team.members))
+        fields.between(field, len(team.members), 1, TEAM_SIZE_MAX)
         for username in team.members:
             if username not in students:
                 fields.wrong(field, "NO_SUCH_STUDENT", student=username)
