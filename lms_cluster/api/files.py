@@ -118,7 +118,7 @@ class FileTransfers:
     ) -> tuple[lms.File, bytes]:
         """Draws a page of a material for anybody who may download it. Raises LmsError."""
         if ids.MATERIAL.number(request.item_id) is None:
-            raise lms_error("NO_SUCH_ITEM", kind=ids.MATERIAL.noun, id=request.item_id)
+            raise ids.MATERIAL.unknown(request.item_id)
         file, principal = await self._find(request, token_sha256)
         content = partial(self._reader.file_content, file.sha256)
         data = await self._pictures.picture(file, request.page, principal.username, content)

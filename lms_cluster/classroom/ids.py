@@ -6,8 +6,12 @@ The kinds here are used by several domains. A new kind can be defined beside its
 from __future__ import annotations
 
 from dataclasses import dataclass
+from functools import cache
+from typing import Any, cast
 
+from lms_cluster.errors import LmsError, lms_error
 from protos.shared import fixed_unicode
+from storage.state.connection import PARAMETER, CompiledSelect, Row
 
 _DIGITS_MAX = 15
 """More than any id has, and small enough for SQLite."""
@@ -27,6 +31,20 @@ class IdKind:
         letter, digits = fixed_unicode.upper(id_[: len(self.letter)]), id_[len(self.letter) :]
         well_formed = letter == self.letter and digits.isascii() and fixed_unicode.isdigit(digits)
         return int(digits) if well_formed and len(digits) <= _DIGITS_MAX else None
+
+    def unknown(self, id_: str) -> LmsError:
+        return lms_error("NO_SUCH_ITEM", kind=self.noun, id=id_)
+
+    def existing(self, model: type[Row], id_: str) -> Row:
+        """The row with the number in this id. Raises LmsError NO_SUCH_ITEM."""
+        if (row := _by_number(model).row(self.number(id_))) is None:
+            raise self.unknown(id_)
+        return cast("Row", row)
+
+
+@cache
+def _by_number(model: Any) -> CompiledSelect[Any]:
+    return CompiledSelect(model.select().where(model.number == PARAMETER))
 
 
 MATERIAL = IdKind("M", "material")

@@ -214,6 +214,10 @@ class CompiledSelect(CompiledStatement, Generic[Row]):
             self._row_of = reader.process_row
         return map(self._row_of, cursor)
 
+    def row(self, *values: object) -> Row | None:
+        """The first row. All are read, because an unfinished cursor would keep its snapshot."""
+        return next(iter(list(self.rows(*values))), None)
+
     def tuples(self, *values: object) -> Any:
         """The cursor with the values as SQLite stores them."""
         plain = [json.dumps(value) if isinstance(value, list) else value for value in values]

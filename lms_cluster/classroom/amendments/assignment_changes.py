@@ -36,7 +36,7 @@ from lms_cluster.classroom.files import all_attached
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.permissions import INSTRUCTOR
-from lms_cluster.classroom.points import points_text
+from lms_cluster.classroom.points import points_text, rubric_of
 from lms_cluster.classroom.quiz_content.quiz_order import move_answers
 from lms_cluster.classroom.quiz_content.quiz_questions import check_questions_in_use, put_quiz
 from lms_cluster.classroom.quizzes.quiz_grades import regrade_quiz
@@ -50,7 +50,7 @@ from protos.limits import FILES_MAX
 from protos.shared.dates import moved_cutoff
 from protos.shared.deadlines import has_passed_ms, last_ms
 from storage.state.events import Audience
-from storage.state.models.assignments import Assignment, RubricLine
+from storage.state.models.assignments import Assignment
 from storage.state.models.grading import GradeVersion, RubricScore
 from storage.state.models.quizzes import QuizAnswer
 from storage.state.models.submissions import Submission
@@ -223,9 +223,7 @@ def _check_given_scores(
     data: lms.NewAssignment, assignment: Assignment, given: Sequence[tuple[int, int, int]], fields: Fields
 ) -> None:
     """`given`: the place of the rubric line, the hundredths of a point, and the submission. Sorted."""
-    lines = list(
-        RubricLine.select().where(RubricLine.assignment == assignment.number).order_by(RubricLine.place)
-    )
+    lines = rubric_of(assignment)
     criteria = [line.criterion for line in lines]
     if [line.criterion for line in data.rubric] != criteria:
         fields.wrong("rubric", "RUBRIC_IN_USE", criteria=", ".join(criteria))

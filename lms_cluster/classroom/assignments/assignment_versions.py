@@ -107,7 +107,7 @@ def count_changes(assignment: Assignment) -> int:
 
 def earlier_version(assignment: Assignment, version: int) -> lms.NewAssignment | None:
     """Returns None if `version` has not been replaced."""
-    row = next(iter(list(_version.rows(assignment.number, version))), None)
+    row = _version.row(assignment.number, version)
     return None if row is None else lms.NewAssignment.FromString(bytes(row.content))
 
 

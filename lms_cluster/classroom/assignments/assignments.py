@@ -80,7 +80,6 @@ NEW_CONTENT_FIELDS = {
 }
 """The version of the rules that added each field, for creating and for changing an assignment."""
 _student, _author = User.alias(), User.alias()
-_assignment = CompiledSelect(Assignment.select().where(Assignment.number == PARAMETER))
 _autograders = CompiledSelect(Autograder.select().where(Autograder.assignment.in_(LIST_PARAMETER)))
 
 
@@ -280,10 +279,7 @@ def require_not_withdrawn(assignment: Assignment) -> None:
 
 def existing_assignment(assignment_id: str) -> Assignment:
     """Raises LmsError NO_SUCH_ITEM."""
-    found = list(_assignment.rows(ids.ASSIGNMENT.number(assignment_id)))
-    if not found:
-        raise lms_error("NO_SUCH_ITEM", kind=ids.ASSIGNMENT.noun, id=assignment_id)
-    return found[0]
+    return ids.ASSIGNMENT.existing(Assignment, assignment_id)
 
 
 def _check_late(late: lms.LatePolicy, fields: Fields) -> None:

@@ -29,7 +29,7 @@ class TestedPart(NamedTuple):
 
 
 def autograder_of(assignment: Assignment) -> Autograder | None:
-    return next(iter(list(_autograder.rows(assignment.number))), None)
+    return _autograder.row(assignment.number)
 
 
 def existing_autograder(assignment: Assignment) -> Autograder:

@@ -29,7 +29,6 @@ from lms_cluster.classroom.people.sign_in_links import has_unused_link
 from lms_cluster.classroom.permissions import ADMINISTRATOR, EVERYONE, STAFF, role_name, roles_of
 from lms_cluster.classroom.standing.missing_work import is_settled
 from lms_cluster.classroom.times import timestamp
-from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.shared.person_names import person_fit
 from storage.state.connection import PARAMETER, CompiledSelect
@@ -98,11 +97,11 @@ def find_users(search: Search) -> list[lms.Item]:
     past_term = search.filter.past_term
     if assignment_id := search.filter.without_team:
         COLLECTIONS[lms.KIND_TEAM].require_role(search.principal)
-        past_term = _term_of(assignment_id)
+        past_term = existing_assignment(assignment_id).past_term
         query = query.where(User.username.not_in(_with_partners(assignment_id, past_term)))
     if assignment_id := search.filter.without_work:
         COLLECTIONS[lms.KIND_SUBMISSION].require_role(search.principal)
-        past_term = _term_of(assignment_id)
+        past_term = existing_assignment(assignment_id).past_term
         # A grade for work that was not handed in here has a submission, too.
         of_assignment = Submission.assignment == ids.ASSIGNMENT.number(assignment_id)
         of_assignment &= is_settled(with_drafts=True) if search.filter.with_zeros else Submission.attempt >= 0
@@ -176,14 +175,6 @@ def _is_among(people: Sequence[str]) -> Expression:
     has_email = User.email.collate("NOCASE").in_(people) & (User.email != "")
     condition: Expression = User.username.in_(people) | User.username.in_(renamed) | has_id | has_email
     return condition
-
-
-def _term_of(assignment_id: str) -> int:
-    """The term of the assignment, 0 for the current one. Raises LmsError NO_SUCH_ITEM."""
-    assignment = Assignment.get_or_none(Assignment.number == ids.ASSIGNMENT.number(assignment_id))
-    if assignment is None:
-        raise lms_error("NO_SUCH_ITEM", kind=ids.ASSIGNMENT.noun, id=assignment_id)
-    return int(assignment.past_term)
 
 
 def _is_enabled(role: lms.Role.ValueType, past_term: int) -> Expression:

@@ -106,10 +106,7 @@ def _sections_of(row: Announcement) -> list[str]:
     since=8,
 )
 def edit_announcement(data: lms.NewAnnouncementEdit, context: ApplyContext) -> lms.PostResponse:
-    number = ids.ANNOUNCEMENT.number(data.announcement_id)
-    row: Announcement | None = None if number is None else Announcement.get_or_none(number=number)
-    if row is None:
-        raise lms_error("NO_SUCH_ITEM", kind=ids.ANNOUNCEMENT.noun, id=data.announcement_id)
+    row = ids.ANNOUNCEMENT.existing(Announcement, data.announcement_id)
     if row.past_term:
         raise lms_error("PAST_TERM", item=data.announcement_id)
     if row.author_id != context.author.username:

@@ -193,9 +193,7 @@ def _author_may_publish(row: Scheduled) -> bool:
 
 def _waiting(scheduled_id: str) -> Scheduled:
     """Raises LmsError NO_SUCH_ITEM, NOT_SCHEDULED."""
-    row: Scheduled | None = Scheduled.get_or_none(Scheduled.number == ids.SCHEDULED.number(scheduled_id))
-    if row is None:
-        raise lms_error("NO_SUCH_ITEM", kind=ids.SCHEDULED.noun, id=scheduled_id)
+    row = ids.SCHEDULED.existing(Scheduled, scheduled_id)
     if row.at_ms is None or row.past_term:
         raise lms_error("NOT_SCHEDULED", item=ids.SCHEDULED.id(row.number))
     return row

@@ -13,7 +13,6 @@ from lms_cluster.classroom.operations import collection
 from lms_cluster.classroom.permissions import STAFF
 from lms_cluster.classroom.points import points_text, rubric_of
 from lms_cluster.classroom.validation import Fields
-from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.limits import COMMENT_CHARACTERS_MAX, COMMENTS_MAX, CRITERION_CHARACTERS_MAX, RUBRIC_LINES_MAX
 from protos.shared import fixed_unicode
@@ -49,7 +48,7 @@ def existing_comment(comment_id: str, assignment: Assignment) -> Comment:
     """Raises LmsError NO_SUCH_ITEM."""
     comment: Comment | None = _offered(assignment).where(Comment.number == COMMENT.number(comment_id)).first()
     if comment is None:
-        raise lms_error("NO_SUCH_ITEM", kind=COMMENT.noun, id=comment_id)
+        raise COMMENT.unknown(comment_id)
     return comment
 
 

@@ -49,7 +49,6 @@ from storage.state.models.people import User
 from storage.state.models.submissions import Submission
 from storage.state.sets import among, tuples, update_rows, values
 
-_submission = CompiledSelect(Submission.select().where(Submission.number == PARAMETER))
 _newest = CompiledSelect(
     GradeVersion.select(GradeVersion, User)
     .join(User)
@@ -176,10 +175,6 @@ def _feedback_of(version: GradeVersion) -> Feedback:
     return Feedback(version.feedback, _details_of([version])[version.submission_id].files)
 
 
-def _newest_version(submission: Submission) -> GradeVersion | None:
-    return next(iter(list(_newest.rows(submission.number))), None)
-
-
 def grade_changed(submission: Submission, newest: GradeVersion | None, based_on: int) -> LmsError:
     """The edit was based on another version. The error names nobody: the grader of the newest version may not
     be its author."""
@@ -248,7 +243,7 @@ def grade(data: lms.NewGrade, context: ApplyContext) -> lms.PostResponse:
     fields.text("feedback", data.feedback, FEEDBACK_CHARACTERS_MAX, optional=not needs_text)
     new = Feedback(data.feedback, all_attached(data.files, context, fields))
     require_newest_attempt(submission)
-    newest = _newest_version(submission)
+    newest = _newest.row(submission.number)
     previous = 0 if newest is None else newest.version
     essays = essay_attempts({submission.number: assignment.number}).get(submission.number)
     if data.feedback_only:
@@ -304,12 +299,10 @@ def _with_tested_criterion(data: lms.NewGrade, submission: Submission) -> tuple[
 
 def existing_submission(submission_id: str) -> Submission:
     """Raises LmsError NO_SUCH_ITEM, ZERO_ENDED."""
-    rows = list(_submission.rows(ids.SUBMISSION.number(submission_id)))
-    if not rows:
-        raise lms_error("NO_SUCH_ITEM", kind=ids.SUBMISSION.noun, id=submission_id)
-    if rows[0].is_ended_zero:
+    submission = ids.SUBMISSION.existing(Submission, submission_id)
+    if submission.is_ended_zero:
         raise lms_error("ZERO_ENDED", submission=submission_id)
-    return rows[0]
+    return submission
 
 
 def _submission_to_grade(data: lms.NewGrade) -> Submission:
@@ -425,7 +418,7 @@ def _release_one(data: lms.NewRelease, context: ApplyContext) -> lms.PostRespons
     if data.assignment_id or data.sections:
         raise invalid_field("assignment_id" if data.assignment_id else "sections", "NOT_WITH_SUBMISSION")
     submission = existing_submission(data.submission_id)
-    newest = _newest_version(submission)
+    newest = _newest.row(submission.number)
     if newest is None:
         raise lms_error("NOTHING_TO_RELEASE", submission=ids.SUBMISSION.id(submission.number))
     if data.version and data.version != newest.version:
@@ -446,7 +439,7 @@ def drafts_of_team(submission: Submission) -> list[tuple[GradeVersion, Submissio
     """The drafts of those who have the same work, unless they have handed in again."""
     drafts = []
     for partner in with_same_work(submission):
-        draft = _newest_version(partner)
+        draft = _newest.row(partner.number)
         is_newest_attempt = newest_submission(submission.assignment, partner.student_id) == partner
         can_count = is_newest_attempt or submission.assignment.best_attempt
         if draft is not None and draft.released_ms is None and can_count:

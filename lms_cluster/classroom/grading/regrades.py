@@ -59,10 +59,7 @@ def request_regrade(data: lms.NewRegrade, context: ApplyContext) -> lms.PostResp
 )
 def reply_regrade(data: lms.NewRegradeReply, context: ApplyContext) -> lms.PostResponse:
     """Adds a message, resolves the request, or both."""
-    number = ids.REGRADE.number(data.regrade_id)
-    regrade = None if number is None else Regrade.get_or_none(Regrade.number == number)
-    if regrade is None:
-        raise lms_error("NO_SUCH_ITEM", kind=ids.REGRADE.noun, id=data.regrade_id)
+    regrade = ids.REGRADE.existing(Regrade, data.regrade_id)
     require_text("text", data.text, TEXT_CHARACTERS_MAX, optional=data.resolve)
     id_ = ids.REGRADE.id(regrade.number)
     if regrade.resolved:

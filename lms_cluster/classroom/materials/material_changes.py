@@ -98,10 +98,7 @@ def put_version(
 
 def published_material(material_id: str) -> Material:
     """Raises LmsError NO_SUCH_ITEM, MATERIAL_WITHDRAWN, PAST_TERM."""
-    number = ids.MATERIAL.number(material_id)
-    material: Material | None = None if number is None else Material.get_or_none(Material.number == number)
-    if material is None:
-        raise lms_error("NO_SUCH_ITEM", kind=ids.MATERIAL.noun, id=material_id)
+    material = ids.MATERIAL.existing(Material, material_id)
     if material.withdrawn:
         raise lms_error("MATERIAL_WITHDRAWN", material=ids.MATERIAL.id(material.number))
     if material.only_term:

@@ -15,6 +15,7 @@ from lms_cluster.classroom.operations import AuditPolicy, ItemFiles, collection,
 from lms_cluster.classroom.past_terms import last_ended_term, material_existed_in
 from lms_cluster.classroom.permissions import EVERYONE, INSTRUCTOR, READERS
 from lms_cluster.classroom.placements import Placements, embedded_files
+from lms_cluster.classroom.questions.outdated_answers import current_text
 from lms_cluster.classroom.questions.tutoring import passages_meant, unquotable_materials
 from lms_cluster.classroom.rules_versions import (
     HIDDEN_PARTS_VERSION,
@@ -31,7 +32,7 @@ from protos.limits import TITLE_CHARACTERS_MAX
 from protos.shared.name_search import fit
 from storage.state.events import Audience
 from storage.state.models.files import StoredFile
-from storage.state.models.materials import Material, MaterialText, MaterialVersion, Reading
+from storage.state.models.materials import Material, MaterialVersion, Reading
 from storage.state.models.people import User
 from storage.state.models.schedule import returning_materials
 from storage.state.search import (
@@ -128,7 +129,7 @@ def read_material(data: lms.NewReading, context: ApplyContext) -> lms.PostRespon
     number = ids.MATERIAL.number(data.material_id)
     found = Material.select().where((Material.number == number) & ~Material.withdrawn)
     if number is None or not found.exists():
-        raise lms_error("NO_SUCH_ITEM", kind=ids.MATERIAL.noun, id=data.material_id)
+        raise ids.MATERIAL.unknown(data.material_id)
     Reading.insert(
         material=number, user=context.author.username, read_ms=context.now_ms
     ).on_conflict_ignore().execute()
@@ -172,7 +173,7 @@ def find_materials(search: Search) -> list[lms.Item]:
     for row in rows:
         item = material_item(row, row.file.size, shown_name(row.author))
         if search.in_full:
-            item.material.text = _text(row.number)
+            item.material.text = current_text(row.number)
             item.material.headings.extend(headings_of(stored_passages(row.number)))
         placements.add_all(item.id, item.material.placement, item.material.file)
         if search.keys is not None and search.principal.is_staff:
@@ -219,13 +220,6 @@ def _about(words: str) -> Expression:
         ]
     )
     return named | Material.number.in_(materials_containing(terms, also_bold=True)) if terms else named
-
-
-def _text(material: int) -> str:
-    text: str | None = (
-        MaterialText.select(MaterialText.text).where(MaterialText.material == material).scalar()
-    )
-    return text or ""
 
 
 def headings_of(passages: Iterable[PassageRow]) -> list[lms.Heading]:

@@ -99,9 +99,7 @@ def _terms(parts: Iterable[Passage | Section]) -> list[tuple[str, str]]:
 def reextract_material(data: ReextractMaterial, context: ApplyContext) -> lms.PostResponse:
     """The file is the same, so this is no new version: students are not notified, and answers stay current
     unless they quote a hidden part. Without a usable text, a material without such parts keeps its text."""
-    material = Material.get_or_none(Material.number == ids.MATERIAL.number(data.material_id))
-    if material is None:
-        raise lms_error("NO_SUCH_ITEM", kind=ids.MATERIAL.noun, id=data.material_id)
+    material = ids.MATERIAL.existing(Material, data.material_id)
     if material.version != data.version or material.extraction >= data.extraction:
         raise lms_error("NOTHING_TO_REEXTRACT", material=ids.MATERIAL.id(material.number))
     sections = sections_of(data)

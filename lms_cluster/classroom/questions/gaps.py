@@ -14,7 +14,7 @@ from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.operations import collection
 from lms_cluster.classroom.permissions import STAFF
 from lms_cluster.classroom.questions.tutoring import LOGISTICS_MODEL
-from lms_cluster.classroom.questions.visibility import is_shared, no_such_question
+from lms_cluster.classroom.questions.visibility import is_shared
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from protos.limits import QUESTION_CHARACTERS_MAX
@@ -153,5 +153,5 @@ def named_questions(field: str, query_ids: Sequence[str]) -> list[Query]:
     known = {row.number for row in rows}
     for id_, number in zip(query_ids, numbers, strict=True):
         if number not in known:
-            raise no_such_question(id_)
+            raise ids.QUERY.unknown(id_)
     return rows

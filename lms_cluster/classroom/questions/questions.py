@@ -35,7 +35,6 @@ from lms_cluster.classroom.questions.visibility import (
     is_about_feedback,
     is_anonymous,
     is_readable_by,
-    no_such_question,
     readable_question,
     require_anonymous,
     show_to_staff,
@@ -491,7 +490,7 @@ def _own_question(query_id: str, context: ApplyContext) -> Query:
     """Raises LmsError PAST_TERM, and NO_SUCH_ITEM also for questions of others."""
     query = existing_question(query_id)
     if query.asker_id != context.author.username:
-        raise no_such_question(query_id)
+        raise ids.QUERY.unknown(query_id)
     if query.past_term:
         raise lms_error("PAST_TERM", item=query_id)
     return query

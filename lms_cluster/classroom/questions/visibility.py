@@ -13,7 +13,7 @@ from peewee import Expression
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.permissions import INSTRUCTOR, Principal
-from lms_cluster.errors import LmsError, lms_error
+from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from storage.state.events import Audience
 from storage.state.models.questions import NO_TERM, Query, TimeRequest
@@ -61,10 +61,9 @@ def staff_audience(query: Query) -> Audience:
 
 def existing_question(query_id: str) -> Query:
     """Raises LmsError NO_SUCH_ITEM."""
-    number = ids.QUERY.number(query_id)
-    query = None if number is None else Query.get_or_none(Query.number == number)
-    if query is None or query.past_term == NO_TERM:
-        raise no_such_question(query_id)
+    query = ids.QUERY.existing(Query, query_id)
+    if query.past_term == NO_TERM:
+        raise ids.QUERY.unknown(query_id)
     return query
 
 
@@ -73,7 +72,7 @@ def readable_question(query_id: str, staff: Principal) -> Query:
     NO_SUCH_ITEM."""
     query = existing_question(query_id)
     if not Query.select().where((Query.number == query.number) & is_readable_by(staff)).exists():
-        raise no_such_question(query_id)
+        raise ids.QUERY.unknown(query_id)
     return query
 
 
@@ -89,7 +88,3 @@ def require_anonymous(query: Query) -> None:
     """Raises LmsError PERSONAL_MESSAGE."""
     if query.named:
         raise lms_error("PERSONAL_MESSAGE")
-
-
-def no_such_question(query_id: str) -> LmsError:
-    return lms_error("NO_SUCH_ITEM", kind=ids.QUERY.noun, id=query_id)

@@ -237,7 +237,7 @@ def _arrival_matters(row: Submission, dates: DueDates, days: LateDays) -> bool:
 
 def newest_submission(assignment: Assignment, student: str) -> Submission | None:
     """The student's newest attempt, or else the submission that was recorded for a grade."""
-    return next(iter(list(_newest.rows(assignment.number, student))), None)
+    return _newest.row(assignment.number, student)
 
 
 def record_submission(assignment: Assignment, student: str) -> Submission:

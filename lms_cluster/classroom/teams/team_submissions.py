@@ -61,7 +61,7 @@ _owners = CompiledSelect(
 
 def team_of(assignment: Assignment, student: str) -> Team | None:
     """The team that the student has joined."""
-    return next(iter(list(_team_of.rows(student, assignment.number))), None)
+    return _team_of.row(student, assignment.number)
 
 
 def joined_members(team: Team) -> list[str]:

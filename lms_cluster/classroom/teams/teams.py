@@ -382,7 +382,7 @@ def own_team(team_id: str, student: str) -> Team:
     own = (TeamMember.team == number) & (TeamMember.student == student)
     team: Team | None = Team.select().join(TeamMember).where(own).first()
     if number is None or team is None:
-        raise lms_error("NO_SUCH_ITEM", kind=ids.TEAM.noun, id=team_id)
+        raise ids.TEAM.unknown(team_id)
     return team
 
 
