@@ -80,8 +80,7 @@ def find_audit_records(search: Search) -> list[lms.Item]:
         object_ = current_username(wanted.object)
         among = fn.INSTR(fn.PRINTF(", %s, ", Audit.detail), f", {object_}, ")
         query = query.where((Audit.object == object_) | ((Audit.object == "") & (among > 0)))
-    if search.since_ms:
-        query = query.where(Audit.time_ms >= search.since_ms)
+    query = search.since(query, Audit.time_ms)
     rows = list(query)
     authors = User.select().where(User.username.in_({row.username for row in rows}))
     names = {user.username: shown_name(user) for user in authors}

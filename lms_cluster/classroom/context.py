@@ -121,6 +121,20 @@ class Search:
             return Assignment.select(Assignment.past_term).where(Assignment.number == number).scalar() or 0
         return self.filter.past_term or self.principal.left_term
 
+    def since(self, query: ModelSelect[Row], time_ms: Any) -> ModelSelect[Row]:
+        """Applies Filter.since to the column `time_ms`."""
+        return query.where(time_ms >= self.since_ms) if self.since_ms else query
+
+    def of_assignment(self, query: ModelSelect[Row], assignment: Any) -> ModelSelect[Row]:
+        """Applies Filter.assignment_id to the column `assignment`."""
+        id_ = self.filter.assignment_id
+        return query.where(assignment == ids.ASSIGNMENT.number(id_)) if id_ else query
+
+    def includes(self, id_: str) -> bool:
+        """Whether the page has the only item of a collection."""
+        is_beyond = isinstance(self.after, str) and self.after >= id_
+        return (self.keys is None or id_ in self.keys) and not is_beyond
+
     def in_sections(
         self, query: ModelSelect[Row], person: Any, past_term: int | None = None
     ) -> ModelSelect[Row]:

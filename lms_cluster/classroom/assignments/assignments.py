@@ -148,10 +148,8 @@ def find_extensions(search: Search) -> list[lms.Item]:
         query = query.where(Extension.student == search.principal.username)
     if search.filter.student:
         query = query.where(Extension.student == search.filter.student)
-    if search.filter.assignment_id:
-        query = query.where(Extension.assignment == ids.ASSIGNMENT.number(search.filter.assignment_id))
-    if search.since_ms:
-        query = query.where(Extension.granted_ms >= search.since_ms)
+    query = search.of_assignment(query, Extension.assignment)
+    query = search.since(query, Extension.granted_ms)
     rows = list(search.page(search.in_sections(query, Extension.student), Extension.number))
     extended = Assignment.number.in_({row.assignment_id for row in rows})
     titles = dict(Assignment.select(Assignment.number, Assignment.title).where(extended).tuples().iterator())
@@ -342,10 +340,8 @@ def find_assignments(search: Search) -> list[lms.Item]:
     student = search.principal.sees_only_open
     whose = _whose_state(search)
     query = Assignment.select()
-    if search.filter.assignment_id:
-        query = query.where(Assignment.number == ids.ASSIGNMENT.number(search.filter.assignment_id))
-    if search.since_ms:
-        query = query.where(Assignment.created_ms >= search.since_ms)
+    query = search.of_assignment(query, Assignment.number)
+    query = search.since(query, Assignment.created_ms)
     if student and search.keys is None:
         query = query.where(Assignment.withdrawn_ms.is_null())
     rows = list(search.page(query, Assignment.number))

@@ -250,9 +250,7 @@ def _check(groups: Sequence[lms.GradeGroup]) -> None:
 )
 def find_weights(search: Search) -> list[lms.Item]:
     row = newest_weights(search.past_term)
-    wanted = search.keys is None or WEIGHTS_ID in search.keys
-    beyond = isinstance(search.after, str) and search.after >= WEIGHTS_ID
-    if row is None or not wanted or beyond:
+    if row is None or not search.includes(WEIGHTS_ID):
         return []
     return [_item(row, shown_name(row.author))]
 

@@ -43,8 +43,7 @@ from storage.state.sets import among, tuples, values
 def find_statistics(search: Search) -> list[lms.Item]:
     """Includes drafts, which graders want to compare."""
     query = Assignment.select()
-    if search.filter.assignment_id:
-        query = query.where(Assignment.number == ids.ASSIGNMENT.number(search.filter.assignment_id))
+    query = search.of_assignment(query, Assignment.number)
     return [_statistics(assignment, search) for assignment in list(search.page(query, Assignment.number))]
 
 

@@ -25,8 +25,7 @@ COMMENT = ids.IdKind("C", "comment")
 @collection(lms.KIND_COMMENT, ids=COMMENT, see_all=STAFF, action="see comments", filters=["assignment_id"])
 def find_comments(search: Search) -> list[lms.Item]:
     query = Comment.select().where(~Comment.forgotten)
-    if search.filter.assignment_id:
-        query = query.where(Comment.assignment == ids.ASSIGNMENT.number(search.filter.assignment_id))
+    query = search.of_assignment(query, Comment.assignment)
     return [lms.Item(id=each.id, comment=each) for each in _messages(search.page(query, Comment.number))]
 
 

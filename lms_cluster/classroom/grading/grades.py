@@ -119,9 +119,7 @@ def find_grades(search: Search) -> list[lms.Item]:
         .where(is_newest(released=search.own, also_ended=search.keys is not None or search.filter.with_ended))
     )
     query = of_students(query, search)
-    if search.since_ms:
-        changed_ms = GradeVersion.released_ms if search.own else GradeVersion.graded_ms
-        query = query.where(changed_ms >= search.since_ms)
+    query = search.since(query, GradeVersion.released_ms if search.own else GradeVersion.graded_ms)
     rows = list(search.page(query, GradeVersion.submission))
     details = _details_of(rows)
     # Not joined: many grades have the same assignment and grader.

@@ -120,8 +120,7 @@ def find_regrades(search: Search) -> list[lms.Item]:
         .join(Assignment)
     )
     query = of_students(query, search)
-    if search.since_ms:
-        query = query.where(Regrade.requested_ms >= search.since_ms)
+    query = search.since(query, Regrade.requested_ms)
     if search.filter.pending:
         query = query.where(Regrade.resolved == 0)
     return _regrade_items(list(search.page(query, Regrade.number)))

@@ -161,8 +161,7 @@ def find_materials(search: Search) -> list[lms.Item]:
         query = query.where((Material.only_term == 0) | search.may_read(Material.only_term))
     if search.principal.left_term:
         query = query.where(material_existed_in(search.principal.left_term))
-    if search.since_ms:
-        query = query.where(Material.published_ms >= search.since_ms)
+    query = search.since(query, Material.published_ms)
     if search.filter.words:
         meant = passages_meant(search.meaning, without=unquotable_materials(search.now_ms))
         about = _about(search.filter.words) | Material.number.in_([each.material for each in meant])

@@ -575,8 +575,7 @@ def find_questions(search: Search) -> list[lms.Item]:
     for_instructors = search.filter.pending and not search.own
     query = Query.select(Query, _waiting_since().alias("waiting_ms")) if for_instructors else Query.select()
     query = query.where(_readable(search))
-    if search.since_ms:
-        query = query.where(Query.asked_ms >= search.since_ms)
+    query = search.since(query, Query.asked_ms)
     if search.filter.pending:
         unanswered = ((Query.answered == 0) & (Query.resolved == 0)) | Query.number.in_(waiting_requests())
         query = query.where(unanswered if search.own else awaits_instructors())

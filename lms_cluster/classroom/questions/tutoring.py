@@ -136,9 +136,7 @@ def _switches(row: Tutoring | None) -> dict[str, Any]:
 def find_tutoring(search: Search) -> list[lms.Item]:
     row = Tutoring.select(Tutoring, User).join(User).first()
     item = _tutoring_item(row, "" if row is None else shown_name(row.author))
-    wanted = search.keys is None or item.id in search.keys
-    beyond = isinstance(search.after, str) and search.after >= item.id
-    return [item] if wanted and not beyond else []
+    return [item] if search.includes(item.id) else []
 
 
 @dataclass(frozen=True, slots=True)

@@ -430,8 +430,7 @@ def of_students(query: ModelSelect[Row], search: Search) -> ModelSelect[Row]:
         query = query.where(Submission.student == search.filter.student)
     if search.filter.people:
         query = query.where(Submission.student.in_(list(search.filter.people)))
-    if search.filter.assignment_id:
-        query = query.where(Submission.assignment == ids.ASSIGNMENT.number(search.filter.assignment_id))
+    query = search.of_assignment(query, Submission.assignment)
     return search.in_sections(query, Submission.student)
 
 
@@ -472,8 +471,7 @@ def _matching(search: Search) -> ModelSelect[Submission]:
         query = query.where(Submission.number.in_(_sent_earlier(search.matching(query, Submission.number))))
     elif search.keys is None:
         query = query.where(Submission.attempt > 0)
-    if search.since_ms:
-        query = query.where(Submission.submitted_ms >= search.since_ms)
+    query = search.since(query, Submission.submitted_ms)
     if search.filter.pending:
         query = query.where(awaits_grade(search.own))
     if search.filter.own_share and not search.own:

@@ -67,11 +67,8 @@ def set_course_rules(data: lms.NewCourseRules, context: ApplyContext) -> lms.Pos
     events=[lms.EVENT_KIND_LATE_DAYS_CHANGED, lms.EVENT_KIND_LETTERS_CHANGED],
 )
 def find_course_rules(search: Search) -> list[lms.Item]:
-    wanted = search.keys is None or RULES_ID in search.keys
-    beyond = isinstance(search.after, str) and search.after >= RULES_ID
-    return (
-        [lms.Item(id=RULES_ID, course_rules=course_rules(search.past_term))] if wanted and not beyond else []
-    )
+    item = lms.Item(id=RULES_ID, course_rules=course_rules(search.past_term))
+    return [item] if search.includes(RULES_ID) else []
 
 
 @command(

@@ -426,8 +426,7 @@ def find_teams(search: Search) -> list[lms.Item]:
     if search.filter.sections and not search.own:
         theirs = search.in_sections(TeamMember.select(TeamMember.team), TeamMember.student)
         query = query.where(Team.number.in_(theirs))
-    if search.filter.assignment_id:
-        query = query.where(Team.assignment == ids.ASSIGNMENT.number(search.filter.assignment_id))
+    query = search.of_assignment(query, Team.assignment)
     teams = list(search.page(query, Team.number))
     items = _team_items(teams)
     for team, item in zip(teams, items, strict=True):
