@@ -71,17 +71,9 @@ def set_section_due(data: lms.NewSectionDue, context: ApplyContext) -> lms.PostR
     before = Extensions([assignment.number])
     of_sections = (SectionDue.assignment == assignment.number) & SectionDue.section.in_(sections)
     SectionDue.delete().where(of_sections).execute()
-    columns = (
-        SectionDue.assignment,
-        SectionDue.section,
-        SectionDue.due_ms,
-        SectionDue.cutoff_ms,
-        SectionDue.set_ms,
-    )
     if due_ms > assignment.due_ms:
-        insert_rows(
-            columns, [(assignment.number, each, due_ms, cutoff_ms, context.now_ms) for each in sections]
-        )
+        rows = [(assignment.number, each, due_ms, cutoff_ms, context.now_ms) for each in sections]
+        insert_rows(SectionDue._meta.sorted_fields, rows)
     after = Extensions([assignment.number])
     response = context.accepted(assignment_item(assignment, submissions=0))
     response.item.assignment.section_dues.extend(due_messages(assignment, section_dues([assignment.number])))

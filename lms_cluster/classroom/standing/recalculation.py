@@ -41,13 +41,7 @@ _graded_work = CompiledSelect(
     .where(without_index(Submission.assignment).in_(LIST_PARAMETER) | has_late_attempt(_of_students))
     .where(fn.EXISTS(GradeVersion.select().where(GradeVersion.submission == Submission.number)))
 )
-KEPT_COLUMNS = (
-    KeptPenalty.submission,
-    KeptPenalty.earned,
-    KeptPenalty.late_percent,
-    KeptPenalty.deducted_hundredths,
-    KeptPenalty.late_days,
-)
+KEPT_COLUMNS = KeptPenalty._meta.sorted_fields
 
 
 class ScoreChange(NamedTuple):

@@ -89,21 +89,8 @@ _MARKS = (
 )
 """The columns for the fields of Marks, except `earned`."""
 _VERSION = (GradeVersion.submission, GradeVersion.version, GradeVersion.feedback, GradeVersion.released_ms)
-_SCORE = (
-    RubricScore.submission,
-    RubricScore.version,
-    RubricScore.place,
-    RubricScore.points,
-    RubricScore.hundredths,
-)
-_FILE = (
-    FeedbackFile.submission,
-    FeedbackFile.version,
-    FeedbackFile.place,
-    FeedbackFile.file,
-    FeedbackFile.name,
-    FeedbackFile.media_type,
-)
+_SCORE = RubricScore._meta.sorted_fields
+_FILE = FeedbackFile._meta.sorted_fields
 
 
 def stored_grades(condition: Expression) -> list[StoredGrade]:

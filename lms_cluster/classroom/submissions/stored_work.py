@@ -37,19 +37,8 @@ class NewWork(NamedTuple):
     disclosed_ms: int = 0
 
 
-_FILE = (
-    SubmissionFile.submission,
-    SubmissionFile.place,
-    SubmissionFile.file,
-    SubmissionFile.name,
-    SubmissionFile.media_type,
-)
-_RECEIPT = (
-    SubmissionReceipt.submission,
-    SubmissionReceipt.sha256,
-    SubmissionReceipt.log_index,
-    SubmissionReceipt.term,
-)
+_FILE = SubmissionFile._meta.sorted_fields
+_RECEIPT = SubmissionReceipt._meta.sorted_fields
 
 
 def load_attempts(condition: Expression) -> dict[int, Attempt]:
