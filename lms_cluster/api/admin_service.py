@@ -33,7 +33,7 @@ from lms_cluster.node.fencing import Fence
 from lms_cluster.node.health import Alarms, DiskMonitor
 from lms_cluster.node.incidents import read_incidents
 from lms_cluster.node.problems import NodeProblems
-from lms_cluster.node.replication import Proposer, Reader, new_command, not_leader_error
+from lms_cluster.node.replication import Proposer, Reader, not_leader_error
 from lms_cluster.tutor_client.client import TutorClient
 from lms_cluster.tutor_client.servers import TutorServer
 from protos import lms_pb2 as lms
@@ -239,9 +239,9 @@ class AdminService(AdminServiceServicer):
         fields = Fields()
         fields.request_id(request.request_id)
         fields.done()
-        command = new_command(request.request_id, b"")
-        command.change_runner.CopyFrom(request)
-        await self._proposer.propose(command, _deadline(context))
+        await self._proposer.propose_own(
+            Command(change_runner=request), request.request_id, _deadline(context)
+        )
         return lms.ChangeRunnerResponse()
 
     @unary
@@ -280,10 +280,9 @@ class AdminService(AdminServiceServicer):
         if len(request.code_sha256) != DIGEST_BYTES:
             fields.wrong("code_sha256", "WRONG_LENGTH", expected=DIGEST_BYTES, sent=len(request.code_sha256))
         fields.done()
-        command = new_command(request.code_sha256.hex(), b"")
         code = LinkCodeDigest(username=request.username, code_sha256=request.code_sha256)
-        command.reset_administrator.CopyFrom(ResetPassword(code=code, lifetime_ms=RESET_CODE_LIFETIME_MS))
-        done = await self._proposer.propose(command, _deadline(context))
+        command = Command(reset_administrator=ResetPassword(code=code, lifetime_ms=RESET_CODE_LIFETIME_MS))
+        done = await self._proposer.propose_own(command, request.code_sha256.hex(), _deadline(context))
         return lms.ResetAdministratorResponse(
             expires=done.link_codes[0].expires, index=done.index, term=done.term
         )
@@ -297,9 +296,8 @@ class AdminService(AdminServiceServicer):
         # A node of an older release would refuse the command, and its state would differ from then on.
         if outdated := self._proposer.outdated_nodes():
             raise lms_error("NODES_OUTDATED", nodes=", ".join(outdated))
-        command = new_command(request.request_id, b"")
-        command.reset_time.CopyFrom(ResetTime())
-        done = await self._proposer.propose(command, _deadline(context))
+        command = Command(reset_time=ResetTime())
+        done = await self._proposer.propose_own(command, request.request_id, _deadline(context))
         return lms.ResetTimeResponse(index=done.index, term=done.term)
 
     @unary

@@ -17,7 +17,7 @@ from lms_cluster.classroom.autograding.queue import run_for_runner, waiting_runs
 from lms_cluster.classroom.autograding.reports import check_report
 from lms_cluster.classroom.autograding.runners import check_environments, environments_of, runner_name
 from lms_cluster.errors import LmsError, lms_error
-from lms_cluster.node.replication import Proposer, Reader, new_command, not_leader_error
+from lms_cluster.node.replication import Proposer, Reader, not_leader_error
 from lms_cluster.node.run_claims import RunClaims
 from protos import lms_pb2 as lms
 from protos import runner_pb2 as runner
@@ -112,7 +112,7 @@ class RunnerService(RunnerServiceServicer):
             waiting = claims.renew(request.claim, token_sha256).waiting
             check_report(request.report)
             result = RecordTestResult(run_id=waiting.id, ticket=waiting.ticket, report=request.report)
-            await self._propose(Command(record_test_result=result))
+            await self._proposer.propose_own(Command(record_test_result=result))
             claims.end(request.claim)
             self.notify()  # its owner's next run is free
             return runner.ReportRunResponse()
@@ -135,10 +135,12 @@ class RunnerService(RunnerServiceServicer):
         given_up, missing = claims.given_up(waiting), claims.without_runner(waiting)
         for each in given_up:
             result = RecordTestResult(run_id=each.id, ticket=each.ticket, report=report, was_interrupted=True)
-            await self._propose(Command(record_test_result=result))
+            await self._proposer.propose_own(Command(record_test_result=result))
         for environment in missing:
             _log.warning("test runs wait for a runner", environment=environment)
-            await self._propose(Command(report_missing_runner=ReportMissingRunner(environment=environment)))
+            await self._proposer.propose_own(
+                Command(report_missing_runner=ReportMissingRunner(environment=environment))
+            )
 
     def _current_claims(self) -> RunClaims:
         """Raises LmsError NOT_LEADER."""
@@ -165,14 +167,9 @@ class RunnerService(RunnerServiceServicer):
         if named != self._reader.read_now(lambda: environments_of(runner_name(token_sha256))):
             record = RecordEnvironments(token_sha256=token_sha256, environments=request.environments)
             check_environments(record)
-            await self._propose(Command(record_environments=record))
+            await self._proposer.propose_own(Command(record_environments=record))
 
     def _claim(self, token_sha256: bytes, environments: set[str]) -> runner.Run | None:
         runner_name(token_sha256)  # it may have been removed while it waited
         waiting = waiting_runs(self._reader.now_ms())
         return self._current_claims().claim(waiting, token_sha256, environments, run_for_runner)
-
-    async def _propose(self, data: Command) -> None:
-        command = new_command("", b"")
-        command.MergeFrom(data)
-        await self._proposer.propose(command, Deadline.after(CALL_SECONDS))

@@ -14,7 +14,6 @@ from documents.formats import Format, format_of
 from documents.hidden.findings import Part, Unseen
 from documents.student_copy import student_file
 from lms_cluster.api.extractor import Extractor
-from lms_cluster.api.limits import Deadline
 from lms_cluster.classroom.materials.reextraction import (
     StoredMaterial,
     differs_only_in_markup,
@@ -23,13 +22,12 @@ from lms_cluster.classroom.materials.reextraction import (
 )
 from lms_cluster.classroom.rules_versions import STYLES_VERSION
 from lms_cluster.errors import LmsError
-from lms_cluster.node.replication import Proposer, Reader, new_command
-from protos.command_pb2 import ReextractMaterial, Section
+from lms_cluster.node.replication import Proposer, Reader
+from protos.command_pb2 import Command, ReextractMaterial, Section
 from raft import Role
 from raft.runtime.raft_node import RaftNode
 
 POLL_SECONDS = 5.0
-PROPOSE_SECONDS = 10.0
 FILTERED_EXTRACTION = 3
 """The first version of the extraction that left out hidden parts."""
 SLOW_ATTEMPTS_MAX = 3
@@ -107,18 +105,15 @@ class Reextractor:
     async def _record(
         self, material: StoredMaterial, sections: list[Section], *, has_hidden_parts: bool
     ) -> bool:
-        command = new_command("", b"")
-        command.reextract_material.CopyFrom(
-            ReextractMaterial(
-                material_id=material.material_id,
-                version=material.version,
-                extraction=EXTRACTION_VERSION,
-                sections=sections,
-                has_hidden_parts=has_hidden_parts,
-            )
+        data = ReextractMaterial(
+            material_id=material.material_id,
+            version=material.version,
+            extraction=EXTRACTION_VERSION,
+            sections=sections,
+            has_hidden_parts=has_hidden_parts,
         )
         try:
-            await self._proposer.propose(command, Deadline.after(PROPOSE_SECONDS))
+            await self._proposer.propose_own(Command(reextract_material=data))
         except LmsError as error:
             # Replaced in the meantime. Without a quorum, it is retried.
             _log.info("new text not recorded", material=material.material_id, reason=error.reason)

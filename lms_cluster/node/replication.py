@@ -47,6 +47,8 @@ PAUSE_SECONDS_MIN = 0.01
 PAUSE_SECONDS_MAX = 0.2
 LOCAL_FAILURES = frozenset({"stopping", "disk_stalled", "diverged"})
 """Failures of this node alone: the client should try another node at once."""
+PROPOSE_SECONDS = 10.0
+"""For commands for which no client waits."""
 THREADS = 2
 CATCH_UP_SECONDS = 0.3
 
@@ -143,6 +145,14 @@ class Proposer:
         self._disk.require_room()
         if self._clocks:
             await self._clocks.require_right(command.time_ms, deadline)
+
+    async def propose_own(
+        self, data: Command, request_id: str = "", deadline: Deadline | None = None
+    ) -> lms.PostResponse:
+        """Proposes a command of the cluster itself, with the current time."""
+        command = new_command(request_id, b"")
+        command.MergeFrom(data)
+        return await self.propose(command, deadline or Deadline.after(PROPOSE_SECONDS))
 
     async def propose_new(self, data: Command, token_sha256: bytes, deadline: Deadline) -> lms.PostResponse:
         """Proposes `data` with the current time and a random request id, for calls that have none."""

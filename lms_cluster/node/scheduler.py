@@ -13,7 +13,6 @@ from functools import partial
 
 import structlog
 
-from lms_cluster.api.limits import Deadline
 from lms_cluster.classroom.course.reminders import assignments_to_announce, due_reminders
 from lms_cluster.classroom.course.schedule import due_for_publication
 from lms_cluster.classroom.gradebook.total_corrections import totals_need_review
@@ -21,7 +20,7 @@ from lms_cluster.classroom.invitations.approvals import expired_requests
 from lms_cluster.classroom.operations import COMMANDS
 from lms_cluster.classroom.quizzes.quiz_grades import quizzes_to_close
 from lms_cluster.errors import LmsError
-from lms_cluster.node.replication import Proposer, Reader, new_command
+from lms_cluster.node.replication import Proposer, Reader
 from protos.command_pb2 import (
     AnnounceOpening,
     CloseQuiz,
@@ -36,7 +35,6 @@ from raft import Role
 from raft.runtime.raft_node import RaftNode
 
 POLL_SECONDS = 5.0
-PROPOSE_SECONDS = 10.0
 
 _log = structlog.get_logger(__name__)
 
@@ -60,14 +58,12 @@ class ReminderScheduler:
             await asyncio.sleep(POLL_SECONDS)
 
     async def _propose(self, scheduled: Command) -> None:
-        command = new_command("", b"")
-        command.MergeFrom(scheduled)
         kind = str(scheduled.WhichOneof("data"))
         if self._proposer.rules_version() < COMMANDS[kind].since:
             return
         log = _log.bind(kind=kind, assignment_id=getattr(getattr(scheduled, kind), "assignment_id", ""))
         try:
-            await self._proposer.propose(command, Deadline.after(PROPOSE_SECONDS))
+            await self._proposer.propose_own(scheduled)
         except LmsError as refused:
             # Another leader has proposed it, or it is too late. Without a quorum, it is retried.
             log.info("scheduled command not applied", reason=refused.reason)

@@ -8,11 +8,10 @@ from collections.abc import Callable
 
 import structlog
 
-from lms_cluster.api.limits import Deadline
 from lms_cluster.classroom.files import with_expired_drafts
 from lms_cluster.errors import LmsError
-from lms_cluster.node.replication import Proposer, Reader, new_command
-from protos.command_pb2 import DeleteUploads
+from lms_cluster.node.replication import Proposer, Reader
+from protos.command_pb2 import Command, DeleteUploads
 from raft import Role
 from raft.runtime.raft_node import RaftNode
 from storage.state.blobs import unused_chunks, unused_files
@@ -20,7 +19,6 @@ from storage.state.blobs import unused_chunks, unused_files
 KEPT_SECONDS = 6 * 3600.0
 """Longer than the upload of all files of one request."""
 POLL_SECONDS = 300.0
-PROPOSE_SECONDS = 10.0
 CHUNKS_AT_ONCE = 64
 
 _log = structlog.get_logger(__name__)
@@ -74,10 +72,8 @@ class UploadCleaner:
         ]
         batches += [DeleteUploads(expired_drafts=True)] if has_drafts else []
         for batch in batches:
-            command = new_command("", b"")
-            command.delete_uploads.CopyFrom(batch)
             try:
-                await self._proposer.propose(command, Deadline.after(PROPOSE_SECONDS))
+                await self._proposer.propose_own(Command(delete_uploads=batch))
             except LmsError as error:
                 _log.info("unused uploads not deleted", reason=error.reason)
                 return
