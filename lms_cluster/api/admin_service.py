@@ -191,15 +191,13 @@ class AdminService(AdminServiceServicer):
         return lms.ListIncidentsResponse(incidents=incidents)
 
     @server_streaming
-    async def CutLinks(  # noqa: N802
+    def CutLinks(  # noqa: N802
         self, request: lms.CutLinksRequest, context: Context
     ) -> AsyncIterator[lms.CutLinksResponse]:
         self._require_secret(context)
         if self._link_cuts is None:
             raise lms_error("CUTS_NOT_ALLOWED")
-        async with aclosing(self._link_cuts.cut(request)) as responses:
-            async for response in responses:
-                yield response
+        return self._link_cuts.cut(request)
 
     # --- backups ---
 

@@ -17,7 +17,7 @@ from lms_cluster.classroom.chats.leases import lease_changes, lease_state, store
 from lms_cluster.classroom.chats.records import changed_rows, chats_with_key, ended_chats
 from lms_cluster.classroom.operations import COMMANDS
 from lms_cluster.classroom.permissions import principal_of
-from lms_cluster.errors import invalid_field, lms_error
+from lms_cluster.errors import invalid_field
 from lms_cluster.node.replication import Proposer, Reader
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Command, HoldLease, SaveChats, SavedChat
@@ -84,7 +84,7 @@ class Chats:
         author = await self._reader.principal(token_sha256, deadline)
         declared.require_role(author)
         await self._proposer.require_nodes_for(declared, command)
-        _count(self._draft_bytes, author.username, max(request.ByteSize(), DRAFT_BYTES_MIN))
+        self._draft_bytes.spend(author.username, "NODE_BUSY", max(request.ByteSize(), DRAFT_BYTES_MIN))
         await self._proposer.propose_new(command, token_sha256, deadline)
         return lms.SaveDraftsResponse(drafts=self._drafts_of(token_sha256))
 
@@ -117,17 +117,10 @@ class Chats:
         if lease is None or lease_changes(lease, data, 1, 0):
             command = Command(hold_lease=data)
             await self._proposer.require_nodes_for(COMMANDS["hold_lease"], command)
-            _count(self._lease_writes if lease else self._new_leases, caller.address)
+            (self._lease_writes if lease else self._new_leases).spend(caller.address, "NODE_BUSY")
             await self._proposer.propose_new(command, b"", deadline)
             lease = self._reader.read_now(partial(stored_lease, data))
         return lease_state(lease, data, self._reader.now_ms()) if lease else lms.HoldLeaseResponse()
-
-
-def _count(limit: HourlyUse, key: str, amount: int = 1) -> None:
-    """Protects the log. Raises LmsError NODE_BUSY."""
-    if seconds := limit.seconds_until(key, amount):
-        raise lms_error("NODE_BUSY", retry_seconds=max(1.0, seconds))
-    limit.add(key, amount)
 
 
 def _saved_chat(record: lms.ChatRecord, now_ms: int) -> SavedChat:

@@ -94,6 +94,12 @@ class HourlyUse:
     def add(self, username: str, amount: int) -> None:
         self._used.setdefault(username, deque()).append((self._clock(), amount))
 
+    def spend(self, username: str, reason: str, amount: int = 1) -> None:
+        """Adds the amount if that much is left. Otherwise raises LmsError with the `reason`."""
+        if seconds := self.seconds_until(username, amount):
+            raise lms_error(reason, retry_seconds=max(1.0, seconds))
+        self.add(username, amount)
+
     def left(self, username: str) -> int:
         since = self._clock() - HOUR_SECONDS
         used = self._used.get(username, deque())

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import AsyncIterator
-from contextlib import aclosing
 from dataclasses import replace
 
 from lms_cluster.api.auth import Caller, Sessions, optional_token_sha256, session_token_sha256
@@ -219,21 +218,16 @@ class LmsService(LmsServiceServicer):
         return await self._files.upload(requests, _token_sha256(context), _transfer_deadline(context))
 
     @server_streaming
-    async def Download(  # noqa: N802
+    def Download(  # noqa: N802
         self, request: lms.DownloadRequest, context: Context
     ) -> AsyncIterator[lms.DownloadResponse]:
-        deadline = _transfer_deadline(context)
-        async with aclosing(self._files.download(request, _token_sha256(context), deadline)) as responses:
-            async for response in responses:
-                yield response
+        return self._files.download(request, _token_sha256(context), _transfer_deadline(context))
 
     @server_streaming
-    async def Watch(  # noqa: N802
+    def Watch(  # noqa: N802
         self, request: lms.WatchRequest, context: Context
     ) -> AsyncIterator[lms.WatchResponse]:
-        async with aclosing(self._events.watch(request, _token_sha256(context))) as responses:
-            async for response in responses:
-                yield response
+        return self._events.watch(request, _token_sha256(context))
 
 
 def _token_sha256(context: Context) -> bytes:

@@ -37,9 +37,7 @@ class MailRequests:
         self._reader.read_now(require_mail)
         if not self._mails_links:
             raise lms_error("MAIL_SIGN_IN_OFF")
-        if seconds := self._by_chat.seconds_until(str(caller), 1):
-            raise lms_error("TOO_MANY_MAIL_REQUESTS", retry_seconds=max(1.0, seconds))
-        self._by_chat.add(str(caller), 1)
+        self._by_chat.spend(str(caller), "TOO_MANY_MAIL_REQUESTS")
         responds = Deadline.after(RESPONSE_SECONDS)
         username = await self._reader.read(partial(owner_of_address, request.email))
         if self._reader.read_now(partial(number_of_request, username, self._reader.now_ms())):

@@ -140,9 +140,7 @@ class ProviderSignIn:
             identity.MergeFrom(details_in(claims, config))
             identity.begun_ms = attempt.begun_ms
         subject = identity.subject_sha256.hex()
-        if seconds := self._by_subject.seconds_until(subject, 1):
-            raise lms_error("TOO_MANY_SIGN_INS", retry_seconds=max(1.0, seconds))
-        self._by_subject.add(subject, 1)
+        self._by_subject.spend(subject, "TOO_MANY_SIGN_INS")
         command = new_command(attempt.request_id, attempt.session_sha256)
         # So a token is also refused if it is older than the oldest request id that the nodes remember.
         command.first_sent_ms = int(cast("float", claims["iat"]) * 1000)

@@ -136,21 +136,6 @@ class Doubt:
         return self.start + len(self.typed)
 
 
-@dataclass(frozen=True, slots=True)
-class CorrectedWord:
-    """`typed` was replaced by text[start:end] of the corrected text."""
-
-    start: int
-    end: int
-    typed: str
-
-
-@dataclass(frozen=True, slots=True)
-class Correction:
-    text: str
-    words: tuple[CorrectedWord, ...] = ()
-
-
 class Vocabulary:
     """The words of all texts that every member of the course may read. Call `catch_up` and `doubts` inside
     `classroom.reading()`, from any thread."""
@@ -267,7 +252,7 @@ class SpellingCorrector:
         self._vocabulary = Vocabulary()
         self._comparing = 0
 
-    async def correct(self, text: str, deadline: Deadline) -> Correction:
+    async def correct(self, text: str, deadline: Deadline) -> lms.CorrectSpellingResponse:
         """Returns the text unchanged at the deadline."""
         try:
             async with deadline.limit():
@@ -275,7 +260,7 @@ class SpellingCorrector:
                     pass
                 doubts = await self._read(lambda: self._vocabulary.doubts(text))
         except TimeoutError:
-            return Correction(text)
+            return lms.CorrectSpellingResponse(text=text)
         return corrected(text, doubts, await self._choose(text, doubts, deadline) if doubts else [])
 
     async def _choose(self, text: str, doubts: Sequence[Doubt], deadline: Deadline) -> list[str]:
@@ -312,10 +297,7 @@ class Spelling:
             correction = await self._corrector.correct(request.text, deadline)
         if len(correction.text) > QUESTION_CHARACTERS_MAX:  # too long for a question
             return lms.CorrectSpellingResponse(text=request.text)
-        words = [
-            lms.CorrectedWord(start=each.start, end=each.end, typed=each.typed) for each in correction.words
-        ]
-        return lms.CorrectSpellingResponse(text=correction.text, words=words)
+        return correction
 
 
 def texts_to_compare(text: str, doubts: Sequence[Doubt]) -> list[str]:
@@ -366,15 +348,15 @@ def _differs_at_an_end(one: str, other: str) -> bool:
     return (long[1:] == short and long[0] != long[1]) or (long[:-1] == short and long[-1] != long[-2])
 
 
-def corrected(text: str, doubts: Sequence[Doubt], chosen: Sequence[str]) -> Correction:
-    words: list[CorrectedWord] = []
+def corrected(text: str, doubts: Sequence[Doubt], chosen: Sequence[str]) -> lms.CorrectSpellingResponse:
+    words: list[lms.CorrectedWord] = []
     result, end = "", 0
     for doubt, word in zip(doubts, chosen, strict=True):
         result += text[end : doubt.start] + word
         end = doubt.end
         if word != doubt.typed:
-            words.append(CorrectedWord(len(result) - len(word), len(result), doubt.typed))
-    return Correction(result + text[end:], tuple(words))
+            words.append(lms.CorrectedWord(start=len(result) - len(word), end=len(result), typed=doubt.typed))
+    return lms.CorrectSpellingResponse(text=result + text[end:], words=words)
 
 
 def _plain_words(text: str) -> Iterator[tuple[int, str]]:

@@ -12,19 +12,18 @@ from lms_cluster.api.limits import Deadline
 from lms_cluster.api.spelling import (
     ANNOUNCEMENTS_MAX,
     COMPARED_AT_ONCE,
-    CorrectedWord,
-    Correction,
     SpellingCorrector,
 )
 from lms_cluster.dev_cluster.process import free_ports
 from lms_cluster.tutor_client.client import TutorClient
+from protos import lms_pb2 as lms
 from protos.lms_pb2 import NewAnswer, NewAssignment
 from tests.lms_cluster.cluster import eventually
 from tests.lms_cluster.course import Course, at
 from tests.lms_cluster.tutor import SmallTutor
 
 T = TypeVar("T")
-Correct = Callable[..., Coroutine[Any, Any, Correction]]
+Correct = Callable[..., Coroutine[Any, Any, lms.CorrectSpellingResponse]]
 
 CLOCKS = "A Lamport clock counts events. The coordinator of a two-phase commit blocks when it fails."
 SECONDS = 60.0
@@ -49,7 +48,7 @@ async def correct(course: Course, tutor: SmallTutor) -> AsyncIterator[Correct]:
 
     corrector = SpellingCorrector(read, link)
 
-    async def correct(text: str, seconds: float = SECONDS) -> Correction:
+    async def correct(text: str, seconds: float = SECONDS) -> lms.CorrectSpellingResponse:
         return await corrector.correct(text, Deadline.after(seconds))
 
     yield correct
@@ -116,10 +115,10 @@ async def test_the_corrected_words_are_told_by_their_place_in_the_corrected_text
     text = "Ω: when a Lampotr clock, a coordinatr (of a two-phsae commit) blocks?"
     correction = await correct(text)
     assert correction.text == "Ω: when a Lamport clock, a coordinator (of a two-phase commit) blocks?"
-    assert correction.words == (
-        CorrectedWord(10, 17, "Lampotr"),
-        CorrectedWord(27, 38, "coordinatr"),
-        CorrectedWord(49, 54, "phsae"),
+    assert tuple(correction.words) == (
+        lms.CorrectedWord(start=10, end=17, typed="Lampotr"),
+        lms.CorrectedWord(start=27, end=38, typed="coordinatr"),
+        lms.CorrectedWord(start=49, end=54, typed="phsae"),
     )
 
 
@@ -143,7 +142,7 @@ async def test_the_corrected_words_are_told_by_their_place_in_the_corrected_text
 )
 async def test_what_is_no_slip_is_left_as_typed(course: Course, correct: Correct, text: str) -> None:
     course.material("Time", CLOCKS)
-    assert await correct(text) == Correction(text)
+    assert await correct(text) == lms.CorrectSpellingResponse(text=text)
 
 
 @pytest.mark.parametrize(
