@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from dataclasses import KW_ONLY, dataclass
 from functools import partial
 
 from lms_cluster.api.auth import Caller, PasswordCheck, Passwords, digest, new_token, require_permission
@@ -24,21 +25,16 @@ Codes = dict[str, str]
 """One-time codes by username."""
 
 
+@dataclass(eq=False, repr=False)
 class AccountWrites:
-    def __init__(
-        self,
-        proposer: Proposer,
-        reader: Reader,
-        passwords: Passwords,
-        check: PasswordCheck,
-        *,
-        has_provider: bool,
-    ) -> None:
-        self._proposer = proposer
-        self._reader = reader
-        self._passwords = passwords
-        self._check = check
-        self._has_provider = has_provider
+    proposer: Proposer
+    reader: Reader
+    passwords: Passwords
+    check: PasswordCheck
+    _: KW_ONLY
+    has_provider: bool
+
+    def __post_init__(self) -> None:
         self.kinds = {
             "user": self._add_user,
             "link_codes": self._create_link_codes,
@@ -52,11 +48,11 @@ class AccountWrites:
     async def _add_user(
         self, request: lms.PostRequest, token_sha256: bytes, deadline: Deadline
     ) -> lms.PostResponse:
-        await require_permission(self._reader, token_sha256, "add_user", deadline)
+        await require_permission(self.reader, token_sha256, "add_user", deadline)
         new = request.user
         roles = frozenset({new.role})
-        password_hash = await self._passwords.hash(new.password, "password", roles) if new.password else ""
-        command = self._proposer.command_for(request, token_sha256)
+        password_hash = await self.passwords.hash(new.password, "password", roles) if new.password else ""
+        command = self.proposer.command_for(request, token_sha256)
         command.add_user.CopyFrom(
             AddUser(
                 username=new.username,
@@ -65,17 +61,17 @@ class AccountWrites:
                 password_hash=password_hash,
             )
         )
-        return await self._proposer.propose(command, deadline)
+        return await self.proposer.propose(command, deadline)
 
     async def _create_link_codes(
         self, request: lms.PostRequest, token_sha256: bytes, deadline: Deadline
     ) -> lms.PostResponse:
-        await require_permission(self._reader, token_sha256, "create_link_codes", deadline)
-        command = self._proposer.command_for(request, token_sha256)
+        await require_permission(self.reader, token_sha256, "create_link_codes", deadline)
+        command = self.proposer.command_for(request, token_sha256)
         usernames: Iterable[str] = request.link_codes.usernames
         if request.link_codes.newcomers:
             # At most one batch; a further request creates codes for the rest.
-            newcomers = await self._reader.read(partial(users_without_access, self._reader.now_ms()))
+            newcomers = await self.reader.read(partial(users_without_access, self.reader.now_ms()))
             usernames = newcomers[:LINK_CODES_MAX]
         codes = [(username, new_token()) for username in usernames]
         command.create_link_codes.CopyFrom(
@@ -90,27 +86,27 @@ class AccountWrites:
     async def _reset_password(
         self, request: lms.PostRequest, token_sha256: bytes, deadline: Deadline
     ) -> lms.PostResponse:
-        await require_permission(self._reader, token_sha256, "reset_password", deadline)
-        command = self._proposer.command_for(request, token_sha256)
+        await require_permission(self.reader, token_sha256, "reset_password", deadline)
+        command = self.proposer.command_for(request, token_sha256)
         username = request.password_reset.username
         return await self._with_new_link(command, command.reset_password, username, deadline)
 
     async def _replace_password(
         self, request: lms.PostRequest, token_sha256: bytes, deadline: Deadline
     ) -> lms.PostResponse:
-        principal = await require_permission(self._reader, token_sha256, "replace_password", deadline)
-        command = self._proposer.command_for(request, token_sha256)
+        principal = await require_permission(self.reader, token_sha256, "replace_password", deadline)
+        command = self.proposer.command_for(request, token_sha256)
         return await self._with_new_link(command, command.replace_password, principal.username, deadline)
 
     async def _create_own_link(
         self, request: lms.PostRequest, token_sha256: bytes, deadline: Deadline
     ) -> lms.PostResponse:
-        principal = await require_permission(self._reader, token_sha256, "create_own_link", deadline)
-        command, code = self._proposer.command_for(request, token_sha256), new_token()
+        principal = await require_permission(self.reader, token_sha256, "create_own_link", deadline)
+        command, code = self.proposer.command_for(request, token_sha256), new_token()
         command.create_own_link.code_sha256 = digest(code)
         command.create_own_link.lifetime_ms = OWN_LINK_MS
-        if self._proposer.rules_version() >= PROOF_VERSION:
-            command.create_own_link.passwords_off = not self._passwords.allowed_for(principal.roles)
+        if self.proposer.rules_version() >= PROOF_VERSION:
+            command.create_own_link.passwords_off = not self.passwords.allowed_for(principal.roles)
         return await self._with_codes(command, {principal.username: code}, deadline)
 
     async def _with_new_link(
@@ -124,38 +120,38 @@ class AccountWrites:
     async def _set_password(
         self, request: lms.PostRequest, token_sha256: bytes, deadline: Deadline
     ) -> lms.PostResponse:
-        principal = await require_permission(self._reader, token_sha256, "set_password", deadline)
+        principal = await require_permission(self.reader, token_sha256, "set_password", deadline)
         new = request.password
-        password_hash = await self._passwords.hash(new.new_password, "new_password", principal.roles)
-        is_retry = self._reader.read_now(partial(has_stored_outcome, principal.username, request.request_id))
+        password_hash = await self.passwords.hash(new.new_password, "new_password", principal.roles)
+        is_retry = self.reader.read_now(partial(has_stored_outcome, principal.username, request.request_id))
         if not is_retry:  # after the first attempt, the old password is no longer valid
             await self._check_old(principal.username, new.old_password, token_sha256)
             if new.old_password == new.new_password:
                 raise invalid_field("new_password", "PASSWORD_UNCHANGED")
-        command = self._proposer.command_for(request, token_sha256)
+        command = self.proposer.command_for(request, token_sha256)
         command.set_password.password_hash = password_hash
-        return await self._proposer.propose(command, deadline)
+        return await self.proposer.propose(command, deadline)
 
     async def _check_old(self, username: str, password: str, token_sha256: bytes) -> None:
         """A new sign-in at the provider stands in for the old password of somebody who has none. Raises
         LmsError INVALID_FIELD, SIGN_IN_NOT_RECENT, and LOCKED after too many wrong ones."""
-        known = self._reader.read_now(lambda: credentials_of(username))
+        known = self.reader.read_now(lambda: credentials_of(username))
         if known is not None and not known.password_hash:
             if password:
                 raise invalid_field("old_password", "PASSWORD_NOT_SET")
-            if self._has_provider and self._reader.read_now(partial(is_connected, username)):
-                self._reader.read_now(partial(require_recent_sign_in, token_sha256, self._reader.now_ms()))
+            if self.has_provider and self.reader.read_now(partial(is_connected, username)):
+                self.reader.read_now(partial(require_recent_sign_in, token_sha256, self.reader.now_ms()))
             return
         session = Caller("", token_sha256.hex())
-        if not await self._check.matches(username, known, password, session):
+        if not await self.check.matches(username, known, password, session):
             raise invalid_field("old_password", "PASSWORD_WRONG")
 
     async def _with_codes(self, command: Command, codes: Codes, deadline: Deadline) -> lms.PostResponse:
         """Adds the one-time codes to the response. A retry gets the first outcome, in which its own codes are
         not valid."""
-        response = await self._proposer.propose(command, deadline)
+        response = await self.proposer.propose(command, deadline)
         digests = {username: digest(code) for username, code in codes.items()}
-        in_force = self._reader.read_now(lambda: links_in_force(list(digests.values())))
+        in_force = self.reader.read_now(lambda: links_in_force(list(digests.values())))
         for link in response.link_codes:
             if digests.get(link.username) in in_force:
                 link.code = codes[link.username]

@@ -9,6 +9,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import AsyncIterator, Callable
 from contextlib import aclosing
+from dataclasses import dataclass
 from pathlib import Path
 
 from lms_cluster.api.auth import Passwords, require_permission, session_token_sha256
@@ -93,33 +94,24 @@ WRITERS = {
 }
 
 
+@dataclass(eq=False, repr=False)
 class AdminService(AdminServiceServicer):
-    def __init__(
-        self,
-        raft_node: RaftNode,
-        proposer: Proposer,
-        reader: Reader,
-        passwords: Passwords,
-        backups: Backups,
-        status: ClusterStatus,
-        secret: ClusterSecret,
-        link_cuts: LinkCuts | None,
-        folder: Path,
-        rules: ClusterRules | None,
-        fence: Fence | None,
-    ) -> None:
-        self._node_id = raft_node.status().node_id
-        self._membership = MembershipChanges(raft_node, rules)
-        self._proposer = proposer
-        self._reader = reader
-        self._passwords = passwords
-        self._backups = backups
-        self._status = status
-        self._secret = secret
-        self._raft_watch = RaftWatch(raft_node, reader)
-        self._link_cuts = link_cuts
-        self._folder = folder
-        self._fence = fence
+    raft_node: RaftNode
+    proposer: Proposer
+    reader: Reader
+    passwords: Passwords
+    backups: Backups
+    status: ClusterStatus
+    secret: ClusterSecret
+    link_cuts: LinkCuts | None
+    folder: Path
+    rules: ClusterRules | None
+    fence: Fence | None
+
+    def __post_init__(self) -> None:
+        self._node_id = self.raft_node.status().node_id
+        self._membership = MembershipChanges(self.raft_node, self.rules)
+        self._raft_watch = RaftWatch(self.raft_node, self.reader)
 
     # --- the cluster ---
 
@@ -129,10 +121,10 @@ class AdminService(AdminServiceServicer):
     ) -> lms.GetClusterStatusResponse:
         if request.with_state_hash:
             self._require_secret(context)
-        status = await self._status.get(with_state_hash=request.with_state_hash)
-        if self._fence:
-            self._fence.check_proofs(context.invocation_metadata() or ())
-            self._fence.describe(status)
+        status = await self.status.get(with_state_hash=request.with_state_hash)
+        if self.fence:
+            self.fence.check_proofs(context.invocation_metadata() or ())
+            self.fence.describe(status)
         return status
 
     @unary
@@ -149,11 +141,11 @@ class AdminService(AdminServiceServicer):
         deadline = _deadline(context)
         if not self._has_secret(context):
             token_sha256 = _token_sha256(context)
-            await require_permission(self._reader, token_sha256, "record_transfer", deadline)
+            await require_permission(self.reader, token_sha256, "record_transfer", deadline)
             await self._membership.require_transferable(request, deadline)
             # The audit record comes first, so that nobody can do this unseen.
             record = Command(record_transfer=RecordTransfer(node_id=request.node_id))
-            await self._proposer.propose_new(record, token_sha256, deadline)
+            await self.proposer.propose_new(record, token_sha256, deadline)
         return await self._membership.transfer(request, deadline)
 
     @unary
@@ -161,7 +153,7 @@ class AdminService(AdminServiceServicer):
         self, request: lms.GetChainCheckpointRequest, context: Context
     ) -> lms.GetChainCheckpointResponse:
         self._require_secret(context)
-        history_hash = self._reader.read_now(lambda: history_hash_at(request.index))
+        history_hash = self.reader.read_now(lambda: history_hash_at(request.index))
         return lms.GetChainCheckpointResponse(chain=history_hash or b"")
 
     @unary
@@ -187,7 +179,7 @@ class AdminService(AdminServiceServicer):
         self, request: lms.ListIncidentsRequest, context: Context
     ) -> lms.ListIncidentsResponse:
         await self._admit_watcher(context)
-        incidents = await asyncio.to_thread(read_incidents, self._folder, request.until_ms)
+        incidents = await asyncio.to_thread(read_incidents, self.folder, request.until_ms)
         return lms.ListIncidentsResponse(incidents=incidents)
 
     @server_streaming
@@ -195,9 +187,9 @@ class AdminService(AdminServiceServicer):
         self, request: lms.CutLinksRequest, context: Context
     ) -> AsyncIterator[lms.CutLinksResponse]:
         self._require_secret(context)
-        if self._link_cuts is None:
+        if self.link_cuts is None:
             raise lms_error("CUTS_NOT_ALLOWED")
-        return self._link_cuts.cut(request)
+        return self.link_cuts.cut(request)
 
     # --- backups ---
 
@@ -205,8 +197,8 @@ class AdminService(AdminServiceServicer):
     async def Backup(self, request: lms.BackupRequest, context: Context) -> AsyncIterator[lms.BackupResponse]:  # noqa: N802
         self._require_secret(context)
         deadline = Deadline.of(context, default=BACKUP_SECONDS_MAX, at_most=BACKUP_SECONDS_MAX)
-        await self._reader.catch_up()
-        async with aclosing(self._backups.backup(deadline)) as responses:
+        await self.reader.catch_up()
+        async with aclosing(self.backups.backup(deadline)) as responses:
             async for response in responses:
                 yield response
 
@@ -215,17 +207,17 @@ class AdminService(AdminServiceServicer):
         self, request: lms.ConfirmBackupRequest, context: Context
     ) -> lms.ConfirmBackupResponse:
         self._require_secret(context)
-        self._backups.record.made()
+        self.backups.record.made()
         return lms.ConfirmBackupResponse()
 
     @unary
     async def SaveBackup(self, request: lms.SaveBackupRequest, context: Context) -> lms.SaveBackupResponse:  # noqa: N802
         token_sha256, deadline = _token_sha256(context), _deadline(context)
-        await require_permission(self._reader, token_sha256, "record_backup", deadline)
-        self._backups.require_room()
+        await require_permission(self.reader, token_sha256, "record_backup", deadline)
+        self.backups.require_room()
         record = Command(record_backup=RecordBackup(node_id=self._node_id))
-        await self._proposer.propose_new(record, token_sha256, deadline)
-        return await self._backups.save(deadline)
+        await self.proposer.propose_new(record, token_sha256, deadline)
+        return await self.backups.save(deadline)
 
     # --- runners ---
 
@@ -237,7 +229,7 @@ class AdminService(AdminServiceServicer):
         fields = Fields()
         fields.request_id(request.request_id)
         fields.done()
-        await self._proposer.propose_own(
+        await self.proposer.propose_own(
             Command(change_runner=request), request.request_id, _deadline(context)
         )
         return lms.ChangeRunnerResponse()
@@ -245,8 +237,8 @@ class AdminService(AdminServiceServicer):
     @unary
     async def ListRunners(self, request: lms.ListRunnersRequest, context: Context) -> lms.ListRunnersResponse:  # noqa: N802
         self._require_secret(context)
-        await self._reader.barrier(_deadline(context))
-        return lms.ListRunnersResponse(runners=await self._reader.read(all_runners))
+        await self.reader.barrier(_deadline(context))
+        return lms.ListRunnersResponse(runners=await self.reader.read(all_runners))
 
     # --- accounts and receipts ---
 
@@ -255,15 +247,15 @@ class AdminService(AdminServiceServicer):
         """Creates the first administrator."""
         self._require_secret(context)
         deadline = _deadline(context)
-        await self._reader.barrier(deadline)
-        if self._reader.read_now(count_users):
+        await self.reader.barrier(deadline)
+        if self.reader.read_now(count_users):
             raise lms_error("CLASSROOM_HAS_USERS")
         administrator = AddFirstAdministrator(
             username=request.username,
             display_name=request.display_name or request.username,
-            password_hash=await self._passwords.hash(request.password, "password", ADMINISTRATOR),
+            password_hash=await self.passwords.hash(request.password, "password", ADMINISTRATOR),
         )
-        await self._proposer.propose_new(Command(add_first_administrator=administrator), b"", deadline)
+        await self.proposer.propose_new(Command(add_first_administrator=administrator), b"", deadline)
         return lms.BootstrapResponse()
 
     @unary
@@ -280,7 +272,7 @@ class AdminService(AdminServiceServicer):
         fields.done()
         code = LinkCodeDigest(username=request.username, code_sha256=request.code_sha256)
         command = Command(reset_administrator=ResetPassword(code=code, lifetime_ms=RESET_CODE_LIFETIME_MS))
-        done = await self._proposer.propose_own(command, request.code_sha256.hex(), _deadline(context))
+        done = await self.proposer.propose_own(command, request.code_sha256.hex(), _deadline(context))
         return lms.ResetAdministratorResponse(
             expires=done.link_codes[0].expires, index=done.index, term=done.term
         )
@@ -292,10 +284,10 @@ class AdminService(AdminServiceServicer):
         fields.request_id(request.request_id)
         fields.done()
         # A node of an older release would refuse the command, and its state would differ from then on.
-        if outdated := self._proposer.outdated_nodes():
+        if outdated := self.proposer.outdated_nodes():
             raise lms_error("NODES_OUTDATED", nodes=", ".join(outdated))
         command = Command(reset_time=ResetTime())
-        done = await self._proposer.propose_own(command, request.request_id, _deadline(context))
+        done = await self.proposer.propose_own(command, request.request_id, _deadline(context))
         return lms.ResetTimeResponse(index=done.index, term=done.term)
 
     @unary
@@ -304,8 +296,8 @@ class AdminService(AdminServiceServicer):
     ) -> lms.VerifyReceiptResponse:
         """Public, so that students can check receipts without the staff. Only somebody who has the digest of
         a submission learns that it exists."""
-        await self._reader.catch_up()
-        return self._reader.read_now(lambda: _verify_receipt(request))
+        await self.reader.catch_up()
+        return self.reader.read_now(lambda: _verify_receipt(request))
 
     def _require_secret(self, context: Context) -> None:
         """Raises LmsError NO_SECRET."""
@@ -318,7 +310,7 @@ class AdminService(AdminServiceServicer):
         try:
             self._require_watcher(context)
         except LmsError:
-            await self._reader.catch_up()
+            await self.reader.catch_up()
             self._require_watcher(context)
 
     def _require_watcher(self, context: Context) -> None:
@@ -326,12 +318,12 @@ class AdminService(AdminServiceServicer):
         if not self._has_secret(context):
             # Watching matters most when there is no quorum, so this node's own state decides.
             token_sha256 = _token_sha256(context)
-            roles = self._reader.read_now(lambda: principal_of(token_sha256)).roles
+            roles = self.reader.read_now(lambda: principal_of(token_sha256)).roles
             if lms.ROLE_ADMINISTRATOR not in roles:
                 raise lms_error("WRONG_ROLE", roles="administrator", action="watch_raft")
 
     def _has_secret(self, context: Context) -> bool:
-        return self._secret.is_in(context.invocation_metadata() or ())
+        return self.secret.is_in(context.invocation_metadata() or ())
 
 
 def _token_sha256(context: Context) -> bytes:
@@ -490,34 +482,27 @@ def _checked_change(request: lms.ChangeMembershipRequest) -> MembershipChange:
     return change
 
 
+@dataclass(eq=False, repr=False)
 class ClusterStatus:
-    def __init__(
-        self,
-        raft_node: RaftNode,
-        reader: Reader,
-        tutor: TutorClient,
-        disk: DiskMonitor,
-        alarms: Alarms,
-        problems: NodeProblems,
-        backups: BackupRecord,
-        clock: Callable[[], float],
-    ) -> None:
-        """`clock` returns Unix time in seconds."""
-        self._raft_node = raft_node
-        self._reader = reader
-        self._tutor = tutor
-        self._disk = disk
-        self._alarms = alarms
-        self._problems = problems
-        self._backup_record = backups
-        self._clock = clock
+    """`clock` returns Unix time in seconds."""
+
+    raft_node: RaftNode
+    reader: Reader
+    tutor: TutorClient
+    disk: DiskMonitor
+    alarms: Alarms
+    problems: NodeProblems
+    backups: BackupRecord
+    clock: Callable[[], float]
+
+    def __post_init__(self) -> None:
         self._hashing = asyncio.Lock()
         self._hash_admission = Admission(HASHES_MAX, "TOO_MANY_HASHES")
 
     async def get(self, *, with_state_hash: bool) -> lms.GetClusterStatusResponse:
         """This node's own status, without a quorum. It is public. Raises LmsError TOO_MANY_HASHES."""
-        status = self._raft_node.status()
-        users, pending, erasure = self._reader.read_now(
+        status = self.raft_node.status()
+        users, pending, erasure = self.reader.read_now(
             lambda: (count_users(), count_pending_tutor_queries(), last_erasure())
         )
         response = lms.GetClusterStatusResponse(
@@ -528,14 +513,14 @@ class ClusterStatus:
             last_index=status.last_index,
             commit_index=status.commit_index,
             applied_index=status.applied_index,
-            tutor_reachable=self._tutor.reachable,
-            tutor_model=self._tutor.status.model,
-            tutor_generates=self._tutor.status.mode == ANSWER_MODE_FREE,
-            tutor_queue=self._tutor.status.queue_length,
-            tutor_queue_limit=self._tutor.status.queue_limit,
-            tutor_writer=WRITERS.get(self._tutor.status.writer, lms.TUTOR_WRITER_UNSPECIFIED),
-            tutor_writer_percent=self._tutor.status.writer_percent,
-            tutors=map(_tutor_server, self._tutor.servers),
+            tutor_reachable=self.tutor.reachable,
+            tutor_model=self.tutor.status.model,
+            tutor_generates=self.tutor.status.mode == ANSWER_MODE_FREE,
+            tutor_queue=self.tutor.status.queue_length,
+            tutor_queue_limit=self.tutor.status.queue_limit,
+            tutor_writer=WRITERS.get(self.tutor.status.writer, lms.TUTOR_WRITER_UNSPECIFIED),
+            tutor_writer_percent=self.tutor.status.writer_percent,
+            tutors=map(_tutor_server, self.tutor.servers),
             users=users,
             pending_queries=pending,
             peers=[_peer(peer, status) for peer in status.peers],
@@ -546,19 +531,19 @@ class ClusterStatus:
                 "timeout": status.campaigns_by_timeout,
                 "transfer": status.campaigns_by_transfer,
             },
-            disk_free=self._disk.free,
-            alarms=[alarm.english for alarm in self._alarms.texts()],
-            alarm_texts=self._alarms.texts(),
+            disk_free=self.disk.free,
+            alarms=[alarm.english for alarm in self.alarms.texts()],
+            alarm_texts=self.alarms.texts(),
             rules_version=RULES_VERSION,
-            clock_ms=int(self._clock() * 1000),
-            problems=self._problems.current(),
-            backups=self._backup_record.times,
+            clock_ms=int(self.clock() * 1000),
+            problems=self.problems.current(),
+            backups=self.backups.times,
             last_erasure_ms=erasure.time_ms,
         )
         if with_state_hash:
             with self._hash_admission.admitted():
                 async with self._hashing:  # one at a time: it reads every row
-                    response.applied_index, response.state_hash = await self._reader.state_hash()
+                    response.applied_index, response.state_hash = await self.reader.state_hash()
         return response
 
 

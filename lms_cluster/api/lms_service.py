@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import AsyncIterator
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
 from lms_cluster.api.auth import Caller, Sessions, optional_token_sha256, session_token_sha256
 from lms_cluster.api.chats import Chats
@@ -71,42 +71,32 @@ ABOUT_THE_CLASS = frozenset(
 SEARCHED_BY_MEANING = frozenset({lms.KIND_MATERIAL, lms.KIND_FAQ, lms.KIND_QUERY})
 
 
+@dataclass(eq=False, repr=False)
 class LmsService(LmsServiceServicer):
-    def __init__(
-        self,
-        sessions: Sessions,
-        writes: Writes,
-        reads: Reads,
-        files: FileTransfers,
-        events: EventStreams,
-        spelling: Spelling,
-        joining: Joining,
-        chats: Chats,
-        provider: ProviderSignIn,
-        mail: MailRequests,
-    ) -> None:
-        self._sessions = sessions
-        self._writes = writes
-        self._reads = reads
-        self._files = files
-        self._events = events
-        self._spelling = spelling
-        self._joining = joining
-        self._chats = chats
-        self._provider = provider
-        self._mail = mail
+    sessions: Sessions
+    writes: Writes
+    reads: Reads
+    files: FileTransfers
+    events: EventStreams
+    spelling: Spelling
+    joining: Joining
+    chats: Chats
+    provider: ProviderSignIn
+    mail: MailRequests
+
+    def __post_init__(self) -> None:
         self._admission = Admission(CALLS_MAX, "NODE_BUSY")
 
     @unary
     async def Login(self, request: lms.LoginRequest, context: Context) -> lms.LoginResponse:  # noqa: N802
         with self._admission.admitted():
             caller = Caller.of(context.peer(), context.invocation_metadata())
-            return await self._sessions.login(request, caller, _call_deadline(context, READ_SECONDS))
+            return await self.sessions.login(request, caller, _call_deadline(context, READ_SECONDS))
 
     @unary
     async def Logout(self, request: lms.LogoutRequest, context: Context) -> lms.LogoutResponse:  # noqa: N802
         with self._admission.admitted():
-            return await self._sessions.logout(
+            return await self.sessions.logout(
                 _token_sha256(context), _call_deadline(context, POST_SECONDS), others=request.others
             )
 
@@ -116,7 +106,7 @@ class LmsService(LmsServiceServicer):
     ) -> lms.BeginProviderSignInResponse:
         with self._admission.admitted():
             session = optional_token_sha256(context.invocation_metadata())
-            return await self._provider.begin(request, session, _call_deadline(context, PROVIDER_SECONDS))
+            return await self.provider.begin(request, session, _call_deadline(context, PROVIDER_SECONDS))
 
     @unary
     async def FinishProviderSignIn(  # noqa: N802
@@ -124,55 +114,55 @@ class LmsService(LmsServiceServicer):
     ) -> lms.FinishProviderSignInResponse:
         with self._admission.admitted():
             session = optional_token_sha256(context.invocation_metadata())
-            return await self._provider.finish(request, session, _call_deadline(context, PROVIDER_SECONDS))
+            return await self.provider.finish(request, session, _call_deadline(context, PROVIDER_SECONDS))
 
     @unary
     async def AskToJoin(self, request: lms.AskToJoinRequest, context: Context) -> lms.JoinStatus:  # noqa: N802
         with self._admission.admitted():
             caller = Caller.of(context.peer(), context.invocation_metadata())
-            return await self._joining.ask(request, caller, _call_deadline(context, POST_SECONDS))
+            return await self.joining.ask(request, caller, _call_deadline(context, POST_SECONDS))
 
     @unary
     async def CheckJoinRequests(  # noqa: N802
         self, request: lms.CheckJoinRequestsRequest, context: Context
     ) -> lms.CheckJoinRequestsResponse:
         with self._admission.admitted():
-            return await self._joining.check(request, _call_deadline(context, READ_SECONDS))
+            return await self.joining.check(request, _call_deadline(context, READ_SECONDS))
 
     @unary
     async def GetSupportContact(  # noqa: N802
         self, request: lms.GetSupportContactRequest, context: Context
     ) -> lms.GetSupportContactResponse:
         with self._admission.admitted():
-            return await self._reads.support_contact(_call_deadline(context, READ_SECONDS))
+            return await self.reads.support_contact(_call_deadline(context, READ_SECONDS))
 
     @unary
     async def SaveChats(self, request: lms.SaveChatsRequest, context: Context) -> lms.SaveChatsResponse:  # noqa: N802
         with self._admission.admitted():
-            return await self._chats.save(request, _call_deadline(context, POST_SECONDS))
+            return await self.chats.save(request, _call_deadline(context, POST_SECONDS))
 
     @unary
     async def SaveDrafts(self, request: lms.SaveDraftsRequest, context: Context) -> lms.SaveDraftsResponse:  # noqa: N802
         with self._admission.admitted():
             deadline = _call_deadline(context, POST_SECONDS)
-            return await self._chats.save_drafts(request, _token_sha256(context), deadline)
+            return await self.chats.save_drafts(request, _token_sha256(context), deadline)
 
     @unary
     async def GetDrafts(self, request: lms.GetDraftsRequest, context: Context) -> lms.GetDraftsResponse:  # noqa: N802
         with self._admission.admitted():
-            return await self._chats.drafts(_token_sha256(context), _call_deadline(context, READ_SECONDS))
+            return await self.chats.drafts(_token_sha256(context), _call_deadline(context, READ_SECONDS))
 
     @unary
     async def FindChats(self, request: lms.FindChatsRequest, context: Context) -> lms.FindChatsResponse:  # noqa: N802
         with self._admission.admitted():
             token_sha256 = _token_sha256(context) if request.ended_in else b""
-            return await self._chats.find(request, token_sha256, _call_deadline(context, READ_SECONDS))
+            return await self.chats.find(request, token_sha256, _call_deadline(context, READ_SECONDS))
 
     @unary
     async def HoldLease(self, request: lms.HoldLeaseRequest, context: Context) -> lms.HoldLeaseResponse:  # noqa: N802
         # Also on a busy node: the bot stops without its lease.
         caller = Caller.of(context.peer(), context.invocation_metadata())
-        return await self._chats.hold_lease(request, caller, _call_deadline(context, POST_SECONDS))
+        return await self.chats.hold_lease(request, caller, _call_deadline(context, POST_SECONDS))
 
     @unary
     async def MailSignInLink(  # noqa: N802
@@ -180,7 +170,7 @@ class LmsService(LmsServiceServicer):
     ) -> lms.MailSignInLinkResponse:
         with self._admission.admitted():
             caller = Caller.of(context.peer(), context.invocation_metadata())
-            await self._mail.mail_link(request, caller, _call_deadline(context, POST_SECONDS))
+            await self.mail.mail_link(request, caller, _call_deadline(context, POST_SECONDS))
             return lms.MailSignInLinkResponse()
 
     @unary
@@ -188,20 +178,20 @@ class LmsService(LmsServiceServicer):
         self, request: lms.UnsubscribeRequest, context: Context
     ) -> lms.UnsubscribeResponse:
         with self._admission.admitted():
-            await self._mail.unsubscribe(request, _call_deadline(context, POST_SECONDS))
+            await self.mail.unsubscribe(request, _call_deadline(context, POST_SECONDS))
             return lms.UnsubscribeResponse()
 
     @unary
     async def Post(self, request: lms.PostRequest, context: Context) -> lms.PostResponse:  # noqa: N802
         deadline = _call_deadline(context, POST_SECONDS)
         with self._admission.admitted():
-            return await self._writes.post(request, _token_sha256(context), deadline)
+            return await self.writes.post(request, _token_sha256(context), deadline)
 
     @unary
     async def Get(self, request: lms.GetRequest, context: Context) -> lms.GetResponse:  # noqa: N802
         deadline = _call_deadline(context, READ_SECONDS)
         with self._admission.admitted():
-            return await self._reads.get(request, _token_sha256(context), deadline)
+            return await self.reads.get(request, _token_sha256(context), deadline)
 
     @unary
     async def CorrectSpelling(  # noqa: N802
@@ -209,25 +199,25 @@ class LmsService(LmsServiceServicer):
     ) -> lms.CorrectSpellingResponse:
         deadline = Deadline.of(context, default=SPELLING_SECONDS, at_most=SPELLING_SECONDS)
         with self._admission.admitted():
-            return await self._spelling.correct(request, _token_sha256(context), deadline)
+            return await self.spelling.correct(request, _token_sha256(context), deadline)
 
     @client_streaming
     async def Upload(  # noqa: N802
         self, requests: AsyncIterator[lms.UploadRequest], context: Context
     ) -> lms.UploadResponse:
-        return await self._files.upload(requests, _token_sha256(context), _transfer_deadline(context))
+        return await self.files.upload(requests, _token_sha256(context), _transfer_deadline(context))
 
     @server_streaming
     def Download(  # noqa: N802
         self, request: lms.DownloadRequest, context: Context
     ) -> AsyncIterator[lms.DownloadResponse]:
-        return self._files.download(request, _token_sha256(context), _transfer_deadline(context))
+        return self.files.download(request, _token_sha256(context), _transfer_deadline(context))
 
     @server_streaming
     def Watch(  # noqa: N802
         self, request: lms.WatchRequest, context: Context
     ) -> AsyncIterator[lms.WatchResponse]:
-        return self._events.watch(request, _token_sha256(context))
+        return self.events.watch(request, _token_sha256(context))
 
 
 def _token_sha256(context: Context) -> bytes:

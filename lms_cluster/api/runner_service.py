@@ -6,6 +6,7 @@ import asyncio
 import time
 from collections.abc import AsyncIterator, Callable
 from contextlib import suppress
+from dataclasses import dataclass
 from functools import partial
 
 import structlog
@@ -39,21 +40,17 @@ CALLS_MAX = 1_000
 _log = structlog.get_logger(__name__)
 
 
+@dataclass(eq=False, repr=False)
 class RunnerService(RunnerServiceServicer):
     """Call `notify` after every batch of entries, and keep `watch` running."""
 
-    def __init__(
-        self,
-        raft_node: RaftNode,
-        reader: Reader,
-        proposer: Proposer,
-        clock: Callable[[], float] = time.monotonic,
-    ) -> None:
-        self._raft_node = raft_node
-        self._reader = reader
-        self._proposer = proposer
-        self._clock = clock
-        self._claims, self._claims_term = RunClaims(clock), 0
+    raft_node: RaftNode
+    reader: Reader
+    proposer: Proposer
+    clock: Callable[[], float] = time.monotonic
+
+    def __post_init__(self) -> None:
+        self._claims, self._claims_term = RunClaims(self.clock), 0
         self._applied = asyncio.Event()
         self._admission = Admission(CALLS_MAX, "NODE_BUSY")
 
@@ -67,7 +64,7 @@ class RunnerService(RunnerServiceServicer):
             token_sha256 = await self._authenticated(context)
             await self._record_environments(request, token_sha256)
             claim = partial(self._claim, token_sha256, {each.name for each in request.environments})
-            while (run := self._reader.read_now(claim)) is None and deadline.remaining() > PAUSE_SECONDS:
+            while (run := self.reader.read_now(claim)) is None and deadline.remaining() > PAUSE_SECONDS:
                 self._applied.clear()
                 with suppress(TimeoutError):
                     async with asyncio.timeout(min(POLL_SECONDS, deadline.remaining())):
@@ -88,10 +85,10 @@ class RunnerService(RunnerServiceServicer):
             if file is None:
                 raise lms_error("NO_SUCH_FILE", item=request.claim)
             try:
-                keys = self._reader.read_now(partial(chunk_keys, file.sha256))
+                keys = self.reader.read_now(partial(chunk_keys, file.sha256))
                 yield lms.DownloadResponse(file=file)
                 for key in keys:
-                    yield lms.DownloadResponse(chunk=await self._reader.read(partial(read_chunk, key)))
+                    yield lms.DownloadResponse(chunk=await self.reader.read(partial(read_chunk, key)))
             except KeyError:  # an erasure has deleted the work
                 raise lms_error("CLAIM_LOST") from None
 
@@ -112,14 +109,14 @@ class RunnerService(RunnerServiceServicer):
             waiting = claims.renew(request.claim, token_sha256).waiting
             check_report(request.report)
             result = RecordTestResult(run_id=waiting.id, ticket=waiting.ticket, report=request.report)
-            await self._proposer.propose_own(Command(record_test_result=result))
+            await self.proposer.propose_own(Command(record_test_result=result))
             claims.end(request.claim)
             self.notify()  # its owner's next run is free
             return runner.ReportRunResponse()
 
     async def watch(self) -> None:
         while True:
-            if self._raft_node.status().role is Role.LEADER:
+            if self.raft_node.status().role is Role.LEADER:
                 try:
                     await self.report_problems()
                 except LmsError as refused:
@@ -129,26 +126,26 @@ class RunnerService(RunnerServiceServicer):
     async def report_problems(self) -> None:
         """Records the runs that no runner takes or finishes. Raises LmsError."""
         claims = self._current_claims()
-        waiting = self._reader.read_now(partial(waiting_runs, self._reader.now_ms()))
+        waiting = self.reader.read_now(partial(waiting_runs, self.reader.now_ms()))
         detail = "The run was interrupted several times. Its runners have stopped or lost their connection."
         report = lms.TestReport(failure=lms.RUN_FAILURE_RUNNER, failure_detail=detail)
         given_up, missing = claims.given_up(waiting), claims.without_runner(waiting)
         for each in given_up:
             result = RecordTestResult(run_id=each.id, ticket=each.ticket, report=report, was_interrupted=True)
-            await self._proposer.propose_own(Command(record_test_result=result))
+            await self.proposer.propose_own(Command(record_test_result=result))
         for environment in missing:
             _log.warning("test runs wait for a runner", environment=environment)
-            await self._proposer.propose_own(
+            await self.proposer.propose_own(
                 Command(report_missing_runner=ReportMissingRunner(environment=environment))
             )
 
     def _current_claims(self) -> RunClaims:
         """Raises LmsError NOT_LEADER."""
-        status = self._raft_node.status()
+        status = self.raft_node.status()
         if status.role is not Role.LEADER:
             raise not_leader_error(status)
         if status.term != self._claims_term:
-            self._claims, self._claims_term = RunClaims(self._clock), status.term
+            self._claims, self._claims_term = RunClaims(self.clock), status.term
         return self._claims
 
     async def _authenticated(self, context: Context) -> bytes:
@@ -158,18 +155,18 @@ class RunnerService(RunnerServiceServicer):
         except LmsError:
             raise lms_error("UNKNOWN_RUNNER") from None
         self._current_claims()
-        await self._reader.barrier(Deadline.of(context, default=CALL_SECONDS, at_most=CALL_SECONDS))
-        self._reader.read_now(partial(runner_name, token_sha256))
+        await self.reader.barrier(Deadline.of(context, default=CALL_SECONDS, at_most=CALL_SECONDS))
+        self.reader.read_now(partial(runner_name, token_sha256))
         return token_sha256
 
     async def _record_environments(self, request: runner.ClaimRunRequest, token_sha256: bytes) -> None:
         named = {each.name: each.description for each in request.environments}
-        if named != self._reader.read_now(lambda: environments_of(runner_name(token_sha256))):
+        if named != self.reader.read_now(lambda: environments_of(runner_name(token_sha256))):
             record = RecordEnvironments(token_sha256=token_sha256, environments=request.environments)
             check_environments(record)
-            await self._proposer.propose_own(Command(record_environments=record))
+            await self.proposer.propose_own(Command(record_environments=record))
 
     def _claim(self, token_sha256: bytes, environments: set[str]) -> runner.Run | None:
         runner_name(token_sha256)  # it may have been removed while it waited
-        waiting = waiting_runs(self._reader.now_ms())
+        waiting = waiting_runs(self.reader.now_ms())
         return self._current_claims().claim(waiting, token_sha256, environments, run_for_runner)

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator
 from contextlib import contextmanager
+from dataclasses import dataclass
 from functools import partial
 
 from cachetools import FIFOCache
@@ -39,22 +40,16 @@ _WITH_TEXT = ("material", "material_version", "scheduled_material")
 _WITH_TESTS = ("autograder", "trial")
 
 
+@dataclass(eq=False, repr=False)
 class Writes:
-    def __init__(
-        self,
-        proposer: Proposer,
-        reader: Reader,
-        previews: Previews,
-        accounts: AccountWrites,
-        extractor: Extractor,
-        submissions_per_hour: int,
-    ) -> None:
-        self._proposer = proposer
-        self._reader = reader
-        self._previews = previews
-        self._accounts = accounts
-        self._extractor = extractor
-        self._submissions_per_hour = submissions_per_hour
+    proposer: Proposer
+    reader: Reader
+    previews: Previews
+    accounts: AccountWrites
+    extractor: Extractor
+    submissions_per_hour: int
+
+    def __post_init__(self) -> None:
         self._submitting: Counter[str] = Counter()
         """The number of submissions that are being stored, by student."""
         self._seen = FIFOCache[bytes, None](SEEN_TOKENS_MAX)
@@ -66,12 +61,12 @@ class Writes:
         kind = _checked_kind(request)
         is_dry_run = getattr(getattr(request, kind), "dry_run", False)
         if request.preview_effects and not (is_dry_run or (request.preview and self._has_preview(kind))):
-            return await self._previews.effects(self._bare_command(kind, request, token_sha256), deadline)
+            return await self.previews.effects(self._bare_command(kind, request, token_sha256), deadline)
         if request.preview and not (request.preview_effects or self._has_preview(kind)):
             raise invalid_field("preview", "NO_PREVIEW")
-        if kind in self._accounts.kinds:
-            return await self._accounts.kinds[kind](request, token_sha256, deadline)
-        command = self._proposer.command_for(request, token_sha256)
+        if kind in self.accounts.kinds:
+            return await self.accounts.kinds[kind](request, token_sha256, deadline)
+        command = self.proposer.command_for(request, token_sha256)
         if kind in _WITH_TEXT:
             return await self._post_material(request, command, deadline)
         if kind in _WITH_TESTS:
@@ -80,17 +75,17 @@ class Writes:
         declared, data = POSTS[kind], getattr(request, kind)
         if declared.prepare is None:
             return await self._propose(declared, request, command, deadline)
-        await self._reader.barrier(deadline)
-        response = await self._reader.read(partial(declared.prepare, data, self._reader.time_zone))
+        await self.reader.barrier(deadline)
+        response = await self.reader.read(partial(declared.prepare, data, self.reader.time_zone))
         response.MergeFrom(await self._propose(declared, request, command, deadline))
         return response
 
     def _has_preview(self, kind: str) -> bool:
-        return POSTS[kind].is_for_staff and not (kind in self._accounts.kinds or kind in _WITH_TEXT)
+        return POSTS[kind].is_for_staff and not (kind in self.accounts.kinds or kind in _WITH_TEXT)
 
     def _bare_command(self, kind: str, request: lms.PostRequest, token_sha256: bytes) -> Command:
         """The command without texts, hashes and codes, on which no effect depends."""
-        command = self._proposer.command_for(request, token_sha256)
+        command = self.proposer.command_for(request, token_sha256)
         part, data = getattr(command, POSTS[kind].name), getattr(request, kind)
         part.SetInParent()
         if kind in _WITH_TEXT:
@@ -113,45 +108,45 @@ class Writes:
         data = getattr(request, kind)
         for name in declared.optional:
             added = declared.new_fields[f"{data.DESCRIPTOR.name}.{name}"]
-            if self._proposer.rules_version() < added:
+            if self.proposer.rules_version() < added:
                 data.ClearField(name)
-        await self._proposer.require_nodes_for(declared, request)
+        await self.proposer.require_nodes_for(declared, request)
         getattr(command, declared.name).CopyFrom(data)
         if request.preview or getattr(data, "dry_run", False):
-            return await self._previews.run(command, deadline)
+            return await self.previews.run(command, deadline)
         if request.HasField("effects_digest") and not command.HasField("effects_digest"):
             await self._compare_here(command, request.effects_digest, deadline)
         if request.keep_scores and self._has_preview(kind):
-            command.keep_scores = self._proposer.rules_version() >= STANDING_VERSION
+            command.keep_scores = self.proposer.rules_version() >= STANDING_VERSION
         if self._has_hourly_limit(kind, request):
             with self._below_limit(request.request_id, command.token_sha256):
-                return await self._proposer.propose(command, deadline)
-        return await self._proposer.propose(command, deadline)
+                return await self.proposer.propose(command, deadline)
+        return await self.proposer.propose(command, deadline)
 
     async def _compare_here(self, command: Command, digest: int, deadline: Deadline) -> None:
         """Until all nodes can compare effects, this one does it just before the write. Raises LmsError."""
         compared = Command(effects_digest=digest)
         compared.MergeFrom(command)
-        await self._previews.run(compared, deadline)
+        await self.previews.run(compared, deadline)
 
     def _has_hourly_limit(self, kind: str, request: lms.PostRequest) -> bool:
         """A quiz with a limited number of attempts must not wait for the end of the hour."""
         if kind != "quiz_answer":
             return kind in {"submission", "team_submission"}
-        return self._reader.read_now(lambda: has_unlimited_attempts(request.quiz_answer.assignment_id))
+        return self.reader.read_now(lambda: has_unlimited_attempts(request.quiz_answer.assignment_id))
 
     @contextmanager
     def _below_limit(self, request_id: str, token_sha256: bytes) -> Iterator[None]:
         """Raises LmsError SUBMISSIONS_PER_HOUR, but not for a repeated request, which is already stored."""
-        now_ms = self._reader.now_ms()
+        now_ms = self.reader.now_ms()
 
         def view() -> tuple[str, bool, list[int]]:
             username = principal_of(token_sha256).username
             times = submission_times(username, now_ms - HOUR_MS)
             return username, has_stored_outcome(username, request_id), times
 
-        username, is_retry, times = self._reader.read_now(view)
-        limit = self._submissions_per_hour
+        username, is_retry, times = self.reader.read_now(view)
+        limit = self.submissions_per_hour
         times += [now_ms] * self._submitting[username]
         if not is_retry and len(times) >= limit:
             seconds = (times[-limit] + HOUR_MS - now_ms) / 1000
@@ -171,7 +166,7 @@ class Writes:
     async def _require_session(self, token_sha256: bytes, deadline: Deadline) -> None:
         """Keeps requests without a session out of the log. Apply checks whether it has ended since."""
         if token_sha256 not in self._seen:
-            await self._reader.principal(token_sha256, deadline)
+            await self.reader.principal(token_sha256, deadline)
             self._seen[token_sha256] = None
 
     async def _post_material(
@@ -180,9 +175,7 @@ class Writes:
         """Proposes a material with the text of its file. A file that cannot be read is published without a
         text, and the response says what was not read."""
         part = _fill_material(request, command)
-        await require_permission(
-            self._reader, command.token_sha256, str(command.WhichOneof("data")), deadline
-        )
+        await require_permission(self.reader, command.token_sha256, str(command.WhichOneof("data")), deadline)
         file = part.material.file
         extracted, unread = NOTHING_EXTRACTED, None
         try:
@@ -195,7 +188,7 @@ class Writes:
         response = lms.PostResponse(
             skipped_files=extracted.skipped_files, skipped_count=extracted.skipped_count, unread=unread
         )
-        response.MergeFrom(await self._proposer.propose(command, deadline))
+        response.MergeFrom(await self.proposer.propose(command, deadline))
         return response
 
     async def _post_tests(
@@ -203,21 +196,21 @@ class Writes:
     ) -> lms.PostResponse:
         """Proposes a request with what its archive of tests contains."""
         name, data = POSTS[kind].name, getattr(request, kind)
-        await require_permission(self._reader, command.token_sha256, name, deadline)
+        await require_permission(self.reader, command.token_sha256, name, deadline)
         part = getattr(command, name)
         part.request.CopyFrom(data)
-        part.archive.CopyFrom(await self._reader.read(partial(stored_archive, data.settings.tests.sha256)))
+        part.archive.CopyFrom(await self.reader.read(partial(stored_archive, data.settings.tests.sha256)))
         if request.preview:
-            return await self._previews.run(command, deadline)
-        return await self._proposer.propose(command, deadline)
+            return await self.previews.run(command, deadline)
+        return await self.proposer.propose(command, deadline)
 
     async def _extracted(self, file: lms.File, deadline: Deadline) -> Extracted:
-        if not self._reader.read_now(lambda: blobs.file_exists(file.sha256)):
+        if not self.reader.read_now(lambda: blobs.file_exists(file.sha256)):
             return NOTHING_EXTRACTED  # apply refuses it
-        content = partial(self._reader.file_content, file.sha256)
+        content = partial(self.reader.file_content, file.sha256)
         try:
             async with deadline.limit():
-                return await self._extractor.extracted(file.name, file.sha256, content)
+                return await self.extractor.extracted(file.name, file.sha256, content)
         except ExtractorBusy as error:
             raise lms_error("TOO_MANY_EXTRACTIONS", retry_seconds=5.0) from error
         except TimeoutError as error:

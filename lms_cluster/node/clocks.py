@@ -77,29 +77,24 @@ class Comparison:
         return count > self.voters // 2
 
 
+@dataclass(eq=False, repr=False)
 class ClockMonitor:
-    """Raises an alarm if this node's clock differs from those of a majority, and refuses commands then."""
+    """Raises an alarm if this node's clock differs from those of a majority, and refuses commands then.
 
-    def __init__(
-        self,
-        raft_node: RaftNode,
-        alarms: Alarms,
-        ask: AskStatus,
-        addresses: Callable[[], Mapping[NodeId, str]],
-        classroom_ms: Callable[[], int],
-        wall: Clock = time.time,
-        steady: Clock = time.monotonic,
-    ) -> None:
-        """`addresses` returns those of the other nodes, `classroom_ms` the time of the last applied command.
-        `wall` is the clock that is checked, `steady` never jumps."""
-        self._raft_node = raft_node
-        self._alarms = alarms
-        self._ask = ask
-        self._addresses = addresses
-        self._classroom_ms = classroom_ms
-        self._wall = wall
-        self._steady = steady
-        self._leadership = LeadershipYield(raft_node)
+    `addresses` returns those of the other nodes, `classroom_ms` the time of the last applied command.
+    `wall` is the clock that is checked, `steady` never jumps.
+    """
+
+    raft_node: RaftNode
+    alarms: Alarms
+    ask: AskStatus
+    addresses: Callable[[], Mapping[NodeId, str]]
+    classroom_ms: Callable[[], int]
+    wall: Clock = time.time
+    steady: Clock = time.monotonic
+
+    def __post_init__(self) -> None:
+        self._leadership = LeadershipYield(self.raft_node)
         self._is_wrong = False
         self._correction = 0.0
         """Seconds to add for the time of a majority."""
@@ -122,13 +117,13 @@ class ClockMonitor:
             except TimeoutError:
                 raise lms_error("NO_QUORUM") from None
         # The clock can have jumped for a moment, just when the command got its time.
-        age = self._wall() - time_ms / 1000
+        age = self.wall() - time_ms / 1000
         if self._is_wrong or not -WRONG_SECONDS <= age <= ACCEPTED_SECONDS_MAX:
             raise self._error()
 
     def now(self) -> float:
         """The time by which this node shows the classroom: that of a majority if its own clock is wrong."""
-        return self._wall() + (0.0 if self._has_jumped(self._compared) else self._correction)
+        return self.wall() + (0.0 if self._has_jumped(self._compared) else self._correction)
 
     async def run(self) -> None:
         while True:
@@ -145,8 +140,8 @@ class ClockMonitor:
 
     async def compare(self) -> None:
         """Keeps the earlier result if no majority answers, or if the clock jumps meanwhile."""
-        status = self._raft_node.status()
-        voters, addresses = status.membership.voters, self._addresses()
+        status = self.raft_node.status()
+        voters, addresses = status.membership.voters, self.addresses()
         offset = self._offset()
         others = [
             node for node in status.membership.members if node != status.node_id and addresses.get(node)
@@ -179,37 +174,37 @@ class ClockMonitor:
 
     async def _measure(self, address: str) -> tuple[bool, float | None]:
         """Whether the node answers, and how far its clock is ahead. Release 0.1.0 does not send its clock."""
-        sent, began = self._wall(), self._steady()
-        status = await self._ask(address)
+        sent, began = self.wall(), self.steady()
+        status = await self.ask(address)
         if status is None or not status.clock_ms:
             return status is not None, None
-        return True, seconds_ahead(status.clock_ms / 1000, sent, self._steady() - began)
+        return True, seconds_ahead(status.clock_ms / 1000, sent, self.steady() - began)
 
     def _offset(self) -> float:
-        return self._wall() - self._steady()
+        return self.wall() - self.steady()
 
     def _has_jumped(self, since: float | None) -> bool:
         """Whether the clock has jumped since `_offset` returned this value."""
         return since is None or abs(self._offset() - since) > WRONG_SECONDS
 
     def _update_alarms(self, contradicting: Mapping[NodeId, float]) -> None:
-        time_ahead = self._classroom_ms() / 1000 - self._wall()
+        time_ahead = self.classroom_ms() / 1000 - self.wall()
         if time_ahead > WRONG_SECONDS and not contradicting:
             minutes = max(1, round(time_ahead / 60))
-            self._alarms.start(Alarm.TIME_AHEAD, translatable("TIME_AHEAD", minutes=minutes))
+            self.alarms.start(Alarm.TIME_AHEAD, translatable("TIME_AHEAD", minutes=minutes))
         else:
-            self._alarms.end(Alarm.TIME_AHEAD)
+            self.alarms.end(Alarm.TIME_AHEAD)
         if not contradicting:
-            self._alarms.end(Alarm.CLOCK_WRONG)
+            self.alarms.end(Alarm.CLOCK_WRONG)
             return
         others_ahead = median_low(contradicting.values())
         nodes, seconds = ", ".join(sorted(contradicting)), round(abs(others_ahead))
         behind = translatable("CLOCK_BEHIND", seconds=seconds, nodes=nodes, max=round(WRONG_SECONDS))
         ahead = translatable("CLOCK_AHEAD", seconds=seconds, nodes=nodes, max=round(WRONG_SECONDS))
-        self._alarms.start(Alarm.CLOCK_WRONG, behind if others_ahead > 0 else ahead)
+        self.alarms.start(Alarm.CLOCK_WRONG, behind if others_ahead > 0 else ahead)
 
     def _error(self) -> LmsError:
-        return lms_error("CLOCK_WRONG", node=self._raft_node.status().node_id)
+        return lms_error("CLOCK_WRONG", node=self.raft_node.status().node_id)
 
 
 class StatusClient:

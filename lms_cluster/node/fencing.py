@@ -12,6 +12,7 @@ import hmac
 import time
 from collections.abc import Callable, Iterable
 from contextlib import suppress
+from dataclasses import dataclass
 
 from lms_cluster.config import NodeConfig
 from lms_cluster.node.data_dir import DataDirError
@@ -30,30 +31,25 @@ TELL_SECONDS = 3.0
 OLD_LEADER_SECONDS_MAX = 15.0
 
 
+@dataclass(eq=False, repr=False)
 class Fence:
     """`client` connects to the other nodes of the configuration."""
 
-    def __init__(
-        self,
-        own: NodeConfig,
-        cluster_id: Callable[[], ClusterId],
-        transport: PeerTransport,
-        client: OperatorClient,
-        secret: ClusterSecret,
-    ) -> None:
-        self._own = own
-        self._cluster_id = cluster_id
-        self._transport = transport
-        self._client = client
-        self._secret = secret
-        self._file = own.data / REPLACED_FILE
-        self._is_replaced = self._file.exists() and cluster_id().is_among(
+    own: NodeConfig
+    cluster_id: Callable[[], ClusterId]
+    transport: PeerTransport
+    client: OperatorClient
+    secret: ClusterSecret
+
+    def __post_init__(self) -> None:
+        self._file = self.own.data / REPLACED_FILE
+        self._is_replaced = self._file.exists() and self.cluster_id().is_among(
             self._file.read_text("ascii").split()
         )
 
     def describe(self, status: lms.GetClusterStatusResponse) -> None:
         """Adds to this node's status which cluster it belongs to."""
-        own = self._cluster_id()
+        own = self.cluster_id()
         status.replaced_numbers.update(self._proofs())
         if status.applied_index > own.restored_index:
             status.cluster_numbers.extend(self._own_numbers())
@@ -61,7 +57,7 @@ class Fence:
 
     def _proofs(self) -> dict[str, str]:
         """The proof for each number that this node knows to be replaced."""
-        numbers = [*self._cluster_id().replaced, *(self._own_numbers() if self._is_replaced else ())]
+        numbers = [*self.cluster_id().replaced, *(self._own_numbers() if self._is_replaced else ())]
         return {number: self._proof(number) for number in numbers}
 
     def check_proofs(self, metadata: Iterable[tuple[str, str | bytes]]) -> None:
@@ -74,7 +70,7 @@ class Fence:
     async def require_current(self) -> None:
         """Raises DataDirError if this node must not serve."""
         peers = [] if self._is_replaced else await self._peers()
-        if any(self._cluster_id().is_among(peer.replaced_numbers) for peer in peers):
+        if any(self.cluster_id().is_among(peer.replaced_numbers) for peer in peers):
             self._mark_replaced()
         if self._is_replaced:
             self._tell_peers()  # the node must not serve while it waits for them
@@ -82,7 +78,7 @@ class Fence:
         for peer in peers:
             if self._is_recovered_separately(peer):
                 raise DataDirError(
-                    f"{self._own.data} and the data of {peer.node_id} were recovered separately. Keep one of "
+                    f"{self.own.data} and the data of {peer.node_id} were recovered separately. Keep one of "
                     "them. Move the other folder away, and start its node with --join"
                 )
 
@@ -90,10 +86,10 @@ class Fence:
         """Call it when this node answers, so that they can learn of the recovery, and before it serves.
         Raises DataDirError if one does not stop, as in release 0.5.0."""
         deadline = time.monotonic() + OLD_LEADER_SECONDS_MAX
-        while self._cluster_id().replaced and (leaders := await self._old_leaders()):
+        while self.cluster_id().replaced and (leaders := await self._old_leaders()):
             if time.monotonic() > deadline:
                 raise DataDirError(
-                    f"{leaders[0]} still leads the cluster from before the recovery of {self._own.data}. "
+                    f"{leaders[0]} still leads the cluster from before the recovery of {self.own.data}. "
                     "Stop its nodes, and move their data folders away"
                 )
             await self._tell_peers()
@@ -104,18 +100,18 @@ class Fence:
         tell_at = 0.0
         while True:
             await asyncio.sleep(LOOK_SECONDS)
-            if self._is_replaced or self._transport.peers_of_another_cluster:
+            if self._is_replaced or self.transport.peers_of_another_cluster:
                 await self.require_current()
-            if self._cluster_id().replaced and time.monotonic() >= tell_at:
+            if self.cluster_id().replaced and time.monotonic() >= tell_at:
                 self._tell_peers()
                 tell_at = time.monotonic() + TELL_SECONDS
 
     def is_old(self, peer: lms.GetClusterStatusResponse) -> bool:
         """Whether this node's cluster has replaced that of the peer."""
-        return not set(peer.cluster_numbers).isdisjoint(self._cluster_id().replaced)
+        return not set(peer.cluster_numbers).isdisjoint(self.cluster_id().replaced)
 
     def _is_recovered_separately(self, peer: lms.GetClusterStatusResponse) -> bool:
-        own = self._cluster_id()
+        own = self.cluster_id()
         is_other = bool(peer.cluster_numbers) and not own.is_among(peer.cluster_numbers)
         return is_other and not self.is_old(peer) and not set(peer.replaced_numbers).isdisjoint(own.replaced)
 
@@ -124,18 +120,18 @@ class Fence:
         return [peer.node_id for peer in peers if peer.role == lms.NODE_ROLE_LEADER and self.is_old(peer)]
 
     async def _peers(self) -> list[lms.GetClusterStatusResponse]:
-        statuses = await asyncio.to_thread(self._client.statuses)
+        statuses = await asyncio.to_thread(self.client.statuses)
         return [each for each in statuses.values() if each is not None]
 
     def _tell_peers(self) -> asyncio.Future[None]:
         proofs = self._proofs().values()
-        return asyncio.get_running_loop().run_in_executor(None, self._client.report_recovery, proofs)
+        return asyncio.get_running_loop().run_in_executor(None, self.client.report_recovery, proofs)
 
     def _own_numbers(self) -> list[str]:
-        return [number for _node, number in self._cluster_id().numbers]
+        return [number for _node, number in self.cluster_id().numbers]
 
     def _proof(self, number: str) -> str:
-        return self._secret.sign(f"replaced {number}")
+        return self.secret.sign(f"replaced {number}")
 
     def _mark_replaced(self) -> None:
         self._is_replaced = True
@@ -146,7 +142,7 @@ class Fence:
 
     def _replaced(self) -> DataDirError:
         return DataDirError(
-            f"{self._own.data} has the data of another cluster, which lmsctl recover has replaced. Move the "
-            f"folder away and start {self._own.id} with --join. Keep the folder: it may have writes that the "
+            f"{self.own.data} has the data of another cluster, which lmsctl recover has replaced. Move the "
+            f"folder away and start {self.own.id} with --join. Keep the folder: it may have writes that the "
             "recovered cluster lacks"
         )

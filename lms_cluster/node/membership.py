@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import time
 from collections.abc import Awaitable, Callable, Mapping
+from dataclasses import KW_ONLY, dataclass
 from pathlib import Path
 
 import structlog
@@ -43,6 +44,7 @@ class JoinRefused(Exception):
     """The message says why."""
 
 
+@dataclass(eq=False, repr=False)
 class ClusterJoin:
     """Asks the cluster to send this node the log, then for a vote. Both steps are idempotent.
 
@@ -50,22 +52,13 @@ class ClusterJoin:
     `is_continued`, the first step is left out, because the node may have been removed since.
     """
 
-    def __init__(
-        self,
-        node_id: str,
-        address: str,
-        raft_node: RaftNode,
-        change_membership: ChangeMembership,
-        joining_file: Path,
-        *,
-        is_continued: bool = False,
-    ) -> None:
-        self._node_id = node_id
-        self._address = address
-        self._raft_node = raft_node
-        self._change_membership = change_membership
-        self._joining_file = joining_file
-        self._is_continued = is_continued
+    node_id: str
+    address: str
+    raft_node: RaftNode
+    change_membership: ChangeMembership
+    joining_file: Path
+    _: KW_ONLY
+    is_continued: bool = False
 
     async def run(self) -> None:
         """Returns when the node has a vote. Raises JoinRefused."""
@@ -73,39 +66,39 @@ class ClusterJoin:
             if not self._has_vote():
                 await self._join()
         except JoinRefused:
-            self._joining_file.unlink(missing_ok=True)
+            self.joining_file.unlink(missing_ok=True)
             raise
-        self._joining_file.unlink(missing_ok=True)
+        self.joining_file.unlink(missing_ok=True)
 
     async def _join(self) -> None:
-        if not self._is_continued:
-            await self._ask(lms.ChangeMembershipRequest(add_learners={self._node_id: self._address}))
-            self._joining_file.touch()
-        _log.info("joining: receiving the log", address=self._address)
+        if not self.is_continued:
+            await self._ask(lms.ChangeMembershipRequest(add_learners={self.node_id: self.address}))
+            self.joining_file.touch()
+        _log.info("joining: receiving the log", address=self.address)
         progress = asyncio.create_task(self._log_progress())
         try:
             # The leader refuses with NOT_CAUGHT_UP until this node has the whole log.
-            await self._ask(lms.ChangeMembershipRequest(promote=[self._node_id]))
+            await self._ask(lms.ChangeMembershipRequest(promote=[self.node_id]))
             while not self._has_vote():  # noqa: ASYNC110 -- there is no event for it
                 await asyncio.sleep(PAUSE_SECONDS)
         finally:
             progress.cancel()
-        _log.info("joined: this node has a vote", voters=list(self._raft_node.status().membership.voters))
+        _log.info("joined: this node has a vote", voters=list(self.raft_node.status().membership.voters))
 
     def _has_vote(self) -> bool:
         """Before the node is synced, its log may end with an old membership, from before its removal."""
-        status = self._raft_node.status()
-        return status.synced and self._node_id in status.membership.voters
+        status = self.raft_node.status()
+        return status.synced and self.node_id in status.membership.voters
 
     async def _ask(self, change: lms.ChangeMembershipRequest) -> None:
         """Retries until the change is made."""
         logged = ""
         while True:
             try:
-                await self._change_membership(change)
+                await self.change_membership(change)
             except OperationRefused as refused:
                 if refused.reason in PERMANENT:
-                    raise JoinRefused(_join_advice(self._node_id, refused)) from refused
+                    raise JoinRefused(_join_advice(self.node_id, refused)) from refused
                 if logged != refused.reason:
                     logged = refused.reason
                     _log.info("joining: not yet", why=str(refused))
@@ -116,7 +109,7 @@ class ClusterJoin:
     async def _log_progress(self) -> None:
         while True:
             await asyncio.sleep(PROGRESS_SECONDS)
-            status = self._raft_node.status()
+            status = self.raft_node.status()
             _log.info(
                 "joining: catching up",
                 applied_index=status.applied_index,
@@ -135,6 +128,7 @@ class RemovedFromCluster(Exception):
     """This node is no longer a member."""
 
 
+@dataclass(eq=False, repr=False)
 class RemovalDetector:
     """Notices that this node was removed. Peers do not notify a removed node, so it polls for its own
     membership.
@@ -142,20 +136,14 @@ class RemovalDetector:
     `addresses` are the configured ones; they override those of the membership.
     """
 
-    def __init__(
-        self,
-        node_id: NodeId,
-        raft_node: RaftNode,
-        addresses: Mapping[NodeId, str],
-        secret: ClusterSecret,
-        certificate: Certificate | None = None,
-    ) -> None:
-        self._node_id = node_id
-        self._raft_node = raft_node
-        self._addresses = addresses
-        self._secret = secret
-        self._certificate = certificate
-        status = raft_node.status()
+    node_id: NodeId
+    raft_node: RaftNode
+    addresses: Mapping[NodeId, str]
+    secret: ClusterSecret
+    certificate: Certificate | None = None
+
+    def __post_init__(self) -> None:
+        status = self.raft_node.status()
         self._was_member = status.synced and bool(status.membership.members)
         self._leader_seen_at = time.monotonic()
 
@@ -165,11 +153,11 @@ class RemovalDetector:
         while confirmations < CONFIRMATIONS:
             await asyncio.sleep(LOOK_SECONDS)
             confirmations = confirmations + 1 if self._should_ask() and await self._is_removed() else 0
-        return RemovedFromCluster(f"{self._node_id} was removed from the cluster")
+        return RemovedFromCluster(f"{self.node_id} was removed from the cluster")
 
     def _should_ask(self) -> bool:
-        status = self._raft_node.status()
-        is_member = self._node_id in status.membership.members
+        status = self.raft_node.status()
+        is_member = self.node_id in status.membership.members
         self._was_member = self._was_member or is_member
         now = time.monotonic()
         if status.leader_id is not None:
@@ -178,10 +166,10 @@ class RemovalDetector:
 
     async def _is_removed(self) -> bool:
         """Asks the leader, and ignores one that is behind this node."""
-        status = self._raft_node.status()
-        addresses = {**dict(status.membership.addresses), **self._addresses}
-        client = OperatorClient(addresses, self._secret, self._certificate)
-        others = [node_id for node_id in addresses if node_id != self._node_id]
+        status = self.raft_node.status()
+        addresses = {**dict(status.membership.addresses), **self.addresses}
+        client = OperatorClient(addresses, self.secret, self.certificate)
+        others = [node_id for node_id in addresses if node_id != self.node_id]
         views = await asyncio.gather(*(asyncio.to_thread(client.status, other) for other in others))
         for view in views:
             if view is None or view.role != lms.NODE_ROLE_LEADER:
@@ -189,7 +177,7 @@ class RemovalDetector:
             members = view.membership
             named = {*members.voters, *members.outgoing, *members.learners}
             if view.term >= status.term and view.commit_index >= status.commit_index:
-                return self._node_id not in named
+                return self.node_id not in named
         return False
 
 
@@ -197,52 +185,45 @@ class ForeignData(Exception):
     """This node's data belongs to another cluster than the leader's."""
 
 
+@dataclass(eq=False, repr=False)
 class ForeignDataDetector:
     """Notices that this node has the data of another cluster. `client` connects to the other nodes."""
 
-    def __init__(
-        self,
-        own: NodeConfig,
-        raft_node: RaftNode,
-        transport: PeerTransport,
-        client: OperatorClient,
-        fence: Fence,
-    ) -> None:
-        self._fence = fence
-        self._own = own
-        self._raft_node = raft_node
-        self._transport = transport
-        self._client = client
+    own: NodeConfig
+    raft_node: RaftNode
+    transport: PeerTransport
+    client: OperatorClient
+    fence: Fence
 
     async def wait_until_found(self) -> ForeignData:
         leader_seen_at = time.monotonic()
         refused_calls = 0
         while True:
             await asyncio.sleep(LOOK_SECONDS)
-            if self._raft_node.status().leader_id is None:
+            if self.raft_node.status().leader_id is None:
                 is_silent = time.monotonic() - leader_seen_at > SILENCE_SECONDS
-                is_suspicious = is_silent and bool(self._transport.peers_of_another_cluster)
+                is_suspicious = is_silent and bool(self.transport.peers_of_another_cluster)
             else:
                 leader_seen_at = time.monotonic()
-                is_suspicious = self._transport.refused_calls > refused_calls
-                refused_calls = self._transport.refused_calls
+                is_suspicious = self.transport.refused_calls > refused_calls
+                refused_calls = self.transport.refused_calls
             if is_suspicious:
-                leader = leader_of(await asyncio.to_thread(self._client.statuses))
-                if leader is not None and not self._fence.is_old(leader) and self._is_foreign_to(leader):
+                leader = leader_of(await asyncio.to_thread(self.client.statuses))
+                if leader is not None and not self.fence.is_old(leader) and self._is_foreign_to(leader):
                     return ForeignData(self._advice(leader.node_id))
 
     def _is_foreign_to(self, leader: lms.GetClusterStatusResponse) -> bool:
         """Either this node finds no leader, because that one refuses it. Or it has one, such as itself in a
         cluster of one node, but that leader counts it as a member of a cluster that it does not know."""
-        status = self._raft_node.status()
+        status = self.raft_node.status()
         if status.leader_id is None:
-            return leader.node_id in self._transport.peers_of_another_cluster
-        is_counted = self._own.id in {*leader.membership.voters, *leader.membership.learners}
+            return leader.node_id in self.transport.peers_of_another_cluster
+        is_counted = self.own.id in {*leader.membership.voters, *leader.membership.learners}
         return is_counted and leader.node_id not in status.membership.members
 
     def _advice(self, leader: NodeId) -> str:
         return (
-            f"{self._own.data} has the data of another cluster than {leader}, the leader. Move the folder "
-            f"away and start {self._own.id} again, without lmsctl init: it copies its data from the other "
+            f"{self.own.data} has the data of another cluster than {leader}, the leader. Move the folder "
+            f"away and start {self.own.id} again, without lmsctl init: it copies its data from the other "
             f"nodes. If this folder is the right one, do that for {leader} instead"
         )

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator
+from dataclasses import dataclass
 
 from prometheus_client.core import GaugeMetricFamily, Metric
 from prometheus_client.registry import Collector
@@ -31,39 +32,28 @@ from raft import Role, Status
 from raft.runtime.raft_node import RaftNode
 
 
+@dataclass(eq=False, repr=False)
 class NodeProblems(Collector):
-    def __init__(
-        self,
-        raft_node: RaftNode,
-        alarms: Alarms,
-        disk: DiskMonitor,
-        tutor: TutorClient,
-        backups: BackupRecord,
-        certificate: Certificate | None,
-        clock: Callable[[], float],
-        rules: ClusterRules | None,
-        of_mail: Callable[[], list[Problem]] = list,
-        of_sign_in: Callable[[str], list[Problem]] = lambda node_id: [],
-    ) -> None:
-        """`clock` returns Unix time in seconds."""
-        self._raft_node = raft_node
-        self._alarms = alarms
-        self._disk = disk
-        self._tutor = tutor
-        self._backups = backups
-        self._certificate = certificate
-        self._clock = clock
-        self._rules = rules
-        self._of_mail = of_mail
-        self._of_sign_in = of_sign_in
+    """`clock` returns Unix time in seconds."""
+
+    raft_node: RaftNode
+    alarms: Alarms
+    disk: DiskMonitor
+    tutor: TutorClient
+    backups: BackupRecord
+    certificate: Certificate | None
+    clock: Callable[[], float]
+    rules: ClusterRules | None
+    of_mail: Callable[[], list[Problem]] = list
+    of_sign_in: Callable[[str], list[Problem]] = lambda node_id: []
 
     def current(self) -> list[Problem]:
         """This node's problems. Only the leader adds the cluster's: a node that is cut off knows little."""
-        status = self._raft_node.status()
+        status = self.raft_node.status()
         found = list(self._of_node(status.node_id))
         if status.role is Role.LEADER:
-            found += (*_of_peers(status, self._rules), *self._of_tutors(), *self._of_backups())
-            found += self._of_mail()
+            found += (*_of_peers(status, self.rules), *self._of_tutors(), *self._of_backups())
+            found += self.of_mail()
         return found
 
     def describe(self) -> Iterable[Metric]:
@@ -77,27 +67,27 @@ class NodeProblems(Collector):
         yield family
 
     def _of_node(self, node_id: str) -> Iterator[Problem]:
-        for alarm, text in self._alarms.active():
+        for alarm, text in self.alarms.active():
             yield problem(alarm.value, node_id, text)
-        if self._disk.free < DISK_LOW_BYTES:
+        if self.disk.free < DISK_LOW_BYTES:
             yield problem(DISK_LOW, node_id, translatable("DISK_LOW", size=DISK_LOW_BYTES >> 20))
-        yield from self._of_sign_in(node_id)
-        if self._certificate:
-            yield from self._certificate.expiry.problems(node_id, self._clock())
+        yield from self.of_sign_in(node_id)
+        if self.certificate:
+            yield from self.certificate.expiry.problems(node_id, self.clock())
 
     def _of_tutors(self) -> Iterator[Problem]:
-        for server in self._tutor.servers:
-            subject = f"{TUTOR} {server.address}" if len(self._tutor.servers) > 1 else TUTOR
+        for server in self.tutor.servers:
+            subject = f"{TUTOR} {server.address}" if len(self.tutor.servers) > 1 else TUTOR
             if not server.reachable:
                 yield problem(TUTOR_DOWN, subject, no_answer(server.failure))
             elif (status := server.status).certificate_expires:
                 expiry = Expiry(status.certificate_expires, status.authority_expires)
-                yield from expiry.problems(subject, self._clock())
+                yield from expiry.problems(subject, self.clock())
 
     def _of_backups(self) -> Iterator[Problem]:
-        times = self._backups.times
+        times = self.backups.times
         since = (times.last_ms or times.since_ms) / 1000
-        if self._clock() - since > BACKUP_DAYS * DAY_SECONDS:
+        if self.clock() - since > BACKUP_DAYS * DAY_SECONDS:
             yield problem(NO_BACKUP, "", translatable("NO_BACKUP", date=day_of(since)))
 
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Awaitable, Callable
+from dataclasses import KW_ONLY, dataclass
 from pathlib import Path
 from typing import Final
 
@@ -35,32 +36,25 @@ RETRY_SECONDS_MAX = 60.0
 _log = structlog.get_logger(__name__)
 
 
+@dataclass(eq=False, repr=False)
 class Purger:
     """Every node purges its own folder when its state has a new erasure, from the log or from a snapshot. An
-    interrupted purge starts again."""
+    interrupted purge starts again.
 
-    def __init__(
-        self,
-        folder: Path,
-        raft_node: RaftNode,
-        store: SqliteLogStore,
-        classroom: Classroom,
-        reader: Reader,
-        *,
-        free: Callable[[], int],
-        forget: Callable[[], Awaitable[None]],
-    ) -> None:
-        """`free` returns the free bytes on the disk. `forget` clears what is cached outside the databases."""
-        self._folder = folder
-        self._raft_node = raft_node
-        self._store = store
-        self._classroom = classroom
-        self._reader = reader
-        self._free = free
-        self._forget = forget
+    `free` returns the free bytes on the disk. `forget` clears what is cached outside the databases.
+    """
+
+    folder: Path
+    raft_node: RaftNode
+    store: SqliteLogStore
+    classroom: Classroom
+    reader: Reader
+    _: KW_ONLY
+    free: Callable[[], int]
+    forget: Callable[[], Awaitable[None]]
 
     async def run(self) -> None:
-        file = self._folder / PURGED_FILE
+        file = self.folder / PURGED_FILE
         purged = file.read_bytes() if file.exists() else b"0"
         while True:
             erasure = self._last_erasure()
@@ -72,31 +66,31 @@ class Purger:
 
     async def _purge(self, erasure: Index) -> bool:
         """Returns False if another erasure has interrupted the purge."""
-        await self._forget()
+        await self.forget()
         await self._until_done(
             self._vacuum, "the data or the temporary folder has no room to copy classroom.db"
         )
-        await self._until_done(self._classroom.empty_wal, "a backup or a snapshot is being written")
-        await asyncio.to_thread(delete_quarantines, self._folder)
+        await self._until_done(self.classroom.empty_wal, "a backup or a snapshot is being written")
+        await asyncio.to_thread(delete_quarantines, self.folder)
         await self._purge_log()
         _log.info("erased data is purged from this node's files", erasure=erasure)
         for _ in range(round(STRAGGLER_SECONDS / POLL_SECONDS)):
             await asyncio.sleep(POLL_SECONDS)
             if self._last_erasure() != erasure:
                 return False
-        await self._forget()
+        await self.forget()
         await self._purge_log()
         return True
 
     def _vacuum(self) -> bool:
-        needed = 2 * (self._folder / STATE_FILE).stat().st_size + RESUME_BYTES
-        return self._free() >= needed and self._classroom.vacuum()
+        needed = 2 * (self.folder / STATE_FILE).stat().st_size + RESUME_BYTES
+        return self.free() >= needed and self.classroom.vacuum()
 
     async def _purge_log(self) -> None:
-        index = self._classroom.applied().index
+        index = self.classroom.applied().index
         await asyncio.sleep(SETTLE_SECONDS)
-        await self._until_done(lambda: self._classroom.checkpoint() >= index, "classroom.db is busy")
-        while not await self._raft_node.purge(index, self._store.purge):
+        await self._until_done(lambda: self.classroom.checkpoint() >= index, "classroom.db is busy")
+        while not await self.raft_node.purge(index, self.store.purge):
             _log.warning("erased data is not purged yet", why="raft.db is busy, or its disk is full")
             await asyncio.sleep(POLL_SECONDS)
 
@@ -108,4 +102,4 @@ class Purger:
             pause = min(2 * pause, RETRY_SECONDS_MAX)
 
     def _last_erasure(self) -> Index:
-        return self._reader.read_now(last_erasure).log_index
+        return self.reader.read_now(last_erasure).log_index

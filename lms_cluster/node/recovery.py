@@ -9,6 +9,7 @@ from __future__ import annotations
 import asyncio
 import time
 from collections import Counter
+from dataclasses import dataclass
 from pathlib import Path
 
 import grpc
@@ -116,26 +117,23 @@ class HistoryDiverged(Exception):
     """This node's history differs from that of a majority."""
 
 
+@dataclass(eq=False, repr=False)
 class HistoryChecker:
     """Compares the hash of this node's history with those of the other voters."""
 
-    def __init__(
-        self,
-        transport: PeerTransport,
-        raft_node: RaftNode,
-        reader: Reader,
-        secret: ClusterSecret,
-        alarms: Alarms,
-        certificate: Certificate | None = None,
-    ) -> None:
-        self._certificate = certificate
-        self._transport = transport
-        self._raft_node = raft_node
-        self._reader = reader
-        self._metadata = secret.metadata
-        self._alarms = alarms
+    transport: PeerTransport
+    raft_node: RaftNode
+    reader: Reader
+    secret: ClusterSecret
+    alarms: Alarms
+    certificate: Certificate | None = None
+
+    def __post_init__(self) -> None:
+        self._metadata = self.secret.metadata
         self._reached = asyncio.Event()
-        self._compared = raft_node.status().applied_index // HISTORY_HASH_INTERVAL * HISTORY_HASH_INTERVAL
+        self._compared = (
+            self.raft_node.status().applied_index // HISTORY_HASH_INTERVAL * HISTORY_HASH_INTERVAL
+        )
         """Earlier indexes are not compared again."""
 
     def notify(self, applied_index: Index) -> None:
@@ -148,16 +146,16 @@ class HistoryChecker:
         while True:
             await self._reached.wait()
             self._reached.clear()
-            index = self._raft_node.status().applied_index // HISTORY_HASH_INTERVAL * HISTORY_HASH_INTERVAL
+            index = self.raft_node.status().applied_index // HISTORY_HASH_INTERVAL * HISTORY_HASH_INTERVAL
             self._compared = index
-            own = await self._reader.read(lambda: history_hash_at(index))  # noqa: B023 -- read before the next turn
+            own = await self.reader.read(lambda: history_hash_at(index))  # noqa: B023 -- read before the next turn
             if own is not None:
                 await self._compare(index, own)
 
     async def _compare(self, index: Index, own: bytes) -> None:
         """Asks the other voters until all have replied or the time is up."""
-        status = self._raft_node.status()
-        addresses = self._transport.addresses
+        status = self.raft_node.status()
+        addresses = self.transport.addresses
         voters = [voter for voter in status.membership.voters if voter != status.node_id]
         hashes: dict[NodeId, bytes] = {}
         deadline = time.monotonic() + ANSWERS_SECONDS
@@ -169,7 +167,7 @@ class HistoryChecker:
             if len(hashes) < len(voters):
                 await asyncio.sleep(ASK_PAUSE_SECONDS)
         if len(hashes) == len(voters) and all(hash_ == own for hash_ in hashes.values()):
-            self._alarms.end(Alarm.HISTORIES_DIFFER)
+            self.alarms.end(Alarm.HISTORIES_DIFFER)
 
     def _check(self, index: Index, own: bytes, hashes: dict[NodeId, bytes], majority: int) -> None:
         """Raises HistoryDiverged."""
@@ -180,9 +178,9 @@ class HistoryChecker:
         if agreed >= majority:
             what = translatable("HISTORY_DIFFERS", index=index, nodes=", ".join(differing))
             _log.critical("this node's history is not the cluster's", index=index, others=differing)
-            self._alarms.start(Alarm.HISTORIES_DIFFER, what)
+            self.alarms.start(Alarm.HISTORIES_DIFFER, what)
             raise HistoryDiverged(what.english)
-        self._alarms.start(
+        self.alarms.start(
             Alarm.HISTORIES_DIFFER,
             translatable("HISTORIES_DIFFER", index=index, nodes=", ".join(differing)),
         )
@@ -190,7 +188,7 @@ class HistoryChecker:
     async def _ask(self, address: str, index: Index) -> bytes:
         """The node's history hash at the index. Empty if it does not reply or has not reached the index."""
         try:
-            async with open_channel(address, self._certificate) as channel:
+            async with open_channel(address, self.certificate) as channel:
                 answer = await AdminServiceStub(channel).GetChainCheckpoint(
                     lms.GetChainCheckpointRequest(index=index), timeout=CALL_SECONDS, metadata=self._metadata
                 )

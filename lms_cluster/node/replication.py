@@ -13,6 +13,7 @@ import time
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
+from dataclasses import dataclass
 from typing import TypeVar
 from zoneinfo import ZoneInfo
 
@@ -66,22 +67,16 @@ def not_leader_error(status: Status) -> LmsError:
     return not_leader(leader, dict(status.membership.addresses).get(leader, ""))
 
 
+@dataclass(eq=False, repr=False)
 class Proposer:
-    def __init__(
-        self,
-        raft_node: RaftNode,
-        disk: DiskMonitor,
-        clocks: ClockMonitor | None = None,
-        time_zone: ZoneInfo | None = None,
-        rules: ClusterRules | None = None,
-    ) -> None:
-        """Without `clocks`, this node's clock is not checked. `time_zone` is that of the course. Without
-        `rules`, all nodes are taken to know the newest rules."""
-        self._time_zone = time_zone
-        self._raft_node = raft_node
-        self._disk = disk
-        self._clocks = clocks
-        self._rules = rules
+    """Without `clocks`, this node's clock is not checked. `time_zone` is that of the course. Without
+    `rules`, all nodes are taken to know the newest rules."""
+
+    raft_node: RaftNode
+    disk: DiskMonitor
+    clocks: ClockMonitor | None = None
+    time_zone: ZoneInfo | None = None
+    rules: ClusterRules | None = None
 
     def rules_version(self) -> int:
         """The version of the rules for new commands: that in use, or a newer one that all members know."""
@@ -107,11 +102,11 @@ class Proposer:
             await self._require_nodes(needed)
 
     def _nodes_below(self, rules_version: int) -> list[NodeId]:
-        return self._rules.nodes_below(rules_version) if self._rules else []
+        return self.rules.nodes_below(rules_version) if self.rules else []
 
     async def _require_nodes(self, rules_version: int) -> None:
-        if self._rules:
-            await self._rules.wait_for_nodes(rules_version)
+        if self.rules:
+            await self.rules.wait_for_nodes(rules_version)
         is_newer = rules_version > SECOND_RULES_VERSION
         if nodes := self._nodes_below(rules_version) if is_newer else self.outdated_nodes():
             raise lms_error("NODES_OUTDATED", nodes=", ".join(nodes))
@@ -133,18 +128,18 @@ class Proposer:
     async def check(self, command: Command, deadline: Deadline) -> None:
         """Sets the version of the rules and the UTC offsets. Raises LmsError NODES_OUTDATED,
         DISK_ALMOST_FULL, CLOCK_WRONG and NO_QUORUM."""
-        if self._rules:
-            await self._rules.catch_up(deadline)
+        if self.rules:
+            await self.rules.catch_up(deadline)
         if kind := command.WhichOneof("data"):
             await self.require_nodes_for(COMMANDS[kind], command)
         # Responses can depend on the rules, and all nodes must compute the same history hash.
         command.version = min(command.version, self.rules_version())
-        if self._time_zone and command.version >= SECOND_RULES_VERSION and not command.utc_offset_changes:
+        if self.time_zone and command.version >= SECOND_RULES_VERSION and not command.utc_offset_changes:
             # Any command can lead to new late penalties.
-            command.utc_offset_changes.extend(changes_in(self._time_zone, command.time_ms))
-        self._disk.require_room()
-        if self._clocks:
-            await self._clocks.require_right(command.time_ms, deadline)
+            command.utc_offset_changes.extend(changes_in(self.time_zone, command.time_ms))
+        self.disk.require_room()
+        if self.clocks:
+            await self.clocks.require_right(command.time_ms, deadline)
 
     async def propose_own(
         self, data: Command, request_id: str = "", deadline: Deadline | None = None
@@ -172,7 +167,7 @@ class Proposer:
         pause = PAUSE_SECONDS_MIN
         while (remaining := deadline.remaining()) > 0:
             try:
-                applied = await self._raft_node.propose(data, remaining)
+                applied = await self.raft_node.propose(data, remaining)
             except OutcomeUnknown:
                 may_be_applied = True
             except NotProposed as failure:
@@ -188,7 +183,7 @@ class Proposer:
                     break
                 return accepted(outcome)
             spread = random.uniform(0.5, 1.5)  # noqa: S311
-            await self._raft_node.pause(min(pause * spread, deadline.remaining()))
+            await self.raft_node.pause(min(pause * spread, deadline.remaining()))
             pause = min(2 * pause, PAUSE_SECONDS_MAX)
         raise lms_error("OUTCOME_UNKNOWN" if may_be_applied else "NO_QUORUM")
 

@@ -10,6 +10,7 @@ import asyncio
 import time
 from collections.abc import Callable, Sequence
 from contextlib import suppress
+from dataclasses import dataclass
 from functools import partial
 from itertools import islice
 
@@ -57,20 +58,15 @@ SILENT_SECONDS = 120.0
 POLL_SECONDS = 1.0
 
 
+@dataclass(eq=False, repr=False)
 class TutorDispatcher:
-    def __init__(
-        self,
-        raft_node: RaftNode,
-        reader: Reader,
-        proposer: Proposer,
-        tutor: TutorClient,
-        search: MeaningSearch,
-    ) -> None:
-        self._raft_node = raft_node
-        self._reader = reader
-        self._proposer = proposer
-        self._tutor = tutor
-        self._search = search
+    raft_node: RaftNode
+    reader: Reader
+    proposer: Proposer
+    tutor: TutorClient
+    search: MeaningSearch
+
+    def __post_init__(self) -> None:
         self._wake = asyncio.Event()
         self._all_answered = asyncio.Event()
         self._asking: dict[str, asyncio.Task[None]] = {}
@@ -91,7 +87,7 @@ class TutorDispatcher:
     async def run(self) -> None:
         try:
             while True:
-                if self._raft_node.status().role is Role.LEADER:
+                if self.raft_node.status().role is Role.LEADER:
                     await self._begin_pending()
                 else:
                     self._drop_all()
@@ -109,13 +105,13 @@ class TutorDispatcher:
         self._wake.clear()
 
     async def _begin_pending(self) -> None:
-        pending = await self._reader.read(pending_tutor_queries)
+        pending = await self.reader.read(pending_tutor_queries)
         waiting = [query for query in pending if query.query_id not in self._asking]
         await self._answer_from_classroom(waiting)
         # A question may continue the asker's previous one, so it waits for that answer.
         oldest = {query.asker: query for query in reversed(pending)}
         to_ask = (each for each in waiting if each.query_id in self._for_tutor and oldest[each.asker] is each)
-        servers = max(1, sum(each.reachable for each in self._tutor.servers))
+        servers = max(1, sum(each.reachable for each in self.tutor.servers))
         asked = {question_key(each.text) for each in pending if each.query_id in self._asking}
         for query in islice(to_ask, CALLS_AT_ONCE * servers):
             key = question_key(query.text)
@@ -137,7 +133,7 @@ class TutorDispatcher:
         """Records a logistics answer, or leaves the question to the tutor."""
         answer = None
         try:
-            answer = await self._reader.read(partial(answer_logistics, query.text, self._reader.now_ms()))
+            answer = await self.reader.read(partial(answer_logistics, query.text, self.reader.now_ms()))
         except Exception as error:  # the other questions must continue
             _log.error("looking up an answer failed", query_id=query.query_id, exc_info=error)
         if answer is None:
@@ -182,65 +178,60 @@ class TutorDispatcher:
         """A question that may be a later turn, or about the opened item, counts as such and stays private."""
         answer = lms.Answer(text=GIVEN_UP_TEXT, by_tutor=True, abstained=True)
         record = RecordTutorAnswer(query_id=query.query_id, answer=answer)
-        if self._proposer.rules_version() >= CONVERSATIONS_VERSION:
-            record.continues = await self._reader.read(partial(may_continue, query.query_id))
-        record.about_opened = await self._reader.read(partial(has_opened_item, query.query_id))
+        if self.proposer.rules_version() >= CONVERSATIONS_VERSION:
+            record.continues = await self.reader.read(partial(may_continue, query.query_id))
+        record.about_opened = await self.reader.read(partial(has_opened_item, query.query_id))
         return record
 
     async def _ask(self, query: PendingQuery) -> RecordTutorAnswer | None:
         """None if an instructor has answered in the meantime."""
         meaning = WORDS_ALONE
-        if self._search.is_available:
+        if self.search.is_available:
             deadline = Deadline.after(QUESTION_SECONDS)
-            meaning = await self._search.for_question(query.text, self._reader.now_ms(), deadline)
+            meaning = await self.search.for_question(query.text, self.reader.now_ms(), deadline)
 
-        now_ms, version = self._reader.now_ms(), self._proposer.rules_version()
-        return await ask_tutor(self._reader.read, self._tutor, query, meaning, now_ms, version)
+        now_ms, version = self.reader.now_ms(), self.proposer.rules_version()
+        return await ask_tutor(self.reader.read, self.tutor, query, meaning, now_ms, version)
 
     async def _pause_asking(self, seconds: float) -> None:
         """Ends early when the tutor becomes reachable."""
-        if self._tutor.reachable:
+        if self.tutor.reachable:
             await asyncio.sleep(seconds)
         else:
-            await self._tutor.wait_reachable(seconds)
+            await self.tutor.wait_reachable(seconds)
 
     async def _record(self, record: RecordTutorAnswer) -> None:
-        if await try_record(self._proposer, "answer", record.query_id, Command(record_tutor_answer=record)):
+        if await try_record(self.proposer, "answer", record.query_id, Command(record_tutor_answer=record)):
             _log.info("tutor answered", query_id=record.query_id, abstained=record.answer.abstained)
 
 
+@dataclass(eq=False, repr=False)
 class DelayReporter:
-    """Notifies the askers of questions that have waited too long for the tutor."""
+    """Notifies the askers of questions that have waited too long for the tutor.
 
-    def __init__(
-        self,
-        raft_node: RaftNode,
-        reader: Reader,
-        proposer: Proposer,
-        tutor: TutorClient,
-        clock: Callable[[], float] = time.time,
-    ) -> None:
-        """`clock` returns Unix time in seconds."""
-        self._raft_node = raft_node
-        self._reader = reader
-        self._proposer = proposer
-        self._tutor = tutor
-        self._clock = clock
+    `clock` returns Unix time in seconds.
+    """
+
+    raft_node: RaftNode
+    reader: Reader
+    proposer: Proposer
+    tutor: TutorClient
+    clock: Callable[[], float] = time.time
 
     async def run(self) -> None:
         while True:
-            if self._raft_node.status().role is Role.LEADER:
-                for query in await self._reader.read(pending_tutor_queries):
+            if self.raft_node.status().role is Role.LEADER:
+                for query in await self.reader.read(pending_tutor_queries):
                     if self._is_due(query):
                         await self._report(query.query_id)
             await asyncio.sleep(POLL_SECONDS)
 
     def _is_due(self, query: PendingQuery) -> bool:
-        waited = self._clock() - query.asked_ms / 1000
-        limit = SILENT_SECONDS if self._tutor.reachable else UNREACHABLE_SECONDS
+        waited = self.clock() - query.asked_ms / 1000
+        limit = SILENT_SECONDS if self.tutor.reachable else UNREACHABLE_SECONDS
         return not query.delay_reported and waited > limit
 
     async def _report(self, query_id: str) -> None:
         command = Command(report_tutor_delay=ReportTutorDelay(query_id=query_id))
-        if await try_record(self._proposer, "delay", query_id, command):
+        if await try_record(self.proposer, "delay", query_id, command):
             _log.info("delay reported", query_id=query_id)

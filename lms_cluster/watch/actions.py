@@ -5,6 +5,7 @@ from __future__ import annotations
 import signal
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
+from dataclasses import dataclass
 from pathlib import Path
 from threading import Event, Lock, Thread
 from typing import Final
@@ -44,20 +45,16 @@ def local_actions(
         actions.close()
 
 
+@dataclass(eq=False, repr=False)
 class LocalActions:
     """`load` causes a burst of writes, and returns when it is over. None: there is nobody who could write."""
 
-    def __init__(
-        self,
-        folder: Path,
-        load_access: Callable[[], Access],
-        recording: Recording,
-        load: Callable[[], None] | None,
-    ) -> None:
-        self._folder = folder
-        self._load_access = load_access
-        self._recording = recording
-        self._load = load
+    folder: Path
+    load_access: Callable[[], Access]
+    recording: Recording
+    load: Callable[[], None] | None
+
+    def __post_init__(self) -> None:
         self._is_loading = Lock()
         self._running = Lock()
         self._cuts: dict[Link, Cut] = {}
@@ -76,16 +73,16 @@ class LocalActions:
 
     def _permits(self) -> list[Path]:
         """The files with which nodes allow to cut their links."""
-        return [node.data / CUTS_ALLOWED_FILE for node in LocalCluster.open(self._folder).config.nodes]
+        return [node.data / CUTS_ALLOWED_FILE for node in LocalCluster.open(self.folder).config.nodes]
 
     def run(self, action: str, node: int | None, other: int | None) -> str:
         with self._running:
-            before = Situation.of(self._recording.states(), self._recording.cut_links())
+            before = Situation.of(self.recording.states(), self.recording.cut_links())
             try:
                 expected = self._start(action, node, other, before)
             except (ClusterError, ConfigError, OSError) as error:
                 raise ActionRefused(str(error)) from None
-        self._recording.publish("action", action=action, node=node, other=other, expected=expected)
+        self.recording.publish("action", action=action, node=node, other=other, expected=expected)
         return expected
 
     def _start(self, action: str, node: int | None, other: int | None, before: Situation) -> str:
@@ -102,7 +99,7 @@ class LocalActions:
             return outlook.after_heal(before, links)
         if action not in CONTROLS or node is None:
             raise ActionRefused("Choose an action and a node.")
-        cluster = LocalCluster.open(self._folder)
+        cluster = LocalCluster.open(self.folder)
         process = cluster.node(Numbers(list(cluster.nodes)).ids.get(node, str(node)))
         if action == "restart":
             Thread(target=_restart, args=(process,), name="restart", daemon=True).start()
@@ -114,7 +111,7 @@ class LocalActions:
 
     def _links(self, node: int | None, other: int | None) -> list[Link]:
         """The link between both, or all links of `node`. Raises ActionRefused."""
-        known = self._recording.states()
+        known = self.recording.states()
         if node is None or node == other or not {node, other} <= {*known, None}:
             raise ActionRefused("Choose two different nodes of the cluster.")
         others = [other] if other is not None else [each for each in known if each != node]
@@ -122,25 +119,25 @@ class LocalActions:
 
     def _cut(self, links: list[Link]) -> None:
         """Raises ActionRefused."""
-        access = self._load_access()
+        access = self.load_access()
         for link in links:
             if link not in self._cuts:
                 self._cuts[link] = Cut(access, link, self._allow_cuts)
-                self._recording.publish("link", **{"from": link[0], "to": link[1]}, cut=True)
+                self.recording.publish("link", **{"from": link[0], "to": link[1]}, cut=True)
 
     def _heal(self, links: list[Link]) -> None:
         for link in links:
             if cut := self._cuts.pop(link, None):
                 cut.heal()
-                self._recording.publish("link", **{"from": link[0], "to": link[1]}, cut=False)
+                self.recording.publish("link", **{"from": link[0], "to": link[1]}, cut=False)
 
     def _start_load(self) -> None:
         """Raises ActionRefused."""
-        if self._load is None:
+        if self.load is None:
             raise ActionRefused("Only the demo course has students who can cause load.")
         if not self._is_loading.acquire(blocking=False):
             raise ActionRefused("The last burst is not over yet.")
-        load = self._load
+        load = self.load
 
         def run() -> None:
             try:

@@ -145,21 +145,16 @@ class Collector:
         self._recording.publish("rate", writes=writes, p50=p50, p95=p95)
 
 
+@dataclass(eq=False, repr=False)
 class NodeStream:
-    def __init__(
-        self,
-        node_id: str,
-        access: Access,
-        recording: Recording,
-        numbers: Numbers,
-        latencies: deque[float],
-    ) -> None:
-        self._node_id = node_id
-        self._node = numbers.by_id[node_id]
-        self._access = access
-        self._recording = recording
-        self._numbers = numbers
-        self._latencies = latencies
+    node_id: str
+    access: Access
+    recording: Recording
+    numbers: Numbers
+    latencies: deque[float]
+
+    def __post_init__(self) -> None:
+        self._node = self.numbers.by_id[self.node_id]
         self._closed = Event()
         self._terms: dict[int, int] = {}
         """The Raft term of each published entry, by index."""
@@ -170,10 +165,10 @@ class NodeStream:
         self._refusal = ""
 
     def run(self) -> None:
-        with self._access.stub(self._node_id) as stub:
+        with self.access.stub(self.node_id) as stub:
             while not self._closed.is_set():
                 try:
-                    call = stub.WatchRaft(lms.WatchRaftRequest(), metadata=self._access.metadata)
+                    call = stub.WatchRaft(lms.WatchRaftRequest(), metadata=self.access.metadata)
                     self._call = call
                     if self._closed.is_set():
                         call.cancel()
@@ -210,18 +205,18 @@ class NodeStream:
         """Prints the refusal, unless it is the same as the last one."""
         if refusal != self._refusal:
             self._refusal = refusal
-            print(f"{self._node_id} {refusal}", file=sys.stderr, flush=True)
+            print(f"{self.node_id} {refusal}", file=sys.stderr, flush=True)
 
     def _publish_down(self, role: str) -> None:
         """Keeps the last known position of the log."""
         with self._lock:
-            known = self._recording.states().get(self._node)
+            known = self.recording.states().get(self._node)
             if known and known["role"] in (role, STOPPED):
                 return
             facts = {key: value for key, value in (known or {}).items() if key not in ("at", "kind")}
             nothing = {"term": 0, "voted_for": None, "commit": 0, "applied": 0, "last": 0}
-            own = {"node": self._node, "name": self._node_id, "role": role, "leader": None, "election": None}
-            self._recording.publish("state", **{**nothing, **facts, **own, "pre_vote": False})
+            own = {"node": self._node, "name": self.node_id, "role": role, "leader": None, "election": None}
+            self.recording.publish("state", **{**nothing, **facts, **own, "pre_vote": False})
 
     def _sent_at(self, response: lms.WatchRaftResponse) -> float:
         """When the node sent the response, by this process's clock. Some responses arrive late, so the
@@ -243,13 +238,13 @@ class NodeStream:
             messages = [(each.age_microseconds, "message", self._message(each)) for each in response.messages]
             self._publish_entries(response, now)
             for index in response.refused:
-                self._recording.publish("refused", now, node=self._node, index=index)
+                self.recording.publish("refused", now, node=self._node, index=index)
             before: object = None
             for age, kind, facts in sorted(states + messages, key=lambda event: -event[0]):
                 if facts and facts != before:
-                    self._recording.publish(kind, now - age / 1e6, **facts)
+                    self.recording.publish(kind, now - age / 1e6, **facts)
                 before = facts if kind == "state" else before
-        self._latencies.extend(each / 1e6 for each in response.write_microseconds)
+        self.latencies.extend(each / 1e6 for each in response.write_microseconds)
 
     def _publish_entries(self, response: lms.WatchRaftResponse, now: float) -> None:
         """Entries that are known already come again after a new connection. Those of the first connection
@@ -264,11 +259,11 @@ class NodeStream:
             first = min(replaced)
             self._terms = {index: term for index, term in self._terms.items() if index < first}
             at = now - max((entry.age_microseconds for entry in new), default=0) / 1e6
-            self._recording.publish("truncate", at, node=self._node, **{"from": first})
+            self.recording.publish("truncate", at, node=self._node, **{"from": first})
         for entry in new:
             self._terms[entry.index] = entry.term
             at = now - entry.age_microseconds / 1e6
-            self._recording.publish(
+            self.recording.publish(
                 "entry", at, node=self._node, index=entry.index, term=entry.term, label=entry.label, **old
             )
         while len(self._terms) > TERMS_MAX:
@@ -282,11 +277,11 @@ class NodeStream:
         }
         return {
             "node": self._node,
-            "name": self._node_id,
+            "name": self.node_id,
             "role": "learner" if state.learner else role,
             "term": state.term,
-            "leader": self._numbers.of(state.leader_id),
-            "voted_for": self._numbers.of(state.vote),
+            "leader": self.numbers.of(state.leader_id),
+            "voted_for": self.numbers.of(state.vote),
             "pre_vote": state.pre_vote,
             "commit": state.commit_index,
             "applied": state.applied_index,
@@ -296,11 +291,11 @@ class NodeStream:
 
     def _message(self, message: lms.RaftMessage) -> dict[str, object] | None:
         """The facts to publish about a message, or None if its sender reports it as well."""
-        sender, receiver = self._numbers.of(message.sender), self._numbers.of(message.receiver)
+        sender, receiver = self.numbers.of(message.sender), self.numbers.of(message.receiver)
         if sender is None or receiver is None:
             return None
         if sender != self._node:
-            state = self._recording.states().get(sender)
+            state = self.recording.states().get(sender)
             if state and state["role"] not in (STOPPED, UNREACHABLE):
                 return None
         name = lms.RaftMessageType.Name(message.type).removeprefix("RAFT_MESSAGE_TYPE_").lower()

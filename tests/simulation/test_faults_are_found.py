@@ -30,7 +30,7 @@ def last_refusal_counts(patch: pytest.MonkeyPatch) -> None:
 
 def old_vote_counts(patch: pytest.MonkeyPatch) -> None:
     def has_vote(join: ClusterJoin) -> bool:
-        return join._node_id in join._raft_node.status().membership.voters
+        return join.node_id in join.raft_node.status().membership.voters
 
     patch.setattr(ClusterJoin, "_has_vote", has_vote)
 

@@ -61,7 +61,7 @@ class MixedCluster(RunningCluster):
         """The version of the rules that this node gives a command."""
         command = new_command("request-1", b"")
         command.MergeFrom(Command(**data))
-        await self.nodes[node_id]._services._writes._proposer.check(command, Deadline.after(SECONDS))
+        await self.nodes[node_id]._services._writes.proposer.check(command, Deadline.after(SECONDS))
         return command.version
 
     async def until_version(self, node_id: str, version: int) -> None:
