@@ -10,7 +10,7 @@ from typing import Any
 
 from bot.client import Recipient
 from bot.core import phrases
-from bot.core.command import Arg, BadValue, NotThisArgument
+from bot.core.command import Arg, BadValue, NotThisArgument, Option
 from bot.core.i18n import N_, LazyText, _, words_in_all_languages
 from bot.core.naming import People
 from protos.limits import PASSWORD_CHARACTERS_MIN, POINTS_MAX
@@ -204,14 +204,15 @@ def yes_or_no(word: str) -> bool:
     raise BadValue(_("Type yes or no."))
 
 
+def yes_no_option(name: str, prompt: LazyText) -> Arg:
+    return Option(name, prompt, yes_or_no)
+
+
+def text_arg(name: str, prompt: LazyText, characters_max: int, *, required: bool = True) -> Arg:
+    """An argument that takes the rest of the line."""
+    return Arg(name, prompt, bounded(characters_max), required=required, rest=True)
+
+
 def list_arg(name: str, prompt: LazyText, parse: Callable[[str], Any], people: People | None = None) -> Arg:
     """An option such as `add=ada, linus`, whose value continues after each comma."""
-    return Arg(
-        name,
-        prompt,
-        parse,
-        required=False,
-        named=True,
-        goes_on=lambda text, _next: text.endswith(","),
-        people=people,
-    )
+    return Option(name, prompt, parse, goes_on=lambda text, _next: text.endswith(","), people=people)

@@ -8,7 +8,7 @@ from datetime import datetime, timedelta
 from bot import arguments
 from bot.client import Access, Assignment, AssignmentRules, LatePolicy, RubricLine
 from bot.core import phrases
-from bot.core.command import Arg, BadValue
+from bot.core.command import BadValue, Option
 from bot.core.dates import Calendar
 from bot.core.i18n import N_, LazyText, LazyTimeZone, _, ngettext, percentage
 from protos.limits import (
@@ -63,26 +63,16 @@ def rubric(words: str) -> tuple[RubricLine, ...]:
     return tuple(lines)
 
 
-BEST = Arg(
-    "best",
-    N_("Does the best attempt count, instead of the newest? Type yes or no."),
-    parse=arguments.yes_or_no,
-    required=False,
-    named=True,
+BEST = arguments.yes_no_option(
+    "best", N_("Does the best attempt count, instead of the newest? Type yes or no.")
 )
-PAPER = Arg(
-    "paper",
-    N_("Is it an exam on paper, for which nothing is handed in? Type yes or no."),
-    parse=arguments.yes_or_no,
-    required=False,
-    named=True,
+PAPER = arguments.yes_no_option(
+    "paper", N_("Is it an exam on paper, for which nothing is handed in? Type yes or no.")
 )
-LATE_DAYS = Arg(
+LATE_DAYS = Option(
     "latedays",
     N_("How many free late days can a student spend on it? 0 allows none."),
     parse=arguments.whole_number(0, LATE_DAYS_MAX),
-    required=False,
-    named=True,
 )
 
 

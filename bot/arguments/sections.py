@@ -13,7 +13,7 @@ from bot.chat import Chat
 from bot.client import LmsError, Section, User
 from bot.client.paging import all_pages
 from bot.core import phrases
-from bot.core.command import SECTIONS, Arg, BadValue, Card, Values
+from bot.core.command import SECTIONS, BadValue, Card, Option, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import BUTTON_BYTES_MAX, Button, Reply, Role
 from bot.core.richtext import lines
@@ -30,12 +30,10 @@ _ALL_WORDS = frozenset({ALL, "alle"})
 _NAME_BYTES_IN_BUTTON = 12
 _commands_by_section: set[str] = set()
 
-SECTION = Arg(
+SECTION = Option(
     "section",
     N_("Which section? Its name, several with commas, or all."),
     parse=arguments.bounded(SECTIONS_MAX * SECTION_CHARACTERS_MAX),
-    required=False,
-    named=True,
 )
 
 

@@ -475,6 +475,14 @@ class Arg:
 
 
 @dataclass(frozen=True, slots=True)
+class Option(Arg):
+    """An argument that can be left out, and is given as `name=value`."""
+
+    required: bool = False
+    named: bool = True
+
+
+@dataclass(frozen=True, slots=True)
 class Subject:
     """What the lines that answer a command are about, such as a student's work."""
 

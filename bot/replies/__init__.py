@@ -10,7 +10,7 @@ from bot import arguments
 from bot.chat import Chat
 from bot.client import File, LmsError, Part, Receipt, Window
 from bot.core import phrases
-from bot.core.command import Arg, BadValue
+from bot.core.command import Arg, BadValue, Option
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import (
     BUTTON_BYTES_MAX,
@@ -34,13 +34,8 @@ PAGE_ITEMS = 8
 """The items on a page of a list. Each has a button."""
 PAGES_MAX = 9_999
 
-PAGE = Arg(
-    "page",
-    N_("Which page of the list?"),
-    parse=arguments.whole_number(1, PAGES_MAX),
-    required=False,
-    named=True,
-    replaces_message=True,
+PAGE = Option(
+    "page", N_("Which page of the list?"), parse=arguments.whole_number(1, PAGES_MAX), replaces_message=True
 )
 SENT_TOGETHER_BYTES_MAX = 20 * 1024 * 1024
 

@@ -9,7 +9,7 @@ from bot import arguments
 from bot.chat import Chat
 from bot.client import EarlierFile
 from bot.core import phrases
-from bot.core.command import Arg, BadValue
+from bot.core.command import BadValue, Option
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, Reply
 from bot.replies import attached_files, button, card, file_card
@@ -17,12 +17,10 @@ from bot.replies import attached_files, button, card, file_card
 LISTED_MAX = 10
 _LIST = "all"
 
-EARLIER = Arg(
+EARLIER = Option(
     "earlier",
     N_("Which earlier file? Its number, or all for a list. Only for instructors."),
     parse=lambda word: 0 if word == _LIST else arguments.whole_number(1, 50)(word),
-    required=False,
-    named=True,
 )
 
 

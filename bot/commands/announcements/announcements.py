@@ -150,12 +150,7 @@ async def preview_announcement(chat: Chat, values: Values) -> Reply:
     N_("send an announcement to the course or a section"),
     "/announce The lecture on Friday starts at 10:15.",
     STAFF,
-    Arg(
-        "text",
-        N_("What is the announcement?"),
-        parse=arguments.bounded(TEXT_CHARACTERS_MAX),
-        rest=True,
-    ),
+    arguments.text_arg("text", N_("What is the announcement?"), TEXT_CHARACTERS_MAX),
     SECTION,
     at_arg,
     confirm=preview_announcement,

@@ -17,7 +17,7 @@ from bot.commands.assignments.assignment_lines import assignment_line, open_butt
 from bot.commands.assignments.student_view import PREVIEW, preview_assignment, preview_button
 from bot.commands.routing import menu_button
 from bot.core import phrases
-from bot.core.command import GROUP, SIGNED_IN, Arg, BadValue, Choice, Values
+from bot.core.command import GROUP, SIGNED_IN, Arg, BadValue, Choice, Option, Values
 from bot.core.dates import Calendar
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
@@ -40,25 +40,21 @@ ASSIGNMENT = Arg("assignment", N_("Which assignment?"), parse=arguments.item_id(
 
 _EARLIER = EarlierFiles("assignments")
 _LEFT, _OVERDUE = "left", "overdue"
-_ABOUT = Arg(
+_ABOUT = Option(
     "about",
     N_("What do you want to know? due, left or overdue; of one assignment also open, attempts or points."),
     parse=arguments.one_of(
         first_lines.DUE, _LEFT, _OVERDUE, first_lines.OPEN, first_lines.ATTEMPTS, first_lines.POINTS
     ),
-    required=False,
-    named=True,
 )
 
 
 def _when(calendar: Calendar) -> Arg:
-    return Arg(
+    return Option(
         "when",
         N_("Due when? For example today, “this week”, “next week” or “by fri”."),
         parse=partial(read_days, calendar),
         canonical=lambda days: days.words,
-        required=False,
-        named=True,
     )
 
 
@@ -70,13 +66,7 @@ def _when(calendar: Calendar) -> Arg:
     PAGE,
     EARLIER,
     PREVIEW,
-    Arg(
-        "calendar",
-        N_("The due dates for your own calendar? Type yes."),
-        parse=arguments.yes_or_no,
-        required=False,
-        named=True,
-    ),
+    arguments.yes_no_option("calendar", N_("The due dates for your own calendar? Type yes.")),
     _ABOUT,
     _when,
     replace(ASSIGNMENT, required=False),
@@ -86,12 +76,8 @@ def _when(calendar: Calendar) -> Arg:
         parse=arguments.whole_number(1, FILES_MAX),
         required=False,
     ),
-    Arg(
-        "title",
-        N_("Which assignment? Words from its title."),
-        parse=arguments.bounded(TITLE_CHARACTERS_MAX),
-        required=False,
-        rest=True,
+    arguments.text_arg(
+        "title", N_("Which assignment? Words from its title."), TITLE_CHARACTERS_MAX, required=False
     ),
     aside=True,
     label=N_("Assignments"),

@@ -26,7 +26,7 @@ from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices, find_assignment, quiz_size
 from bot.commands.routing import menu_button
 from bot.core import phrases
-from bot.core.command import MAY_ASSIGN, PREPARED, Arg, BadValue, Card, Values
+from bot.core.command import MAY_ASSIGN, PREPARED, Arg, BadValue, Card, Option, Values
 from bot.core.dates import Calendar, date_arg
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, AnyText, _
@@ -42,43 +42,29 @@ log = logging.getLogger(__name__)
 
 TITLE = Arg("title", N_("What is the title?"), parse=arguments.bounded(TITLE_CHARACTERS_MAX))
 POINTS = Arg("points", N_("How many points is it worth?"), parse=arguments.whole_number(0, POINTS_MAX))
-INSTRUCTIONS = Arg(
-    "instructions",
-    N_("What are the instructions?"),
-    parse=arguments.bounded(TEXT_CHARACTERS_MAX),
-    required=False,
-    rest=True,
+INSTRUCTIONS = arguments.text_arg(
+    "instructions", N_("What are the instructions?"), TEXT_CHARACTERS_MAX, required=False
 )
 OPENS_QUESTION = N_("When does it open? Until then, students see only its dates.")
 CUTOFF_QUESTION = N_("Until when is late work accepted?")
 RULES = (
-    Arg(
+    Option(
         "attempts",
         N_("How many attempts does a student have?"),
         parse=arguments.whole_number(1, ATTEMPTS_MAX),
-        required=False,
-        named=True,
     ),
-    Arg(
+    Option(
         "late",
         N_("What is the late penalty? For example 10%/day, 5%/hour, 20%/week or 10%/12h."),
         parse=assignment_rules.late,
-        required=False,
-        named=True,
     ),
-    Arg(
+    Option(
         "min",
         N_("What is the minimum score after late penalties? For example 40%."),
         parse=assignment_rules.percent,
-        required=False,
-        named=True,
     ),
-    Arg(
-        "rubric",
-        N_("What is the rubric? For example clarity:8,proof:12."),
-        parse=assignment_rules.rubric,
-        required=False,
-        named=True,
+    Option(
+        "rubric", N_("What is the rubric? For example clarity:8,proof:12."), parse=assignment_rules.rubric
     ),
     assignment_rules.BEST,
     assignment_rules.LATE_DAYS,

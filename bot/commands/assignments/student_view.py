@@ -8,7 +8,7 @@ from bot import arguments
 from bot.chat import Chat
 from bot.client import Assignment, File, Material, Scheduled
 from bot.core import phrases
-from bot.core.command import Arg, BadValue
+from bot.core.command import BadValue
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, OutgoingFile, Reply
 from bot.core.richtext import Text, bold, lines, plain
@@ -17,13 +17,7 @@ from bot.quiz_formats.display import to_answer
 from bot.reading.display import Display, assignment_document, material_document, shown_instructions
 from bot.replies import SENT_TOGETHER_BYTES_MAX, button, card, download_file, paginate
 
-PREVIEW = Arg(
-    "preview",
-    N_("As students get it? Type yes. Only for instructors."),
-    parse=arguments.yes_or_no,
-    required=False,
-    named=True,
-)
+PREVIEW = arguments.yes_no_option("preview", N_("As students get it? Type yes. Only for instructors."))
 _YES = f"{PREVIEW.name}=yes"
 
 

@@ -31,7 +31,7 @@ from bot.client.paging import all_pages
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
 from bot.commands.autograder import router
 from bot.core import phrases
-from bot.core.command import MAY_ASSIGN, Arg, BadFiles, BadValue, Choice, Values
+from bot.core.command import MAY_ASSIGN, Arg, BadFiles, BadValue, Choice, Option, Values
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, AnyText, LazyText, _, ngettext
 from bot.core.messages import Button, FileRef, Reply, file_too_large
@@ -129,21 +129,9 @@ async def preview_tests(chat: Chat, values: Values) -> Reply | None:
         parse=arguments.one_of(*ACTIONS),
         required=False,
     ),
-    *(Arg(name, each.prompt, parse=each.parse, required=False, named=True) for name, each in OPTIONS.items()),
-    Arg(
-        "trial",
-        N_("Which trial? Its buttons name it."),
-        parse=arguments.item_id("V"),
-        required=False,
-        named=True,
-    ),
-    Arg(
-        "archive",
-        N_("Which tests that are not saved yet? The bot fills this in."),
-        parse=_uploaded,
-        required=False,
-        named=True,
-    ),
+    *(Option(name, each.prompt, parse=each.parse) for name, each in OPTIONS.items()),
+    Option("trial", N_("Which trial? Its buttons name it."), parse=arguments.item_id("V")),
+    Option("archive", N_("Which tests that are not saved yet? The bot fills this in."), parse=_uploaded),
     PAGE,
     Arg(
         "files",

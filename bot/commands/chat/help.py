@@ -25,6 +25,7 @@ from bot.core.command import (
     BadValue,
     Choice,
     Command,
+    Option,
     Values,
 )
 from bot.core.i18n import N_, _
@@ -86,14 +87,7 @@ def _topic(word: str) -> str:
         required=False,
         choices=_available_commands,
     ),
-    Arg(
-        "topic",
-        N_("Which topic?"),
-        parse=_topic,
-        required=False,
-        named=True,
-        replaces_message=True,
-    ),
+    Option("topic", N_("Which topic?"), parse=_topic, replaces_message=True),
     aside=True,
     label=N_("Help"),
 )

@@ -17,7 +17,7 @@ from bot.commands.chat import router
 from bot.commands.chat.session import ACCOUNT_SECONDS
 from bot.commands.routing import menu_button
 from bot.core.chat_state import Settings
-from bot.core.command import EVERYONE, SIGNED_IN, Arg, BadValue, Values
+from bot.core.command import EVERYONE, SIGNED_IN, Arg, BadValue, Option, Values
 from bot.core.i18n import LANGUAGES, N_, AnyText, LazyText, _, current_language, words_in_all_languages
 from bot.core.messages import Button, Reply, Role
 from bot.core.phrases import not_a_choice, shorten
@@ -259,13 +259,7 @@ def _is_on(word: str) -> bool:
         parse=arguments.yes_or_no,
         required=False,
     ),
-    Arg(
-        "mail",
-        N_("Do you want unseen notifications by e-mail? on or off."),
-        parse=_is_on,
-        required=False,
-        named=True,
-    ),
+    Option("mail", N_("Do you want unseen notifications by e-mail? on or off."), parse=_is_on),
     aside=True,
 )
 async def change_settings(chat: Chat, values: Values) -> Reply:
@@ -415,7 +409,7 @@ def _tutor_policy(words: str) -> TutorPolicy:
     raise BadValue(not_a_choice(words))
 
 
-_SWITCH_ARGS = [Arg(each.name, each.prompt, parse=_is_on, required=False, named=True) for each in _SWITCHES]
+_SWITCH_ARGS = [Option(each.name, each.prompt, parse=_is_on) for each in _SWITCHES]
 _POLICY = Arg("policy", N_("Quote, hint or off?"), parse=_tutor_policy, required=False, rest=True)
 
 

@@ -201,12 +201,8 @@ def _unfinished(effects: TermEffects) -> list[str]:
     N_("show a past term"),
     "/term 1",
     SIGNED_IN,
-    Arg(
-        "term",
-        N_("Which term? Its number or name, or current."),
-        parse=arguments.bounded(TITLE_CHARACTERS_MAX),
-        required=False,
-        rest=True,
+    arguments.text_arg(
+        "term", N_("Which term? Its number or name, or current."), TITLE_CHARACTERS_MAX, required=False
     ),
     aside=True,
     label=N_("Terms"),

@@ -21,7 +21,7 @@ from bot.client import (
 from bot.client.paging import all_pages
 from bot.commands.gradebook import router
 from bot.core import phrases
-from bot.core.command import MAY_ASSIGN, PREPARED, Arg, BadValue, Card, Values
+from bot.core.command import MAY_ASSIGN, PREPARED, BadValue, Card, Values
 from bot.core.errors import asking_again, unless_outdated
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import Reply
@@ -213,15 +213,14 @@ async def preview_weights(chat: Chat, values: Values) -> Card | None:
     N_("define the course total, or show its definition"),
     EXAMPLE,
     MAY_ASSIGN,
-    Arg(
+    arguments.text_arg(
         "groups",
         N_(
             "Which groups of assignments, with weights that add up to 100? "
             "A weight such as +3 is extra credit. “none” removes the course total."
         ),
-        parse=arguments.bounded(QUESTION_CHARACTERS_MAX),
+        QUESTION_CHARACTERS_MAX,
         required=False,
-        rest=True,
     ),
     confirm=preview_weights,
     confirms=N_("Asks for confirmation before it changes the definition."),

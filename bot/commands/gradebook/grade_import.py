@@ -25,7 +25,7 @@ from bot.client.paging import all_pages
 from bot.commands.gradebook import router
 from bot.commands.gradebook.grade_requests import dry_run, import_all
 from bot.core import phrases
-from bot.core.command import PREPARED, STAFF, Arg, BadValue, Card, Choice, Part, Values
+from bot.core.command import PREPARED, STAFF, Arg, BadValue, Card, Choice, Option, Part, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply
 from bot.replies import button, card, saved_card
@@ -121,12 +121,10 @@ async def preview_import(chat: Chat, values: Values) -> Card:
         files=True,
         files_max=1,
     ),
-    Arg(
+    Option(
         "columns",
         N_("Which columns? For example student: Login, “Clocks”: Homework 1"),
         parse=parse_grade_columns,
-        required=False,
-        named=True,
         after_files=True,
         parts=_ask_for_columns,
         choices=_column_choices,

@@ -23,7 +23,7 @@ from bot.commands.gradebook.course_total import standing_lines
 from bot.commands.gradebook.total_questions import TOTAL_ARGS, answer_about_total
 from bot.commands.routing import menu_button
 from bot.core import phrases
-from bot.core.command import MAY_RELEASE, STAFF, STUDENTS, Arg, Values
+from bot.core.command import MAY_RELEASE, STAFF, STUDENTS, Option, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply, Role
 from bot.core.richtext import code
@@ -42,12 +42,10 @@ FAILED_TESTS_SHOWN = 5
     "/stats A1",
     STAFF,
     replace(ASSIGNMENT, choices=assignment_choices),
-    Arg(
+    Option(
         "about",
         N_("What do you want to know? released: whether the students have their grades."),
         parse=arguments.one_of("released"),
-        required=False,
-        named=True,
     ),
     SECTION,
 )
@@ -145,13 +143,7 @@ def _released(title: str, released: int, expected: int) -> str:
     EXAMPLE,
     STUDENTS | STAFF,
     PAGE,
-    Arg(
-        "grade",
-        N_("With a student: the assignment whose grade comes first."),
-        parse=ASSIGNMENT.parse,
-        required=False,
-        named=True,
-    ),
+    Option("grade", N_("With a student: the assignment whose grade comes first."), parse=ASSIGNMENT.parse),
     STUDENT,
     SECTION,
     *TOTAL_ARGS,

@@ -11,7 +11,7 @@ from bot.commands.gradebook.course_total import find_weights, not_counted, stand
 from bot.commands.gradebook.goals import Goal, letters_line, read_goal
 from bot.commands.routing import menu_button
 from bot.core import phrases
-from bot.core.command import Arg, BadValue, Values
+from bot.core.command import BadValue, Option, Values
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply, Role
@@ -30,28 +30,17 @@ def _work(word: str) -> str:
 
 
 TOTAL_ARGS = (
-    Arg(
+    Option(
         "about",
         N_("What do you want to know? total: how it is calculated; needed: the points for a goal."),
         parse=arguments.one_of("total", _NEEDED),
-        required=False,
-        named=True,
     ),
-    Arg(
+    Option(
         "goal",
         N_("Which course total do you aim for? Type a letter, or a percentage such as 80%."),
         parse=arguments.bounded(LETTER_CHARACTERS_MAX),
-        required=False,
-        named=True,
     ),
-    Arg(
-        "on",
-        N_("On which assignment? “all” is all open work."),
-        parse=_work,
-        choices=assignment_choices,
-        required=False,
-        named=True,
-    ),
+    Option("on", N_("On which assignment? “all” is all open work."), parse=_work, choices=assignment_choices),
 )
 
 

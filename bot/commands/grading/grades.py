@@ -18,7 +18,7 @@ from bot.commands.grading import router
 from bot.commands.routing import menu_button
 from bot.commands.submissions.submissions import grade_of
 from bot.core import phrases
-from bot.core.command import STAFF, STUDENTS, Arg, BadValue, Choice, Values
+from bot.core.command import STAFF, STUDENTS, Arg, BadValue, Choice, Option, Values
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
@@ -61,12 +61,10 @@ REGRADE_ID = arguments.item_id("R")
     Arg("assignment", N_("Which assignment's grade?"), parse=arguments.item_id("A"), required=False),
     Arg("file", N_("Which file? Its number."), parse=arguments.whole_number(1, FILES_MAX), required=False),
     PAGE,
-    Arg(
+    Option(
         "about",
         N_("What do you want to know? graded: whether your work has its grade."),
         parse=arguments.one_of("graded"),
-        required=False,
-        named=True,
     ),
     aside=True,
     lists=("assignments",),

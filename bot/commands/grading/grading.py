@@ -40,7 +40,18 @@ from bot.commands.submissions.submissions import (
     submission_line,
 )
 from bot.core import phrases
-from bot.core.command import MAY_RELEASE, PREPARED, SECTIONS, STAFF, Arg, BadFiles, BadValue, Choice, Values
+from bot.core.command import (
+    MAY_RELEASE,
+    PREPARED,
+    SECTIONS,
+    STAFF,
+    Arg,
+    BadFiles,
+    BadValue,
+    Choice,
+    Option,
+    Values,
+)
 from bot.core.effects import remember, with_digest
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, LazyText, _, ngettext
@@ -184,7 +195,7 @@ class VersionArgument:
 
     def arg(self) -> Arg:
         parse = parse_versions if self.for_teams else parse_version
-        return Arg(self.name, self.prompt, parse=parse, required=False, named=True, choices=self._newest)
+        return Option(self.name, self.prompt, parse=parse, choices=self._newest)
 
     async def conflict(self, error: LmsError, chat: Chat, values: Values) -> LmsError:
         """Turns an edit conflict into an invalid value of this argument: the bot asks for it again and keeps
@@ -264,13 +275,7 @@ _VERSION_FOR_FEEDBACK = VersionArgument(
     ),
     _VERSION_FOR_FEEDBACK.arg(),
     points_arg(required=False),
-    Arg(
-        "text",
-        N_("What is your feedback?"),
-        parse=arguments.bounded(FEEDBACK_CHARACTERS_MAX),
-        required=False,
-        rest=True,
-    ),
+    arguments.text_arg("text", N_("What is your feedback?"), FEEDBACK_CHARACTERS_MAX, required=False),
     Arg("files", FEEDBACK_OR_FILES_PROMPT, required=False, files=True),
     subject=GRADED_WORK,
     lists=("submissions",),
@@ -408,13 +413,7 @@ async def _ungraded(chat: Chat, values: Values) -> list[Choice]:
     work_arg(_ungraded),
     points_arg(required=True),
     _VERSION_TO_OVERWRITE.arg(),
-    Arg(
-        "feedback",
-        N_("What is your feedback?"),
-        parse=arguments.bounded(FEEDBACK_CHARACTERS_MAX),
-        required=False,
-        rest=True,
-    ),
+    arguments.text_arg("feedback", N_("What is your feedback?"), FEEDBACK_CHARACTERS_MAX, required=False),
     Arg("files", FEEDBACK_OR_FILES_PROMPT, required=False, files=True, unasked=True),
     subject=GRADED_WORK,
     lists=("pending",),

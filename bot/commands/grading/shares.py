@@ -11,7 +11,7 @@ from bot.chat import Chat
 from bot.client import Division, User
 from bot.commands.routing import menu_button
 from bot.core import phrases
-from bot.core.command import Arg, BadValue
+from bot.core.command import BadValue, Option
 from bot.core.errors import unless_outdated
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import Reply
@@ -26,12 +26,10 @@ async def _is_method(chat: Chat, how: str) -> bool:
     return how.lower() in _EVENLY | _BY_SECTION
 
 
-DIVIDE = Arg(
+DIVIDE = Option(
     "divide",
     N_("How is the grading divided? Type sections, evenly, or the graders with commas."),
     parse=arguments.bounded(2_000),
-    required=False,
-    named=True,
     goes_on=lambda so_far, word: so_far.endswith(",") or word.startswith(","),
     people=People("staff", several=True, unless=_is_method),
 )

@@ -33,7 +33,7 @@ from bot.commands.routing import menu_button
 from bot.commands.submissions.submissions import SUBMISSION_ID
 from bot.core import phrases
 from bot.core.answers import OLD_BUTTON
-from bot.core.command import STAFF, Arg, BadValue, MayBeAnswer, Parse, Values
+from bot.core.command import STAFF, Arg, BadValue, MayBeAnswer, Option, Parse, Values
 from bot.core.context import using
 from bot.core.effects import CONSENT, EffectsChanged, digest_in
 from bot.core.grader_words import asks_to_go_back, is_for_bot
@@ -68,7 +68,7 @@ def _digest(word: str) -> int:
 
 
 def _option(name: str, prompt: LazyText, parse: Parse) -> Arg:
-    return Arg(name, prompt, parse=parse, required=False, named=True)
+    return Option(name, prompt, parse=parse)
 
 
 @router.command(
@@ -89,12 +89,8 @@ def _option(name: str, prompt: LazyText, parse: Parse) -> Arg:
     _option(SHOWN, N_("Which comments did its card show? The bot fills this in."), _digest),
     _option("unapplied", N_("Which line was not applied? The bot fills this in."), str),
     _option("meaning", N_("Which meaning of that line? Its buttons name it."), arguments.bounded(8)),
-    Arg(
-        "text",
-        N_("A comment, or the points with your feedback."),
-        parse=arguments.bounded(FEEDBACK_CHARACTERS_MAX),
-        required=False,
-        rest=True,
+    arguments.text_arg(
+        "text", N_("A comment, or the points with your feedback."), FEEDBACK_CHARACTERS_MAX, required=False
     ),
     subject=GRADED_WORK,
     lists=("pending",),

@@ -141,13 +141,7 @@ def _bulk_card(chat: Chat, requests: Sequence[JoinRequest]) -> Card | None:
         parse=_request_or_list,
         required=False,
     ),
-    Arg(
-        "new",
-        N_("yes makes a new account for the request."),
-        parse=arguments.yes_or_no,
-        required=False,
-        named=True,
-    ),
+    arguments.yes_no_option("new", N_("yes makes a new account for the request.")),
     Arg(
         "student",
         N_("Which student is it? A user name, or a name."),

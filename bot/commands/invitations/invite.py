@@ -53,13 +53,7 @@ def _action(word: str) -> str:
     lambda calendar: date_arg(
         calendar, "until", N_("Until when does it work? By default for 14 days."), named=True
     ),
-    Arg(
-        "approval",
-        N_("Without a roster: do students need your approval? yes or no."),
-        parse=arguments.yes_or_no,
-        required=False,
-        named=True,
-    ),
+    arguments.yes_no_option("approval", N_("Without a roster: do students need your approval? yes or no.")),
     aside=True,
     label=N_("Invite the class"),
 )

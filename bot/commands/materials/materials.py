@@ -6,7 +6,6 @@ import logging
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
-from functools import partial
 from typing import Any
 
 from bot import arguments
@@ -30,6 +29,7 @@ from bot.core.command import (
     Arg,
     BadValue,
     Choice,
+    Option,
     Values,
 )
 from bot.core.i18n import N_, _, ngettext
@@ -74,7 +74,6 @@ _OPEN_AS_TEXT = frozenset(
 """Phones show the original of these badly, or not at all."""
 _EARLIER = EarlierFiles("materials")
 _PAGE_NUMBER = arguments.whole_number(1, PAGES_MAX)
-_option = partial(Arg, required=False, named=True)
 
 
 @router.command(
@@ -85,17 +84,13 @@ _option = partial(Arg, required=False, named=True)
     PAGE,
     EARLIER,
     PREVIEW,
-    _option("read", N_("Which page of the material?"), parse=_PAGE_NUMBER, replaces_message=True),
-    _option("text", N_("Which page of the material, in a new message?"), parse=_PAGE_NUMBER),
-    _option("beside", N_("Which material? I list those of its topic."), parse=arguments.item_id("M")),
-    _option("pdf", N_("The original file? Type yes."), parse=arguments.yes_or_no),
-    _option("file", N_("The original file? Type yes."), parse=arguments.yes_or_no),
-    Arg(
-        "which",
-        N_("Which material? Words to search for."),
-        parse=arguments.bounded(TITLE_CHARACTERS_MAX),
-        required=False,
-        rest=True,
+    Option("read", N_("Which page of the material?"), parse=_PAGE_NUMBER, replaces_message=True),
+    Option("text", N_("Which page of the material, in a new message?"), parse=_PAGE_NUMBER),
+    Option("beside", N_("Which material? I list those of its topic."), parse=arguments.item_id("M")),
+    arguments.yes_no_option("pdf", N_("The original file? Type yes.")),
+    arguments.yes_no_option("file", N_("The original file? Type yes.")),
+    arguments.text_arg(
+        "which", N_("Which material? Words to search for."), TITLE_CHARACTERS_MAX, required=False
     ),
     aside=True,
     lists=("materials",),
@@ -280,9 +275,9 @@ async def preview_upload(chat: Chat, values: Values) -> Reply | None:
         goes_on=lambda _title, _word: True,
         required=False,
     ),
-    _option("topic", N_("What is its topic?"), parse=arguments.bounded(TITLE_CHARACTERS_MAX)),
+    Option("topic", N_("What is its topic?"), parse=arguments.bounded(TITLE_CHARACTERS_MAX)),
     Arg("notify", N_("Notify the students?"), parse=arguments.yes_or_no, named=True, choices=_notify_choices),
-    _option("tutor", N_("May the tutor quote it? Choose no for solutions."), parse=arguments.yes_or_no),
+    arguments.yes_no_option("tutor", N_("May the tutor quote it? Choose no for solutions.")),
     at_arg,
     replaces_arg(),
     Arg(

@@ -7,7 +7,7 @@ from bot.arguments.titles import title_of
 from bot.chat import Chat
 from bot.client import File, Material, NewMaterial
 from bot.core import phrases
-from bot.core.command import Arg, Choice, Part, Values
+from bot.core.command import Arg, Choice, Option, Part, Values
 from bot.core.i18n import N_, _
 from bot.reading.display import published_materials
 
@@ -16,12 +16,10 @@ OFFERED_MAX = 3
 
 def replaces_arg() -> Arg:
     """The id of the replaced material; empty for a new one."""
-    return Arg(
+    return Option(
         "replaces",
         N_("Which material does it replace? Its title, or no."),
         parse=arguments.or_no(arguments.item_id("M")),
-        required=False,
-        named=True,
         choices=_choices,
         parts=_question,
         after_files=True,

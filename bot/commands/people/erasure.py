@@ -12,7 +12,7 @@ from bot.commands.course.terms import past_term_named, term_label
 from bot.commands.people import router
 from bot.commands.routing import menu_button
 from bot.core import phrases
-from bot.core.command import ADMINISTRATORS, PREPARED, Arg, BadValue, Card, Values
+from bot.core.command import ADMINISTRATORS, PREPARED, BadValue, Card, Option, Values
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import Reply, Role
 from bot.replies import card, saved_card
@@ -117,13 +117,7 @@ def _in_materials(erasure: Erasure) -> list[AnyText]:
     "/erase barbara",
     ADMINISTRATORS,
     replace(USER, required=False, check=None),
-    Arg(
-        "term",
-        N_("Which past term? Its number or name."),
-        parse=arguments.bounded(TITLE_CHARACTERS_MAX),
-        required=False,
-        named=True,
-    ),
+    Option("term", N_("Which past term? Its number or name."), parse=arguments.bounded(TITLE_CHARACTERS_MAX)),
     confirm=preview_erasure,
     confirm_label=N_("Erase"),
 )

@@ -22,6 +22,7 @@ from bot.core.command import (
     BadValue,
     Card,
     Choice,
+    Option,
     Part,
     Values,
 )
@@ -141,12 +142,10 @@ async def preview_roster(chat: Chat, values: Values) -> Card:
         files=True,
         files_max=1,
     ),
-    Arg(
+    Option(
         "columns",
         N_("Which columns? For example username: Login, name: Person"),
         parse=lambda words: parse_columns(words, ("username", "name", "section"), _COLUMNS_EXAMPLE),
-        required=False,
-        named=True,
         after_files=True,
         parts=_next_column,
         choices=_column_choices,

@@ -62,12 +62,7 @@ async def _ask_about_past_student(chat: Chat, values: Values) -> Reply | None:
         check=_require_new,
     ),
     Arg("role", N_("Which role?"), parse=arguments.role, choices=_role_choices),
-    Arg(
-        "display_name",
-        N_("What is their full name?"),
-        parse=arguments.bounded(DISPLAY_NAME_CHARACTERS_MAX),
-        rest=True,
-    ),
+    arguments.text_arg("display_name", N_("What is their full name?"), DISPLAY_NAME_CHARACTERS_MAX),
     Arg(
         "password",
         N_("What is their first password? Type - for a sign-in link instead."),
@@ -116,12 +111,11 @@ async def _sign_in_link(chat: Chat, username: str) -> ShownLinks:
     "/users student",
     ADMINISTRATORS,
     PAGE,
-    Arg(
+    arguments.text_arg(
         "who",
         N_("Which users? A user name, part of a name, or a role."),
-        parse=arguments.bounded(DISPLAY_NAME_CHARACTERS_MAX),
+        DISPLAY_NAME_CHARACTERS_MAX,
         required=False,
-        rest=True,
     ),
     SECTION,
     aside=True,

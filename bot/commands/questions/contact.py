@@ -5,7 +5,7 @@ from __future__ import annotations
 from bot import arguments
 from bot.chat import Chat
 from bot.commands.questions import router
-from bot.core.command import ADMINISTRATORS, INSTRUCTORS, Arg, Values
+from bot.core.command import ADMINISTRATORS, INSTRUCTORS, Values
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 from bot.core.richtext import quote
@@ -29,12 +29,11 @@ async def preview_contact(chat: Chat, values: Values) -> Reply | None:
     N_("show or set whom students in distress can contact"),
     "/contact Student counselling, 0123 456789, day and night",
     INSTRUCTORS | ADMINISTRATORS,
-    Arg(
+    arguments.text_arg(
         "text",
         N_("Whom can students in distress contact? A hyphen (-) removes the contact."),
-        parse=arguments.bounded(SUPPORT_CONTACT_CHARACTERS_MAX),
+        SUPPORT_CONTACT_CHARACTERS_MAX,
         required=False,
-        rest=True,
     ),
     confirm=preview_contact,
     confirms=N_("Asks for confirmation before it changes the contact."),

@@ -22,6 +22,7 @@ from bot.core.command import (
     BadValue,
     Card,
     Choice,
+    Option,
     Part,
     Values,
 )
@@ -96,20 +97,12 @@ async def _announcement_choices(chat: Chat, values: Values) -> list[Choice]:
         parse=arguments.item_id("N", "Q"),
         choices=_announcement_choices,
     ),
-    Arg(
+    Option(
         "answer",
         N_("Which answer? 1 is the first one by an instructor."),
         parse=arguments.whole_number(1, ANSWERS_MAX),
-        required=False,
-        named=True,
     ),
-    Arg(
-        "notify",
-        N_("Notify those who got the text: yes or no?"),
-        parse=arguments.yes_or_no,
-        required=False,
-        named=True,
-    ),
+    arguments.yes_no_option("notify", N_("Notify those who got the text: yes or no?")),
     Arg(
         "text",
         N_("What is the correct text? Or a replacement, such as 10:15 -> 11:15."),

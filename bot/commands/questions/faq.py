@@ -13,7 +13,7 @@ from bot.commands.questions import router
 from bot.commands.questions.answers import answer_text, source_buttons
 from bot.commands.routing import menu_button
 from bot.core import phrases
-from bot.core.command import GROUP, SIGNED_IN, Arg, Values
+from bot.core.command import GROUP, SIGNED_IN, Values
 from bot.core.dates import Calendar
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
@@ -28,13 +28,7 @@ from protos.limits import TITLE_CHARACTERS_MAX
     "/faq leader election",
     SIGNED_IN | GROUP,
     PAGE,
-    Arg(
-        "which",
-        N_("What are you looking for?"),
-        parse=arguments.bounded(TITLE_CHARACTERS_MAX),
-        required=False,
-        rest=True,
-    ),
+    arguments.text_arg("which", N_("What are you looking for?"), TITLE_CHARACTERS_MAX, required=False),
     aside=True,
     lists=("faq",),
     label=N_("FAQ"),

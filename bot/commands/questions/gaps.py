@@ -141,12 +141,7 @@ async def _faq_choices(chat: Chat, values: Values) -> list[Choice]:
     "/answergap Q1 Yes, you may bring a calculator.",
     STAFF,
     _GAP,
-    Arg(
-        "text",
-        N_("What is your answer?"),
-        parse=arguments.bounded(TEXT_CHARACTERS_MAX),
-        rest=True,
-    ),
+    arguments.text_arg("text", N_("What is your answer?"), TEXT_CHARACTERS_MAX),
     Arg(
         "faq",
         N_("How should the question read in the FAQ? yes keeps it, no leaves it out."),

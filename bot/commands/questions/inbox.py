@@ -40,9 +40,7 @@ _REVEAL_RECORDED = N_(
 
 _WORDS = arguments.bounded(TEXT_CHARACTERS_MAX)
 _QUESTION = Arg("question", WHICH_QUESTION, parse=QUESTION_ID, choices=latest_questions)
-_INTO_FAQ = Arg(
-    "faq", N_("Add it to the FAQ: yes or no?"), parse=arguments.yes_or_no, required=False, named=True
-)
+_INTO_FAQ = arguments.yes_no_option("faq", N_("Add it to the FAQ: yes or no?"))
 
 
 @router.command(

@@ -12,7 +12,7 @@ from bot.commands.questions.answers import withdrawn_sources
 from bot.commands.questions.threads import personal_thread, question_thread
 from bot.commands.routing import menu_button
 from bot.core import phrases
-from bot.core.command import STAFF, STUDENTS, Arg, Choice, Values
+from bot.core.command import STAFF, STUDENTS, Arg, Choice, Option, Values
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import Reply, Role
 from bot.core.questions import CHOICES_MAX
@@ -38,19 +38,11 @@ QUESTION_ID = arguments.item_id("Q")
     Arg("question", WHICH_QUESTION, parse=QUESTION_ID, required=False),
     Arg("file", N_("Which file? Its number."), parse=arguments.whole_number(1, 99), required=False),
     PAGE,
-    Arg(
-        "asker",
-        N_("Show how an administrator finds out who asked? Type yes."),
-        parse=arguments.yes_or_no,
-        required=False,
-        named=True,
-    ),
-    Arg(
+    arguments.yes_no_option("asker", N_("Show how an administrator finds out who asked? Type yes.")),
+    Option(
         "about",
         N_("What do you want to know? answered: whether an instructor has answered your latest question."),
         parse=arguments.one_of("answered"),
-        required=False,
-        named=True,
     ),
     aside=True,
     lists=("questions", "faq"),

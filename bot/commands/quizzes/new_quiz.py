@@ -39,6 +39,7 @@ from bot.core.command import (
     BadValue,
     Card,
     Choice,
+    Option,
     Part,
     Values,
 )
@@ -95,9 +96,7 @@ def _places(word: str) -> range:
     return range(int(match[1]), int(match[2]) + 1)
 
 
-_ONLY = Arg(
-    "only", N_("Which questions of the file? For example 11-20."), parse=_places, required=False, named=True
-)
+_ONLY = Option("only", N_("Which questions of the file? For example 11-20."), parse=_places)
 
 
 @router.command(
@@ -115,20 +114,14 @@ _ONLY = Arg(
         ),
     ),
     opens_arg,
-    Arg(
+    Option(
         "attempts",
         N_("How many attempts does a student have? One by default."),
         parse=arguments.whole_number(1, ATTEMPTS_MAX),
-        required=False,
-        named=True,
     ),
     BEST,
-    Arg(
-        "practice",
-        N_("Show the right answer after each question? Then attempts are unlimited by default."),
-        parse=arguments.yes_or_no,
-        required=False,
-        named=True,
+    arguments.yes_no_option(
+        "practice", N_("Show the right answer after each question? Then attempts are unlimited by default.")
     ),
     _ONLY,
     Arg(

@@ -13,7 +13,7 @@ from bot.client import User
 from bot.commands.routing import menu_button
 from bot.commands.sections import router
 from bot.core import phrases
-from bot.core.command import ADMINISTRATORS, INSTRUCTORS, Arg, BadValue, Values
+from bot.core.command import ADMINISTRATORS, INSTRUCTORS, Arg, BadValue, Option, Values
 from bot.core.i18n import N_, LazyText, _, ngettext
 from bot.core.messages import Button, Reply, Role
 from bot.core.naming import People
@@ -59,9 +59,7 @@ def _permissions(words: str) -> list[str]:
         "allow", N_("What may they do from now on? Permissions with commas, or all."), _permissions
     ),
     arguments.list_arg("forbid", N_("What may they no longer do?"), _permissions),
-    Arg(
-        "role", N_("For administrators: assistant or instructor?"), arguments.role, required=False, named=True
-    ),
+    Option("role", N_("For administrators: assistant or instructor?"), arguments.role),
     aside=True,
     label=N_("Assistants"),
 )

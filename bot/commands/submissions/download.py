@@ -14,7 +14,7 @@ from bot.client.paging import all_pages
 from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices, find_assignment
 from bot.commands.submissions import router
 from bot.core import phrases
-from bot.core.command import STAFF, Arg, BadValue, Values
+from bot.core.command import STAFF, Arg, BadValue, Option, Values
 from bot.core.i18n import N_, _, megabytes, ngettext
 from bot.core.messages import Button, OutgoingFile, Reply
 from bot.files.archives import ArchiveWriter, divided, numbered, packed_size
@@ -47,20 +47,8 @@ ALL = "all"
         parse=arguments.one_of(ALL),
         required=False,
     ),
-    Arg(
-        "after",
-        N_("After which student? This continues a large download."),
-        parse=people.person_name,
-        required=False,
-        named=True,
-    ),
-    Arg(
-        "mine",
-        N_("Only your share of the grading: yes or no?"),
-        parse=arguments.yes_or_no,
-        required=False,
-        named=True,
-    ),
+    Option("after", N_("After which student? This continues a large download."), parse=people.person_name),
+    arguments.yes_no_option("mine", N_("Only your share of the grading: yes or no?")),
     SECTION,
     lists=("assignments",),
 )

@@ -28,6 +28,7 @@ from bot.core.command import (
     Arg,
     BadValue,
     NotThisArgument,
+    Option,
     Values,
     too_many_words,
 )
@@ -75,33 +76,21 @@ def _submission_id(word: str) -> str:
         required=False,
     ),
     replace(ASSIGNMENT, required=False),
-    Arg(
-        "waiting",
-        N_("Only work that was sent earlier than it arrived: yes or no?"),
-        parse=arguments.yes_or_no,
-        required=False,
-        named=True,
-    ),
-    Arg(
+    arguments.yes_no_option("waiting", N_("Only work that was sent earlier than it arrived: yes or no?")),
+    Option(
         "accept",
         N_("For instructors: the submission that counts as handed in when it was sent."),
         parse=SUBMISSION_ID,
-        required=False,
-        named=True,
     ),
-    Arg(
+    Option(
         "about",
         N_("What do you want to know? arrived, time, or tests."),
         parse=arguments.one_of(arrival.ARRIVED, arrival.TIME, runs.TESTS),
-        required=False,
-        named=True,
     ),
-    Arg(
+    Option(
         "latest",
         N_("With about= and no assignment: your latest work of which kind? homework, quiz or any."),
         parse=arguments.one_of(arrival.HOMEWORK, arrival.QUIZ, arrival.ANY),
-        required=False,
-        named=True,
     ),
     STUDENT,
     SECTION,

@@ -11,7 +11,7 @@ from bot.client import Behind
 from bot.client.paging import all_pages
 from bot.commands.syllabus import router
 from bot.core import phrases
-from bot.core.command import STAFF, Arg, Values
+from bot.core.command import STAFF, Option, Values
 from bot.core.i18n import N_, _, ngettext, percentage
 from bot.core.messages import Reply
 from bot.replies import PAGE, button, card, paginate
@@ -27,19 +27,13 @@ QUIET_DAYS_MAX = 365
     "/behind below=70 quiet=10",
     STAFF,
     SECTION,
-    Arg(
-        "below",
-        N_("Below which percentage is a total low? 60 by default."),
-        parse=assignment_rules.percent,
-        required=False,
-        named=True,
+    Option(
+        "below", N_("Below which percentage is a total low? 60 by default."), parse=assignment_rules.percent
     ),
-    Arg(
+    Option(
         "quiet",
         N_("How many days without activity are too many? 14 by default."),
         parse=arguments.whole_number(1, QUIET_DAYS_MAX),
-        required=False,
-        named=True,
     ),
     PAGE,
     aside=True,

@@ -19,7 +19,7 @@ from bot.client.paging import all_pages
 from bot.commands.routing import menu_button
 from bot.commands.syllabus import router
 from bot.core import phrases
-from bot.core.command import STAFF, STUDENTS, Arg, BadValue, NotThisArgument, Values
+from bot.core.command import STAFF, STUDENTS, Arg, BadValue, NotThisArgument, Option, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply, Role
 from bot.replies import PAGE, card, paginate, saved_card
@@ -71,13 +71,7 @@ async def preview(chat: Chat, values: Values) -> Reply | None:
         parse=_days_or_name,
         required=False,
     ),
-    Arg(
-        "max",
-        N_("How many can be spent on one assignment? 0 means all."),
-        parse=_DAYS,
-        required=False,
-        named=True,
-    ),
+    Option("max", N_("How many can be spent on one assignment? 0 means all."), parse=_DAYS),
     SECTION,
     PAGE,
     STUDENT,

@@ -12,7 +12,7 @@ from bot.client.paging import all_pages
 from bot.commands.gradebook.course_total import find_weights
 from bot.commands.routing import menu_button
 from bot.commands.syllabus import router
-from bot.core.command import STAFF, STUDENTS, Arg, BadValue, Values
+from bot.core.command import STAFF, STUDENTS, BadValue, Values
 from bot.core.errors import BadArgument, asking_again
 from bot.core.i18n import N_, _, words_in_all_languages
 from bot.core.messages import Button, Reply, Role
@@ -41,22 +41,15 @@ async def preview(chat: Chat, values: Values) -> Reply | None:
     N_("show or define the letter grades"),
     f"/letters {EXAMPLE}",
     STUDENTS | STAFF,
-    Arg(
-        "round",
-        N_("Round the total to a whole percent first? Type yes or no."),
-        parse=arguments.yes_or_no,
-        required=False,
-        named=True,
-    ),
-    Arg(
+    arguments.yes_no_option("round", N_("Round the total to a whole percent first? Type yes or no.")),
+    arguments.text_arg(
         "scale",
         N_(
             "Each letter with the lowest total that gets it. "
             "“standard” is A 93, A- 90 and so on; “none” removes them."
         ),
-        parse=arguments.bounded(QUESTION_CHARACTERS_MAX),
+        QUESTION_CHARACTERS_MAX,
         required=False,
-        rest=True,
     ),
     confirm=preview,
     confirms=N_("Asks for confirmation before it changes the definition."),
