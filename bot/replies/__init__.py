@@ -94,6 +94,10 @@ class ListPage(Generic[T]):
     """The line "Page 1 of 3", or nothing for a single page."""
     pager: tuple[Button, ...]
 
+    def card(self, headline: AnyText, *details: Text | AnyText, buttons: Sequence[Button] = ()) -> Reply:
+        """A card that ends with the page's number and the buttons for other pages."""
+        return card(headline, *details, *self.place, buttons=buttons, pager=self.pager)
+
 
 def paginate(
     items: Sequence[T], page: int | None, command: str, *words: str, size: int = PAGE_ITEMS

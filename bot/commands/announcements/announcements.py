@@ -56,16 +56,14 @@ async def list_announcements(chat: Chat, values: Values) -> Reply:
     if not page.total:
         step = menu_button("assignments")
         return card(_("There are no announcements yet."), buttons=[step])
-    return card(
+    return page.card(
         ngettext("{count} announcement", "{count} announcements", page.total),
         *(_excerpt(chat, each) for each in page.items),
-        *page.place,
         buttons=[
             button(phrases.open_item(each.id, each.text), "announcements", each.id)
             for each in page.items
             if chat.role is Role.INSTRUCTOR or _excerpt_of(each) != each.text.strip()
         ],
-        pager=page.pager,
     )
 
 

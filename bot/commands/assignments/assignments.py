@@ -121,12 +121,10 @@ async def _list(chat: Chat, found: Sequence[Assignment], values: Values) -> Repl
     own = await own_work(chat)
     shown = paginate(soonest_first, values["page"], "assignments", *([words] if words else []))
     to_calendar = button(_("Add to my calendar"), "assignments", "calendar=yes")
-    return card(
+    return shown.card(
         ngettext("{count} assignment", "{count} assignments", len(found)),
         *(assignment_line(chat, each, own) for each in shown.items),
-        *shown.place,
         buttons=[*map(open_button, shown.items), *([to_calendar] if _upcoming(found) else [])],
-        pager=shown.pager,
     )
 
 

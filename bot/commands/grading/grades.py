@@ -93,12 +93,10 @@ async def list_grades(chat: Chat, values: Values) -> Reply:
     by_assignment = sorted(newest.values(), key=lambda grade: arguments.number_of(grade.assignment_id))
     shown = paginate(by_assignment, values["page"], "grades")
     progress = await chat.lms.progress()
-    return card(
+    return shown.card(
         *(line for own in progress.items for line in standing_lines(own)),
         *(line for grade in shown.items for line in _grade_lines(grade)),
-        *shown.place,
         buttons=[*(_open_grade(grade) for grade in shown.items), menu_button("progress")],
-        pager=shown.pager,
     )
 
 
@@ -261,12 +259,10 @@ async def list_regrades(chat: Chat, values: Values) -> Reply:
         return card(_("No open regrade requests."), buttons=[menu_button("pending")])
     if not shown.total:
         return card(_("You have no regrade requests."), buttons=[menu_button("grades")])
-    return card(
+    return shown.card(
         ngettext("{count} regrade request", "{count} regrade requests", shown.total),
         *(_regrade_line(chat, each) for each in shown.items),
-        *shown.place,
         buttons=[button(_regrade_label(chat, each), "regrades", each.id) for each in shown.items],
-        pager=shown.pager,
     )
 
 

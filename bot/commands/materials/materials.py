@@ -124,16 +124,14 @@ async def _list(chat: Chat, which: str, values: Values) -> Reply:
     if not which:
         return course_list(chat, found.items, values["page"])
     shown = paginate([material_row(each) for each in found.items], values["page"], "materials", found.words)
-    return card(
+    return shown.card(
         _materials_found(len(found.items), found.words),
         *found.read_as,
         *(line for line, _button in shown.items),
-        *shown.place,
         buttons=[
             *(each for _line, each in shown.items),
             *found.as_typed,
         ],
-        pager=shown.pager,
     )
 
 

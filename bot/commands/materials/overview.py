@@ -17,7 +17,7 @@ from bot.core import phrases
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Reply
 from bot.course_folder.folder import natural_order
-from bot.replies import PAGE_ITEMS, button, card, paginate
+from bot.replies import PAGE_ITEMS, button, paginate
 
 LONG_PAGE_ITEMS = 20
 """The weeks of a term fit on one page, and so does a week."""
@@ -98,12 +98,10 @@ def _list(
     headline: str, rows: Sequence[tuple[str, Button]], page: int | None, *words: str, size: int = PAGE_ITEMS
 ) -> Reply:
     shown = paginate(rows, page, "materials", *words, size=size)
-    return card(
+    return shown.card(
         headline,
         *(line for line, _button in shown.items),
-        *shown.place,
         buttons=[*(each for _line, each in shown.items), *([menu_button("materials")] if words else [])],
-        pager=shown.pager,
     )
 
 

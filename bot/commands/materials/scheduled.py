@@ -115,12 +115,10 @@ async def _list(chat: Chat, page: int | None) -> Reply:
             buttons=[menu_button("materials")],
         )
     shown = paginate(sorted(items, key=lambda each: each.at or _LONG_AGO), page, "scheduled")
-    return card(
+    return shown.card(
         ngettext("{count} scheduled item", "{count} scheduled items", len(items)),
         *(_line(each, chat.calendar) for each in shown.items),
-        *shown.place,
         buttons=[button(_label(each), "scheduled", each.id) for each in shown.items],
-        pager=shown.pager,
     )
 
 

@@ -137,15 +137,13 @@ async def list_users(chat: Chat, values: Values) -> Reply:
             _("No user matches “{words}”.", words=phrases.shorten(who)),
             buttons=[menu_button("users")],
         )
-    return card(
+    return shown.card(
         _people_with(shown.total, who),
         *(_describe_user(each) for each in shown.items),
-        *shown.place,
         buttons=[
             *(button(each.username, "users", each.username) for each in shown.items),
             menu_button("adduser"),
         ],
-        pager=shown.pager,
     )
 
 

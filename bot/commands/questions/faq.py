@@ -63,16 +63,14 @@ async def _whole_faq(chat: Chat, number: int | None) -> Reply:
 def _faq_page(
     page: ListPage[KnownAnswer], remarks: Iterable[Text] = (), buttons: Iterable[Button] = ()
 ) -> Reply:
-    return card(
+    return page.card(
         ngettext("{count} answered question", "{count} answered questions", page.total),
         *remarks,
         *(phrases.item_label(each.id, each.question) for each in page.items),
-        *page.place,
         buttons=[
             *(button(phrases.item_label(each.id, each.question), "faq", each.id) for each in page.items),
             *buttons,
         ],
-        pager=page.pager,
     )
 
 

@@ -77,13 +77,11 @@ async def list_gaps(chat: Chat, values: Values) -> Reply:
     page = await read_page(chat.lms.gaps_part, values["page"], "gaps")
     if not page.total:
         return card(_NO_GAPS, buttons=[menu_button("inbox")])
-    return card(
+    return page.card(
         ngettext("{count} gap in the materials", "{count} gaps in the materials", page.total),
         _("The tutor had no sure answer to these questions, or a student rated its answer as wrong."),
         *(f"{_label(gap, LINE_CHARACTERS)} ({_counts(gap)})" for gap in page.items),
-        *page.place,
         buttons=[button(phrases.open_item(gap.id), "gaps", gap.id) for gap in page.items],
-        pager=page.pager,
     )
 
 

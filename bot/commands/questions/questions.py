@@ -74,14 +74,12 @@ async def list_questions(chat: Chat, values: Values) -> Reply:
         next_step = menu_button("pending" if chat.role is Role.INSTRUCTOR else "ask")
         return card(_("No questions yet."), buttons=[next_step])
     latest = next((each for each in page.items if each.own and each.with_instructors), None)
-    return card(
+    return page.card(
         _is_answered(chat, latest)
         if values["about"] and latest
         else ngettext("{count} question", "{count} questions", page.total),
         *(_line(chat, query) for query in page.items),
-        *page.place,
         buttons=[button(personal_threads.list_label(query), "questions", query.id) for query in page.items],
-        pager=page.pager,
     )
 
 

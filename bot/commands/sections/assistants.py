@@ -87,12 +87,10 @@ async def _list(chat: Chat, page: int | None) -> Reply:
             _("An administrator adds them with /adduser, or with the role TA in a roster."),
             buttons=[menu_button("sections")],
         )
-    return card(
+    return shown.card(
         ngettext("{count} assistant", "{count} assistants", shown.total),
         *(". ".join([user_label(each), *describe_place(each)]) for each in shown.items),
-        *shown.place,
         buttons=[button(phrases.shorten(each.name), "assistants", each.username) for each in shown.items],
-        pager=shown.pager,
     )
 
 

@@ -82,12 +82,10 @@ async def _list(chat: Chat, page: int | None) -> Reply:
         "; ".join([f"{each.id}: {_students(each.students)}", *([listed(each.staff)] if each.staff else [])])
         for each in shown.items
     ]
-    return card(
+    return shown.card(
         ngettext("{count} section", "{count} sections", shown.total),
         *rows,
-        *shown.place,
         buttons=[button(phrases.shorten(each.id), "sections", handle(each.id)) for each in shown.items],
-        pager=shown.pager,
     )
 
 
@@ -100,12 +98,10 @@ async def _members(chat: Chat, name: str, page: int | None) -> Reply:
         shown = await read_page(chat.lms.users_part, page, "sections", handle(name), size=MEMBERS_SHOWN)
     option = f"section={handle(name)}"
     lists = [menu_button("submissions", option), button(_("Gradebook"), "gradebook", option)]
-    return card(
+    return shown.card(
         name,
         *map(_member, shown.items),
-        *shown.place,
         buttons=[*(lists if chat.roles & STAFF else []), menu_button("sections")],
-        pager=shown.pager,
     )
 
 

@@ -186,7 +186,7 @@ async def _waiting(chat: Chat, page: int | None, assignment_id: str) -> Reply:
         )
         opening = button(submission_label(each, for_staff=instructor), "submissions", each.id)
         buttons += sent_earlier.accept_buttons(each) if instructor else [opening]
-    return card(sent_earlier.headline(shown.total), *lines, *shown.place, buttons=buttons, pager=shown.pager)
+    return shown.card(sent_earlier.headline(shown.total), *lines, buttons=buttons)
 
 
 async def _accept(chat: Chat, submission_id: str) -> Reply:

@@ -164,16 +164,14 @@ async def _show(chat: Chat, values: Values) -> Reply:
         return card(*_balance(balances[0]), *budget_lines(budget), buttons=buttons)
     listed = sorted((each for each in balances if each.spent or each.extra), key=lambda each: each.left)
     shown = paginate(listed, values["page"], "latedays", size=STUDENTS_SHOWN)
-    return card(
+    return shown.card(
         *budget_lines(budget),
         *await _without_penalty(chat),
         *(
             [f"{each.student_name}: {left_line(each)}" for each in shown.items]
             or [_("Nobody has spent any yet.")]
         ),
-        *shown.place,
         buttons=buttons,
-        pager=shown.pager,
     )
 
 

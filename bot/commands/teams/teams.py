@@ -93,19 +93,17 @@ async def list_teams(chat: Chat, values: Values) -> Reply:
     if instructor and wanted and shown.total:
         alone = await chat.lms.enabled_users(Role.STUDENT.value, Part(0, NAMES_SHOWN), wanted)
         details += _without_team([user.name for user in alone.items], alone.total)
-    return card(
+    return shown.card(
         ngettext("{count} team", "{count} teams", shown.total)
         if shown.total
         else _("There are no teams yet."),
         *details,
         *(_team_line(team) for team in shown.items),
-        *shown.place,
         buttons=[
             *([] if instructor else [each for team in shown.items for each in team_buttons(team)]),
             *([menu_button("setteams", *([wanted] if wanted else []))] if instructor else []),
             menu_button("assignments"),
         ],
-        pager=shown.pager,
     )
 
 
