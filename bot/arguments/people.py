@@ -7,10 +7,11 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import LmsClient, LmsError, RosterRow, User
+from bot.client import LmsClient, RosterRow, User
 from bot.client.paging import all_pages
 from bot.core import phrases
 from bot.core.command import Arg, BadValue, too_many_words
+from bot.core.errors import ignoring
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Role
 from bot.core.naming import People
@@ -62,12 +63,9 @@ async def named_users(lms: LmsClient, usernames: Collection[str]) -> dict[str, U
 
 
 async def find_user(lms: LmsClient, username: str) -> User | None:
-    try:
+    with ignoring("NOT_FOUND"):
         return await lms.user(username)
-    except LmsError as error:
-        if error.code != "NOT_FOUND":
-            raise
-        return None
+    return None
 
 
 async def require_user(chat: Chat, username: str) -> User:

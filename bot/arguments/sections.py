@@ -10,10 +10,11 @@ from typing import TypeVar, cast
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import LmsError, Section, User
+from bot.client import Section, User
 from bot.client.paging import all_pages
 from bot.core import phrases
 from bot.core.command import SECTIONS, BadValue, Card, Option, Values
+from bot.core.errors import ignoring
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import BUTTON_BYTES_MAX, Button, Reply, Role
 from bot.core.richtext import lines
@@ -38,12 +39,9 @@ SECTION = Option(
 
 
 async def all_sections(chat: Chat) -> list[Section]:
-    try:
+    with ignoring("UNKNOWN_KIND"):
         return await all_pages(lambda page: chat.lms.sections(page=page))
-    except LmsError as error:
-        if error.reason != "UNKNOWN_KIND":
-            raise
-        return []  # the nodes are of an earlier release
+    return []  # the nodes are of an earlier release
 
 
 def handle(name: str) -> str:

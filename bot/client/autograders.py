@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from bot.client.connection import Calls
 from bot.client.types import Page, Receipt, to_file, to_message
 from bot.client.values import Autograder, AutograderSettings, File, TestEnvironment, TestRun, Trial
-from bot.core.errors import LmsError
+from bot.core.errors import ignoring
 from protos import lms_pb2
 from protos.lms_pb2 import PostRequest
 
@@ -21,12 +21,9 @@ class AutograderCalls(Calls):
 
     async def test_run(self, submission_id: str) -> TestRun | None:
         """None if the submission has none."""
-        try:
+        with ignoring("NOT_FOUND"):
             return await self._one(TestRun, lms_pb2.KIND_TEST_RUN, submission_id)
-        except LmsError as error:
-            if error.code != "NOT_FOUND":
-                raise
-            return None
+        return None
 
     async def trial(self, trial_id: str) -> Trial:
         return await self._one(Trial, lms_pb2.KIND_TRIAL, trial_id)

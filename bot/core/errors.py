@@ -59,6 +59,16 @@ async def unless_outdated(read: Awaitable[T], otherwise: T) -> T:
         return otherwise
 
 
+@contextmanager
+def ignoring(code_or_reason: str) -> Iterator[None]:
+    """Continues after the block if the classroom returns this error."""
+    try:
+        yield
+    except LmsError as error:
+        if code_or_reason not in {error.code, error.reason}:
+            raise
+
+
 class BadArgument(LmsError):
     """A command rejects one of its arguments, as the classroom can. The bot says why and asks for it again,
     and keeps the others."""

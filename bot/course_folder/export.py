@@ -23,7 +23,6 @@ from bot.client import (
     File,
     GradeGroup,
     LmsClient,
-    LmsError,
     NewMaterial,
     Placement,
     Quiz,
@@ -31,6 +30,7 @@ from bot.client import (
 )
 from bot.client.paging import all_pages
 from bot.core.dates import Calendar
+from bot.core.errors import ignoring
 from bot.course_folder.choices import MATERIALS
 from bot.course_folder.folder import COURSE_FILE, folder_name
 from bot.course_folder.folder_tests import TEST_KEYS
@@ -64,11 +64,8 @@ async def exported_files(lms: LmsClient, calendar: Calendar) -> AsyncIterator[tu
 async def _read_with_retries(lms: LmsClient, calendar: Calendar) -> _Export:
     """Starts again if a listed item is gone, as a scheduled one is when it opens."""
     for _attempt in range(READS_MAX - 1):
-        try:
+        with ignoring("NO_SUCH_ITEM"):
             return await _read(lms, calendar)
-        except LmsError as error:
-            if error.reason != "NO_SUCH_ITEM":
-                raise
     return await _read(lms, calendar)
 
 

@@ -8,7 +8,8 @@ from dataclasses import dataclass
 from datetime import datetime
 from functools import partial
 
-from bot.client import LmsClient, LmsError, Material, NewMaterial, Placement, Scheduled
+from bot.client import LmsClient, Material, NewMaterial, Placement, Scheduled
+from bot.core.errors import ignoring
 from bot.core.i18n import N_, _
 from bot.core.phrases import quoted, title_among
 from bot.core.rehearsal import REHEARSING
@@ -234,12 +235,9 @@ async def _placement(lms: LmsClient, old: _Existing) -> Placement:
         return Placement()
     if old.at is None:
         return (await lms.material(old.id)).placement
-    try:
+    with ignoring("NOT_FOUND"):
         return (await lms.scheduled_item(old.id)).placement
-    except LmsError as error:
-        if error.code != "NOT_FOUND":
-            raise
-        return Placement()  # it was published a moment ago
+    return Placement()  # it was published a moment ago
 
 
 def _notes(files: Sequence[FolderFile]) -> dict[FolderFile, list[str]]:

@@ -10,7 +10,7 @@ from bot import arguments
 from bot.arguments import assignment_rules
 from bot.arguments.days import Days, read_days
 from bot.chat import Chat
-from bot.client import Assignment, AssignmentChange, Extension, LmsError
+from bot.client import Assignment, AssignmentChange, Extension
 from bot.client.paging import all_pages
 from bot.commands.assignments import agenda, first_lines, router
 from bot.commands.assignments.assignment_lines import assignment_line, open_button, own_work, state_words
@@ -19,6 +19,7 @@ from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import GROUP, SIGNED_IN, Arg, BadValue, Choice, Option, Values
 from bot.core.dates import Calendar
+from bot.core.errors import ignoring
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Text, quote
@@ -333,14 +334,11 @@ def quiz_size(count: int) -> list[str]:
 
 async def find_assignment(chat: Chat, assignment_id: str) -> Assignment:
     """Raises BadValue with a list of the open assignments if there is no such assignment."""
-    try:
+    with ignoring("NOT_FOUND"):
         return await chat.lms.assignment(assignment_id)
-    except LmsError as error:
-        if error.code != "NOT_FOUND":
-            raise
-        others = await all_pages(lambda page: chat.lms.assignments(page=page))
-        open_ones = [phrases.item_label(each.id, each.title) for each in others if each.is_open]
-        raise BadValue(_no_such_assignment(assignment_id, open_ones)) from error
+    others = await all_pages(lambda page: chat.lms.assignments(page=page))
+    open_ones = [phrases.item_label(each.id, each.title) for each in others if each.is_open]
+    raise BadValue(_no_such_assignment(assignment_id, open_ones))
 
 
 async def find_quiz(chat: Chat, assignment_id: str) -> Assignment:

@@ -11,7 +11,7 @@ from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.chat_state import Session
 from bot.core.command import INSTRUCTORS, BadValue, Values
-from bot.core.errors import NotSignedIn
+from bot.core.errors import NotSignedIn, ignoring
 from bot.core.i18n import N_, _, current_language
 from bot.core.messages import Button, Opens, Reply, Role
 from bot.replies import card
@@ -80,12 +80,8 @@ async def unlink_group(chat: Chat, values: Values) -> Reply:
     if not chat.signed_in:
         raise BadValue(_("This group is not linked to the course."))
     await instructor_in_group(chat)
-    try:
+    with ignoring("UNAUTHENTICATED"):  # it has already ended
         await chat.lms.logout()
-    except LmsError as error:
-        # It has already ended.
-        if error.code != "UNAUTHENTICATED":
-            raise
     chat.sign_out()
     return card(
         _("This group is no longer linked to the course."),
@@ -97,13 +93,10 @@ async def _is_linked(chat: Chat) -> bool:
     """Asks the nodes, because a new term ends the link without the bot."""
     if not chat.signed_in:
         return False
-    try:
+    with ignoring("UNAUTHENTICATED"):
         await chat.lms.tutoring()
-    except LmsError as error:
-        if error.code != "UNAUTHENTICATED":
-            raise
-        return False
-    return True
+        return True
+    return False
 
 
 async def instructor_in_group(chat: Chat) -> Session:

@@ -6,12 +6,13 @@ from collections.abc import Sequence
 
 from bot.arguments.people import user_label
 from bot.chat import Chat
-from bot.client import JoinMatch, JoinRequest, LmsError, User, current_term
+from bot.client import JoinMatch, JoinRequest, User, current_term
 from bot.client.paging import all_pages
 from bot.commands.invitations.invite import missing_button
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import ADMINISTRATORS, ASSISTANTS, BadValue
+from bot.core.errors import ignoring
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, OutgoingFile, Reply
 from bot.replies import button, card, paginate
@@ -34,12 +35,9 @@ async def waiting_requests(chat: Chat) -> list[JoinRequest]:
 
 async def require_request(chat: Chat, id_: str) -> JoinRequest:
     """Raises BadValue."""
-    try:
+    with ignoring("NOT_FOUND"):
         return await chat.lms.join_request(id_)
-    except LmsError as error:
-        if error.code != "NOT_FOUND":
-            raise
-        raise BadValue(_("{id} does not wait for approval. /approve shows who does.", id=id_)) from error
+    raise BadValue(_("{id} does not wait for approval. /approve shows who does.", id=id_))
 
 
 def describe(request: JoinRequest) -> str:

@@ -12,6 +12,7 @@ from bot.chat import Chat
 from bot.client import LinkCode, LmsError, Session
 from bot.commands.people.sign_in_links import one_link
 from bot.commands.routing import menu_button
+from bot.core.errors import ignoring
 from bot.core.i18n import _
 from bot.core.messages import Reply
 from bot.replies import card
@@ -66,11 +67,8 @@ async def _session(chat: Chat, line: str) -> Session | None:
         if len(words) == 1 and _LINK_CODE.fullmatch(words[0]):
             return await chat.client.login_by_link(words[0])
         for username, password in _possible_passwords(chat, line):
-            try:
+            with ignoring("BAD_CREDENTIALS"):
                 return await chat.client.login(username, password, chat.incoming.sender)
-            except LmsError as error:
-                if error.reason != "BAD_CREDENTIALS":
-                    raise
     except LmsError as error:
         log.warning("cannot check an exposed secret: %s %s", error.code, error.reason)
     return None

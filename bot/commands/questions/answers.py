@@ -17,6 +17,7 @@ from bot.commands.questions import router
 from bot.core import phrases
 from bot.core.command import GROUP, SIGNED_IN, Arg, BadValue, Values
 from bot.core.dates import Calendar
+from bot.core.errors import ignoring
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Document, OutgoingFile, Reply, Role, Unfinished
 from bot.core.references import reference
@@ -132,11 +133,8 @@ async def _page(chat: Chat, material: Material, cited: Sequence[Citation]) -> li
 async def _answers(chat: Chat, query_id: str) -> Sequence[Answer]:
     """The answers of the question, or of its FAQ entry."""
     if chat.role is not Role.ADMINISTRATOR:
-        try:
+        with ignoring("NOT_FOUND"):
             return (await chat.lms.query(query_id)).answers
-        except LmsError as error:
-            if error.code != "NOT_FOUND":
-                raise
     return ((await chat.lms.known_answer(query_id)).answer,)
 
 

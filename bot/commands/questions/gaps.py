@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import Gap, LmsError
+from bot.client import Gap
 from bot.client import Part as ListPart
 from bot.commands.questions import router
 from bot.commands.questions.corrections import names_warning
@@ -26,6 +26,7 @@ from bot.core.command import (
     Part,
     Values,
 )
+from bot.core.errors import ignoring
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply
 from bot.core.references import reference
@@ -41,14 +42,9 @@ _NO_GAPS = N_("There are no gaps in the materials.")
 
 
 async def _gap(chat: Chat, query_id: str) -> Gap:
-    try:
+    with ignoring("NOT_FOUND"):
         return await chat.lms.gap(query_id)
-    except LmsError as error:
-        if error.code != "NOT_FOUND":
-            raise
-        raise BadValue(
-            _("{query} is in no gap. /gaps lists them.", query=phrases.item_label(query_id))
-        ) from error
+    raise BadValue(_("{query} is in no gap. /gaps lists them.", query=phrases.item_label(query_id)))
 
 
 async def _choices(chat: Chat, values: Values) -> list[Choice]:

@@ -13,7 +13,7 @@ from bot.arguments.sections import SECTION, by_section
 from bot.arguments.titles import original_id, submission_label
 from bot.autograder import runs
 from bot.chat import Chat
-from bot.client import PAGE_SIZE, Assignment, Grade, LmsClient, LmsError, Part, Submission
+from bot.client import PAGE_SIZE, Assignment, Grade, LmsClient, Part, Submission
 from bot.client.paging import all_pages
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
@@ -33,6 +33,7 @@ from bot.core.command import (
     too_many_words,
 )
 from bot.core.dates import Calendar, elapsed
+from bot.core.errors import ignoring
 from bot.core.i18n import N_, _, ngettext, percentage
 from bot.core.messages import Button, Reply, Role
 from bot.files.previews import Preview, preview_of, work_document
@@ -416,12 +417,9 @@ async def newest_attempts(
 
 async def grade_of(chat: Chat, submission_id: str) -> Grade | None:
     """The grade, or None if this user has no access to one."""
-    try:
+    with ignoring("NOT_FOUND"):
         return await chat.lms.grade(submission_id)
-    except LmsError as error:
-        if error.code != "NOT_FOUND":
-            raise
-        return None
+    return None
 
 
 def submission_line(submission: Submission, calendar: Calendar, instructor: bool) -> str:
