@@ -32,6 +32,7 @@ from bot.client.values import (
     TimeRequestState,
     UserFields,
 )
+from bot.core.phrases import item_label
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -58,6 +59,10 @@ class Assignment(AssignmentFields):
     access: Access = Access.OPEN
     is_estimated: bool = False
     """The state is from `outdated_nodes`, because the node has sent none."""
+
+    @property
+    def label(self) -> str:
+        return item_label(self.id, self.title)
 
     @property
     def is_owed(self) -> bool:
@@ -116,6 +121,10 @@ class AssignmentContent:
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Grade(GradeFields):
     @property
+    def assignment_label(self) -> str:
+        return item_label(self.assignment_id, self.assignment_title)
+
+    @property
     def maximum(self) -> int:
         """In hundredths of a point."""
         return 100 * self.points_max + self.hundredths_max
@@ -167,6 +176,10 @@ class Progress(ProgressFields):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Query(QueryFields):
+    @property
+    def label(self) -> str:
+        return item_label(self.id, self.text)
+
     @property
     def is_about_feedback(self) -> bool:
         """A question about feedback cannot be passed to the instructors."""

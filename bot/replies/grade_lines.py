@@ -85,7 +85,7 @@ def excuse_warning(excuse: Grade) -> str:
     return _(
         "{student} was excused from {assignment}. Points replace the excuse.",
         student=excuse.student_name,
-        assignment=phrases.item_label(excuse.assignment_id, excuse.assignment_title),
+        assignment=excuse.assignment_label,
     )
 
 

@@ -8,7 +8,6 @@ from dataclasses import dataclass, field
 from bot.chat import Chat
 from bot.client import Assignment, Grade, Submission
 from bot.client.paging import all_pages
-from bot.core import phrases
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Role
 from bot.replies import button
@@ -46,7 +45,7 @@ async def own_work(chat: Chat, assignment_id: str = "") -> OwnWork:
 
 
 def assignment_line(chat: Chat, assignment: Assignment, own: OwnWork) -> str:
-    title = phrases.item_label(assignment.id, assignment.title)
+    title = assignment.label
     if assignment.withdrawn:
         return _("{title}, withdrawn", title=title)
     opens = assignment.opens_later
@@ -124,4 +123,4 @@ def _own_attempts(attempts: int, late: bool) -> str:
 
 
 def open_button(assignment: Assignment) -> Button:
-    return button(phrases.item_label(assignment.id, assignment.title), "assignments", assignment.id)
+    return button(assignment.label, "assignments", assignment.id)

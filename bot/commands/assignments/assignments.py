@@ -142,8 +142,7 @@ def _all_for_calendar(chat: Chat, assignments: Sequence[Assignment]) -> Reply:
         _("Open the file to add them. If a date changes, open a new file: it moves the event."),
         _("For a link to Google Calendar or Outlook, choose an assignment."),
         buttons=[
-            button(phrases.item_label(each.id, each.title), "assignments", "calendar=yes", each.id)
-            for each in upcoming[:PAGE_ITEMS]
+            button(each.label, "assignments", "calendar=yes", each.id) for each in upcoming[:PAGE_ITEMS]
         ],
         files=[calendar_file(upcoming, chat.calendar.now())],
     )
@@ -151,7 +150,7 @@ def _all_for_calendar(chat: Chat, assignments: Sequence[Assignment]) -> Reply:
 
 def _one_for_calendar(chat: Chat, assignment: Assignment) -> Reply:
     return card(
-        phrases.item_label(assignment.id, assignment.title),
+        assignment.label,
         assignment_rules.date_line(assignment, chat.calendar),
         f"Google: {google_link(assignment)}",
         f"Outlook: {outlook_link(assignment)}",
@@ -337,7 +336,7 @@ async def find_assignment(chat: Chat, assignment_id: str) -> Assignment:
     with ignoring("NOT_FOUND"):
         return await chat.lms.assignment(assignment_id)
     others = await all_pages(lambda page: chat.lms.assignments(page=page))
-    open_ones = [phrases.item_label(each.id, each.title) for each in others if each.is_open]
+    open_ones = [each.label for each in others if each.is_open]
     raise BadValue(_no_such_assignment(assignment_id, open_ones))
 
 
@@ -345,7 +344,7 @@ async def find_quiz(chat: Chat, assignment_id: str) -> Assignment:
     """Raises BadValue if the assignment does not exist or is no quiz."""
     quiz = await find_assignment(chat, assignment_id)
     if not quiz.questions:
-        raise BadValue(_("{assignment} is not a quiz.", assignment=phrases.item_label(quiz.id, quiz.title)))
+        raise BadValue(_("{assignment} is not a quiz.", assignment=quiz.label))
     return quiz
 
 
@@ -369,11 +368,10 @@ def _testing(assignment: Assignment) -> list[str]:
 
 def require_not_withdrawn(assignment: Assignment) -> None:
     """Raises BadValue if the assignment was withdrawn or belongs to a past term."""
-    title = phrases.item_label(assignment.id, assignment.title)
     if assignment.past_term:
-        raise BadValue(_("{assignment} belongs to a past term.", assignment=title))
+        raise BadValue(_("{assignment} belongs to a past term.", assignment=assignment.label))
     if assignment.withdrawn:
-        raise BadValue(_("{assignment} was withdrawn.", assignment=title))
+        raise BadValue(_("{assignment} was withdrawn.", assignment=assignment.label))
 
 
 async def active_extensions(chat: Chat, assignment: Assignment) -> dict[str, Extension]:
@@ -391,7 +389,7 @@ async def assignment_choices(chat: Chat, values: Values) -> list[Choice]:
         raise BadValue(_("All assignments were withdrawn."))
     if not assignments:
         raise BadValue(_("There are no assignments yet."))
-    return [Choice(each.id, phrases.item_label(each.id, each.title)) for each in assignments]
+    return [Choice(each.id, each.label) for each in assignments]
 
 
 def _urgency(assignment: Assignment) -> tuple[int, float]:

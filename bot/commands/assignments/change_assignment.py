@@ -107,7 +107,7 @@ async def preview_change(chat: Chat, values: Values) -> Card:
     changed = (await _send_change(chat, prepared)).item
     instructions = content.instructions if values["field"] == "instructions" else ""
     reply = card(
-        _("Change {assignment}?", assignment=phrases.item_label(assignment.id, assignment.title)),
+        _("Change {assignment}?", assignment=assignment.label),
         *_described(chat, changed),
         *await reopening_warnings(chat, assignment, changed.assignment.rules.cutoff),
         *await doubts_about_new(chat, values["files"], instructions),
@@ -186,7 +186,7 @@ async def change_assignment(chat: Chat, values: Values) -> Reply:
     assignment = receipt.item.assignment
     return saved_card(
         receipt,
-        _("Changed {assignment}", assignment=phrases.item_label(assignment.id, assignment.title)),
+        _("Changed {assignment}", assignment=assignment.label),
         *_described(chat, receipt.item),
         *await removed_from_assignment(chat, assignment),
         buttons=[open_button(assignment), menu_button("assignments")],
@@ -196,7 +196,7 @@ async def change_assignment(chat: Chat, values: Values) -> Reply:
 async def preview_withdrawal(chat: Chat, values: Values) -> Reply:
     assignment = await find_assignment(chat, values["assignment"])
     return card(
-        _("Withdraw {assignment}?", assignment=phrases.item_label(assignment.id, assignment.title)),
+        _("Withdraw {assignment}?", assignment=assignment.label),
         _("Students no longer see it in their list and cannot hand in work."),
         *([_("The students are notified.")] if assignment.opens_later is None else []),
         _("It cannot be published again."),
@@ -218,7 +218,7 @@ async def withdraw_assignment(chat: Chat, values: Values) -> Reply:
     assignment = receipt.item
     return saved_card(
         receipt,
-        _("Withdrew {assignment}", assignment=phrases.item_label(assignment.id, assignment.title)),
+        _("Withdrew {assignment}", assignment=assignment.label),
         *_kept(assignment),
         buttons=[open_button(assignment), menu_button("assignments")],
     )
@@ -334,7 +334,7 @@ def _points(assignment: Assignment, words: str) -> int:
         raise BadValue(
             _(
                 "The points of {assignment} come from its rubric. Change that instead: {command}",
-                assignment=phrases.item_label(assignment.id, assignment.title),
+                assignment=assignment.label,
                 command=f"/changeassignment {assignment.id} rubric {rubric}",
             )
         )

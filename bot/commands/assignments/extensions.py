@@ -101,8 +101,9 @@ async def preview_extension(chat: Chat, values: Values) -> Reply:
         if each.student in team and each.due > values["due"] and (not earlier or each.due != earlier.due)
     ]
     names = [name for username, name in team.items() if all(each.student != username for each in later)]
-    title = phrases.item_label(assignment.id, assignment.title)
-    question = _("Extend {assignment} for {student}?", assignment=title, student=names_together(names))
+    question = _(
+        "Extend {assignment} for {student}?", assignment=assignment.label, student=names_together(names)
+    )
     return card(
         f"{question} {new_date_line(chat, values['due'])}",
         _("Due date for everyone else: {when}", when=everybodys),
@@ -126,7 +127,7 @@ def _before_everybodys(chat: Chat, assignment: Assignment, given: datetime) -> L
             "{given} is too early: {assignment} is due {due} for everyone. Give a later date, for "
             "example {later}; +3d means three days from today.",
             given=chat.calendar.absolute(given),
-            assignment=phrases.item_label(assignment.id, assignment.title),
+            assignment=assignment.label,
             due=chat.calendar.absolute(assignment.everybodys_due),
             later=chat.calendar.canonical(assignment.everybodys_due + timedelta(days=3)),
         ),
@@ -191,7 +192,7 @@ async def extension_effects(chat: Chat, extension: Extension) -> tuple[list[str]
 async def preview_attempt(chat: Chat, values: Values) -> Reply:
     assignment = await chat.lms.assignment_for(values["assignment"], values["student"])
     student, due = await _student_name(chat, values["student"]), values["due"]
-    title = phrases.item_label(assignment.id, assignment.title)
+    title = assignment.label
     if assignment.access in {Access.ON_PAPER, Access.NOT_OPEN}:
         raise BadValue(refusal(assignment, chat.calendar))
     if assignment.can_hand_in:
@@ -233,7 +234,7 @@ async def _new_due_date(chat: Chat, values: Values) -> Part | None:
     return Part(
         _(
             "{assignment} was due {when}. Until when can {student} hand in? For example +2d.",
-            assignment=phrases.item_label(assignment.id, assignment.title),
+            assignment=assignment.label,
             when=chat.calendar.absolute(assignment.due),
             student=student,
         ),
@@ -282,7 +283,7 @@ async def allow_attempt(chat: Chat, values: Values) -> Reply:
         _(
             "Another attempt at {assignment} for {student}",
             student=names_together(names),
-            assignment=phrases.item_label(assignment.id, assignment.title),
+            assignment=assignment.label,
         ),
         _("The team is notified.") if len(names) > 1 else _("{student} is notified.", student=student),
         buttons=[open_button(assignment)],

@@ -6,7 +6,6 @@ from bot.arguments import assignment_rules
 from bot.arguments.days import on_day
 from bot.chat import Chat
 from bot.client import Assignment
-from bot.core import phrases
 from bot.core.dates import Calendar
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Role
@@ -16,7 +15,7 @@ DUE, OPEN, ATTEMPTS, POINTS = "due", "open", "attempts", "points"
 
 def first_line(chat: Chat, assignment: Assignment, about: str | None) -> str:
     """Answers the question that `about` names. Without one, returns the title."""
-    title = phrases.item_label(assignment.id, assignment.title)
+    title = assignment.label
     if about == DUE:
         return due_line(assignment, chat.calendar)
     if about == OPEN:
@@ -34,7 +33,7 @@ def first_line(chat: Chat, assignment: Assignment, about: str | None) -> str:
 
 
 def due_line(assignment: Assignment, calendar: Calendar) -> str:
-    title, when = phrases.item_label(assignment.id, assignment.title), on_day(assignment.due, calendar)
+    title, when = assignment.label, on_day(assignment.due, calendar)
     if assignment.withdrawn:
         return _("{assignment} was withdrawn.", assignment=title)
     if assignment.past_due:

@@ -52,8 +52,9 @@ def new_date_line(chat: Chat, due: datetime) -> str:
 
 
 async def preview_for(chat: Chat, assignment: Assignment, section: Section, due: datetime) -> Reply:
-    title = phrases.item_label(assignment.id, assignment.title)
-    question = _("Give {section} its own due date for {assignment}?", section=section.id, assignment=title)
+    question = _(
+        "Give {section} its own due date for {assignment}?", section=section.id, assignment=assignment.label
+    )
     return card(
         f"{question} {new_date_line(chat, due)}",
         ngettext("{count} student", "{count} students", section.students),

@@ -8,7 +8,6 @@ from datetime import UTC, datetime
 from bot.arguments.titles import submission_label
 from bot.chat import Chat
 from bot.client import Assignment, Part, Submission, Window
-from bot.core import phrases
 from bot.core.dates import Calendar
 from bot.core.errors import unless_outdated
 from bot.core.i18n import _, duration, ngettext, percentage
@@ -46,7 +45,7 @@ def advice(assignment: Assignment, calendar: Calendar, first: datetime | None, l
         return _(
             "{assignment} has closed, but you sent this before, on {when}. Hand it in: it counts if an "
             "instructor accepts it.",
-            assignment=phrases.item_label(assignment.id, assignment.title),
+            assignment=assignment.label,
             when=when,
         )
     if assignment.lateness_since is not None and last < assignment.lateness_since:

@@ -11,7 +11,6 @@ from bot.client import Assignment, LmsError, Part, Window
 from bot.commands.assignments import sent_earlier
 from bot.commands.invitations.requests import list_button, waiting_requests
 from bot.commands.routing import menu_button
-from bot.core import phrases
 from bot.core.command import MAY_RELEASE
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button
@@ -63,14 +62,13 @@ async def staff_tasks(chat: Chat, assignments: Sequence[Assignment]) -> list[Tas
 
 
 def _release(assignment: Assignment) -> Task:
-    title = phrases.item_label(assignment.id, assignment.title)
     line = ngettext(
         "{count} draft grade for {assignment} to release",
         "{count} draft grades for {assignment} to release",
         assignment.drafts,
-        assignment=title,
+        assignment=assignment.label,
     )
-    release = button(_("Release {assignment}", assignment=title), "release", assignment.id)
+    release = button(_("Release {assignment}", assignment=assignment.label), "release", assignment.id)
     return Task(assignment.drafts, line, release)
 
 

@@ -56,7 +56,7 @@ async def _assignment_choices(chat: Chat, values: Values) -> list[Choice]:
     """The newest assignments for which programs can be handed in."""
     listed = await all_pages(lambda page: chat.lms.assignments(counts=False, page=page))
     fitting = [each for each in listed if not (each.withdrawn or each.questions or each.rules.on_paper)]
-    choices = [Choice(each.id, phrases.item_label(each.id, each.title)) for each in fitting]
+    choices = [Choice(each.id, each.label) for each in fitting]
     if values["trial"] and not choices:
         raise BadValue(_("Publish the assignment with /newassignment. Then choose this button again."))
     return [*choices[1 - CHOICES_MAX :], *([] if values["trial"] else [Choice(NONE, _("Not published yet"))])]
@@ -171,17 +171,16 @@ async def manage_tests(chat: Chat, values: Values) -> Reply:  # noqa: PLR0911 --
 
 
 async def _overview(chat: Chat, assignment: Assignment) -> Reply:
-    title = phrases.item_label(assignment.id, assignment.title)
     if not assignment.autograded:
         return card(
-            _("{assignment} has no tests.", assignment=title),
+            _("{assignment} has no tests.", assignment=assignment.label),
             _("I take pytest files, an autograder for Gradescope, or a command that writes JUnit XML."),
             buttons=[action_button(_("Add tests"), assignment.id, SET)],
         )
     tests = await chat.lms.autograder(assignment.id)
     changes = [action_button(_("Changes of the last rerun"), tests.id, CHANGES)] if tests.rerun else []
     return card(
-        _("Tests of {assignment}", assignment=title),
+        _("Tests of {assignment}", assignment=assignment.label),
         *await _described(chat, tests),
         _("Tested {tested}, waiting {waiting}", tested=tests.tested, waiting=tests.waiting),
         *overview.outdated_lines(tests),

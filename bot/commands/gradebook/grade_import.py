@@ -197,7 +197,7 @@ async def check_sheet(
             _(
                 "The file gives {assignment} a maximum of {stated} points, but it has {points_max}. "
                 "The scores are not converted.",
-                assignment=phrases.item_label(each.id, each.title),
+                assignment=each.label,
                 stated=found.other_maxima[each.id],
                 points_max=phrases.format_points(each.maximum),
             )
@@ -296,7 +296,7 @@ def _describe(chat: Chat, change: Change, outcome: GradeChange, book: Gradebook)
     found, before = change.found, change.before
     name = next(each.name for each in book.students if each.username == found.student)
     assignment = next(each for each in book.assignments if each.id == found.assignment_id)
-    maximum, title = assignment.maximum, phrases.item_label(assignment.id, assignment.title)
+    maximum, title = assignment.maximum, assignment.label
     points = points_after_lateness(outcome.earned, maximum, outcome.late_percent, outcome.deducted_hundredths)
     if found.excused:
         points = str(EXCUSED)

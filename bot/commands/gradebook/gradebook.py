@@ -252,7 +252,7 @@ def _column_titles(assignments: Sequence[Assignment]) -> list[str]:
 
 def _assignment_line(assignment: Assignment) -> str:
     values = {
-        "label": phrases.item_label(assignment.id, assignment.title),
+        "label": assignment.label,
         "graded": assignment.graded,
         "points_max": phrases.format_points(assignment.maximum),
     }

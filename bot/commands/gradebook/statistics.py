@@ -53,7 +53,7 @@ FAILED_TESTS_SHOWN = 5
 async def show_statistics(chat: Chat, values: Values) -> Reply:
     assignment = await find_assignment(chat, values["assignment"])
     stats = await chat.lms.statistics(assignment.id)
-    title = phrases.item_label(assignment.id, assignment.title)
+    title = assignment.label
     details = [
         _(
             "Handed in {submitted} of {students}: {late} late, {overdue} overdue",

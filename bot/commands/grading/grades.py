@@ -128,7 +128,7 @@ async def _whether_graded(chat: Chat, assignment_id: str, grades: Mapping[str, G
 async def _what_is_graded(chat: Chat, newest: Mapping[str, Submission], grades: Mapping[str, Grade]) -> Reply:
     assignments = await all_pages(lambda page: chat.lms.assignments(counts=False, page=page))
     waiting = [
-        phrases.item_label(each.id, each.title)
+        each.label
         for each in assignments
         if each.id in newest and not (newest[each.id].graded or each.withdrawn)
     ]
@@ -172,7 +172,7 @@ def _graded_by(grade: Grade, when: str) -> str:
 
 
 def _title_and_points(grade: Grade) -> str:
-    return f"{phrases.item_label(grade.assignment_id, grade.assignment_title)}, {grade_points(grade)}"
+    return f"{grade.assignment_label}, {grade_points(grade)}"
 
 
 def _grade_lines(grade: Grade) -> list[Text | str]:
@@ -186,9 +186,7 @@ def _grade_lines(grade: Grade) -> list[Text | str]:
 
 
 def _open_grade(grade: Grade) -> Button:
-    return button(
-        phrases.item_label(grade.assignment_id, grade.assignment_title), "grades", grade.assignment_id
-    )
+    return button(grade.assignment_label, "grades", grade.assignment_id)
 
 
 async def _graded_assignments(chat: Chat, values: Values) -> list[Choice]:

@@ -323,7 +323,7 @@ async def _save_feedback(chat: Chat, values: Values, files: Sequence[File]) -> R
 
 
 def graded_label(grade: Grade, students: str) -> str:
-    return work_label(grade.id, students, phrases.item_label(grade.assignment_id, grade.assignment_title))
+    return work_label(grade.id, students, grade.assignment_label)
 
 
 def grade_saved(grade: Grade, students: str) -> str:

@@ -62,7 +62,7 @@ async def preview_release(chat: Chat, values: Values) -> Reply | None:
             "Release {count} grade of {assignment}?",
             "Release {count} grades of {assignment}?",
             count,
-            assignment=phrases.item_label(assignment.id, assignment.title),
+            assignment=assignment.label,
         ),
         _("The students are notified and see their points and feedback."),
         *([waiting] if ungraded else []),
@@ -82,7 +82,7 @@ async def _assignment_choices(chat: Chat, values: Values) -> list[Choice]:
                 "{label} ({count} draft)",
                 "{label} ({count} drafts)",
                 0 if each.withdrawn else each.drafts,
-                label=phrases.item_label(each.id, each.title),
+                label=each.label,
             ),
         )
         for each in assignments
@@ -121,7 +121,7 @@ async def _release_all(chat: Chat, values: Values) -> Reply:
     pending = menu_button("pending")
     assignment = await find_assignment(chat, values["item"])
     receipt = await chat.lms.release(chat.request_id, assignment.id)
-    title, count = phrases.item_label(assignment.id, assignment.title), receipt.item
+    title, count = assignment.label, receipt.item
     if not count:
         headline = _("{assignment} has no draft grades; nothing was released", assignment=title)
         return card(headline, *await missing_test_runs(chat, assignment), buttons=[pending])

@@ -305,10 +305,7 @@ def apply_rubric(marks: Marks, assignment: Assignment) -> tuple[int, tuple[Rubri
     rubric = assignment.rules.rubric
     if not rubric:
         raise BadValue(
-            _(
-                "{assignment} has no rubric: enter the points as one number.",
-                assignment=phrases.item_label(assignment.id, assignment.title),
-            )
+            _("{assignment} has no rubric: enter the points as one number.", assignment=assignment.label)
         )
     if len(marks.scores) == len(rubric) - 1 and marks.scores[0][0] and assignment.test_criterion:
         # The nodes add the points from the tests.
@@ -318,7 +315,7 @@ def apply_rubric(marks: Marks, assignment: Assignment) -> tuple[int, tuple[Rubri
         raise BadValue(
             _(
                 "The rubric of {assignment} has these criteria: {lines}. Enter a score for each.",
-                assignment=phrases.item_label(assignment.id, assignment.title),
+                assignment=assignment.label,
                 lines=", ".join([f"{line.criterion}:{line.points}" for line in assignment.rules.rubric]),
             )
         )
@@ -397,7 +394,7 @@ def read_grade(assignment: Assignment, given: Marks, feedback: str) -> GivenGrad
         raise BadValue(
             _(
                 "{assignment} has {points_max} points, not {sent}.",
-                assignment=phrases.item_label(assignment.id, assignment.title),
+                assignment=assignment.label,
                 points_max=phrases.format_points(assignment.maximum),
                 sent=given.out_of,
             )

@@ -198,9 +198,7 @@ async def _published(chat: Chat, item_id: str, number: int | None) -> _Published
     query = await chat.lms.query(item_id)
     answers = [(place, answer) for place, answer in enumerate(query.answers) if not answer.by_tutor]
     if not answers:
-        raise BadValue(
-            _("No instructor has answered {query} yet.", query=phrases.item_label(query.id, query.text))
-        )
+        raise BadValue(_("No instructor has answered {query} yet.", query=query.label))
     if number is None and len(answers) > 1:
         raise BadValue(_which_answer(query.id, [answer for _place, answer in answers]))
     if number is not None and number > len(answers):
@@ -212,12 +210,7 @@ async def _published(chat: Chat, item_id: str, number: int | None) -> _Published
 async def _public_question(chat: Chat, query_id: str) -> Query:
     query = await chat.lms.query(query_id)
     if query.private and not query.wording:
-        raise BadValue(
-            _(
-                "{query} is private, so it is never in the FAQ.",
-                query=phrases.item_label(query.id, query.text),
-            )
-        )
+        raise BadValue(_("{query} is private, so it is never in the FAQ.", query=query.label))
     return query
 
 

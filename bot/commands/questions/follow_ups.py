@@ -124,10 +124,7 @@ async def send_follow_up(chat: Chat, values: Values) -> Reply:
     else:
         sent = saved_card(
             receipt,
-            _(
-                "Sent to the instructors: {query}",
-                query=phrases.item_label(receipt.item.id, receipt.item.text),
-            ),
+            _("Sent to the instructors: {query}", query=receipt.item.label),
             *((quote(values["text"]),) if values["text"] else ()),
             *((WITH_EARLIER,) if receipt.item.continues else ()),
             *sent_lines(receipt.item.follow_ups[-1].files),

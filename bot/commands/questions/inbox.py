@@ -209,7 +209,7 @@ async def _withdraw(chat: Chat, query_id: str) -> Reply:
     receipt = await chat.lms.withdraw(chat.request_id, query_id)
     return saved_card(
         receipt,
-        _("{query} is no longer in the FAQ", query=phrases.item_label(receipt.item.id, receipt.item.text)),
+        _("{query} is no longer in the FAQ", query=receipt.item.label),
         _("The student keeps the answer; the tutor no longer uses it."),
         buttons=[button(phrases.open_item(receipt.item.id), "questions", receipt.item.id)],
     )
@@ -229,10 +229,7 @@ async def endorse(chat: Chat, values: Values) -> Reply:
     receipt = await chat.lms.endorse(chat.request_id, values["question"])
     return saved_card(
         receipt,
-        _(
-            "Endorsed the tutor's answer to {query}",
-            query=phrases.item_label(receipt.item.id, receipt.item.text),
-        ),
+        _("Endorsed the tutor's answer to {query}", query=receipt.item.label),
         _("The student is notified."),
         *await _visibility(chat, receipt.item),
         buttons=[menu_button("inbox")],
@@ -259,10 +256,7 @@ async def correct(chat: Chat, values: Values) -> Reply:
     receipt = await chat.lms.correct(chat.request_id, values["question"], values["text"], files)
     return saved_card(
         receipt,
-        _(
-            "Corrected the tutor's answer to {query}",
-            query=phrases.item_label(receipt.item.id, receipt.item.text),
-        ),
+        _("Corrected the tutor's answer to {query}", query=receipt.item.label),
         quote(values["text"]),
         _("The student is notified."),
         _STAYS_PRIVATE if receipt.item.private else _IN_FAQ,
@@ -292,7 +286,7 @@ def _inbox_card(chat: Chat, query: Query) -> Reply:
         *file_lines(query.files),
         *_reasons(query),
         buttons=[
-            button(_("Answer {query}", query=phrases.item_label(query.id, query.text)), "answer", query.id),
+            button(_("Answer {query}", query=query.label), "answer", query.id),
             *(
                 [button(_("Send the tutor's answer"), "answer", query.id, DRAFT)]
                 if tutor_draft(query)

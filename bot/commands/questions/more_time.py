@@ -47,7 +47,7 @@ async def _assignment_choices(chat: Chat, values: Values) -> list[Choice]:
     nearest = sorted((await _assignments(chat))[:CHOICES_MAX], key=lambda each: each.due)
     labels = Counter(phrases.shorten(each.title) for each in nearest)
     return [
-        Choice(each.id, label if labels[label] == 1 else phrases.item_label(each.id, each.title))
+        Choice(each.id, label if labels[label] == 1 else each.label)
         for each in nearest
         for label in [phrases.shorten(each.title)]
     ]

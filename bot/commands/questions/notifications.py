@@ -8,7 +8,6 @@ from bot.commands.questions.answers import answer_text, earlier_turns, unfinishe
 from bot.commands.questions.ask import ASKS_ON, answer_buttons, handover_button, instructors_offer
 from bot.commands.questions.attachments import file_lines
 from bot.commands.routing import Notice
-from bot.core import phrases
 from bot.core.dates import Calendar
 from bot.core.i18n import _
 from bot.core.messages import Button
@@ -24,7 +23,7 @@ def asked(event: Event, query: Query, calendar: Calendar) -> Notice:
         details = lines(*personal_threads.message_lines(query, calendar))
         buttons = tuple((each,) for each in personal_threads.staff_buttons(query))
         return Notice(personal_threads.headline(query), details, (*to_files, *buttons), f"answer:{query.id}")
-    button = Button(_("Answer {query}", query=_label(query)), f"answer:{query.id}")
+    button = Button(_("Answer {query}", query=query.label), f"answer:{query.id}")
     return Notice(
         _("{pseudonym} asks a question", pseudonym=query.pseudonym),
         lines(excerpt_of(query.text), *file_lines(query.files)),
@@ -42,7 +41,7 @@ def followed_up(event: Event, query: Query, calendar: Calendar) -> Notice:
         headline = _("{name} adds to a personal message", name=query.pseudonym)
         return _in_thread(headline, lines(quote(words), *files), query, "answer")
     if words:
-        headline = _("{pseudonym} has a follow-up to {query}", pseudonym=query.pseudonym, query=_label(query))
+        headline = _("{pseudonym} has a follow-up to {query}", pseudonym=query.pseudonym, query=query.label)
     else:
         headline = _("{pseudonym} asks for an instructor", pseudonym=query.pseudonym)
     return _in_thread(
@@ -58,8 +57,8 @@ def doubted(event: Event, query: Query, calendar: Calendar) -> Notice:
 
 def _doubted(query: Query) -> str:
     if query.tutor_answer is not None and query.tutor_answer.abstained:
-        return _("The tutor's passages did not help with {query}", query=_label(query))
-    return _("A student rated the tutor's answer to {query} as wrong", query=_label(query))
+        return _("The tutor's passages did not help with {query}", query=query.label)
+    return _("A student rated the tutor's answer to {query} as wrong", query=query.label)
 
 
 @router.notification(Query, lms.EVENT_KIND_QUERY_ANSWERED)
@@ -72,14 +71,14 @@ def answered(event: Event, query: Query, calendar: Calendar) -> Notice:
             lines(quote(answer.text), *files),
             query,
         )
-    headline = _("Your question {query} was answered", query=_label(query))
+    headline = _("Your question {query} was answered", query=query.label)
     if answer is None or not answer.by_tutor:
         excerpt = lines(excerpt_of(answer.text if answer else ""), *files)
         return _in_thread(headline, excerpt, query)
     if answer.abstained and answer.citations:
-        headline = _("The tutor is not sure about {query}", query=_label(query))
+        headline = _("The tutor is not sure about {query}", query=query.label)
     elif answer.abstained:
-        headline = _("The tutor has no answer to {query}", query=_label(query))
+        headline = _("The tutor has no answer to {query}", query=query.label)
     details = lines(answer_text(answer, calendar), *instructors_offer(query))
     return Notice(headline, details, answer_buttons(query), ASKS_ON, unfinished_answer(query, calendar))
 
@@ -106,7 +105,7 @@ def _in_thread(headline: str, details: Text | str, query: Query, on_reply: str =
 
 @router.notification(Query, lms.EVENT_KIND_ANSWER_EDITED)
 def edited(event: Event, query: Query, calendar: Calendar) -> Notice:
-    headline = _("An answer to your question {query} was corrected", query=_label(query))
+    headline = _("An answer to your question {query} was corrected", query=query.label)
     edited = next((each for each in query.answers if edit_of_event(event, each.edits)), None)
     words = new_sentences(event, edited.edits, edited.text) if edited else ""
     if query.is_personal:
@@ -118,7 +117,7 @@ def edited(event: Event, query: Query, calendar: Calendar) -> Notice:
 def reviewed(event: Event, query: Query, calendar: Calendar) -> Notice:
     corrections = [each for each in query.answers if each.correction]
     valid = corrections[-1] if corrections else query.tutor_answer
-    headline = _("Your question {query} was reviewed by an instructor", query=_label(query))
+    headline = _("Your question {query} was reviewed by an instructor", query=query.label)
     return _in_thread(
         headline,
         lines(excerpt_of(valid.text if valid else ""), *file_lines(valid.files if valid else ())),
@@ -130,7 +129,7 @@ def reviewed(event: Event, query: Query, calendar: Calendar) -> Notice:
 def tutor_delayed(event: Event, query: Query, calendar: Calendar) -> Notice | None:
     if query.answers:
         return None  # The answer has its own notification.
-    headline = _("The tutor is offline and has not answered {query}", query=_label(query))
+    headline = _("The tutor is offline and has not answered {query}", query=query.label)
     details = _("Your question is saved and will be answered. You can also ask an instructor.")
     return Notice(headline, details, handover_button(query))
 
@@ -139,12 +138,8 @@ def tutor_delayed(event: Event, query: Query, calendar: Calendar) -> Notice | No
 def tutor_off(event: Event, query: Query, calendar: Calendar) -> Notice | None:
     if query.answers:
         return None  # The answer has its own notification.
-    headline = _("The tutor was turned off before it answered {query}", query=_label(query))
+    headline = _("The tutor was turned off before it answered {query}", query=query.label)
     details = _(
         "Your question is saved, in case the tutor is turned on again. You can also ask an instructor."
     )
     return Notice(headline, details, handover_button(query))
-
-
-def _label(query: Query) -> str:
-    return phrases.item_label(query.id, query.text)

@@ -80,7 +80,7 @@ async def rate(chat: Chat, values: Values) -> Reply:
     wrong = values["rating"] is Rating.WRONG
     return saved_card(
         receipt,
-        _("Saved your rating of {query}", query=phrases.item_label(receipt.item.id, receipt.item.text)),
+        _("Saved your rating of {query}", query=receipt.item.label),
         _("The instructors are notified and will check it.") if wrong else _("Thank you for your feedback."),
         *((WITH_EARLIER,) if wrong and receipt.item.continues else ()),
         buttons=[
@@ -129,7 +129,7 @@ async def resolve(chat: Chat, values: Values) -> Reply:
         )
     return saved_card(
         receipt,
-        _("Resolved {query}", query=phrases.item_label(receipt.item.id, receipt.item.text)),
+        _("Resolved {query}", query=receipt.item.label),
         *(() if instructor else (_("A follow-up reopens it."),)),
         buttons=[menu_button(where)],
     )

@@ -50,7 +50,7 @@ def headline(query: Query) -> str:
 def list_label(query: Query) -> str:
     """One short line for any question. A personal message has the student's name."""
     if not query.is_personal:
-        return phrases.item_label(query.id, query.text)
+        return query.label
     subject = query.text
     if query.time_request is not None:
         subject = _(

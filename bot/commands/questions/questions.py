@@ -94,7 +94,7 @@ def _is_answered(chat: Chat, query: Query) -> str:
     "granted"."""
     if query.time_request is not None:
         return _line(chat, query)
-    label = phrases.item_label(query.id, query.text)
+    label = query.label
     if query.state is QueryState.PENDING:
         return phrases.yes_or_no(False, _("{query} still waits for an instructor.", query=label))
     if any(not each.by_tutor or each.endorsed_by for each in query.answers):

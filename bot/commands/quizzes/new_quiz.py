@@ -168,7 +168,7 @@ async def preview_change(chat: Chat, values: Values) -> Card:
     prepared = quiz_change(assignment, read.questions, practice=quiz.practice)
     changed = await _change(chat, prepared)
     reply = card(
-        _("Change {assignment}?", assignment=phrases.item_label(assignment.id, assignment.title)),
+        _("Change {assignment}?", assignment=assignment.label),
         *_effects(changed.item.effects),
         *read.left_out,
         *read.remarks,
@@ -231,7 +231,7 @@ async def change_quiz(chat: Chat, values: Values) -> Reply:
     quiz = receipt.item.assignment
     return saved_card(
         receipt,
-        _("Changed {assignment}", assignment=phrases.item_label(quiz.id, quiz.title)),
+        _("Changed {assignment}", assignment=quiz.label),
         *_effects(receipt.item.effects),
         buttons=[open_button(quiz), button(_("Results"), "quiz", quiz.id)],
     )

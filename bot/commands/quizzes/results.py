@@ -18,7 +18,7 @@ from bot.replies import button, card
 
 
 def results_card(assignment: Assignment, quiz: Quiz) -> Reply:
-    headline = _("Results of {quiz}", quiz=phrases.item_label(assignment.id, assignment.title))
+    headline = _("Results of {quiz}", quiz=assignment.label)
     details: list[Text | AnyText] = [
         ngettext("Finished by {count} student", "Finished by {count} students", assignment.submissions)
     ]

@@ -49,7 +49,7 @@ class _Work:
 
     @property
     def title(self) -> str:
-        return phrases.item_label(self.assignment.id, self.assignment.title)
+        return self.assignment.label
 
     @property
     def is_begun(self) -> bool:
@@ -83,12 +83,11 @@ async def arrival_of(chat: Chat, about: str, assignment: Assignment, student: st
     """Answers staff about one student's work. They see no drafts."""
     found = await chat.lms.submissions_of(assignment.id, [student])
     arrived = [each for each in found if not (each.recorded or each.held)]
-    title = phrases.item_label(assignment.id, assignment.title)
     waiting = (await _held(chat, assignment.id, student))[-1:]
     held = [line for each in waiting for line in sent_earlier.details(each, chat.calendar)]
     held_buttons = [open_work_button(each, for_staff=True) for each in waiting]
     if not arrived:
-        headline = _("{student} has not handed in {assignment}.", student=name, assignment=title)
+        headline = _("{student} has not handed in {assignment}.", student=name, assignment=assignment.label)
         return card(
             _yes_or_no(about, False, headline),
             *held,
@@ -98,7 +97,7 @@ async def arrival_of(chat: Chat, about: str, assignment: Assignment, student: st
     headline = _(
         "{student} handed in {assignment} {when}.",
         student=name,
-        assignment=title,
+        assignment=assignment.label,
         when=_when(chat, about, newest),
     )
     return card(

@@ -60,7 +60,7 @@ async def download(chat: Chat, values: Values) -> Reply:
     work = works_of(
         await all_pages(lambda page: chat.lms.submissions(assignment.id, own_share=mine, page=page))
     )
-    headline = phrases.item_label(assignment.id, assignment.title)
+    headline = assignment.label
     if not work and mine:
         raise BadValue(_("Your share of {assignment} is empty.", assignment=headline))
     if not work:

@@ -44,10 +44,9 @@ def team_changed(event: Event, team: Team, calendar: Calendar) -> Notice:
 
 @router.notification(Assignment, lms.EVENT_KIND_TEAM_SIZE_CHANGED)
 def size_changed(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
-    title = item_label(assignment.id, assignment.title)
     if assignment.team_max < 2:
-        return Notice(_("Everybody hands in {assignment} alone", assignment=title))
-    headline = _("You can hand in {assignment} as a team", assignment=title)
+        return Notice(_("Everybody hands in {assignment} alone", assignment=assignment.label))
+    headline = _("You can hand in {assignment} as a team", assignment=assignment.label)
     details = _("Up to {count} students can work together.", count=assignment.team_max)
     return Notice(headline, details, menu_button("team", assignment.id))
 

@@ -86,7 +86,7 @@ async def list_teams(chat: Chat, values: Values) -> Reply:
     details = []
     if wanted:
         assignment = await find_assignment(chat, wanted)
-        details = [phrases.item_label(assignment.id, assignment.title), *team_size(assignment)]
+        details = [assignment.label, *team_size(assignment)]
     fetch = partial(chat.lms.teams_part, wanted)
     shown = await read_page(fetch, values["page"], "teams", *([wanted] if wanted else []))
     instructor = chat.role is Role.INSTRUCTOR
@@ -113,7 +113,7 @@ async def _assignment_choices(chat: Chat, values: Values) -> list[Choice]:
     allowed = [each for each in found if each.team_max > 1]
     if not allowed:
         raise BadValue(_("There is no assignment for which students can form teams."))
-    return [Choice(each.id, phrases.item_label(each.id, each.title)) for each in allowed]
+    return [Choice(each.id, each.label) for each in allowed]
 
 
 @router.command(
@@ -165,7 +165,7 @@ async def preview_teams(chat: Chat, values: Values) -> Card:
     teams, team_max = await _read_teams(chat, values)
     prepared = team_change(assignment.id, teams, team_max)
     changed = (await _send_teams(chat, prepared)).item
-    title = phrases.item_label(assignment.id, assignment.title)
+    title = assignment.label
     if team_max is None:
         headline = ngettext(
             "Set {count} team for {assignment}?",
