@@ -27,6 +27,7 @@ from bot.core.rehearsal import REHEARSING
 from bot.core.richtext import Text, bold, lines
 from bot.core.richtext import label as as_label
 from documents.model import DOUBTFUL
+from protos.limits import FILES_MAX
 
 T = TypeVar("T")
 
@@ -37,6 +38,7 @@ PAGES_MAX = 9_999
 PAGE = Option(
     "page", N_("Which page of the list?"), parse=arguments.whole_number(1, PAGES_MAX), replaces_message=True
 )
+FILE_NUMBER = Arg("file", N_("Which file? Its number."), arguments.whole_number(1, FILES_MAX), required=False)
 SENT_TOGETHER_BYTES_MAX = 20 * 1024 * 1024
 
 
@@ -50,7 +52,7 @@ def card(
     document: Document | None = None,
 ) -> Reply:
     """`pager` are the buttons for other pages, in one row below `buttons`."""
-    rows = tuple((button,) for button in buttons) + ((tuple(pager),) if pager else ())
+    rows = in_rows(buttons) + ((tuple(pager),) if pager else ())
     return Reply(lines(bold(headline), *details), rows, tuple(files), menu=menu, document=document)
 
 
@@ -82,6 +84,10 @@ def button(label: AnyText, command: str, *words: str) -> Button:
     if any(":" in word for word in words) or len(data.encode()) > BUTTON_BYTES_MAX:
         raise ValueError(f"button data is too long, or an argument contains a colon: {data}")
     return Button(as_label(str(label)), data)
+
+
+def in_rows(buttons: Sequence[Button], width: int = 1) -> tuple[tuple[Button, ...], ...]:
+    return tuple(tuple(buttons[at : at + width]) for at in range(0, len(buttons), width))
 
 
 @dataclass(frozen=True, slots=True)

@@ -25,13 +25,23 @@ from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Text, quote
 from bot.files.hidden_parts import removed_from_assignment
 from bot.reading.display import ShownPage, assignment_document, shown_instructions
-from bot.replies import PAGE, PAGE_ITEMS, attached_files, button, card, file_buttons, file_card, paginate
+from bot.replies import (
+    FILE_NUMBER,
+    PAGE,
+    PAGE_ITEMS,
+    attached_files,
+    button,
+    card,
+    file_buttons,
+    file_card,
+    paginate,
+)
 from bot.replies.assignment_changes import describe_change
 from bot.replies.due_date_calendar import calendar_file, google_link, outlook_link
 from bot.replies.earlier_files import EARLIER, EarlierFiles
 from bot.replies.late_day_lines import late_days_available
 from documents.student_copy import student_text
-from protos.limits import FILES_MAX, TITLE_CHARACTERS_MAX
+from protos.limits import TITLE_CHARACTERS_MAX
 from protos.shared.name_search import fit
 
 CHANGES_SHOWN = 5
@@ -71,12 +81,7 @@ def _when(calendar: Calendar) -> Arg:
     _ABOUT,
     _when,
     replace(ASSIGNMENT, required=False),
-    Arg(
-        "file",
-        N_("Which file? Its number."),
-        parse=arguments.whole_number(1, FILES_MAX),
-        required=False,
-    ),
+    FILE_NUMBER,
     arguments.text_arg(
         "title", N_("Which assignment? Words from its title."), TITLE_CHARACTERS_MAX, required=False
     ),

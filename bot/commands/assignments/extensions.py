@@ -39,8 +39,12 @@ from bot.core.richtext import bold
 from bot.replies import card, saved_card
 
 
-async def _require_student(chat: Chat, username: str) -> None:
-    await _student_name(chat, username)
+async def _student_name(chat: Chat, username: str) -> str:
+    """The student's name. Raises BadValue with suggestions if there is no such student."""
+    students = await people.student_names(chat.lms, [username])
+    if username not in students:
+        raise people.unknown_student(students, username)
+    return students[username]
 
 
 async def _require_student_or_section(chat: Chat, words: str) -> None:
@@ -66,7 +70,7 @@ _STUDENT = Arg(
     parse=people.person_name,
     choices=_students_as_choices,
     count_choices=_count_students,
-    check=_require_student,
+    check=_student_name,
     people=People("students"),
 )
 
@@ -308,11 +312,3 @@ async def _partners_with(chat: Chat, assignment: Assignment, extension: Extensio
         return []
     due = {username: active[username].due for username in active}
     return [name for who, name in team.items() if due.get(who, assignment.everybodys_due) == extension.due]
-
-
-async def _student_name(chat: Chat, username: str) -> str:
-    """The student's name. Raises BadValue with suggestions if there is no such student."""
-    students = await people.student_names(chat.lms, [username])
-    if username not in students:
-        raise people.unknown_student(students, username)
-    return students[username]

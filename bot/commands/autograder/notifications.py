@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-
 from bot.autograder import overview, reports, trials
 from bot.autograder.runs import report_button, waiting_lines
 from bot.client import Autograder, Event, TestRun, TestRunState, Trial
@@ -12,9 +10,8 @@ from bot.commands.routing import Notice, menu_button
 from bot.core import phrases
 from bot.core.dates import Calendar
 from bot.core.i18n import _
-from bot.core.messages import Button
 from bot.core.richtext import lines
-from bot.replies import button
+from bot.replies import button, in_rows
 from protos import lms_pb2 as lms
 
 CHANGES_SHOWN = 10
@@ -33,7 +30,7 @@ def finished(event: Event, run: TestRun, calendar: Calendar) -> Notice | None:
         details.append(_("Your grade follows. It can also depend on tests that you do not see."))
     elif run.report.tests or run.report.exceeded:
         buttons.append(button(_("Hand in again"), "submit", run.assignment_id))
-    return Notice(headline, lines(*details), _rows(buttons))
+    return Notice(headline, lines(*details), in_rows(buttons))
 
 
 @router.notification(TestRun, lms.EVENT_KIND_TEST_RUN_DELAYED)
@@ -49,7 +46,7 @@ def trial_finished(event: Event, trial: Trial, calendar: Calendar) -> Notice:
     outcome = reports.outcome(trial.report) if trial.report else _("not tested")
     buttons = [*trials.whole_report_buttons(trial), *trials.use_buttons(trial), *trials.again_buttons(trial)]
     headline = f"{trials.trial_title(trial)}: {outcome}"
-    return Notice(headline, lines(*trials.trial_lines(trial)), _rows(buttons))
+    return Notice(headline, lines(*trials.trial_lines(trial)), in_rows(buttons))
 
 
 @router.notification(Autograder, lms.EVENT_KIND_RERUN_FINISHED)
@@ -67,7 +64,7 @@ def rerun_finished(event: Event, tests: Autograder, calendar: Calendar) -> Notic
     more = [overview.action_button(_("All changes"), tests.id, overview.CHANGES)]
     buttons = [*(more if hidden > 0 else []), *overview.next_buttons(tests)]
     headline = _("All work for {assignment} was tested again", assignment=_title(tests))
-    return Notice(headline, lines(*details), _rows([*buttons, *overview.blocked_buttons(tests)]))
+    return Notice(headline, lines(*details), in_rows([*buttons, *overview.blocked_buttons(tests)]))
 
 
 @router.notification(Autograder, lms.EVENT_KIND_TESTS_BLOCKED)
@@ -77,7 +74,7 @@ def blocked(event: Event, tests: Autograder, calendar: Calendar) -> Notice | Non
     headline = _("Work for {assignment} waits without points", assignment=_title(tests))
     to_try = [overview.try_button(tests.id)] if tests.zeros_wait or tests.without_full_score else []
     buttons = [*overview.blocked_buttons(tests), *to_try, menu_button(overview.COMMAND, tests.id)]
-    return Notice(headline, lines(*details), _rows(buttons))
+    return Notice(headline, lines(*details), in_rows(buttons))
 
 
 def _work(run: TestRun) -> str:
@@ -87,7 +84,3 @@ def _work(run: TestRun) -> str:
 
 def _title(tests: Autograder) -> str:
     return phrases.item_label(tests.id, tests.assignment_title)
-
-
-def _rows(buttons: Iterable[Button]) -> tuple[tuple[Button, ...], ...]:
-    return tuple((each,) for each in buttons)

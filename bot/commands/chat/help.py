@@ -29,9 +29,9 @@ from bot.core.command import (
     Values,
 )
 from bot.core.i18n import N_, _
-from bot.core.messages import PERMISSIONS, Button, Reply, Role
+from bot.core.messages import PERMISSIONS, Reply, Role
 from bot.core.richtext import Span, Style, Text, code, join
-from bot.replies import button, card
+from bot.replies import button, card, in_rows
 from protos.shared.web_addresses import is_loopback
 
 ESSENTIALS: Mapping[frozenset[Role], Sequence[str]] = {
@@ -159,12 +159,10 @@ def _overview(chat: Chat, available: Mapping[str, Command], topic: str | None) -
         others.append(button(_("◀ Most important"), "help", "topic=-"))
     return replace(
         card(headline, *lines, hint, *_manual_link(chat)),
-        buttons=_in_rows(others or [step for step in first_steps(roles) if step.data != "help"]),
+        buttons=in_rows(
+            others or [step for step in first_steps(roles) if step.data != "help"], _BUTTONS_IN_ROW
+        ),
     )
-
-
-def _in_rows(buttons: Sequence[Button]) -> tuple[tuple[Button, ...], ...]:
-    return tuple(tuple(buttons[at : at + _BUTTONS_IN_ROW]) for at in range(0, len(buttons), _BUTTONS_IN_ROW))
 
 
 def usage(command: Command) -> str:

@@ -457,18 +457,17 @@ async def _sign_out_elsewhere(chat: Chat) -> Reply:
     )
 
 
-def _export_or_link(word: str) -> str:
-    if word.strip().lower() not in {EXPORT, provider.LINK, provider.UNLINK}:
-        raise BadValue(phrases.not_a_choice(word))
-    return word.strip().lower()
-
-
 @router.command(
     "whoami",
     N_("who is signed in here; with export, download all your data"),
     "/whoami export",
     EVERYONE,
-    Arg("export", N_("Type export to download all your data."), parse=_export_or_link, required=False),
+    Arg(
+        "export",
+        N_("Type export to download all your data."),
+        parse=arguments.one_of(EXPORT, provider.LINK, provider.UNLINK),
+        required=False,
+    ),
     aside=True,
 )
 async def whoami(chat: Chat, values: Values) -> Reply:

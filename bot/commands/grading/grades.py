@@ -24,6 +24,7 @@ from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Text, join, quote
 from bot.replies import (
+    FILE_NUMBER,
     PAGE,
     PAGE_ITEMS,
     attached_files,
@@ -43,7 +44,7 @@ from bot.replies.grade_lines import (
     release_one_button,
 )
 from bot.replies.late_day_lines import late_days_spent
-from protos.limits import FILES_MAX, REGRADE_REASON_CHARACTERS_MAX
+from protos.limits import REGRADE_REASON_CHARACTERS_MAX
 
 FEEDBACK_SHOWN = 300
 """How many characters of feedback a list shows."""
@@ -59,7 +60,7 @@ REGRADE_ID = arguments.item_id("R")
     "/grades A1",
     STUDENTS,
     Arg("assignment", N_("Which assignment's grade?"), parse=arguments.item_id("A"), required=False),
-    Arg("file", N_("Which file? Its number."), parse=arguments.whole_number(1, FILES_MAX), required=False),
+    FILE_NUMBER,
     PAGE,
     Option(
         "about",

@@ -33,11 +33,11 @@ from bot.commands.routing import menu_button
 from bot.commands.submissions.submissions import SUBMISSION_ID
 from bot.core import phrases
 from bot.core.answers import OLD_BUTTON
-from bot.core.command import STAFF, Arg, BadValue, MayBeAnswer, Option, Parse, Values
+from bot.core.command import STAFF, BadValue, MayBeAnswer, Option, Values
 from bot.core.context import using
 from bot.core.effects import CONSENT, EffectsChanged, digest_in
 from bot.core.grader_words import asks_to_go_back, is_for_bot
-from bot.core.i18n import N_, LazyText, _, words_in_all_languages
+from bot.core.i18n import N_, _, words_in_all_languages
 from bot.core.messages import Reply
 from bot.core.prompts import SHOWN, may_be_unseen
 from bot.core.richtext import lines, plain
@@ -55,20 +55,10 @@ _GONE = frozenset({"PIECE_CLAIMED", "PIECE_GRADED", "EARLIER_ATTEMPT", "WITHDRAW
 """Reasons why the user can no longer grade the piece."""
 
 
-def _then(word: str) -> str:
-    if word.lower() not in {SKIP, STOP}:
-        raise BadValue(phrases.not_a_choice(word))
-    return word.lower()
-
-
 def _digest(word: str) -> int:
     if not (word.isdecimal() and len(word) <= 20 and int(word) < 2**64):
         raise BadValue(phrases.not_a_choice(word))
     return int(word)
-
-
-def _option(name: str, prompt: LazyText, parse: Parse) -> Arg:
-    return Option(name, prompt, parse=parse)
 
 
 @router.command(
@@ -77,18 +67,18 @@ def _option(name: str, prompt: LazyText, parse: Parse) -> Arg:
     "/gradenext A1",
     STAFF,
     replace(ASSIGNMENT, required=False),
-    _option("others", N_("After your share, also those of other graders: yes or no?"), arguments.yes_or_no),
-    _option("submission", N_("Which submission?"), SUBMISSION_ID),
-    _option("add", N_("Which comment does it get?"), arguments.item_id("C")),
-    _option("remove", N_("Which comment do you take back?"), arguments.item_id("C")),
-    _option("forget", N_("Which comment should no longer be offered?"), arguments.bounded(100)),
-    _option("save", N_("How many points do its comments give?"), arguments.points),
-    _option("then", N_("Leave it without a grade: skip or stop?"), _then),
-    _option("criterion", N_("Which criterion?"), arguments.bounded(CRITERION_CHARACTERS_MAX)),
+    Option("others", N_("After your share, also those of other graders: yes or no?"), arguments.yes_or_no),
+    Option("submission", N_("Which submission?"), SUBMISSION_ID),
+    Option("add", N_("Which comment does it get?"), arguments.item_id("C")),
+    Option("remove", N_("Which comment do you take back?"), arguments.item_id("C")),
+    Option("forget", N_("Which comment should no longer be offered?"), arguments.bounded(100)),
+    Option("save", N_("How many points do its comments give?"), arguments.points),
+    Option("then", N_("Leave it without a grade: skip or stop?"), arguments.one_of(SKIP, STOP)),
+    Option("criterion", N_("Which criterion?"), arguments.bounded(CRITERION_CHARACTERS_MAX)),
     PAGE,
-    _option(SHOWN, N_("Which comments did its card show? The bot fills this in."), _digest),
-    _option("unapplied", N_("Which line was not applied? The bot fills this in."), str),
-    _option("meaning", N_("Which meaning of that line? Its buttons name it."), arguments.bounded(8)),
+    Option(SHOWN, N_("Which comments did its card show? The bot fills this in."), _digest),
+    Option("unapplied", N_("Which line was not applied? The bot fills this in."), str),
+    Option("meaning", N_("Which meaning of that line? Its buttons name it."), arguments.bounded(8)),
     arguments.text_arg(
         "text", N_("A comment, or the points with your feedback."), FEEDBACK_CHARACTERS_MAX, required=False
     ),

@@ -14,7 +14,7 @@ from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 from bot.core.richtext import lines
 from bot.core.sign_in_ways import SignInWays
-from bot.replies import button, card
+from bot.replies import button, card, in_rows
 from protos.limits import INTRODUCTION_CHARACTERS_MAX
 
 REJECTED = N_("If you are in this class, talk to your instructor, and open the invitation again.")
@@ -81,6 +81,4 @@ def approved(user: User, ways: SignInWays) -> Notice:
     if ways.passwords and not user.connected:
         details.append(_("To sign in on another device later, choose a password."))
         buttons.insert(0, menu_button("password"))
-    return Notice(
-        _("Welcome, {name}", name=user.display_name), lines(*details), tuple((each,) for each in buttons)
-    )
+    return Notice(_("Welcome, {name}", name=user.display_name), lines(*details), in_rows(buttons))

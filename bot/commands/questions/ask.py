@@ -37,7 +37,7 @@ from bot.core.richtext import Text, bold, italic, lines, quote
 from bot.python_check.causes import search_words
 from bot.python_check.faults import FAULTS_MAX, NAME_ERROR
 from bot.python_check.pasted import last_line_of_traceback
-from bot.replies import as_saved, button, card, saved_card, upload_files
+from bot.replies import as_saved, button, card, in_rows, saved_card, upload_files
 from bot.replies.code_check import Finding, check_code, is_python
 from protos.limits import QUESTION_CHARACTERS_MAX
 from protos.shared.typed_text import has_code, has_flattened_code
@@ -119,7 +119,7 @@ def _tutor_reply(
             )
         shown_reply = partial(Reply, on_reply=ASKS_ON, unfinished=unfinished_answer(query, chat.calendar))
         if in_group:
-            sources = tuple((each,) for each in source_buttons(query.id, query.answers))
+            sources = in_rows(source_buttons(query.id, query.answers))
             reply.final = shown_reply(lines(*remarks, outcome), sources, topic=Topic(query.id))
             return
         is_explained = any(each.generated and not each.abstained for each in query.answers)

@@ -237,10 +237,10 @@ def rephrase_button(query: Query) -> Button:
     return button(_("Change the question"), "rephrase", query.id)
 
 
-async def names_card(chat: Chat, query_id: str) -> Reply | None:
+async def names_card(chat: Chat, values: Values) -> Reply | None:
     """Asks for confirmation before a question that names students is added to the FAQ. None if it names
     nobody, or is public already."""
-    query = await chat.lms.query(query_id)
+    query = await chat.lms.query(values["question"])
     if query.published or not query.named_students:
         return None
     return card(

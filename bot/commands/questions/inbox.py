@@ -15,7 +15,7 @@ from bot.commands.questions.answers import answer_text, tutor_draft
 from bot.commands.questions.attachments import FILES, file_lines, without_text
 from bot.commands.questions.corrections import names_card, names_warning, rephrase_button
 from bot.commands.questions.gaps import GAPS_HINT
-from bot.commands.questions.questions import QUESTION_ID, WHICH_QUESTION, latest_questions
+from bot.commands.questions.questions import QUESTION_ID, WHICH_QUESTION, as_choices, latest_questions
 from bot.commands.questions.threads import DRAFT, rating_remark, withdraw_button
 from bot.commands.routing import menu_button
 from bot.core import phrases
@@ -83,7 +83,7 @@ async def preview_answer(chat: Chat, values: Values) -> Reply | None:
 async def _answer_card(chat: Chat, values: Values, *, for_faq: bool = True) -> Reply | None:
     """While the card for files is open, more can be added."""
     if not values["files"]:
-        return await _names_card(chat, values) if for_faq else None
+        return await names_card(chat, values) if for_faq else None
     query = await chat.lms.query(values["question"])
     return card(
         _("Send this answer to {query}?", query=personal_threads.list_label(query)),
@@ -95,10 +95,10 @@ async def _answer_card(chat: Chat, values: Values, *, for_faq: bool = True) -> R
 
 
 async def _waiting_choices(chat: Chat, values: Values) -> list[Choice]:
-    waiting = await _waiting(chat)
+    waiting = await all_pages(lambda page: chat.lms.queries(pending=True, page=page))
     if not waiting:
         raise BadValue(_("No questions are waiting for an answer."))
-    return [Choice(query.id, personal_threads.list_label(query)) for query in waiting]
+    return as_choices(sorted(waiting, key=_waiting_since))
 
 
 async def _count_waiting(chat: Chat, values: Values) -> int:
@@ -174,11 +174,6 @@ async def preview_publication(chat: Chat, values: Values) -> Reply | None:
     )
 
 
-async def _names_card(chat: Chat, values: Values) -> Reply | None:
-    """The warning that a question names a student, for commands that add it to the FAQ."""
-    return await names_card(chat, values["question"])
-
-
 @router.command(
     "publish",
     N_("add an answered question to the FAQ, or remove it"),
@@ -221,7 +216,7 @@ async def _withdraw(chat: Chat, query_id: str) -> Reply:
     "/endorse Q1",
     STAFF,
     _QUESTION,
-    confirm=_names_card,
+    confirm=names_card,
     confirms=N_("Asks for confirmation if the question names a student."),
     lists=("questions",),
 )
@@ -313,11 +308,6 @@ async def _draft(chat: Chat, query_id: str) -> str:
     if answer is None:
         raise BadValue(_("The tutor has no answer to this question; please write one."))
     return answer.text
-
-
-async def _waiting(chat: Chat) -> list[Query]:
-    waiting = await all_pages(lambda page: chat.lms.queries(pending=True, page=page))
-    return sorted(waiting, key=_waiting_since)
 
 
 def _waiting_since(query: Query) -> datetime:

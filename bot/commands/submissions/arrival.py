@@ -48,10 +48,6 @@ class _Work:
     """The number of answers in an unfinished attempt at a quiz."""
 
     @property
-    def title(self) -> str:
-        return self.assignment.label
-
-    @property
     def is_begun(self) -> bool:
         return bool(self.draft or self.answered)
 
@@ -215,19 +211,25 @@ def _overview(chat: Chat, works: Sequence[_Work]) -> Reply:
 
 def _sentence(chat: Chat, about: str, work: _Work) -> str:
     if work.draft:
-        return _("Your draft for {assignment} is not handed in yet.", assignment=work.title)
+        return _("Your draft for {assignment} is not handed in yet.", assignment=work.assignment.label)
     if work.answered:
         return _(
             "{assignment} is not finished: you have answered {done} of {count} questions.",
-            assignment=work.title,
+            assignment=work.assignment.label,
             done=work.answered,
             count=work.assignment.questions,
         )
     if work.held:
-        return _("{assignment} does not count yet: it waits for an instructor.", assignment=work.title)
+        return _(
+            "{assignment} does not count yet: it waits for an instructor.", assignment=work.assignment.label
+        )
     if work.arrived:
-        return _("{assignment} arrived {when}.", assignment=work.title, when=_when(chat, about, work.arrived))
-    return _("{assignment} has not arrived.", assignment=work.title)
+        return _(
+            "{assignment} arrived {when}.",
+            assignment=work.assignment.label,
+            when=_when(chat, about, work.arrived),
+        )
+    return _("{assignment} has not arrived.", assignment=work.assignment.label)
 
 
 def _when(chat: Chat, about: str, submission: Submission) -> str:

@@ -37,7 +37,17 @@ from bot.core.errors import ignoring
 from bot.core.i18n import N_, _, ngettext, percentage
 from bot.core.messages import Button, Reply, Role
 from bot.files.previews import Preview, preview_of, work_document
-from bot.replies import PAGE, attached_files, button, card, file_buttons, file_card, read_page, saved_card
+from bot.replies import (
+    FILE_NUMBER,
+    PAGE,
+    attached_files,
+    button,
+    card,
+    file_buttons,
+    file_card,
+    read_page,
+    saved_card,
+)
 from bot.replies.grade_lines import (
     excuse_warning,
     grade_details,
@@ -47,7 +57,6 @@ from bot.replies.grade_lines import (
     release_one_button,
 )
 from bot.replies.late_day_lines import late_days_spent
-from protos.limits import FILES_MAX
 from protos.receipts import short_receipt
 
 EXAMPLE = "/submissions S1"
@@ -70,12 +79,7 @@ def _submission_id(word: str) -> str:
     STUDENTS | STAFF,
     PAGE,
     Arg("submission", N_("Which submission?"), parse=_submission_id, required=False),
-    Arg(
-        "file",
-        N_("Which file? Its number."),
-        parse=arguments.whole_number(1, FILES_MAX),
-        required=False,
-    ),
+    FILE_NUMBER,
     replace(ASSIGNMENT, required=False),
     arguments.yes_no_option("waiting", N_("Only work that was sent earlier than it arrived: yes or no?")),
     Option(

@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 from bot.core.command import amendment_button
 from bot.core.i18n import _, ngettext
-from bot.core.messages import ATTACHED, Button, Document, OutgoingFile, Reply
+from bot.core.messages import ATTACHED, Document, OutgoingFile, Reply
 from bot.core.references import plain_titles
 from bot.course_folder.answers import LIST, SHOW, SUMMARY, Target, Verb
 from bot.course_folder.folder import COURSE_FILE, Folder
@@ -23,7 +23,7 @@ from bot.course_folder.report import all_lines, heading, in_words, marks_of
 from bot.course_folder.steps import Plan
 from bot.course_folder.student_view import student_view
 from bot.course_folder.summary import summarize, to_schedule
-from bot.replies import card
+from bot.replies import card, in_rows
 
 PAGE_LINES = 12
 BUTTONS_IN_ROW = 3
@@ -55,7 +55,7 @@ def summary_card(plan: Plan, targets: Sequence[Target]) -> Reply:
     )
     lines = [*([about_draft] if drafts else []), *summarize(plan, targets), *hints]
     reply = card(_headline(plan), *lines, files=drafts)
-    return replace(reply, buttons=(*_in_rows(changes), tuple(others)))
+    return replace(reply, buttons=(*in_rows(changes, BUTTONS_IN_ROW), tuple(others)))
 
 
 class Row(NamedTuple):
@@ -89,7 +89,7 @@ def list_card(rows: Sequence[Row], targets: Sequence[Target], page: int) -> Repl
     pager += [amendment_button(_("Next ▶"), f"{LIST} {page + 1}")] if page < pages else []
     headline = _("All files, page {page} of {pages}", page=page, pages=pages)
     hints = [_("“View” opens a file as students would get it.")] if views else []
-    return replace(card(headline, *text, *hints), buttons=(*_in_rows(views), tuple(pager)))
+    return replace(card(headline, *text, *hints), buttons=(*in_rows(views, BUTTONS_IN_ROW), tuple(pager)))
 
 
 async def file_card(folder: Folder, targets: Sequence[Target], path: str, page: int) -> Reply:
@@ -116,9 +116,3 @@ def _files(targets: Sequence[Target]) -> list[Target]:
 def _headline(plan: Plan) -> str:
     question = ngettext("Make {count} change?", "Make {count} changes?", len(plan.changes))
     return question if plan.changes else _("No change so far. Confirm to save your answers.")
-
-
-def _in_rows(buttons: Sequence[Button]) -> list[tuple[Button, ...]]:
-    return [
-        tuple(buttons[first : first + BUTTONS_IN_ROW]) for first in range(0, len(buttons), BUTTONS_IN_ROW)
-    ]

@@ -9,13 +9,13 @@ import re
 from collections.abc import Sequence
 from dataclasses import replace
 
+from bot import arguments
 from bot.chat import Chat
 from bot.client import LmsError
 from bot.commands.routing import menu_button
 from bot.commands.sync import router
 from bot.commands.sync.cards import Row, file_card, list_card, rows_of, summary_card
-from bot.core import phrases
-from bot.core.command import AMENDMENTS, INSTRUCTORS, PREPARED, Arg, BadFiles, BadValue, Card, NoCard, Values
+from bot.core.command import AMENDMENTS, INSTRUCTORS, PREPARED, Arg, BadFiles, Card, NoCard, Values
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import OutgoingFile, Reply
 from bot.core.references import plain_titles
@@ -37,12 +37,6 @@ _SEND = N_(
     "Please send the course's folder as a zip archive, with all weeks so far. For example, week01/ has "
     "notes.md, slides.pdf, homework.md, test_homework.py and quiz.txt. Type export to get the current course."
 )
-
-
-def _export_word(word: str) -> bool:
-    if word.strip().lower() not in _EXPORT_WORDS:
-        raise BadValue(phrases.not_a_choice(word))
-    return True
 
 
 async def preview_sync(chat: Chat, values: Values) -> Card | NoCard | None:
@@ -89,7 +83,7 @@ def amend_sync(values: Values, line: str) -> str | None:
     Arg(
         "export",
         N_("Type export to get the course as a folder."),
-        parse=_export_word,
+        parse=arguments.one_of(*_EXPORT_WORDS),
         required=False,
         rest=True,
     ),
