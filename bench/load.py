@@ -19,7 +19,7 @@ from contextlib import AsyncExitStack
 from dataclasses import dataclass, field
 
 from bench.cluster import percentile
-from bot.client import LmsClient, LmsError
+from bot.client import PAGE_SIZE, LmsClient, LmsError
 from demo.classroom import Account, load_accounts, load_course
 from lms_cluster.dev_cluster.classrooms import HOME, current
 from lms_cluster.dev_cluster.cluster import ClusterError, LocalCluster
@@ -53,7 +53,7 @@ async def student(
 ) -> None:
     """Submits work, until the hourly limit, and reads until `until`, in seconds of the monotonic clock."""
     token = (await client.login(account.username, account.password)).token
-    assignment = (await client.as_user(token).assignments()).items[0].id
+    assignment = (await client.as_user(token).assignments())[0].id
 
     async def submit() -> None:
         text = f"Answer {uuid.uuid4()}"
@@ -67,13 +67,13 @@ async def student(
             results.submissions.add(receipt.item.id)
 
     async def questions() -> None:
-        await client.as_user(token).queries()
+        await client.as_user(token).queries(limit=PAGE_SIZE)
 
     async def grades() -> None:
         await client.as_user(token).grades()
 
     async def materials() -> None:
-        await client.as_user(token).materials()
+        await client.as_user(token).materials(limit=PAGE_SIZE)
 
     actions = {
         "submit": submit,
@@ -92,7 +92,7 @@ async def instructor(client: LmsClient, account: Account, results: Results, unti
     token = (await client.login(account.username, account.password)).token
 
     async def grade() -> None:
-        for submission in (await client.as_user(token).submissions(pending=True)).items[:5]:
+        for submission in await client.as_user(token).submissions(pending=True, limit=5):
             try:
                 await client.as_user(token).put_grade(uuid.uuid4().hex, submission.id, 7, "Well argued.", 0)
             except LmsError as error:
@@ -140,14 +140,7 @@ def report(results: Results, seconds: float) -> None:
 async def missing_submissions(client: LmsClient, account: Account, acknowledged: set[str]) -> set[str]:
     """Acknowledged submissions that the cluster does not return."""
     token = (await client.login(account.username, account.password)).token
-    shown: set[str] = set()
-    page = ""
-    while True:
-        found = await client.as_user(token).submissions(page=page)
-        shown |= {submission.id for submission in found.items}
-        page = found.next_page
-        if not page:
-            return acknowledged - shown
+    return acknowledged - {submission.id for submission in await client.as_user(token).submissions()}
 
 
 async def run(clients: int, seconds: float) -> int:

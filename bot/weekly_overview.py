@@ -11,7 +11,6 @@ from typing import NoReturn
 from zoneinfo import ZoneInfo
 
 from bot.client import Assignment, LmsClient, LmsError
-from bot.client.paging import all_pages
 from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.routing import menu_button
 from bot.core.chat_state import Session, Settings, using_locale
@@ -64,7 +63,7 @@ class WeeklyOverview:
         week = monday.date().isoformat()
         if not monday <= now < monday + LATE_MAX or self._store.overview_sent(chat) == week:
             return
-        assignments = await all_pages(lambda page: self._client.as_user(session.token).assignments(page=page))
+        assignments = await self._client.as_user(session.token).assignments()
         with using_locale(state):
             reply = overview(assignments, session.role, self._calendar)
         try:

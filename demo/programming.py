@@ -23,7 +23,7 @@ _INSTRUCTIONS: Final = (
 
 async def add_assignment(lms: LmsClient) -> str:
     """Returns its id. Raises LmsError."""
-    existing = [each for each in (await lms.assignments(counts=False)).items if each.title == TITLE]
+    existing = [each for each in await lms.assignments(counts=False) if each.title == TITLE]
     if existing:
         return existing[0].id
     due = (datetime.now(UTC) + timedelta(days=28)).replace(hour=23, minute=59, second=0, microsecond=0)

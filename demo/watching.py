@@ -58,7 +58,7 @@ async def _burst(cluster: LocalCluster) -> None:
     client = LmsClient(cluster.config.addresses, cluster.config.certificate(CLIENT))
     try:
         sessions = [await client.login(each.username, each.password) for each in students[:STUDENTS]]
-        materials = (await client.as_user(sessions[0].token).materials()).items
+        materials = await client.as_user(sessions[0].token).materials()
         until = time.monotonic() + BURST_SECONDS
 
         async def read(token: str) -> None:

@@ -14,7 +14,6 @@ from bench.lecture.hall import Hall, request_id
 from bench.lecture.report import Result, rows_of, steps_in
 from bench.lecture.students import Scripts, Step, Student, Waits, one_by_one, together
 from bot.client import AssignmentRules, Query, QuizQuestion
-from bot.client.paging import all_pages
 from bot.commands.questions.answers import short_answers
 from demo.classroom import COURSE
 from tutor.evaluation.dataset import read_questions
@@ -85,9 +84,7 @@ async def invitation(hall: Hall) -> Result:
         rows += rows_of(approved, await _confirmed(hall, "/approve", "Let .* in", approved), approved_alone)
         await hall.quiet()
     result = Result(len(scripts), steps_in(scripts, approved), cost, rows)
-    absent = {
-        each.username for each in await all_pages(lambda page: hall.lms.students_not_arrived(page=page))
-    }
+    absent = {each.username for each in await hall.lms.students_not_arrived()}
     result.check("signed in", sum(each.username not in absent for each in scripts), len(scripts))
     once = sum(each.count(f"user name is {each.username}") == 1 for each in scripts)
     result.check("welcomed once, with their own account", once, len(scripts))
@@ -168,7 +165,7 @@ async def _written_answers(hall: Hall) -> list[Query]:
     """All questions, when the tutor adds nothing more to them. Raises TimeoutError."""
     async with asyncio.timeout(LINES_SECONDS_MAX):
         while True:
-            stored = await all_pages(lambda page: hall.lms.queries(page=page))
+            stored = await hall.lms.queries()
             await hall.quiet()
             if not any(answer.short_answer_pending for each in stored for answer in each.answers):
                 return stored

@@ -9,12 +9,11 @@ from dataclasses import replace
 from itertools import pairwise
 
 from bot import arguments
-from bot.arguments.people import all_users, unknown_users, user_label, users_of_all_terms
+from bot.arguments.people import unknown_users, user_label
 from bot.arguments.sections import all_sections, handle, sections_called
 from bot.arguments.titles import items_called, items_of
 from bot.chat import Chat
 from bot.client import Assignment, Material, User
-from bot.client.paging import all_pages
 from bot.core import phrases
 from bot.core.command import ADMINISTRATORS, STAFF, Arg, BadValue, Choice, Command
 from bot.core.i18n import _
@@ -129,7 +128,7 @@ class NameLookup:
 
     async def is_anybody(self, words: str) -> bool:
         """Asks the nodes, which is faster than to read the class."""
-        return len(words) <= DISPLAY_NAME_CHARACTERS_MAX and bool((await self._chat.lms.users(words)).items)
+        return len(words) <= DISPLAY_NAME_CHARACTERS_MAX and bool(await self._chat.lms.users(words, limit=1))
 
     async def match(self, people: People, typed: str) -> Match:
         """A section counts as a person, with its handle as the username."""
@@ -185,7 +184,7 @@ class NameLookup:
         if people.several:  # one read for the whole list
             users = await self._everybody(people)
         else:
-            found = await all_pages(lambda page: chat.lms.users(username, page=page))
+            found = await chat.lms.users(username)
             users = {each.username: each for each in found if _is_among(each, people)}
         names = {name: each.display_name for name, each in users.items()}
         labels = {
@@ -241,7 +240,9 @@ class NameLookup:
 
     async def _everybody(self, people: People) -> dict[str, User]:
         if people not in self._users:
-            users = await (users_of_all_terms if people.all_terms else all_users)(self._chat.lms)
+            users = await (
+                self._chat.lms.users_of_all_terms() if people.all_terms else self._chat.lms.users()
+            )
             self._users[people] = {each.username: each for each in users if _is_among(each, people)}
         return self._users[people]
 

@@ -8,7 +8,6 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from bot import arguments
 from bot.chat import Chat
 from bot.client import LmsClient, RosterRow, User
-from bot.client.paging import all_pages
 from bot.core import phrases
 from bot.core.command import Arg, BadValue, too_many_words
 from bot.core.errors import ignoring
@@ -41,14 +40,6 @@ STUDENT = Arg(
 def user_label(user: User | RosterRow) -> str:
     """Returns "Ada Lovelace (ada)"."""
     return phrases.name_and_username(user.display_name, user.username)
-
-
-async def all_users(lms: LmsClient) -> list[User]:
-    return await all_pages(lambda page: lms.users(page=page))
-
-
-async def users_of_all_terms(lms: LmsClient) -> list[User]:
-    return await all_pages(lambda page: lms.users_of_all_terms(page=page))
 
 
 async def named_users(lms: LmsClient, usernames: Collection[str]) -> dict[str, User]:
@@ -88,7 +79,7 @@ async def student_names(lms: LmsClient, wanted: Collection[str] = ()) -> dict[st
     """Names by user name. If all of `wanted` are user names of students, only these are read."""
     names = names_of_students(await lms.users_among(wanted))
     if not wanted or not names.keys() >= set(wanted):
-        names = names_of_students(await all_users(lms))
+        names = names_of_students(await lms.users())
     return names
 
 

@@ -11,7 +11,6 @@ from typing import TypeVar, cast
 from bot import arguments
 from bot.chat import Chat
 from bot.client import Section, User
-from bot.client.paging import all_pages
 from bot.core import phrases
 from bot.core.command import SECTIONS, BadValue, Card, Option, Values
 from bot.core.errors import ignoring
@@ -40,7 +39,7 @@ SECTION = Option(
 
 async def all_sections(chat: Chat) -> list[Section]:
     with ignoring("UNKNOWN_KIND"):
-        return await all_pages(lambda page: chat.lms.sections(page=page))
+        return await chat.lms.sections()
     return []  # the nodes are of an earlier release
 
 

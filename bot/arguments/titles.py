@@ -10,7 +10,6 @@ from pathlib import PurePath
 
 from bot.chat import Chat
 from bot.client import Assignment, LmsClient, LmsError, Material, Submission
-from bot.client.paging import all_pages
 from bot.core import phrases, references
 from bot.core.i18n import _
 from bot.core.messages import Reply, Role
@@ -67,7 +66,7 @@ async def with_titles(reply: Reply, lms: LmsClient, role: Role) -> Reply:
 async def _read_titles(lms: LmsClient, ids: Sequence[str], role: Role) -> dict[str, str]:
     titles: dict[str, str] = {}
     if sum(each.startswith("A") for each in ids) > 1:
-        titles = {each.id: each.title for each in await _assignments(lms)}
+        titles = {each.id: each.title for each in await lms.assignments(counts=False)}
     others = [each for each in ids if each not in titles][:READS_MAX]
     found = await asyncio.gather(*(_read_title(lms, each, role) for each in others))
     return titles | dict(zip(others, found, strict=True))
@@ -136,16 +135,12 @@ async def items_of(chat: Chat, letter: str) -> Sequence[Assignment | Material]:
         return ()
     try:
         if letter == "A":
-            return await _assignments(chat.lms)
-        materials = await all_pages(lambda page: chat.lms.materials(page=page))
+            return await chat.lms.assignments(counts=False)
+        materials = await chat.lms.materials()
     except LmsError as error:
         log.info("a command is read without titles: %s %s", error.code, error.reason)
         return ()
     return materials
-
-
-async def _assignments(lms: LmsClient) -> list[Assignment]:
-    return await all_pages(lambda page: lms.assignments(counts=False, page=page))
 
 
 def title_of(file_name: str) -> str:

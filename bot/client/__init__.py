@@ -42,7 +42,7 @@ from bot.client.syllabus import ChangedRules, SyllabusCalls
 from bot.client.sync_records import SyncRecordCalls
 from bot.client.teams import TeamCalls, team_change
 from bot.client.terms import StartedTerm, TermCalls, current_term, new_term
-from bot.client.types import FETCHED_PAGES_MAX, ImportCounts, Page, Part, Receipt, Window
+from bot.client.types import ImportCounts, Part, Receipt, Window
 from bot.client.users import UserCalls
 from bot.client.values import *
 from bot.core.errors import LmsError

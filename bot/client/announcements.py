@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from bot.client.connection import Calls
-from bot.client.types import Page, Part, Receipt, Window
+from bot.client.types import Part, Receipt, Window
 from bot.client.values import Announcement
 from protos import lms_pb2
 from protos.lms_pb2 import PostRequest
 
 
 class AnnouncementCalls(Calls):
-    async def announcements(self, *, page: str = "") -> Page[Announcement]:
-        return await self._list(Announcement, lms_pb2.KIND_ANNOUNCEMENT, lms_pb2.Filter(), page)
+    async def announcements(self) -> list[Announcement]:
+        return await self._list(Announcement, lms_pb2.KIND_ANNOUNCEMENT, lms_pb2.Filter())
 
     async def announcements_part(self, part: Part) -> Window[Announcement]:
         return await self._window(Announcement, lms_pb2.KIND_ANNOUNCEMENT, lms_pb2.Filter(), part)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from bot.client.connection import Calls
-from bot.client.types import Page, Receipt, to_file, to_message
+from bot.client.types import Receipt, to_file, to_message
 from bot.client.values import Autograder, AutograderSettings, File, TestEnvironment, TestRun, Trial
 from bot.core.errors import ignoring
 from protos import lms_pb2
@@ -16,8 +16,8 @@ class AutograderCalls(Calls):
     async def autograder(self, assignment_id: str) -> Autograder:
         return await self._one(Autograder, lms_pb2.KIND_AUTOGRADER, assignment_id)
 
-    async def test_environments(self, *, page: str = "") -> Page[TestEnvironment]:
-        return await self._list(TestEnvironment, lms_pb2.KIND_TEST_ENVIRONMENT, lms_pb2.Filter(), page)
+    async def test_environments(self) -> list[TestEnvironment]:
+        return await self._list(TestEnvironment, lms_pb2.KIND_TEST_ENVIRONMENT, lms_pb2.Filter())
 
     async def test_run(self, submission_id: str) -> TestRun | None:
         """None if the submission has none."""

@@ -26,7 +26,6 @@ from bot.client.memory_budget import MemoryBudget
 from bot.client.outdated_nodes import with_estimated_state
 from bot.client.types import (
     FETCHED_PAGES_MAX,
-    Page,
     Part,
     Receipt,
     Window,
@@ -377,7 +376,7 @@ def exhausted(maybe_saved: bool) -> LmsError:
 
 
 class Calls:
-    """The base of LmsClient: reads one item or one page, and writes."""
+    """The base of LmsClient: reads one item or a list, and writes."""
 
     def __init__(self, nodes: Mapping[str, str], certificate: Certificate | None = None) -> None:
         self._nodes = Nodes(nodes, Random(), certificate)  # noqa: S311 -- load balancing and jitter, no secrets
@@ -422,13 +421,23 @@ class Calls:
             raise unexpected_answer()
         return item_of(value, response.items[0])
 
+    async def _items(self, request: lms_pb2.GetRequest, limit: int | None = None) -> list[lms_pb2.Item]:
+        """Reads page after page, until the list ends or has `limit` items."""
+        items: list[lms_pb2.Item] = []
+        for _page in range(FETCHED_PAGES_MAX):
+            response = await self._get(request)
+            items += response.items
+            if not response.next_page_token or (limit is not None and len(items) >= limit):
+                break
+            request.page_token = response.next_page_token
+        return items[:limit]
+
     async def _list(
-        self, value: type[T], kind: lms_pb2.Kind.ValueType, wanted: lms_pb2.Filter, page: str
-    ) -> Page[T]:
+        self, value: type[T], kind: lms_pb2.Kind.ValueType, wanted: lms_pb2.Filter, limit: int | None = None
+    ) -> list[T]:
         _limit_to_shown(wanted, kind)
-        request = lms_pb2.GetRequest(kind=kind, filter=wanted, page_size=PAGE_SIZE, page_token=page)
-        response = await self._get(request)
-        return Page(tuple(item_of(value, item) for item in response.items), response.next_page_token)
+        request = lms_pb2.GetRequest(kind=kind, filter=wanted, page_size=PAGE_SIZE)
+        return [item_of(value, item) for item in await self._items(request, limit)]
 
     async def _list_of(
         self,
@@ -451,12 +460,7 @@ class Calls:
                 with_ended=with_ended,
             )
             request = lms_pb2.GetRequest(kind=kind, filter=wanted, page_size=PAGE_SIZE)
-            for _page in range(FETCHED_PAGES_MAX):
-                response = await self._get(request)
-                items |= {item.id: item for item in response.items}
-                request.page_token = response.next_page_token
-                if not request.page_token:
-                    break
+            items |= {item.id: item for item in await self._items(request)}
         return [item_of(value, item) for item in items.values()]
 
     async def _window(

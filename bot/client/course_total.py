@@ -20,8 +20,8 @@ def weights_change(groups: Sequence[GradeGroup]) -> str:
 class CourseTotalCalls(Calls):
     async def grade_weights(self) -> GradeWeights | None:
         """None if there is no course total."""
-        page = await self._list(GradeWeights, lms_pb2.KIND_GRADE_WEIGHTS, lms_pb2.Filter(), "")
-        return next((weights for weights in page.items if weights.groups), None)
+        found = await self._list(GradeWeights, lms_pb2.KIND_GRADE_WEIGHTS, lms_pb2.Filter())
+        return next((weights for weights in found if weights.groups), None)
 
     async def set_grade_weights(
         self, request_id: str, change: str, *, dry_run: bool = False

@@ -13,7 +13,6 @@ from typing import TYPE_CHECKING
 from bot.client.connection import Calls, item_of
 from bot.client.derived import Assignment, AssignmentContent, Progress
 from bot.client.types import (
-    Page,
     Part,
     Receipt,
     Window,
@@ -80,8 +79,8 @@ def encoded_change(
 
 
 class CourseworkCalls(Calls):
-    async def materials(self, words: str = "", *, page: str = "") -> Page[Material]:
-        return await self._list(Material, lms_pb2.KIND_MATERIAL, lms_pb2.Filter(words=words), page)
+    async def materials(self, words: str = "", *, limit: int | None = None) -> list[Material]:
+        return await self._list(Material, lms_pb2.KIND_MATERIAL, lms_pb2.Filter(words=words), limit)
 
     async def material(self, material_id: str) -> Material:
         return await self._one(Material, lms_pb2.KIND_MATERIAL, material_id)
@@ -190,10 +189,10 @@ class CourseworkCalls(Calls):
         new = lms_pb2.NewReading(material_id=material_id)
         await self._post(PostRequest(request_id=request_id, reading=new))
 
-    async def assignments(self, *, counts: bool = True, page: str = "") -> Page[Assignment]:
+    async def assignments(self, *, counts: bool = True) -> list[Assignment]:
         """Without `counts`, the numbers of the class's submissions and grades are 0."""
         wanted = lms_pb2.Filter(without_counts=not counts)
-        return await self._list(Assignment, lms_pb2.KIND_ASSIGNMENT, wanted, page)
+        return await self._list(Assignment, lms_pb2.KIND_ASSIGNMENT, wanted)
 
     async def assignment(self, assignment_id: str) -> Assignment:
         return await self._one(Assignment, lms_pb2.KIND_ASSIGNMENT, assignment_id)
@@ -201,17 +200,22 @@ class CourseworkCalls(Calls):
     async def assignment_for(self, assignment_id: str, student: str) -> Assignment:
         """For staff: an assignment with the student's dates, attempts and state."""
         wanted = lms_pb2.Filter(assignment_id=assignment_id, state_of=student, without_counts=True)
-        found = await self._list(Assignment, lms_pb2.KIND_ASSIGNMENT, wanted, "")
-        if not found.items:
+        found = await self._list(Assignment, lms_pb2.KIND_ASSIGNMENT, wanted, limit=1)
+        if not found:
             await self.assignment(assignment_id)  # raises the nodes' NOT_FOUND
-        return found.items[0]
+        return found[0]
 
     async def submissions(
-        self, assignment_id: str = "", pending: bool = False, *, own_share: bool = False, page: str = ""
-    ) -> Page[Submission]:
+        self,
+        assignment_id: str = "",
+        pending: bool = False,
+        *,
+        own_share: bool = False,
+        limit: int | None = None,
+    ) -> list[Submission]:
         """`own_share`: only those that the user is to grade."""
         wanted = lms_pb2.Filter(assignment_id=assignment_id, pending=pending, own_share=own_share)
-        return await self._list(Submission, lms_pb2.KIND_SUBMISSION, wanted, page)
+        return await self._list(Submission, lms_pb2.KIND_SUBMISSION, wanted, limit)
 
     async def submissions_of(self, assignment_id: str, students: Iterable[str]) -> list[Submission]:
         return await self._list_of(Submission, lms_pb2.KIND_SUBMISSION, students, assignment_id)
@@ -234,8 +238,8 @@ class CourseworkCalls(Calls):
     async def submission(self, submission_id: str) -> Submission:
         return await self._one(Submission, lms_pb2.KIND_SUBMISSION, submission_id)
 
-    async def progress(self, student: str = "", *, page: str = "") -> Page[Progress]:
-        return await self._list(Progress, lms_pb2.KIND_PROGRESS, lms_pb2.Filter(student=student), page)
+    async def progress(self, student: str = "") -> list[Progress]:
+        return await self._list(Progress, lms_pb2.KIND_PROGRESS, lms_pb2.Filter(student=student))
 
     async def progress_with_parts(
         self, student: str, goal: str | int | None = None, assignment_id: str = ""
@@ -248,7 +252,7 @@ class CourseworkCalls(Calls):
         elif goal is not None:
             question.percent_hundredths = goal
         wanted = lms_pb2.Filter(student=student, total_question=question)
-        return next(iter((await self._list(Progress, lms_pb2.KIND_PROGRESS, wanted, "")).items), None)
+        return next(iter(await self._list(Progress, lms_pb2.KIND_PROGRESS, wanted, limit=1)), None)
 
     async def progress_part(self, part: Part) -> Window[Progress]:
         return await self._window(Progress, lms_pb2.KIND_PROGRESS, lms_pb2.Filter(), part)
@@ -306,9 +310,9 @@ class CourseworkCalls(Calls):
         new = lms_pb2.NewExtraAttempt(assignment_id=assignment_id, student=student, due=to_timestamp(due))
         return await self._write(Assignment, PostRequest(request_id=request_id, extra_attempt=new))
 
-    async def extensions(self, assignment_id: str = "", *, page: str = "") -> Page[Extension]:
+    async def extensions(self, assignment_id: str = "") -> list[Extension]:
         wanted = lms_pb2.Filter(assignment_id=assignment_id)
-        return await self._list(Extension, lms_pb2.KIND_EXTENSION, wanted, page)
+        return await self._list(Extension, lms_pb2.KIND_EXTENSION, wanted)
 
     async def submit(
         self,

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from bot.client.connection import Calls
 from bot.client.derived import Grade, GradeChange, RubricScore, Statistics
-from bot.client.types import ImportCounts, Page, Part, Receipt, Window, from_message, to_file, to_message
+from bot.client.types import ImportCounts, Part, Receipt, Window, from_message, to_file, to_message
 from bot.client.values import File, Regrade
 from bot.core.command import SECTIONS
 from bot.core.effects import Preview
@@ -83,9 +83,9 @@ def _imported_grade(grade: ImportedGrade) -> lms_pb2.ImportedGrade:
 
 
 class GradingCalls(Calls):
-    async def grades(self, assignment_id: str = "", student: str = "", *, page: str = "") -> Page[Grade]:
+    async def grades(self, assignment_id: str = "", student: str = "") -> list[Grade]:
         wanted = lms_pb2.Filter(assignment_id=assignment_id, student=student)
-        return await self._list(Grade, lms_pb2.KIND_GRADE, wanted, page)
+        return await self._list(Grade, lms_pb2.KIND_GRADE, wanted)
 
     async def grades_of(self, assignment_id: str, students: Iterable[str]) -> list[Grade]:
         return await self._list_of(Grade, lms_pb2.KIND_GRADE, students, assignment_id)
@@ -262,7 +262,7 @@ class GradingCalls(Calls):
         if not SECTIONS.get():
             return await self._one(Statistics, lms_pb2.KIND_STATISTICS, assignment_id)
         wanted = lms_pb2.Filter(assignment_id=assignment_id)
-        return (await self._list(Statistics, lms_pb2.KIND_STATISTICS, wanted, page="")).items[0]
+        return (await self._list(Statistics, lms_pb2.KIND_STATISTICS, wanted, limit=1))[0]
 
 
 def _import_receipt(response: lms_pb2.PostResponse) -> Receipt[GradeImportOutcome]:

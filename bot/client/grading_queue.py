@@ -9,7 +9,7 @@ from typing import Literal
 from bot.client.connection import Calls, item_of
 from bot.client.derived import Grade, RubricScore
 from bot.client.grading import to_scores
-from bot.client.types import Page, Receipt, from_message, to_message
+from bot.client.types import Receipt, from_message, to_message
 from bot.client.values import Comment, Division, Piece
 from protos import lms_pb2
 from protos.lms_pb2 import PostRequest
@@ -84,11 +84,9 @@ class GradingQueueCalls(Calls):
             GradedPiece(grades, from_message(Piece, response.piece)), response.index, response.term
         )
 
-    async def comments(self, assignment_id: str, *, page: str = "") -> Page[Comment]:
+    async def comments(self, assignment_id: str) -> list[Comment]:
         """The oldest first."""
-        return await self._list(
-            Comment, lms_pb2.KIND_COMMENT, lms_pb2.Filter(assignment_id=assignment_id), page
-        )
+        return await self._list(Comment, lms_pb2.KIND_COMMENT, lms_pb2.Filter(assignment_id=assignment_id))
 
     async def division(self, assignment_id: str) -> Division:
         return await self._one(Division, lms_pb2.KIND_DIVISION, assignment_id)

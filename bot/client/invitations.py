@@ -8,7 +8,7 @@ from datetime import datetime
 
 from bot.client.connection import READ_SECONDS, WRITE_SECONDS, unexpected_answer
 from bot.client.derived import User
-from bot.client.types import Page, Receipt, from_message, to_timestamp
+from bot.client.types import Receipt, from_message, to_timestamp
 from bot.client.users import UserCalls
 from bot.client.values import Admission, Invitation, JoinRequest, JoinStatus
 from protos import lms_pb2
@@ -60,8 +60,8 @@ class InvitationCalls(UserCalls):
         return list(map(status_with_token, response.statuses, tokens))
 
     async def invitation(self) -> Invitation | None:
-        found = await self._list(Invitation, lms_pb2.KIND_INVITATION, lms_pb2.Filter(), page="")
-        return next(iter(found.items), None)
+        found = await self._list(Invitation, lms_pb2.KIND_INVITATION, lms_pb2.Filter(), limit=1)
+        return next(iter(found), None)
 
     async def set_invitation(
         self,
@@ -81,14 +81,14 @@ class InvitationCalls(UserCalls):
         )
         return await self._write(Invitation, PostRequest(request_id=request_id, invitation=new))
 
-    async def join_requests(self, *, page: str = "") -> Page[JoinRequest]:
-        return await self._list(JoinRequest, lms_pb2.KIND_JOIN_REQUEST, lms_pb2.Filter(), page)
+    async def join_requests(self) -> list[JoinRequest]:
+        return await self._list(JoinRequest, lms_pb2.KIND_JOIN_REQUEST, lms_pb2.Filter())
 
     async def join_request(self, id_: str) -> JoinRequest:
         return await self._one(JoinRequest, lms_pb2.KIND_JOIN_REQUEST, id_)
 
-    async def students_not_arrived(self, *, page: str = "") -> Page[User]:
-        return await self._list(User, lms_pb2.KIND_USER, lms_pb2.Filter(not_arrived=True), page)
+    async def students_not_arrived(self) -> list[User]:
+        return await self._list(User, lms_pb2.KIND_USER, lms_pb2.Filter(not_arrived=True))
 
     async def approve(
         self,

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from bot.client.connection import WRITE_SECONDS
+from bot.client.connection import PAGE_SIZE, WRITE_SECONDS
 from bot.client.derived import User
-from bot.client.types import Page, from_message
+from bot.client.types import from_message
 from bot.client.users import UserCalls
 from protos import lms_pb2
 from protos.lms_pb2 import PostRequest
@@ -52,6 +52,6 @@ class MailCalls(UserCalls):
             lambda stub, seconds: stub.Unsubscribe(request, timeout=seconds), WRITE_SECONDS, writes=True
         )
 
-    async def users_with_refused_mail(self) -> Page[User]:
+    async def users_with_refused_mail(self) -> list[User]:
         wanted = lms_pb2.Filter(refused_mail=True, with_left=True)
-        return await self._list(User, lms_pb2.KIND_USER, wanted, page="")
+        return await self._list(User, lms_pb2.KIND_USER, wanted, PAGE_SIZE)

@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 
 from bot.client.connection import READ_SECONDS, Calls, item_of, unexpected_answer
 from bot.client.derived import Answer, Query, User
-from bot.client.types import Page, Part, Receipt, Window, from_message, to_file
+from bot.client.types import Part, Receipt, Window, from_message, to_file
 from bot.client.values import CorrectedWord, File, Gap, Rating, Recipient, Tutoring, TutorPolicy
 from bot.core.command import PAST_TERM
 from protos import lms_pb2
@@ -35,9 +35,11 @@ class Spelling:
 
 
 class QuestionCalls(Calls):
-    async def queries(self, *, pending: bool = False, page: str = "", words: str = "") -> Page[Query]:
+    async def queries(
+        self, *, pending: bool = False, limit: int | None = None, words: str = ""
+    ) -> list[Query]:
         wanted = lms_pb2.Filter(pending=pending, words=words)
-        return await self._list(Query, lms_pb2.KIND_QUERY, wanted, page)
+        return await self._list(Query, lms_pb2.KIND_QUERY, wanted, limit)
 
     async def queries_part(self, part: Part) -> Window[Query]:
         return await self._window(Query, lms_pb2.KIND_QUERY, lms_pb2.Filter(), part)
@@ -51,12 +53,11 @@ class QuestionCalls(Calls):
     async def query(self, query_id: str) -> Query:
         return await self._one(Query, lms_pb2.KIND_QUERY, query_id)
 
-    async def faq(self, words: str = "", *, page: str = "") -> Page[KnownAnswer]:
+    async def faq(self, words: str = "", *, limit: int | None = None) -> list[KnownAnswer]:
         """The entries of the FAQ. With `words`, the best matches come first."""
         wanted = lms_pb2.Filter(words=words)
-        request = lms_pb2.GetRequest(kind=lms_pb2.KIND_FAQ, filter=wanted, page_token=page)
-        response = await self._get(request)
-        return Page(tuple(_known_answer(item) for item in response.items), response.next_page_token)
+        request = lms_pb2.GetRequest(kind=lms_pb2.KIND_FAQ, filter=wanted)
+        return [_known_answer(item) for item in await self._items(request, limit)]
 
     async def faq_part(self, part: Part) -> Window[KnownAnswer]:
         """The whole FAQ, by id."""

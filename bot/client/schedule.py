@@ -5,15 +5,15 @@ from __future__ import annotations
 from datetime import datetime
 
 from bot.client.connection import Calls
-from bot.client.types import Page, Receipt, to_message, to_timestamp
+from bot.client.types import Receipt, to_message, to_timestamp
 from bot.client.values import NewAnnouncement, NewMaterial, Scheduled
 from protos import lms_pb2
 from protos.lms_pb2 import PostRequest
 
 
 class ScheduleCalls(Calls):
-    async def scheduled(self, *, page: str = "") -> Page[Scheduled]:
-        return await self._list(Scheduled, lms_pb2.KIND_SCHEDULED, lms_pb2.Filter(), page)
+    async def scheduled(self) -> list[Scheduled]:
+        return await self._list(Scheduled, lms_pb2.KIND_SCHEDULED, lms_pb2.Filter())
 
     async def scheduled_item(self, scheduled_id: str) -> Scheduled:
         return await self._one(Scheduled, lms_pb2.KIND_SCHEDULED, scheduled_id)

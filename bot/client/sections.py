@@ -8,7 +8,7 @@ from datetime import datetime
 
 from bot.client.connection import Calls
 from bot.client.derived import User
-from bot.client.types import Page, Receipt, from_message, to_timestamp
+from bot.client.types import Receipt, from_message, to_timestamp
 from bot.client.values import AssignmentEffects, Section
 from protos import lms_pb2
 from protos.lms_pb2 import PostRequest
@@ -22,8 +22,8 @@ class MovedDue:
 
 
 class SectionCalls(Calls):
-    async def sections(self, *, page: str = "") -> Page[Section]:
-        return await self._list(Section, lms_pb2.KIND_SECTION, lms_pb2.Filter(), page)
+    async def sections(self) -> list[Section]:
+        return await self._list(Section, lms_pb2.KIND_SECTION, lms_pb2.Filter())
 
     async def set_sections(self, request_id: str, username: str, sections: Sequence[str]) -> Receipt[None]:
         """Replaces the user's sections."""

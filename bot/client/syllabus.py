@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from bot.client.connection import Calls, item_of
-from bot.client.types import Page, Receipt, from_message, to_message
+from bot.client.types import Receipt, from_message, to_message
 from bot.client.values import AssignmentEffects, Behind, CourseRules, LateDayBudget, LateDays, LetterScale
 from protos import lms_pb2
 from protos.lms_pb2 import PostRequest
@@ -19,8 +19,8 @@ class ChangedRules:
 
 class SyllabusCalls(Calls):
     async def course_rules(self) -> CourseRules:
-        page = await self._list(CourseRules, lms_pb2.KIND_COURSE_RULES, lms_pb2.Filter(), "")
-        return page.items[0]
+        found = await self._list(CourseRules, lms_pb2.KIND_COURSE_RULES, lms_pb2.Filter(), limit=1)
+        return found[0]
 
     async def set_course_rules(
         self,
@@ -42,15 +42,15 @@ class SyllabusCalls(Calls):
         )
         return Receipt(changed, response.index, response.term)
 
-    async def late_days(self, student: str = "", *, page: str = "") -> Page[LateDays]:
+    async def late_days(self, student: str = "") -> list[LateDays]:
         """Empty if the course has none. Students get their own."""
-        return await self._list(LateDays, lms_pb2.KIND_LATE_DAYS, lms_pb2.Filter(student=student), page)
+        return await self._list(LateDays, lms_pb2.KIND_LATE_DAYS, lms_pb2.Filter(student=student))
 
     async def grant_late_days(self, request_id: str, student: str, days: int) -> Receipt[LateDays]:
         """Replaces the student's extra days."""
         new = lms_pb2.NewExtraLateDays(student=student, days=days)
         return await self._write(LateDays, PostRequest(request_id=request_id, extra_late_days=new))
 
-    async def behind(self, below_percent: int, quiet_days: int, *, page: str = "") -> Page[Behind]:
+    async def behind(self, below_percent: int, quiet_days: int) -> list[Behind]:
         wanted = lms_pb2.Filter(below_percent=below_percent, quiet_days=quiet_days)
-        return await self._list(Behind, lms_pb2.KIND_BEHIND, wanted, page)
+        return await self._list(Behind, lms_pb2.KIND_BEHIND, wanted)

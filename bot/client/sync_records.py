@@ -6,18 +6,18 @@ import secrets
 from collections.abc import Sequence
 
 from bot.client.connection import Calls
-from bot.client.types import Page, to_message
+from bot.client.types import to_message
 from bot.client.values import EmbeddedFile, FileDecision, Origin
 from protos import lms_pb2
 from protos.limits import SYNC_RECORDS_AT_ONCE
 
 
 class SyncRecordCalls(Calls):
-    async def origins(self, *, page: str = "") -> Page[Origin]:
-        return await self._list(Origin, lms_pb2.KIND_ORIGIN, lms_pb2.Filter(), page)
+    async def origins(self) -> list[Origin]:
+        return await self._list(Origin, lms_pb2.KIND_ORIGIN, lms_pb2.Filter())
 
-    async def file_decisions(self, *, page: str = "") -> Page[FileDecision]:
-        return await self._list(FileDecision, lms_pb2.KIND_FILE_DECISION, lms_pb2.Filter(), page)
+    async def file_decisions(self) -> list[FileDecision]:
+        return await self._list(FileDecision, lms_pb2.KIND_FILE_DECISION, lms_pb2.Filter())
 
     async def record_embedded(self, item_id: str, text_sha256: str, files: Sequence[EmbeddedFile]) -> None:
         """Needs no request id: it replaces all embedded files of the item."""

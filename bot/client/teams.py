@@ -7,7 +7,7 @@ from collections.abc import Iterable, Sequence
 
 from bot.client.connection import Calls, item_of
 from bot.client.derived import Team
-from bot.client.types import Page, Part, Receipt, Window, to_text
+from bot.client.types import Part, Receipt, Window, to_text
 from protos import lms_pb2
 from protos.lms_pb2 import PostRequest
 
@@ -24,10 +24,10 @@ def team_change(assignment_id: str, teams: Sequence[Sequence[str]], team_max: in
 
 
 class TeamCalls(Calls):
-    async def teams(self, assignment_id: str = "", *, page: str = "") -> Page[Team]:
+    async def teams(self, assignment_id: str = "") -> list[Team]:
         """A student gets their own teams, and those that they are invited to."""
         wanted = lms_pb2.Filter(assignment_id=assignment_id)
-        return await self._list(Team, lms_pb2.KIND_TEAM, wanted, page)
+        return await self._list(Team, lms_pb2.KIND_TEAM, wanted)
 
     async def teams_of(self, assignment_id: str, students: Iterable[str]) -> list[Team]:
         """The teams that the students are in, or are invited to."""

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from bot.client.connection import Calls, item_of
-from bot.client.types import Page, Receipt, from_message, to_text, to_timestamp
+from bot.client.types import Receipt, from_message, to_text, to_timestamp
 from bot.client.values import Term, TermEffects
 from bot.core.command import PAST_TERM
 from protos import lms_pb2
@@ -43,9 +43,9 @@ def current_term() -> ContextValue[int]:
 
 
 class TermCalls(Calls):
-    async def terms(self, *, page: str = "") -> Page[Term]:
+    async def terms(self) -> list[Term]:
         """Lists the terms, the oldest first. The list is empty until the second term starts."""
-        return await self._list(Term, lms_pb2.KIND_TERM, lms_pb2.Filter(), page)
+        return await self._list(Term, lms_pb2.KIND_TERM, lms_pb2.Filter())
 
     async def start_term(self, request_id: str, new: str, *, dry_run: bool = False) -> Receipt[StartedTerm]:
         """`new` comes from `new_term` or from a dry run, in which nothing changes. Raises LmsError ABORTED if

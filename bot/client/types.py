@@ -1,4 +1,4 @@
-"""Pages and receipts, and the conversion between protobuf messages and values."""
+"""Parts of lists, receipts, and the conversion between protobuf messages and values."""
 
 from __future__ import annotations
 
@@ -38,13 +38,6 @@ _ITEMS_NAMED = frozenset({"assignment", "item", "material", "newest", "question"
 """The values of the nodes' messages that people read as titles."""
 _ITEM_ID = re.compile(r"[AMNQRS][1-9][0-9]{0,8}")
 _TIME = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d.*")
-
-
-@dataclass(frozen=True, slots=True)
-class Page(Generic[T]):
-    items: tuple[T, ...]
-    next_page: str
-    """Empty on the last page."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -22,7 +22,7 @@ from bot.client.connection import (
 )
 from bot.client.derived import Session, User
 from bot.client.terms import current_term
-from bot.client.types import ImportCounts, Page, Part, Receipt, Window, from_message, to_message, to_timestamp
+from bot.client.types import ImportCounts, Part, Receipt, Window, from_message, to_message, to_timestamp
 from bot.client.values import Audit, LinkCode, RosterRow
 from bot.core.errors import LmsError
 from protos import lms_pb2
@@ -98,12 +98,12 @@ class UserCalls(Calls):
     async def account(self) -> User:
         return await self._one(User, lms_pb2.KIND_ACCOUNT, "")
 
-    async def users(self, words: str = "", *, page: str = "") -> Page[User]:
-        return await self._list(User, lms_pb2.KIND_USER, lms_pb2.Filter(words=words), page)
+    async def users(self, words: str = "", *, limit: int | None = None) -> list[User]:
+        return await self._list(User, lms_pb2.KIND_USER, lms_pb2.Filter(words=words), limit)
 
-    async def users_of_all_terms(self, *, page: str = "") -> Page[User]:
+    async def users_of_all_terms(self) -> list[User]:
         with current_term():
-            return await self._list(User, lms_pb2.KIND_USER, lms_pb2.Filter(with_left=True), page)
+            return await self._list(User, lms_pb2.KIND_USER, lms_pb2.Filter(with_left=True))
 
     async def users_among(self, people: Iterable[str], *, all_terms: bool = False) -> list[User]:
         """The users whose user name, former user name, student number or e-mail address is one of `people`.
@@ -117,24 +117,22 @@ class UserCalls(Calls):
             with current_term():
                 return await self.users_among(wanted)
 
-    async def students_without_work(
-        self, assignment_id: str, *, with_zeros: bool = False, page: str = ""
-    ) -> Page[User]:
+    async def students_without_work(self, assignment_id: str, *, with_zeros: bool = False) -> list[User]:
         """The enabled students with neither a submission nor a grade. `with_zeros` adds those who got
         0 points for missing work, unless the node is of an earlier release."""
         wanted = lms_pb2.Filter(
             enabled_role=lms_pb2.ROLE_STUDENT, without_work=assignment_id, with_zeros=with_zeros
         )
         try:
-            return await self._list(User, lms_pb2.KIND_USER, wanted, page)
+            return await self._list(User, lms_pb2.KIND_USER, wanted)
         except LmsError as error:
             if not (with_zeros and error.needs_upgrade):
                 raise
-        return await self.students_without_work(assignment_id, page=page)
+        return await self.students_without_work(assignment_id)
 
-    async def users_with_unused_links(self, *, page: str = "") -> Page[User]:
+    async def users_with_unused_links(self) -> list[User]:
         """The users who have a valid sign-in link, but neither a password nor a session."""
-        return await self._list(User, lms_pb2.KIND_USER, lms_pb2.Filter(unused_link=True), page)
+        return await self._list(User, lms_pb2.KIND_USER, lms_pb2.Filter(unused_link=True))
 
     async def users_part(self, part: Part, words: str = "") -> Window[User]:
         return await self._window(User, lms_pb2.KIND_USER, lms_pb2.Filter(words=words), part)
@@ -147,8 +145,8 @@ class UserCalls(Calls):
     async def user_once_named(self, username: str) -> User | None:
         """The user who has or had this username."""
         wanted = lms_pb2.Filter(person=username)
-        found = await self._list(User, lms_pb2.KIND_USER, wanted, page="")
-        return next(iter(found.items), None)
+        found = await self._list(User, lms_pb2.KIND_USER, wanted, limit=1)
+        return next(iter(found), None)
 
     async def user(self, username: str) -> User:
         return await self._one(User, lms_pb2.KIND_USER, username)
@@ -160,8 +158,8 @@ class UserCalls(Calls):
         since: datetime | None = None,
         *,
         by_operator: bool = False,
-        page: str = "",
-    ) -> Page[Audit]:
+        limit: int | None = None,
+    ) -> list[Audit]:
         """The newest first. `person` is the author, `object_` the item or user that was changed."""
         wanted = lms_pb2.Filter(
             person=person,
@@ -169,7 +167,7 @@ class UserCalls(Calls):
             since=to_timestamp(since),
             operator=by_operator,
         )
-        return await self._list(Audit, lms_pb2.KIND_AUDIT, wanted, page)
+        return await self._list(Audit, lms_pb2.KIND_AUDIT, wanted, limit)
 
     async def add_user(
         self, request_id: str, username: str, display_name: str, role: str, password: str

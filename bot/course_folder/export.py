@@ -28,7 +28,6 @@ from bot.client import (
     Quiz,
     current_term,
 )
-from bot.client.paging import all_pages
 from bot.core.dates import Calendar
 from bot.core.errors import ignoring
 from bot.course_folder.choices import MATERIALS
@@ -70,9 +69,9 @@ async def _read_with_retries(lms: LmsClient, calendar: Calendar) -> _Export:
 
 
 async def _read(lms: LmsClient, calendar: Calendar) -> _Export:
-    scheduled = await all_pages(lambda page: lms.scheduled(page=page))
-    materials = await all_pages(lambda page: lms.materials(page=page))
-    announcements = await all_pages(lambda page: lms.announcements(page=page))
+    scheduled = await lms.scheduled()
+    materials = await lms.materials()
+    announcements = await lms.announcements()
     assignments = [(each, quiz) for each, quiz in await existing_assignments(lms) if not each.withdrawn]
     weights = await lms.grade_weights()
     groups = weights.groups if weights else ()
@@ -129,7 +128,7 @@ async def _entry_ids(lms: LmsClient, assignments: Sequence[Assignment]) -> dict[
         for each in assignments
         if titles[each.title.strip().casefold()] > 1
     }
-    origins = await all_pages(lambda page: lms.origins(page=page))
+    origins = await lms.origins()
     return new | {each.item_id: each.entry_id for each in origins if each.entry_id}
 
 

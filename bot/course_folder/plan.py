@@ -12,7 +12,6 @@ from collections.abc import Sequence
 from functools import partial
 
 from bot.client import LmsClient, LmsError, Material, Origin, Scheduled, current_term
-from bot.client.paging import all_pages
 from bot.core.command import SHARED_READS
 from bot.core.context import using
 from bot.core.dates import Calendar
@@ -75,9 +74,9 @@ async def plan_for(
 
 async def _read_earlier(lms: LmsClient) -> Earlier:
     """Reading the folder can take minutes, so the course is read again after that. Raises LmsError."""
-    decisions = await all_pages(lambda page: lms.file_decisions(page=page))
+    decisions = await lms.file_decisions()
     scheduled, materials, origins = await _read_course(lms)
-    assignments = await all_pages(lambda page: lms.assignments(counts=False, page=page))
+    assignments = await lms.assignments(counts=False)
     if shared := SHARED_READS.get():
         shared.clear()
     files = [each.file for each in materials if each.file and not each.withdrawn]
@@ -91,12 +90,12 @@ async def _read_course(lms: LmsClient) -> tuple[list[Scheduled], list[Material],
     """Reads again if a scheduled item is published meanwhile. It gets another id then, and would look like
     two items. Raises LmsError."""
     for _reading in range(READINGS_MAX):
-        scheduled = await all_pages(lambda page: lms.scheduled(page=page))
-        materials = await all_pages(lambda page: lms.materials(page=page))
-        origins = await all_pages(lambda page: lms.origins(page=page))
+        scheduled = await lms.scheduled()
+        materials = await lms.materials()
+        origins = await lms.origins()
         if shared := SHARED_READS.get():
             shared.clear()
-        if scheduled == await all_pages(lambda page: lms.scheduled(page=page)):
+        if scheduled == await lms.scheduled():
             return scheduled, materials, {each.item_id: each for each in origins}
         await asyncio.sleep(READING_PAUSE_SECONDS)
     raise LmsError("UNAVAILABLE", "COURSE_CHANGED", _("The course has changed meanwhile."))

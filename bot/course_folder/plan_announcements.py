@@ -7,7 +7,6 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from bot.client import LmsClient, NewAnnouncement, Scheduled
-from bot.client.paging import all_pages
 from bot.core.i18n import N_, _
 from bot.course_folder.contents import FolderAnnouncement
 from bot.course_folder.lines import Line, Section, Step
@@ -62,7 +61,7 @@ async def _unsent(
     plan: Plan, entries: Sequence[Entry[_Timed]], items: Sequence[Item[_Timed]]
 ) -> list[Entry[_Timed]]:
     """The entries that are still to come and were not sent early, or that the chat put off or cancelled."""
-    sent = await all_pages(lambda page: plan.lms.announcements(page=page)) if entries else []
+    sent = await plan.lms.announcements() if entries else []
     sent_origins = [plan.origins[each.id] for each in sent if each.id in plan.origins]
     sent_entries = {origin.settings for origin in sent_origins}
     sent_times = {origin.path for origin in sent_origins}

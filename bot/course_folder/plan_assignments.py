@@ -19,7 +19,6 @@ from bot.client import (
     assignment_change,
     quiz_change,
 )
-from bot.client.paging import all_pages
 from bot.core.effects import Preview, collecting_previews
 from bot.core.i18n import N_, _, ngettext
 from bot.core.phrases import title_among
@@ -110,7 +109,7 @@ def _of_course(old: Assignment, quiz: Quiz | None) -> _Task:
 
 async def existing_assignments(lms: LmsClient) -> list[Existing]:
     """All assignments with their quizzes, including withdrawn ones."""
-    listed = await all_pages(lambda page: lms.assignments(counts=False, page=page))
+    listed = await lms.assignments(counts=False)
     return [
         (await lms.assignment(each.id), await lms.quiz(each.id) if each.questions else None)
         for each in listed

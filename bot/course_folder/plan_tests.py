@@ -12,7 +12,6 @@ from bot.autograder import options, overview
 from bot.autograder.options import OPTIONS
 from bot.autograder.packing import remarks_on_tests
 from bot.client import AutograderSettings, Origin
-from bot.client.paging import all_pages
 from bot.core.i18n import _
 from bot.course_folder.folder_assignments import FolderAssignment
 from bot.course_folder.folder_tests import FolderTests
@@ -24,7 +23,7 @@ from bot.course_folder.steps import Plan, overwritten
 
 async def plan_tests(plan: Plan, wanted: Sequence[FolderAssignment], ids: Mapping[str, str]) -> None:
     """`ids` is the result of `plan_assignments`. Tests that only the chat has set stay."""
-    listed = await all_pages(lambda page: plan.lms.assignments(counts=False, page=page))
+    listed = await plan.lms.assignments(counts=False)
     autograded = {each.id for each in listed if each.autograded}
     for task in wanted:
         if task.place not in ids:
@@ -88,7 +87,7 @@ async def _set(
         await lms.set_autograder(request_id, ids[task.place], new)
         await lms.record_sync([own_origin()])
 
-    environments = await all_pages(lambda page: lms.test_environments(page=page))
+    environments = await lms.test_environments()
     files = few_names([str(tests.paths[0]), *(path.name for path in tests.paths[1:])])
     details = [_("{path}, which students never get", path=files)] if has_new_files else []
     details += [

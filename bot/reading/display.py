@@ -19,7 +19,6 @@ from typing import TypeVar
 from bot.arguments.weeks import week_in
 from bot.chat import Chat
 from bot.client import Assignment, File, Material, Placement, Scheduled
-from bot.client.paging import all_pages
 from bot.core import phrases
 from bot.core.i18n import _
 from bot.core.messages import Button, Document, OutgoingFile
@@ -172,7 +171,7 @@ class Display:
         if material := await self._material(address, PAGES):
             return button(phrases.item_label(material.id, material.title), "materials", material.id)
         if self._assignments is None:
-            found = await all_pages(lambda page: self._chat.lms.assignments(counts=False, page=page))
+            found = await self._chat.lms.assignments(counts=False)
             self._assignments = {path_key(each.placement.path): each for each in found if not each.withdrawn}
         if assignment := find_by_path(address, PAGES, self._item.placement.path, self._assignments):
             return button(phrases.item_label(assignment.id, assignment.title), "assignments", assignment.id)
@@ -200,9 +199,7 @@ class Display:
 
 
 async def published_materials(chat: Chat) -> list[Material]:
-    return [
-        each for each in await all_pages(lambda page: chat.lms.materials(page=page)) if not each.withdrawn
-    ]
+    return [each for each in await chat.lms.materials() if not each.withdrawn]
 
 
 async def shown_instructions(chat: Chat, assignment: Assignment) -> ShownPage:

@@ -8,7 +8,6 @@ from contextlib import suppress
 from dataclasses import replace
 
 from bot.client import LmsClient, LmsError, Submission
-from bot.client.paging import all_pages
 from bot.core import dialog as steps
 from bot.core.chat_state import ChatState, Dialog, using_locale
 from bot.core.command import Registry
@@ -132,7 +131,7 @@ class SharedDrafts:
     async def _latest_work(self, state: ChatState, assignment_id: str) -> Submission | None:
         client = self._client.as_user(state.token)
         try:
-            attempts = await all_pages(lambda page: client.submissions(assignment_id, page=page))
+            attempts = await client.submissions(assignment_id)
         except LmsError as error:
             if error.code != "NOT_FOUND":
                 raise

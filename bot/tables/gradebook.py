@@ -6,10 +6,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
 from bot.arguments import EXCUSED
-from bot.arguments.people import all_users
 from bot.chat import Chat
 from bot.client import Assignment, CourseTotal, Grade, User
-from bot.client.paging import all_pages
 from bot.core import phrases
 from bot.core.i18n import _, ngettext
 from bot.replies.grade_lines import total_and_letter
@@ -74,10 +72,10 @@ def without_withdrawn(book: Gradebook) -> Gradebook:
 
 
 async def read_gradebook(chat: Chat) -> Gradebook:
-    assignments = await all_pages(lambda page: chat.lms.assignments(counts=False, page=page))
-    book = empty_gradebook(await all_users(chat.lms), assignments)
-    book = without_withdrawn(with_grades(book, await all_pages(lambda page: chat.lms.grades(page=page))))
-    progress = await all_pages(lambda page: chat.lms.progress(page=page))
+    assignments = await chat.lms.assignments(counts=False)
+    book = empty_gradebook(await chat.lms.users(), assignments)
+    book = without_withdrawn(with_grades(book, await chat.lms.grades()))
+    progress = await chat.lms.progress()
     totals = {each.student: each.draft_total for each in progress if each.draft_total is not None}
     return replace(book, totals=totals)
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Mapping, Sequence
 
-from bot.arguments.people import all_users
 from bot.client import LmsClient, User
 from bot.core import phrases
 from bot.core.command import BadValue
@@ -109,7 +108,7 @@ async def users_in_rows(lms: LmsClient, rows: Sequence[Row], columns: Mapping[st
     cell = StudentRows(columns, ()).cell
     typed = [(cell(row, "username") or cell(row, "email")).lower() for row in rows]
     if not all(typed) or any(map(str.isdecimal, typed)):
-        return await all_users(lms)
+        return await lms.users()
     usernames = [name for each in typed for name in (each, each.partition("@")[0])]
     sourced_ids = [cell(row, "sourced_id") for row in rows]
     people = [each for each in (*usernames, *sourced_ids) if 0 < len(each) <= NAME_CHARACTERS_READ]

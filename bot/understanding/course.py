@@ -7,10 +7,8 @@ import logging
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from bot.arguments.people import all_users
 from bot.chat import Chat
 from bot.client import Assignment, LmsError, Material, User
-from bot.client.paging import all_pages
 from bot.core.dates import elapsed
 from bot.core.messages import Role
 from bot.understanding.names import Names
@@ -56,10 +54,10 @@ async def read_course(chat: Chat) -> Course:
         async with asyncio.timeout(SECONDS_MAX):
             # Together, they share one round of messages between the nodes.
             assignments, materials = await asyncio.gather(
-                all_pages(lambda page: lms.assignments(counts=False, page=page)),
-                all_pages(lambda page: lms.materials(page=page)),
+                lms.assignments(counts=False),
+                lms.materials(),
             )
-            users = [] if chat.role in {Role.STUDENT, Role.GROUP} else await all_users(lms)
+            users = [] if chat.role in {Role.STUDENT, Role.GROUP} else await lms.users()
     except (LmsError, TimeoutError) as error:
         log.info("a message is read without the names of the course: %s", type(error).__name__)
         return Course()

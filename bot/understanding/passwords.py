@@ -42,7 +42,7 @@ async def may_be_passphrase(chat: Chat, sentence: Sentence, vocabulary: Vocabula
     if not is_odd:
         return False
     try:
-        return not (await chat.lms.materials((await spelling.corrected(chat.lms, sentence.text)).text)).items
+        return not await chat.lms.materials((await spelling.corrected(chat.lms, sentence.text)).text, limit=1)
     except LmsError:
         return True
 

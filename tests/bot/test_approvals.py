@@ -90,7 +90,7 @@ async def test_who_signs_in_by_another_way_no_longer_waits(tmp_path: Path) -> No
         for line in (f"/join {code} Ada", "/login ada", PEOPLE["ada"].password):
             await bot.say(line)
         await bot.approvals.check("chat")
-        assert (await staff.join_requests()).items == ()
+        assert await staff.join_requests() == []
         assert bot.store.join_tokens() == []
 
 
@@ -107,4 +107,4 @@ async def test_outside_a_browser_no_button_of_a_request_signs_out_after_the_appr
         await bot.say(f"/join {code} Cleo Park")
         assert [each.label for row in bot.place.said[-1][1].buttons for each in row] == ["Correct my name"]
         assert "withdrawn" in await bot.say("/logout")
-        assert (await staff.join_requests()).items == ()
+        assert await staff.join_requests() == []

@@ -51,9 +51,9 @@ async def test_it_comes_once_a_week_to_those_who_want_it(tmp_path: Path) -> None
         await overview.send_if_due("c1", session)
         assert [chat for chat, _reply in place.said] == ["c1"]
         store.close()
-        page = await classroom.client.as_user(ada).assignments()
+        assignments = await classroom.client.as_user(ada).assignments()
         (shown,) = as_shown(
-            [shown_overview(page.items, Role.STUDENT, Calendar(lambda: now, ZoneInfo("UTC")))]
+            [shown_overview(assignments, Role.STUDENT, Calendar(lambda: now, ZoneInfo("UTC")))]
         )
         assert shown.startswith("🔔 1 assignment is due this week Quorums, due ")
         assert shown.endswith("[Quorums] [Assignments]")

@@ -16,4 +16,4 @@ async def hand_in(client: LmsClient) -> None:
 
 async def points(client: LmsClient) -> dict[str, int]:
     grades = await client.as_user(await sign_in(client, "grace")).grades("A1")
-    return {each.student: each.points for each in grades.items}
+    return {each.student: each.points for each in grades}

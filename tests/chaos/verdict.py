@@ -70,11 +70,4 @@ def _judge_times(submissions: Sequence[Submission], opened_at: datetime) -> list
 
 
 async def all_submissions(client: LmsClient, instructor: str, assignment: str) -> list[Submission]:
-    found: list[Submission] = []
-    page = ""
-    while True:
-        submissions = await client.as_user(instructor).submissions(assignment, page=page)
-        found += submissions.items
-        page = submissions.next_page
-        if not page:
-            return found
+    return await client.as_user(instructor).submissions(assignment)

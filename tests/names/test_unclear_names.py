@@ -18,7 +18,7 @@ ZOE = USERNAMES["Zoë Brûlé"]
 async def grades(person: Person) -> dict[str, str]:
     """The feedback for A1, by student."""
     lms = person.course.classroom.client.as_user(person.state.session.token)
-    return {each.student: each.feedback for each in (await lms.grades("A1")).items}
+    return {each.student: each.feedback for each in await lms.grades("A1")}
 
 
 @pytest.mark.parametrize(

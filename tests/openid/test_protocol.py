@@ -177,7 +177,7 @@ async def test_one_account_at_the_provider_cannot_fill_the_log(
         0
     ] == "TOO_MANY_SIGN_INS"
     grace = classroom.client.as_user(await sign_in(classroom.client, "grace"))
-    assert len((await grace.join_requests()).items) == 1
+    assert len(await grace.join_requests()) == 1
 
 
 async def test_user_info_completes_the_claims_of_the_same_subject(

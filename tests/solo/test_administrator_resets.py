@@ -65,7 +65,7 @@ def lmsctl(classroom: SoloClassroom, tmp_path: Path, monkeypatch: pytest.MonkeyP
 
 async def newest_act(classroom: SoloClassroom) -> Audit:
     root = await sign_in(classroom.client, "root")
-    return (await classroom.client.as_user(root).audit()).items[0]
+    return (await classroom.client.as_user(root).audit())[0]
 
 
 async def refused(call: Awaitable[object]) -> str:

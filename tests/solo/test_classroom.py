@@ -25,7 +25,7 @@ async def test_two_classrooms_know_nothing_of_each_other() -> None:
     async with seated() as one, seated() as other:
         grace = await sign_in(one.client, "grace")
         await one.client.as_user(grace).announce("announcement", "Only here.")
-        assert not (await other.client.as_user(await sign_in(other.client, "ada")).announcements()).items
+        assert not await other.client.as_user(await sign_in(other.client, "ada")).announcements()
         with pytest.raises(LmsError):
             await other.client.as_user(grace).account()
 

@@ -18,9 +18,9 @@ async def test_a_preview_saves_nothing_and_leaves_its_request_id_unused() -> Non
         due = time_of_day() + timedelta(days=1)
         shown = await grace.previewing.add_assignment("the-request", "Essay", "", 10, due)
         assert shown.item.title == "Essay"
-        assert not (await grace.assignments()).items
+        assert not await grace.assignments()
         await grace.add_assignment("the-request", "Lab", "", 10, due)
-        assert [each.title for each in (await grace.assignments()).items] == ["Lab"]
+        assert [each.title for each in await grace.assignments()] == ["Lab"]
 
 
 async def test_nobody_learns_who_asked_or_tries_a_quiz_answer_without_a_trace() -> None:

@@ -21,10 +21,4 @@ async def new_assignment(client: LmsClient) -> str:
 
 async def texts_of(client: LmsClient, token: str) -> Counter[str]:
     """How often each text was handed in, by whomever the caller may see."""
-    found: Counter[str] = Counter()
-    page = ""
-    while True:
-        submissions = await client.as_user(token).submissions(page=page)
-        found.update(submission.text for submission in submissions.items)
-        if not (page := submissions.next_page):
-            return found
+    return Counter(submission.text for submission in await client.as_user(token).submissions())

@@ -118,5 +118,5 @@ async def test_an_operator_resets_a_time_that_has_run_ahead(
     assert "time is that of the clocks again" in capsys.readouterr().out
     submission = (await client.as_user(ada).submit("work-afterwards", assignment, "Text", ())).item
     assert not submission.late
-    assert not any(submission.late for submission in (await client.as_user(ada).submissions()).items)
+    assert not any(submission.late for submission in await client.as_user(ada).submissions())
     cluster.wait_equal_state()

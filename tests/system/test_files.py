@@ -59,4 +59,4 @@ async def test_one_byte_more_is_refused_with_the_limit_named(
     essay.write_bytes(bytes(UPLOAD_BYTES_MAX + 1))
     answered = await console(cluster, tmp_path / "ada", "ada", f"/submit {assignment}", f":file {essay}")
     assert "20 MB" in answered
-    assert (await client.as_user(await sign_in(client, "ada")).submissions()).items == ()
+    assert await client.as_user(await sign_in(client, "ada")).submissions() == []

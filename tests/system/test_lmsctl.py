@@ -40,7 +40,7 @@ async def ask(client: LmsClient, text: str) -> None:
 
 
 async def questions(client: LmsClient) -> list[str]:
-    return [query.text for query in (await client.as_user(await sign_in(client, "grace")).queries()).items]
+    return [query.text for query in await client.as_user(await sign_in(client, "grace")).queries()]
 
 
 async def test_a_backup_begins_a_cluster_anew(

@@ -29,7 +29,7 @@ async def test_all_nodes_killed_at_once_come_back_in_any_order(
         for node_id in order:
             cluster.node(node_id).start()
         cluster.wait_for_leader()
-        found = (await client.as_user(token).queries()).items
+        found = await client.as_user(token).queries()
         assert sorted(query.text for query in found) == sorted(asked)
     cluster.wait_equal_state()
 
@@ -48,7 +48,7 @@ async def test_a_minority_cannot_write_and_says_that_nothing_was_saved(
         cluster.node(node_id).start()
     cluster.wait_for_leader()
     receipt = await client.as_user(token).ask("minority-1", "Anyone?", Recipient.INSTRUCTOR)
-    found = [query.text for query in (await client.as_user(token).queries()).items]
+    found = [query.text for query in await client.as_user(token).queries()]
     assert found.count("Anyone?") == 1
     assert receipt.item.text == "Anyone?"
 

@@ -61,7 +61,7 @@ async def test_a_class_works_over_encrypted_connections(cluster: LocalCluster, c
     await client.as_user(grace).announce("announcement", ESSAY)
     leader = cluster.wait_for_leader()
     cluster.node(leader).kill()
-    assert [item.text for item in (await client.as_user(ada).announcements()).items] == [ESSAY]
+    assert [item.text for item in await client.as_user(ada).announcements()] == [ESSAY]
     cluster.node(leader).start()
     cluster.wait_caught_up(leader)
     cluster.wait_equal_state()
@@ -171,11 +171,7 @@ async def test_a_cluster_changes_to_tls_while_it_is_used(tmp_path: Path) -> None
                     await writing
         async with open_classroom(from_file(file)) as classroom:
             ada = await sign_in(classroom.client, "ada")
-            found, page = set(), ""
-            while page or not found:
-                listed = await classroom.client.as_user(ada).announcements(page=page)
-                found |= {item.text for item in listed.items}
-                page = listed.next_page
+            found = {item.text for item in await classroom.client.as_user(ada).announcements()}
         assert posted
         assert found >= set(posted)
         with open_blocking_channel(cluster.address("n1"), None) as channel, pytest.raises(grpc.RpcError):

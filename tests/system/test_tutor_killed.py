@@ -81,6 +81,6 @@ async def test_a_student_gets_one_answer_once_though_tutor_and_leader_die_over_i
 
         told = [reply for reply in outcomes.replies if "was answered" in reply]
         assert len(told) == 1
-        (query,) = (await client.as_user(await sign_in(client, "ada")).queries()).items
+        (query,) = await client.as_user(await sign_in(client, "ada")).queries()
         assert [answer.by_tutor for answer in query.answers] == [True]
         await client.close()

@@ -41,5 +41,5 @@ async def test_work_is_handed_in_once_and_whole_if_the_leader_is_killed_during_i
         await expect(ada.own("measurements.bin")).to_contain_text("Saved")
 
     grace = client.as_user(await sign_in(client, "grace"))
-    (submission,) = (await grace.submissions()).items
+    (submission,) = await grace.submissions()
     assert (await grace.download(submission.id, submission.files[0].sha256))[1] == content

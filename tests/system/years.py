@@ -84,7 +84,7 @@ async def live(cluster: LocalCluster, client: LmsClient, operators: Path) -> Non
             await restart(cluster, "n3")
         grace, ada = await sign_in(client, "grace"), await sign_in(client, "ada")
         made = await client.as_user(grace).announce(f"announcement {day}", f"It is day {day}.")
-        assert made.item in (await client.as_user(ada).announcements()).items
+        assert made.item in await client.as_user(ada).announcements()
         await asyncio.to_thread(run, "--config", config, "backup", "--keep", 2, backups)
         _, line = await asyncio.to_thread(check, config)
         print(day, line, flush=True)

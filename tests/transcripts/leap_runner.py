@@ -26,7 +26,7 @@ async def leap_runner(classroom: SoloClassroom) -> AsyncIterator[None]:
     running = asyncio.create_task(_run(await PlayedRunner.of(classroom)))
     try:
         async with asyncio.timeout(SECONDS):
-            while not (await grace.test_environments()).items:  # noqa: ASYNC110 -- there is no event
+            while not await grace.test_environments():  # noqa: ASYNC110 -- there is no event
                 await asyncio.sleep(0.01)
         yield
     finally:

@@ -131,7 +131,7 @@ async def test_work_gets_the_reply_and_is_handed_in_unchanged(
     assert reply.startswith("If these words are about you")
     await amara.press("Hand in")
     handed_in = await course.classroom.client.as_user(amara.state.session.token).submissions("A3")
-    assert [each.text for each in handed_in.items] == [ESSAY]
+    assert [each.text for each in handed_in] == [ESSAY]
 
 
 async def test_before_signing_in_the_reply_has_the_contact_of_the_course(course: Course) -> None:

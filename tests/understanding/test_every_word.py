@@ -187,7 +187,7 @@ async def test_a_pasted_essay_is_offered_for_handing_in(course: Course) -> None:
         await amara.press("Five logs")
         await amara.press("Hand in")
         handed_in = await course.classroom.client.as_user(amara.state.session.token).submissions("A3")
-        assert handed_in.items[-1].text == "\n\n".join(sent)
+        assert handed_in[-1].text == "\n\n".join(sent)
     assert "[Hand in]" in await amara.say(PARAGRAPH * 8)
     assert course.asked == []
 

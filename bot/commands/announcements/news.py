@@ -8,7 +8,6 @@ from datetime import datetime, timedelta
 from bot.arguments.days import since_arg
 from bot.chat import Chat
 from bot.client import Assignment, Part
-from bot.client.paging import all_pages
 from bot.commands.announcements import router
 from bot.commands.assignments.staff_tasks import staff_tasks
 from bot.commands.routing import menu_button
@@ -40,7 +39,7 @@ _Entry = tuple[Text | str, Button | None]
 )
 async def show_news(chat: Chat, values: Values) -> Reply:
     since = values["since"] or chat.calendar.now() - LATELY
-    assignments = await all_pages(lambda page: chat.lms.assignments(page=page))
+    assignments = await chat.lms.assignments()
     sections = {
         _("Announcements"): await _announcements(chat, since),
         **_assignments(chat, assignments, since),
@@ -82,7 +81,7 @@ async def _announcements(chat: Chat, since: datetime) -> list[_Entry]:
 
 
 async def _materials(chat: Chat, since: datetime) -> list[_Entry]:
-    found = await all_pages(lambda page: chat.lms.materials(page=page))
+    found = await chat.lms.materials()
     new = (each for each in reversed(found) if each.published_at >= since and not each.withdrawn)
     return [_entry("materials", each.id, each.title) for each in new]
 
@@ -115,7 +114,7 @@ def _assignments(chat: Chat, found: Sequence[Assignment], since: datetime) -> di
 
 
 async def _for_student(chat: Chat, since: datetime) -> dict[str, list[_Entry]]:
-    grades = await all_pages(lambda page: chat.lms.grades(page=page))
+    grades = await chat.lms.grades()
     questions = await chat.lms.queries_part(Part(0, NEWEST_READ, newest_first=True))
     return {
         _("New grades"): [

@@ -7,7 +7,6 @@ from dataclasses import dataclass, field
 
 from bot.chat import Chat
 from bot.client import Assignment, Grade, Submission
-from bot.client.paging import all_pages
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Role
 from bot.replies import button
@@ -34,8 +33,8 @@ async def own_work(chat: Chat, assignment_id: str = "") -> OwnWork:
     """A student's released grades and newest attempts."""
     if chat.role is not Role.STUDENT:
         return OwnWork()
-    grades = await all_pages(lambda page: chat.lms.grades(assignment_id, page=page))
-    attempts = await all_pages(lambda page: chat.lms.submissions(assignment_id, page=page))
+    grades = await chat.lms.grades(assignment_id)
+    attempts = await chat.lms.submissions(assignment_id)
     return OwnWork(
         # Lists are sorted by id: the newest attempt is last.
         {grade.assignment_id: grade for grade in grades if not grade.outdone},

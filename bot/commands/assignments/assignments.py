@@ -11,7 +11,6 @@ from bot.arguments import assignment_rules
 from bot.arguments.days import Days, read_days
 from bot.chat import Chat
 from bot.client import Assignment, AssignmentChange, Extension
-from bot.client.paging import all_pages
 from bot.commands.assignments import agenda, first_lines, router
 from bot.commands.assignments.assignment_lines import assignment_line, open_button, own_work, state_words
 from bot.commands.assignments.student_view import PREVIEW, preview_assignment, preview_button
@@ -91,7 +90,7 @@ def _when(calendar: Calendar) -> Arg:
 async def list_assignments(chat: Chat, values: Values) -> Reply:
     if values["assignment"]:
         return await _open(chat, values)
-    found = await all_pages(lambda page: chat.lms.assignments(page=page))
+    found = await chat.lms.assignments()
     about, days = values["about"], values["when"]
     if not found and not (about == _LEFT and chat.role is Role.INSTRUCTOR):
         command = "newassignment" if chat.role is Role.INSTRUCTOR else "materials"
@@ -340,7 +339,7 @@ async def find_assignment(chat: Chat, assignment_id: str) -> Assignment:
     """Raises BadValue with a list of the open assignments if there is no such assignment."""
     with ignoring("NOT_FOUND"):
         return await chat.lms.assignment(assignment_id)
-    others = await all_pages(lambda page: chat.lms.assignments(page=page))
+    others = await chat.lms.assignments()
     open_ones = [each.label for each in others if each.is_open]
     raise BadValue(_no_such_assignment(assignment_id, open_ones))
 
@@ -381,14 +380,14 @@ def require_not_withdrawn(assignment: Assignment) -> None:
 
 async def active_extensions(chat: Chat, assignment: Assignment) -> dict[str, Extension]:
     """The newest extension of each student, without revoked ones."""
-    granted = await all_pages(lambda page: chat.lms.extensions(assignment.id, page=page))
+    granted = await chat.lms.extensions(assignment.id)
     newest = {extension.student: extension for extension in granted}
     return {who: each for who, each in newest.items() if each.due > assignment.everybodys_due}
 
 
 async def assignment_choices(chat: Chat, values: Values) -> list[Choice]:
     """All assignments as choices, without withdrawn ones. Raises BadValue if there are none."""
-    found = await all_pages(lambda page: chat.lms.assignments(counts=False, page=page))
+    found = await chat.lms.assignments(counts=False)
     assignments = [each for each in found if not each.withdrawn]
     if found and not assignments:
         raise BadValue(_("All assignments were withdrawn."))

@@ -27,7 +27,6 @@ from bot.autograder.overview import (
 from bot.autograder.packing import ARCHIVE_NAME, CHECKED_BYTES_MAX, ZIP, packed, remarks_on_tests
 from bot.chat import Chat
 from bot.client import Assignment, Autograder, AutograderSettings, File, LmsError, Trial
-from bot.client.paging import all_pages
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
 from bot.commands.autograder import router
 from bot.core import phrases
@@ -54,7 +53,7 @@ def _assignment_or_none(word: str) -> str:
 
 async def _assignment_choices(chat: Chat, values: Values) -> list[Choice]:
     """The newest assignments for which programs can be handed in."""
-    listed = await all_pages(lambda page: chat.lms.assignments(counts=False, page=page))
+    listed = await chat.lms.assignments(counts=False)
     fitting = [each for each in listed if not (each.withdrawn or each.questions or each.rules.on_paper)]
     choices = [Choice(each.id, each.label) for each in fitting]
     if values["trial"] and not choices:
@@ -397,7 +396,7 @@ def _without_tests(assignment_id: str) -> BadValue:
 
 async def _how(chat: Chat, tests: Autograder | Trial) -> list[str]:
     """The layout and the environments."""
-    environments = await all_pages(lambda page: chat.lms.test_environments(page=page))
+    environments = await chat.lms.test_environments()
     return [
         *options.describe_layout(tests.settings, has_setup_script=tests.has_setup_script),
         *options.describe_environments(tests.settings.environment, environments),

@@ -65,7 +65,7 @@ async def status(chat: Chat, values: Values) -> Reply:
 async def _refused_mail_lines(chat: Chat) -> list[str]:
     """A node's status is public, so it names nobody."""
     try:
-        users = (await chat.lms.users_with_refused_mail()).items
+        users = await chat.lms.users_with_refused_mail()
     except LmsError:  # the status also works without a majority
         return []
     return [

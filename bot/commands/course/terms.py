@@ -13,7 +13,6 @@ from bot.client import (
     TermEffects,
     new_term,
 )
-from bot.client.paging import all_pages
 from bot.commands.course import router
 from bot.commands.routing import menu_button
 from bot.core import phrases
@@ -42,7 +41,7 @@ _CURRENT_WORDS = words_in_all_languages(N_("current"))
 
 async def _terms(chat: Chat) -> list[Term]:
     # A node of 0.1.0: no term can have started.
-    return await unless_outdated(all_pages(lambda page: chat.lms.terms(page=page)), [])
+    return await unless_outdated(chat.lms.terms(), [])
 
 
 def _day(calendar: Calendar, name: str, prompt: LazyText) -> Arg:

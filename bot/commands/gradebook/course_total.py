@@ -18,7 +18,6 @@ from bot.client import (
     Receipt,
     weights_change,
 )
-from bot.client.paging import all_pages
 from bot.commands.gradebook import router
 from bot.core import phrases
 from bot.core.command import MAY_ASSIGN, PREPARED, BadValue, Card, Values
@@ -195,7 +194,7 @@ async def preview_weights(chat: Chat, values: Values) -> Card | None:
     if values["groups"].lower() in _NONE_WORDS:
         reply = card(_("Remove the course total?"), _("The students are notified."))
         return Card(reply, weights_change([]))
-    assignments = await all_pages(lambda page: chat.lms.assignments(counts=False, page=page))
+    assignments = await chat.lms.assignments(counts=False)
     existing = {each.id for each in assignments if not each.withdrawn}
     change = weights_change(parse_groups(with_ids(values["groups"], assignments), existing))
     weights = (await _send_weights(chat, change)).item

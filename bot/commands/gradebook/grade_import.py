@@ -21,7 +21,6 @@ from bot.client import (
     Receipt,
     User,
 )
-from bot.client.paging import all_pages
 from bot.commands.gradebook import router
 from bot.commands.gradebook.grade_requests import dry_run, import_all
 from bot.core import phrases
@@ -87,7 +86,7 @@ async def _assignments_and_users(
     chat: Chat, sheet: Sheet, columns: Mapping[str, str]
 ) -> tuple[list[Assignment], list[User]]:
     """The assignments and users that the sheet can refer to."""
-    assignments = await all_pages(lambda page: chat.lms.assignments(counts=False, page=page))
+    assignments = await chat.lms.assignments(counts=False)
     return assignments, await users_in_rows(chat.lms, sheet.rows, student_columns(sheet, columns))
 
 

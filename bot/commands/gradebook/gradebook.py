@@ -12,7 +12,6 @@ from bot.arguments.sections import SECTION, by_section
 from bot.charts import Cell, heading_lines, table
 from bot.chat import Chat
 from bot.client import Assignment, Grade, GradeWeights, Progress
-from bot.client.paging import all_pages
 from bot.commands.gradebook import router
 from bot.commands.gradebook.course_total import not_counted
 from bot.commands.routing import menu_button
@@ -97,11 +96,11 @@ async def _in_the_chat(chat: Chat, page: int | None) -> Reply:
     shown = await read_page(chat.lms.progress_part, page, "gradebook", size=STUDENTS_SHOWN)
     if not shown.total:
         return card(_("There are no students yet."), buttons=[menu_button("assignments")])
-    found = await all_pages(lambda page: chat.lms.assignments(page=page))
+    found = await chat.lms.assignments()
     assignments = [each for each in found if not each.withdrawn]
     if not assignments:
         return card(_("There are no assignments yet."), buttons=[menu_button("newassignment")])
-    grades = await asyncio.gather(*(_grades_of(chat, each.student) for each in shown.items))
+    grades = await asyncio.gather(*(chat.lms.grades(student=each.student) for each in shown.items))
     totals = {each.student: each.draft_total for each in shown.items if each.draft_total is not None}
     book = Gradebook((), assignments, {}, totals=totals)
     weights = await chat.lms.grade_weights() if totals else None
@@ -109,10 +108,6 @@ async def _in_the_chat(chat: Chat, page: int | None) -> Reply:
     # Any grade can have changed since the last request.
     document = Document(GRADEBOOK, secrets.token_hex(4), sections=SECTIONS.get())
     return replace(await _chat_card(book, shown, weights), document=document)
-
-
-async def _grades_of(chat: Chat, student: str) -> list[Grade]:
-    return await all_pages(lambda page: chat.lms.grades(student=student, page=page))
 
 
 async def _chat_card(book: Gradebook, shown: ListPage[Progress], weights: GradeWeights | None) -> Reply:

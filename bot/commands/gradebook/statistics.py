@@ -8,7 +8,6 @@ from dataclasses import replace
 from bot import arguments
 from bot.arguments.people import (
     STUDENT,
-    all_users,
     names_of_students,
     require_instructor,
     unknown_student,
@@ -180,9 +179,9 @@ async def show_progress(chat: Chat, values: Values) -> Reply:
 
 async def _progress_of(chat: Chat, words: str) -> Progress:
     """`words`: a user name. Raises BadValue."""
-    if found := (await chat.lms.progress(words)).items:
+    if found := await chat.lms.progress(words):
         return found[0]
-    names = names_of_students([user for user in await all_users(chat.lms) if not user.disabled])
+    names = names_of_students([user for user in await chat.lms.users() if not user.disabled])
     raise unknown_student(names, words)
 
 

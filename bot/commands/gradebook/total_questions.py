@@ -57,7 +57,7 @@ async def answer_about_total(chat: Chat, student: str, values: Values) -> Reply:
         )
     scale = (await chat.lms.course_rules()).letters
     if weights is None:
-        answer = next(iter((await chat.lms.progress(student)).items), None)
+        answer = next(iter(await chat.lms.progress(student)), None)
         lines = _sum_of_points(answer) if answer else []
     elif has_goal:
         goal, assignment_id = _goal(values["goal"], scale), await _assignment_id(chat, values["on"])

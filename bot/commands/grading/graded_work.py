@@ -7,12 +7,11 @@ from collections.abc import Mapping
 from contextlib import suppress
 
 from bot import arguments
-from bot.arguments.people import all_users, person_name, require_student, student_names, unknown_student
+from bot.arguments.people import person_name, require_student, student_names, unknown_student
 from bot.arguments.titles import submission_label
 from bot.chat import Chat
 from bot.client import Grade, Submission
 from bot.client import Part as ListPart
-from bot.client.paging import all_pages
 from bot.commands.submissions.submissions import SUBMISSION_ID, grade_of, newest_attempts
 from bot.core.command import Arg, BadValue, Choice, Choices, Part, Subject, Values
 from bot.core.errors import BadArgument
@@ -136,11 +135,11 @@ async def _next_question(chat: Chat, values: Values) -> Part | None:
 
 
 async def _without_submission(chat: Chat, assignment_id: str) -> list[Choice]:
-    submitted = await all_pages(lambda page: chat.lms.submissions(assignment_id, page=page))
+    submitted = await chat.lms.submissions(assignment_id)
     attempts = {each.student for each in submitted}
     return [
         Choice(user.username, user.name)
-        for user in await all_users(chat.lms)
+        for user in await chat.lms.users()
         if user.role == "student" and not user.disabled and user.username not in attempts
     ]
 

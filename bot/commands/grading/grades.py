@@ -12,7 +12,6 @@ from bot.arguments.sections import SECTION, by_section
 from bot.arguments.titles import work_label
 from bot.chat import Chat
 from bot.client import Grade, LmsError, Part, Regrade, Submission
-from bot.client.paging import all_pages
 from bot.commands.gradebook.course_total import standing_lines
 from bot.commands.grading import router
 from bot.commands.routing import menu_button
@@ -72,7 +71,7 @@ REGRADE_ID = arguments.item_id("R")
     label=N_("My grades"),
 )
 async def list_grades(chat: Chat, values: Values) -> Reply:
-    grades = await all_pages(lambda page: chat.lms.grades(page=page))
+    grades = await chat.lms.grades()
     # Sorted by attempt: the newest graded one overwrites the others, unless a better one counts.
     newest = {grade.assignment_id: grade for grade in grades if not grade.outdone}
     wanted = values["assignment"]
@@ -95,7 +94,7 @@ async def list_grades(chat: Chat, values: Values) -> Reply:
     shown = paginate(by_assignment, values["page"], "grades")
     progress = await chat.lms.progress()
     return shown.card(
-        *(line for own in progress.items for line in standing_lines(own)),
+        *(line for own in progress for line in standing_lines(own)),
         *(line for grade in shown.items for line in _grade_lines(grade)),
         buttons=[*(_open_grade(grade) for grade in shown.items), menu_button("progress")],
     )
@@ -103,7 +102,7 @@ async def list_grades(chat: Chat, values: Values) -> Reply:
 
 async def _whether_graded(chat: Chat, assignment_id: str, grades: Mapping[str, Grade]) -> Reply:
     """`grades` are those that count, by assignment. Without an assignment the answer covers all work."""
-    attempts = await all_pages(lambda page: chat.lms.submissions(assignment_id, page=page))
+    attempts = await chat.lms.submissions(assignment_id)
     newest = {each.assignment_id: each for each in attempts}
     if not assignment_id:
         return await _what_is_graded(chat, newest, grades)
@@ -127,7 +126,7 @@ async def _whether_graded(chat: Chat, assignment_id: str, grades: Mapping[str, G
 
 
 async def _what_is_graded(chat: Chat, newest: Mapping[str, Submission], grades: Mapping[str, Grade]) -> Reply:
-    assignments = await all_pages(lambda page: chat.lms.assignments(counts=False, page=page))
+    assignments = await chat.lms.assignments(counts=False)
     waiting = [
         each.label
         for each in assignments
@@ -191,7 +190,7 @@ def _open_grade(grade: Grade) -> Button:
 
 
 async def _graded_assignments(chat: Chat, values: Values) -> list[Choice]:
-    grades = await all_pages(lambda page: chat.lms.grades(page=page))
+    grades = await chat.lms.grades()
     if not grades:
         raise BadValue(_("You have no grades yet."))
     titles = {grade.assignment_id: grade.assignment_title for grade in grades}

@@ -12,7 +12,6 @@ from bot.arguments.titles import submission_label, work_label
 from bot.autograder.overview import release_warnings
 from bot.chat import Chat
 from bot.client import Assignment, File, Grade, LmsError, Part, Receipt, Submission
-from bot.client.paging import all_pages
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
 from bot.commands.grading import router
@@ -80,7 +79,7 @@ NOT_YET_RELEASED = N_("This is a draft: the student sees it after you release it
 
 async def ungraded_submissions(chat: Chat, assignment_id: str = "") -> list[Submission]:
     """The newest attempts without a grade, oldest first. One for each team."""
-    waiting = await all_pages(lambda page: chat.lms.submissions(assignment_id, pending=True, page=page))
+    waiting = await chat.lms.submissions(assignment_id, pending=True)
     return sorted(one_for_each_team(waiting), key=lambda each: each.submitted_at)
 
 
@@ -90,7 +89,7 @@ async def _count_drafts(chat: Chat, assignment_id: str = "") -> list[tuple[Assig
     if assignment_id:
         assignments = [await chat.lms.assignment(assignment_id)]
     else:
-        listed = await all_pages(lambda page: chat.lms.assignments(page=page))
+        listed = await chat.lms.assignments()
         assignments = [each for each in listed if not each.withdrawn]
     return [(each, count) for each in assignments if (count := await drafts_of(chat, each))]
 
@@ -99,7 +98,7 @@ async def drafts_of(chat: Chat, assignment: Assignment) -> int:
     """The number of draft grades in the sections that the command is limited to."""
     if not (assignment.drafts and SECTIONS.get()):
         return assignment.drafts
-    grades = await all_pages(lambda page: chat.lms.grades(assignment.id, page=page))
+    grades = await chat.lms.grades(assignment.id)
     # Sorted by submission: a later attempt overwrites an earlier one.
     return sum(not each.released for each in {grade.student: grade for grade in grades}.values())
 

@@ -9,7 +9,6 @@ from bot.arguments.assignment_rules import refusal
 from bot.arguments.sections import SECTION, by_section
 from bot.chat import Chat
 from bot.client import Assignment, ImportedGrade, LmsError
-from bot.client.paging import all_pages
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import (
     ASSIGNMENT,
@@ -160,9 +159,7 @@ async def _missing(
 ) -> tuple[dict[str, str], set[str], set[str]]:
     """Returns the names of the students without a submission or grade, by username, the usernames of those
     whose own, later due date has not passed, and of those with an unfinished attempt at the quiz."""
-    users = await all_pages(
-        lambda page: chat.lms.students_without_work(assignment.id, with_zeros=with_zeros, page=page)
-    )
+    users = await chat.lms.students_without_work(assignment.id, with_zeros=with_zeros)
     names = {user.username: user.name for user in users}
     extended = {user.username for user in users if user.has_more_time}
     return names, extended, {user.username for user in users if user.has_begun}

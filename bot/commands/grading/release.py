@@ -6,7 +6,6 @@ from bot import arguments
 from bot.arguments.sections import SECTION, by_section
 from bot.chat import Chat
 from bot.client import LmsError
-from bot.client.paging import all_pages
 from bot.commands.assignments.assignments import find_assignment
 from bot.commands.grading import router
 from bot.commands.grading.graded_work import next_ungraded
@@ -72,7 +71,7 @@ async def preview_release(chat: Chat, values: Values) -> Reply | None:
 
 async def _assignment_choices(chat: Chat, values: Values) -> list[Choice]:
     """All assignments with their number of draft grades."""
-    assignments = await all_pages(lambda page: chat.lms.assignments(page=page))
+    assignments = await chat.lms.assignments()
     if not assignments:
         raise BadValue(_("There are no assignments yet."))
     return [

@@ -6,7 +6,6 @@ import re
 from collections.abc import Sequence
 
 from bot import arguments
-from bot.arguments.people import all_users
 from bot.chat import Chat
 from bot.client import Division, User
 from bot.commands.routing import menu_button
@@ -40,7 +39,7 @@ async def divide(chat: Chat, assignment_id: str, how: str) -> Reply:
         raise BadValue(_("Name the assignment, as in /pending “Clocks” divide=evenly."))
     graders = []
     if not await _is_method(chat, how):
-        staff = [user for user in await all_users(chat.lms) if user.role != "student" and not user.disabled]
+        staff = [user for user in await chat.lms.users() if user.role != "student" and not user.disabled]
         graders = [_grader(name.strip(), staff) for name in re.split(r"[,;]", how) if name.strip()]
     evenly = how.lower() not in _BY_SECTION
     receipt = await chat.lms.divide_grading(chat.request_id, assignment_id, graders, evenly=evenly)

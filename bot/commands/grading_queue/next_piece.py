@@ -8,7 +8,6 @@ from dataclasses import replace
 from bot import arguments
 from bot.chat import Chat
 from bot.client import Assignment, GivenGrade, LmsError, Piece, Submission
-from bot.client.paging import all_pages
 from bot.commands.assignments.assignments import ASSIGNMENT
 from bot.commands.grading.graded_work import GRADED_WORK
 from bot.commands.grading.grading import grade_saved, ungraded_submissions
@@ -179,7 +178,7 @@ async def _handle_button(chat: Chat, values: Values, assignment: Assignment) -> 
 
 async def _comment_with(chat: Chat, words: str, assignment: Assignment) -> str:
     """The id of the comment with these words. Raises BadValue."""
-    known = await all_pages(lambda page: chat.lms.comments(assignment.id, page=page))
+    known = await chat.lms.comments(assignment.id)
     matches = [each for each in known if each.id == words.upper()] or [
         each for each in known if words.casefold() in each.text.casefold()
     ]

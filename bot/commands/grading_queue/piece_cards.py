@@ -10,7 +10,6 @@ from bot.arguments.titles import submission_label
 from bot.autograder import runs
 from bot.chat import Chat
 from bot.client import Assignment, Comment, Piece, Submission
-from bot.client.paging import all_pages
 from bot.commands.grading.grading import release_buttons
 from bot.commands.grading.team_grades import team_grades
 from bot.commands.routing import menu_button
@@ -64,7 +63,7 @@ async def points_card(
     chat: Chat, piece: Piece, submission: Submission, assignment: Assignment, page: int, hint: AnyText = ""
 ) -> Reply:
     """The card with the points and one page of comments. What the user types next is for this piece."""
-    known = await all_pages(lambda token: chat.lms.comments(assignment.id, page=token))
+    known = await chat.lms.comments(assignment.id)
     pages = _comment_pages(known, piece.comments)
     page = min(page, len(pages))
     chosen = {each.id for each in piece.comments}

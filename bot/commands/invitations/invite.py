@@ -6,7 +6,6 @@ from bot import arguments
 from bot.arguments.people import user_label
 from bot.chat import Chat
 from bot.client import Admission, Invitation, current_term
-from bot.client.paging import all_pages
 from bot.commands.invitations import router
 from bot.commands.invitations.join import start_code
 from bot.commands.routing import menu_button
@@ -132,7 +131,7 @@ def missing_button() -> Button:
 
 
 async def _not_arrived(chat: Chat) -> Reply:
-    students = await all_pages(lambda page: chat.lms.students_not_arrived(page=page))
+    students = await chat.lms.students_not_arrived()
     invitation = await chat.lms.invitation()
     waiting = [people_wait(invitation.waiting)] if invitation and invitation.waiting else []
     buttons = [menu_button("approve")] if waiting else []

@@ -7,7 +7,6 @@ from collections.abc import Sequence
 from bot.arguments.people import user_label
 from bot.chat import Chat
 from bot.client import JoinMatch, JoinRequest, User, current_term
-from bot.client.paging import all_pages
 from bot.commands.invitations.invite import missing_button
 from bot.commands.routing import menu_button
 from bot.core import phrases
@@ -30,7 +29,7 @@ TYPED_CHARACTERS_MAX = 80
 
 async def waiting_requests(chat: Chat) -> list[JoinRequest]:
     with current_term():
-        return await all_pages(lambda page: chat.lms.join_requests(page=page))
+        return await chat.lms.join_requests()
 
 
 async def require_request(chat: Chat, id_: str) -> JoinRequest:

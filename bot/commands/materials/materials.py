@@ -14,7 +14,6 @@ from bot.arguments.titles import material_called
 from bot.arguments.weeks import week_named
 from bot.chat import Chat
 from bot.client import LmsError, Material, NewMaterial, Receipt
-from bot.client.paging import all_pages
 from bot.commands.assignments.student_view import PREVIEW, preview_button, preview_material
 from bot.commands.materials import router
 from bot.commands.materials.overview import course_list, material_row, topic_list, week_list
@@ -115,10 +114,8 @@ async def list_materials(chat: Chat, values: Values) -> Reply:
 
 
 async def _list(chat: Chat, which: str, values: Values) -> Reply:
-    async def find(words: str) -> list[Material]:
-        return await all_pages(lambda page: chat.lms.materials(words, page=page))
 
-    found = await spelling.search(chat, values, which, find)
+    found = await spelling.search(chat, values, which, chat.lms.materials)
     if not found.items:
         return _nothing_found(chat.role, which)
     if not which:

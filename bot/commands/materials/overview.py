@@ -10,7 +10,6 @@ from pathlib import PurePosixPath
 from bot.arguments.weeks import WEEK, week_in
 from bot.chat import Chat
 from bot.client import Assignment, Material
-from bot.client.paging import all_pages
 from bot.commands.assignments.assignment_lines import assignment_line, open_button, own_work
 from bot.commands.routing import menu_button
 from bot.core import phrases
@@ -55,7 +54,7 @@ def course_list(chat: Chat, materials: Sequence[Material], page: int | None) -> 
 async def topic_list(chat: Chat, material_id: str, page: int | None) -> Reply:
     """The materials with the same topic as this one."""
     member = await chat.lms.material(material_id)
-    found = await all_pages(lambda page: chat.lms.materials(page=page))
+    found = await chat.lms.materials()
     group = _Group(
         None, _ordered([each for each in found if _group_key(each) == _group_key(member)]) or [member]
     )
@@ -66,8 +65,8 @@ async def topic_list(chat: Chat, material_id: str, page: int | None) -> Reply:
 async def week_list(chat: Chat, week: int, page: int | None) -> Reply | None:
     """Lists the week's materials, assignments and quizzes, or returns None if it has none. An assignment
     without a week counts for the week in which it is due."""
-    materials = await all_pages(lambda page: chat.lms.materials(page=page))
-    assignments = await all_pages(lambda page: chat.lms.assignments(page=page))
+    materials = await chat.lms.materials()
+    assignments = await chat.lms.assignments()
     group = _Group(week, _ordered([each for each in materials if _week_of(each) == week]))
     tasks = [each for each in assignments if _week_of(each) == week]
     if start := group.start or _week_start(tasks):

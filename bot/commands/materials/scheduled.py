@@ -9,7 +9,6 @@ from bot import arguments
 from bot.arguments.sections import describe_sections
 from bot.chat import Chat
 from bot.client import Event, Receipt, Scheduled
-from bot.client.paging import all_pages
 from bot.commands.assignments.student_view import PREVIEW, preview_button, preview_material
 from bot.commands.materials import router
 from bot.commands.routing import Notice, menu_button
@@ -107,7 +106,7 @@ async def scheduled(chat: Chat, values: Values) -> Reply:
 
 
 async def _list(chat: Chat, page: int | None) -> Reply:
-    items = await all_pages(lambda token: chat.lms.scheduled(page=token))
+    items = await chat.lms.scheduled()
     if not items:
         return card(
             _("Nothing is scheduled."),

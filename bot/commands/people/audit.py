@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Awaitable, Callable
 from datetime import datetime
 from functools import partial
 
 from bot.arguments.days import since_arg
 from bot.chat import Chat
-from bot.client import Audit, Page
+from bot.client import Audit
 from bot.commands.people import router
 from bot.commands.routing import menu_button
 from bot.core import phrases
@@ -83,15 +82,15 @@ async def show_audit(chat: Chat, values: Values) -> Reply:
 
 async def _newest(chat: Chat, of: str, since: datetime | None, count: int) -> list[Audit]:
     """At most `count` entries about a user, an item or a node."""
-    read_audit = partial(chat.lms.audit, since=since)
+    read_audit = partial(chat.lms.audit, since=since, limit=count)
     if not of:
-        return await _first(read_audit, count)
-    found = await _first(partial(read_audit, person=of.lower()), count)
+        return await read_audit()
+    found = await read_audit(person=of.lower())
     # "n1" can be a node or the announcement N1.
     for object_ in dict.fromkeys((of, of.upper(), of.lower())):
-        found += await _first(partial(read_audit, object_=object_), count)
+        found += await read_audit(object_=object_)
     if of.lower() == _OPERATOR:
-        found += await _first(partial(read_audit, by_operator=True), count)
+        found += await read_audit(by_operator=True)
     records = {record.index: record for record in found}  # an action on oneself is found twice
     return [records[index] for index in sorted(records, reverse=True)][:count]
 
@@ -110,15 +109,6 @@ def _line(chat: Chat, record: Audit) -> str:
         detail = "; ".join(describe_change(record.change, chat.calendar))
     action = ", ".join(filter(None, (_(ACTIONS.get(record.command, record.deed)), record.object)))
     return f"{author}: {action} ({detail})\n    {where}" if detail else f"{author}: {action}\n    {where}"
-
-
-async def _first(fetch: Callable[..., Awaitable[Page[Audit]]], count: int) -> list[Audit]:
-    page = await fetch()
-    records = list(page.items)
-    while len(records) < count and page.next_page:
-        page = await fetch(page=page.next_page)
-        records.extend(page.items)
-    return records[:count]
 
 
 def _no_entries(what: str, since: str) -> str:

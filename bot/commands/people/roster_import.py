@@ -7,11 +7,10 @@ import json
 from collections.abc import Sequence
 from dataclasses import replace
 
-from bot.arguments.people import all_users, user_label
+from bot.arguments.people import user_label
 from bot.arguments.sections import listed
 from bot.chat import Chat
 from bot.client import ImportCounts, LmsError, Receipt, User
-from bot.client.paging import all_pages
 from bot.commands.people import router
 from bot.commands.routing import menu_button
 from bot.core import phrases
@@ -103,7 +102,7 @@ async def preview_roster(chat: Chat, values: Values) -> Card:
         )
         raise BadValue("\n".join([nothing, *_left_as_is(roster, users)]))
     first = roster.rows[0]
-    namesakes = second_accounts(roster, await all_users(chat.lms), renames) if counts.added else []
+    namesakes = second_accounts(roster, await chat.lms.users(), renames) if counts.added else []
     details: list[AnyText] = [
         _("First in the file: {user}, {role}", user=user_label(first), role=phrases.ROLES[first.role]),
         *_new_staff(roster, users, renames),
@@ -206,9 +205,7 @@ async def _doubtful_owners(chat: Chat, roster: Roster, users: Sequence[User]) ->
     usernames = with_other_address_or_number(roster, users)
     if not usernames:
         return []
-    absent = {
-        each.username for each in await all_pages(lambda page: chat.lms.students_not_arrived(page=page))
-    }
+    absent = {each.username for each in await chat.lms.students_not_arrived()}
     heading = _(
         "Whoever has signed in with the old address or number keeps the account. If that may be somebody "
         "else, type this after the import:"

@@ -7,10 +7,9 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from bot import arguments
-from bot.arguments.people import USER, all_users, named_users, require_user, unknown_users, user_label
+from bot.arguments.people import USER, named_users, require_user, unknown_users, user_label
 from bot.chat import Chat
 from bot.client import LinkCode, LmsError, Receipt, User
-from bot.client.paging import all_pages
 from bot.commands.people import router
 from bot.core import phrases
 from bot.core.command import ADMINISTRATORS, PREPARED, Arg, BadValue, Choice, Values
@@ -110,7 +109,7 @@ async def make_links(chat: Chat, values: Values) -> Reply:
 async def _unused_links(chat: Chat) -> Reply:
     """Lists who has not used their link, and offers new links. The bot asks first, because the old ones may
     have been sent already."""
-    users = await unless_outdated(all_pages(lambda page: chat.lms.users_with_unused_links(page=page)), [])
+    users = await unless_outdated(chat.lms.users_with_unused_links(), [])
     if not users:
         raise BadValue(_("Everyone can already sign in."))
     prepared = " ".join(user.username for user in users)
@@ -223,7 +222,7 @@ async def reset_password(chat: Chat, values: Values) -> Reply:
 async def _users(chat: Chat, who: tuple[str, ...]) -> dict[str, User]:
     """Read before the write: an error afterwards would suggest that the write had failed."""
     if who == (NEWCOMERS,):
-        return {user.username: user for user in await all_users(chat.lms)}
+        return {user.username: user for user in await chat.lms.users()}
     return await named_users(chat.lms, who)
 
 

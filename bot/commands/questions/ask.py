@@ -13,7 +13,18 @@ from functools import partial
 from bot import arguments
 from bot.arguments import spelling
 from bot.chat import Chat
-from bot.client import File, LmsError, Part, Query, Rating, Receipt, Recipient, Spelling, TutorPolicy
+from bot.client import (
+    PAGE_SIZE,
+    File,
+    LmsError,
+    Part,
+    Query,
+    Rating,
+    Receipt,
+    Recipient,
+    Spelling,
+    TutorPolicy,
+)
 from bot.commands.questions import router
 from bot.commands.questions.answers import FROM_CLASSROOM, latest_answer, source_buttons, unfinished_answer
 from bot.commands.questions.attachments import FILES, anonymous_file_lines, file_lines, without_text
@@ -426,20 +437,19 @@ async def _is_first(chat: Chat, query: Query) -> bool:
 async def _similar_questions(chat: Chat, question: str) -> list[Similar]:
     """Similar questions of the FAQ, then the student's, without duplicates. Empty after an error."""
     try:
-        known, own = await asyncio.gather(chat.lms.faq(question), chat.lms.queries(words=question))
+        known, own = await asyncio.gather(
+            chat.lms.faq(question, limit=SIMILAR_MAX), chat.lms.queries(words=question, limit=PAGE_SIZE)
+        )
     except LmsError as error:
         if error.code == "UNAUTHENTICATED":
             raise
         log.info("cannot look for similar questions: %s %s", error.code, error.reason)
         return []
-    found = [
-        Similar(each.id, each.question, _excerpt(each.answer.text), "faq")
-        for each in known.items[:SIMILAR_MAX]
-    ]
+    found = [Similar(each.id, each.question, _excerpt(each.answer.text), "faq") for each in known]
     known_ids = {each.query_id for each in found}
     found += [
         Similar(each.id, each.text, _excerpt(answers[-1].text), "questions")
-        for each in reversed(own.items)
+        for each in reversed(own)
         if each.id not in known_ids and (answers := [one for one in each.answers if one.is_complete])
     ]
     # An own question may have been answered together with the one in the FAQ.

@@ -8,7 +8,6 @@ from bot import arguments
 from bot.arguments import spelling
 from bot.chat import Chat
 from bot.client import KnownAnswer
-from bot.client.paging import all_pages
 from bot.commands.questions import router
 from bot.commands.questions.answers import answer_text, source_buttons
 from bot.commands.routing import menu_button
@@ -42,10 +41,7 @@ async def show_faq(chat: Chat, values: Values) -> Reply:
     if not which:
         return await _whole_faq(chat, values["page"])
 
-    async def find(words: str) -> list[KnownAnswer]:
-        return await all_pages(lambda page: chat.lms.faq(words, page=page))
-
-    known = await spelling.search(chat, values, which, find)
+    known = await spelling.search(chat, values, which, chat.lms.faq)
     if not known.items:
         message = _("No FAQ entry matches “{words}”.", words=phrases.shorten(which))
         return card(message, buttons=_empty_faq_buttons(chat.role, which))

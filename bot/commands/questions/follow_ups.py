@@ -8,7 +8,6 @@ from dataclasses import replace
 from bot import arguments
 from bot.chat import Chat
 from bot.client import LmsError, Query, Recipient
-from bot.client.paging import all_pages
 from bot.commands.questions import personal_threads, router
 from bot.commands.questions.ask import WITH_EARLIER, sent_lines
 from bot.commands.questions.attachments import (
@@ -37,7 +36,7 @@ _WITH_EARLIER_FILES, _WITHOUT_EARLIER_FILES = "with_earlier_files", "without_ear
 
 
 async def _own_choices(chat: Chat, values: Values) -> list[Choice]:
-    queries = await all_pages(lambda page: chat.lms.queries(page=page))
+    queries = await chat.lms.queries()
     if not queries:
         raise BadValue(_("You have no questions yet. Ask one with /ask."))
     return as_choices(queries[::-1])

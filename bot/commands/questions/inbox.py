@@ -9,7 +9,6 @@ from datetime import datetime
 from bot import arguments
 from bot.chat import Chat
 from bot.client import LmsError, Part, Query, Rating
-from bot.client.paging import all_pages
 from bot.commands.questions import personal_threads, router
 from bot.commands.questions.answers import answer_text, tutor_draft
 from bot.commands.questions.attachments import FILES, file_lines, without_text
@@ -95,7 +94,7 @@ async def _answer_card(chat: Chat, values: Values, *, for_faq: bool = True) -> R
 
 
 async def _waiting_choices(chat: Chat, values: Values) -> list[Choice]:
-    waiting = await all_pages(lambda page: chat.lms.queries(pending=True, page=page))
+    waiting = await chat.lms.queries(pending=True)
     if not waiting:
         raise BadValue(_("No questions are waiting for an answer."))
     return as_choices(sorted(waiting, key=_waiting_since))

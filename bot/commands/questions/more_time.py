@@ -11,7 +11,6 @@ from functools import partial
 from bot import arguments
 from bot.chat import Chat
 from bot.client import Assignment
-from bot.client.paging import all_pages
 from bot.commands.assignments.assignments import find_assignment
 from bot.commands.questions import router
 from bot.commands.questions.personal import TEXT, sent_card
@@ -36,7 +35,7 @@ _ASSIGNMENT_ID = arguments.item_id("A")
 
 async def _assignments(chat: Chat) -> list[Assignment]:
     """The assignments that are not withdrawn. Those whose due date is nearest to now come first."""
-    found = await all_pages(lambda page: chat.lms.assignments(counts=False, page=page))
+    found = await chat.lms.assignments(counts=False)
     now = chat.calendar.now()
     return sorted(
         (each for each in found if not each.withdrawn), key=lambda each: abs(elapsed(each.due, now))

@@ -5,7 +5,6 @@ from __future__ import annotations
 from bot import arguments
 from bot.chat import Chat
 from bot.client import LmsError, Rating
-from bot.client.paging import all_pages
 from bot.commands.grading.grades import ask_before_closing, open_regrades, reply_to_regrade
 from bot.commands.questions import personal_threads, router
 from bot.commands.questions.ask import WITH_EARLIER, handover_button
@@ -36,7 +35,7 @@ async def _open_items(chat: Chat, values: Values) -> list[Choice]:
 
 
 async def _rateable_choices(chat: Chat, values: Values) -> list[Choice]:
-    queries = await all_pages(lambda page: chat.lms.queries(page=page))
+    queries = await chat.lms.queries()
     answered = [
         query for query in reversed(queries) if query.tutor_answer and query.tutor_answer.can_be_rated
     ]

@@ -8,7 +8,6 @@ from functools import partial
 
 from bot.chat import Chat
 from bot.client import Query, TimeRequest
-from bot.client.paging import all_pages
 from bot.commands.assignments.extensions import extension_effects, extension_warnings, preview_extension
 from bot.commands.questions import router
 from bot.commands.questions.more_time import later_dates
@@ -51,7 +50,7 @@ async def _waiting(chat: Chat, query_id: str) -> tuple[Query, TimeRequest]:
 
 
 async def _request_choices(chat: Chat, values: Values) -> list[Choice]:
-    waiting = await all_pages(lambda page: chat.lms.queries(pending=True, page=page))
+    waiting = await chat.lms.queries(pending=True)
     choices = [
         Choice(each.id, list_label(each)) for each in waiting if each.time_request and each.time_request.waits
     ]

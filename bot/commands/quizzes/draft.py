@@ -14,7 +14,6 @@ from dataclasses import replace
 from bot import arguments
 from bot.chat import Chat
 from bot.client import QuizQuestion
-from bot.client.paging import all_pages
 from bot.commands.quizzes import router
 from bot.commands.routing import menu_button
 from bot.core import phrases
@@ -61,7 +60,7 @@ _TOO_GENERAL = frozenset(
 
 
 async def _choices(chat: Chat, values: Values) -> list[Choice]:
-    found = await all_pages(lambda page: chat.lms.materials(page=page))
+    found = await chat.lms.materials()
     if not found:
         raise BadValue(_("There are no materials yet."))
     return [Choice(each.id, phrases.item_label(each.id, each.title)) for each in found]

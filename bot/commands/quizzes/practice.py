@@ -15,7 +15,6 @@ from bot import arguments
 from bot.arguments import spelling
 from bot.chat import Chat
 from bot.client import Material, QuizQuestion
-from bot.client.paging import all_pages
 from bot.commands.quizzes.draft import definition_questions, draft_questions
 from bot.core import phrases
 from bot.core.command import BadValue
@@ -118,7 +117,7 @@ async def _materials_about(chat: Chat, topic: str) -> tuple[str, list[Material]]
     quote, such as solutions, are left out."""
 
     async def find(words: str) -> list[Material]:
-        found = await all_pages(lambda page: chat.lms.materials(words, page=page))
+        found = await chat.lms.materials(words)
         return [each for each in found if not (each.unquotable or each.withdrawn)]
 
     if arguments.is_item_id(material_id := arguments.plain_id(topic), "M"):

@@ -12,7 +12,6 @@ from bot import arguments
 from bot.arguments import assignment_rules
 from bot.chat import Chat
 from bot.client import Assignment, LmsError, Quiz, QuizAnswer, QuizQuestion
-from bot.client.paging import all_pages
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_quiz
 from bot.commands.quizzes import router, text_answers, undecided_texts
@@ -516,7 +515,7 @@ async def _quizzes(chat: Chat) -> list[Assignment]:
 
 async def find_quizzes(chat: Chat) -> list[Assignment]:
     """Returns the quizzes that are not withdrawn, sorted by due date."""
-    found = await all_pages(lambda page: chat.lms.assignments(counts=False, page=page))
+    found = await chat.lms.assignments(counts=False)
     return sorted(
         (each for each in found if each.questions and not each.withdrawn), key=lambda each: each.due
     )

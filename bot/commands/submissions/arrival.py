@@ -10,7 +10,6 @@ from bot.arguments import assignment_rules, number_of
 from bot.arguments.days import on_day
 from bot.chat import Chat
 from bot.client import Assignment, Submission
-from bot.client.paging import all_pages
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.assignments.assignments import find_assignment
@@ -59,7 +58,7 @@ async def own_arrival(chat: Chat, about: str, assignment_id: str, latest: str | 
         return _answer(chat, about, work, [])
     assignments = [
         each
-        for each in await all_pages(lambda page: chat.lms.assignments(page=page))
+        for each in await chat.lms.assignments()
         if not (each.withdrawn or each.rules.on_paper or each.opens_later)
         if latest in {None, ANY} or bool(each.questions) == (latest == QUIZ)
     ]
@@ -109,7 +108,7 @@ async def _held(chat: Chat, assignment_id: str, student: str = "") -> list[Submi
 
 
 async def _works(chat: Chat, assignments: Sequence[Assignment], assignment_id: str = "") -> list[_Work]:
-    attempts = await all_pages(lambda page: chat.lms.submissions(assignment_id, page=page))
+    attempts = await chat.lms.submissions(assignment_id)
     # Sorted by time: the newest attempt overwrites the others.
     arrived = {each.assignment_id: each for each in attempts if not (each.recorded or each.held)}
     held = {each.assignment_id: each for each in await _held(chat, assignment_id)}

@@ -10,7 +10,6 @@ from bot.arguments import people
 from bot.arguments.sections import SECTION, by_section
 from bot.chat import Chat
 from bot.client import Assignment, User
-from bot.client.paging import all_pages
 from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices, find_assignment
 from bot.commands.submissions import router
 from bot.core import phrases
@@ -57,9 +56,7 @@ async def download(chat: Chat, values: Values) -> Reply:
     """Sends several messages if there are several archives."""
     assignment = await find_assignment(chat, values["assignment"])
     mine = bool(values["mine"])
-    work = works_of(
-        await all_pages(lambda page: chat.lms.submissions(assignment.id, own_share=mine, page=page))
-    )
+    work = works_of(await chat.lms.submissions(assignment.id, own_share=mine))
     headline = assignment.label
     if not work and mine:
         raise BadValue(_("Your share of {assignment} is empty.", assignment=headline))
@@ -120,7 +117,7 @@ async def _missing(chat: Chat, handed_in: Collection[str]) -> list[User]:
     """Returns the students of the class who have not handed in."""
     return [
         user
-        for user in await people.all_users(chat.lms)
+        for user in await chat.lms.users()
         if user.role == "student" and not user.disabled and user.username not in handed_in
     ]
 
@@ -129,7 +126,7 @@ async def _sheets(
     chat: Chat, assignment: Assignment, folders: Sequence[Folder], missing: Sequence[User]
 ) -> Mapping[str, bytes]:
     """The CSV files by name."""
-    grades = await all_pages(lambda page: chat.lms.grades(assignment.id, page=page))
+    grades = await chat.lms.grades(assignment.id)
     by_submission = {grade.id: grade for grade in grades}
     rows = sheet_rows(assignment, folders, missing, by_submission, chat.calendar)
     sheets = csv_files.write_in_parts(rows)

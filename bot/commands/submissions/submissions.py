@@ -14,7 +14,6 @@ from bot.arguments.titles import original_id, submission_label
 from bot.autograder import runs
 from bot.chat import Chat
 from bot.client import PAGE_SIZE, Assignment, Grade, LmsClient, Part, Submission
-from bot.client.paging import all_pages
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
 from bot.commands.assignments.submission_drafts import describe_drafts
@@ -248,11 +247,7 @@ async def _latest_tested(chat: Chat, assignment_id: str, student: str) -> str:
     if student:
         require_instructor(chat, student, EXAMPLE)
         student = require_student(await student_names(chat.lms, [student]), student)
-    tested = {
-        each.id
-        for each in await all_pages(lambda page: chat.lms.assignments(counts=False, page=page))
-        if each.autograded
-    }
+    tested = {each.id for each in await chat.lms.assignments(counts=False) if each.autograded}
     newest = await chat.lms.submissions_part(Part(0, PAGE_SIZE, newest_first=True), assignment_id, student)
     for each in newest.items:
         if each.assignment_id in tested:

@@ -13,7 +13,6 @@ from bot.arguments import assignment_rules
 from bot.autograder.runs import receipt_lines
 from bot.chat import Chat
 from bot.client import Assignment, Lateness, LmsError, Submission, Team
-from bot.client.paging import all_pages
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
 from bot.commands.assignments.submission_drafts import first_sent
@@ -143,7 +142,7 @@ async def _earlier_work(chat: Chat, assignment: Assignment, files: Sequence[File
     """All submissions of the student, unless none can have one of the files or be replaced."""
     if not files and not assignment.submissions:
         return []
-    return await all_pages(lambda page: chat.lms.submissions(page=page))
+    return await chat.lms.submissions()
 
 
 async def preview_submission(chat: Chat, values: Values) -> Card:
@@ -224,7 +223,7 @@ async def _check_not_title(chat: Chat, words: str) -> None:
     """Rejects the title of an assignment as the text of a submission."""
     if len(" ".join(words.split())) > TITLE_CHARACTERS_MAX:
         return
-    for assignment in await _assignments(chat):
+    for assignment in await chat.lms.assignments():
         if fit(words, assignment.title) is Fit.EXACT:
             raise BadValue(
                 _(
@@ -236,7 +235,9 @@ async def _check_not_title(chat: Chat, words: str) -> None:
 
 async def _open_choices(chat: Chat, values: Values) -> list[Choice]:
     """The assignments that accept work from this student, by due date."""
-    accepting = [each for each in await _assignments(chat) if not (each.questions or _refusal(chat, each))]
+    accepting = [
+        each for each in await chat.lms.assignments() if not (each.questions or _refusal(chat, each))
+    ]
     if not accepting:
         raise BadValue(_("You have no open assignments."))
     accepting.sort(key=lambda each: each.due)
@@ -335,7 +336,7 @@ def _due(chat: Chat, assignment: Assignment, lateness: Lateness, now: datetime) 
 
 async def _late_days(chat: Chat, assignment_id: str, needed: int) -> list[str]:
     """The days that the work takes, and those that remain. Earlier attempts may have taken some of them."""
-    own = next(iter((await chat.lms.late_days()).items), None) if needed else None
+    own = next(iter(await chat.lms.late_days()), None) if needed else None
     if own is None:
         return []
     before = sum(each.days for each in own.spent if each.assignment_id == assignment_id)
@@ -358,10 +359,6 @@ async def _open_assignment(chat: Chat, assignment_id: str, calendar: Calendar) -
     if why_not := assignment_rules.refusal(assignment, calendar, sent):
         raise BadValue(why_not)
     return assignment
-
-
-async def _assignments(chat: Chat) -> list[Assignment]:
-    return await all_pages(lambda page: chat.lms.assignments(page=page))
 
 
 async def _with_local_dates(chat: Chat, assignment_id: str, error: LmsError) -> LmsError:

@@ -8,7 +8,6 @@ from bot.arguments.letter_scales import exact_percent
 from bot.arguments.sections import SECTION, by_section
 from bot.chat import Chat
 from bot.client import Behind
-from bot.client.paging import all_pages
 from bot.commands.syllabus import router
 from bot.core import phrases
 from bot.core.command import STAFF, Option, Values
@@ -42,7 +41,7 @@ QUIET_DAYS_MAX = 365
 async def list_behind(chat: Chat, values: Values) -> Reply:
     below = LOW_TOTAL_PERCENT if values["below"] is None else values["below"]
     quiet = values["quiet"] or QUIET_DAYS
-    students = await all_pages(lambda page: chat.lms.behind(below, quiet, page=page))
+    students = await chat.lms.behind(below, quiet)
     rule = ngettext(
         "Looked for missing work, a total below {percent} with drafts, and {count} day without activity.",
         "Looked for missing work, a total below {percent} with drafts, and {count} days without activity.",

@@ -15,7 +15,6 @@ from bot.arguments.people import (
 from bot.arguments.sections import SECTION, by_section
 from bot.chat import Chat
 from bot.client import ChangedRules, LateDayBudget, LateDays, Receipt
-from bot.client.paging import all_pages
 from bot.commands.routing import menu_button
 from bot.commands.syllabus import router
 from bot.core import phrases
@@ -142,7 +141,7 @@ async def _student(chat: Chat, values: Values) -> str:
 async def _days_of_student(chat: Chat, values: Values) -> LateDays:
     """Raises BadValue."""
     student = await _student(chat, values)
-    for days in (await chat.lms.late_days(student)).items:
+    for days in await chat.lms.late_days(student):
         return days
     if (await chat.lms.course_rules()).late_days.days:
         raise unknown_student({}, student)  # disabled
@@ -159,7 +158,7 @@ async def _show(chat: Chat, values: Values) -> Reply:
         require_instructor(chat, values["student"], "/latedays")
         days = await _days_of_student(chat, values)
         return card(days.student_name, *_balance(days), buttons=buttons)
-    balances = await all_pages(lambda page: chat.lms.late_days(page=page))
+    balances = await chat.lms.late_days()
     if chat.role is Role.STUDENT:
         return card(*_balance(balances[0]), *budget_lines(budget), buttons=buttons)
     listed = sorted((each for each in balances if each.spent or each.extra), key=lambda each: each.left)
@@ -187,7 +186,7 @@ def _balance(days: LateDays) -> list[str]:
 
 async def _without_penalty(chat: Chat) -> list[str]:
     """A line that names the assignments on which no days are spent, because they have no late penalty."""
-    assignments = await all_pages(lambda page: chat.lms.assignments(counts=False, page=page))
+    assignments = await chat.lms.assignments(counts=False)
     titles = [
         phrases.quoted(each.title)
         for each in assignments

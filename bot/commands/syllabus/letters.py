@@ -8,7 +8,6 @@ from bot import arguments
 from bot.arguments.letter_scales import EXAMPLE, parse_scale, scale_lines
 from bot.chat import Chat
 from bot.client import ChangedRules, LetterScale, Receipt
-from bot.client.paging import all_pages
 from bot.commands.gradebook.course_total import find_weights
 from bot.commands.routing import menu_button
 from bot.commands.syllabus import router
@@ -96,7 +95,7 @@ async def _show(chat: Chat) -> Reply:
     if not scale.letters:
         how = [] if chat.role is Role.STUDENT else [_("Example: {example}", example=f"/letters {EXAMPLE}")]
         return card(_("There are no letter grades."), *how, buttons=[_next_step(chat)])
-    progress = await all_pages(lambda page: chat.lms.progress(page=page))
+    progress = await chat.lms.progress()
     totals = [each.draft_total or each.total for each in progress]
     counts = Counter(total.letter for total in totals if total and total.letter)
     if not counts:

@@ -15,7 +15,6 @@ from bot.arguments.sections import SECTION, by_section
 from bot.arguments.titles import id_of, items_of
 from bot.chat import Chat
 from bot.client import PAGE_SIZE, Part, Receipt, Team, TeamMember, team_change
-from bot.client.paging import all_pages
 from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.assignments.assignments import (
     ASSIGNMENT,
@@ -109,7 +108,7 @@ async def list_teams(chat: Chat, values: Values) -> Reply:
 
 async def _assignment_choices(chat: Chat, values: Values) -> list[Choice]:
     """The assignments for which students can form teams."""
-    found = await all_pages(lambda page: chat.lms.assignments(counts=False, page=page))
+    found = await chat.lms.assignments(counts=False)
     allowed = [each for each in found if each.team_max > 1]
     if not allowed:
         raise BadValue(_("There is no assignment for which students can form teams."))
@@ -245,7 +244,7 @@ async def _read_teams(chat: Chat, values: Values) -> tuple[Sequence[Sequence[str
         return (), 1
     if arguments.is_item_id(assignment_id := arguments.plain_id(words), "A"):
         return await _teams_of_assignment(chat, assignment_id)
-    assignments = await all_pages(lambda page: chat.lms.assignments(counts=False, page=page))
+    assignments = await chat.lms.assignments(counts=False)
     if assignment_id := id_of(words, assignments):
         return await _teams_of_assignment(chat, assignment_id)
     # After the titles, because "Lab 2" also looks like a size.
@@ -261,7 +260,7 @@ async def _read_teams(chat: Chat, values: Values) -> tuple[Sequence[Sequence[str
 
 async def _teams_of_assignment(chat: Chat, assignment_id: str) -> tuple[Sequence[Sequence[str]], int | None]:
     """The teams of another assignment or, if there are none, the size that students can form."""
-    teams = await all_pages(lambda page: chat.lms.teams(assignment_id, page=page))
+    teams = await chat.lms.teams(assignment_id)
     if teams := [team for team in teams if len(team.joined) > 1]:
         return [[member.username for member in team.joined] for team in teams], None
     other = await find_assignment(chat, assignment_id)
@@ -314,7 +313,7 @@ def team_buttons(team: Team) -> list[Button]:
 
 async def own_teams(chat: Chat, assignment_id: str) -> list[Team]:
     """The team of a student, and those that they are invited to. Empty if the nodes do not know teams yet."""
-    return await unless_outdated(all_pages(lambda page: chat.lms.teams(assignment_id, page=page)), [])
+    return await unless_outdated(chat.lms.teams(assignment_id), [])
 
 
 def _members(words: str) -> list[str]:

@@ -112,6 +112,6 @@ async def find_keywords(source: Source) -> str:
     rarest = sorted(words, key=lambda word: (source.vocabulary.is_word(folded(word)), -len(word)))
     for count in range(len(words), 0, -1):
         kept = " ".join(word for word in words if word in rarest[:count])
-        if (await source.chat.lms.materials(kept)).items:
+        if await source.chat.lms.materials(kept, limit=1):
             return kept
     return " ".join(words)

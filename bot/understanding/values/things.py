@@ -86,7 +86,7 @@ async def find_search(source: Source) -> str:
         return f"week {week}"
     terms = " ".join(source.unknown_words())
     source.take_literally(terms)
-    found = (await source.chat.lms.materials(terms)).items if terms else ()
+    found = await source.chat.lms.materials(terms, limit=2) if terms else []
     return found[0].id if len(found) == 1 else terms if found else ""
 
 

@@ -15,11 +15,11 @@ from typing import TypeVar
 import pytest
 
 from bot.client import (
+    PAGE_SIZE,
     UPLOAD_BYTES_MAX,
     File,
     LmsClient,
     LmsError,
-    Page,
     QueryState,
     Recipient,
 )
@@ -62,8 +62,8 @@ async def upload(client: LmsClient, token: str, name: str, content: bytes) -> Fi
     return await client.as_user(token).upload(name, "text/markdown", content)
 
 
-def ids(page: Page[T]) -> list[str]:
-    return [item.id for item in page.items]  # type: ignore[attr-defined]
+def ids(items: list[T]) -> list[str]:
+    return [item.id for item in items]  # type: ignore[attr-defined]
 
 
 class LmsClientContract(GradingContract):
@@ -108,7 +108,7 @@ class LmsClientContract(GradingContract):
         assert receipt.index > 0
         assert receipt.term > 0
         assert (await client.login(username, "a password")).user == receipt.item
-        assert receipt.item in (await client.as_user(root).users()).items
+        assert receipt.item in await client.as_user(root).users()
 
     async def test_a_username_is_given_once(self, client: LmsClient) -> None:
         root = await sign_in(client, "root")
@@ -155,7 +155,7 @@ class LmsClientContract(GradingContract):
         material = (await client.as_user(grace).add_material(fresh_id(), "Notes", "sets", file)).item
         found = await client.as_user(ada).materials(word)
         assert ids(found) == [material.id]
-        assert found.items[0].text == ""
+        assert found[0].text == ""
         assert word in (await client.as_user(ada).material(material.id)).text
         described, fetched = await client.as_user(ada).download(material.id)
         assert fetched == content
@@ -166,10 +166,10 @@ class LmsClientContract(GradingContract):
         file = await upload(client, grace, "page.md", PAGE)
         material = (await client.as_user(grace).add_material(fresh_id(), "Page", "", file)).item
         ada, linus = await sign_in(client, "ada"), await sign_in(client, "linus")
-        before = [(await client.as_user(token).progress()).items[0] for token in (ada, linus)]
+        before = [(await client.as_user(token).progress())[0] for token in (ada, linus)]
         await client.as_user(ada).mark_read(fresh_id(), material.id)
         await client.as_user(ada).mark_read(fresh_id(), material.id)
-        after = [(await client.as_user(token).progress()).items[0] for token in (ada, linus)]
+        after = [(await client.as_user(token).progress())[0] for token in (ada, linus)]
         assert after[0].materials_read == before[0].materials_read + 1
         assert after[1].materials_read == before[1].materials_read
 
@@ -230,8 +230,8 @@ class LmsClientContract(GradingContract):
         assert (await client.as_user(ada).submission(second)).attempt == 2
         assert (await client.as_user(ada).assignment(assignment_id)).submissions == 2
         assert (await client.as_user(grace).assignment(assignment_id)).submissions == 2
-        assert len((await client.as_user(grace).submissions(assignment_id)).items) == 3
-        assert len((await client.as_user(grace).submissions(assignment_id, pending=True)).items) == 2
+        assert len(await client.as_user(grace).submissions(assignment_id)) == 3
+        assert len(await client.as_user(grace).submissions(assignment_id, pending=True)) == 2
 
     async def test_files_of_a_submission_come_back_byte_for_byte(self, client: LmsClient) -> None:
         assignment_id = await new_assignment(client)
@@ -324,7 +324,7 @@ class LmsClientContract(GradingContract):
     async def test_an_instructor_answers_without_learning_who_asked(self, client: LmsClient) -> None:
         ada, grace = await sign_in(client, "ada"), await sign_in(client, "grace")
         asked = (await client.as_user(ada).ask(fresh_id(), "Is one term enough?", Recipient.INSTRUCTOR)).item
-        waiting = {query.id: query for query in (await client.as_user(grace).queries(pending=True)).items}
+        waiting = {query.id: query for query in await client.as_user(grace).queries(pending=True)}
         assert "ada" not in repr(waiting[asked.id]).lower()
         answered = (await client.as_user(grace).answer(fresh_id(), asked.id, "It is.")).item
         assert answered.state is QueryState.ANSWERED
@@ -364,11 +364,9 @@ class LmsClientContract(GradingContract):
             (await client.as_user(ada).submit(fresh_id(), assignment_id, f"try {n}", ())).item.id
             for n in range(110)
         ]
-        first = await client.as_user(ada).submissions(assignment_id)
-        second = await client.as_user(ada).submissions(assignment_id, page=first.next_page)
-        assert first.next_page
-        assert not second.next_page
-        assert ids(first) + ids(second) == made
+        assert len(made) > PAGE_SIZE
+        assert ids(await client.as_user(ada).submissions(assignment_id)) == made
+        assert ids(await client.as_user(ada).submissions(assignment_id, limit=105)) == made[:105]
 
     # --- watching ---
 

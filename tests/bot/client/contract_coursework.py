@@ -85,7 +85,7 @@ class CourseworkContract:
         seen = await client.as_user(ada).assignment(made.id)
         assert (seen.due, seen.everybodys_due, seen.closes) == (later, due, later)
         assert (await client.as_user(await sign_in(client, "linus")).assignment(made.id)).due == due
-        assert [each.id for each in (await client.as_user(grace).extensions(made.id)).items] == [extension.id]
+        assert [each.id for each in await client.as_user(grace).extensions(made.id)] == [extension.id]
 
     async def test_a_repeated_change_has_one_effect_and_the_first_result(self, client: LmsClient) -> None:
         grace, ada = await sign_in(client, "grace"), await sign_in(client, "ada")
@@ -108,7 +108,7 @@ class CourseworkContract:
         )
         withdrawn = (await client.as_user(grace).withdraw_assignment(fresh_id(), made.id)).item
         assert withdrawn.withdrawn
-        assert made.id not in [each.id for each in (await client.as_user(ada).assignments()).items]
+        assert made.id not in [each.id for each in await client.as_user(ada).assignments()]
 
     async def test_a_submission_bears_its_receipt(self, client: LmsClient) -> None:
         assignment_id, ada = await new_assignment(client), await sign_in(client, "ada")

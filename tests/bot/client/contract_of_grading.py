@@ -86,7 +86,7 @@ class GradingContract:
         assert weights is not None
         assert (weights.groups[0].name, weights.author) == ("Homework", "Grace")
         assert assignment not in weights.ungrouped  # other tests have further assignments
-        (own,) = (await client.as_user(linus).progress()).items
+        (own,) = await client.as_user(linus).progress()
         assert own.total is not None
         assert (own.total.percent_hundredths, own.draft_total) == (10_250, None)
 

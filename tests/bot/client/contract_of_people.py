@@ -87,7 +87,7 @@ class PeopleContract:
             == await client.as_user(root).user(username)
         )
         await client.as_user(token).announce(fresh_id(), "Welcome!")
-        assert (await client.as_user(token).audit()).items
+        assert await client.as_user(token).audit()
 
     async def test_a_disabled_person_is_out_until_enabled_again(self, client: LmsClient) -> None:
         username, root = await newcomer(client), await sign_in(client, "root")
@@ -120,24 +120,24 @@ class PeopleContract:
 
     async def test_people_are_found_by_words(self, client: LmsClient) -> None:
         username, root = await newcomer(client), await sign_in(client, "root")
-        found = (await client.as_user(root).users(username.upper())).items
+        found = await client.as_user(root).users(username.upper())
         assert [user.username for user in found] == [username]
 
     async def test_the_audit_tells_who_did_what_to_whom(self, client: LmsClient) -> None:
         username, root = await newcomer(client), await sign_in(client, "root")
         receipt = await client.as_user(root).make_links(fresh_id(), [username])
-        newest, added = (await client.as_user(root).audit(object_=username)).items
+        newest, added = await client.as_user(root).audit(object_=username)
         assert (newest.username, newest.deed, newest.object) == ("root", "make sign-in links", username)
         assert (newest.index, newest.term) == (receipt.index, receipt.term)
         assert added.deed == "add users"
-        assert {act.username for act in (await client.as_user(root).audit(person="root")).items} == {"root"}
+        assert {act.username for act in await client.as_user(root).audit(person="root")} == {"root"}
 
     async def test_the_audit_can_begin_at_a_moment(self, client: LmsClient) -> None:
         username, root = await newcomer(client), await sign_in(client, "root")
-        (added,) = (await client.as_user(root).audit(object_=username)).items
-        assert (await client.as_user(root).audit(object_=username, since=added.time)).items == (added,)
+        (added,) = await client.as_user(root).audit(object_=username)
+        assert await client.as_user(root).audit(object_=username, since=added.time) == [added]
         later = added.time + timedelta(milliseconds=1)
-        assert (await client.as_user(root).audit(object_=username, since=later)).items == ()
+        assert await client.as_user(root).audit(object_=username, since=later) == []
 
     async def test_a_backup_is_saved_and_told_where(self, client: LmsClient) -> None:
         root, ada = await sign_in(client, "root"), await sign_in(client, "ada")

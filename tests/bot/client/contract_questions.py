@@ -40,11 +40,7 @@ async def asked(client: LmsClient, text: str = "Why odd?", private: bool = False
 
 
 async def waits(client: LmsClient, token: str, query_id: str) -> bool:
-    page = await client.as_user(token).queries(pending=True)
-    found = list(page.items)
-    while page.next_page:
-        page = await client.as_user(token).queries(pending=True, page=page.next_page)
-        found += page.items
+    found = await client.as_user(token).queries(pending=True)
     return query_id in {query.id for query in found}
 
 
@@ -76,7 +72,7 @@ class QuestionsContract:
         assert answered.item.published
         for username in ("linus", "root", "grace"):
             token = await sign_in(client, username)
-            (found,) = (await client.as_user(token).faq(word)).items
+            (found,) = await client.as_user(token).faq(word)
             assert (found.id, found.question) == (query_id, f"What is {word}?")
             assert await client.as_user(token).known_answer(query_id) == found
             assert (found.answer.text, found.answer.author) == ("A word.", "Grace")
@@ -115,10 +111,10 @@ class QuestionsContract:
         ada, linus = await sign_in(client, "ada"), await sign_in(client, "linus")
         word = "word" + secrets.token_hex(8)
         query_id = await asked(client, f"What is {word}?")
-        assert [
-            query.id for query in (await client.as_user(ada).queries(words=f"Is {word} known?")).items
-        ] == [query_id]
-        assert (await client.as_user(linus).queries(words=word)).items == ()
+        assert [query.id for query in await client.as_user(ada).queries(words=f"Is {word} known?")] == [
+            query_id
+        ]
+        assert await client.as_user(linus).queries(words=word) == []
 
     async def test_a_question_is_corrected_by_the_words_of_the_course(self, client: LmsClient) -> None:
         ada, grace = await sign_in(client, "ada"), await sign_in(client, "grace")

@@ -126,7 +126,7 @@ async def test_a_row_finds_its_student_by_any_name(
     )
     await client.as_user(root.token).rename("new-username", "ada", "lovelace")
     await confirmed(grace, "importgrades", file=("grades.csv", table))
-    assert [(each.student, each.earned) for each in (await client.as_user(grace.token).grades()).items] == [
+    assert [(each.student, each.earned) for each in await client.as_user(grace.token).grades()] == [
         ("lovelace", 800)
     ]
 
@@ -184,7 +184,7 @@ async def test_only_the_counts_of_the_class_can_be_left_out(
     grace: Chat, client: LmsClient, chat: Chats
 ) -> None:
     async def counted(person: Chat, counts: bool) -> tuple[int, int]:
-        (assignment,) = (await client.as_user(person.token).assignments(counts=counts)).items
+        (assignment,) = await client.as_user(person.token).assignments(counts=counts)
         return assignment.submissions, assignment.graded
 
     assert [await counted(grace, True), await counted(grace, False)] == [(42, 42), (0, 0)]

@@ -86,7 +86,7 @@ async def test_nothing_is_sent_until_the_instructor_has_decided(grace: Chatting,
     await grace.press("Confirm")
     await grace.say("/announce pin=yes Never sent.")
     assert await grace.say("cancel") == ["Cancelled /announce. Nothing was saved."]
-    sent = (await client.as_user(await sign_in(client, "ada")).announcements()).items
+    sent = await client.as_user(await sign_in(client, "ada")).announcements()
     assert [each.text for each in sent] == ['on="mon 9:00" Lab moves.']
 
 

@@ -48,11 +48,11 @@ async def can_download(chat: Chat, item_id: str, content: str) -> bool:
 async def everything(chat: Chat) -> str:
     """The replies for all items, and every file that the nodes name in them."""
     found: list[object] = []
-    for each in (await chat.lms.materials()).items:
+    for each in await chat.lms.materials():
         material = await chat.lms.material(each.id)
         found += [material, await chat.run("materials", which=each.id)]
         found += [await chat.lms.download(each.id, file.file.sha256) for file in material.placement.embedded]
-    for task in (await chat.lms.assignments()).items:
+    for task in await chat.lms.assignments():
         found += [await chat.lms.assignment(task.id), await chat.run("assignments", assignment=task.id)]
     return repr(found)
 
@@ -187,7 +187,7 @@ async def test_a_site_has_the_figures_and_notes_of_its_templates_without_its_lay
     )
     layout = dict.fromkeys(("_config.yml", "_includes/end.md", "_layouts/a.html", "fonts/a.svg"), "Goodbye")
     await synced(grace, layout | {"trees/index.md": page, "assets/a.png": "a", "trees/b.png": "b"})
-    (material,) = (await ada.lms.materials()).items
+    (material,) = await ada.lms.materials()
     shown = await ada.run("materials", which=material.id)
     assert pictures(shown) == [b"a", b"b"]
     for text in ('Trees (50% are "oaks") grow. Slowly.', "If x > 1", 'src="c.png"', "Goodbye"):
@@ -232,7 +232,7 @@ async def test_a_picture_goes_with_its_page_and_follows_the_answers(chat: Chats)
     for answer, is_shown in (("publish", True), ("private", False), ("publish", True)):
         await synced(grace, files, f"{answer} solution.png")
         assert await can_download(ada, "M1", "salt") is is_shown
-    assert len((await ada.lms.materials()).items) == 1
+    assert len(await ada.lms.materials()) == 1
 
     new = grace.attach("notes.md", b"Look: ![](solution.png)")
     assert (
@@ -250,12 +250,12 @@ async def test_pictures_open_with_their_week_and_reach_the_next_term(chat: Chats
     grace, ada = await chat("grace"), await chat("ada")
     texts = {"week3/notes.md": "See ![](a.png)", "week3/task.md": "# Draw\n![](a.png)"}
     await synced(grace, texts | {"course.toml": TASKS, "week3/a.png": "tree"})
-    (waiting,) = (await grace.lms.scheduled()).items
+    (waiting,) = await grace.lms.scheduled()
     assert await can_download(grace, waiting.id, "tree")
     assert not await can_download(ada, waiting.id, "tree")
     clock.pass_by(timedelta(weeks=1))
     async with asyncio.timeout(30):
-        while not (await ada.lms.materials()).items:  # noqa: ASYNC110
+        while not await ada.lms.materials():  # noqa: ASYNC110
             await asyncio.sleep(0.05)
     assert pictures(await ada.run("materials", which="M1")) == [b"tree"]
 
@@ -319,7 +319,7 @@ async def test_the_text_of_slides_has_each_title_once(chat: Chats) -> None:
     await synced(grace, {"course.toml": 'start = "today"', **files})
     shown = (await ada.run("materials", which="M1", text=1)).text.plain
     assert shown.split("\n\n")[1:-1] == ["Clocks:", "Myths", bodies["Myths"], "Facts", "They drift."]
-    (later,) = (await grace.lms.scheduled()).items
+    (later,) = await grace.lms.scheduled()
     assert (await grace.lms.scheduled_item(later.id)).headings == (await ada.lms.material("M1")).headings
 
 

@@ -57,7 +57,7 @@ def paths_of(contents: Contents) -> set[str]:
 
 async def published(student: Chat) -> set[str]:
     """The names of the files that the student can list."""
-    return {each.file.name for each in (await student.lms.materials()).items}
+    return {each.file.name for each in await student.lms.materials()}
 
 
 @pytest.mark.slow
@@ -293,7 +293,7 @@ async def test_what_an_earlier_release_published_counts_as_chosen(
         patched.setattr("bot.course_folder.choices.Choices.records", lambda _self: [])
         plan = await planned(grace, files, "publish more/d.md")
         await carry_out(plan, plan.changes, request_id())
-    assert [each.path for each in (await grace.lms.file_decisions()).items] == ["more/d.md"]
+    assert [each.path for each in await grace.lms.file_decisions()] == ["more/d.md"]
     assert "not in the folder" not in await synced(grace, files | texts("week2/g.md week2/h.py all/new/i.py"))
     assert await published(ada) == {"a.md", "b.md", "d.md", "f.md", "g.md", "i.py"}
 
@@ -324,7 +324,7 @@ async def test_a_moved_file_does_not_open_early_and_chooses_no_folder(
         await carry_out(plan, plan.changes, request_id())
     for asks in (False, True, False):
         await synced(grace, kept | {"later/a.md": "One.", "later/b.md": "Two."}, asks=asks, withdraw=True)
-        assert (await published(ada), len((await grace.lms.scheduled()).items)) == (set(kept), 1)
+        assert (await published(ada), len(await grace.lms.scheduled())) == (set(kept), 1)
 
 
 async def test_a_script_has_only_one_first_sync(chat: Chats) -> None:

@@ -36,9 +36,7 @@ def sheets(*tasks: str, settings: str = "") -> dict[str, str]:
 
 
 async def tasks_of(chat: Chat) -> list[str]:
-    return [
-        (await chat.lms.assignment(each.id)).instructions for each in (await chat.lms.assignments()).items
-    ]
+    return [(await chat.lms.assignment(each.id)).instructions for each in await chat.lms.assignments()]
 
 
 async def test_work_follows_unchanged_content_and_small_edits_and_a_doubt_is_a_question(chat: Chats) -> None:
@@ -164,7 +162,7 @@ async def test_what_was_withdrawn_or_cancelled_stays_so(chat: Chats, clock: Cloc
 
 async def until_published(chat: Chat) -> None:
     async with asyncio.timeout(30):
-        while (await chat.lms.scheduled()).items:  # noqa: ASYNC110 -- instructors get no event for it
+        while await chat.lms.scheduled():  # noqa: ASYNC110 -- instructors get no event for it
             await asyncio.sleep(0.05)
 
 
@@ -286,10 +284,10 @@ async def test_a_week_that_opens_while_the_course_is_read_is_not_withdrawn(
     files = {"course.toml": START, "week2/a.md": "Later."}
     await synced(grace, files)
 
-    async def read_a_week_later(lms: LmsClient, page: str) -> object:
+    async def read_a_week_later(lms: LmsClient) -> object:
         clock.pass_by(timedelta(weeks=1))
         await until_published(grace)
-        return await read_materials(lms, page=page)
+        return await read_materials(lms)
 
     monkeypatch.setattr(LmsClient, "materials", read_a_week_later)
     plan = await planned(grace, files)
@@ -307,9 +305,9 @@ async def test_renumbered_exams_without_a_text_are_a_question(chat: Chats) -> No
     assert "Change (1)" in await synced(grace, exams(3))
     assert "Is this “Test 1”, or new? It has 1 grade." in await synced(grace, exams(1, 3))
     await synced(grace, exams(1, 3), "new *line 2", "same *line 7")
-    assert [each.title for each in (await grace.lms.assignments()).items] == ["Test 2", "Test 1"]
+    assert [each.title for each in await grace.lms.assignments()] == ["Test 2", "Test 1"]
     await synced(grace, exams(), "skip Test 2", withdraw=True)
-    assert [each.withdrawn for each in (await grace.lms.assignments()).items] == [False, True]
+    assert [each.withdrawn for each in await grace.lms.assignments()] == [False, True]
 
 
 HOW_TO_HAND_IN = (

@@ -108,14 +108,14 @@ class History:
                     each.words[-1] = self._word()
 
     async def _assignments(self) -> list[Assignment]:
-        return [each for each in (await self.grace.lms.assignments()).items if not each.withdrawn]
+        return [each for each in await self.grace.lms.assignments() if not each.withdrawn]
 
     async def use_chat(self) -> None:
         lms, random = self.grace.lms, self.random
         essays = [each for each in await self._assignments() if not each.questions]
         old = await lms.assignment(random.choice(essays).id) if essays else None
-        materials = [each for each in (await lms.materials()).items if not each.withdrawn]
-        scheduled = (await lms.scheduled()).items
+        materials = [each for each in await lms.materials() if not each.withdrawn]
+        scheduled = await lms.scheduled()
         match random.randrange(7):
             case 0 if old:
                 title = f"Sheet {len(self.weeks) + 1}"

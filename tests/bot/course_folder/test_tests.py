@@ -45,7 +45,7 @@ async def test_no_entry_choice_or_text_publishes_tests(chat, entry: str, top: st
     files = course(entry, top, **{"week1/copy.py": CHECK, "week1/more/a.md": "# More"})
     await synced(grace, files, asks=True)
     task = await ada.lms.assignment("A1")
-    materials = [await ada.lms.material(each.id) for each in (await ada.lms.materials()).items]
+    materials = [await ada.lms.material(each.id) for each in await ada.lms.materials()]
     got = [*task.rules.files, *(each.file for each in materials)]
     got += [each.file for item in (task, *materials) for each in item.placement.embedded]
     assert "notes.md" in {file.name for file in got}

@@ -37,7 +37,7 @@ async def set_assignment(grace: Person) -> str:
 async def submissions(client: LmsClient) -> list[str]:
     """The texts and files of all that was handed in."""
     token = await sign_in(client, "grace")
-    found = (await client.as_user(token).submissions()).items
+    found = await client.as_user(token).submissions()
     return [one.text or " ".join(file.name for file in one.files) for one in found]
 
 

@@ -412,6 +412,4 @@ async def test_only_a_delay_of_the_student_makes_work_late(
     async with world.bot(client) as bot:
         await bot.handled(ada.say("/whoami"))
         await bot.handled(press or ada.tap(card, "Hand in"))
-    assert [each.late for each in (await staff.submissions()).items] == (
-        [] if delayed == "the student" else [False]
-    )
+    assert [each.late for each in await staff.submissions()] == ([] if delayed == "the student" else [False])

@@ -53,7 +53,7 @@ async def test_each_vote_is_an_answer_and_the_right_one_stays_hidden(
     ada.say("3")
     await ada.hears("Raft basics, 2 / 3")
     assert all("correct_option_ids" not in call for call in server.called("sendPoll"))
-    (grade,) = (await client.as_user(await sign_in(client, "ada")).grades()).items
+    (grade,) = await client.as_user(await sign_in(client, "ada")).grades()
     assert grade.points == 2
 
 

@@ -77,5 +77,5 @@ async def handed_in(client: LmsClient) -> list[tuple[str, list[bytes]]]:
     ada = client.as_user(await sign_in(client, "ada"))
     return [
         (work.text, [(await ada.download(work.id, file.sha256))[1] for file in work.files])
-        for work in (await ada.submissions()).items
+        for work in await ada.submissions()
     ]

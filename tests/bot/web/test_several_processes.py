@@ -486,7 +486,7 @@ async def test_after_a_press_in_time_the_parts_that_came_in_time_are_not_late(
             old["press"] = old["press"].partition(":#")[0]
         await (ada.post(text="yes", view=view) if press == "typed" else ada.post(**old))
         await ada.shows("You pressed in time")
-        assert not (await grace.submissions()).items
+        assert not await grace.submissions()
         for action in actions.split():
             now[0] += 1800 if action == "wait" else 1
             if action == "switch":
@@ -497,7 +497,7 @@ async def test_after_a_press_in_time_the_parts_that_came_in_time_are_not_late(
                 card = await (ada.say(THREE) if action == "add" else ada.press("Remove “"))
                 assert not is_late or "LATE" in text_of(card)
         await ada.press("Hand in")
-        work = [(each.text, each.late) for each in (await grace.submissions()).items]
+        work = [(each.text, each.late) for each in await grace.submissions()]
         assert (work, classroom.kinds["put_file"]) == ([("\n\n".join(parts), is_late)], 1)
 
 
@@ -528,7 +528,7 @@ async def test_removing_a_photo_at_the_second_look_makes_the_others_not_late(
         now[0] += 1800
         await ada.press("Remove photo")
         await ada.press("Hand in")
-        assert [work.late for work in (await own.submissions()).items if work.files] == [False]
+        assert [work.late for work in await own.submissions() if work.files] == [False]
 
 
 @pytest.mark.parametrize("browser", ["another", "same", "returning"])

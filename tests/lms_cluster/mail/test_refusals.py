@@ -95,7 +95,7 @@ async def test_a_refusal_is_attributed_and_delays_no_other_mail(
         await office.invite("cleo")
         assert (await server.next_mail()).recipients == ["cleo@example.org"]
         await office.reports(kind, words)
-        named = [each.username for each in (await office.root.users_with_refused_mail()).items]
+        named = [each.username for each in await office.root.users_with_refused_mail()]
         assert named == ([] if kind == "mail" else ["ann"])
 
 
@@ -146,12 +146,12 @@ async def test_an_invitation_that_is_given_up_is_reported_for_a_while(
     async with inviting(server) as office:
         await office.invite("ann")
         await office.reports("mail_given_up", "no longer repeated")
-        assert [each.username for each in (await office.root.users_with_refused_mail()).items] == ["ann"]
+        assert [each.username for each in await office.root.users_with_refused_mail()] == ["ann"]
         server.replies.clear()
         monkeypatch.setattr(outbox, "GIVEN_UP_MS", 0)
 
         async def is_forgotten() -> bool:
-            return not (await office.root.users_with_refused_mail()).items
+            return not await office.root.users_with_refused_mail()
 
         await eventually(is_forgotten)
         assert not server.mails

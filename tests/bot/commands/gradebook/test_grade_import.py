@@ -7,7 +7,7 @@ from datetime import timedelta
 
 import pytest
 
-from bot.client import Grade, LatePolicy, LmsClient, LmsError
+from bot.client import LatePolicy, LmsClient, LmsError
 from bot.commands.gradebook import grade_import, grade_requests
 from bot.commands.grading.rubric_input import Marks
 from bot.core.command import PREPARED, BadValue, Card
@@ -47,7 +47,7 @@ async def take(chat: Chat, content: bytes, basis: str) -> str:
 
 
 async def points(client: LmsClient, grace: Chat) -> dict[str, tuple[int, int]]:
-    grades: tuple[Grade, ...] = (await client.as_user(grace.token).grades()).items
+    grades = await client.as_user(grace.token).grades()
     return {grade.id: (grade.points, grade.version) for grade in grades}
 
 
@@ -84,7 +84,7 @@ async def test_a_file_with_an_old_username_gives_the_grade_to_its_owner(
     await client.as_user((await chat("root")).token).rename("rename-ada", "ada", "lovelace")
     card = await card_of(grace, BOTH)
     await take(grace, BOTH, card.prepared)
-    assert {each.student: each.points for each in (await client.as_user(grace.token).grades()).items} == {
+    assert {each.student: each.points for each in await client.as_user(grace.token).grades()} == {
         "lovelace": 8,
         "linus": 7,
     }
@@ -104,7 +104,7 @@ async def test_work_that_was_not_handed_in_gets_its_grade_once_the_card_has_said
     assert "1 grade has more than the maximum points, as a bonus.\n1 grade is for work that was not" in shown
     assert "Edsger, Clocks: 11 / 10, new\nAda, Clocks: 8.5 / 10, new\nLinus, Clocks: excused, new" in shown
     await take(grace, content, card.prepared)
-    grades = (await client.as_user(grace.token).grades()).items
+    grades = await client.as_user(grace.token).grades()
     assert [(each.student, each.earned, each.excused, each.recorded) for each in grades] == [
         ("ada", 850, False, False),
         ("linus", 0, True, False),

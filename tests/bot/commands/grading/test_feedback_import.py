@@ -66,7 +66,7 @@ async def import_(chat: Chat, files: dict[str, Any], basis: str = "") -> Reply:
 
 
 async def attached(client: LmsClient, grace: Chat) -> dict[str, list[str]]:
-    grades = (await client.as_user(grace.token).grades()).items
+    grades = await client.as_user(grace.token).grades()
     return {grade.id: [file.name for file in grade.files] for grade in grades}
 
 

@@ -37,7 +37,7 @@ async def test_a_material_reaches_students_as_the_preview_showed_it(chat: Chats,
         assert view.text.plain.endswith("How fast?")
         assert [each.content for each in view.files] == [b"How fast? "]
     assert "sheet.tex, 10 bytes" in views[-1].text.plain
-    assert not (await ada.lms.materials("zebra")).items
+    assert not await ada.lms.materials("zebra")
     assert (await grace.lms.download("M1"))[1] == SHEET
 
 

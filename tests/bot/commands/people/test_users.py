@@ -190,7 +190,7 @@ async def test_who_is_known_stays_what_they_are_in_a_roster_without_roles(
     root = await chat("root")
     reply = await roster(root, "username,name", "grace,Grace Hopper", "dora,Dora Dahl")
     assert "1 new, 1 changed" in reply.text.plain
-    roles = {user.username: user.role for user in (await client.as_user(root.token).users()).items}
+    roles = {user.username: user.role for user in await client.as_user(root.token).users()}
     assert (roles["grace"], roles["dora"]) == ("instructor", "student")
 
 

@@ -102,6 +102,6 @@ async def test_only_code_can_be_handed_in_from_the_tutors_reply(tmp_path: Path, 
         if text == CODE:
             await everybody.press("ada", "Hand in this code")
             await everybody.press("ada", "Loaves")
-            assert not (await alan.submissions()).items
+            assert not await alan.submissions()
             await everybody.press("ada", "Hand in")
             assert (await alan.submission("S1")).text == CODE

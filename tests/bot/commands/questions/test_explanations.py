@@ -58,7 +58,7 @@ async def test_an_explanation_is_marked_has_verified_quotes_and_reaches_no_class
         assert "two hours" not in shown
         alan = await instructor(everybody)
         await alan.endorse("endorse-first", "Q1")
-        assert not (await alan.faq()).items
+        assert not await alan.faq()
         await everybody.sign_in("linus")
         await everybody.say("linus", "/ask tutor what is sourdough")
         assert len(model.prompts) == 2
@@ -76,7 +76,7 @@ async def test_the_model_gets_code_as_typed_and_the_conversation_until_a_new_sub
         assert OWN_WORDS not in model.prompts[-1]
         # A reply that knows earlier turns would show the staff that they have the same asker.
         for_staff = await (await instructor(everybody)).queries()
-        assert {each.id for each in for_staff.items} == {"Q1", "Q4"}
+        assert {each.id for each in for_staff} == {"Q1", "Q4"}
 
 
 async def test_the_model_is_told_to_give_hints_while_an_assignment_is_open(tmp_path: Path) -> None:

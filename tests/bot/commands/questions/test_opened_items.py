@@ -94,7 +94,7 @@ async def test_feedback_reaches_no_instructor_under_a_pseudonym(tmp_path: Path) 
         await reply(everybody, "/cancel", "/ask tutor what is sourdough", "/ask tutor example pls")
         await everybody.press("ada", "Pass this conversation")
         alan = await instructor(everybody)
-        read = [await alan.query(each.id) for each in (await alan.queries()).items]
+        read = [await alan.query(each.id) for each in await alan.queries()]
         assert [each.id for each in read] == ["Q1", "Q5", "Q6"]
         assert "gummy" not in str(read)
         assert not (await alan.gaps_part(Part(0, 10))).items
@@ -127,7 +127,7 @@ async def test_a_question_about_feedback_leads_to_a_personal_message(
         shown = await reply(everybody, "/grades A1", "/ask tutor what does this mean")
         assert ("cannot answer" if is_rejected else FEEDBACK) in shown
         alan = await instructor(everybody)
-        assert [each.id for each in (await alan.queries()).items] == ["Q1"]
+        assert [each.id for each in await alan.queries()] == ["Q1"]
         await everybody.press("ada", "Write to an instructor")
         await everybody.say("ada", "Why was my oven too cold?")
         await everybody.say("ada", "yes")

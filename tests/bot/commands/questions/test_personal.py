@@ -123,5 +123,5 @@ async def test_during_an_upgrade_nothing_personal_is_sent_and_questions_stay_as_
         await ada.run("personal", text="I am ill.")
     assert refusal.value.needs_upgrade
     await ada.lms.ask("question-1", "Wyh?", Recipient.TUTOR, corrected="Why?")
-    stored = (await ada.lms.queries()).items
+    stored = await ada.lms.queries()
     assert [(each.text, each.spelling_corrected) for each in stored] == [("Wyh?", False)]

@@ -122,7 +122,7 @@ async def test_a_failing_search_keeps_nobody_from_asking(
 ) -> None:
     ada = await chat("ada")
 
-    async def fail(words: str = "", page: str = "") -> None:
+    async def fail(words: str = "", limit: int | None = None) -> None:
         raise LmsError(code, "ANY", "no")
 
     monkeypatch.setattr(client, "faq", fail)

@@ -60,7 +60,7 @@ class Talk:
 
     async def questions(self) -> list[str]:
         ada = await sign_in(self._classroom.client, "ada")
-        return [query.text for query in (await self._classroom.client.as_user(ada).queries()).items]
+        return [query.text for query in await self._classroom.client.as_user(ada).queries()]
 
 
 @pytest_asyncio.fixture

@@ -195,7 +195,7 @@ async def test_a_student_who_has_begun_is_offered_no_zero_before_the_nodes_close
     assert ("have begun the quiz: Ada." in card, card.count("Ada")) == (True, 1)
     await course.play("grace: [Give 0 points]")
     without_grade = await lms(course, "grace").students_without_work("A8")
-    assert [each.username for each in without_grade.items] == ["ada"]
+    assert [each.username for each in without_grade] == ["ada"]
 
 
 async def test_a_short_answer_between_backticks_keeps_its_time_too(course, monkeypatch):

@@ -109,7 +109,7 @@ async def sync(chat: Chat, files: Files) -> str:
 
 
 async def titles(chat: Chat) -> list[str]:
-    return [f"{each.id} {each.title}" for each in (await chat.lms.materials()).items]
+    return [f"{each.id} {each.title}" for each in await chat.lms.materials()]
 
 
 async def test_a_term_is_shown_first_and_survives_an_export(chat: Chats, clock: Clock) -> None:
@@ -156,7 +156,7 @@ async def test_edited_renamed_and_moved_files_stay_the_same_items(chat: Chats) -
     assert "1 submission is now late." in shown
     assert await titles(ada) == ["M1 Input"]
     assert (await ada.lms.assignment("A1")).title == "Hello"
-    assert len((await grace.lms.scheduled()).items) == 4
+    assert len(await grace.lms.scheduled()) == 4
 
 
 async def test_nothing_is_withdrawn_until_that_is_confirmed_too(chat: Chats) -> None:
@@ -167,7 +167,7 @@ async def test_nothing_is_withdrawn_until_that_is_confirmed_too(chat: Chats) -> 
     assert await titles(ada) == ["M1 Input", "M2 welcome"]
     await confirm(grace, grace.bases["Withdraw 9 items"])
     assert await titles(ada) == ["M2 welcome"]
-    assert (await ada.lms.assignments()).items == (await grace.lms.scheduled()).items == ()
+    assert await ada.lms.assignments() == await grace.lms.scheduled() == []
 
 
 async def test_a_card_that_is_outdated_changes_nothing(chat: Chats) -> None:
@@ -191,10 +191,8 @@ async def test_the_next_term_changes_one_line(chat: Chats, clock: Clock) -> None
     await grace.run("newterm", **values, basis=shown.prepared)
     shown = await sync(grace, TERM | {"course.toml": SETTINGS.replace("2026-11-02", "2027-03-22")})
     assert "Hide until their dates" in shown
-    assert [each.id for each in (await grace.lms.assignments()).items] == ["A5", "A6", "A7", "A8"]
-    assert {
-        grace.calendar.absolute(each.at) for each in (await grace.lms.scheduled()).items if each.material
-    } == {
+    assert [each.id for each in await grace.lms.assignments()] == ["A5", "A6", "A7", "A8"]
+    assert {grace.calendar.absolute(each.at) for each in await grace.lms.scheduled() if each.material} == {
         "Mon 22 Mar 2027 08:00 CET",
         "Mon 29 Mar 2027 08:00 CEST",
     }

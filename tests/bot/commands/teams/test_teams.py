@@ -177,10 +177,10 @@ async def test_the_card_says_which_work_counts_for_those_who_have_handed_in_alon
     await hand_in(linus, assignment)
     shown = await set_teams(chat, assignment, "ada edsger linus")
     assert "Ada's Clocks counts for Ada\nLinus's Clocks counts for Edsger and Linus" in shown
-    (team,) = (await linus.lms.teams(assignment)).items
+    (team,) = await linus.lms.teams(assignment)
     assert [member.separate_submission_id for member in team.members] == ["", "", "S2"]
     await hand_in(ada, assignment)
-    (team,) = (await linus.lms.teams(assignment)).items
+    (team,) = await linus.lms.teams(assignment)
     assert not any(member.separate_submission_id for member in team.members)
 
 

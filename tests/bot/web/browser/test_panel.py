@@ -86,11 +86,11 @@ async def test_each_file_of_a_sync_opens_as_students_get_it_before_the_confirmat
     await tab.say("show syllabus.md", "Student view of syllabus.md")
     await expect(tab.panel.get_by_role("heading", name="Birds")).to_be_visible()
     await tab.screenshot("panel-sync")
-    assert not (await ada.materials()).items
+    assert not await ada.materials()
     await tab.press("Summary", "Make 4 changes?")
     await tab.press("Keep 2 private", "Make 3 changes?")
     await tab.press("Confirm", "Made 3 changes.")
-    assert len((await ada.materials()).items) == 3
+    assert len(await ada.materials()) == 3
 
 
 async def test_the_panel_follows_a_grader_who_names_lines(site: Site) -> None:
