@@ -59,10 +59,13 @@ async def across_restores(
 
 async def find_cluster(client: LmsClient, store: BotStore) -> tuple[frozenset[str], bool]:
     """Returns `client.origin()`. The store keeps the recoveries, so that the bot uses no old node after a
-    restart either. Raises OSError."""
-    client.replaced_clusters.update(store.replaced_clusters())
+    restart either. They count only for the nodes that were configured then: a drill with a copy of the data
+    must not stop the real cluster. Raises OSError."""
+    for address in client.node_addresses:
+        client.replaced_clusters.update(store.replaced_clusters(address))
     origin = await client.origin()
-    store.keep_replaced_clusters(client.replaced_clusters)
+    for address in client.node_addresses:
+        store.keep_replaced_clusters(address, client.replaced_clusters)
     return origin
 
 

@@ -177,7 +177,7 @@ CREATE TABLE identity (name TEXT NOT NULL);
 INSERT INTO identity VALUES (lower(hex(randomblob(8))));
 """,
     # The documents also have new fields, which earlier releases cannot read.
-    "CREATE TABLE replaced_cluster (number TEXT PRIMARY KEY, proof TEXT NOT NULL)",
+    "CREATE TABLE replaced_cluster (address TEXT NOT NULL, number TEXT NOT NULL, proof TEXT NOT NULL)",
 )
 """The first one upgrades a file from _SCHEMA_VERSION to the next version, and so on."""
 
@@ -538,14 +538,15 @@ class BotStore:
         for number in set(numbers) - self.cluster_numbers():
             self._put("cluster_number", number=number)
 
-    def replaced_clusters(self) -> dict[str, str]:
-        """The proofs of the recoveries that any adapter has seen, by the replaced number."""
-        return dict(self._database.execute("SELECT number, proof FROM replaced_cluster"))
+    def replaced_clusters(self, address: str) -> dict[str, str]:
+        """The proofs of the recoveries that any adapter with this node has seen, by the replaced number."""
+        query = "SELECT number, proof FROM replaced_cluster WHERE address = ?"
+        return dict(self._database.execute(query, (address,)))
 
-    def keep_replaced_clusters(self, proofs: Mapping[str, str]) -> None:
-        for number in proofs.keys() - self.replaced_clusters().keys():
+    def keep_replaced_clusters(self, address: str, proofs: Mapping[str, str]) -> None:
+        for number in proofs.keys() - self.replaced_clusters(address).keys():
             self._database.execute(
-                "INSERT OR IGNORE INTO replaced_cluster VALUES (?, ?)", (number, proofs[number])
+                "INSERT INTO replaced_cluster VALUES (?, ?, ?)", (address, number, proofs[number])
             )
 
     def set_aside(self, earlier: Iterable[tuple[str, Session]] = ()) -> Path:

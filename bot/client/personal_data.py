@@ -74,5 +74,9 @@ class PersonalDataCalls(CourseworkCalls):
         """The proofs of recoveries, by the replaced number. A bot adds those that it has stored."""
         return self._nodes.replaced
 
+    @property
+    def node_addresses(self) -> list[str]:
+        return list(self._nodes.addresses.values())
+
     def _preferred_first(self) -> list[str]:
         return list(dict.fromkeys([self._nodes.preferred, *self._nodes.addresses]))

@@ -30,6 +30,8 @@ LOCK_FILE = "lock"
 JOINING_FILE = "joining"
 """Exists from the time when the cluster sends a new node the log until the node has a vote. So the node
 continues to join after a restart, also without --join."""
+RECOVERED_FILE = "recovered"
+"""Exists from a recovery until the node's first start. Names the old leader if that start has found one."""
 RULES_FILE = "rules.json"
 """The newest version of the rules that each node knows, as it last reported."""
 BATCH_BYTES = 4 << 20
@@ -121,6 +123,7 @@ def recover_alone(config: ClusterConfig, node_id: str, *, resets_passwords: bool
             revoke_secrets=RevokeSecrets(resets_passwords=resets_passwords),
         )
         members = Membership(voters=(node_id,), addresses=((node_id, own.address),))
+        (own.data / RECOVERED_FILE).write_bytes(b"")
         entry = force_membership(own.data / LOG_FILE, members, [revocation.SerializeToString()])
         _apply_whole_log(own)
         return entry

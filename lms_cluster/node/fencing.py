@@ -15,7 +15,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 
 from lms_cluster.config import NodeConfig
-from lms_cluster.node.data_dir import DataDirError
+from lms_cluster.node.data_dir import RECOVERED_FILE, DataDirError
 from lms_cluster.operator_client import OperatorClient
 from protos import lms_pb2 as lms
 from protos.shared.replaced_clusters import PROOF_HEADER
@@ -81,6 +81,24 @@ class Fence:
                     f"{self.own.data} and the data of {peer.node_id} were recovered separately. Keep one of "
                     "them. Move the other folder away, and start its node with --join"
                 )
+        self._require_needed_recovery(peers)
+
+    def _require_needed_recovery(self, peers: Iterable[lms.GetClusterStatusResponse]) -> None:
+        """The lost nodes may have come back since the recovery, or it was a drill. Before its first start,
+        the recovered node has no writes to lose, so it is the one that stops. It remembers that, because a
+        service would restart it until the others have an election."""
+        unstarted = self.own.data / RECOVERED_FILE
+        if not unstarted.exists():
+            return
+        if leaders := [peer.leader_id for peer in peers if peer.leader_id and self.is_old(peer)]:
+            unstarted.write_text(leaders[0], "ascii")
+        if leader := unstarted.read_text("ascii"):
+            raise DataDirError(
+                f"{leader} has led the old cluster after the recovery of {self.own.data}. To keep that "
+                f"cluster, move this folder away and start {self.own.id} again. To replace it, stop its "
+                "nodes and repeat lmsctl recover"
+            )
+        unstarted.unlink()
 
     async def wait_for_old_leaders(self) -> None:
         """Call it when this node answers, so that they can learn of the recovery, and before it serves.

@@ -74,8 +74,24 @@ async def test_an_old_folder_never_starts_again_unless_it_is_recovered_instead(
     await refused(recovered, "n1", "recovered separately")
 
 
+async def test_a_recovery_that_was_never_used_stops_no_working_cluster(recovered: RunningCluster) -> None:
+    await start_old_majority(recovered)
+    await refused(recovered, "n1", "To keep that cluster")
+    await recovered.login("root", "n2")
+    await asyncio.gather(recovered.stop_node("n2"), recovered.stop_node("n3"))
+    await refused(recovered, "n1", "To keep that cluster")
+    recover_alone(recovered.config, "n1")
+    await recovered.start_node("n1")
+
+
+async def start_once(cluster: RunningCluster) -> None:
+    await cluster.start_node("n1")
+    await cluster.stop_node("n1")
+
+
 @pytest.mark.long
 async def test_an_old_majority_stops_before_the_recovered_node_serves(recovered: RunningCluster) -> None:
+    await start_once(recovered)
     await start_old_majority(recovered)
     starting = asyncio.create_task(recovered.start_node("n1"))
     await stops(recovered, "n2", "n3")
@@ -91,6 +107,7 @@ async def test_the_recovered_node_does_not_serve_beside_a_leader_that_does_not_s
     recovered: RunningCluster, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(fencing, "OLD_LEADER_SECONDS_MAX", 0.0)
+    await start_once(recovered)
     await start_old_majority(recovered)
     await refused(recovered, "n1", "still leads")
 
@@ -141,6 +158,28 @@ async def test_a_restarted_bot_refuses_the_old_nodes_and_stops_them(
     finally:
         await first.close()
         await restarted.close()
+
+
+async def test_a_bot_that_has_seen_a_drill_still_uses_the_real_cluster(
+    recovered: RunningCluster, tmp_path: Path
+) -> None:
+    drill = LmsClient({"n1": (await start_elsewhere(recovered))["n1"]})
+    real = LmsClient(recovered.config.addresses)
+
+    async def is_seen() -> bool:
+        return (await find_cluster(drill, store))[1]
+
+    try:
+        await recovered.start_node("n2")
+        with closing(BotStore(tmp_path / "bot.db", "web")) as store:
+            await eventually(is_seen)
+            await find_cluster(real, store)
+        await real._nodes.connected("n2")
+        status = await recovered.admin("n2").GetClusterStatus(lms.GetClusterStatusRequest())
+        assert not status.replaced_numbers
+    finally:
+        await drill.close()
+        await real.close()
 
 
 async def test_only_a_proof_with_the_clusters_secret_stops_a_node(recovered: RunningCluster) -> None:
