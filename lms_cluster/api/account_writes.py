@@ -8,6 +8,7 @@ from functools import partial
 
 from lms_cluster.api.auth import Caller, PasswordCheck, Passwords, digest, new_token, require_permission
 from lms_cluster.api.limits import Deadline
+from lms_cluster.classroom.mail.links import signs_in_by_mail
 from lms_cluster.classroom.people.accounts import credentials_of, is_connected
 from lms_cluster.classroom.people.authentications import require_recent_sign_in
 from lms_cluster.classroom.people.sign_in_links import LINK_MS, links_in_force, users_without_access
@@ -95,6 +96,8 @@ class AccountWrites:
         self, request: lms.PostRequest, token_sha256: bytes, deadline: Deadline
     ) -> lms.PostResponse:
         principal = await require_permission(self.reader, token_sha256, "replace_password", deadline)
+        # The new link gives the whole account, so the caller must have just shown the exposed secret.
+        self._require_recent_sign_in(token_sha256)
         command = self.proposer.command_for(request, token_sha256)
         return await self._with_new_link(command, command.replace_password, principal.username, deadline)
 
@@ -133,18 +136,24 @@ class AccountWrites:
         return await self.proposer.propose(command, deadline)
 
     async def _check_old(self, username: str, password: str, token_sha256: bytes) -> None:
-        """A new sign-in at the provider stands in for the old password of somebody who has none. Raises
+        """Somebody without a password signs in again instead, if they can do that by themselves. Raises
         LmsError INVALID_FIELD, SIGN_IN_NOT_RECENT, and LOCKED after too many wrong ones."""
         known = self.reader.read_now(lambda: credentials_of(username))
         if known is not None and not known.password_hash:
             if password:
                 raise invalid_field("old_password", "PASSWORD_NOT_SET")
-            if self.has_provider and self.reader.read_now(partial(is_connected, username)):
-                self.reader.read_now(partial(require_recent_sign_in, token_sha256, self.reader.now_ms()))
+            if self.reader.read_now(partial(self._can_sign_in_again, username)):
+                self._require_recent_sign_in(token_sha256)
             return
         session = Caller("", token_sha256.hex())
         if not await self.check.matches(username, known, password, session):
             raise invalid_field("old_password", "PASSWORD_WRONG")
+
+    def _can_sign_in_again(self, username: str) -> bool:
+        return (self.has_provider and is_connected(username)) or signs_in_by_mail(username)
+
+    def _require_recent_sign_in(self, token_sha256: bytes) -> None:
+        self.reader.read_now(partial(require_recent_sign_in, token_sha256, self.reader.now_ms()))
 
     async def _with_codes(self, command: Command, codes: Codes, deadline: Deadline) -> lms.PostResponse:
         """Adds the one-time codes to the response. A retry gets the first outcome, in which its own codes are

@@ -12,7 +12,7 @@ from urllib.parse import quote_plus, urlencode, urlsplit
 
 from joserfc.jwk import Key
 
-from lms_cluster.config import SignInConfig, is_provider_url
+from lms_cluster.config import RosterField, SignInConfig, is_provider_url
 from lms_cluster.openid.attempt import Attempt, ProviderError
 from lms_cluster.openid.claims import GOOGLE, Claims, name_in
 from lms_cluster.openid.id_tokens import ALGORITHMS, UnknownKey, signing_keys, verified_claims
@@ -128,13 +128,16 @@ class Provider:
             metadata = await self.metadata(outdated=metadata)
             claims = verified_claims(token, metadata.keys, config, attempt.nonce, now)
         has_claim = config.claim in claims
-        if (has_claim and name_in(claims)) or "userinfo_endpoint" not in metadata.document:
+        # The name and the address tell a person from a namesake.
+        lacks_address = "email" in config.scopes and "email" not in claims
+        is_complete = name_in(claims) and not (lacks_address and config.match is RosterField.USERNAME)
+        if (has_claim and is_complete) or "userinfo_endpoint" not in metadata.document:
             return claims
         try:
             return await self._with_user_info(claims, metadata, tokens.get("access_token"))
         except ProviderError:
             if has_claim:
-                return claims  # only a request to join shows the name
+                return claims  # the provider may sign its UserInfo, or offer none to this client
             raise
 
     async def exchange(self, code: str, attempt: Attempt) -> Json:

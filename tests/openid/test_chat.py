@@ -268,13 +268,30 @@ async def test_a_user_name_from_an_address_opens_only_the_account_of_that_addres
         assert words in await come_back(page, await leave(page, provider, claims))
 
 
-async def test_an_added_device_sets_no_password_beside_a_university_account(
+async def test_an_address_that_only_user_info_has_keeps_a_namesake_out(
     room: Room, provider: ScriptedProvider
+) -> None:
+    root, content = await room.open("root"), b"username,name,email\nklo,Ken Lo,ken.lo@example.edu"
+    await root.say("/importusers", files=[await root.upload("class.csv", content)])
+    await root.press("Confirm")
+    for subject, words in ("ken.lo2", "asked to join"), ("ken.lo", "Signed in as klo"):
+        provider.user_info = {"sub": subject, "email": f"{subject}@example.edu"}
+        page, claims = await room.open(), {"sub": subject, "preferred_username": "klo", "name": "Ken Lo"}
+        assert words in await come_back(page, await leave(page, provider, claims))
+
+
+@pytest.mark.parametrize("is_reconnecting", [False, True])
+async def test_an_added_device_sets_no_password_beside_a_university_account(
+    room: Room, provider: ScriptedProvider, is_reconnecting: bool
 ) -> None:
     page, added = await room.open(), await room.open()
     await come_back(page, await leave(page, provider, person("ada")))
     await added.say(text_of(await page.say("/whoami link")).splitlines()[1])
     await page.shows("A new device")
+    if is_reconnecting:
+        root = await room.open("root")
+        await root.say("/reconnect")
+        await root.press("Confirm")
     for each, words in (added, "sign in again"), (page, "Password changed"):
         await each.say("/password")
         assert words in text_of(await each.say("a long new secret 42"))

@@ -7,6 +7,7 @@ import logging
 import re
 import secrets
 from collections.abc import Iterator
+from contextlib import suppress
 
 from bot.chat import Chat
 from bot.client import LinkCode, LmsError, Session
@@ -33,9 +34,15 @@ async def revoke_secret(chat: Chat, line: str) -> Reply:
             _("If it contains your password, change the password now."),
             buttons=[menu_button("password")],
         )
+    owner = chat.client.as_user(session.token)
+    revoked = _("I could not delete that message, so its password or sign-in link no longer works.")
     try:
-        link = (await chat.client.as_user(session.token).replace_password(secrets.token_hex(16))).item
+        link = (await owner.replace_password(secrets.token_hex(16))).item
     except LmsError as error:
+        if error.reason == "SIGN_IN_NOT_RECENT":  # a code for another device, which is used up now
+            with suppress(LmsError):
+                await owner.logout()
+            return card(revoked)
         log.warning("an exposed password is still valid: %s %s", error.code, error.reason)
         return card(
             _("Everybody here can read your password. Change it now, and delete the message."),
@@ -45,9 +52,7 @@ async def revoke_secret(chat: Chat, line: str) -> Reply:
         next_step = _("I sent you a new sign-in link in our private chat.")
     else:
         next_step = _("Ask an administrator for a new sign-in link.")
-    return card(
-        _("I could not delete that message, so its password or sign-in link no longer works."), next_step
-    )
+    return card(revoked, next_step)
 
 
 def _new_link(chat: Chat, link: LinkCode) -> Reply:

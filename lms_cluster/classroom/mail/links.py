@@ -14,7 +14,14 @@ from lms_cluster.classroom.mail.addresses import (
     has_own_address,
     owners_of_addresses,
 )
-from lms_cluster.classroom.mail.outbox import MINUTE_MS, MailKind, add_mailboxes, owe, require_mail
+from lms_cluster.classroom.mail.outbox import (
+    MINUTE_MS,
+    MailKind,
+    add_mailboxes,
+    mailed_since,
+    owe,
+    require_mail,
+)
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import people_among, user_items
 from lms_cluster.classroom.people.mailboxes import is_address_doubtful, with_doubtful_address
@@ -101,15 +108,30 @@ def request_mail_link(data: RequestMailLink, context: ApplyContext) -> lms.PostR
     return context.accepted()
 
 
-def number_of_request(username: str, now_ms: int) -> int:
-    """Which of the user's recent requests for a link this one would be; 0 if it gets none. A mailbox alone
-    does not open an administrator's account, nor one of a past term: schools give addresses again."""
+def _may_request_link(username: str) -> bool:
+    """A mailbox alone does not open an administrator's account, nor one of a past term: schools give
+    addresses again."""
     user: User | None = User.get_or_none(User.username == username, ~User.disabled, User.left_term == 0)
     if user is None or roles_of(user.role, user.teaching_since) & ADMINISTRATOR:
+        return False
+    return not is_address_doubtful(username)
+
+
+def _is_confirmed(username: str) -> bool:
+    return bool(Mailbox.select().where(Mailbox.user == username, Mailbox.is_confirmed).exists())
+
+
+def signs_in_by_mail(username: str) -> bool:
+    """Whether the user has proved their address, and can request another link for it."""
+    is_open = bool(mailed_since()) and _is_confirmed(username) and _may_request_link(username)
+    return is_open and has_own_address(User.get_by_id(username))
+
+
+def number_of_request(username: str, now_ms: int) -> int:
+    """Which of the user's recent requests for a link this one would be; 0 if it gets none."""
+    if not _may_request_link(username):
         return 0
     mailbox: Mailbox = Mailbox.get_or_none(Mailbox.user == username) or Mailbox()
-    if is_address_doubtful(username):
-        return 0
     pause_ms = now_ms - mailbox.link_asked_ms
     asked = mailbox.links_asked if pause_ms < REQUESTED_LINK_MS else 0
     return asked + 1 if not asked or (asked < MAILED_LINKS_MAX and pause_ms >= MINUTE_MS) else 0
@@ -119,8 +141,7 @@ def link_author(mail: OwedMail) -> str | None:
     """Whose link it is. Unless that is its user, opening it ends the account's other sessions."""
     if mail.kind == MailKind.INVITATION:
         return mail.author_id
-    is_confirmed = Mailbox.select().where(Mailbox.user == mail.user_id, Mailbox.is_confirmed).exists()
-    return mail.user_id if is_confirmed else None
+    return mail.user_id if _is_confirmed(mail.user_id) else None
 
 
 def ends_access(mail: OwedMail) -> bool:

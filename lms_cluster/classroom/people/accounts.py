@@ -141,10 +141,8 @@ def create_session(data: CreateSession, context: ApplyContext) -> lms.PostRespon
         raise lms_error("BAD_CREDENTIALS")
     adds_device = False
     if data.link_code_sha256:
-        from_session = (LinkCode.author == LinkCode.user) & (LinkCode.mail == 0)
-        adds_device = (
-            LinkCode.select().where(LinkCode.code_sha256 == data.link_code_sha256, from_session).exists()
-        )
+        link = LinkCode.select().where(LinkCode.code_sha256 == data.link_code_sha256)
+        adds_device = link.where(LinkCode.token_sha256 != b"").exists()
         user = redeem_link(data.link_code_sha256, data.token_sha256, context)
     else:
         user = _authenticated(data)
@@ -421,7 +419,8 @@ def credentials_of(username: str) -> Credentials | None:
 
 
 def is_connected(username: str) -> bool:
-    return any(_connected.tuples([username]))
+    """Also while the connection waits for a sign-in after a restore or a change of the subjects."""
+    return bool(ProviderAccount.select().where(ProviderAccount.user == username).exists())
 
 
 def current_username(username: str) -> str:

@@ -108,6 +108,21 @@ async def test_a_password_that_stays_readable_in_a_group_no_longer_works(
     await ada.hears("Welcome, Ada")
 
 
+async def test_a_readable_code_for_another_device_is_used_up_and_gives_nobody_the_account(
+    chatting: Chatting, client: LmsClient, ada: Person, members: list[Person]
+) -> None:
+    root = client.as_user(await sign_in(client, "root"))
+    link = (await root.reset_password("0" * 32, "linus")).item
+    linus = client.as_user((await client.login_by_link(link.code)).token)
+    code = (await linus.own_link("1" * 32)).item.code
+    members[1].say(f"/start {code}")
+    await members[1].hears("no longer works")
+    assert not ada.messages()
+    assert (await linus.account()).username == "linus"
+    with pytest.raises(LmsError):
+        await client.login_by_link(code)
+
+
 async def test_a_group_that_becomes_a_supergroup_stays_linked_until_its_instructor_leaves(
     chatting: Chatting, client: LmsClient, server: BotApiServer, grace: Person, members: list[Person]
 ) -> None:

@@ -104,6 +104,23 @@ async def test_a_node_that_stops_records_the_mail_that_it_is_sending(
         assert classroom.kinds["record_mail"] == 1
 
 
+async def test_a_first_password_needs_a_new_link_if_the_owner_can_request_one(server: MailServer) -> None:
+    async with seated(mail=server.config) as classroom:
+        client = classroom.client
+        await eventually(lambda: asyncio.sleep(0, classroom.kinds["switch_mail"]))
+        root = client.as_user(classroom.open_session("root"))
+        row = RosterRow(username="ann", display_name="Ann", role="student", email="ann@example.org")
+        await root.import_roster("import of ann", [row], dry_run=False)
+        await root.mail_invitations("invitation of ann", ["ann"], "en")
+        code = link_in(await server.next_mail()).partition("=")[2]
+        ann = client.as_user((await client.login_by_link(code)).token)
+        code = (await ann.own_link("another device")).item.code
+        added = client.as_user((await client.login_by_link(code)).token)
+        with pytest.raises(LmsError, match="sign in again"):
+            await added.set_password("password of a stranger", "", "a long new secret 42")
+        await ann.set_password("password of ann", "", "a long new secret 43")
+
+
 async def test_visitors_write_to_the_log_only_for_a_link_that_is_mailed(server: MailServer) -> None:
     async with seated(mail=server.config) as classroom:
         await eventually(lambda: asyncio.sleep(0, classroom.kinds["switch_mail"]))
