@@ -328,6 +328,7 @@ class _Table:
         )
         has_tls = self.values.get("tls", False) is not False
         tls = self._path("tls", folder) if has_tls else None
+        web_url = self._web_url()
         return ClusterConfig(
             self._text("title"),
             self._zone(),
@@ -338,9 +339,9 @@ class _Table:
             tls,
             self._plaintext(tls),
             "tls" not in self.values and not all(node.is_local for node in nodes),
-            web_url=self._web_url(),
-            sign_in=sign_in.sign_in(folder, self._web_url()) if (sign_in := self.table("sign_in")) else None,
-            mail=self._mail(folder),
+            web_url=web_url,
+            sign_in=sign_in.sign_in(folder, web_url) if (sign_in := self.table("sign_in")) else None,
+            mail=mail.mail(folder, self._text("title"), web_url) if (mail := self.table("mail")) else None,
         )
 
     def sign_in(self, folder: Path, web_url: str) -> SignInConfig:
@@ -358,10 +359,7 @@ class _Table:
         if (match := fields.get(self._text("match"))) is None:
             raise ConfigError(f"{self.place}.match: expected one of {', '.join(fields)}")
         usual = {RosterField.USERNAME: "preferred_username", RosterField.EMAIL: "email"}.get(match)
-        optional = _Table(
-            self.place, {"claim": usual, "pattern": "{}", "scopes": "profile email"} | self.values
-        )
-        if optional._text("pattern").count("{}") != 1:
+        if (pattern := self._text("pattern", "{}")).count("{}") != 1:
             raise ConfigError(
                 f'{self.place}.pattern: expected a text with one {{}}, such as "{{}}@example.edu"'
             )
@@ -376,9 +374,9 @@ class _Table:
             self._path("secret_file", folder),
             web_url,
             match,
-            optional._text("claim"),
-            optional._text("pattern"),
-            tuple(dict.fromkeys(["openid", *optional._text("scopes").split()])),
+            self._text("claim", usual),
+            pattern,
+            tuple(dict.fromkeys(["openid", *self._text("scopes", "profile email").split()])),
             passwords,
             sign_out_url,
         )
@@ -396,13 +394,9 @@ class _Table:
         except ValueError as error:
             raise ConfigError(f"{self.place}.web_url: {error}") from None
 
-    def _mail(self, folder: Path) -> MailConfig | None:
-        table = self.table("mail")
-        if table is not None and "web_url" not in self.values:
-            raise ConfigError(f"{table.place}: needs web_url, to which every mail has a link")
-        return table.mail(folder, self._text("title"), self._web_url()) if table else None
-
     def mail(self, folder: Path, course: str, web_url: str) -> MailConfig:
+        if not web_url:
+            raise ConfigError(f"{self.place}: needs web_url, to which every mail has a link")
         of_oauth = ("token_url", "client_id", "secret_file", "scope")
         self._only("server", "from", "user", "password_file", *of_oauth, "tls", "ca_file", "after_minutes")
         server, sender = self._address("server"), self._text("from")
@@ -414,7 +408,7 @@ class _Table:
         user, secret_file, oauth = "", None, None
         if self.values.keys() & of_oauth:
             oauth, secret_file = self._mail_oauth(), self._path("secret_file", folder)
-            user = self._text("user") if "user" in self.values else sender
+            user = self._text("user", sender)
         elif self.values.keys() & {"user", "password_file"}:
             user, secret_file = self._text("user"), self._path("password_file", folder)
         return MailConfig(
@@ -435,8 +429,7 @@ class _Table:
             raise ConfigError(f"{self.place}: expected either password_file, or token_url with secret_file")
         if not is_provider_url(url := self._text("token_url"), allows_local=True):
             raise ConfigError(f"{self.place}.token_url: expected an address that begins with https")
-        scope = self._text("scope") if "scope" in self.values else MICROSOFT_SMTP_SCOPE
-        return MailOAuth(url, self._text("client_id"), scope)
+        return MailOAuth(url, self._text("client_id"), self._text("scope", MICROSOFT_SMTP_SCOPE))
 
     def _require_distinct(self, nodes: Sequence[NodeConfig]) -> None:
         owners: dict[object, str] = {}
@@ -476,8 +469,8 @@ class _Table:
         if unknown := sorted(self.values.keys() - set(known)):
             raise ConfigError(f"{self.place}: unknown key {unknown[0]!r}; known are {', '.join(known)}")
 
-    def _text(self, key: str) -> str:
-        value = self.values.get(key)
+    def _text(self, key: str, default: str | None = None) -> str:
+        value = self.values.get(key, default)
         if not isinstance(value, str) or not value.strip():
             raise ConfigError(f"{self.place}.{key}: expected a text")
         return value

@@ -12,14 +12,12 @@ from bot.core.messages import Reply
 from bot.core.understanding import Reading, Signs
 
 if TYPE_CHECKING:
-    from bot.understanding.distress.model import DistressModel
     from bot.understanding.reader import Reader
 
 
 class LazyReader:
     def __init__(self) -> None:
         self._reader: Reader | None = None
-        self._distress: DistressModel | None = None
         self._loading = asyncio.Lock()
         self._reading_distress = asyncio.Lock()
 
@@ -32,9 +30,7 @@ class LazyReader:
     async def distress_in(self, text: str, *, after_distress: bool) -> Signs | None:
         """Reads one text at a time, so that the model is loaded once and uses one core."""
         async with self._reading_distress:
-            if self._distress is None:
-                self._distress = await asyncio.to_thread(_load_distress)
-            return await asyncio.to_thread(self._distress.signs_in, text, after_distress=after_distress)
+            return await asyncio.to_thread(_signs_in, text, after_distress)
 
     async def _loaded(self) -> Reader:
         """Loads the reader only once, even if the first messages arrive together."""
@@ -51,7 +47,7 @@ def _load() -> Reader:
     return Reader()
 
 
-def _load_distress() -> DistressModel:
+def _signs_in(text: str, after_distress: bool) -> Signs | None:
     from bot.understanding.distress.model import load_distress_model  # noqa: PLC0415
 
-    return load_distress_model()
+    return load_distress_model().signs_in(text, after_distress=after_distress)

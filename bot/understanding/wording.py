@@ -51,12 +51,15 @@ def is_qualifier(words: Sequence[str], at: int, name: str) -> bool:
     return synonyms().get(following, following) not in known
 
 
+def _examples(name: str) -> list[str]:
+    return [line for each in intents().values() if family(each.name) == name for line in each.examples]
+
+
 @cache
 def _words_after(name: str, qualifier: str) -> frozenset[str]:
     """The words that follow the qualifier in examples. It includes the empty text if any example has it."""
     pattern = re.compile(rf"\b{qualifier}\b(?:(?:\|[^()]*)?\))? ?(\([^()]*\)|\w*)")
-    lines = (line for each in intents().values() if family(each.name) == name for line in each.examples)
-    found = [after for line in lines for after in pattern.findall(folded(line))]
+    found = [after for line in _examples(name) for after in pattern.findall(folded(line))]
     words = {word for after in found for word in ("", *re.findall(r"\w+", after))}
     return frozenset(synonyms().get(each, each) for each in words)
 
@@ -64,12 +67,7 @@ def _words_after(name: str, qualifier: str) -> frozenset[str]:
 @cache
 def wording(name: str) -> frozenset[str]:
     """The words of the examples of this family of intents, and the groups of their synonyms."""
-    lines = [
-        TEXT.sub(" ", line)
-        for each in intents().values()
-        if family(each.name) == name
-        for line in each.examples
-    ]
+    lines = [TEXT.sub(" ", line) for line in _examples(name)]
     used = {placeholder for line in lines for placeholder in PLACEHOLDER.findall(line)}
     lines += [filling for placeholder in used for filling in FILLINGS.get(placeholder, ())]
     words = {word.text for line in lines for word in split(PLACEHOLDER.sub(" ", line)) if word.text.isalpha()}

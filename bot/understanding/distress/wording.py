@@ -9,6 +9,7 @@ from zlib import crc32
 import numpy as np
 from numpy.typing import NDArray
 
+from bot.understanding.distress.encoder import Floats
 from bot.understanding.distress.examples import Example
 from protos.shared.words import split
 
@@ -16,8 +17,6 @@ ROWS = 2**17
 NEAR_WORDS = 4
 EPOCHS = 3
 RATE = 0.4
-
-Floats = NDArray[np.float32]
 
 
 def log_odds(weights: Floats, text: str) -> float:

@@ -87,8 +87,7 @@ def known_roles(context: ApplyContext) -> list[lms.Role.ValueType]:
 
 def is_person() -> Expression:
     """A condition on User: neither a group chat nor erased."""
-    condition: Expression = (User.role != lms.ROLE_GROUP) & User.username.not_in(erased_usernames())
-    return condition
+    return (User.role != lms.ROLE_GROUP) & User.username.not_in(erased_usernames())
 
 
 def is_enrolled(past_term: int = 0) -> Expression:
@@ -231,8 +230,7 @@ def add_user(data: AddUser, context: ApplyContext) -> lms.PostResponse:
     left: User | None = User.get_or_none(User.username == data.username, User.left_term != 0, is_person())
     if left is not None and data.role == lms.ROLE_STUDENT:
         return _enroll_again(left, data, context)
-    user = _add_user(data.username, data.display_name, data.role, data.password_hash, context)
-    return context.accepted(user_item(user))
+    return _add_user(data, data.role, context)
 
 
 def _enroll_again(user: User, data: AddUser, context: ApplyContext) -> lms.PostResponse:
@@ -262,15 +260,7 @@ def _enroll_again(user: User, data: AddUser, context: ApplyContext) -> lms.PostR
 def add_first_administrator(data: AddFirstAdministrator, context: ApplyContext) -> lms.PostResponse:
     if User.select().exists():
         raise lms_error("CLASSROOM_HAS_USERS")
-    user = _add_user(
-        data.username,
-        data.display_name,
-        lms.ROLE_ADMINISTRATOR,
-        data.password_hash,
-        context,
-        may_lack_password=False,
-    )
-    return context.accepted(user_item(user))
+    return _add_user(data, lms.ROLE_ADMINISTRATOR, context)
 
 
 @command(
@@ -365,29 +355,26 @@ def _authenticated(data: CreateSession) -> User:
 
 
 def _add_user(
-    username: str,
-    display_name: str,
-    role: lms.Role.ValueType,
-    password_hash: str,
-    context: ApplyContext,
-    may_lack_password: bool = True,
-) -> User:
+    data: AddUser | AddFirstAdministrator, role: lms.Role.ValueType, context: ApplyContext
+) -> lms.PostResponse:
+    username, password_hash = data.username, data.password_hash
     fields = Fields()
     check_new_username(fields, "username", username, former_owners([username]))
-    fields.line("display_name", display_name, DISPLAY_NAME_CHARACTERS_MAX)
+    fields.line("display_name", data.display_name, DISPLAY_NAME_CHARACTERS_MAX)
     fields.one_of("role", role, known_roles(context), "UNKNOWN_ROLE")
-    if not password_hash.startswith("$argon2id$") and (password_hash or not may_lack_password):
+    if not password_hash.startswith("$argon2id$") and (password_hash or not isinstance(data, AddUser)):
         fields.wrong("password", "EMPTY")
     fields.done()
     if User.get_or_none(User.username == username) is not None:
         raise lms_error("USER_EXISTS", username=username)
-    return User.create(
+    user = User.create(
         username=username,
-        display_name=display_name,
+        display_name=data.display_name,
         role=role,
         password_hash=password_hash,
         created_ms=context.now_ms,
     )
+    return context.accepted(user_item(user))
 
 
 @dataclass(frozen=True, slots=True)
@@ -439,28 +426,26 @@ def user_items(rows: Sequence[User], past_term: int = 0) -> list[lms.Item]:
     sections, names = sections_by_user(usernames, past_term), shown_names(usernames)
     former = former_usernames(usernames)
     connected = {username for (username,) in _connected.tuples(usernames)}
-    items = []
-    for row in rows:
-        user = _user(row, names[row.username], sections[row.username], former.get(row.username))
-        user.connected = row.username in connected
-        items.append(lms.Item(id=row.username, user=user))
-    return items
-
-
-def _user(row: User, shown: str, sections: Sequence[str], former: Sequence[str] | None) -> lms.User:
-    return lms.User(
-        username=row.username,
-        display_name=row.display_name,
-        role=lms.ROLE_INSTRUCTOR if row.role in ASSISTANT else lms.Role.ValueType(row.role),
-        assistant=row.role in ASSISTANT,
-        permissions=permissions_in(row.permissions) if row.permissions else None,
-        sections=sections,
-        disabled=bool(row.disabled),
-        without_password=not row.password_hash,
-        sourced_id=row.sourced_id,
-        email=row.email,
-        administers=bool(row.teaching_since),
-        left=bool(row.left_term),
-        former_usernames=former,
-        distinct_name="" if shown == row.display_name else shown,
-    )
+    return [
+        lms.Item(
+            id=row.username,
+            user=lms.User(
+                username=row.username,
+                display_name=row.display_name,
+                role=lms.ROLE_INSTRUCTOR if row.role in ASSISTANT else lms.Role.ValueType(row.role),
+                assistant=row.role in ASSISTANT,
+                permissions=permissions_in(row.permissions) if row.permissions else None,
+                sections=sections[row.username],
+                disabled=bool(row.disabled),
+                without_password=not row.password_hash,
+                sourced_id=row.sourced_id,
+                email=row.email,
+                administers=bool(row.teaching_since),
+                left=bool(row.left_term),
+                former_usernames=former.get(row.username),
+                distinct_name="" if names[row.username] == row.display_name else names[row.username],
+                connected=row.username in connected,
+            ),
+        )
+        for row in rows
+    ]

@@ -15,16 +15,12 @@ def has_arrived() -> Expression:
     handed_in = Submission.select(Submission.number).where(
         (Submission.student == User.username) & (Submission.attempt > 0)
     )
-    condition: Expression = (
-        (User.arrived == 1) | User.username.in_(Session.select(Session.user)) | fn.EXISTS(handed_in)
-    )
-    return condition
+    return (User.arrived == 1) | User.username.in_(Session.select(Session.user)) | fn.EXISTS(handed_in)
 
 
 def may_have_arrived() -> Expression:
     """A condition on User. What protects an account in use asks this."""
-    condition: Expression = has_arrived() | User.is_restored
-    return condition
+    return has_arrived() | User.is_restored
 
 
 def is_expected() -> Expression:

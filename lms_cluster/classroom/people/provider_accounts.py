@@ -10,7 +10,7 @@ from peewee import Expression, fn
 
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import command
-from lms_cluster.classroom.people.accounts import is_person
+from lms_cluster.classroom.people.accounts import is_connected, is_person
 from lms_cluster.classroom.people.arrivals import has_arrived
 from lms_cluster.classroom.people.authentications import (
     note_sign_in,
@@ -132,7 +132,7 @@ def _is_prepared(user: User, identity: ProviderIdentity) -> bool:
 
 def _signs_in_without_provider(user: User) -> bool:
     has_access = bool(user.password_hash) or Session.select().where(Session.user == user.username).exists()
-    return has_access and not ProviderAccount.select().where(ProviderAccount.user == user.username).exists()
+    return has_access and not is_connected(user.username)
 
 
 def _require_not_connected(username: str, identity: ProviderIdentity) -> None:
@@ -224,7 +224,7 @@ def create_own_link(data: CreateOwnLink, context: ApplyContext) -> lms.PostRespo
     link ends with the session, because it stays in the history of a shared computer."""
     user = User.get_by_id(context.author.username)
     lacks_password = context.version >= PROOF_VERSION and (data.passwords_off or not user.password_hash)
-    if not (lacks_password or ProviderAccount.select().where(ProviderAccount.user == user.username).exists()):
+    if not (lacks_password or is_connected(user.username)):
         raise lms_error("NOT_CONNECTED")
     code = LinkCodeDigest(username=context.author.username, code_sha256=data.code_sha256)
     expires_ms = context.now_ms + data.lifetime_ms

@@ -30,8 +30,7 @@ def users_without_access(now_ms: int) -> list[str]:
 
 def has_unused_link(now_ms: int) -> Expression:
     """A condition on User: a valid link is their only way to sign in."""
-    condition: Expression = cannot_sign_in() & User.username.in_(with_valid_link(now_ms))
-    return condition
+    return cannot_sign_in() & User.username.in_(with_valid_link(now_ms))
 
 
 def is_settled_connection() -> Expression:
