@@ -7,7 +7,6 @@ no.
 
 from __future__ import annotations
 
-import hashlib
 import random
 import re
 from collections import Counter
@@ -16,7 +15,6 @@ from pathlib import Path
 from typing import Any
 
 import torch
-from safetensors.torch import load_file, save_file
 from tokenizers import Encoding, Tokenizer
 from torch.nn.functional import softplus
 from torch.nn.utils.rnn import pad_sequence
@@ -27,15 +25,13 @@ from tutor.drafting import NO, YES, without_verdict
 from tutor.training import SEED
 from tutor.training.data import ANSWERS, read_pairs
 from tutor.training.loop import (
-    CHECKPOINT_FILE,
-    Progress,
-    SortedBatches,
-    Stage,
+    BERT_OPTIONS,
+    Schedule,
+    begin_run,
     each_once,
-    load_checkpoint,
-    optimizer_for,
-    run_stage,
-    save_checkpoint,
+    in_batches,
+    sorted_batches,
+    train,
 )
 from tutor.training.low_rank import adapt_encoder
 from tutor.training.marked_answers import MarkedSentence, read_marked
@@ -49,8 +45,6 @@ from tutor.training.reranker_data import (
 )
 
 FROZEN_LAYERS = 3
-RANK = 16
-SCALE = 2.0
 BATCH = 8
 """Groups of examples in a step."""
 BOOK_GROUPS_MAX = 2_000
@@ -71,41 +65,18 @@ ANSWER_WORDS_MAX = 50
 SPAN_WEIGHT = 0.6
 """The weight of the answer's first and last word, in the loss."""
 _WORD = re.compile(r"\w+(?:['’.,-]\w+)*")
-_STAGE = "finding"
-"""The name of the stage in checkpoints."""
 
 Answers = Mapping[tuple[str, str], str]
 """Written answers, by question and text."""
 
 
-class Adapter(torch.nn.Module):
-    """The trainable part of `model`, a RobertaForQuestionAnswering. Freezes the rest."""
-
-    def __init__(self, model: Any) -> None:
-        super().__init__()
-        model.requires_grad_(False)
-        self._factors = adapt_encoder(model.roberta.encoder.layer, FROZEN_LAYERS, RANK, SCALE)
-        self.parts = torch.nn.ModuleList(self._factors.values())
-        self.outputs = torch.nn.Linear(model.config.hidden_size, 4)
-        with torch.no_grad():
-            self.outputs.weight.zero_()[:2] = model.qa_outputs.weight
-            self.outputs.bias.copy_(torch.tensor([*model.qa_outputs.bias, INITIAL_BIAS, 0.0]))
-
-    def load(self, file: Path) -> None:
-        """Loads what `save` wrote."""
-        stored = load_file(file)
-        for name, part in self._factors.items():
-            part.restore(name, stored)
-        self.outputs.load_state_dict({"weight": stored[OUTPUTS][:, :-1], "bias": stored[OUTPUTS][:, -1]})
-
-    def save(self, folder: Path) -> str:
-        """Returns the file's SHA-256."""
-        tensors = {OUTPUTS: torch.hstack([self.outputs.weight, self.outputs.bias[:, None]]).detach()}
-        for name, part in self._factors.items():
-            tensors |= part.stored(name)
-        folder.mkdir(parents=True, exist_ok=True)
-        save_file(tensors, folder / ADAPTER)
-        return hashlib.sha256((folder / ADAPTER).read_bytes()).hexdigest()
+def _new_head(model: Any) -> torch.nn.Linear:
+    """The layer with the four outputs. The first two are those of `model`, a RobertaForQuestionAnswering."""
+    head = torch.nn.Linear(model.config.hidden_size, 4)
+    with torch.no_grad():
+        head.weight.zero_()[:2] = model.qa_outputs.weight
+        head.bias.copy_(torch.tensor([*model.qa_outputs.bias, INITIAL_BIAS, 0.0]))
+    return head
 
 
 def tune_finder(
@@ -119,9 +90,7 @@ def tune_finder(
 
     `folder`: the training data. `start`: the adapter of an earlier run, to continue from.
     """
-    torch.manual_seed(SEED)
-    work = out / "training"
-    work.mkdir(parents=True, exist_ok=True)
+    work = begin_run(out)
     answers = {(question, text): answer for question, text, answer in read_pairs(folder / ANSWERS[0])}
     students = read_book_examples(folder, work)[1::2]  # those with units
     groups = _book_groups(students, read_hard_negatives(folder), answers)
@@ -131,31 +100,21 @@ def tune_finder(
     groups += [_marked_group(each) for each in marked]
     answers |= dict(_copied_words(marked))
     # Half precision is more than twice as fast on CPUs that support it.
-    model = RobertaForQuestionAnswering.from_pretrained(
-        base,
-        dtype=torch.bfloat16,
-        attn_implementation="eager",  # faster for short texts on a CPU
-        hidden_dropout_prob=0.0,
-        attention_probs_dropout_prob=0.0,
-    )
-    adapter = Adapter(model)
+    model = RobertaForQuestionAnswering.from_pretrained(base, dtype=torch.bfloat16, **BERT_OPTIONS)
+    model.requires_grad_(False)
+    adapter, head = adapt_encoder(model.roberta.encoder.layer, FROZEN_LAYERS), _new_head(model)
     if start is not None:
-        adapter.load(start)
-    optimizer = optimizer_for(adapter)
-    checkpoint = work / CHECKPOINT_FILE
-    progress = load_checkpoint(checkpoint, adapter, optimizer) or Progress(_STAGE, 0, {_STAGE: 0.0})
+        stored = adapter.load(start)[OUTPUTS]
+        head.load_state_dict({"weight": stored[:, :-1], "bias": stored[:, -1]})
     # The groups of a batch are not sorted by length, so that each step has all kinds of them.
-    batches = SortedBatches(each_once(groups, SEED), lambda _: 0, BATCH, SEED)
+    batch = sorted_batches(each_once(groups), lambda _: 0, BATCH)
     tokenizer = read_tokenizer(base)
     tokenizer.enable_truncation(TOKENS_MAX)
-
-    def loss(step: int) -> tuple[torch.Tensor, int]:
-        return _loss(model, adapter, tokenizer, batches.batch(step), answers)
-
-    stage = Stage(_STAGE, len(groups) // BATCH, minutes and minutes * 60, LEARNING_RATE, 0.25, loss)
-    run_stage(stage, adapter, optimizer, progress, work)
-    save_checkpoint(checkpoint, progress, adapter, optimizer)
-    print(f"wrote {out / ADAPTER} (sha256 {adapter.save(out)})")
+    trained = torch.nn.ModuleDict({"parts": adapter, "outputs": head})
+    schedule = Schedule("finding", len(groups) // BATCH, minutes, LEARNING_RATE, 0.25)
+    train(trained, lambda step: _loss(model, head, tokenizer, batch(step), answers), schedule, work)
+    digest = adapter.save(out / ADAPTER, {OUTPUTS: torch.hstack([head.weight, head.bias[:, None]]).detach()})
+    print(f"wrote {out / ADAPTER} (sha256 {digest})")
 
 
 def _marked_group(sentence: MarkedSentence) -> PairGroup:
@@ -203,29 +162,28 @@ def _book_groups(
     return groups + yes_no
 
 
-def _outputs(model: Any, adapter: Adapter, encoded: Sequence[Encoding]) -> list[torch.Tensor]:
+def _outputs(model: Any, head: torch.nn.Linear, encoded: Sequence[Encoding]) -> list[torch.Tensor]:
     """The four outputs for each token of each pair. Pairs of similar length are run together, to reduce
     padding."""
     order = sorted(range(len(encoded)), key=lambda row: len(encoded[row]))
     outputs = {}
-    for first in range(0, len(order), PAIRS_AT_ONCE):
-        rows = order[first : first + PAIRS_AT_ONCE]
+    for rows in in_batches(order, PAIRS_AT_ONCE):
         ids = pad_sequence(
             [torch.tensor(encoded[row].ids) for row in rows], batch_first=True, padding_value=1
         )
         mask = pad_sequence([torch.tensor(encoded[row].attention_mask) for row in rows], batch_first=True)
         hidden = model.roberta(input_ids=ids, attention_mask=mask).last_hidden_state
-        for row, of_row in zip(rows, adapter.outputs(hidden.float()), strict=True):
+        for row, of_row in zip(rows, head(hidden.float()), strict=True):
             outputs[row] = of_row[: len(encoded[row])]
     return [outputs[row] for row in range(len(encoded))]
 
 
 def _loss(
-    model: Any, adapter: Adapter, tokenizer: Tokenizer, groups: Sequence[PairGroup], answers: Answers
+    model: Any, head: torch.nn.Linear, tokenizer: Tokenizer, groups: Sequence[PairGroup], answers: Answers
 ) -> tuple[torch.Tensor, int]:
     pairs = [pair for group in groups for pair in group.pairs]
     encoded = tokenizer.encode_batch([(pair.question, pair.text) for pair in pairs])
-    outputs = _outputs(model, adapter, encoded)
+    outputs = _outputs(model, head, encoded)
     # The log odds of any token against the start token, as the first and as the last of the answer.
     found = torch.stack([(each[1:, :2].logsumexp(0) - each[0, :2]).mean() for each in outputs])
     losses = []

@@ -66,11 +66,7 @@ def _index(folder: Path) -> list[dict[str, str]]:
 def read_pairs(file: Path) -> Iterator[tuple[str, str, str]]:
     """Reads the rows of a file in ANSWERS or HARD_NEGATIVES: question, text, and the short answer or the kind
     of negative."""
-    with (
-        lzma.open(file, "rt", encoding="utf-8")
-        if file.suffix == ".xz"
-        else file.open(encoding="utf-8") as lines
-    ):
+    with (lzma.open if file.suffix == ".xz" else open)(file, "rt", encoding="utf-8") as lines:
         next(lines)
         for line in lines:
             question, text, third = line.rstrip("\n").split("\t")

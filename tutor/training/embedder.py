@@ -7,7 +7,6 @@ questions, separated by tabs, that ask the same; neighbouring lines share their 
 
 from __future__ import annotations
 
-import hashlib
 import random
 from collections.abc import Sequence
 from itertools import chain
@@ -17,7 +16,6 @@ from typing import Any, Final, NamedTuple
 
 import numpy as np
 import torch
-from safetensors.torch import save_file
 from tokenizers import Tokenizer
 from torch.nn.utils.rnn import pad_sequence
 from transformers import BertModel
@@ -28,15 +26,7 @@ from tutor.index import Index
 from tutor.similar_questions import SIMILAR_MIN, similarities_of
 from tutor.training import SEED
 from tutor.training.courses import LabelledCourse, book_courses, written_courses
-from tutor.training.loop import (
-    CHECKPOINT_FILE,
-    Progress,
-    Stage,
-    each_once,
-    load_checkpoint,
-    optimizer_for,
-    run_stage,
-)
+from tutor.training.loop import BERT_OPTIONS, Schedule, begin_run, each_once, in_batches, train
 from tutor.training.low_rank import adapt_encoder
 from tutor.units import under_heading, windows
 from tutor.wording import expand_shorthand
@@ -50,13 +40,10 @@ WINDOWS_MAX = 40
 """The limits for one training step."""
 LINES = 16
 """A step has this many lines of a file in SAME_QUESTIONS."""
-RANK = 16
-SCALE = 2.0
 LEARNING_RATE = 6e-4
 TEMPERATURE = 0.05
 FORWARD_TEXTS = 16
 """Texts of similar length in a forward pass."""
-_STAGE = "embedding"
 
 
 class Batch(NamedTuple):
@@ -70,9 +57,7 @@ class Batch(NamedTuple):
 def tune_embedder(folder: Path, base: Path, out: Path, minutes: float | None) -> None:
     """Fine-tunes the model in `base` and writes its adapter into `out`. Resumes from its checkpoint.
     `folder`: the training data."""
-    torch.manual_seed(SEED)
-    work = out / "training"
-    work.mkdir(parents=True, exist_ok=True)
+    work = begin_run(out)
     books = book_courses(folder, held_out=False)
     sources: list[LabelledCourse | Batch] = [
         *written_courses(held_out=False),
@@ -83,22 +68,13 @@ def tune_embedder(folder: Path, base: Path, out: Path, minutes: float | None) ->
     ]
     is_fast = torch.cpu._is_avx512_bf16_supported()  # then half precision is more than twice as fast
     model = BertModel.from_pretrained(
-        base,
-        dtype=torch.bfloat16 if is_fast else torch.float32,
-        attn_implementation="eager",
-        hidden_dropout_prob=0.0,
-        attention_probs_dropout_prob=0.0,
+        base, dtype=torch.bfloat16 if is_fast else torch.float32, **BERT_OPTIONS
     ).requires_grad_(False)
-    factors = adapt_encoder(model.encoder.layer, 0, RANK, SCALE)
-    adapter = torch.nn.ModuleList(factors.values())
-    optimizer = optimizer_for(adapter)
-    progress = load_checkpoint(work / CHECKPOINT_FILE, adapter, optimizer) or Progress(
-        _STAGE, 0, {_STAGE: 0.0}
-    )
+    adapter = adapt_encoder(model.encoder.layer, 0)
     tokenizer = Tokenizer.from_file(str(base / TOKENIZER))
     tokenizer.no_padding()
     tokenizer.enable_truncation(TOKENS_MAX)
-    draw = each_once(sources, SEED)
+    draw = each_once(sources)
 
     def loss(step: int) -> tuple[torch.Tensor, int]:
         random_source = random.Random(f"{SEED}:{step}")  # noqa: S311
@@ -107,12 +83,8 @@ def tune_embedder(folder: Path, base: Path, out: Path, minutes: float | None) ->
             model, tokenizer, source if isinstance(source, Batch) else _course_batch(source, random_source)
         )
 
-    stage = Stage(_STAGE, EPOCHS * len(sources), minutes and minutes * 60, LEARNING_RATE, 0.25, loss)
-    run_stage(stage, adapter, optimizer, progress, work)
-    save_file(
-        dict(chain.from_iterable(part.stored(name).items() for name, part in factors.items())), out / ADAPTER
-    )
-    print(f"wrote {out / ADAPTER} (sha256 {hashlib.sha256((out / ADAPTER).read_bytes()).hexdigest()})")
+    train(adapter, loss, Schedule("embedding", EPOCHS * len(sources), minutes, LEARNING_RATE, 0.25), work)
+    print(f"wrote {out / ADAPTER} (sha256 {adapter.save(out / ADAPTER, {})})")
     with TemporaryDirectory() as converted:
         convert(out / ADAPTER, base, Path(converted))
         precision, recall = measure_similar(Index(Embedder(Path(converted))))
@@ -137,11 +109,9 @@ def read_same_questions(file: Path) -> list[list[str]]:
 
 
 def _same_batches(file: Path) -> list[Batch]:
-    groups, batches = read_same_questions(file), []
-    for first in range(0, len(groups), LINES):
-        asked = [
-            (number, each) for number, group in enumerate(groups[first : first + LINES]) for each in group
-        ]
+    batches = []
+    for groups in in_batches(read_same_questions(file), LINES):
+        asked = [(number, each) for number, group in enumerate(groups) for each in group]
         belong = [[one == other for other, _ in asked] for one, _ in asked]
         batches.append(Batch([expand_shorthand(each) for _, each in asked], (), belong))
     return batches
@@ -173,8 +143,8 @@ def _loss(model: Any, tokenizer: Tokenizer, batch: Batch) -> tuple[torch.Tensor,
     encoded = [torch.tensor(each.ids) for each in tokenizer.encode_batch([*batch.questions, *batch.texts])]
     order = sorted(range(len(encoded)), key=lambda at: len(encoded[at]))
     sums = []
-    for first in range(0, len(order), FORWARD_TEXTS):
-        ids = pad_sequence([encoded[at] for at in order[first : first + FORWARD_TEXTS]], batch_first=True)
+    for numbers in in_batches(order, FORWARD_TEXTS):
+        ids = pad_sequence([encoded[at] for at in numbers], batch_first=True)
         mask = ids != model.config.pad_token_id
         sums.append(
             (model(input_ids=ids, attention_mask=mask).last_hidden_state.float() * mask[..., None]).sum(1)

@@ -25,18 +25,14 @@ from transformers import AutoModelForSequenceClassification
 
 from tutor.backends.cross_encoder import CONTRADICTS, OUTPUT_FILE, encode_pair, read_tokenizer
 from tutor.index import Index
-from tutor.training import SEED
 from tutor.training.loop import (
-    CHECKPOINT_FILE,
-    BatchLoss,
-    Progress,
-    SortedBatches,
-    Stage,
+    BERT_OPTIONS,
+    Schedule,
+    begin_run,
     draw_loss_curve,
-    load_checkpoint,
-    optimizer_for,
-    run_stage,
-    save_checkpoint,
+    in_batches,
+    sorted_batches,
+    train,
 )
 from tutor.training.reranker_data import Pair, PairGroup, draw_group, read_reranker_data
 
@@ -53,8 +49,6 @@ LISTWISE_WEIGHT = 0.5
 """Weight of the choice among a question's texts, relative to the loss of each pair."""
 PACKED_NAME = "tutor-reader"
 SHARD_BYTES = 12_000_000
-_STAGE = "reading"
-"""The name of the stage in checkpoints."""
 _DTYPES = (np.float32, np.int8, np.int16, np.int32, np.float16)
 """By their number in CTranslate2."""
 
@@ -72,25 +66,17 @@ def tune(
     `folder`: the training data. `index`: see `read_reranker_data`. `start`: a
     packed model of an earlier run, to continue from.
     """
-    work = out / "training"
-    work.mkdir(parents=True, exist_ok=True)
+    work = begin_run(out)
     examples = read_reranker_data(folder, work, index)
     model = load_trainable(base)
     if start is not None:
         unpack(start, model)
-    optimizer = optimizer_for(model)
-    checkpoint = work / CHECKPOINT_FILE
-    progress = load_checkpoint(checkpoint, model, optimizer) or Progress(_STAGE, 0, {_STAGE: 0.0})
-    batches = SortedBatches(
-        lambda random_source, _: draw_group(examples, random_source),
-        lambda each: each.characters,
-        BATCH,
-        SEED,
+    batch = sorted_batches(
+        lambda source, _: draw_group(examples, source), lambda each: each.characters, BATCH
     )
-    loss = reranker_loss(model, read_tokenizer(base), batches)
-    stage = Stage(_STAGE, GROUPS // BATCH, minutes and minutes * 60, LEARNING_RATE, 0.2, loss)
-    run_stage(stage, model, optimizer, progress, work)
-    save_checkpoint(checkpoint, progress, model, optimizer)
+    tokenizer = read_tokenizer(base)
+    schedule = Schedule("reading", GROUPS // BATCH, minutes, LEARNING_RATE, 0.2)
+    train(model, lambda step: _loss(model, tokenizer, batch(step)), schedule, work)
     shutil.copy(draw_loss_curve(work), out)
     for name, digest in pack(model, base, out).items():
         print(f"wrote {out / name} (sha256 {digest})", flush=True)
@@ -98,13 +84,7 @@ def tune(
 
 def load_trainable(base: Path) -> Any:
     """Loads the model in `base` and adds the output `contradicts`."""
-    model = AutoModelForSequenceClassification.from_pretrained(
-        base,
-        dtype=torch.float32,
-        attn_implementation="eager",  # faster for short texts on a CPU
-        hidden_dropout_prob=0.0,
-        attention_probs_dropout_prob=0.0,
-    )
+    model = AutoModelForSequenceClassification.from_pretrained(base, dtype=torch.float32, **BERT_OPTIONS)
     answers, outputs = model.classifier, torch.nn.Linear(model.config.hidden_size, 2)
     with torch.no_grad():
         outputs.weight.zero_()[0] = answers.weight[0]
@@ -115,27 +95,22 @@ def load_trainable(base: Path) -> Any:
     return model
 
 
-def reranker_loss(model: Any, tokenizer: Tokenizer, batches: SortedBatches[PairGroup]) -> BatchLoss:
+def _loss(model: Any, tokenizer: Tokenizer, groups: Sequence[PairGroup]) -> tuple[torch.Tensor, int]:
     """The cross-entropy of each output, and of the choice among the texts of a question that one of them
     answers."""
-
-    def loss(step: int) -> tuple[torch.Tensor, int]:
-        groups = batches.batch(step)
-        pairs = [pair for group in groups for pair in group.pairs]
-        outputs, tokens = _log_odds(model, tokenizer, pairs)
-        labels = zip(*((pair.answers, pair.contradicts) for pair in pairs), strict=True)
-        pointwise = torch.stack(
-            [_cross_entropy(log_odds, each) for log_odds, each in zip(outputs, labels, strict=True)]
-        ).sum()
-        by_group = torch.split(outputs[0], [len(group.pairs) for group in groups])
-        listwise = [
-            -torch.log_softmax(log_odds[: group.listwise], 0)[0]
-            for group, log_odds in zip(groups, by_group, strict=True)
-            if group.listwise
-        ]
-        return pointwise + LISTWISE_WEIGHT * sum(listwise) / len(groups), tokens
-
-    return loss
+    pairs = [pair for group in groups for pair in group.pairs]
+    outputs, tokens = _log_odds(model, tokenizer, pairs)
+    labels = zip(*((pair.answers, pair.contradicts) for pair in pairs), strict=True)
+    pointwise = torch.stack(
+        [_cross_entropy(log_odds, each) for log_odds, each in zip(outputs, labels, strict=True)]
+    ).sum()
+    by_group = torch.split(outputs[0], [len(group.pairs) for group in groups])
+    listwise = [
+        -torch.log_softmax(log_odds[: group.listwise], 0)[0]
+        for group, log_odds in zip(groups, by_group, strict=True)
+        if group.listwise
+    ]
+    return pointwise + LISTWISE_WEIGHT * sum(listwise) / len(groups), tokens
 
 
 def _cross_entropy(log_odds: torch.Tensor, labels: Sequence[bool | None]) -> torch.Tensor:
@@ -153,8 +128,7 @@ def _log_odds(model: Any, tokenizer: Tokenizer, pairs: Sequence[Pair]) -> tuple[
     encoded = [encode_pair(tokenizer, pair.question, pair.text) for pair in pairs]
     order = sorted(range(len(encoded)), key=lambda at: len(encoded[at].ids))
     logits = []
-    for first in range(0, len(order), FORWARD_PAIRS):
-        numbers = order[first : first + FORWARD_PAIRS]
+    for numbers in in_batches(order, FORWARD_PAIRS):
         ids, type_ids = (
             pad_sequence([torch.tensor(getattr(encoded[at], name)) for at in numbers], batch_first=True)
             for name in ("ids", "type_ids")

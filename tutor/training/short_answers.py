@@ -8,7 +8,6 @@ than they contain.
 
 from __future__ import annotations
 
-import hashlib
 import json
 import random
 from collections.abc import Iterable, Iterator, Sequence
@@ -18,7 +17,6 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 import torch
-from safetensors.torch import load_file, save_file
 from tokenizers import Tokenizer
 from transformers import GPT2LMHeadModel
 
@@ -26,23 +24,11 @@ from tutor.backends.gpt2_weights import ADAPTER
 from tutor.drafting import END_OF_TEXT, Evidence, Finder, Span, permitted_words, prompt, words
 from tutor.training import SEED
 from tutor.training.data import ANSWERS, check, read_pairs
-from tutor.training.loop import (
-    CHECKPOINT_FILE,
-    Progress,
-    SortedBatches,
-    Stage,
-    each_once,
-    load_checkpoint,
-    optimizer_for,
-    run_stage,
-    save_checkpoint,
-)
-from tutor.training.low_rank import Factors, LowRank
+from tutor.training.loop import Schedule, begin_run, each_once, in_batches, sorted_batches, train
+from tutor.training.low_rank import adapt_gpt2
 from tutor.training.marked_answers import read_marked
 
 FROZEN_LAYERS = 2
-RANK = 16
-SCALE = 2.0
 BATCH = 16
 EPOCHS = 1
 LEARNING_RATE = 7e-4
@@ -57,43 +43,6 @@ OWN_WORDS_MAX = 3
 RANGE_EXAMPLES = 64
 """Examples that determine the range of the activations."""
 PROGRESS_EVERY = 1_000
-_STAGE = "answers"
-"""The name of the stage in checkpoints."""
-
-
-class Adapter(torch.nn.Module):
-    """The trainable part of `model`, a GPT2LMHeadModel, from layer `first` on. Freezes the rest."""
-
-    def __init__(self, model: Any, first: int, rank: int, scale: float) -> None:
-        super().__init__()
-        model.requires_grad_(False)
-        self._factors: dict[str, Factors] = {}
-        for number, layer in enumerate(model.transformer.h[first:], start=first):
-            for name in ("attn.c_attn", "attn.c_proj", "mlp.c_fc", "mlp.c_proj"):
-                frozen = layer.get_submodule(name)
-                inputs, outputs = frozen.weight.shape
-                adapted = LowRank(frozen, inputs, outputs, rank, scale)
-                layer.set_submodule(name, adapted)
-                self._factors[f"h_{number}_{name.replace('.', '_')}"] = Factors(adapted)
-        self.parts = torch.nn.ModuleList(self._factors.values())
-
-    def load(self, file: Path) -> None:
-        """Loads what `save` wrote."""
-        stored = load_file(file)
-        for name, part in self._factors.items():
-            part.restore(name, stored)
-
-    def save(self, folder: Path, ranges: torch.Tensor) -> str:
-        """Returns the file's SHA-256.
-
-        `ranges`: the largest absolute activations before the last matrix, needed for 8-bit weights.
-        """
-        tensors = {"ln_f.range": ranges.half()}
-        for name, part in self._factors.items():
-            tensors |= part.stored(name)
-        folder.mkdir(parents=True, exist_ok=True)
-        save_file(tensors, folder / ADAPTER)
-        return hashlib.sha256((folder / ADAPTER).read_bytes()).hexdigest()
 
 
 class WrittenAnswer(NamedTuple):
@@ -130,35 +79,23 @@ def train_short_answers(
     `start`: the adapter of an earlier run, to continue from.
     """
     check(data, ANSWERS)
-    torch.manual_seed(SEED)
-    work = out / "training"
-    work.mkdir(parents=True, exist_ok=True)
+    work = begin_run(out)
     tokenizer = Tokenizer.from_file(str(base / "tokenizer.json"))
-    train, held_out = (
+    examples, held_out = (
         _examples(_written(data, is_held_out), finder, tokenizer, work / name)
         for name, is_held_out in (("training.json", False), ("held_out.json", True))
     )
-    print(f"{len(train):,} examples, {len(held_out):,} held out", flush=True)
-    model = _load(base)
-    adapter = Adapter(model, FROZEN_LAYERS, RANK, SCALE)
+    print(f"{len(examples):,} examples, {len(held_out):,} held out", flush=True)
+    model = _load(base).requires_grad_(False)
+    adapter = adapt_gpt2(model.transformer.h, FROZEN_LAYERS)
     if start is not None:
         adapter.load(start)
     model.to(device)
-    optimizer = optimizer_for(adapter)
-    checkpoint = work / CHECKPOINT_FILE
-    progress = load_checkpoint(checkpoint, adapter, optimizer) or Progress(_STAGE, 0, {_STAGE: 0.0})
-    batches = SortedBatches(each_once(train, SEED), len, BATCH, SEED)
-    stage = Stage(
-        _STAGE,
-        EPOCHS * len(train) // BATCH,
-        minutes and minutes * 60,
-        LEARNING_RATE,
-        0.2,
-        lambda step: _loss(model, batches.batch(step)),
-    )
-    run_stage(stage, adapter, optimizer, progress, work)
-    save_checkpoint(checkpoint, progress, adapter, optimizer)
-    digest = adapter.save(out, _activation_ranges(model, held_out[:RANGE_EXAMPLES]))
+    batch = sorted_batches(each_once(examples), len, BATCH)
+    schedule = Schedule("answers", EPOCHS * len(examples) // BATCH, minutes, LEARNING_RATE, 0.2)
+    train(torch.nn.ModuleDict({"parts": adapter}), lambda step: _loss(model, batch(step)), schedule, work)
+    ranges = _activation_ranges(model, held_out[:RANGE_EXAMPLES])  # the last matrix needs them for 8 bits
+    digest = adapter.save(out / ADAPTER, {"ln_f.range": ranges.half()})
     print(f"wrote {out} (sha256 {digest}), held-out loss {held_out_loss(model, held_out):.3f}", flush=True)
 
 
@@ -255,6 +192,5 @@ def _activation_ranges(model: Any, batch: Sequence[Example]) -> torch.Tensor:
 
 @torch.inference_mode()
 def held_out_loss(model: Any, held_out: Sequence[Example]) -> float:
-    ordered = sorted(held_out, key=len)
-    batches = [ordered[first : first + BATCH] for first in range(0, len(ordered), BATCH)]
+    batches = in_batches(sorted(held_out, key=len), BATCH)
     return sum(_loss(model, batch)[0].item() for batch in batches) / len(batches)
