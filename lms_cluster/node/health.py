@@ -13,12 +13,13 @@ from pathlib import Path
 
 import structlog
 from grpc_health.v1 import health, health_pb2
-from prometheus_client import CollectorRegistry, start_http_server
+from prometheus_client import CollectorRegistry
 from prometheus_client.core import CounterMetricFamily, GaugeMetricFamily, Metric
 from prometheus_client.registry import Collector
 
 from lms_cluster.errors import LmsError, lms_error, translatable
 from protos.lms_pb2 import Text
+from protos.shared.metrics_endpoint import MetricsEndpoint
 from raft import Role, Status
 from raft.runtime.raft_node import RaftNode, TransferFailed
 from storage.state.classroom import Classroom
@@ -232,24 +233,11 @@ class NodeMetrics(Collector):
         )
 
 
-class MetricsEndpoint:
-    """Serves the metrics of `registry` over HTTP, from a separate thread, until `close`."""
-
-    def __init__(self, address: str, registry: CollectorRegistry) -> None:
-        """`address`: "host:port". Must be created on the event loop. Raises OSError if the port is in use."""
-        host, _, port = address.rpartition(":")
-        served = CollectorRegistry(auto_describe=False)
-        served.register(_OnTheLoop(registry, asyncio.get_running_loop()))
-        try:
-            self._server, self._thread = start_http_server(int(port), host.strip("[]"), served)
-        except OSError as error:
-            raise OSError(f"cannot serve metrics on {address}: {error}") from error
-
-    def close(self) -> None:
-        """Takes up to half a second. Do not call it on the event loop, which a scrape may be waiting for."""
-        self._server.shutdown()
-        self._server.server_close()
-        self._thread.join()
+def serve_metrics(address: str, registry: CollectorRegistry) -> MetricsEndpoint:
+    """Call it on the event loop. Raises OSError if the port is in use."""
+    served = CollectorRegistry(auto_describe=False)
+    served.register(_OnTheLoop(registry, asyncio.get_running_loop()))
+    return MetricsEndpoint(address, served)
 
 
 class _OnTheLoop(Collector):

@@ -58,9 +58,9 @@ from lms_cluster.node.health import (
     DiskMonitor,
     FreeBytes,
     HealthReporter,
-    MetricsEndpoint,
     NodeMetrics,
     free_bytes,
+    serve_metrics,
 )
 from lms_cluster.node.incidents import IncidentLog, StatusRecorder
 from lms_cluster.node.membership import ClusterJoin, ForeignDataDetector, JoinRefused, RemovalDetector
@@ -78,6 +78,7 @@ from lms_cluster.tutor_client.dispatcher import DelayReporter, TutorDispatcher
 from lms_cluster.tutor_client.meaning_search import IndexKeeper, MeaningSearch
 from lms_cluster.tutor_client.short_answers import ShortAnswerWriter
 from protos import lms_pb2_grpc, raft_pb2_grpc, runner_pb2_grpc
+from protos.shared.metrics_endpoint import MetricsEndpoint
 from protos.shared.tls import Certificate, Listening, start_server
 from protos.shared.tls_roles import runner_fence
 from raft import Config, NodeId, Role
@@ -235,7 +236,7 @@ class Node:
         """Raises OSError if an address is in use, and DataDirError."""
         await self._fence.require_current()
         if self._own.metrics:
-            self._metrics = MetricsEndpoint(self._own.metrics, self._registry)
+            self._metrics = serve_metrics(self._own.metrics, self._registry)
         self._listening = await start_server(
             self._server,
             self._own.listen or self._own.address,

@@ -19,10 +19,10 @@ from grpc_health.v1 import health_pb2, health_pb2_grpc
 from grpc_health.v1.health import aio as health_aio
 from grpc_reflection.v1alpha import reflection
 from grpc_status import rpc_status
-from prometheus_client import start_http_server
 
 from protos import tutor_pb2
 from protos.shared.keepalive import SERVER_KEEPALIVE_OPTIONS
+from protos.shared.metrics_endpoint import MetricsEndpoint
 from protos.shared.text_caches import clear_text_caches
 from protos.shared.tls import Certificate, Listening, start_server
 from protos.shared.tls_roles import runner_fence
@@ -35,7 +35,7 @@ from tutor.index import Index
 from tutor.pipeline import Part, Pipeline, Sources, Text
 from tutor.service import codec
 from tutor.service.loading import HubLoader, WriterState
-from tutor.service.queue import AnswerQueue, Metrics, QueueFull, QueuePosition
+from tutor.service.queue import AnswerQueue, QueueFull, QueuePosition
 from tutor.short_answer import ShortAnswers
 from tutor.similar_questions import find_similar, group_questions
 from tutor.types import Answer, Mode, Question, Quote
@@ -396,25 +396,6 @@ class CannotListen(SetupError):
     """The address is in use or belongs to another machine."""
 
 
-class MetricsEndpoint:
-    """Serves `metrics` to Prometheus from its own thread until `close`."""
-
-    def __init__(self, address: str, metrics: Metrics) -> None:
-        """`address`: "host:port". Raises OSError if it is not available."""
-        host, _, port = address.rpartition(":")
-        self._server, self._thread = start_http_server(int(port), host.strip("[]"), metrics.registry)
-
-    @property
-    def port(self) -> int:
-        return int(self._server.server_port)
-
-    def close(self) -> None:
-        """Takes up to half a second."""
-        self._server.shutdown()
-        self._server.server_close()
-        self._thread.join()
-
-
 @dataclass(frozen=True, slots=True)
 class Running:
     """A listening server. It serves after `load`."""
@@ -488,8 +469,8 @@ async def serve(
 ) -> None:
     """Serves until SIGTERM or SIGINT, and prints a line when ready; then `loader` starts.
 
-    `metrics`: "host:port" for Prometheus, or None. Raises CannotListen, and what `load` raises. `load` may
-    raise Stopped when its flag is set.
+    `metrics`: "host:port" for Prometheus, or None. Raises CannotListen, OSError, and what `load` raises.
+    `load` may raise Stopped when its flag is set.
     """
     running = await listen(host, port, queue_limit, loader, certificate, accepts_plaintext=accepts_plaintext)
     endpoint: MetricsEndpoint | None = None
@@ -505,7 +486,7 @@ async def serve(
     watching = asyncio.create_task(certificate.watch(log)) if certificate else None
     try:
         if metrics:
-            endpoint = _serve_metrics(running, metrics)
+            endpoint = MetricsEndpoint(metrics, running.queue.metrics.registry)
         pipeline = await running.load(lambda: load(stop))
         print(
             f"tutor ready on {host}:{running.port} (model {pipeline.model}, {pipeline.mode_name})",
@@ -523,13 +504,6 @@ async def serve(
         await running.stop()
         if endpoint:
             await asyncio.to_thread(endpoint.close)
-
-
-def _serve_metrics(running: Running, address: str) -> MetricsEndpoint:
-    try:
-        return MetricsEndpoint(address, running.queue.metrics)
-    except OSError as error:
-        raise CannotListen(f"cannot serve metrics on {address}") from error
 
 
 async def _report(health: health_aio.HealthServicer, status: int) -> None:

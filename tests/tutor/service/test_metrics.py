@@ -7,11 +7,11 @@ import grpc
 import pytest
 from prometheus_client.parser import text_string_to_metric_families
 
+from protos.shared.metrics_endpoint import MetricsEndpoint
 from tests.tutor.conftest import LEXICAL, HeldBackend, WordBackend, request, serving, until
 from tutor.generative import FreePipeline
 from tutor.pipeline import Pipeline
 from tutor.service.queue import Metrics
-from tutor.service.server import MetricsEndpoint
 
 
 def scraped(endpoint: MetricsEndpoint) -> dict[str, float]:
@@ -26,7 +26,7 @@ def scraped(endpoint: MetricsEndpoint) -> dict[str, float]:
 
 
 async def read(metrics: Metrics) -> dict[str, float]:
-    endpoint = MetricsEndpoint("127.0.0.1:0", metrics)
+    endpoint = MetricsEndpoint("127.0.0.1:0", metrics.registry)
     try:
         return await asyncio.to_thread(scraped, endpoint)
     finally:
