@@ -8,7 +8,7 @@ import ctypes
 import logging
 import os
 import sys
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -33,6 +33,7 @@ _M_MMAP_THRESHOLD, _M_ARENA_MAX = -3, -8
 """From malloc.h."""
 DEFAULT_DATA = Path("tutor-data")
 """tutor/weights/reader/MODEL_CARD.md describes its files."""
+_Run = Callable[[argparse.Namespace], None]
 
 
 def main(arguments: list[str] | None = None) -> int:
@@ -41,19 +42,8 @@ def main(arguments: list[str] | None = None) -> int:
     options = parser.parse_args(arguments)
     if options.command == "serve" and (problem := _invalid_combination(options)):
         parser.error(problem)
-    commands = {
-        "serve": _serve,
-        "fetch": _fetch,
-        "train": _train,
-        "tune": _tune,
-        "tune-finder": _tune_finder,
-        "tune-embedder": _tune_embedder,
-        "calibrate": _calibrate,
-        "drafts": _drafts,
-        "evaluate": _evaluate,
-    }
     try:
-        commands[options.command](options)
+        options.run(options)
     except ModuleNotFoundError as error:
         print(f"tutor: {options.command} needs {error.name}: {INSTALL_TORCH}", file=sys.stderr)
         return 1
@@ -133,29 +123,33 @@ def _add_serve_options(serve: argparse.ArgumentParser) -> None:
 def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(prog="tutor", description=__doc__)
     commands = parser.add_subparsers(dest="command", required=True)
-    _add_serve_options(commands.add_parser("serve", help="answer questions over gRPC"))
-    commands.add_parser("fetch", help="download the models from the hub, so that `serve` need not")
 
-    def add_training(name: str, purpose: str) -> argparse.ArgumentParser:
+    def add(name: str, run: _Run, purpose: str) -> argparse.ArgumentParser:
         command = commands.add_parser(name, help=purpose)
+        command.set_defaults(run=run)
+        return command
+
+    _add_serve_options(add("serve", _serve, "answer questions over gRPC"))
+    add("fetch", _fetch, "download the models from the hub, so that `serve` need not")
+
+    def add_training(name: str, run: _Run, purpose: str) -> argparse.ArgumentParser:
+        command = add(name, run, purpose)
         command.add_argument("--data", type=Path, default=DEFAULT_DATA)
         command.add_argument("--out", type=Path, required=True)
         command.add_argument("--minutes", type=float, help="time limit (default: the full schedule)")
         return command
 
-    train = add_training("train", "fine-tune GPT-2 on short answers")
+    train = add_training("train", _train, "fine-tune GPT-2 on short answers")
     train.add_argument("--from", dest="start", type=Path, metavar="FILE", help="an adapter to continue from")
     train.add_argument("--size", help="ignored; accepted for old scripts")
     train.add_argument("--device", choices=("cpu", "cuda"), default="cpu")
-    tune = add_training("tune", "fine-tune the reranker")
+    tune = add_training("tune", _tune, "fine-tune the reranker")
     tune.add_argument("--from", dest="start", type=Path, metavar="DIR", help="a reranker to continue from")
-    finder = add_training("tune-finder", "fine-tune the model that finds answers in quotes")
+    finder = add_training("tune-finder", _tune_finder, "fine-tune the model that finds answers in quotes")
     finder.add_argument("--from", dest="start", type=Path, metavar="FILE", help="an adapter to continue from")
-    add_training("tune-embedder", "fine-tune the model for the search by meaning")
+    add_training("tune-embedder", _tune_embedder, "fine-tune the model for the search by meaning")
 
-    calibrate = commands.add_parser(
-        "calibrate", help="fit the ranking and its threshold to students' questions"
-    )
+    calibrate = add("calibrate", _calibrate, "fit the ranking and its threshold to students' questions")
     calibrate.add_argument("--data", type=Path, default=DEFAULT_DATA)
     calibrate.add_argument(
         "--model",
@@ -170,9 +164,7 @@ def _parser() -> argparse.ArgumentParser:
         help="the number of questions to fit to, without near misses (1400)",
     )
 
-    drafts = commands.add_parser(
-        "drafts", help="write drafts of short answers, or fit the check to labelled drafts"
-    )
+    drafts = add("drafts", _drafts, "write drafts of short answers, or fit the check to labelled drafts")
     drafts.add_argument("--data", type=Path, default=DEFAULT_DATA)
     drafts.add_argument(
         "--questions", type=_positive, default=500, metavar="N", help="number of questions (500)"
@@ -183,7 +175,7 @@ def _parser() -> argparse.ArgumentParser:
         "--judged", type=Path, metavar="FILE.jsonl", help='fit the check to drafts with a value for "right"'
     )
 
-    evaluate = commands.add_parser("evaluate", help="evaluate the tutor on a course")
+    evaluate = add("evaluate", _evaluate, "evaluate the tutor on a course")
     evaluate.add_argument(
         "--course",
         type=Path,

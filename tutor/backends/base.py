@@ -36,10 +36,8 @@ class Relevance(NamedTuple):
 class Reranker(Protocol):
     """A model that reads a query together with a text. Thread-safe."""
 
-    @property
-    def name(self) -> str:
-        """The model's name in answers and in the status."""
-        ...
+    name: str
+    """The model's name in answers and in the status."""
 
     def rerank(self, query: str, texts: Sequence[str], stop: Stop) -> Sequence[Relevance]:
         """Deterministic, and independent of the other texts. Raises Stopped."""
@@ -49,15 +47,11 @@ class Reranker(Protocol):
 class Generator(Protocol):
     """A language model, or the client of a model server."""
 
-    @property
-    def concurrency(self) -> int:
-        """How many threads may use it at once."""
-        ...
+    concurrency: int
+    """How many threads may use it at once."""
 
-    @property
-    def name(self) -> str:
-        """The model's name in answers and in the status."""
-        ...
+    name: str
+    """The model's name in answers and in the status."""
 
     def generate(self, query: str, passages: Sequence[str], stop: Stop) -> Iterator[str]:
         """Streams a free answer of bounded length, greedily decoded. Raises Stopped.
@@ -92,6 +86,8 @@ class ServerFailed(Exception):
         self.retry_seconds = retry_seconds
         self.is_transient = is_transient
         """An immediate retry may succeed."""
+        self.status = 0
+        """The HTTP status, if the server has refused the request."""
 
 
 class ServerUnavailable(ServerFailed):

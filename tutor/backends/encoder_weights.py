@@ -7,20 +7,21 @@ from typing import Any
 
 import numpy as np
 from numpy.typing import NDArray
-from safetensors import safe_open
+from safetensors.numpy import load_file
 
 from tutor.backends.hub import CONFIG
 
 Matrix = NDArray[np.float32]
 
 
+def read_adapter(adapter: Path | None) -> dict[str, Matrix]:
+    return {name: each.astype(np.float32) for name, each in load_file(adapter).items()} if adapter else {}
+
+
 def adapter_changes(adapter: Path | None) -> dict[str, Matrix]:
     """What to add to each adapted matrix, by its name. Tensors that are no factors are returned as they
     are."""
-    if adapter is None:
-        return {}
-    with safe_open(adapter, "numpy") as stored:
-        tensors = {name: stored.get_tensor(name).astype(np.float32) for name in stored.keys()}  # noqa: SIM118
+    tensors = read_adapter(adapter)
     for name in [each.removesuffix(".down") for each in tensors if each.endswith(".down")]:
         tensors[name] = (tensors.pop(f"{name}.down") @ tensors.pop(f"{name}.up")).T
     return tensors
@@ -57,7 +58,7 @@ def write_encoder(base: Path, out: Path, weight: Callable[[str], Matrix], *, for
         _set_linear(spec.pooler_dense, weight, "pooler.dense")
     # If all tokens have the same type, its embedding can be added to those of the positions.
     encoder.position_encodings.encodings = positions if for_pairs else positions + types[0]
-    _set_norm(encoder.layernorm_embedding, weight, "embeddings.LayerNorm")
+    set_norm(encoder.layernorm_embedding, weight, "embeddings.LayerNorm")
     for number, layer in enumerate(encoder.layer):
         _set_layer(layer, weight, f"encoder.layer.{number}")
     # CTranslate2 requires a vocabulary, but does not use it: we pass token ids.
@@ -74,15 +75,15 @@ def _set_layer(layer: Any, weight: Callable[[str], Matrix], name: str) -> None:
     layer.self_attention.linear[0].weight = np.vstack([weight(f"{part}.weight") for part in parts])
     layer.self_attention.linear[0].bias = np.hstack([weight(f"{part}.bias") for part in parts])
     _set_linear(layer.self_attention.linear[1], weight, f"{name}.attention.output.dense")
-    _set_norm(layer.self_attention.layer_norm, weight, f"{name}.attention.output.LayerNorm")
+    set_norm(layer.self_attention.layer_norm, weight, f"{name}.attention.output.LayerNorm")
     _set_linear(layer.ffn.linear_0, weight, f"{name}.intermediate.dense")
     _set_linear(layer.ffn.linear_1, weight, f"{name}.output.dense")
-    _set_norm(layer.ffn.layer_norm, weight, f"{name}.output.LayerNorm")
+    set_norm(layer.ffn.layer_norm, weight, f"{name}.output.LayerNorm")
 
 
 def _set_linear(part: Any, weight: Callable[[str], Matrix], name: str) -> None:
     part.weight, part.bias = weight(f"{name}.weight"), weight(f"{name}.bias")
 
 
-def _set_norm(part: Any, weight: Callable[[str], Matrix], name: str) -> None:
+def set_norm(part: Any, weight: Callable[[str], Matrix], name: str) -> None:
     part.gamma, part.beta = weight(f"{name}.weight"), weight(f"{name}.bias")

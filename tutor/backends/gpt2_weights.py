@@ -10,9 +10,9 @@ from pathlib import Path
 from typing import Any
 
 import numpy as np
-from numpy.typing import NDArray
 from safetensors import safe_open
 
+from tutor.backends.encoder_weights import Matrix, read_adapter, set_norm
 from tutor.backends.hub import CONFIG, WEIGHTS, HubModel
 
 NAME = "openai-community/gpt2"
@@ -20,8 +20,6 @@ REVISION = "607a30d783dfa663caf39e06633721c8d4cfcd7e"
 ADAPTER = "adapter.safetensors"
 TOKENIZER = "tokenizer.json"
 _END = "<|endoftext|>"
-
-Matrix = NDArray[np.float32]
 
 
 def gpt2(adapter: Path | None) -> HubModel:
@@ -47,7 +45,7 @@ def convert(adapter: Path | None, base: Path, out: Path) -> None:
     )
     with safe_open(base / WEIGHTS, "numpy") as weights:
         prefix = "" if "wte.weight" in weights.keys() else "transformer."  # noqa: SIM118  (no dictionary)
-        _fill(spec.decoder, lambda name: weights.get_tensor(prefix + name), _adapter_factors(adapter))
+        _fill(spec.decoder, lambda name: weights.get_tensor(prefix + name), read_adapter(adapter))
     vocabulary = json.loads((base / TOKENIZER).read_text(encoding="utf-8"))["model"]["vocab"]
     spec.register_vocabulary(sorted(vocabulary, key=vocabulary.__getitem__))
     spec.config.bos_token = spec.config.eos_token = spec.config.unk_token = _END
@@ -58,25 +56,18 @@ def convert(adapter: Path | None, base: Path, out: Path) -> None:
     shutil.copy(base / TOKENIZER, out)
 
 
-def _adapter_factors(adapter: Path | None) -> Mapping[str, Matrix]:
-    if adapter is None:
-        return {}
-    with safe_open(adapter, "numpy") as stored:
-        return {name: stored.get_tensor(name).astype(np.float32) for name in stored.keys()}  # noqa: SIM118
-
-
 def _fill(decoder: Any, weight: Callable[[str], Matrix], factors: Mapping[str, Matrix]) -> None:
     decoder.scale_embeddings = False
     embeddings = weight("wte.weight")
     decoder.embeddings.weight = embeddings
     decoder.position_encodings.encodings = weight("wpe.weight")
-    _fill_norm(decoder.layer_norm, weight, "ln_f")
+    set_norm(decoder.layer_norm, weight, "ln_f")
     # The mean shifts all logits alike, so it can be removed. It would take up most of the 8-bit range.
     decoder.projection.weight = embeddings - embeddings.mean(axis=0)
     _smooth(decoder.layer_norm, decoder.projection, factors.get("ln_f.range"))
     for number, layer in enumerate(decoder.layer):
-        _fill_norm(layer.self_attention.layer_norm, weight, f"h.{number}.ln_1")
-        _fill_norm(layer.ffn.layer_norm, weight, f"h.{number}.ln_2")
+        set_norm(layer.self_attention.layer_norm, weight, f"h.{number}.ln_1")
+        set_norm(layer.ffn.layer_norm, weight, f"h.{number}.ln_2")
         parts = {
             "attn.c_attn": layer.self_attention.linear[0],
             "attn.c_proj": layer.self_attention.linear[1],
@@ -90,10 +81,6 @@ def _fill(decoder: Any, weight: Callable[[str], Matrix], factors: Mapping[str, M
                 matrix = matrix + factors[f"{factor}.down"] @ factors[f"{factor}.up"]
             part.weight = np.ascontiguousarray(matrix.T)
             part.bias = weight(f"h.{number}.{name}.bias")
-
-
-def _fill_norm(part: Any, weight: Callable[[str], Matrix], name: str) -> None:
-    part.gamma, part.beta = weight(f"{name}.weight"), weight(f"{name}.bias")
 
 
 def _smooth(norm: Any, linear: Any, ranges: Matrix | None) -> None:

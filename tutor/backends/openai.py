@@ -48,13 +48,6 @@ KEY_VARIABLE = "HOMEROOM_TUTOR_API_KEY"
 MAX_TOKEN_BYTES = 1024
 """Upper limit: each token is sent as an event of about 300 bytes."""
 MAX_LIST_BYTES = 1024 * 1024
-CONNECT_SECONDS = 5.0
-REPLY_SECONDS = 55.0
-"""For a question, including retries."""
-LOAD_SECONDS = 600.0
-"""For the first reply, while the server may be loading the model."""
-LOADED_SECONDS = 240.0
-"""A model used this recently is still loaded: Ollama keeps it for five minutes."""
 POLL_SECONDS = 0.1
 """How often cancellation is checked."""
 PAUSES_SECONDS = (0.25, 1.0)
@@ -80,16 +73,6 @@ class ServerUnusable(SetupError):
     """A configuration error: the address, the key or the model's name is wrong."""
 
 
-class _Refused(Exception):
-    """The server returned a status other than 200; `failure` is the error for the caller."""
-
-    def __init__(self, status: int, failure: ServerFailed) -> None:
-        super().__init__(str(failure))
-        self.status = status
-        self.failure = failure
-        self.is_transient = failure.is_transient
-
-
 @dataclass(frozen=True, slots=True)
 class Generation:
     """Options of each request."""
@@ -110,10 +93,13 @@ class Generation:
 class Timeouts:
     """In seconds."""
 
-    connect: float = CONNECT_SECONDS
-    reply: float = REPLY_SECONDS
-    load: float = LOAD_SECONDS
-    loaded: float = LOADED_SECONDS
+    connect: float = 5.0
+    reply: float = 55.0
+    """For a question, including retries."""
+    load: float = 600.0
+    """For the first reply, while the server may be loading the model."""
+    loaded: float = 240.0
+    """A model used this recently is still loaded: Ollama keeps it for five minutes."""
 
 
 class OpenAIBackend:
@@ -137,6 +123,7 @@ class OpenAIBackend:
     ) -> None:
         """`base_url`: with or without /v1. `closing`: cancels background work. Raises ServerUnusable."""
         self._server = _Server(_checked_url(base_url), model, _checked_key(key), timeouts.connect)
+        self.name = model
         self._generation = generation
         self._timeouts = timeouts
         self._closing = closing or Stop()
@@ -144,10 +131,6 @@ class OpenAIBackend:
         self._retrying = threading.Lock()
         self._reasons_untagged = False
         """Text without any tag is reasoning, too."""
-
-    @property
-    def name(self) -> str:
-        return self._server.model
 
     @property
     def prompt_bytes(self) -> int:
@@ -173,8 +156,6 @@ class OpenAIBackend:
         started = time.monotonic()
         try:
             return _run(self._ask(task, passages), self._timeouts.reply, stop)
-        except _Refused as refused:
-            raise refused.failure from None
         except (TimeoutError, Stopped) as error:
             if self._server.last_reaction > started - self._timeouts.loaded:
                 raise
@@ -188,10 +169,10 @@ class OpenAIBackend:
         ServerUnavailable, GenerationFailed and Stopped."""
         try:
             _run(self._test(), self._timeouts.load, stop)
-        except _Refused as refused:
+        except ServerFailed as refused:
             if 300 <= refused.status < 500 and refused.status not in (408, 425, 429):
                 raise ServerUnusable(str(refused)) from None
-            raise refused.failure from None
+            raise
         except TimeoutError:
             raise ServerUnavailable(f"the model did not answer within {self._timeouts.load:g} s") from None
 
@@ -218,7 +199,7 @@ class OpenAIBackend:
         for prompt in longer:
             try:
                 return await self._retried(prompt)
-            except _Refused as refused:
+            except ServerFailed as refused:
                 if refused.status not in _TOO_LONG:
                     raise
                 log.warning("trying again with fewer passages", why=str(refused))
@@ -228,7 +209,7 @@ class OpenAIBackend:
         prompt = next(prompts(copying_task(TEST_QUERY), [f"Replication\n{TEST_PASSAGE}"], 0))
         try:
             reply = await self._server.reply(prompt, self._generation)
-        except _Refused as refused:
+        except ServerFailed as refused:
             if refused.status == 404 and (names := await self._server.model_names()):
                 raise ServerUnusable(f"{refused}; its models: {', '.join(names)}") from None
             raise
@@ -247,7 +228,7 @@ class OpenAIBackend:
             for attempt, pause in enumerate(PAUSES_SECONDS):
                 try:
                     return await self._server.reply(prompt, self._generation)
-                except (_Refused, ServerFailed) as failed:
+                except ServerFailed as failed:
                     if not failed.is_transient:
                         raise
                 if attempt == 0:
@@ -283,7 +264,7 @@ class _Server:
         self._tls = _tls_context()
 
     async def reply(self, prompt: str, generation: Generation) -> Reply:
-        """Raises _Refused, ServerUnavailable and GenerationFailed."""
+        """Raises ServerUnavailable and GenerationFailed."""
         request: dict[str, Any] = {
             "model": self.model,
             "messages": [{"role": "user", "content": prompt}],
@@ -300,7 +281,9 @@ class _Server:
             ):
                 self.last_reaction = time.monotonic()
                 if response.status_code != 200:
-                    raise _Refused(response.status_code, self._failure(response))
+                    failure = self._failure(response)
+                    failure.status = response.status_code
+                    raise failure
                 kind = response.headers.get("Content-Type", "")
                 if not kind.startswith("text/event-stream") or "Content-Encoding" in response.headers:
                     raise GenerationFailed("the model server did not stream its reply")

@@ -106,12 +106,16 @@ def open_course(folder: Path, pipeline: Pipeline | None = None, only: str = "") 
             database.close()
 
 
+def markdown_sections(page: str) -> Sequence[Extracted]:
+    return sections_of(read_markdown(page.encode()), infer_headings=False)
+
+
 def markdown_passages(pages: Sequence[str]) -> tuple[Passage, ...]:
     """The passages that a node would store. Quick, because it trusts the pages."""
     return tuple(
         Passage(f"M{number}", "", section.place, clean(section.heading), text, 0.0, offset)
         for number, page in enumerate(pages, 1)
-        for section in sections_of(read_markdown(page.encode()), infer_headings=False)
+        for section in markdown_sections(page)
         for offset, text in split_passages(clean(section.text))
     )
 

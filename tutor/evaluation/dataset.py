@@ -9,11 +9,9 @@ from functools import cache
 from pathlib import Path, PurePosixPath
 from typing import Any, TypeVar
 
-from documents.formats.markdown import read_markdown
-from documents.passages import sections_of
 from documents.text import clean
 from tutor.errors import SetupError
-from tutor.evaluation.course import Course
+from tutor.evaluation.course import Course, markdown_sections
 from tutor.text import sentences
 from tutor.types import Passage
 
@@ -223,15 +221,7 @@ def _is_named(path: str, names: Iterable[str]) -> bool:
 
 
 def _without_markup(sentence: str) -> str:
-    return (
-        clean(
-            " ".join(
-                section.text
-                for section in sections_of(read_markdown(sentence.encode()), infer_headings=False)
-            )
-        )
-        or sentence
-    )
+    return clean(" ".join(section.text for section in markdown_sections(sentence))) or sentence
 
 
 def single_spaced(text: str) -> str:

@@ -101,21 +101,21 @@ class System(Protocol):
     def respond(self, question: Question) -> Response: ...
 
 
+@dataclass(eq=False)
 class PipelineSystem:
     """The tutor's pipeline, as the server runs it."""
 
-    def __init__(self, name: str, pipeline: Pipeline) -> None:
-        self.name = name
-        self._pipeline = pipeline
+    name: str
+    pipeline: Pipeline
 
     def respond(self, question: Question) -> Response:
         started = time.perf_counter()
         ranked: list[RankedSentence] = []
-        if self._pipeline.generates(question):
-            parts = self._pipeline.stream(question, Stop())
+        if self.pipeline.generates(question):
+            parts = self.pipeline.stream(question, Stop())
         else:
-            results = self._pipeline.results(question, Stop())
-            whole = self._pipeline.complete(self._pipeline.reply(question, results), Stop())
+            results = self.pipeline.results(question, Stop())
+            whole = self.pipeline.complete(self.pipeline.reply(question, results), Stop())
             parts = iter((Text(whole.text), whole))
             candidates = (each.candidate for each in results[0].ranking)
             ranked = [RankedSentence(each.unit.text, question.passages[each.passage]) for each in candidates]

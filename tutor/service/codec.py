@@ -3,6 +3,7 @@
 import hashlib
 import math
 from collections.abc import Sequence
+from dataclasses import fields
 
 from protos import tutor_pb2
 from protos.shared.typed_text import question_key
@@ -43,23 +44,13 @@ MAX_OFFSET = 2**31 - 1
 MAX_TEXTS = 16
 MAX_PLACES = 20
 
-MODES = {
-    Mode.QUOTED: tutor_pb2.ANSWER_MODE_QUOTED,
-    Mode.ABSTAINED: tutor_pb2.ANSWER_MODE_ABSTAINED,
-    Mode.FREE: tutor_pb2.ANSWER_MODE_FREE,
-    Mode.HINT: tutor_pb2.ANSWER_MODE_HINT,
-}
+MODES = {each: tutor_pb2.AnswerMode.Value(f"ANSWER_MODE_{each.name}") for each in Mode}
 POLICIES = {
     tutor_pb2.POLICY_UNSPECIFIED: Policy.QUOTE,
     tutor_pb2.POLICY_QUOTE: Policy.QUOTE,
     tutor_pb2.POLICY_HINT: Policy.HINT,
 }
-WRITER_STATES = {
-    WriterState.LOADING: tutor_pb2.WRITER_STATE_LOADING,
-    WriterState.READY: tutor_pb2.WRITER_STATE_READY,
-    WriterState.UNREACHABLE: tutor_pb2.WRITER_STATE_UNREACHABLE,
-    WriterState.FAILED: tutor_pb2.WRITER_STATE_FAILED,
-}
+WRITER_STATES = {each: tutor_pb2.WriterState.Value(f"WRITER_STATE_{each.name}") for each in WriterState}
 
 Request = tutor_pb2.GetLLMAnswerRequest | tutor_pb2.StreamLLMAnswerRequest
 
@@ -180,16 +171,7 @@ def _explaining(request: Request) -> Explaining:
 
 
 def _passage(given: tutor_pb2.Passage) -> Passage:
-    return Passage(
-        given.material_id,
-        given.material_title,
-        given.place,
-        given.heading,
-        given.text,
-        given.score,
-        given.offset,
-        given.endorsed,
-    )
+    return Passage(**{field.name: getattr(given, field.name) for field in fields(Passage)})
 
 
 def basis(message: tutor_pb2.ShortAnswerBasis) -> Basis:

@@ -170,10 +170,6 @@ class _Lane:
         job = self.shared.get(key)
         return None if job is None or job.failure or job.stop.is_set else job
 
-    def add(self, key: Hashable, job: Job) -> None:
-        self.shared[key] = job
-        self.waiting.append(job)
-
 
 class AnswerQueue:
     """Answers questions in order of arrival, several at once. A short answer begins only while there is no
@@ -265,7 +261,8 @@ class AnswerQueue:
             raise Stopped
         if len(lane.waiting) >= lane.limit:
             raise QueueFull(self._estimated_seconds(len(lane.waiting)))
-        lane.add(key, job)
+        lane.shared[key] = job
+        lane.waiting.append(job)
         self._advance()
         return job
 
