@@ -13,7 +13,7 @@ import os
 import sqlite3
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from shutil import copytree, disk_usage, rmtree
 from tempfile import mkdtemp
@@ -232,7 +232,7 @@ class BotStore:
 
     def __init__(self, path: Path, adapter: str) -> None:
         """Raises StoreUnreadable, and OSError, which includes StoreFailed."""
-        self._adapter = adapter
+        self.adapter = adapter
         self.on_change: Callable[[str, ChatState | None], None] = lambda chat, state: None
         """Called with a chat whose state or position has changed, and with the state if that has."""
         make_private(path)
@@ -275,10 +275,6 @@ class BotStore:
         self._database.close()
 
     @property
-    def adapter(self) -> str:
-        return self._adapter
-
-    @property
     def name(self) -> str:
         """Random, for each file."""
         return str(self._database.execute("SELECT name FROM identity").fetchone()[0])
@@ -305,23 +301,26 @@ class BotStore:
 
     # --- rows of this adapter; the names of tables and columns never come from users ---
 
+    def _rows(self, table: str, columns: str, order: str = "", **key: str) -> sqlite3.Cursor:
+        query = f"SELECT {columns} FROM {table} WHERE {_matching(key)} {order}"  # noqa: S608
+        return self._database.execute(query, {"adapter": self.adapter, **key})
+
     def _row(self, table: str, columns: str, **key: str) -> Any:
-        query = f"SELECT {columns} FROM {table} WHERE {_matching(key)}"  # noqa: S608
-        return self._database.execute(query, {"adapter": self._adapter, **key}).fetchone()
+        return self._rows(table, columns, **key).fetchone()
 
     def _put(self, table: str, **row: object) -> None:
         statement = f"REPLACE INTO {table} (adapter, {', '.join(row)}) VALUES (?{', ?' * len(row)})"  # noqa: S608
-        self._database.execute(statement, (self._adapter, *row.values()))
+        self._database.execute(statement, (self.adapter, *row.values()))
 
     def _delete(self, table: str, **key: str) -> None:
         statement = f"DELETE FROM {table} WHERE {_matching(key)}"  # noqa: S608
-        self._database.execute(statement, {"adapter": self._adapter, **key})
+        self._database.execute(statement, {"adapter": self.adapter, **key})
 
     def _delete_oldest(self, table: str, kept_max: int, **key: str) -> None:
         rows = f"FROM {table} WHERE {_matching(key)}"
         self._database.execute(
             f"DELETE {rows} AND number <= (SELECT number {rows} ORDER BY number DESC LIMIT 1 OFFSET :kept)",
-            {"adapter": self._adapter, "kept": kept_max, **key},
+            {"adapter": self.adapter, "kept": kept_max, **key},
         )
 
     # --- chats ---
@@ -343,11 +342,8 @@ class BotStore:
         document["administers"] = session.administers
         document["assistant"], document["permissions"] = session.assistant, session.permissions
         written = json.dumps(document, default=_fields_of)
-        self._database.execute(
-            "INSERT OR REPLACE INTO chat (adapter, chat, token, username, role, state)"
-            " VALUES (?, ?, ?, ?, ?, ?)",
-            (self._adapter, chat, session.token, session.username, session.role.value, written),
-        )
+        user = {"token": session.token, "username": session.username, "role": session.role.value}
+        self._put("chat", chat=chat, state=written, **user)
         self.on_change(chat, state)
 
     def sessions(self) -> Iterator[tuple[str, Session]]:
@@ -355,7 +351,7 @@ class BotStore:
         rows = self._database.execute(
             "SELECT chat, token, username, role, state FROM chat WHERE adapter = ? AND token != ''"
             " ORDER BY chat",
-            (self._adapter,),
+            (self.adapter,),
         ).fetchall()
         for chat, token, username, role, state in rows:
             yield chat, _session(token, username, role, json.loads(state))
@@ -368,8 +364,8 @@ class BotStore:
             " WHERE adapter = ? AND json_extract(state, '$.join_token') != ''"
         )
         if only:
-            return self._database.execute(f"{waiting} AND chat = ?", (self._adapter, only)).fetchall()
-        return self._database.execute(waiting, (self._adapter,)).fetchall()
+            return self._database.execute(f"{waiting} AND chat = ?", (self.adapter, only)).fetchall()
+        return self._database.execute(waiting, (self.adapter,)).fetchall()
 
     # --- messages ---
 
@@ -383,10 +379,7 @@ class BotStore:
             self._delete_oldest("on_reply", REPLIES_KEPT_MAX, chat=chat)
 
     def unfinished(self, chat: str) -> list[tuple[tuple[str, ...], Reply]]:
-        rows = self._database.execute(
-            "SELECT messages, reply FROM unfinished WHERE adapter = ? AND chat = ? ORDER BY number",
-            (self._adapter, chat),
-        )
+        rows = self._rows("unfinished", "messages, reply", "ORDER BY number", chat=chat)
         return [(tuple(json.loads(messages)), _unfinished(json.loads(reply))) for messages, reply in rows]
 
     def keep_unfinished(self, chat: str, messages: Sequence[str], reply: Reply) -> None:
@@ -402,7 +395,7 @@ class BotStore:
             self._database.execute(
                 "INSERT OR REPLACE INTO unfinished (adapter, chat, username, messages, reply)"
                 " SELECT adapter, chat, username, ?, ? FROM chat WHERE adapter = ? AND chat = ?",
-                (json.dumps(messages), json.dumps(document), self._adapter, chat),
+                (json.dumps(messages), json.dumps(document), self.adapter, chat),
             )
             self._delete_oldest("unfinished", UNFINISHED_KEPT_MAX, chat=chat)
 
@@ -469,7 +462,7 @@ class BotStore:
             for table in tables:
                 self._database.execute(
                     f"UPDATE OR REPLACE {table} SET chat = ? WHERE adapter = ? AND chat = ?",  # noqa: S608
-                    (moved_to, self._adapter, chat),
+                    (moved_to, self.adapter, chat),
                 )
 
     # --- notifications ---
@@ -484,9 +477,7 @@ class BotStore:
 
     def alerts(self, chat: str) -> list[Problem]:
         """The problems of the cluster whose beginning was sent to the chat, and whose end was not."""
-        rows = self._database.execute(
-            "SELECT problem FROM alert WHERE adapter = ? AND chat = ? ORDER BY rowid", (self._adapter, chat)
-        ).fetchall()
+        rows = self._rows("alert", "problem", "ORDER BY rowid", chat=chat)
         return [Problem.FromString(problem) for (problem,) in rows]
 
     def save_alerts(self, chat: str, problems: Iterable[Problem]) -> None:
@@ -531,8 +522,7 @@ class BotStore:
 
     def cluster_numbers(self) -> set[str]:
         """Those of all clusters that the adapter has used."""
-        rows = self._database.execute("SELECT number FROM cluster_number WHERE adapter = ?", (self._adapter,))
-        return {number for (number,) in rows}
+        return {number for (number,) in self._rows("cluster_number", "number")}
 
     def keep_cluster_numbers(self, numbers: Iterable[str]) -> None:
         for number in set(numbers) - self.cluster_numbers():
@@ -572,7 +562,7 @@ class BotStore:
             }
             for table in self._tables_with("adapter") - {"cluster_number", "browser"}:
                 self._delete(table)
-            self._database.execute("UPDATE browser SET username = '' WHERE adapter = ?", (self._adapter,))
+            self._database.execute("UPDATE browser SET username = '' WHERE adapter = ?", (self.adapter,))
             for chat, state in to_tell.items():
                 self.save(chat, state)
         self.files.remove_forgotten()
@@ -585,7 +575,7 @@ class BotStore:
         self._database.execute(
             "INSERT OR REPLACE INTO download (path, adapter, chat, username)"
             " SELECT ?, adapter, chat, username FROM chat WHERE adapter = ? AND chat = ?",
-            (str(path.absolute()), self._adapter, chat),
+            (str(path.absolute()), self.adapter, chat),
         )
 
     def downloads_of(self, usernames: Container[str]) -> list[Path]:
@@ -596,24 +586,17 @@ class BotStore:
         """A store for each adapter that has chats. They share this store's connection."""
         for (adapter,) in self._database.execute("SELECT DISTINCT adapter FROM chat").fetchall():
             store = copy.copy(self)
-            store._adapter = adapter
-            if adapter != self._adapter:
+            store.adapter = adapter
+            if adapter != self.adapter:
                 store.on_change = lambda chat, state: None
             yield store
 
     def chats(self) -> list[str]:
-        rows = self._database.execute("SELECT chat FROM chat WHERE adapter = ?", (self._adapter,))
-        return [chat for (chat,) in rows]
+        return [chat for (chat,) in self._rows("chat", "chat")]
 
     def usernames_in(self, chat: str) -> set[str]:
-        return {
-            username
-            for table in self._tables_with("username")
-            for (username,) in self._database.execute(
-                f"SELECT username FROM {table} WHERE adapter = ? AND chat = ?",  # noqa: S608
-                (self._adapter, chat),
-            )
-        }
+        tables = self._tables_with("username")
+        return {username for table in tables for (username,) in self._rows(table, "username", chat=chat)}
 
     def forget_users(self, chat: str, usernames: Iterable[str], is_about_them: Callable[[str], bool]) -> None:
         """Deletes the users' rows, except the chat's state, and the commands for replies that are about
@@ -621,8 +604,7 @@ class BotStore:
         for username in usernames:
             for table in self._tables_with("username") - {"chat"}:
                 self._delete(table, chat=chat, username=username)
-        replies = "SELECT number, begun FROM on_reply WHERE adapter = ? AND chat = ?"
-        for number, command in self._database.execute(replies, (self._adapter, chat)).fetchall():
+        for number, command in self._rows("on_reply", "number, begun", chat=chat).fetchall():
             if is_about_them(command):
                 self._database.execute("DELETE FROM on_reply WHERE number = ?", (number,))
 
@@ -706,32 +688,17 @@ def _stored_state(token: str, username: str, role: str, state: str) -> ChatState
 
 
 def _state(session: Session | None, document: dict[str, Any]) -> ChatState:
-    """Documents of chats that were not used for long lack the fields with a default here."""
-    return ChatState(
+    """Documents of chats that were not used for long lack the newer fields."""
+    known = {name: value for name, value in document.items() if name in ChatState.__dataclass_fields__}
+    return replace(
+        ChatState(**_with_tuples(known)),
         session=session,
         dialog=_dialog(document["dialogue"]),
         waiting=_dialog(document["waiting"]),
         drafts=_dialogs(document.get("drafts", ())),
-        dropped_parts=tuple(document.get("dropped_parts", ())),
         repeatable=_dialogs(document["repeatable"]),
-        wrong_passwords=document["wrong_passwords"],
-        locked_until=document["locked_until"],
-        secrets_until=document.get("secrets_until", 0.0),
-        language=document.get("language", ""),
-        handled=tuple(document["handled"]),
-        settings=_settings(document.get("settings", {})),
-        sent_once=document.get("sent_once", {}),
-        open_question=tuple(document.get("open_question", ())),
+        settings=Settings(**_with_tuples(document.get("settings", {}))),
         prompts=tuple(Prompt(**each) for each in document.get("prompts", ())),
-        active_at=document.get("active_at", 0.0),
-        join_token=document.get("join_token", ""),
-        signed_out=document.get("signed_out", ""),
-        moved_at=document.get("moved_at", 0.0),
-        lost_role=document.get("lost_role", ""),
-        has_lost_draft=document.get("has_lost_draft", False),
-        past_term=document.get("past_term", 0),
-        past_term_name=document.get("past_term_name", ""),
-        pages_read=document.get("pages_read", {}),
     )
 
 
@@ -749,5 +716,5 @@ def _dialog(document: dict[str, Any] | None) -> Dialog | None:
     return Dialog(**{**document, "files": files, "texts": texts, **words})
 
 
-def _settings(document: dict[str, Any]) -> Settings:
-    return Settings(**{**document, "muted": tuple(document.get("muted", ()))})
+def _with_tuples(document: dict[str, Any]) -> dict[str, Any]:
+    return {name: tuple(value) if isinstance(value, list) else value for name, value in document.items()}
