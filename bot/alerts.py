@@ -10,7 +10,7 @@ import asyncio
 import logging
 import time
 from collections.abc import Callable, Container, Iterable, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from typing import NoReturn
 
 from bot.client import LmsClient, LmsError
@@ -48,23 +48,18 @@ Key = tuple[str, str]
 """The kind and the subject of a problem."""
 
 
+@dataclass(eq=False)
 class Alerts:
-    def __init__(
-        self,
-        client: LmsClient,
-        notifications: Notifications,
-        store: BotStore,
-        calendar: Calendar,
-        chats: Container[str] | None = None,
-        steady: Callable[[], float] = time.monotonic,
-    ) -> None:
-        """With `chats`, only these are notified. `steady` is a monotonic clock."""
-        self._client = client
-        self._notifications = notifications
-        self._store = store
-        self._calendar = calendar
-        self._chats = chats
-        self._steady = steady
+    """With `chats`, only these are notified. `steady` is a monotonic clock."""
+
+    client: LmsClient
+    notifications: Notifications
+    store: BotStore
+    calendar: Calendar
+    chats: Container[str] | None = None
+    steady: Callable[[], float] = time.monotonic
+
+    def __post_init__(self) -> None:
         self._present = _Durations()
         self._absent = _Durations()
         self._ended_tokens: set[str] = set()
@@ -78,10 +73,10 @@ class Alerts:
                 log.exception("the check of the cluster failed")
 
     async def check(self) -> None:
-        sessions = {chat: each for chat, each in self._store.sessions() if self._is_notified(chat, each)}
-        survey = await self._client.survey() if sessions else Survey((), frozenset())
-        reported = {chat: {_key(each): each for each in self._store.alerts(chat)} for chat in sessions}
-        now = self._steady()
+        sessions = {chat: each for chat, each in self.store.sessions() if self._is_notified(chat, each)}
+        survey = await self.client.survey() if sessions else Survey((), frozenset())
+        reported = {chat: {_key(each): each for each in self.store.alerts(chat)} for chat in sessions}
+        now = self.steady()
         present = self._present.update(map(_key, survey.problems), now)
         absent = self._absent.update(
             {key for each in reported.values() for key in each if survey.rules_out(*key)}, now
@@ -93,9 +88,7 @@ class Alerts:
             known = reported[chat]
             begun = [each for each in lasting if _is_news(each, known.get(_key(each)))]
             ended = [each for key, each in known.items() if absent.get(key, 0) >= ENDED_SECONDS]
-            if self._store.load(chat).settings.are_quiet_hours(
-                self._calendar.now(), self._calendar.course_zone
-            ):
+            if self.store.load(chat).settings.are_quiet_hours(self.calendar.now(), self.calendar.course_zone):
                 begun, ended = ([each for each in both if each.critical] for both in (begun, ended))
             try:
                 if (begun or ended) and await self._administers(session, survey):
@@ -104,14 +97,14 @@ class Alerts:
                 log.exception("an alert for chat %s failed", chat)
 
     def _is_notified(self, chat: str, session: Session) -> bool:
-        is_wanted = self._chats is None or chat in self._chats
+        is_wanted = self.chats is None or chat in self.chats
         return is_wanted and Role.ADMINISTRATOR in session.roles and session.token not in self._ended_tokens
 
     async def _administers(self, session: Session, survey: Survey) -> bool:
         """If the classroom cannot tell whether the session has ended, the stored one counts."""
         try:
             if not survey.has(problems.NO_MAJORITY):
-                await self._client.as_user(session.token).account()
+                await self.client.as_user(session.token).account()
         except LmsError as error:
             if error.code == "UNAUTHENTICATED":
                 self._ended_tokens.add(session.token)
@@ -121,16 +114,16 @@ class Alerts:
     async def _notify(
         self, chat: str, session: Session, begun: Sequence[Problem], ended: Sequence[Problem], survey: Survey
     ) -> None:
-        with using_locale(self._store.load(chat)):
+        with using_locale(self.store.load(chat)):
             try:
-                await self._notifications.send(
+                await self.notifications.send(
                     chat, replace(alert(begun, ended, survey), reader=session.username)
                 )
             except ChatGone:
                 log.info("chat %s no longer receives messages", chat)
         changed = {_key(each) for each in (*begun, *ended)}
-        kept = [each for each in self._store.alerts(chat) if _key(each) not in changed]
-        self._store.save_alerts(chat, [*kept, *begun])
+        kept = [each for each in self.store.alerts(chat) if _key(each) not in changed]
+        self.store.save_alerts(chat, [*kept, *begun])
 
 
 class _Durations:

@@ -66,8 +66,10 @@ WAITING_MAX = 300
 """If more notifications wait, they are sent together at once."""
 
 
-@dataclass(frozen=True, slots=True)
-class Services:
+@dataclass(eq=False)
+class Notifier:
+    """Runs the event streams of all chats of one adapter."""
+
     client: LmsClient
     adapter: Adapter
     store: BotStore
@@ -75,41 +77,27 @@ class Services:
     calendar: Calendar
     engine: Engine
 
-
-class Notifier:
-    """Runs the event streams of all chats of one adapter."""
-
-    def __init__(
-        self,
-        client: LmsClient,
-        adapter: Adapter,
-        store: BotStore,
-        shown_answers: ShownAnswers,
-        calendar: Calendar,
-        engine: Engine,
-    ) -> None:
-        self._services = Services(client, adapter, store, shown_answers, calendar, engine)
-        self._store = store
-        engine.on_session = self.session_changed
+    def __post_init__(self) -> None:
+        self.engine.on_session = self.session_changed
         self._streams: dict[str, asyncio.Task[None]] = {}
         self._stopped = False
 
     def start(self) -> None:
         """Start the streams of all signed-in chats."""
-        for chat, session in self._store.sessions():
+        for chat, session in self.store.sessions():
             self.session_changed(chat, session)
 
     def restart(self) -> None:
         """The notifications that wait, as for a digest, are written again from the current items."""
         for chat in [chat for chat, stream in self._streams.items() if not stream.done()]:
-            self.session_changed(chat, self._store.load(chat).session)
+            self.session_changed(chat, self.store.load(chat).session)
 
     def ensure_stream(self, chat: str) -> None:
         """Start the chat's stream if it has ended: a user who had blocked the bot gets notifications
         again."""
         stream = self._streams.get(chat)
         is_running = stream is not None and not stream.done()
-        session = None if is_running else self._store.load(chat).session
+        session = None if is_running else self.store.load(chat).session
         if session is not None:
             self.session_changed(chat, session)
 
@@ -120,8 +108,8 @@ class Notifier:
             previous.cancel()
         if session is not None and not self._stopped:
             # Now, so that no event is lost before the stream starts.
-            if session.since and not self._store.notified(chat, session.username).cursor:
-                self._store.save_notified(chat, session.username, self._store.first_position(chat, session))
+            if session.since and not self.store.notified(chat, session.username).cursor:
+                self.store.save_notified(chat, session.username, self.store.first_position(chat, session))
             stream = self._run(chat, session, previous)
             # Without the context of the message that starts it: its notifications are no replies to that.
             self._streams[chat] = asyncio.create_task(
@@ -141,7 +129,7 @@ class Notifier:
         if previous is not None:
             # Otherwise this stream could repeat the notification that the previous one is sending.
             await asyncio.wait([previous])
-        await ChatStream(chat, session, self._services).run()
+        await ChatStream(chat, session, self).run()
 
 
 @dataclass(slots=True)
@@ -169,17 +157,18 @@ class _Pending:
 class ChatStream:
     """Sends the notifications of one chat, until the session ends or the chat is gone."""
 
-    def __init__(self, chat: str, session: Session, services: Services) -> None:
+    def __init__(self, chat: str, session: Session, notifier: Notifier) -> None:
         self._chat = chat
         self._session = session
-        self._services = services
-        self._engine = services.engine
-        self._store = services.store
+        self._notifier = notifier
+        self._engine = notifier.engine
+        self._store = notifier.store
+        self._calendar = notifier.calendar
         self._notice = group_notice if session.role is Role.GROUP else notification
         self._pending: list[_Pending] = []
         """In the order of the stream; the first one is still to be sent."""
         self._notified = Notified()
-        self._collected_at = services.calendar.now()
+        self._collected_at = notifier.calendar.now()
         """Until then a new stream collects past events."""
         self._submissions_sent: deque[datetime] = deque(maxlen=SUBMISSIONS_MAX)
         """The times of the latest notifications about submissions."""
@@ -189,9 +178,9 @@ class ChatStream:
         while True:
             before = self._notified = self._store.notified(self._chat, self._session.username)
             self._pending.clear()
-            self._collected_at = self._services.calendar.now() + COLLECT
+            self._collected_at = self._calendar.now() + COLLECT
             try:
-                await self._follow(self._services.client.as_user(self._session.token).watch(before.cursor))
+                await self._follow(self._notifier.client.as_user(self._session.token).watch(before.cursor))
             except ChatGone:
                 log.info("chat %s no longer receives messages", self._chat)
                 return
@@ -253,11 +242,11 @@ class ChatStream:
             await self._add_short_answers(event.item)
         is_sent = event.cursor in self._notified.ahead or await self._is_shown(event)
         state = self._store.load(self._chat)
-        now = self._services.calendar.now()
+        now = self._calendar.now()
         due = now if is_awaited(event, state.active_at, now) else self._due(event, state.settings, now)
         with using_locale(state):
             # Relative dates count from the time when the notification is read.
-            calendar = replace(self._services.calendar, now=lambda: due)
+            calendar = replace(self._calendar, now=lambda: due)
             reply = None if topic(event) in state.settings.muted else self._notice(event, calendar)
         if isinstance(event.item, User) and event.kind == lms_pb2.EVENT_KIND_ACCOUNT_CHANGED:
             await self._engine.change_roles(self._chat, event.item)
@@ -282,14 +271,13 @@ class ChatStream:
     async def _add_short_answers(self, query: Query) -> None:
         """Adds the tutor's short answer to the messages with its quotes, whether they still wait or were
         sent."""
-        services = self._services
         with using_locale(self._store.load(self._chat)):
             for pending in self._pending:
-                pending.reply = pending.reply and finished(pending.reply, query, services.calendar)
+                pending.reply = pending.reply and finished(pending.reply, query, self._calendar)
         await self._engine.until_answered(self._chat)
         await _finish(
             add_short_answers(
-                services.adapter, self._engine, self._store, self._chat, query, services.calendar
+                self._notifier.adapter, self._engine, self._store, self._chat, query, self._calendar
             )
         )
 
@@ -303,7 +291,7 @@ class ChatStream:
         urgent = is_urgent(event, now)
         due = settings.notify_at(
             now,
-            self._services.calendar.course_zone,
+            self._calendar.course_zone,
             waits_for_digest=not urgent,
             happened_at=event.happened_at or now,
         )
@@ -317,7 +305,7 @@ class ChatStream:
         if self._pending[0].reply is None:
             return NEXT_SECONDS  # the cursor has to be stored
         first = min(self._due_at(pending) for pending in self._pending if pending.reply is not None)
-        seconds = (first - self._services.calendar.now()).total_seconds()
+        seconds = (first - self._calendar.now()).total_seconds()
         return min(max(NEXT_SECONDS, seconds), CLOCK_CHECK_SECONDS)
 
     def _due_at(self, pending: _Pending) -> datetime:
@@ -328,7 +316,7 @@ class ChatStream:
 
     def _next_due(self) -> list[_Pending]:
         """The events of the next message: questions first, submissions last."""
-        now = self._services.calendar.now()
+        now = self._calendar.now()
         waiting = [pending for pending in self._pending if pending.reply is not None]
         if len(waiting) > WAITING_MAX:
             return waiting
@@ -351,7 +339,7 @@ class ChatStream:
         replies = self._replies(due)
         if replies:
             with using_locale(self._store.load(self._chat)):
-                lms = self._services.client.as_user(self._session.token)
+                lms = self._notifier.client.as_user(self._session.token)
                 message = replies[0] if len(replies) == 1 else digest(replies)
                 message = await with_titles(message, lms, self._session.role)
             ids = await self._send(message)
@@ -360,7 +348,7 @@ class ChatStream:
             if ids:
                 self._store.keep_unfinished(self._chat, ids, message)
         if any(pending.submission for pending in due):
-            self._submissions_sent.append(self._services.calendar.now())
+            self._submissions_sent.append(self._calendar.now())
         for pending in due:
             pending.reply, pending.is_sent = None, True
         self._save()
@@ -389,13 +377,13 @@ class ChatStream:
 
     async def _current(self, event: Event) -> Reply | None:
         """The notification with the current item. Raises LmsError: the stream then restarts."""
-        client, token, item = self._services.client, self._session.token, event.item
+        client, token, item = self._notifier.client, self._session.token, event.item
         if isinstance(item, Assignment):
             event = replace(event, item=await client.as_user(token).assignment(item.id))
         elif isinstance(item, Query):
             event = replace(event, item=await client.as_user(token).query(item.id))
         with using_locale(self._store.load(self._chat)):
-            return self._notice(event, self._services.calendar)
+            return self._notice(event, self._calendar)
 
     def _save(self) -> None:
         """Move the cursor to the first pending notification, and store what was sent after it."""
@@ -408,7 +396,7 @@ class ChatStream:
         if notified != self._notified:
             # If a power cut loses a message of the history, it also loses this cursor. So an announcement
             # need not wait for the disk once for each chat.
-            has_history = self._services.adapter.capabilities.has_history
+            has_history = self._notifier.adapter.capabilities.has_history
             with without_sync(self._store.database) if has_history else nullcontext():
                 self._store.save_notified(self._chat, self._session.username, notified)
             self._notified = notified
@@ -419,7 +407,7 @@ class ChatStream:
             return False
         if event.happened_at is None:
             return False
-        return await self._services.shown_answers.is_shown(self._chat, event.item.id, event.happened_at)
+        return await self._notifier.shown_answers.is_shown(self._chat, event.item.id, event.happened_at)
 
 
 async def _finish(sending: Coroutine[Any, Any, None]) -> None:

@@ -7,7 +7,7 @@ import asyncio
 import os
 import re
 from collections.abc import Awaitable, Callable, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from itertools import dropwhile
 from pathlib import Path
 
@@ -40,36 +40,27 @@ async def no_completions(chat: str, line: str) -> Sequence[Suggestion]:
     return ()
 
 
+@dataclass(eq=False)
 class ConsoleAdapter(local.LocalAdapter):
     """`strict` ends `run` at the first error. `opening` is the first message at a prompt; it may be empty,
     and None sends nothing. `language` is that of the terminal."""
 
     name = "console"
 
-    def __init__(
-        self,
-        chat: str,
-        lines: LineSource,
-        printer: Printer,
-        downloads: Path,
-        strict: bool = False,
-        opening: str | None = None,
-        completions: Completions = no_completions,
-        language: str = "",
-        languages: Languages = lambda chat: (),
-    ) -> None:
+    chat: str
+    lines: LineSource
+    printer: Printer
+    downloads: Path
+    strict: bool = False
+    opening: str | None = None
+    completions: Completions = no_completions
+    language: str = ""
+    languages: Languages = lambda chat: ()
+
+    def __post_init__(self) -> None:
         super().__init__()
-        self._chat = chat
-        self._lines = lines
-        self._printer = printer
-        self._downloads = downloads
         self.on_saved: Callable[[str, Path], None] = lambda chat, path: None
         """Called with a chat and the file that was saved for it."""
-        self._strict = strict
-        self._opening = opening
-        self._completions = completions
-        self._language = language
-        self._languages = languages
         self._offered = ""
         """The path that the user typed, while the prompt offers to send the file."""
         self._asked_secret: dict[str, Reply] = {}
@@ -79,7 +70,7 @@ class ConsoleAdapter(local.LocalAdapter):
 
     async def run(self, handle: Handler) -> None:
         """Returns at the end of the input, or when the output is closed."""
-        if self._opening is not None and self._lines.interactive:
+        if self.opening is not None and self.lines.interactive:
             self._use_language()
             self._remark(
                 _(
@@ -87,31 +78,31 @@ class ConsoleAdapter(local.LocalAdapter):
                     ":help lists more, and Ctrl-D ends the console."
                 )
             )
-            await self._handle(handle, replace(self._incoming(), text=self._opening))
-        while not (self._printer.output.gone or (self._strict and self.refused)):
+            await self._handle(handle, replace(self._incoming(), text=self.opening))
+        while not (self.printer.output.gone or (self.strict and self.refused)):
             self._use_language()
-            question = self._asked_secret.pop(self._chat, None)
+            question = self._asked_secret.pop(self.chat, None)
             offered, self._offered = self._offered, ""
             draft = file_line(paths_of_files(offered))
             try:
-                line = await self._lines.read(self._chat, question is not None, self._suggestions, draft)
+                line = await self.lines.read(self.chat, question is not None, self._suggestions, draft)
                 incoming = (
                     self._parse(line, offered) if question is None else self._parse_answer(line, question)
                 )
             except (EndOfInput, ChatGone):
                 return
             if incoming is not None:
-                await self._handle(handle, replace(incoming, typed_ahead=self._lines.typed_ahead))
+                await self._handle(handle, replace(incoming, typed_ahead=self.lines.typed_ahead))
 
     def _use_language(self) -> None:
         """Sets the language of the console's own messages."""
-        set_language(*self._languages(self._chat), self._language)
+        set_language(*self.languages(self.chat), self.language)
 
     async def _handle(self, handle: Handler, incoming: Incoming) -> None:
         try:
             await handle(incoming)
         except asyncio.CancelledError:
-            if self._lines.interactive:
+            if self.lines.interactive:
                 self._remark(
                     _("Stopped. Your last command may have been executed: please check before you repeat it.")
                 )
@@ -128,8 +119,8 @@ class ConsoleAdapter(local.LocalAdapter):
         parsed = parse_action(line.strip())
         match parsed:
             case Line() if word == ":as" and _NAME.fullmatch(rest.strip()):
-                self._chat = rest.strip()
-                self._remark(_("This is {name}'s chat now. Each chat has its own /login.", name=self._chat))
+                self.chat = rest.strip()
+                self._remark(_("This is {name}'s chat now. Each chat has its own /login.", name=self.chat))
             case Line() if word == ":quit":
                 raise EndOfInput
             case Line() if word == ":help":
@@ -147,8 +138,8 @@ class ConsoleAdapter(local.LocalAdapter):
     def _typed(self, line: str, offered: str) -> Incoming | None:
         """At a prompt, a number presses a button, and a path offers to send the file; the `offered` path
         again is a text. A pipe sends every line as it is."""
-        if self._lines.interactive:
-            button = self._messages[self._chat].chosen(line)
+        if self.lines.interactive:
+            button = self._messages[self.chat].chosen(line)
             if button is not None:
                 return replace(self._incoming(), press=button.data)
             paths = paths_of_files(line) if line != offered else []
@@ -175,12 +166,12 @@ class ConsoleAdapter(local.LocalAdapter):
             return replace(self._incoming(), text=line)
         incoming = self._parse(line)
         if incoming is None:
-            self._asked_secret[self._chat] = question
+            self._asked_secret[self.chat] = question
         return incoming
 
     def _with_content(self, incoming: Incoming, parsed: Action) -> Incoming | None:
         """Adds the action to the message. Returns None after an error, which the user has seen."""
-        messages = self._messages[self._chat]
+        messages = self._messages[self.chat]
         match parsed:
             case Line():
                 return replace(incoming, text=parsed.text)
@@ -194,7 +185,7 @@ class ConsoleAdapter(local.LocalAdapter):
             case ReplyTo():
                 found = messages.replied_to(parsed)
                 if found is not None:
-                    if self._lines.interactive:
+                    if self.lines.interactive:
                         self._remark(_("(in reply to: {beginning})", beginning=beginning(found[1])))
                     return self._with_content(replace(incoming, reply_to=found[0]), parsed.content)
                 if parsed.words:
@@ -214,12 +205,12 @@ class ConsoleAdapter(local.LocalAdapter):
         return replace(incoming, text=parsed.caption, files=files)
 
     def _incoming(self) -> Incoming:
-        return Incoming(self.name, self._chat, self._new_id(), language=self._language)
+        return Incoming(self.name, self.chat, self._new_id(), language=self.language)
 
     async def _suggestions(self, line: str) -> Sequence[Suggestion]:
         if line.startswith(":"):
-            return await complete_directive(line, self._messages[self._chat].labels())
-        return await self._completions(self._chat, line)
+            return await complete_directive(line, self._messages[self.chat].labels())
+        return await self.completions(self.chat, line)
 
     # --- output ---
 
@@ -234,7 +225,7 @@ class ConsoleAdapter(local.LocalAdapter):
         """At a prompt the text appears as it is written; a pipe gets the final reply."""
         printed = ""
         async for piece in reply.pieces:
-            if self._lines.interactive and chat == self._chat:
+            if self.lines.interactive and chat == self.chat:
                 printed = self._print_change(printed, piece)
         final = reply.final
         if not printed:
@@ -248,13 +239,13 @@ class ConsoleAdapter(local.LocalAdapter):
         Returns the text that is on the screen now."""
         words = render(text, styled=False)
         if words.startswith(printed):
-            self._printer.stream(words[len(printed) :])
+            self.printer.stream(words[len(printed) :])
             return words
         on_screen = printed.split("\n")
         changed = list(dropwhile(lambda line: line in on_screen, words.split("\n")))
         if not changed:
             return printed
-        self._printer.stream("\n" + "\n".join(changed))
+        self.printer.stream("\n" + "\n".join(changed))
         return words
 
     async def _print(self, chat: str, reply: Reply, text: Text) -> tuple[str, ...]:
@@ -265,21 +256,21 @@ class ConsoleAdapter(local.LocalAdapter):
         if reply.secret_next:
             self._asked_secret[chat] = reply
         files = tuple([await self._save(chat, file) for file in reply.files])
-        printed = PrintedReply(chat, message, replace(reply, text=text), files, other_chat=chat != self._chat)
-        self._printer.reply(printed)
+        printed = PrintedReply(chat, message, replace(reply, text=text), files, other_chat=chat != self.chat)
+        self.printer.reply(printed)
         return (message,)
 
     async def _save(self, chat: str, file: OutgoingFile) -> SavedFile:
         try:
-            path = await local.save_file(self._downloads, file)
+            path = await local.save_file(self.downloads, file)
         except OSError as error:
             return SavedFile(file, None, error.strerror or type(error).__name__)
         self.on_saved(chat, path)
         return SavedFile(file, path)
 
     def _remark(self, text: str) -> None:
-        self._printer.remark(self._chat, text)
+        self.printer.remark(self.chat, text)
 
     def _refuse(self, text: str) -> None:
         self.refused = True
-        self._printer.remark(self._chat, text, refused=True)
+        self.printer.remark(self.chat, text, refused=True)

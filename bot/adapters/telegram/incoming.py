@@ -8,12 +8,12 @@ from __future__ import annotations
 
 import asyncio
 import re
-from collections import Counter
 from collections.abc import Callable, Coroutine, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from string import ascii_lowercase
 from typing import Any
+from weakref import WeakValueDictionary
 
 from cachetools import LRUCache
 from telegram import (
@@ -297,8 +297,7 @@ class MessageGrouping:
     """
 
     def __init__(self) -> None:
-        self._locks: dict[int, asyncio.Lock] = {}
-        self._waiting: Counter[int] = Counter()
+        self._locks: WeakValueDictionary[int, asyncio.Lock] = WeakValueDictionary()
         self._incomplete: dict[tuple[int, str], _Parts] = {}
         self._stopped = False
 
@@ -334,10 +333,8 @@ class MessageGrouping:
 
     async def _in_turn(self, chat: int, key: tuple[int, str], parts: _Parts, handle: Handle) -> None:
         """Only the start is ordered here; the core has a lock for the rest."""
-        lock = self._locks.setdefault(chat, asyncio.Lock())
-        self._waiting[chat] += 1
         try:
-            async with lock:
+            async with self._locks.setdefault(chat, asyncio.Lock()):
                 await parts.wait_until_complete()
                 if self._stopped:
                     raise asyncio.CancelledError
@@ -345,9 +342,6 @@ class MessageGrouping:
         finally:
             if self._incomplete.get(key) is parts:
                 del self._incomplete[key]
-            self._waiting[chat] -= 1
-            if not self._waiting[chat]:
-                del self._waiting[chat], self._locks[chat]
         await handling
 
 

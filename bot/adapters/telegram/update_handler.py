@@ -8,6 +8,7 @@ from collections import Counter, defaultdict
 from collections.abc import Awaitable, Callable, Collection, Coroutine, Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 from contextvars import ContextVar
+from dataclasses import dataclass
 from typing import Any
 
 from telegram import Bot, Update
@@ -102,28 +103,22 @@ def is_answering() -> bool:
     return _answering.get()
 
 
+@dataclass(eq=False)
 class UpdateHandler:
     """Passes updates to the core, and shows "typing" and reactions meanwhile."""
 
-    def __init__(
-        self,
-        bot: Bot,
-        adapter: str,
-        reactions: Reactions,
-        shown: ShownMessages,
-        limiter: RateLimiter,
-        background: BackgroundTasks,
-    ) -> None:
-        self._bot = bot
-        self._adapter = adapter
-        self._reactions = reactions
-        self._shown = shown
-        self._limiter = limiter
+    bot: Bot
+    adapter: str
+    reactions: Reactions
+    shown: ShownMessages
+    limiter: RateLimiter
+    background: BackgroundTasks
+
+    def __post_init__(self) -> None:
         self._grouping = MessageGrouping()
         self._edits = Edits()
         self._presses: set[tuple[object, ...]] = set()
         """The keys of the presses that are not answered yet."""
-        self._background = background
 
     async def handle(self, update: Update, handle: Handler) -> None:
         """Raises what `handle` raises."""
@@ -132,8 +127,8 @@ class UpdateHandler:
         if update.callback_query is None:
             await self._grouping.handle(update, lambda updates: self._handle(updates, handle))
             return
-        pressed = PressedButton(update.callback_query, self._shown)
-        self._background.start(pressed.stop_loading())
+        pressed = PressedButton(update.callback_query, self.shown)
+        self.background.start(pressed.stop_loading())
         if pressed.key in self._presses:
             # People press again when nothing happens. The reply to the first press answers both.
             return
@@ -151,21 +146,21 @@ class UpdateHandler:
         self._grouping.stop()
 
     async def _handle(self, updates: Sequence[Update], handle: Handler) -> None:
-        incoming = incoming_of(updates, self._adapter, self._bot.username)
-        incoming = incoming or self._edits.incoming_of(updates[0], self._adapter)
+        incoming = incoming_of(updates, self.adapter, self.bot.username)
+        incoming = incoming or self._edits.incoming_of(updates[0], self.adapter)
         if incoming is None:
             return
         self._edits.keep_album(updates, incoming)
         _answering.set(True)
         PLACE.set(place_of(updates[0]))
         meanwhile = [asyncio.create_task(self._show_typing(incoming.chat))]
-        if incoming.message and not incoming.edited and not self._reactions.expects_secret(incoming.chat):
+        if incoming.message and not incoming.edited and not self.reactions.expects_secret(incoming.chat):
             meanwhile.append(asyncio.create_task(self._mark_when_long(incoming)))
         try:
             with ExitStack() as answering:
                 # A command in a group can be answered in the private chat.
                 for chat in filter(None, (incoming.chat, incoming.sender)):
-                    answering.enter_context(self._limiter.answering(int(chat)))
+                    answering.enter_context(self.limiter.answering(int(chat)))
                 await handle(incoming)
         finally:
             for showing in meanwhile:
@@ -174,16 +169,16 @@ class UpdateHandler:
     async def _mark_when_long(self, incoming: Incoming) -> None:
         """Marks the message until this is cancelled. A mark that the core has set meanwhile stays."""
         await asyncio.sleep(LONG_SECONDS)
-        if await self._limiter.admits_sign():
-            with self._reactions.working_on(incoming.chat, incoming.message):
+        if await self.limiter.admits_sign():
+            with self.reactions.working_on(incoming.chat, incoming.message):
                 await asyncio.Event().wait()
 
     async def _show_typing(self, chat: str) -> None:
         await asyncio.sleep(TYPING_AFTER_SECONDS)
         while True:
             try:
-                if await self._limiter.admits_sign():
-                    await self._bot.send_chat_action(int(chat), ChatAction.TYPING, topic_in(int(chat)))
+                if await self.limiter.admits_sign():
+                    await self.bot.send_chat_action(int(chat), ChatAction.TYPING, topic_in(int(chat)))
             except TelegramError as failure:
                 log.debug("cannot show typing: %s", failure)
             await asyncio.sleep(TYPING_INTERVAL_SECONDS)
