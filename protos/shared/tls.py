@@ -21,7 +21,6 @@ CLIENT = "client"
 TUTOR = "tutor"
 RUNNER = "runner"
 """The name of the certificate for runners, with which they can call nothing but RunnerService."""
-RUNNER = "runner"
 RESERVED_NAMES = frozenset({AUTHORITY, CLIENT, RUNNER, TUTOR})
 """These certificates have files of their own, so no node can have such an id."""
 

@@ -90,29 +90,22 @@ class LogSizes:
         return begin
 
 
+@dataclass(eq=False)
 class Compactor:
     """`pinned_index` returns the index after which receivers of snapshots still need the log. `compact`
     removes the log up to an index from the node and its store."""
 
-    def __init__(
-        self,
-        policy: CompactionPolicy,
-        store: LogStore,
-        state_machine: StateMachine,
-        metrics: Metrics,
-        *,
-        applied_index: Index,
-        pinned_index: Callable[[], Index | None],
-        compact: Callable[[Index], Awaitable[None]],
-    ) -> None:
-        self._policy = policy
-        self._store = store
-        self._state_machine = state_machine
-        self._metrics = metrics
-        self._applied_at_start = applied_index
-        self._pinned_index = pinned_index
-        self._compact = compact
-        self._sizes = LogSizes(policy, store.base().index, applied_index)
+    policy: CompactionPolicy
+    store: LogStore
+    state_machine: StateMachine
+    metrics: Metrics
+    applied_index: Index
+    """At the start."""
+    pinned_index: Callable[[], Index | None]
+    compact: Callable[[Index], Awaitable[None]]
+
+    def __post_init__(self) -> None:
+        self._sizes = LogSizes(self.policy, self.store.base().index, self.applied_index)
         self._wake = asyncio.Event()
         self._stopping = asyncio.Event()
 
@@ -148,17 +141,17 @@ class Compactor:
 
     async def _compact_to_tail(self, thread: DaemonThread) -> None:
         tail_begin = self._sizes.tail_begin()
-        pinned = self._pinned_index()
+        pinned = self.pinned_index()
         if pinned is not None and not self._sizes.exceeds(PINNED_TAILS_MAX):
             tail_begin = min(tail_begin, pinned)
         if tail_begin <= self._sizes.base_index:
             return
-        durable_index = await thread.run(self._state_machine.checkpoint)
+        durable_index = await thread.run(self.state_machine.checkpoint)
         index = min(tail_begin, durable_index)
         if index > self._sizes.base_index and not self._stopping.is_set():
-            await self._compact(index)
+            await self.compact(index)
             self._sizes.start_after(index)
-            self._metrics.compactions.inc()
+            self.metrics.compactions.inc()
             log.info("log compacted", index=index)
 
     async def _pause(self) -> None:
@@ -169,11 +162,11 @@ class Compactor:
     async def _measure(self) -> None:
         """Measure the log as found at start, in small steps so as not to block the node."""
         segments: list[tuple[Index, int]] = []
-        bytes_max = min(MEASURED_BYTES_MAX, self._policy.segment_bytes)
-        low, end = self._store.base().index + 1, self._applied_at_start + 1
+        bytes_max = min(MEASURED_BYTES_MAX, self.policy.segment_bytes)
+        low, end = self.store.base().index + 1, self.applied_index + 1
         while low < end and not self._stopping.is_set():
             try:
-                entries = self._store.entries(low, min(end, low + MEASURED_ENTRIES_MAX), bytes_max)
+                entries = self.store.entries(low, min(end, low + MEASURED_ENTRIES_MAX), bytes_max)
             except LogGap:  # a snapshot was installed meanwhile
                 break
             low = entries[-1].index + 1

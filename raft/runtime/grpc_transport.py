@@ -17,7 +17,8 @@ from collections.abc import (
     Mapping,
 )
 from contextlib import contextmanager, suppress
-from typing import Any, Final, Protocol
+from dataclasses import dataclass
+from typing import Any, Final, Protocol, TypeAlias
 
 import grpc
 import structlog
@@ -66,6 +67,7 @@ Request = StreamedRequest | RequestVote | TimeoutNow
 Reply = AppendEntriesReply | ProposeReply | ReadIndexReply | RequestVoteReply
 StreamedReply = AppendEntriesReply | ProposeReply | ReadIndexReply
 Metadata = tuple[tuple[str, str], ...]
+_Method: TypeAlias = "grpc.aio.StreamStreamMultiCallable[Any, Any]"
 
 RETRY_SECONDS_FIRST: Final = 0.05
 RETRY_SECONDS_MAX: Final = 0.5
@@ -113,33 +115,27 @@ class PeerCheck(Protocol):
         """Whether the peer gets neither entries nor snapshots at the moment."""
 
 
+@dataclass(eq=False)
 class PeerClient:
     """Sends requests to `peer` and receives the replies. Broken streams are reopened after a short pause.
     Requests queued in the meantime are dropped, because Raft sends them again.
 
     `metadata` is called for each new call."""
 
-    def __init__(
-        self,
-        node_id: NodeId,
-        peer: NodeId,
-        channel: grpc.aio.Channel,
-        metadata: Callable[[], Metadata],
-        receive: Callable[[Message], None],
-        check: PeerCheck | None = None,
-    ) -> None:
-        self._check = check
-        self._node_id = node_id
-        self._peer = peer
-        self._channel = channel
-        self._metadata = metadata
-        self._receive = receive
+    node_id: NodeId
+    peer: NodeId
+    channel: grpc.aio.Channel
+    metadata: Callable[[], Metadata]
+    receive: Callable[[Message], None]
+    check: PeerCheck | None = None
+
+    def __post_init__(self) -> None:
         self.is_of_another_cluster = False
         """Whether the peer has refused this node's last call because their cluster ids differ."""
         self._calls: set[Task[None]] = set()
         self._is_closed = False
-        self._stub = RaftServiceStub(channel)
-        methods: dict[type[StreamedRequest], grpc.aio.StreamStreamMultiCallable[Any, Any]] = {
+        self._stub = RaftServiceStub(self.channel)
+        methods: dict[type[StreamedRequest], _Method] = {
             AppendEntries: self._stub.AppendEntries,
             ProposeRequest: self._stub.Propose,
             ReadIndexRequest: self._stub.ReadIndex,
@@ -148,7 +144,7 @@ class PeerClient:
             kind: asyncio.Queue(WAITING_REQUESTS_MAX) for kind in methods
         }
         self._streams = [
-            asyncio.create_task(self._keep_open(method, kind), name=f"{peer} {kind.__name__}")
+            asyncio.create_task(self._keep_open(method, kind), name=f"{self.peer} {kind.__name__}")
             for kind, method in methods.items()
         ]
 
@@ -175,7 +171,7 @@ class PeerClient:
         for task in tasks:
             task.cancel()
         await asyncio.gather(*tasks, return_exceptions=True)
-        await self._channel.close()
+        await self.channel.close()
 
     def _begin_call(self, call: Coroutine[None, None, None]) -> bool:
         if len(self._calls) >= CALLS_MAX:
@@ -188,23 +184,19 @@ class PeerClient:
 
     async def _request_vote(self, request: RequestVote) -> None:
         try:
-            call = self._stub.RequestVote(
-                encode(request), timeout=CALL_SECONDS_MAX, metadata=self._metadata()
-            )
+            call = self._stub.RequestVote(encode(request), timeout=CALL_SECONDS_MAX, metadata=self.metadata())
             self._handle_reply(await call)
         except grpc.aio.AioRpcError as error:
             self._note_refusal(error)
-            log.debug("vote not answered", peer=self._peer, code=error.code().name)
+            log.debug("vote not answered", peer=self.peer, code=error.code().name)
 
     async def _send_timeout_now(self, request: TimeoutNow) -> None:
         try:
-            await self._stub.TimeoutNow(encode(request), timeout=CALL_SECONDS_MAX, metadata=self._metadata())
+            await self._stub.TimeoutNow(encode(request), timeout=CALL_SECONDS_MAX, metadata=self.metadata())
         except grpc.aio.AioRpcError as error:
-            log.debug("leadership not handed over", peer=self._peer, code=error.code().name)
+            log.debug("leadership not handed over", peer=self.peer, code=error.code().name)
 
-    async def _keep_open(
-        self, method: grpc.aio.StreamStreamMultiCallable[Any, Any], kind: type[StreamedRequest]
-    ) -> None:
+    async def _keep_open(self, method: _Method, kind: type[StreamedRequest]) -> None:
         queue, pause = self._queues[kind], RETRY_SECONDS_FIRST
         while not self._is_closed:
             may_open = kind is not AppendEntries or await self._may_send_entries()
@@ -216,17 +208,15 @@ class PeerClient:
                 queue.get_nowait()
 
     async def _may_send_entries(self) -> bool:
-        if self._check is None:
+        if self.check is None:
             return True
-        has_answered = await self._check.identify(self._peer, self._channel)
-        return has_answered and not self._check.is_refused(self._peer) and not self._is_closed
+        has_answered = await self.check.identify(self.peer, self.channel)
+        return has_answered and not self.check.is_refused(self.peer) and not self._is_closed
 
-    async def _run_stream(
-        self, method: grpc.aio.StreamStreamMultiCallable[Any, Any], queue: asyncio.Queue[StreamedRequest]
-    ) -> bool:
+    async def _run_stream(self, method: _Method, queue: asyncio.Queue[StreamedRequest]) -> bool:
         """Runs one stream until it ends. Returns whether the peer has replied on it."""
         has_replied = False
-        stream = method(metadata=self._metadata())
+        stream = method(metadata=self.metadata())
         writer = asyncio.create_task(_write(stream, queue))
         try:
             async for reply in stream:
@@ -234,7 +224,7 @@ class PeerClient:
                 self._handle_reply(reply)
         except grpc.aio.AioRpcError as error:
             self._note_refusal(error)
-            log.debug("stream broken", peer=self._peer, code=error.code().name)
+            log.debug("stream broken", peer=self.peer, code=error.code().name)
         finally:
             writer.cancel()
             stream.cancel()
@@ -246,8 +236,8 @@ class PeerClient:
             self.is_of_another_cluster = True
             log.warning(
                 "this node and a peer have data of different clusters, so they refuse each other",
-                node=self._node_id,
-                peer=self._peer,
+                node=self.node_id,
+                peer=self.peer,
             )
 
     def _handle_reply(self, reply: WireMessage) -> None:
@@ -255,12 +245,12 @@ class PeerClient:
         try:
             message = decode(reply)
         except Malformed as error:
-            log.warning("malformed reply dropped", peer=self._peer, error=str(error))
+            log.warning("malformed reply dropped", peer=self.peer, error=str(error))
             return
-        if (message.from_, message.to) != (self._peer, self._node_id):
-            log.warning("misdirected reply dropped", peer=self._peer)
+        if (message.from_, message.to) != (self.peer, self.node_id):
+            log.warning("misdirected reply dropped", peer=self.peer)
             return
-        self._receive(message)
+        self.receive(message)
 
 
 async def _write(stream: Any, queue: asyncio.Queue[StreamedRequest]) -> None:

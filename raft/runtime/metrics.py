@@ -118,9 +118,10 @@ class _StatusCollector(Collector):
 
     def collect(self) -> Iterator[Metric]:
         status = self._status()
-        yield _one_of(
-            "raft_role", "Role of this node", "role", [role.value for role in Role], status.role.value
-        )
+        roles = GaugeMetricFamily("raft_role", "Role of this node", labels=["role"])
+        for role in Role:
+            roles.add_metric([role.value], role is status.role)
+        yield roles
         for name, what, value in (
             ("raft_term", "The current term", status.term),
             ("raft_has_leader", "Whether this node knows its term's leader", status.leader_id is not None),
@@ -142,21 +143,14 @@ class _StatusCollector(Collector):
         yield from self._peers(status)
 
     def _peers(self, status: Status) -> Iterator[Metric]:
-        match_index = GaugeMetricFamily(
-            "raft_peer_match_index", "Index up to which the peer's log matches", labels=["peer"]
-        )
-        lag = GaugeMetricFamily(
-            "raft_peer_lag_entries", "Entries that the peer has not acknowledged", labels=["peer"]
-        )
-        inflight = GaugeMetricFamily(
-            "raft_peer_inflight_entries", "Entries sent but not acknowledged", labels=["peer"]
-        )
-        active = GaugeMetricFamily(
-            "raft_peer_active", "Whether the peer has replied since the last quorum check", labels=["peer"]
-        )
-        state = GaugeMetricFamily(
-            "raft_peer_state", "Replication state of the peer", labels=["peer", "state"]
-        )
+        def gauge(name: str, what: str, *labels: str) -> GaugeMetricFamily:
+            return GaugeMetricFamily(name, what, labels=["peer", *labels])
+
+        match_index = gauge("raft_peer_match_index", "Index up to which the peer's log matches")
+        lag = gauge("raft_peer_lag_entries", "Entries that the peer has not acknowledged")
+        inflight = gauge("raft_peer_inflight_entries", "Entries sent but not acknowledged")
+        active = gauge("raft_peer_active", "Whether the peer has replied since the last quorum check")
+        state = gauge("raft_peer_state", "Replication state of the peer", "state")
         for peer in status.peers:
             own = [peer.node_id]
             match_index.add_metric(own, peer.match_index)
@@ -166,10 +160,3 @@ class _StatusCollector(Collector):
             for candidate in ProgressState:
                 state.add_metric([*own, candidate.value], candidate is peer.state)
         yield from (match_index, lag, inflight, active, state)
-
-
-def _one_of(name: str, what: str, label: str, values: Iterable[str], current: str) -> Metric:
-    family = GaugeMetricFamily(name, what, labels=[label])
-    for value in values:
-        family.add_metric([value], value == current)
-    return family

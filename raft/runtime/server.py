@@ -27,6 +27,7 @@ from raft.runtime.grpc_transport import ANOTHER_CLUSTER, PeerTransport, Streamed
 from raft.runtime.transport import SnapshotOffer, SnapshotPart, StreamRefused
 
 VOTE_SECONDS_MAX: Final = 2.0
+Context = grpc.aio.ServicerContext[Any, Any]
 
 log = structlog.get_logger("raft.server")
 
@@ -44,7 +45,7 @@ class RaftServicer(RaftServiceServicer):
         self._transport = transport
 
     async def RequestVote(  # noqa: N802
-        self, request: wire.RequestVoteRequest, context: grpc.aio.ServicerContext[Any, Any]
+        self, request: wire.RequestVoteRequest, context: Context
     ) -> wire.RequestVoteResponse:
         """Returns the node's vote when it is durable. Fails with DEADLINE_EXCEEDED if there is none in
         time."""
@@ -57,7 +58,7 @@ class RaftServicer(RaftServiceServicer):
             await context.abort(grpc.StatusCode.DEADLINE_EXCEEDED, "no vote within the deadline")
 
     async def TimeoutNow(  # noqa: N802
-        self, request: wire.TimeoutNowRequest, context: grpc.aio.ServicerContext[Any, Any]
+        self, request: wire.TimeoutNowRequest, context: Context
     ) -> wire.TimeoutNowResponse:
         """Returns immediately, before the campaign."""
         message = await self._decode_request(request, context)
@@ -65,30 +66,22 @@ class RaftServicer(RaftServiceServicer):
         return wire.TimeoutNowResponse()
 
     async def AppendEntries(  # type: ignore[override]  # noqa: N802
-        self,
-        request_iterator: AsyncIterator[wire.AppendEntriesRequest],
-        context: grpc.aio.ServicerContext[Any, Any],
+        self, request_iterator: AsyncIterator[wire.AppendEntriesRequest], context: Context
     ) -> None:
         await self._serve_stream(request_iterator, context, AppendEntriesReply)
 
     async def Propose(  # type: ignore[override]  # noqa: N802
-        self,
-        request_iterator: AsyncIterator[wire.ProposeRequest],
-        context: grpc.aio.ServicerContext[Any, Any],
+        self, request_iterator: AsyncIterator[wire.ProposeRequest], context: Context
     ) -> None:
         await self._serve_stream(request_iterator, context, ProposeReply)
 
     async def ReadIndex(  # type: ignore[override]  # noqa: N802
-        self,
-        request_iterator: AsyncIterator[wire.ReadIndexRequest],
-        context: grpc.aio.ServicerContext[Any, Any],
+        self, request_iterator: AsyncIterator[wire.ReadIndexRequest], context: Context
     ) -> None:
         await self._serve_stream(request_iterator, context, ReadIndexReply)
 
     async def InstallSnapshot(  # type: ignore[override]  # noqa: N802
-        self,
-        request_iterator: AsyncIterator[wire.InstallSnapshotRequest],
-        context: grpc.aio.ServicerContext[Any, Any],
+        self, request_iterator: AsyncIterator[wire.InstallSnapshotRequest], context: Context
     ) -> None:
         """Receives one snapshot. Fails with FAILED_PRECONDITION and the reason if the node refuses it."""
         await self._check_caller(context)
@@ -104,9 +97,7 @@ class RaftServicer(RaftServiceServicer):
             await context.abort(grpc.StatusCode.FAILED_PRECONDITION, refusal.reason)
 
     async def _parts(
-        self,
-        requests: AsyncIterator[wire.InstallSnapshotRequest],
-        context: grpc.aio.ServicerContext[Any, Any],
+        self, requests: AsyncIterator[wire.InstallSnapshotRequest], context: Context
     ) -> AsyncIterator[SnapshotPart]:
         async for request in requests:
             part = decode_snapshot_part(request)
@@ -117,7 +108,7 @@ class RaftServicer(RaftServiceServicer):
     async def _serve_stream(
         self,
         requests: AsyncIterator[WireMessage],
-        context: grpc.aio.ServicerContext[Any, Any],
+        context: Context,
         kind: type[StreamedReply],
     ) -> None:
         """The sender of the first message owns the stream."""
@@ -142,7 +133,7 @@ class RaftServicer(RaftServiceServicer):
             await asyncio.gather(writer, return_exceptions=True)
 
     async def _messages(
-        self, requests: AsyncIterator[WireMessage], context: grpc.aio.ServicerContext[Any, Any]
+        self, requests: AsyncIterator[WireMessage], context: Context
     ) -> AsyncIterator[NonSnapshotMessage]:
         peer: NodeId | None = None
         async for request in requests:
@@ -155,9 +146,7 @@ class RaftServicer(RaftServiceServicer):
             peer = message.from_
             yield message
 
-    async def _decode_request(
-        self, request: WireMessage, context: grpc.aio.ServicerContext[Any, Any]
-    ) -> Message:
+    async def _decode_request(self, request: WireMessage, context: Context) -> Message:
         """Decode the message of a unary call, or abort the call."""
         await self._check_caller(context)
         try:
@@ -167,23 +156,19 @@ class RaftServicer(RaftServiceServicer):
         await self._check_route(message.from_, message.to, None, context)
         return message
 
-    async def _check_caller(self, context: grpc.aio.ServicerContext[Any, Any]) -> None:
+    async def _check_caller(self, context: Context) -> None:
         """Abort the call if it does not have the cluster secret, or comes from a node of another cluster."""
         if not self._transport.secret.is_in(context.invocation_metadata() or ()):
             log.warning("refused a caller without the cluster secret", caller=context.peer())
             await context.abort(grpc.StatusCode.UNAUTHENTICATED, "missing or wrong cluster secret")
         await self._check_cluster(context)
 
-    async def _check_cluster(
-        self, context: grpc.aio.ServicerContext[Any, Any], *, is_leader: bool = False
-    ) -> None:
+    async def _check_cluster(self, context: Context, *, is_leader: bool = False) -> None:
         metadata = context.invocation_metadata() or ()
         if not self._transport.is_of_this_cluster(metadata, is_leader=is_leader):
             await context.abort(ANOTHER_CLUSTER, f"{self._transport.node_id} belongs to another cluster")
 
-    async def _check_route(
-        self, from_: NodeId, to: NodeId, peer: NodeId | None, context: grpc.aio.ServicerContext[Any, Any]
-    ) -> None:
+    async def _check_route(self, from_: NodeId, to: NodeId, peer: NodeId | None, context: Context) -> None:
         """Abort the call if the message has a wrong sender or receiver. `peer` is the owner of the stream, if
         known."""
         node_id = self._transport.node_id
@@ -193,7 +178,7 @@ class RaftServicer(RaftServiceServicer):
             await context.abort(grpc.StatusCode.INVALID_ARGUMENT, f"unexpected sender {from_}")
 
 
-async def _write(context: grpc.aio.ServicerContext[Any, Any], queue: asyncio.Queue[StreamedReply]) -> None:
+async def _write(context: Context, queue: asyncio.Queue[StreamedReply]) -> None:
     """Returns when the stream ends. The reading side handles the error."""
     try:
         while True:

@@ -149,26 +149,19 @@ class PendingInstall:
     answer: Future[InstallSnapshotReply]
 
 
+@dataclass(eq=False)
 class SnapshotReceiver:
     """`position` returns the node's term and commit index. `step` passes a message to the node, and may raise
     PeerMistake. Only the newest offered snapshot is received."""
 
-    def __init__(
-        self,
-        state_machine: StateMachine,
-        folder: Path,
-        limits: SnapshotLimits,
-        metrics: Metrics,
-        *,
-        position: Callable[[], tuple[Term, Index]],
-        step: Callable[[InstallSnapshot], None],
-    ) -> None:
-        self._state_machine = state_machine
-        self._folder = folder
-        self._limits = limits
-        self._metrics = metrics
-        self._position = position
-        self._step = step
+    state_machine: StateMachine
+    folder: Path
+    limits: SnapshotLimits
+    metrics: Metrics
+    position: Callable[[], tuple[Term, Index]]
+    step: Callable[[InstallSnapshot], None]
+
+    def __post_init__(self) -> None:
         self._thread = DaemonThread("raft-snapshot-write")
         self._is_closed = False
         self._receiving: SnapshotOffer | None = None
@@ -188,7 +181,7 @@ class SnapshotReceiver:
         self._accept(offer)
         file = None
         try:
-            file = await self._run(IncomingFile, self._folder, offer, self._limits)
+            file = await self._run(IncomingFile, self.folder, offer, self.limits)
             yield ResumeAt(file.offset)
             while file.offset < offer.size:
                 chunk = await _next_part(parts)
@@ -196,12 +189,12 @@ class SnapshotReceiver:
                 if not isinstance(chunk, SnapshotChunk):
                     raise StreamRefused("more than one offer on the stream")
                 await self._run(file.write, chunk)
-                self._metrics.snapshot_bytes.labels("received").inc(len(chunk.data))
-            await self._run(file.verify, self._state_machine)
+                self.metrics.snapshot_bytes.labels("received").inc(len(chunk.data))
+            await self._run(file.verify, self.state_machine)
             self._check_current(offer)
             yield await self._pass_to_node(offer.install, file)
         except StreamRefused as refusal:
-            self._metrics.snapshots.labels("received", "failed").inc()
+            self.metrics.snapshots.labels("received", "failed").inc()
             log.warning("snapshot refused", sender=offer.install.from_, reason=refusal.reason)
             raise
         finally:
@@ -220,14 +213,14 @@ class SnapshotReceiver:
         self.pending_install = None
         if pending_install.file is not None:
             self._thread.run(pending_install.file.delete)
-            self._metrics.snapshots.labels("received", "done").inc()
+            self.metrics.snapshots.labels("received", "done").inc()
         if not pending_install.answer.done():
             pending_install.answer.set_exception(StreamRefused("the node did not reply"))
 
     def delete_files(self) -> None:
         """Delete partly received snapshots, unless one is being received."""
         if self._receiving is None and self.pending_install is None:
-            self._thread.run(delete_incoming, self._folder)
+            self._thread.run(delete_incoming, self.folder)
 
     def close(self) -> None:
         """End all streams. Partly received files are kept for the next run."""
@@ -239,7 +232,7 @@ class SnapshotReceiver:
 
     def _accept(self, offer: SnapshotOffer) -> None:
         """Make this the snapshot to receive. Raises StreamRefused."""
-        if offer.size > self._limits.size_max:
+        if offer.size > self.limits.size_max:
             raise StreamRefused("snapshot too large")
         if self.pending_install is not None:
             raise StreamRefused("another snapshot is being installed")
@@ -251,7 +244,7 @@ class SnapshotReceiver:
 
     def _needs_state(self, install: InstallSnapshot) -> bool:
         """Whether the node needs the state. Otherwise it replies without it."""
-        term, commit_index = self._position()
+        term, commit_index = self.position()
         return install.term >= term and install.snapshot.index > commit_index
 
     def _check_current(self, offer: SnapshotOffer) -> None:
@@ -260,7 +253,7 @@ class SnapshotReceiver:
             raise StreamRefused("stopping")
         if self._receiving is not offer:
             raise StreamRefused("a newer snapshot was offered")
-        if offer.install.term < self._position()[0]:
+        if offer.install.term < self.position()[0]:
             raise StreamRefused("the offer is from an earlier term")
 
     async def _pass_to_node(
@@ -271,7 +264,7 @@ class SnapshotReceiver:
         pending_install = PendingInstall(install, file, asyncio.get_running_loop().create_future())
         self.pending_install = pending_install
         try:
-            self._step(install)
+            self.step(install)
         except PeerMistake as mistake:
             self.finish(pending_install)
             raise StreamRefused(str(mistake)) from None

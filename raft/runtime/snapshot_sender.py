@@ -142,32 +142,25 @@ def _copy(state_machine: StateMachine, path: Path) -> SnapshotFile:
         raise
 
 
+@dataclass(eq=False)
 class SnapshotSender:
     """`is_leader_in` returns whether this node leads in a term. `on_reply` is called with the receiver's
     reply. `on_failure` is called after a failed transfer and a pause that grows with each attempt, because
     the node retries immediately."""
 
-    def __init__(
-        self,
-        state_machine: StateMachine,
-        folder: Path,
-        limits: SnapshotLimits,
-        metrics: Metrics,
-        *,
-        open_stream: Callable[[NodeId], SnapshotStream],
-        is_leader_in: Callable[[Term], bool],
-        on_reply: Callable[[InstallSnapshotReply], None],
-        on_failure: Callable[[NodeId], None],
-    ) -> None:
-        self._files = SnapshotFiles(state_machine, folder)
-        self._limits = limits
-        self._metrics = metrics
-        self._open_stream = open_stream
-        self._is_leader_in = is_leader_in
-        self._on_reply = on_reply
-        self._on_failure = on_failure
+    state_machine: StateMachine
+    folder: Path
+    limits: SnapshotLimits
+    metrics: Metrics
+    open_stream: Callable[[NodeId], SnapshotStream]
+    is_leader_in: Callable[[Term], bool]
+    on_reply: Callable[[InstallSnapshotReply], None]
+    on_failure: Callable[[NodeId], None]
+
+    def __post_init__(self) -> None:
+        self._files = SnapshotFiles(self.state_machine, self.folder)
         self._thread = DaemonThread("raft-snapshot-read")
-        self._slots = asyncio.Semaphore(limits.sends_max)
+        self._slots = asyncio.Semaphore(self.limits.sends_max)
         self._next_chunk_at = 0.0
         self._sends: dict[NodeId, tuple[InstallSnapshot, Task[None]]] = {}
         self._pauses: dict[NodeId, float] = {}
@@ -204,9 +197,9 @@ class SnapshotSender:
         reply = await self._send(message)
         del self._sends[peer]  # before the callback, after which the node may start the next one
         if reply is None:
-            self._on_failure(peer)
+            self.on_failure(peer)
         else:
-            self._on_reply(reply)
+            self.on_reply(reply)
 
     async def _send(self, message: InstallSnapshot) -> InstallSnapshotReply | None:
         """Returns the receiver's reply, or None after a failure and a pause."""
@@ -215,18 +208,18 @@ class SnapshotSender:
             async with self._slots, self._files.lease(message.snapshot.index) as file:
                 reply = await self._stream_file(message, file)
         except Exception as error:  # any failure must be reported to the node
-            self._metrics.snapshots.labels("sent", "failed").inc()
+            self.metrics.snapshots.labels("sent", "failed").inc()
             log.warning("snapshot not sent", peer=peer, error=str(error) or type(error).__name__)
             pause = self._pauses.get(peer, RETRY_SECONDS_FIRST)
             self._pauses[peer] = min(2 * pause, RETRY_SECONDS_MAX)
             await asyncio.sleep(pause)
             return None
-        self._metrics.snapshots.labels("sent", "done").inc()
+        self.metrics.snapshots.labels("sent", "done").inc()
         self._pauses.pop(peer, None)
         return reply
 
     async def _stream_file(self, message: InstallSnapshot, file: SnapshotFile) -> InstallSnapshotReply:
-        stream = self._open_stream(message.to)
+        stream = self.open_stream(message.to)
         try:
             offer = SnapshotOffer(replace(message, snapshot=file.snapshot), file.size, file.sha256)
             offset = await self._offer(stream, offer)
@@ -263,15 +256,15 @@ class SnapshotSender:
         file = await self._thread.run(path.open, "rb")
         try:
             while offset < offer.size:
-                chunk = await self._thread.run(_read_chunk, file, offset, self._limits.chunk_bytes)
+                chunk = await self._thread.run(_read_chunk, file, offset, self.limits.chunk_bytes)
                 await self._keep_pace(len(chunk.data))
-                if not self._is_leader_in(offer.install.term):
+                if not self.is_leader_in(offer.install.term):
                     raise StreamBroken("this node is no longer the leader")
                 async with asyncio.timeout(ANSWER_SECONDS_MAX):
                     await stream.send(chunk)
                 self._pauses.pop(offer.install.to, None)  # progress was made, so retry soon
                 offset += len(chunk.data)
-                self._metrics.snapshot_bytes.labels("sent").inc(len(chunk.data))
+                self.metrics.snapshot_bytes.labels("sent").inc(len(chunk.data))
         finally:
             file.close()
 
@@ -279,7 +272,7 @@ class SnapshotSender:
         """Wait until `size` more bytes may be sent."""
         now = asyncio.get_running_loop().time()
         start = max(now, self._next_chunk_at)
-        self._next_chunk_at = start + size / self._limits.bytes_per_second
+        self._next_chunk_at = start + size / self.limits.bytes_per_second
         await asyncio.sleep(start - now)
 
 
