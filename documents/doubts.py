@@ -13,7 +13,7 @@ from documents.archives import Archive
 from documents.errors import CannotCheck, ExtractionError
 from documents.formats import Format, Reader, format_of, readers
 from documents.hidden.findings import Findings, Unseen
-from documents.hidden.markers import marker_in_any_text
+from documents.hidden.markers import marker_in_any_text, marker_in_prose
 from documents.office import UNPACKED_BYTES_MAX
 from documents.student_copy import (
     ARCHIVE_DEPTH_MAX,
@@ -103,7 +103,8 @@ class _Inspection:
         elif can_hide_parts(format_):
             findings = student_file(format_, content).findings
         elif b"\0" not in content[:TEXT_BYTES_MAX]:
-            findings.add_marker(marker_in_any_text(content[:TEXT_BYTES_MAX].decode(errors="replace")))
+            marker_in = marker_in_prose if format_ is Format.TEXT else marker_in_any_text
+            findings.add_marker(marker_in(content[:TEXT_BYTES_MAX].decode(errors="replace")))
         if findings.marker:
             yield Doubt(Cause.MARKER, findings.marker)
         if findings.unclear:

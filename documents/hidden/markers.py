@@ -21,10 +21,12 @@ SHORT_COMMENT_LINES = 3
 LINE_CHARACTERS_MAX = 300
 """So much is read before and after a suspicious word."""
 
+_CUTTING = "strip|cut|remove|hide|hidden|secret|omit|exclude"
 _SUSPICIOUS = re.compile(
     r"solution|answer|sung|corrige|markscheme|instructor|teacher|staff|student|test|(?:soln?s?|ans)(?![a-z])"
     r"|key|antwort|solu[cz]i|respuesta|r.ponse|corrig|gabarito|uitwerking|dozent|lehrer|spoiler|before|scheme"
     r"|distribut|решени|ответ|答案|解答|tutor|grader|(?:\b|_|is|for)tas?\b"
+    rf"|{_CUTTING}|master|sorry|!!"
 )
 """Finds the few lines that are worth a closer look, in lower case."""
 _OPENING = re.compile("begin|start|hide|hidden|remove|strip|secret|private|only")
@@ -35,7 +37,14 @@ _AROUND_SUBJECT = re.compile(
 )
 """A marker has no other words, unlike "your answer here" and "the solution of the system"."""
 _PEOPLE = re.compile("instructors?|teachers?|staff")
-_PLACEHOLDER = re.compile(r"(?i)[\W_]*+(?:$|pass$|raise NotImpl)|.*\b(?:your|here|todo|hier)\b")
+_PLACEHOLDER = re.compile(
+    r"(?i)[\W_]*+(?:$|pass$|raise NotImpl)|.*\b(?:your|todo|(?:here|hier)(?!'s| ist?\b| are| we))\b"
+)
+_FOR_A_SCRIPT = re.compile(
+    rf"(?i)\W*+(?:(?:begin|start)[\W_]*+(?:{_CUTTING})|(?:{_CUTTING})[\W_]*+(?:begin|start)|master only)\W*+"
+    rf"|\s*+(?:<(?:{_CUTTING})\b.*>|<!!.*|!!|(?:inline )?sorry)\W*+"
+)
+"""Comments that tell the author's script what to cut, without naming a solution."""
 
 _OF_SOLUTIONS = re.compile(
     r"(?<![a-z])(?:solutions?|solns?|answers?|(?:muster)?l(?:ö|oe)sung(?:en)?|antwort(?:en)?"
@@ -54,7 +63,7 @@ _FOR_STAFF = re.compile(
 )
 _ORDINARY = re.compile(
     # It speaks to the student, or says what the code does, or means a solution in mathematics.
-    r"\b(?:your?|deine?|ihre?|votre|tu|goes here|no answers?|no solutions?)\b|ваш"
+    r"\byou\b.*(?:solution|answer)|\b(?:your|deine?|ihre?|votre|tu|goes here|no answers?|no solutions?)\b|ваш"
     r"|\b(?:see if|return|print|comput|calculat|find|check|stor|sav|plot|writ|enter|typ|put|get|read|ask"
     r"|compar|test|add|updat|initiali[sz]|submit|explain|verif|count|display|fill|replac|assign"
     r"|evaluat|round|implement)\w{0,3}\b"
@@ -66,7 +75,14 @@ _ORDINARY = re.compile(
 _STATES_IT = re.compile(
     r"(?i)(?:solution|answer|lösung|antwort)\w*+[ \d*]*+(?::|=|is |are )\W*+(?!begin|start|on\b|below)\w"
 )
-_COMMENT = re.compile(r"(?:^|\s)(?:#|//|/\*|\(\*|\{-|--|%|;|<!--|\*(?= ))[#/*%;!@|-]*+(?P<text>.*)")
+_COMMENT = re.compile(
+    r"(?:(?:^|\s|(?<=[;)])(?=[#/]))(?:#|//|/\*|\(\*|[{/]-|--|%|;|<!--|[*!](?= ))|^\.\.(?= [^:]*+$))"
+    r"[#/*%;@|-]*+(?P<text>.*)"
+)
+_BLOCK_COMMENT = re.compile(r"(?s)(?<!\S)(?:[/(]\*++|[{/]-++|%\{|#=)!?\s.*?(?:\*[/)]|-[}/]|%\}|=#|\Z)")
+_DOCSTRING = re.compile(r"""(?s)("{3}|'{3})(.*?)(?:\1|\Z)""")
+_PUNCTUATION = re.compile(r"(?m)^[ \t]*+\* |(?<=\w) (?:-{2,3}|[%;!]) ")
+"""Bullets and dashes, which would begin a comment in code."""
 _CODE_CONDITION = re.compile(
     r"^\s*+(?:#(?:el)?if\w*+|# ++(?:el)?if(?:n?def| !?defined)|#!?\[cfg|ifn?(?:def|eq)\b)"
     r"(?P<condition>(?!.*_H(?:PP)?_*\s*$).*)"
@@ -132,7 +148,11 @@ _LATEX_VERSIONS = re.compile(
 """The packages optional and tagging, and the modes of Beamer."""
 _LATEX_ARGUMENTS = re.compile(r"(?!.*\\(?:re)?new|\s*+\{).*?\\begin\{(?!frame)\w++\*?\} ?([\[{].*[\]}])")
 """The arguments of an environment, unless that is part of a definition. A slide's title marks no part."""
-_HIDDEN_EXERCISE = re.compile(r"\.\. exercise::.{0,200}+(?:\n[ \t]++:.{0,200}+){0,9}\n[ \t]++:hidden:")
+_HIDDEN_EXERCISE = re.compile(
+    r"\.\. exercise::.{0,200}+(?:\n[ \t]++:.{0,200}+){0,9}\n[ \t]++:hidden:"
+    # The questions of Runestone contain their keys.
+    r"|\.\. (?:mchoice|fillintheblank|parsonsprob|clickablearea|dragndrop)::"
+)
 _UNDERSTOOD = re.compile(
     r"\b(?:echo|include|(?:when|unless)-\w++) ?= ?[^,}]*+|\b(?:fig|tbl|eq|sec)-[\w-]++"
     r"|\"[^\" ]*+ [^\"]*+\"|'[^' ]*+ [^']*+'"
@@ -164,7 +184,7 @@ def marker_in_comment(comment: str) -> str:
     lines = [line[:LINE_CHARACTERS_MAX] for line in comment.split("\n") if re.search(r"\w", line)]
     if not lines or re.search(r"\\(?!begin)", lines[-1]):
         return ""  # a command that is switched off
-    if is_marker(lines[-1]):
+    if is_marker(lines[-1]) or _FOR_A_SCRIPT.fullmatch(lines[-1]):
         return lines[-1]
     # A long comment is text that was set aside. Only its end can announce what follows.
     words = " ".join(lines if len(lines) <= SHORT_COMMENT_LINES else lines[-1:])
@@ -195,10 +215,21 @@ def marker_in_latex(text: str) -> str:
 
 def marker_in_code(text: str) -> str:
     """The first line with a comment or a switch that marks a solution; empty if there is none."""
-    for line, following in _suspicious_lines(text):
+    signed = _BLOCK_COMMENT.sub(lambda block: re.sub(r"\n(?![ \t]*+\*)", "\n* ", block[0]), text)
+    for line, following in _suspicious_lines(signed):
         if _has_markup(line, (_CODE_CONDITION,)) or _has_switch(line) or _marks_code(line, following):
             return line
+    # A docstring describes the task and its variables, so only a label such as "Solution:" counts.
+    for line, following in _suspicious_lines("\n...\n".join(each[2] for each in _DOCSTRING.finditer(text))):
+        label = line.strip().partition(":")[0]
+        if label[:1].isupper() and is_marker(label) and _marks_code(f"# {line}", following):
+            return line
     return ""
+
+
+def marker_in_prose(text: str) -> str:
+    """The first marker in plain text or reStructuredText; empty if there is none."""
+    return marker_in_any_text(_PUNCTUATION.sub(" ", text))
 
 
 def marker_in_any_text(text: str) -> str:
@@ -219,7 +250,7 @@ def _suspicious_lines(text: str) -> Iterator[tuple[str, str]]:
         before = text[max(0, word.start() - LINE_CHARACTERS_MAX) : word.start()].rpartition("\n")[2]
         rest, is_whole, after = text[word.start() : word.start() + LINE_CHARACTERS_MAX].partition("\n")
         position = max(word.end(), word.start() + (len(rest) if is_whole else len(rest) // 2))
-        yield before + rest, after.lstrip().partition("\n")[0]
+        yield before + rest, after.lstrip(" \t\r\n#/*%=-").partition("\n")[0]
 
 
 def _has_markup(line: str, patterns: tuple[re.Pattern[str], ...]) -> bool:
@@ -261,11 +292,11 @@ def _marks_code(line: str, following: str) -> bool:
         return False
     label, _, answer = comment["text"].partition(":")
     if not is_marker(label):
-        return speaks_of_solutions(comment["text"])
+        return bool(_FOR_A_SCRIPT.fullmatch(comment["text"])) or speaks_of_solutions(comment["text"])
     if any(map(_OPENING.fullmatch, words_of(label))):
         return True
     if line[: comment.start()].strip():
         # After code, "# solution" usually says what a variable is.
         return label.isupper() or "@" in comment[0]
     is_a_name = all(map(_PEOPLE.fullmatch, words_of(label)))
-    return not is_a_name and not is_placeholder(answer.strip() or following)
+    return not is_a_name and not is_placeholder(answer.strip(" \t\r*/)}-") or following)

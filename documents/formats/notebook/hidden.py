@@ -65,7 +65,7 @@ def _shown_cells(cells: list[Cell], findings: Findings) -> Iterator[Cell]:
             # Otter shows no cell of a public test either: it often has the right value.
             findings.count(Part.TEST)
             continue
-        if metadata.get("nbsphinx") == "hidden":
+        if metadata.get("nbsphinx") == "hidden" or (metadata.get("nbgrader") or {}).get("remove"):
             tags.append("remove-cell")
         options = options_of(source)
         part = hidden_cell(source, options, tags) if source else None
