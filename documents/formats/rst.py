@@ -7,7 +7,7 @@ import re
 from documents.formats import Format, Reader
 from documents.formats.html import html_blocks
 from documents.hidden.findings import Findings, Part
-from documents.hidden.markers import marker_in_any_text
+from documents.hidden.markers import marker_in_prose
 from documents.hidden.scanner import Scanner
 from documents.model import Element
 from documents.text import as_written, decode
@@ -34,12 +34,42 @@ _CODE_OR_COMMENT = re.compile(
     + _INDENTED.format("comment"),
     re.MULTILINE,
 )
+_DIRECTIVE = re.compile(
+    r"^(?P<outer>[ \t]*+)(?!\.\. ).*::$"
+    + _INDENTED.format("outer")
+    + r"|^(?P<indent>[ \t]*+)\.\. "
+    + r"(?:(?P<code>[\w-]*(?:code(?:-block)?|plot|python|execute))|(?P<name>[\w:-]+))"
+    + r"::(?P<title>.*)(?:\n(?P<option>(?P=indent)[ \t]++):[\w-]++:(?!`).*(?:\n(?P=option)[ \t].*)*+)*+"
+    + f"(?(code)(?P<lines>{_INDENTED.format('indent')}))",
+    re.MULTILINE,
+)
+"""A literal block, or a directive with its options."""
+_NOT_PRINTED = re.compile(
+    r"index|toctree|highlight|todo|ifconfig|test(?:setup|cleanup)|\w*(?:module|notes)|comment"
+)
+"""The directives whose text Sphinx does not show by default."""
 
 
 def read_rst(content: bytes) -> list[Element]:
     from docutils.core import publish_string
 
-    return html_blocks(publish_string(decode(content), writer="html5", settings_overrides=RST_SETTINGS))
+    source = _DIRECTIVE.sub(_for_docutils, decode(content))
+    return html_blocks(publish_string(source, writer="html5", settings_overrides=RST_SETTINGS))
+
+
+def _for_docutils(found: re.Match[str]) -> str:
+    """docutils drops the text of a directive whose name or options only Sphinx knows."""
+    from docutils.parsers.rst.languages.en import directives
+
+    indent, name, title = found.group("indent", "name", "title")
+    head = found[0].removesuffix(found["lines"] or "")
+    if indent is None or re.search(r":hid(?:e|den)\b|:include-source: false", head) or marker_in_prose(head):
+        return found[0]
+    if found["code"]:
+        return f"{indent}.. code::\n{found['lines']}"
+    if name.lower() in directives or _NOT_PRINTED.fullmatch(name):
+        return found[0]
+    return f"\n{indent}{title.strip() * (name != 'only')}\n\n{indent}.. container::\n"
 
 
 def without_comments(text: str, findings: Findings) -> str:
@@ -48,7 +78,7 @@ def without_comments(text: str, findings: Findings) -> str:
         if token["comment"] is not None:
             scanner.cut(token.end("comment"), token.end(), Part.COMMENT, "..")
     shown = scanner.result()
-    findings.add_marker(marker_in_any_text(shown))
+    findings.add_marker(marker_in_prose(shown))
     return shown
 
 

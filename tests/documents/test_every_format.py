@@ -114,3 +114,12 @@ def test_a_picture_in_a_notebook_is_found_however_its_name_is_escaped(key, addre
     }
     (picture,) = read_blocks("a.ipynb", json.dumps({"cells": [cell]}).encode(), "")
     assert picture.address == "data:image/png;base64,QQ=="
+
+
+@pytest.mark.parametrize(
+    "directive", [".. solution::", ".. only:: instructor", ".. mchoice:: a\n   :answer_a: b\n   :correct: a"]
+)
+def test_a_directive_with_answers_needs_a_yes_and_stays_from_the_tutor(directive):
+    content = f"Count.\n\n{directive}\n\n   heron\n".encode()
+    assert doubts_in("a.rst", content)
+    assert "heron" not in plain_text(extracted(Format.RST, content).sections)
