@@ -15,8 +15,10 @@ CODE = re.compile(r"```.*?```|~~~.*?~~~|`[^`\n]+`", re.DOTALL)
 _EMPHASIS = re.compile(r"\*+|(?<!_)__?(?!_)|</?(?:b|i|u|em|strong|p|details|summary)>")
 _RIGHT = r"(?:correct|right|richtige?|korrekte?)"
 _ANSWER = (
-    rf"(?:(?:the|die) )?(?:{_RIGHT} (?:option|choice)s?|(?:(?:{_RIGHT}|model|sample|expected|final) )?"
-    r"(?:answer key|answers?|ans\.?|solutions?|antwort(?:en)?|(?:muster)?lösung(?:en)?|réponse|respuesta))"
+    rf"(?:(?:the|die) )?(?:{_RIGHT} (?:option|choice)s?"
+    rf"|(?:(?:{_RIGHT}|model|sample|expected|final|suggested|bonne) )?"
+    r"(?:answer key|answers?|ans\.?|solutions?|antwort(?:en)?|(?:muster)?lösung(?:en)?|réponse|respuesta"
+    r"|resposta|risposta|antwoord|ответ|答案)(?: correc?t[ae])?)"
     r"(?:\(s\))?"
 )
 _LETTERS = (
@@ -32,7 +34,8 @@ _LABELLED = re.compile(
 _WITH_LETTER = re.compile(
     rf"(?:^\W*+|[.?!] | [(\[])(?:{_ANSWER}(?: \d+)?|correct|richtig|key)"
     rf"(?: (?:is|are|ist|sind):?| ?[:：=>→–—-]++) ?{_LETTERS}"
-    rf"|\b(?-i:ANSWER(?:: ?[A-H]\b| [A-H]$))|[(\[]{_ANSWER}: ?[^\W_][^\s()]*[)\]]$",
+    rf"|\b(?-i:ANSWER(?:: ?[A-H]\b| [A-H]$))|[(\[]{_ANSWER}: ?[^\W_][^\s()]*[)\]]$"
+    r"|^(?-i:Answer|ANSWER) ?= ?\w",
     re.IGNORECASE,
 )
 _SENTENCE = re.compile(
@@ -44,9 +47,14 @@ _SENTENCE = re.compile(
 _SUPPOSES = re.compile(r"\?|\b(?:if|suppose|assume|whether|why|that|wenn|falls|angenommen)\b", re.IGNORECASE)
 _MARKED_CHOICE = re.compile(
     r"\S ?(?:(?:[(\[]|<-+ ?|← ?)(?:correct(?: answer)?|right answer|answer|richtig)[!)\]]*"
-    r"|[✓✔✅]\ufe0f?)$|^[✓✔✅].*\w",
+    r"| [-–—] (?:correct|richtig)|[✓✔✅]\ufe0f?)$|^[✓✔✅].*\w",
     re.IGNORECASE,
 )
+_BEFORE_VALUE = re.compile(
+    rf"\W*+(?:{_ANSWER}|correct|richtig|sol)\b(?: ist?\b)?[ .:=>→–—-]++(?P<value>.+)", re.IGNORECASE
+)
+_POINTER = re.compile(r"(?:\b(?:void|char|int|long|float|double|FILE|SELECT|import)|[\]).\\/]) ?\*+$")
+"""A star that belongs to code."""
 _IN_CODE = re.compile(r"^`?(?i:answer): ?[A-H]`?$", re.MULTILINE)
 
 
@@ -71,12 +79,27 @@ def without_stray_key(read: Imported) -> Imported:
 def _stray_key(question: QuizQuestion) -> str:
     text, answers = _lines(question.text), [_lines(each) for each in (*question.choices, *question.items)]
     below = [line for lines in answers for line in lines[1:]]
-    keys = list(filter(looks_like_key, [*text, *below]))
+    keys = [line for line in (*text, *below) if looks_like_key(line) or _names_right_choice(line, question)]
     # "A is correct" is an ordinary choice, and a label that all choices have gives nothing away.
     for finds in (_LABELLED.match, _WITH_LETTER.search, _MARKED_CHOICE.search):
         marked = [lines[0] for lines in answers if finds(lines[0])]
         keys += marked if len(marked) < len(answers) else []
+    starred = {at: each for at, each in enumerate(question.choices) if re.fullmatch(r"[^*]{3,}\*+", each)}
+    if starred.keys() == set(question.right):
+        keys += [each for each in starred.values() if not _POINTER.search(each)]
     return next(iter(keys or _IN_CODE.findall(question.text)), "")
+
+
+def _names_right_choice(line: str, question: QuizQuestion) -> bool:
+    """Whether a label is followed only by the letter or the text of a right choice, whatever is between."""
+    found = _BEFORE_VALUE.match(line)
+    if found is None or line in question.choices:
+        return False
+    return any(
+        found["value"].lower().strip("().") in {chr(ord("a") + place), _plain(choice).lower().strip("().")}
+        for place, choice in enumerate(question.choices)
+        if place in question.right
+    )
 
 
 def _lines(text: str) -> list[str]:

@@ -8,9 +8,9 @@ from bot.core import phrases
 from bot.core.i18n import _
 from documents.tables import Row
 
-_ERROR = re.compile(r"#[¡¿]?[A-ZÀ-Ü_/0]{3,14} ?[!?]|#N/?[AVDB]|#{4,}|(?:Err|Fehler):5\d\d")
+_ERROR = re.compile(r"#[¡¿]?[A-ZÀ-ÜĀ-ŽΑ-Я_/0]{3,14} ?[!?]|#N/?[AVDB]|#Н/Д|#{4,}|(?:Err|Fehler):5\d\d")
 """Such as #DIV/0!, in any language, and the ##### of a narrow column."""
-_SCIENTIFIC = re.compile(r"([0-9])(?:[.,]([0-9]+))?E\+([0-9]{2,3})", re.IGNORECASE)
+_SCIENTIFIC = re.compile(r"([0-9])(?:[.,]([0-9]+))?E(?(2)\+?|\+)([0-9]{1,3})", re.IGNORECASE)
 _MONTH = "(?:jan|feb|m[aä]r|mrz|apr|ma[iy]|jun|jul|aug|sep|o[ck]t|nov|de[cz])"
 _DATE = re.compile(
     rf"\d\d?(?:-|\. ){_MONTH}(?:-\d\d)?|{_MONTH}[- ]\d\d|\d\d?([./])\d\d?\1\d{{4}}"
@@ -18,11 +18,12 @@ _DATE = re.compile(
     re.IGNORECASE,
 )
 """What becomes of 1/2, 3-4, 7.5, jan1 and 3:1."""
-_WRONG_ENCODING = re.compile("Ã[\xa0-\xbfŸ„–œ‰]|â€|\ufffd")
-_AS_TEXT = re.compile(r"""'([0-9]+)|="([\w-]+)\"""")
+_LETTER = re.compile("[À-țΆ-ӿא-يḀ-ỿ一-힣]")
+_LOST_LETTER = re.compile(r"Ã[\xa0-\xbf]|â€|\ufffd|\w\?\?+\w|(?<!\S)\?++[^\W\d]")
+_AS_TEXT = re.compile(r"""'([0-9]+)'?|="([\w-]+)\"""")
 _WHOLE = re.compile(r"([0-9]+|[1-9][0-9]{0,2}(?:[,'’][0-9]{3})+)(?:[.,]00?)?|([0-9]{4,})[.,]0+")
-_IN_GROUPS = re.compile(r"[1-9]\d{0,2}(?:[.\s]\d{3})+(?:,0+)?")
-"""Some countries write their ids so."""
+_DOUBTFUL_ID = re.compile(r"[1-9]\d{0,2}(?:[.\s]\d{3})+(?:,0+)?|[1-9]\d{14}0+|nan|NaN")
+"""Some countries write their ids in groups. Excel keeps 15 digits, and pandas writes nan for no value."""
 
 
 def repaired_id(cell: str) -> str:
@@ -48,9 +49,19 @@ def why_lost(cell: str, row: Row) -> str:
 
 def may_be_spoilt(cell: str, row: Row, *, is_id: bool = False) -> bool:
     is_changed = (
-        _DATE.fullmatch(cell) or _WRONG_ENCODING.search(cell) or (is_id and _IN_GROUPS.fullmatch(cell))
+        _DATE.fullmatch(cell) or _has_wrong_encoding(cell) or (is_id and _DOUBTFUL_ID.fullmatch(cell))
     )
     return bool(is_changed or why_lost(cell, row))
+
+
+def _has_wrong_encoding(cell: str) -> bool:
+    """Whether letters are lost, or Excel on Windows or a Mac has read UTF-8 in its own encoding."""
+    meant = (
+        cell.encode(each, "replace").decode(errors="replace") for each in ("cp1252", "latin-1", "mac_roman")
+    )
+    return bool(_LOST_LETTER.search(cell)) or any(
+        "\ufffd" not in each and _LETTER.search(each) for each in meant
+    )
 
 
 def please_check(cell: str) -> str:

@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 import warnings
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date, datetime, time
 from itertools import islice
 from typing import Any
@@ -33,10 +33,13 @@ of bytes for each."""
 _MAIN = "{http://schemas.openxmlformats.org/spreadsheetml/2006/main}"
 _COLUMN, _ROW, _VALUE = f"{_MAIN}col", f"{_MAIN}row", f"{_MAIN}v"
 _STYLES = "xl/styles.xml"
+_RETURN = "_x000D_"
+"""How Excel stores the carriage return of a pasted line."""
 _FORMAT_LITERAL = re.compile(r'"[^"]*"|[\\_*].')
 _HIDES_NUMBERS = re.compile(r'[" ;]*|(?:[" ]*;){3}.*')
 _HIDES_TEXTS = re.compile(r'(?:[^;]*+;){3}[" ]*')
 _FORMAT_CHARACTERS_MAX = 255
+_COLOURS = {"theme=0": "FFFFFF", "indexed=9": "FFFFFF", "theme=1": "000000", "indexed=8": "000000"}
 
 
 _BESIDE_CELLS = {
@@ -111,7 +114,7 @@ class _Reader:
         self._book.read_manifest()
         self._book.read_strings()
         self._book.read_workbook()
-        self._texts: list[str] = [text.strip() for text in self._book.shared_strings]
+        self._texts: list[str] = [text.replace(_RETURN, "").strip() for text in self._book.shared_strings]
         self._formats = _formats(archive.read_part(_STYLES)) if _STYLES in archive else {}
 
     def _note_hidden(self, path: str, part: bytes) -> bytes:
@@ -173,6 +176,8 @@ class _Reader:
             if text and (is_hidden or place in hidden_columns or format_.hides(cell.get("t", "n"))):
                 self._hidden.add(Unseen.ROWS)
                 hidden.add(place)
+            elif text and format_.is_faint:
+                self._hidden.add(Unseen.TEXT)
             texts[place] = text
         cells = tuple(texts.get(place, "") for place in range(max(texts, default=-1) + 1))
         return Row(line, cells, frozenset(hidden), frozenset(uncalculated))
@@ -181,7 +186,7 @@ class _Reader:
         kind, stored = cell.get("t", "n"), str(cell.findtext(_VALUE, "")).strip()
         if kind == "inlineStr":
             runs = [*cell.findall(f"{_MAIN}is"), *cell.findall(f"{_MAIN}is/{_MAIN}r")]
-            return "".join(run.findtext(f"{_MAIN}t", "") for run in runs).strip()
+            return "".join(run.findtext(f"{_MAIN}t", "") for run in runs).replace(_RETURN, "").strip()
         if stored and kind == "s":
             return self._texts[int(stored)]
         if stored and kind == "b":
@@ -206,6 +211,8 @@ class _Format:
     is_date: bool = False
     is_duration: bool = False
     is_percent: bool = False
+    is_faint: bool = False
+    """The text has the colour of its cell. The style of a table may still show it."""
 
     def hides(self, kind: str) -> bool:
         """A code has sections for positive numbers, negative ones, zero and texts, so ;;; shows nothing."""
@@ -251,5 +258,22 @@ def _formats(styles: bytes) -> dict[str, _Format]:
         )
         for id_, code in codes.items()
     }
-    ids = (int(each.get("numFmtId", 0)) for each in root.findall(f"{_MAIN}cellXfs/{_MAIN}xf"))
-    return {str(number): formats.get(id_, _GENERAL) for number, id_ in enumerate(ids)}
+    inks = _colours(root.findall("{*}fonts/*"), "{*}color", "000000")
+    papers = _colours(root.findall("{*}fills/*"), "*[@patternType='solid']/{*}fgColor", "FFFFFF")
+    return {
+        str(number): replace(
+            formats.get(int(each.get("numFmtId", 0)), _GENERAL),
+            is_faint=inks.get(each.get("fontId")) == papers.get(each.get("fillId"), "FFFFFF"),
+        )
+        for number, each in enumerate(root.findall(f"{_MAIN}cellXfs/{_MAIN}xf"))
+    }
+
+
+def _colours(fonts_or_fills: list[Any], path: str, default: str) -> dict[str, str]:
+    """The colour of each, by its number, in a form that can be compared."""
+    colours = {}
+    for number, each in enumerate(fonts_or_fills):
+        values: dict[str, str] = next((colour.attrib for colour in each.iterfind(path)), {})
+        name = " ".join(f"{key}={value}" for key, value in sorted(values.items()))
+        colours[str(number)] = values.get("rgb", "")[-6:].upper() or _COLOURS.get(name, name) or default
+    return colours

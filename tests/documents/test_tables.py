@@ -9,6 +9,7 @@ from datetime import date, time, timedelta
 import pytest
 from openpyxl import Workbook
 from openpyxl.comments import Comment
+from openpyxl.styles import Color, Font, PatternFill
 
 from documents.hidden.findings import Unseen
 from documents.tables.workbook import read_workbook
@@ -35,6 +36,7 @@ def saved(book: Workbook) -> bytes:
         (date(2026, 1, 2), "d-mmm", "2026-01-02"),
         (time(3, 1), "h:mm", "03:01:00"),
         (timedelta(hours=2), "[h]:mm", "2:00:00"),
+        ("410231_x000D_", "@", "410231"),
         (False, "General", "FALSE"),
         ("=B1+1", "General", "=B1+1"),
     ],
@@ -43,6 +45,22 @@ def test_a_cell_keeps_its_meaning(value: object, code: str, text: str) -> None:
     book = Workbook()
     book.active.cell(1, 1, value).number_format = code
     assert read_workbook(saved(book)).sheets[0].rows[0].visible == (text,)
+
+
+@pytest.mark.parametrize(
+    ("ink", "paper", "is_unseen"),
+    [
+        ("FFFFFF", None, True),
+        (Color(theme=0), None, True),
+        (None, "FF000000", True),
+        ("FFFFFF", "000080", False),
+    ],
+)
+def test_text_in_the_colour_of_its_cell_needs_a_yes(ink: object, paper: str | None, is_unseen: bool) -> None:
+    book = Workbook()
+    cell = book.active.cell(1, 1, 42)
+    cell.font, cell.fill = Font(color=ink), PatternFill("solid", paper) if paper else PatternFill()
+    assert read_workbook(saved(book)).hidden == ({Unseen.TEXT} if is_unseen else set())
 
 
 @pytest.mark.parametrize("seed", range(30))

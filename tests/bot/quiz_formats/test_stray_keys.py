@@ -103,6 +103,19 @@ def test_a_paragraph_between_questions_is_left_out_if_they_have_numbers_and_othe
     [
         ("Who?\n*A. x\nB. y\nANSWER: B", "different choices"),
         ("Who?\nA. x\nB. y (correct)\nANSWER: B", "looks like an answer"),
+        ("Who?\n- x\n* y - Correct", "looks like an answer"),
+        *(
+            (f"Who?\n{key}\n- Swift\n* Heron", "looks like an answer")
+            for key in (
+                "Ans. (b)",
+                "Answer - Heron",
+                "Correct: Heron",
+                "The answer is Heron.",
+                "Respuesta correcta: B",
+            )
+        ),
+        ("Who?\nA. Swift\nB. Heron *\nANSWER: B", "looks like an answer"),
+        ("How many?\nAnswer = 42\n= 42", "looks like an answer"),
         ("Who?\n- x\n* y ✓", "looks like an answer"),
         ("How many? (Answer: 42)\n= 42", "looks like an answer"),
         ("Why?\n**Model answer**\nThey wade.\n[essay]", "looks like an answer"),
@@ -120,6 +133,7 @@ def test_a_question_with_a_second_key_is_left_out(text: str, why: str) -> None:
         "Who is right?\n- A is correct\n* Both A and B are correct\n- Nobody",
         "What is printed?\n```\nanswer: int = 4\n```\n- Answer: 3\n* Answer: 4",
         "Suppose that A is correct.\nWhat follows?\n- x\n* y",
+        "Which is a pointer?\n- int\n* char *",
         "Decrypt KHOOR.\nKey: 3\n= HELLO",
         "The answer is a number.\nHow many?\n= 3",
         "Which one is acidic?\n- Solution A\n* Solution B\n- Neither",

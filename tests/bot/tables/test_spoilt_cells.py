@@ -33,7 +33,18 @@ def workbook(*rows: list[object]) -> Workbook:
 
 @pytest.mark.parametrize(
     "cell",
-    ["410231.0", "410231,00", "410,231", "410,231.00", "410'231", "4.10231E+05", '="410231"', "'410231"],
+    [
+        "410231.0",
+        "410231,00",
+        "410,231",
+        "410,231.00",
+        "410'231",
+        "4.10231E+05",
+        "4.10231E5",
+        "'410231'",
+        '="410231"',
+        "'410231",
+    ],
 )
 def test_a_number_with_all_its_digits_is_repaired(cell: str) -> None:
     (row,) = roster({"username": cell, "student number": cell}).rows
@@ -47,7 +58,9 @@ def test_a_number_with_all_its_digits_is_repaired(cell: str) -> None:
 
 
 @pytest.mark.parametrize("column", ANN)
-@pytest.mark.parametrize("cell", ["#DIV/0!", "#NAME?", "#BEZUG!", "Err:502", "######", "4.1E+05"])
+@pytest.mark.parametrize(
+    "cell", ["#DIV/0!", "#NAME?", "#BEZUG!", "Err:502", "######", "4.1E+05", "4.1E5", "#ЗНАЧ!"]
+)
 def test_a_roster_with_a_lost_value_is_refused(column: str, cell: str) -> None:
     with pytest.raises(BadSheet, match=f"line 2: {column}: a spreadsheet has"):
         roster({column: cell})
@@ -61,12 +74,23 @@ def test_a_roster_with_a_lost_value_is_refused(column: str, cell: str) -> None:
         ("section", "2-Jan"),
         ("username", "1-Jan"),
         ("name", "ZoÃ«"),
+        ("name", "Zo√´"),
+        ("name", "Иван".encode().decode("cp1252")),
+        ("name", "Wa??sa"),
+        ("student number", "12345678901234500"),
     ],
 )
 def test_a_doubtful_cell_of_a_roster_is_named(column: str, cell: str) -> None:
     assert (
         f"Line 2: A spreadsheet may have spoilt “{cell}”. Please check it." in roster({column: cell}).remarks
     )
+
+
+@pytest.mark.parametrize(
+    "name", ["JOÃO", "Zoë Größe", "Dvořák", "Иван", "Nguyễn", "René d’Été", "Tomáš Šíša"]
+)
+def test_a_sound_name_is_not_named(name: str) -> None:
+    assert roster({"name": name}).remarks == roster({}).remarks
 
 
 @pytest.mark.parametrize(
