@@ -48,7 +48,7 @@ Key = tuple[str, str]
 """The kind and the subject of a problem."""
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Alerts:
     """With `chats`, only these are notified. `steady` is a monotonic clock."""
 

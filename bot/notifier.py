@@ -66,7 +66,7 @@ WAITING_MAX = 300
 """If more notifications wait, they are sent together at once."""
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Notifier:
     """Runs the event streams of all chats of one adapter."""
 

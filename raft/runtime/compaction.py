@@ -90,7 +90,7 @@ class LogSizes:
         return begin
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class Compactor:
     """`pinned_index` returns the index after which receivers of snapshots still need the log. `compact`
     removes the log up to an index from the node and its store."""

@@ -115,7 +115,7 @@ class PeerCheck(Protocol):
         """Whether the peer gets neither entries nor snapshots at the moment."""
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class PeerClient:
     """Sends requests to `peer` and receives the replies. Broken streams are reopened after a short pause.
     Requests queued in the meantime are dropped, because Raft sends them again.

@@ -149,7 +149,7 @@ class PendingInstall:
     answer: Future[InstallSnapshotReply]
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class SnapshotReceiver:
     """`position` returns the node's term and commit index. `step` passes a message to the node, and may raise
     PeerMistake. Only the newest offered snapshot is received."""

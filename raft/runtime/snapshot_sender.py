@@ -142,7 +142,7 @@ def _copy(state_machine: StateMachine, path: Path) -> SnapshotFile:
         raise
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class SnapshotSender:
     """`is_leader_in` returns whether this node leads in a term. `on_reply` is called with the receiver's
     reply. `on_failure` is called after a failed transfer and a pause that grows with each attempt, because

@@ -40,7 +40,7 @@ async def no_completions(chat: str, line: str) -> Sequence[Suggestion]:
     return ()
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)
 class ConsoleAdapter(local.LocalAdapter):
     """`strict` ends `run` at the first error. `opening` is the first message at a prompt; it may be empty,
     and None sends nothing. `language` is that of the terminal."""

@@ -103,7 +103,7 @@ def is_answering() -> bool:
     return _answering.get()
 
 
-@dataclass(eq=False)
+@dataclass(eq=False, repr=False)  # the repr of a Bot has its token
 class UpdateHandler:
     """Passes updates to the core, and shows "typing" and reactions meanwhile."""
 
