@@ -30,6 +30,8 @@ class Unseen(Enum):
     SHEETS = auto()
     ROWS = auto()
     OBJECTS = auto()
+    STYLED = auto()
+    """Visible text in a style named like "Solution", which its author may have forgotten to hide."""
 
 
 @dataclass(slots=True)

@@ -44,6 +44,10 @@ _COLOURS = {"theme=0": "FFFFFF", "indexed=9": "FFFFFF", "theme=1": "000000", "in
 
 _BESIDE_CELLS = {
     Unseen.COMMENTS: re.compile(rb"<(?:\w++:)?(?:comment|threadedComment)\s"),
+    # Conditional formatting in white without a fill, or with a format that shows nothing.
+    Unseen.TEXT: re.compile(
+        rb'<dxf>(?:(?!</dxf>).){0,500}?(?:formatCode=";;;"|(?:rgb="..FFFFFF"|theme="0") ?/></font></dxf>)'
+    ),
     Unseen.CHANGES: re.compile(rb"<(?:\w++:)?revisions\b"),
     Unseen.OBJECTS: re.compile(rb"""<(?:\w++:)?cNvPr\b[^<>]*\bhidden=["'](?:1|true)"""),
 }

@@ -7,7 +7,10 @@ import random
 import re
 from itertools import count
 
+import openpyxl
 import pytest
+from openpyxl.formatting.rule import FormulaRule
+from openpyxl.styles import Font
 
 from bot.adapters.web.viewer.jobs import Job, Place, convert
 from bot.quiz_formats.markup import html_text
@@ -123,3 +126,16 @@ def test_a_directive_with_answers_needs_a_yes_and_stays_from_the_tutor(directive
     content = f"Count.\n\n{directive}\n\n   heron\n".encode()
     assert doubts_in("a.rst", content)
     assert "heron" not in plain_text(extracted(Format.RST, content).sections)
+
+
+@pytest.mark.parametrize(("text", "asks"), [("42", True), ("Your answer here", False)])
+def test_visible_text_in_a_style_for_solutions_needs_a_yes(text, asks):
+    assert bool(doubts_in("a.docx", word([paragraph(text, "Solution")]))) == asks
+
+
+@pytest.mark.parametrize(("colour", "asks"), [("FFFFFF", True), ("FF0000", False)])
+def test_cells_that_conditional_formatting_may_hide_need_a_yes(colour, asks):
+    book = openpyxl.Workbook()
+    book.active.conditional_formatting.add("A1", FormulaRule(["B1=0"], font=Font(color=colour)))
+    book.save(content := io.BytesIO())
+    assert bool(doubts_in("a.xlsx", content.getvalue())) == asks

@@ -72,7 +72,7 @@ class _Document:
         """The numbers of the footnotes and endnotes to which visible text refers."""
         self._settings: dict[etree._Element, Settings] = {}
         """Those of each visible run."""
-        self.has_hidden_text = False
+        self.unseen: set[Unseen] = set()
         self._body, self._notes, self._margins = (
             self._visible(self._parts(name))
             for name in ("document", "(?:foot|end)notes", "(?:header|footer)")
@@ -107,7 +107,9 @@ class _Document:
             settings = self._settings.get(run, {})
             is_hidden = settings.get("vanish", "") not in OFF
             if is_hidden or settings.get("mayVanish") or self._is_white_on_white(run, settings):
-                self.has_hidden_text |= any(map(_is_content, run.iter()))
+                self.unseen |= {Unseen.TEXT for each in run.iter() if _is_content(each)}
+            elif settings.get("forStaff") and not is_placeholder("".join(run.getparent().itertext())):
+                self.unseen.add(Unseen.STYLED)
             unseen += [run] if is_hidden else []
         for markup in dict.fromkeys(unseen):
             markup.getparent().remove(markup)
@@ -242,7 +244,7 @@ def read_word(content: bytes) -> list[Element]:
 
 def unseen_parts(content: bytes) -> set[Unseen]:
     parts = parts_named(content, r"word/(?:document|comments|header|footer|footnotes|endnotes)\d*\.xml")
-    return signs_in(parts, _SIGNS) | ({Unseen.TEXT} if _Document(content).has_hidden_text else set())
+    return signs_in(parts, _SIGNS) | _Document(content).unseen
 
 
 DOCX = Reader(

@@ -67,7 +67,8 @@ class Styles:
         }
 
     def _of_run(self, table: str | None, paragraph: str, run: str) -> Settings:
-        """Also has `mayVanish` if any of the styles hides text: programs differ in how they combine them."""
+        """Also has `mayVanish` if any of the styles hides text: programs differ in how they combine them.
+        It has `forStaff` if one is named like a solution."""
         lineages = [] if table is None else [self._lineage("table", table)]
         lineages += [self._lineage("paragraph", paragraph), self._lineage("character", run)]
         levels = [_merged(settings_of(style, "w:rPr") for style in lineage) for lineage in lineages]
@@ -75,6 +76,8 @@ class Styles:
         for name in TOGGLES:
             is_odd = sum(level.get(name, "") not in OFF for level in levels) % 2
             found[name] = "1" if is_odd or self._of_document.get(name, "") not in OFF else ""
+        names = (settings_of(self._styles.get(key), ".").get("name", key) for key in (paragraph, run))
+        found["forStaff"] = "1" * any(map(is_for_staff, names))
         levels += [settings_of(style, "w:tblStylePr/w:rPr") for style in lineages[0]]
         return found | {"mayVanish": "1" * any(level.get("vanish", "") not in OFF for level in levels)}
 
