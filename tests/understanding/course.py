@@ -98,6 +98,8 @@ class Course:
 
     def _note(self, command: Command) -> None:
         kind = command.WhichOneof("data")
+        if command.:
+            return  # the nodes refuse it, and note only when the work was there
         if kind == "ask" and command.ask.recipient == RECIPIENT_TUTOR:
             self.asked.append(command.ask.text)
         elif kind not in _WITHOUT_TAP and not getattr(getattr(command, kind), "dry_run", False):

@@ -18,6 +18,8 @@ from tests.system.conftest import connect
 from tests.system.forked import ForkedCluster
 from tests.world import descriptions, sign_in
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture(scope="module")
 def nodes(tmp_path_factory: pytest.TempPathFactory) -> Iterator[LocalCluster]:

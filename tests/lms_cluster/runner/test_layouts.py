@@ -256,10 +256,9 @@ class T(unittest.TestCase):
     assert result.tests[0].message == "self.assertTrue(n)\nAssertionError: 0 is not true"
 
 
-@pytest.mark.slow
 def test_each_of_the_instructors_tests_counts_once_whatever_happens_in_the_others() -> None:
     tests = {
-        "test_double.py": "import pytest\npytestmark = pytest.mark.timeout(1)\n"
+        "test_double.py": "import pytest\npytestmark = [pytest.mark.slow, pytest.mark.timeout(1)\n"]
         + TESTS.replace("import double", "import *")
         .replace("(0) == 0", "(-1)")
         .replace("def test_l", "@logged\ndef test_l"),
@@ -290,7 +289,6 @@ def test_a_missing_file_of_a_package_is_named() -> None:
     assert "need week1/double.py." in told(missing_file("No module named 'week1'", suite, {"a.py": b""}))
 
 
-@pytest.mark.slow
 def test_a_file_with_the_name_of_a_standard_module_is_tested_only_if_the_tests_ask_for_it() -> None:
     tests = {"test_calendar.py": TESTS.replace("from double", "from calendar")}
     assert all(passed(report(tests, {"calendar.py": SOLUTION, "code.py": "input()"})).values())

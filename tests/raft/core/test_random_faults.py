@@ -10,6 +10,8 @@ from raft import Membership, MembershipChange, Role
 from raft.core.membership import quorum_of
 from tests.raft.core.network import Faults, Network
 
+pytestmark = pytest.mark.slow
+
 
 class Life:
     """The random faults of one cluster: first which kinds and how often, then when."""

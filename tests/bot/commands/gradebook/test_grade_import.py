@@ -20,6 +20,8 @@ from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 from tests.solo.classroom import SoloClassroom
 
+pytestmark = pytest.mark.slow
+
 Chats = Callable[[str], Awaitable[Chat]]
 BOTH = b"SIS Login ID,Clocks (A1)\nada,8\nlinus,7\n"
 

@@ -106,7 +106,10 @@ def test_everything_that_is_set_can_be_changed(course: Course) -> None:
     item = change(course, **changed).item
     assert item.assignment.changes[0].fields == list(changed)
     assert content(course) == NewAssignment(**changed)
-    assert course.one("grace", KIND_ASSIGNMENT, "A1") == item
+    read = course.one("grace", KIND_ASSIGNMENT, "A1")
+    for of_the_reader in "access", "late_from", "closes", "attempts_left":
+        read.assignment.ClearField(of_the_reader)
+    assert read == item
 
 
 def test_students_get_one_notification_that_says_what_changed(course: Course) -> None:

@@ -18,6 +18,8 @@ from protos import lms_pb2 as lms
 from tests.lms_cluster.course import Course, at
 from tests.seeds import seeds
 
+pytestmark = pytest.mark.slow
+
 HOUR = 3_600_000
 STUDENTS = ("ann", "bob")
 STATE = ("access", "past_due", "late_from", "closes", "closed_since", "attempts_left", "submissions", "duty")
