@@ -98,7 +98,7 @@ class Course:
 
     def _note(self, command: Command) -> None:
         kind = command.WhichOneof("data")
-        if command.:
+        if command.submit.only_time:
             return  # the nodes refuse it, and note only when the work was there
         if kind == "ask" and command.ask.recipient == RECIPIENT_TUTOR:
             self.asked.append(command.ask.text)

@@ -25,6 +25,7 @@ from documents.formats.word.styles import (
 )
 from documents.formulas.markup import OFFICE_MATH, formula_text
 from documents.hidden.findings import Unseen
+from documents.hidden.markers import is_placeholder
 from documents.model import Element, Node, element, plain_text, within
 from documents.office import HIDDEN_SHAPE, open_archive, parsed_xml, parts_named, signs_in
 from documents.text_files import without_control_characters

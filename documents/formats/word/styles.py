@@ -9,6 +9,7 @@ from string import ascii_lowercase
 
 from lxml import etree
 
+from documents.hidden.conditions import is_for_staff
 from documents.office import STYLES_DEEP_MAX
 
 WORD = "{http://schemas.openxmlformats.org/wordprocessingml/2006/main}"

@@ -28,6 +28,8 @@ from protos.runner_pb2 import Run
 from tests.lms_cluster.course_files import zipped
 from tests.sandboxes import require_sandbox
 
+pytestmark = pytest.mark.slow
+
 TESTS = """from double import double
 def test_zero(): assert double(0) == 0
 def test_three(): assert double(3) == 6
@@ -258,7 +260,7 @@ class T(unittest.TestCase):
 
 def test_each_of_the_instructors_tests_counts_once_whatever_happens_in_the_others() -> None:
     tests = {
-        "test_double.py": "import pytest\npytestmark = [pytest.mark.slow, pytest.mark.timeout(1)\n"]
+        "test_double.py": "import pytest\npytestmark = pytest.mark.timeout(1)\n"
         + TESTS.replace("import double", "import *")
         .replace("(0) == 0", "(-1)")
         .replace("def test_l", "@logged\ndef test_l"),
