@@ -28,6 +28,7 @@ from bot.adapters.web.visitors import (
     conversation_of,
     language_of,
     page_cursor,
+    session_key,
     set_cookie,
     storage_key,
 )
@@ -109,6 +110,7 @@ class ChatRoutes:
                 "owner": _owner(chat, state),
                 "browser": digest(chat)[:16],
                 "storageKey": key if browser and browser.username and token == state.token else "",
+                "sessionKey": session_key(state.token) if browser and browser.username else "",
                 "hasEnded": bool(state.waiting and state.waiting.username and not state.session),
                 "messages": [*map(_shown, messages)],
                 "more": more,

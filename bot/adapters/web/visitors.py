@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import hmac
 from base64 import b64encode
 from contextlib import suppress
 from dataclasses import dataclass, replace
@@ -119,6 +120,11 @@ async def check_session_briefly(adapter: WebAdapter, chat: str, *, with_record: 
             await check_session(adapter, chat)
             if with_record:
                 await adapter.records.note_opening(chat)
+
+
+def session_key(token: str) -> str:
+    """Replaces `storage_key` while the nodes do not answer."""
+    return b64encode(hmac.digest(token.encode(), b"unsent text", "sha256")).decode() if token else ""
 
 
 async def storage_key(adapter: WebAdapter, token: str) -> str:

@@ -8,11 +8,16 @@ from lms_cluster.classroom.permissions import STUDENT
 from protos import lms_pb2 as lms
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models.files import FileOwner
-from storage.state.models.people import User
+from storage.state.models.people import FormerUsername, User
 from storage.state.models.saved_drafts import DraftFile, SavedDrafts
 from storage.state.sets import delete_rows, insert_rows
 
 _created = CompiledSelect(User.select(User.created_ms).where(User.username == PARAMETER))
+_name_of_key = CompiledSelect(
+    FormerUsername.select(FormerUsername.name).where(
+        FormerUsername.user == PARAMETER, FormerUsername.names_key
+    )
+)
 _document = CompiledSelect(
     SavedDrafts.select(SavedDrafts.version, SavedDrafts.document).where(SavedDrafts.user == PARAMETER)
 )
@@ -52,6 +57,7 @@ def saved_drafts(username: str) -> lms.SavedDrafts:
 
 
 def account_label(username: str) -> str:
-    """Differs for a later account with the same username."""
+    """Stays the same after a rename, and differs for a later account with the same username."""
     ((created_ms,),) = _created.tuples(username)
-    return f"{username} {created_ms}"
+    (name,) = _name_of_key.first(username) or (username,)
+    return f"{name} {created_ms}"

@@ -20,6 +20,7 @@ from lms_cluster.classroom.people.accounts import (
 )
 from lms_cluster.classroom.people.identities import keep_former_names
 from lms_cluster.classroom.permissions import ADMINISTRATOR
+from lms_cluster.classroom.rules_versions import STORAGE_KEY_VERSION
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import LmsError, invalid_field, lms_error
 from protos import lms_pb2 as lms
@@ -30,7 +31,7 @@ from storage.state.models import all_columns, references_to
 from storage.state.models.course import Audit
 from storage.state.models.log import Event
 from storage.state.models.people import FormerUsername, User
-from storage.state.sets import among, insert_rows, tuples, update_rows
+from storage.state.sets import among, insert_rows, tuples, update_rows, values
 
 _ABOUT_NODES = ("record_transfer", "record_backup")
 """The objects of these audit records are nodes."""
@@ -57,12 +58,12 @@ def _rename(renames: Sequence[lms.NewName], context: ApplyContext) -> list[str]:
     for data in renames:
         concerned = {data.username, data.new_username, *former_owners([data.new_username]).values()}
         if not concerned.isdisjoint([*moves, *moves.values()]):
-            _move_rows(moves)
+            _move_rows(moves, context)
             moves = {}
         details.append(_rename_account(data, context))
         if data.new_username != data.username:
             moves[data.username] = data.new_username
-    _move_rows(moves)
+    _move_rows(moves, context)
     return details
 
 
@@ -144,9 +145,13 @@ def change_usernames(new: Mapping[str, str]) -> None:
     User.delete().where(among(User.username, new)).execute()
 
 
-def _move_rows(new: Mapping[str, str]) -> None:
+def _move_rows(new: Mapping[str, str], context: ApplyContext) -> None:
     if new:
+        renamed_before = values(FormerUsername.select(FormerUsername.user).where(FormerUsername.names_key))
         change_usernames(new)
+        if context.version >= STORAGE_KEY_VERSION:
+            is_first = among(FormerUsername.name, sorted(new.keys() - renamed_before))
+            FormerUsername.update(names_key=True).where(is_first).execute()
         _rename_in_records(new)
 
 

@@ -54,6 +54,8 @@ class FormerUsername(BaseModel):
     name = special(TextField(primary_key=True))
     user = ForeignKeyField(User, column_name="username", object_id_name="user_id")
     user_id: str
+    names_key = since(11, BooleanField(default=False))
+    """The key for the user's unsent texts follows from this name, and not from the current one."""
 
     class Meta:
         since = 7

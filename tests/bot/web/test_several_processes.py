@@ -9,6 +9,7 @@ from base64 import b64decode
 from collections.abc import AsyncIterator
 from datetime import UTC, datetime
 from io import BytesIO
+from itertools import pairwise
 from pathlib import Path
 from unittest.mock import AsyncMock
 
@@ -582,3 +583,12 @@ async def test_only_the_same_account_gets_the_key_of_its_unsent_text(room: Room,
     assert await room.classroom.client.as_user(room.classroom.open_session("ada")).storage_key() != b64decode(
         key
     )
+
+
+async def test_a_renamed_user_keeps_the_key_of_their_unsent_text(room: Room) -> None:
+    root, ada = await room.open("root"), room.classroom.client.as_user(room.classroom.open_session("ada"))
+    key = await ada.storage_key()
+    for old, new in pairwise(["ada", "aaa", "zzz", "ada", "zzz"]):
+        await root.say(f"/rename {old} {new} Ada")
+        await root.press("Confirm")
+        assert await room.classroom.client.as_user(room.classroom.open_session(new)).storage_key() == key

@@ -34,6 +34,7 @@ export const chat = new Store(
     owner: "",
     browser: "",
     storageKey: "",
+    sessionKey: "",
     hasEnded: false,
     messages: [],
     more: false,
@@ -152,6 +153,7 @@ async function readSnapshot() {
   shown.cursor = snapshot.cursor;
   const generation = known.generation + (continues(snapshot, known) ? 0 : 1);
   snapshot.storageKey ??= ""; // from a server of 0.5.0
+  snapshot.sessionKey ??= "";
   clearTimeout(askingForKey);
   if (snapshot.user && !snapshot.storageKey) askingForKey = setTimeout(refresh, NO_KEY_SECONDS * 1000);
   chat.set({ ...snapshot, news, generation, loaded: true, failure: null });

@@ -4,6 +4,8 @@ import { randomId } from "./api.js";
 import { encryptJson } from "./encryption.js";
 import { forgetOtherFiles, keepFile } from "./kept_files.js";
 
+/** @import { Keys } from "./encryption.js" */
+
 /**
  * @typedef {object} Unsent
  * @property {string} owner
@@ -40,15 +42,15 @@ let writing = Promise.resolve(true);
 /**
  * Resolves to whether the next tab will find it.
  * @param {Unsent | null} unsent
- * @param {string} storageKey
+ * @param {Keys} keys
  * @param {boolean} isClosed
  */
-export async function saveCopy(unsent, storageKey, isClosed) {
+export async function saveCopy(unsent, keys, isClosed) {
   try {
     // Another tab has deleted the copy for a sign-out, of which this one may never hear.
     if (unsent?.owner === copiedFor && !localStorage.getItem(TAB)) return false;
     if (unsent?.owner !== copiedFor) localStorage.removeItem(TAB);
-    const written = unsent !== null && write(TAB, unsent, storageKey, isClosed);
+    const written = unsent !== null && write(TAB, unsent, keys, isClosed);
     copiedFor = unsent?.owner ?? "";
     const [before, files] = [fileKeys, unsent ? filesOf(unsent) : []];
     fileKeys = files.map(({ key }) => key);
@@ -64,11 +66,11 @@ export async function saveCopy(unsent, storageKey, isClosed) {
 /**
  * Keeps the text of an ended session apart from what this tab's next user writes. Resolves as `saveCopy`.
  * @param {Unsent["draft"]} draft
- * @param {string} storageKey
+ * @param {Keys} keys
  */
-export async function setAside(draft, storageKey) {
+export async function setAside(draft, keys) {
   try {
-    return write(PREFIX + randomId(), { owner: ENDED, draft, items: [] }, storageKey, false);
+    return write(PREFIX + randomId(), { owner: ENDED, draft, items: [] }, keys, false);
   } catch {
     return false;
   }
@@ -78,16 +80,16 @@ export async function setAside(draft, storageKey) {
  * Writes all but the content at once, because a tab that closes may not get to encrypt that.
  * @param {string} name
  * @param {Unsent} unsent
- * @param {string} storageKey
+ * @param {Keys} keys
  * @param {boolean} isClosed
  */
-function write(name, unsent, storageKey, isClosed) {
+function write(name, unsent, keys, isClosed) {
   const stored = () => JSON.parse(localStorage.getItem(name) ?? "{}");
   /** @param {Partial<Copy>} fields */
   const update = (fields) => localStorage.setItem(name, JSON.stringify({ ...stored(), ...fields }));
   const files = filesOf(unsent).map(({ key }) => key);
   update({ name, tab: TAB, owner: unsent.owner, savedAt: Date.now(), isClosed, files });
-  writing = Promise.all([encryptJson(storageKey, unsent), writing])
+  writing = Promise.all([encryptJson(keys, unsent), writing])
     .then(([encrypted]) => {
       const isWanted = stored().owner === unsent.owner;
       if (isWanted) update({ encrypted });

@@ -46,7 +46,7 @@ async function run(request) {
  */
 export async function keepFile(key, file, needed) {
   try {
-    const content = await encrypt(chat.state.storageKey, await file.arrayBuffer());
+    const content = await encrypt(chat.state, await file.arrayBuffer());
     if (needed().includes(key)) await run((files) => files.put({ type: file.type, content }, key));
   } catch {
     // The upload reports a file that cannot be read.
@@ -60,7 +60,7 @@ export async function keepFile(key, file, needed) {
  */
 export async function keptFile(key, name) {
   const kept = await run((files) => files.get(key));
-  const content = kept && (await decrypt(chat.state.storageKey, kept.content).catch(() => null));
+  const content = kept && (await decrypt(chat.state, kept.content).catch(() => null));
   return content ? new File([content], name, { type: kept.type }) : null;
 }
 

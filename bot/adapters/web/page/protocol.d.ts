@@ -55,6 +55,7 @@ export interface Snapshot {
   owner: string;
   browser: string;
   storageKey: string;
+  sessionKey: string;
   hasEnded: boolean;
   messages: Message[];
   more: boolean;

@@ -3,7 +3,7 @@
 
 import { randomId } from "./api.js";
 import { chat } from "./chat.js";
-import { copies, deleteCopies, leftCopies, saveCopy, setAside, TAB } from "./closed_tabs.js";
+import { deleteCopies, leftCopies, saveCopy, setAside, TAB } from "./closed_tabs.js";
 import { discardDraft, draft, EMPTY, isEmpty } from "./draft.js";
 import { decryptJson } from "./encryption.js";
 import { isSignOut, mayHoldCredentials, outbox, replaceItems } from "./outbox.js";
@@ -25,6 +25,8 @@ let draftIsOlder = false;
 let isSaved = true;
 let lastSaving = Promise.resolve(true);
 let isClosed = false;
+/** The name that this tab's copy had before a reload. */
+let reloaded = "";
 /**
  * The text of an ended session, while the browser's storage does not have it.
  * @type {(Content & {user: string, storageKey?: string}) | null}
@@ -34,8 +36,10 @@ let interrupted = null;
 export function keepUnsent() {
   chat.subscribe((before) => {
     const { loaded, user, owner, secret, storageKey } = chat.state;
-    if (loaded && !before.loaded) void settleCopies(restoreOwn());
-    else if (owner !== before.owner || (before.user && !user)) {
+    if (loaded && !before.loaded) {
+      restoreOwn();
+      void settleCopies();
+    } else if (owner !== before.owner || (before.user && !user)) {
       const left = changeOwner(before.user);
       if (user === before.user || !wasSignedOut(before)) keepInterrupted(before, left);
       else if (before.user) deleteCopies((copy) => copy.owner === before.owner);
@@ -140,7 +144,7 @@ function keepInterrupted({ user, storageKey }, unsent) {
   if (!storageKey || storageKey === chat.state.storageKey) return;
   const content = interrupted;
   interrupted = null;
-  void setAside(joined(kept), storageKey).then((isStored) => {
+  void setAside(joined(kept), { storageKey }).then((isStored) => {
     if (!isStored) interrupted = content;
   });
 }
@@ -170,20 +174,20 @@ function resume(content) {
 }
 
 function save() {
-  const { loaded, user, owner, browser, storageKey } = chat.state;
+  const { loaded, user, owner, sessionKey } = chat.state;
   if (!loaded) return;
   const { text, files, replyTo, view } = mayHoldCredentials(draft.state.text) ? EMPTY : draft.state;
   const items = outbox.state.items.filter((item) => !item.hidden && !item.account);
   const hasUnsent = user && (text || files.length > 0 || items.length > 0);
-  const unsent = hasUnsent ? { user, owner, browser, draft: { text, files, replyTo, view }, items } : null;
+  const unsent = hasUnsent ? { owner, draft: { text, files, replyTo, view }, items } : null;
   isSaved = false;
-  const saving = saveCopy(storageKey && !items.some(isSignOut) ? unsent : null, storageKey, isClosed);
+  const saving = saveCopy(sessionKey && !items.some(isSignOut) ? unsent : null, chat.state, isClosed);
   lastSaving = saving;
   void saving.then((isStored) => {
     isSaved = isStored && saving === lastSaving;
   });
   try {
-    if (unsent) sessionStorage.setItem(KEY, JSON.stringify({ ...unsent, tab: TAB }));
+    if (unsent) sessionStorage.setItem(KEY, JSON.stringify({ tab: TAB }));
     else sessionStorage.removeItem(KEY);
   } catch {
     // The browser's storage is turned off or full.
@@ -201,41 +205,31 @@ function withUploads(content) {
   return { ...content, files };
 }
 
-/**
- * Deletes expired copies, and continues those that this user's key opens.
- * @param {string} [reloaded] the name of a copy that this tab has restored already
- */
-async function settleCopies(reloaded) {
-  const { storageKey } = chat.state;
+/** Deletes expired copies, and continues those that this user's keys open, first this tab's own. */
+async function settleCopies() {
+  const { owner, storageKey, sessionKey } = chat.state;
   deleteCopies((copy) => !isCurrent(copy) && Date.now() > copy.savedAt + INTERRUPTED_MS_MAX);
-  for (const { name, tab, encrypted, savedAt } of await leftCopies()) {
-    if (name !== reloaded) {
-      const unsent = await decryptJson(storageKey, encrypted).catch(() => null);
-      // Meanwhile the user can have changed, or another tab can have taken the copy.
-      if (!unsent || storageKey !== chat.state.storageKey || !localStorage.getItem(name)) continue;
-      if (tab === TAB) resume(unsent.draft);
-      else takeOver(unsent, savedAt);
-    }
+  const left = (await leftCopies()).sort((a, b) => Number(b.name === reloaded) - Number(a.name === reloaded));
+  for (const { name, tab, encrypted, savedAt } of left) {
+    const unsent = await decryptJson({ storageKey, sessionKey }, encrypted).catch(() => null);
+    // Meanwhile the user can have changed, or another tab can have taken the copy.
+    if (!unsent || !isCurrent({ owner }) || !localStorage.getItem(name)) continue;
+    if (tab === TAB) resume(unsent.draft);
+    else takeOver(unsent, savedAt, name === reloaded);
     deleteCopies((copy) => copy.name === name);
   }
 }
 
-/** Returns the name that this tab's copy had before a reload, unless that copy is still needed. */
+/** Only a page of 0.5.0 has left more than the name of its copy. */
 function restoreOwn() {
   try {
     const saved = JSON.parse(sessionStorage.getItem(KEY) ?? "{}");
-    interrupted = saved.interrupted ? { ...EMPTY, ...saved.interrupted } : null; // from 0.5.0
-    if (saved.draft && isCurrent(saved)) {
-      draft.set(withUploads(saved.draft));
-      draftIsOlder = !isEmpty(draft.state);
-      replaceItems(saved.items.map(withUploads));
-    } else if (saved.draft && !wasSignedOut(saved)) {
-      if (copies().some(({ name, encrypted }) => name === saved.tab && encrypted)) return "";
-      keepInterrupted(saved, [...saved.items, saved.draft]);
-    }
-    return saved.tab;
+    reloaded = saved.tab;
+    interrupted = saved.interrupted ? { ...EMPTY, ...saved.interrupted } : null;
+    if (saved.draft && isCurrent(saved)) takeOver(saved, Date.now(), true);
+    else if (saved.draft && !wasSignedOut(saved)) keepInterrupted(saved, [...saved.items, saved.draft]);
   } catch {
-    return ""; // The chat works without the browser's storage.
+    // The chat works without the browser's storage.
   }
 }
 
@@ -243,13 +237,14 @@ function restoreOwn() {
  * Texts of several tabs are never joined, because each may answer another question.
  * @param {Unsent} copy
  * @param {number} savedAt
+ * @param {boolean} isOwn whether this tab has made the copy, before a reload
  */
-function takeOver(copy, savedAt) {
+function takeOver(copy, savedAt, isOwn) {
   /** @type {(item: Content & {id: string}) => Item} */
   const held = (item) => ({ ...item, status: "refused", reason: _("Its tab was closed."), posted: false });
-  const arrived = chat.state.messages.map(({ request }) => request);
+  const arrived = isOwn ? [] : chat.state.messages.map(({ request }) => request);
   let items = copy.items.filter(({ id }) => !arrived.includes(id)).map(withUploads);
-  const isOld = !isCurrent(copy) || Date.now() > savedAt + RESEND_MS_MAX;
+  const isOld = !isCurrent(copy) || (!isOwn && Date.now() > savedAt + RESEND_MS_MAX);
   if (isOld) items = items.filter((item) => !isEmpty(item)).map(held);
   if (isEmpty(draft.state)) {
     draft.set(withUploads(copy.draft));

@@ -9,6 +9,7 @@ import time
 import pytest
 from playwright.async_api import Route, expect
 
+from bot.client import LmsClient, LmsError
 from bot.erased_people import ErasedPeople
 from tests.bot.web.browser.tabs import PHONE, SECONDS_MAX, Tab
 from tests.bot.web.client import text_of
@@ -50,7 +51,7 @@ async def test_what_is_typed_around_a_sign_in_goes_to_its_place_and_a_sign_out_l
     await ada.own().get_by_role("button", name="Open private.txt").click()
     await expect(ada.panel).to_be_visible()
     await ada.box.fill("/password old horse")
-    assert "horse" not in await page.evaluate("JSON.stringify({...sessionStorage})")
+    await page.wait_for_function("() => localStorage.length + sessionStorage.length === 0")
 
     # Another tab has a message that it cannot send, and a draft.
     other = Tab(await page.context.new_page(), ada.url)
@@ -58,7 +59,8 @@ async def test_what_is_typed_around_a_sign_in_goes_to_its_place_and_a_sign_out_l
     await other.page.route("**/api/messages", lambda route: route.abort())
     await other.send("/ask instructor A private question")
     await other.box.fill("Another private thought")
-    assert "private question" in await other.page.evaluate("JSON.stringify({...sessionStorage})")
+    await other.page.wait_for_function("() => JSON.stringify({...localStorage}).includes('encrypted')")
+    assert "private" not in await other.page.evaluate("JSON.stringify({...sessionStorage, ...localStorage})")
 
     await page.locator(".header").get_by_role("button", name="Sign out").click()
     for tab in (ada, other):
@@ -394,3 +396,19 @@ async def test_a_hand_in_goes_on_after_its_process_has_lost_its_disk(site, then)
     assert await handed_in(site.client) == [("One.\n\nThe second part.", [b"By induction."])]
     await until_stored_files(ada, 0)
     assert await ada.page.evaluate("localStorage.length") == 0
+
+
+async def test_a_text_that_is_typed_without_the_accounts_key_is_encrypted_and_outlives_a_reload(site) -> None:
+    async def unavailable(_client: LmsClient) -> bytes:
+        raise LmsError("UNAVAILABLE", "NO_QUORUM", "no majority")
+
+    with pytest.MonkeyPatch.context() as outage:
+        outage.setattr(LmsClient, "storage_key", unavailable)
+        ada = await site.open("ada")
+        await ada.box.fill("A private thought")
+        await ada.page.wait_for_function("() => dispatchEvent(new Event('beforeunload', {cancelable: true}))")
+        assert "private" not in await ada.page.evaluate(
+            "JSON.stringify({...sessionStorage, ...localStorage})"
+        )
+    await ada.page.reload()
+    await expect(ada.box).to_have_value("A private thought")
