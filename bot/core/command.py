@@ -422,6 +422,8 @@ class Arg:
     """Given as `name=value` only, before or after the rest of the line."""
     replaces_message: bool = False
     """The reply replaces the message whose button was pressed, as for the next page of a list."""
+    hides_passwords: bool = False
+    """A password within the text is masked before the command gets it, also in the chat."""
     secret: bool = False
     """A password: it is not accepted on the command line and not stored, and its message is deleted."""
     inline: bool = False

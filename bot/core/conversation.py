@@ -565,9 +565,11 @@ class ChatConversation:
             ways.append(lambda: show(text_only))
         return await send_with_retry(*ways) or ()
 
-    async def hide_stated_passwords(self, line: str) -> str:
+    async def hide_passwords(self, line: str) -> str:
         """Returns the line without them. The chat gets that in the place of the user's message."""
-        masked = without_stated_passwords(line, self.state.username)
+        masked = without_stated_passwords(
+            self.passwords.masked(self.incoming.chat, line), self.state.username
+        )
         if masked != line and self.adapter.capabilities.deletes and not self.was_held:
             await self.send(Reply(plain(masked), transient=isinstance(self.to_remember, Distress)))
             await self.delete_incoming()

@@ -153,9 +153,7 @@ class PlainMessages:
     async def note_held(self, line: str) -> None:
         """A held line may be work with a deadline."""
         conversation = self._conversation
-        line = await conversation.hide_stated_passwords(
-            conversation.passwords.masked(self._incoming.chat, line)
-        )
+        line = await conversation.hide_passwords(conversation.passwords.masked(self._incoming.chat, line))
         for command in self._registry.for_roles(conversation.roles):
             if line and command.notes_held_text:
                 with suppress(LmsError, TimeoutError):  # the message has its reply

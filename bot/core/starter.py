@@ -33,9 +33,13 @@ class CommandStarter:
         self._answers = answers
         self._now = now
 
-    async def start(self, call: Call, expired: Dialog | None = None) -> None:
+    async def start(self, call: Call, expired: Dialog | None = None, *, may_keep_text: bool = True) -> None:
         command = self._commands[call.name]
-        await self._start(command, await self._conversation.arguments(command, call.body), expired)
+        given = await self._conversation.arguments(command, call.body)
+        for arg in command.args:
+            if may_keep_text and arg.hides_passwords and arg.name in given.words:
+                given.words[arg.name] = await self._conversation.hide_passwords(given.words[arg.name])
+        await self._start(command, given, expired)
 
     async def start_reading(self, reading: Reading, expired: Dialog | None, suffix: str = "") -> None:
         command = self._commands[reading.command]
@@ -45,16 +49,19 @@ class CommandStarter:
 
     async def answer(self, call: str, line: str, expired: Dialog | None = None) -> None:
         """Passes the line to a call in the form of Reply.on_reply."""
-        if call.endswith(commands.KEEPS_TEXT):
-            line = await self._conversation.hide_stated_passwords(line)
-        await self.start(parser.parse_reply(call, line, self._conversation.registry.arg_names(call)), expired)
+        await self.start(self._with_line(call, line), expired)
+
+    def _with_line(self, call: str, line: str) -> Call:
+        return parser.parse_reply(call, line, self._conversation.registry.arg_names(call))
 
     async def try_answer(self, expected: str, line: str) -> BadValue | None:
         """Run the command of a Reply.next_message. Returns why the line is no answer to it; None if it is
         one."""
         self._runner.reports_bad_values = False
         try:
-            await self.answer(expected, line)
+            await self.start(
+                self._with_line(expected, line), may_keep_text=expected.endswith(commands.KEEPS_TEXT)
+            )
         except BadValue as bad:
             self._conversation.running = None
             return bad

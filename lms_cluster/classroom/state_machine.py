@@ -20,8 +20,10 @@ from lms_cluster.classroom.names import names_by_rules
 from lms_cluster.classroom.operations import COMMANDS, AuditPolicy, CommandType
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.questions.faq_copies import remove_copies_of_earlier_rules
+from lms_cluster.classroom.quizzes.open_questions import mark_unnoted_quizzes
 from lms_cluster.classroom.rules_versions import (
     FIXED_UNICODE_VERSION,
+    QUIZ_DRAFTS_VERSION,
     SHORT_REFUSALS_VERSION,
     STANDING_VERSION,
     WHOLE_MINUTES_VERSION,
@@ -189,6 +191,8 @@ def _run_by_current_rules(
     reviewed = reviewed_rules()
     if reviewed != context.version:
         review_grades(context)
+    if (reviewed or 0) < QUIZ_DRAFTS_VERSION <= context.version:
+        mark_unnoted_quizzes(context.now_ms)
     if reviewed is None:
         remove_copies_of_earlier_rules(context)
     is_by_staff = context.signed_in is not None and context.signed_in.is_staff

@@ -174,7 +174,7 @@ def _left_out(names: Mapping[str, str], waiting: set[str], begun: set[str]) -> l
         students=listed(waiting),
     )
     unfinished = _(
-        "Left out, because they have begun the quiz: {students}. A text of theirs may be missing, so ask "
+        "Left out, because they may have begun the quiz: {students}. A text of theirs may be missing, so ask "
         "them before you give points with /grade.",
         students=listed(begun),
     )

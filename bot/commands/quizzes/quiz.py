@@ -160,6 +160,7 @@ async def _note_held(chat: Chat, text: str) -> None:
         N_("What is your answer to that question? After practice: which topic?"),
         required=False,
         rest=True,
+        hides_passwords=True,
     ),
     takes_any_text=True,
     subject=Subject(("question", "round", "ask"), _name_of_question),
@@ -194,7 +195,14 @@ async def _for_question(chat: Chat, assignment: Assignment, quiz: Quiz, values: 
         return await _continue(chat, assignment, quiz, again=asked[1] == quiz.attempt)
     if values["ask"]:
         return await _plain_message(chat, assignment, quiz, values)
-    return await _answer(chat, assignment, quiz, asked, values["answer"])
+    takes_text = any(each.takes_text for each in quiz.questions[asked[0] : asked[0] + 1])
+    # What looks like a password can be the right answer, so the student must be able to correct the text.
+    store = _keep_text if takes_text and _was_masked(chat, values["answer"]) else _answer
+    return await store(chat, assignment, quiz, asked, values["answer"])
+
+
+def _was_masked(chat: Chat, words: str) -> bool:
+    return MASK in words and MASK not in chat.incoming.text
 
 
 async def _plain_message(chat: Chat, assignment: Assignment, quiz: Quiz, values: Values) -> Reply:
@@ -304,7 +312,7 @@ async def _keep_text(
     if version != assignment.version:
         changed = _("The quiz was changed while you wrote. The question is now:")
         reply = replace(reply, text=lines(changed, heading(quiz.questions[draft.question]), "", reply.text))
-    if MASK in words and MASK not in chat.incoming.text:
+    if _was_masked(chat, words):
         hidden = _(
             "I stored {mask} in place of a password. If that was only an example, remove the text, and send "
             "it again with the example between backticks.",
@@ -482,9 +490,10 @@ async def _result(
     if grade is not None:
         headline = f"{headline}, {grade_points(grade)}"
         remarks = [*remarks, *essay_points(grade), *([OUTDONE] if grade.outdone else [])]
-    elif quiz.finished:
+    if quiz.finished and (grade is None or assignment.past_due):
         submission = await chat.lms.submission(quiz.submission_id)
-        remarks = [*remarks, *essays_wait(submission, for_staff=False)]
+        remarks = [*remarks, *([] if grade else essays_wait(submission, for_staff=False))]
+        remarks += sent_earlier.details(submission, chat.calendar) if submission.if_accepted else []
     shown = (quiz.finished and not quiz.marks_wait) or quiz.right_answers
     reviewed = [
         _review(place, question, answers.get(place)) for place, question in enumerate(quiz.questions) if shown

@@ -155,4 +155,4 @@ def before_upgrade(chat: Chat, place: int, text: str) -> Reply:
             number=place + 1,
         ),
     )
-    return Reply(offer, ((chat.again(_("Save my answer"), SAVE),),))
+    return Reply(offer, (tuple(chat.choices({SAVE: _("Save my answer")}, {})),))

@@ -27,6 +27,7 @@ from lms_cluster.classroom.people.arrivals import has_arrived, has_unused_accoun
 from lms_cluster.classroom.people.mailboxes import is_address_doubtful, with_doubtful_address
 from lms_cluster.classroom.people.sign_in_links import has_unused_link
 from lms_cluster.classroom.permissions import ADMINISTRATOR, EVERYONE, STAFF, role_name, roles_of
+from lms_cluster.classroom.quizzes.open_questions import anybody_may_have_begun
 from lms_cluster.classroom.standing.missing_work import is_settled
 from lms_cluster.classroom.times import timestamp
 from protos import lms_pb2 as lms
@@ -141,8 +142,9 @@ def _describe_missing_work(items: Sequence[lms.Item], assignment: Assignment, no
     )
     writing = OpenQuestion.select(OpenQuestion.student).where(OpenQuestion.assignment == assignment.number)
     begun = {*values(unfinished), *values(writing)}
+    is_unknown = anybody_may_have_begun(assignment, now_ms)
     for item in items:
-        item.user.has_begun = item.id in begun
+        item.user.has_begun = is_unknown or item.id in begun
         dates = extensions.dates(assignment, item.id)
         item.user.due.CopyFrom(timestamp(dates.due_ms))
         item.user.has_more_time = dates.extended and not dates.is_late(now_ms)

@@ -22,7 +22,9 @@ from lms_cluster.classroom.submissions.submissions import (
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from storage.state.events import Audience
+from storage.state.models.quizzes import QuizAnswer
 from storage.state.models.submissions import Submission
+from storage.state.sets import among
 
 
 @command(
@@ -68,4 +70,6 @@ def _accept(team: Sequence[Submission]) -> list[Submission]:
             row.late = due_dates(row.assignment, row.student_id).is_late(row.sent_ms)
             accepted.append(row)
         row.save()
+    delayed = among(QuizAnswer.submission, [row.number for row in accepted]) & (QuizAnswer.sent_ms > 0)
+    QuizAnswer.update(answered_ms=QuizAnswer.sent_ms, sent_ms=0).where(delayed).execute()
     return accepted

@@ -4,20 +4,23 @@ with a copy of the attempt's other answers, until an instructor accepts it."""
 
 from __future__ import annotations
 
-from datetime import timedelta
-
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import DueDates
 from lms_cluster.classroom.quiz_content.essays import is_not_held
 from lms_cluster.classroom.quiz_content.quiz_questions import fix_marking_rules
+from lms_cluster.classroom.quizzes.answer_times import (
+    Times,
+    latest_times,
+    possible_made_ms,
+)
 from lms_cluster.classroom.quizzes.drafts import ANSWER_COLUMNS, fitting_text, settle_drafts
-from lms_cluster.classroom.quizzes.open_questions import open_question
+from lms_cluster.classroom.quizzes.open_questions import question_at_close
 from lms_cluster.classroom.quizzes.quiz_grades import hold, sheets_of
 from lms_cluster.classroom.quizzes.undecided_texts import UNDECIDED_NOTE
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
-from protos.limits import QUIZ_DRAFTS_MAX, SENT_AGO_MAX
+from protos.limits import QUIZ_DRAFTS_MAX
 from storage.state.models.assignments import Assignment
 from storage.state.models.quizzes import QuizAnswer
 from storage.state.models.submissions import Submission
@@ -32,14 +35,11 @@ def timely_ms(
     """When the text was sent, if that may have been before the close. Of a text that is sent again, the nodes
     know only when its question was shown."""
     if data.sent_again:
-        shown = open_question(assignment, context.author.username)
+        shown = question_at_close(assignment, context.author.username)
         is_for_it = shown and (shown.attempt, shown.question) == (data.attempt, data.question)
         return shown.shown_ms if shown and is_for_it else None
-    oldest_ms = context.now_ms - SENT_AGO_MAX // timedelta(milliseconds=1)
-    earliest_ms = max(assignment.created_ms, assignment.opens_ms or 0, oldest_ms)
-    return (
-        context.made_ms if earliest_ms <= context.made_ms and not dates.is_closed(context.made_ms) else None
-    )
+    made_ms = possible_made_ms(assignment, context)
+    return made_ms if made_ms and not dates.is_closed(made_ms) else None
 
 
 def hold_text(
@@ -67,7 +67,7 @@ def hold_text(
         QuizAnswer.undecided_sha256 == "",
     )
     # After an extension, the student may have given answers that the waiting work lacks.
-    last_ms = max((row.answered_ms for row in answers.where(is_not_held())), default=0)
+    last_ms = max((row.claimed_ms for row in answers.where(is_not_held())), default=0)
     complete = [each for each in waiting if each.sent_ms >= last_ms]
     source = max((each.number for each in complete or since_then), default=None)
     rows = [row for row in answers.order_by(QuizAnswer.number) if row.submission_id == source]
@@ -75,14 +75,12 @@ def hold_text(
         raise lms_error(
             "QUESTION_ANSWERED", assignment=ids.ASSIGNMENT.id(assignment.number), question=place + 1
         )
-    sent_ms = max([made_ms, *(row.answered_ms for row in rows)])
-    copies = [
-        (row.question, row.answer, row.text, row.is_draft, row.answered_ms, row.received_ms) for row in rows
-    ]
+    sent_ms = max([made_ms, *(row.claimed_ms for row in rows)])
+    copies = [(row.question, row.answer, row.text, row.is_draft, *latest_times([row])) for row in rows]
     text = UNDECIDED_NOTE if data.undecided_sha256 else data.text
     if data.sent_again:  # a row of its own, so that the note takes no room from a short text
-        copies.append((place, "", AGAIN_NOTE, True, sent_ms, context.now_ms))
-    copies.append((place, "", fitting_text(quiz, place, text, rows), True, sent_ms, context.now_ms))
+        copies.append((place, "", AGAIN_NOTE, True, *Times(sent_ms, context.now_ms)))
+    copies.append((place, "", fitting_text(quiz, place, text, rows), True, *Times(sent_ms, context.now_ms)))
     fix_marking_rules(assignment, context.version)
     is_new = QuizAnswer.number >= next_number(QuizAnswer)
     insert_rows(ANSWER_COLUMNS, [(assignment.number, student, *each) for each in copies])

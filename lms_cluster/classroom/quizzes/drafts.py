@@ -11,6 +11,11 @@ from peewee import Expression, fn
 
 from lms_cluster.classroom.points import hundredths_of
 from lms_cluster.classroom.quiz_content.quiz_questions import characters_max, is_right, marking_rules
+from lms_cluster.classroom.quizzes.answer_times import (
+    CLAIMED_MS,
+    TIME_COLUMNS,
+    Times,
+)
 from lms_cluster.classroom.standing.penalties import Penalties
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
@@ -28,12 +33,11 @@ ANSWER_COLUMNS = (
     QuizAnswer.answer,
     QuizAnswer.text,
     QuizAnswer.is_draft,
-    QuizAnswer.answered_ms,
-    QuizAnswer.received_ms,
+    *TIME_COLUMNS,
 )
 
-FirstMessage = tuple[str, int, int, int]
-"""A student's first undecided message: the student, the question, the time that counts, and the arrival."""
+FirstMessage = tuple[str, int, Times]
+"""A student's first undecided message: the student, the question and the times."""
 
 
 def drafts_for(place: int, rows: Sequence[QuizAnswer]) -> list[QuizAnswer]:
@@ -80,8 +84,7 @@ def add_empty_drafts(assignment: Assignment, quiz: lms.NewQuiz, attempts: Expres
         fn.JSON_GROUP_ARRAY(QuizAnswer.question),
         fn.SUM(QuizAnswer.is_draft),
         # With MAX, SQLite takes other columns from that row.
-        QuizAnswer.answered_ms,
-        QuizAnswer.received_ms,
+        *TIME_COLUMNS,
         fn.MAX(QuizAnswer.number),
     ).where(QuizAnswer.assignment == assignment.number, attempts)
     empty = []
@@ -110,31 +113,31 @@ def settle_drafts(
     timely text or undecided message late: they follow LATE_NOTE, and staff decide what they are worth."""
     attempts &= QuizAnswer.assignment == assignment.number
     rows = QuizAnswer.select(
-        QuizAnswer.student, QuizAnswer.question, QuizAnswer.number, QuizAnswer.text, QuizAnswer.answered_ms
+        QuizAnswer.student, QuizAnswer.question, QuizAnswer.number, QuizAnswer.text, CLAIMED_MS
     )
     drafts: dict[tuple[str, int], dict[int, str]] = {}
     extensions = Penalties([assignment.number]).extensions
     late: dict[int, str] = {}
-    for student, place, number, text, answered_ms in tuples(
+    for student, place, number, text, claimed_ms in tuples(
         rows.where(attempts, QuizAnswer.is_draft).order_by(QuizAnswer.number)
     ):
         drafts.setdefault((student, place), {})[number] = text
-        if has_passed_ms(extensions.due_ms(assignment, student), answered_ms):
+        if has_passed_ms(extensions.due_ms(assignment, student), claimed_ms):
             late[number] = student
-    others = QuizAnswer.select(QuizAnswer.student, fn.MAX(QuizAnswer.answered_ms), QuizAnswer.received_ms)
+    others = QuizAnswer.select(QuizAnswer.student, fn.MAX(CLAIMED_MS), *TIME_COLUMNS)
     others = others.where(attempts, among(QuizAnswer.student, late.values()), ~among(QuizAnswer.number, late))
     latest = {
         student: times
-        for student, _, *times in undecided
-        if not has_passed_ms(extensions.due_ms(assignment, student), times[0])
+        for student, _, times in undecided
+        if not has_passed_ms(extensions.due_ms(assignment, student), times.claimed_ms)
     }
     has_text = fn.SUM(QuizAnswer.text != "") | among(QuizAnswer.student, latest)
-    for student, *times in tuples(others.group_by(QuizAnswer.student).having(has_text)):
-        latest[student] = times
+    for student, _, *last_times in tuples(others.group_by(QuizAnswer.student).having(has_text)):
+        latest[student] = Times(*last_times)
     timely = {
         student: times
         for student, times in latest.items()
-        if not has_passed_ms(extensions.due_ms(assignment, student), times[0])
+        if not has_passed_ms(extensions.due_ms(assignment, student), times.claimed_ms)
     }
     rules = marking_rules(assignment)
     kept: list[tuple[str, bool, int]] = []
@@ -151,5 +154,5 @@ def settle_drafts(
         else:
             kept.append((QUIZ_DRAFT_SEPARATOR.join(filter(None, texts.values())), True, last))
     update_rows([QuizAnswer.text, QuizAnswer.is_draft], [QuizAnswer.number], kept)
-    update_rows([QuizAnswer.answered_ms, QuizAnswer.received_ms], [QuizAnswer.number], dated)
+    update_rows(TIME_COLUMNS, [QuizAnswer.number], dated)
     delete_rows([QuizAnswer.number], joined)

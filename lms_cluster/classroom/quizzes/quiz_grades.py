@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Callable, Mapping, Sequence
+from enum import Enum, auto
 from functools import cache, partial
 from itertools import starmap
 from typing import NamedTuple
@@ -24,6 +25,10 @@ from lms_cluster.classroom.quiz_content.quiz_questions import (
     marking_rules,
     points_for,
     quiz_of,
+)
+from lms_cluster.classroom.quizzes.answer_times import (
+    TIME_COLUMNS,
+    Times,
 )
 from lms_cluster.classroom.quizzes.drafts import add_empty_drafts, settle_drafts
 from lms_cluster.classroom.quizzes.undecided_texts import note_undecided, take_undecided
@@ -75,10 +80,8 @@ class Sheet(NamedTuple):
     student: str
     answers: Mapping[int, str]
     """The keys are the indexes of the questions."""
-    answered_ms: int
-    """The time of the last answer."""
-    received_ms: int
-    """When the last answer reached the nodes."""
+    times: Times
+    """The times of the last answer."""
     drafts: tuple[int, ...] = ()
     """The questions whose answers the student has not confirmed."""
 
@@ -120,8 +123,7 @@ def sheets_of(assignment: Assignment, condition: Expression, by: Field) -> dict[
         fn.GROUP_CONCAT(given, _SEPARATOR),
         fn.JSON_GROUP_ARRAY(QuizAnswer.question).filter(QuizAnswer.is_draft),
         # With MAX, SQLite takes other columns from that row.
-        QuizAnswer.answered_ms,
-        QuizAnswer.received_ms,
+        *TIME_COLUMNS,
         fn.MAX(QuizAnswer.number),
     )
     rows = rows.where((QuizAnswer.assignment == assignment.number) & condition).group_by(by).order_by(by)
@@ -129,11 +131,10 @@ def sheets_of(assignment: Assignment, condition: Expression, by: Field) -> dict[
         key: Sheet(
             student,
             dict(zip(map(int, places.split(",")), answers.split(_SEPARATOR), strict=True)),
-            answered_ms,
-            received_ms,
+            Times(*times),
             tuple(json.loads(drafts)),
         )
-        for key, student, places, answers, drafts, answered_ms, received_ms, _ in tuples(rows)
+        for key, student, places, answers, drafts, *times, _ in tuples(rows)
     }
 
 
@@ -152,18 +153,24 @@ def finish(
             sheet.student,
             attempt,
             marker.text(sheet),
-            late=has_passed_ms(penalties.extensions.due_ms(assignment, sheet.student), sheet.answered_ms),
-            submitted_ms=sheet.answered_ms,
-            received_ms=sheet.received_ms,
+            late=has_passed_ms(
+                penalties.extensions.due_ms(assignment, sheet.student), sheet.times.answered_ms
+            ),
+            submitted_ms=sheet.times.answered_ms,
+            sent_ms=sheet.times.sent_ms,
+            received_ms=sheet.times.received_ms,
+            disclosed_ms=sheet.times.disclosed_ms,
         )
         for sheet, attempt in attempts
     ]
     numbers = _add_with_receipts(work, context)
     grades = []
     for number, (sheet, _) in zip(numbers, attempts, strict=True):
-        if sheet.needs_staff(quiz):
+        needs_staff = sheet.needs_staff(quiz)
+        if needs_staff or sheet.times.sent_ms:
             id_ = ids.SUBMISSION.id(number)
             context.notify(lms.EVENT_KIND_SUBMISSION_RECEIVED, id_, Audience.INSTRUCTORS, sheet.student)
+        if needs_staff:
             continue
         marks = _automatic_marks(assignment, sheet, penalties, context, marker.total(sheet))
         grades.append(NewVersion(number, 1, marks, released_ms=context.now_ms))
@@ -185,8 +192,9 @@ def hold(assignment: Assignment, quiz: lms.NewQuiz, sheets: Sequence[Sheet], con
             min(0, lowest.get(sheet.student, 0)) - 1,
             marker.text(sheet),
             submitted_ms=context.now_ms,
-            sent_ms=sheet.answered_ms,
-            received_ms=sheet.received_ms,
+            sent_ms=sheet.times.claimed_ms,
+            received_ms=sheet.times.received_ms,
+            disclosed_ms=sheet.times.disclosed_ms,
         )
         for sheet in sheets
     ]
@@ -311,7 +319,7 @@ def _with_essays_regraded(
 def _automatic_marks(
     assignment: Assignment, sheet: Sheet, penalties: Penalties, context: ApplyContext, earned: int
 ) -> Marks:
-    penalty = penalties.of(assignment, sheet.student, sheet.answered_ms, earned)
+    penalty = penalties.of(assignment, sheet.student, sheet.times.answered_ms, earned)
     return Marks(earned, assignment.author_id, context.now_ms, *penalty)
 
 
@@ -352,6 +360,43 @@ def _settle_texts(
     return note_undecided(assignment, undecided)
 
 
+class _Fate(Enum):
+    COUNTS = auto()
+    HELD = auto()
+    DISCARDED = auto()
+
+
+def _fate_of_repeat(
+    assignment: Assignment,
+    sheet: Sheet,
+    parts: lms.EssayAttempt,
+    before: tuple[StoredGrade | None, lms.EssayAttempt | None],
+    penalties: Penalties,
+    context: ApplyContext,
+) -> _Fate:
+    """Unless the best attempt counts, an unfinished one replaces the one before, and must surely be better.
+    `before` has the grade and the parts of that one."""
+    grade, rival = before
+    earned = parts.automatic + (parts.essays_max if assignment.best_attempt else 0)
+    score, if_accepted = (
+        earned - penalties.of(assignment, sheet.student, time_ms, earned).deducted_hundredths
+        for time_ms in (sheet.times.answered_ms, sheet.times.claimed_ms)
+    )
+    is_excused = grade is not None and grade.excused
+    if grade is not None:
+        to_beat = grade.score
+    elif rival is not None and not assignment.best_attempt:
+        to_beat = rival.automatic + rival.essays_max
+    else:
+        return _Fate.COUNTS
+    if score > to_beat and not is_excused:
+        return _Fate.COUNTS
+    if parts.essays_max and context.version >= QUIZ_DRAFTS_VERSION:
+        is_harmless = assignment.best_attempt or (grade is not None and score == to_beat)
+        return _Fate.COUNTS if is_harmless and not is_excused else _Fate.HELD
+    return _Fate.HELD if if_accepted > to_beat and not is_excused else _Fate.DISCARDED
+
+
 # Without `since`: there are quizzes only if all nodes know them.
 @command(
     "close_quiz",
@@ -362,7 +407,7 @@ def _settle_texts(
 )
 def close_quiz(data: CloseQuiz, context: ApplyContext) -> lms.PostResponse:
     """Grades unfinished attempts with what was answered. One that might lower a grade is discarded, or held
-    for an instructor if it has a text to grade."""
+    for an instructor if it has a text to grade, or is better at the time at which it was sent."""
     assignment = existing_assignment(data.assignment_id)
     is_begun = QuizAnswer.submission.is_null()
     authors = QuizAnswer.select(QuizAnswer.student).where(
@@ -387,28 +432,18 @@ def close_quiz(data: CloseQuiz, context: ApplyContext) -> lms.PostResponse:
     finished, discarded, held = [], [], []
     for student in students:
         sheet, earlier = begun[student], newest.get(student)
+        fate = _Fate.COUNTS
         if student in not_begun:  # the message may ask for more time, so it must not use up an attempt
+            fate = _Fate.HELD
+        elif earlier is not None:
+            before = grades.get(earlier.number), waiting.get(earlier.number)
+            fate = _fate_of_repeat(assignment, sheet, marker.parts(sheet), before, penalties, context)
+        if fate is _Fate.HELD:
             held.append(sheet)
-            continue
-        if earlier is not None:
-            # Unless the best attempt counts, this one replaces the earlier one, and must surely be better.
-            parts, grade = marker.parts(sheet), grades.get(earlier.number)
-            earned = parts.automatic + (parts.essays_max if assignment.best_attempt else 0)
-            score = earned - penalties.of(assignment, student, sheet.answered_ms, earned).deducted_hundredths
-            if grade is not None:
-                is_worse = grade.excused or score <= grade.score
-            else:
-                rival = None if assignment.best_attempt else waiting.get(earlier.number)
-                is_worse = rival is not None and score <= rival.automatic + rival.essays_max
-            if is_worse and parts.essays_max and context.version >= QUIZ_DRAFTS_VERSION:
-                is_harmless = assignment.best_attempt or (grade is not None and score == grade.score)
-                if not is_harmless or (grade is not None and grade.excused):
-                    held.append(sheet)
-                    continue
-            elif is_worse:
-                discarded.append(student)
-                continue
-        finished.append((sheet, 1 if earlier is None else earlier.attempt + 1))
+        elif fate is _Fate.DISCARDED:
+            discarded.append(student)
+        else:
+            finished.append((sheet, 1 if earlier is None else earlier.attempt + 1))
     _discard.run(assignment.number, json.dumps(discarded))
     numbers = finish(assignment, quiz, finished, context)
     graded: list[tuple[str, str]] = []

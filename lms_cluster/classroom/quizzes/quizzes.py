@@ -40,16 +40,21 @@ from lms_cluster.classroom.quiz_content.quiz_questions import (
     without_right_answers,
 )
 from lms_cluster.classroom.quiz_content.typed_answers import comparable
+from lms_cluster.classroom.quizzes.answer_times import (
+    Times,
+    latest_times,
+    times_of_answer,
+)
 from lms_cluster.classroom.quizzes.delayed_texts import hold_text, timely_ms
 from lms_cluster.classroom.quizzes.drafts import delete_drafts, drafts_for, fitting_text, with_drafts
 from lms_cluster.classroom.quizzes.open_questions import (
     forget_open_question,
     note_open_question,
     open_question,
+    question_at_close,
 )
 from lms_cluster.classroom.quizzes.quiz_grades import Sheet, finish
 from lms_cluster.classroom.quizzes.undecided_texts import undecided_for
-from lms_cluster.classroom.submissions.counted_time import WorkTime, time_of_work
 from lms_cluster.classroom.submissions.submissions import (
     SubmissionStatus,
     attempt_count,
@@ -111,8 +116,8 @@ def answer_quiz(data: lms.NewQuizAnswer, context: ApplyContext) -> lms.PostRespo
     quiz, student = quiz_of(assignment), context.author.username
     attempt = 1 + attempt_count(assignment, student)
     (rows, undecided), dates = _unfinished(assignment, student), due_dates(assignment, student)
-    time = time_of_work(context, assignment, dates, rows[-1].answered_ms if rows else 0)
-    made_ms = timely_ms(assignment, dates, data, context) if dates.is_closed(time.counted_ms) else None
+    times = times_of_answer(assignment, dates, rows, context)
+    made_ms = timely_ms(assignment, dates, data, context) if dates.is_closed(times.answered_ms) else None
     if data.draft and not data.remove_draft and made_ms and 0 < data.attempt <= attempt:
         require_open(assignment, dates, data.attempt, made_ms)
         held = hold_text(assignment, quiz, data, _place_of_draft(assignment, quiz, data), made_ms, context)
@@ -122,12 +127,12 @@ def answer_quiz(data: lms.NewQuizAnswer, context: ApplyContext) -> lms.PostRespo
         return context.accepted(item)
     if data.attempt < attempt:
         raise lms_error("ATTEMPT_FINISHED", assignment=ids.ASSIGNMENT.id(assignment.number))
-    require_open(assignment, dates, attempt, time.counted_ms)
+    require_open(assignment, dates, attempt, times.answered_ms)
     fields = Fields()
     if data.attempt != attempt:
         fields.wrong("attempt", "WRONG_VALUE", expected=attempt, sent=data.attempt)
     elif data.draft or data.remove_draft or data.shown:
-        _change_drafts(assignment, quiz, data, rows, undecided, time, context)
+        _change_drafts(assignment, quiz, data, rows, undecided, times, context)
         return context.accepted()
     if data.question >= len(quiz.questions):
         fields.wrong("question", "UNKNOWN_QUESTION", count=len(quiz.questions))
@@ -143,8 +148,7 @@ def answer_quiz(data: lms.NewQuizAnswer, context: ApplyContext) -> lms.PostRespo
     answers = [row for row in rows if not row.is_draft]
     if confirmed is not None:
         # The button makes nobody late.
-        last = max([confirmed, *answers], key=lambda row: row.answered_ms)
-        time = time._replace(counted_ms=last.answered_ms, received_ms=last.received_ms)
+        times = latest_times([confirmed, *answers])
     delete_drafts([*drafts, *drafts_for(data.question, undecided)])
     forget_open_question(assignment, student)
     fix_marking_rules(assignment, context.version)
@@ -156,13 +160,12 @@ def answer_quiz(data: lms.NewQuizAnswer, context: ApplyContext) -> lms.PostRespo
             question=data.question,
             answer="" if is_text else answer,
             text=answer if is_text else "",
-            answered_ms=time.counted_ms,
-            received_ms=time.received_ms,
+            **times._asdict(),
         )
     )
     if len(answers) < len(quiz.questions):
         return context.accepted()
-    sheet = Sheet(student, {row.question: row.given for row in answers}, time.counted_ms, time.received_ms)
+    sheet = Sheet(student, {row.question: row.given for row in answers}, times)
     (number,) = finish(assignment, quiz, [(sheet, attempt)], context)
     (receipt,) = _receipt.rows(number)
     submission = receipt.submission
@@ -183,13 +186,13 @@ def _change_drafts(
     data: lms.NewQuizAnswer,
     rows: Sequence[QuizAnswer],
     undecided: Sequence[QuizAnswer],
-    time: WorkTime,
+    times: Times,
     context: ApplyContext,
 ) -> None:
     place = _place_of_draft(assignment, quiz, data)
     _require_unanswered(assignment, place, rows)
     if data.shown:
-        note_open_question(assignment, context.author.username, data, time.counted_ms)
+        note_open_question(assignment, context.author.username, data, times.answered_ms)
         return
     noted = undecided_for(data, drafts_for(place, undecided))
     if data.remove_draft:
@@ -204,7 +207,7 @@ def _change_drafts(
             QuizAnswer.number == noted[0].number
         ).execute()
         return
-    if noted and due_dates(assignment, context.author.username).is_late(time.counted_ms):
+    if noted and due_dates(assignment, context.author.username).is_late(times.answered_ms):
         return  # sending a message again does not make it late
     delete_drafts(noted)
     QuizAnswer.create(
@@ -214,9 +217,8 @@ def _change_drafts(
         answer="",
         text=text,
         undecided_sha256=data.undecided_sha256,
-        answered_ms=time.counted_ms,
-        received_ms=time.received_ms,
         is_draft=True,
+        **times._asdict(),
     )
 
 
@@ -304,12 +306,13 @@ def _for_student(assignment: Assignment, quiz: lms.NewQuiz, student: str, now_ms
     data.questions.extend(
         question if data.right_answers else without_right_answers(question) for question in quiz.questions
     )
-    if shown := open_question(assignment, student):
+    is_closed = extensions.dates(assignment, student).is_closed(now_ms)
+    if shown := (question_at_close if is_closed else open_question)(assignment, student):
         data.open_question.CopyFrom(
             lms.OpenQuestion(attempt=shown.attempt, question=shown.question, version=shown.version)
         )
     (answers, undecided), own_ms = _unfinished(assignment, student), extensions.due_ms(assignment, student)
-    data.undecided_in_time = any(not has_passed_ms(own_ms, row.answered_ms) for row in undecided)
+    data.undecided_in_time = any(not has_passed_ms(own_ms, row.claimed_ms) for row in undecided)
     if not answers:
         answers = _newest_finished(assignment, student)
         if answers:
@@ -318,7 +321,7 @@ def _for_student(assignment: Assignment, quiz: lms.NewQuiz, student: str, now_ms
         answers = [row for row in answers if row.text or not row.is_draft]
     else:
         data.drafts.extend(
-            lms.QuizAnswer(question=row.question, text=row.text, late=has_passed_ms(own_ms, row.answered_ms))
+            lms.QuizAnswer(question=row.question, text=row.text, late=has_passed_ms(own_ms, row.claimed_ms))
             for row in answers
             if row.is_draft
         )
@@ -334,7 +337,7 @@ def _for_student(assignment: Assignment, quiz: lms.NewQuiz, student: str, now_ms
         data.answers.append(
             answer_message(row.question, question, row.given, rules, graded=graded and not row.is_draft)
         )
-        data.answers[-1].late = not data.finished and has_passed_ms(own_ms, row.answered_ms)
+        data.answers[-1].late = not data.finished and has_passed_ms(own_ms, row.claimed_ms)
     return data
 
 

@@ -8,6 +8,10 @@ from hashlib import sha256
 
 from peewee import Expression, fn
 
+from lms_cluster.classroom.quizzes.answer_times import (
+    TIME_COLUMNS,
+    Times,
+)
 from lms_cluster.classroom.quizzes.drafts import ANSWER_COLUMNS, FirstMessage
 from protos import lms_pb2 as lms
 from protos.limits import QUIZ_DRAFT_SEPARATOR
@@ -33,12 +37,11 @@ def take_undecided(assignment: Assignment, attempts: Expression) -> list[FirstMe
         QuizAnswer.student,
         # With MIN, SQLite takes other columns from that row.
         QuizAnswer.question,
-        QuizAnswer.answered_ms,
-        QuizAnswer.received_ms,
+        *TIME_COLUMNS,
         fn.MIN(QuizAnswer.number),
     )
     rows = rows.where(undecided).group_by(QuizAnswer.student).order_by(QuizAnswer.student)
-    found = [(student, place, counted, received) for student, place, counted, received, _ in tuples(rows)]
+    found = [(student, place, Times(*times)) for student, place, *times, _ in tuples(rows)]
     if found:
         QuizAnswer.delete().where(undecided).execute()
     return found
@@ -56,7 +59,7 @@ def note_undecided(assignment: Assignment, messages: Sequence[FirstMessage]) -> 
     not_begun = set(students) - set(values(QuizAnswer.select(QuizAnswer.student).where(own).distinct()))
     notes = [
         (assignment.number, student, place, "", UNDECIDED_NOTE, True, *times)
-        for student, place, *times in messages
+        for student, place, times in messages
         if student in not_begun
     ]
     insert_rows(ANSWER_COLUMNS, notes)

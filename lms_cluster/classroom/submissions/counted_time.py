@@ -164,8 +164,8 @@ def quiz_disclosures(now_ms: int) -> dict[int, int]:
 
 
 def require_no_new_disclosure(before: dict[int, int], now_ms: int) -> None:
-    """Refuses a command of the staff after which answers that are on their way would be late: nobody can
-    accept the time of an answer. Extending the quiz is possible. Raises LmsError ANSWERS_AWAITED."""
+    """Refuses a command of the staff after which answers that are on their way would be late, or miss the
+    close. Extending the quiz is possible. Raises LmsError ANSWERS_AWAITED."""
     if any(ms > before.get(number, ms) for number, ms in quiz_disclosures(now_ms).items()):
         raise lms_error("ANSWERS_AWAITED")
 

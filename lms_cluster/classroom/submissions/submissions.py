@@ -599,7 +599,9 @@ def submission_item(
         sent_accepted=bool(row.arrived_ms),
         if_accepted=status.if_accepted,
         held=row.is_held,
-        held_unfinished=row.is_held and status.essays is not None and row.received_ms < row.submitted_ms,
+        held_unfinished=row.is_held
+        and row.received_ms < row.submitted_ms
+        and bool(quizzes_of([row.assignment_id])),
         essay_attempt=status.essays,
         arrived_at=timestamp(row.received_ms) if status.arrival_matters else None,
         disclosed_at=timestamp(row.disclosed_ms) if row.disclosed_ms else None,

@@ -21,6 +21,8 @@ class Quiz(BaseModel):
     content = written(BlobField(), NewQuiz)
     marking_rules = since(9, IntegerField(default=0))
     """The version of the rules at its first answer, by which all answers are marked. 0 before rules 10."""
+    was_open_unnoted = since(11, BooleanField(default=False))
+    """Students may have seen its first question, for a text, while the nodes could store no OpenQuestion."""
 
     class Meta:
         since = 7
@@ -49,6 +51,10 @@ class QuizAnswer(BaseModel):
     """The student has not confirmed the text. An unfinished attempt can have several for one question."""
     undecided_sha256 = since(11, written(TextField(default="")))
     """Instead of a draft's text, until the student has said that the message is an answer."""
+    sent_ms = since(11, PastTimeField(default=0))
+    """An earlier time than `answered_ms`, which an instructor can accept; or 0."""
+    disclosed_ms = since(11, PastTimeField(default=0))
+    """If students got something that can contain a solution between `sent_ms` and the arrival: when."""
 
     class Meta:
         since = 7
@@ -57,6 +63,10 @@ class QuizAnswer(BaseModel):
     @property
     def given(self) -> str:
         return self.answer or self.text
+
+    @property
+    def claimed_ms(self) -> int:
+        return self.sent_ms or self.answered_ms
 
 
 class OpenQuestion(BaseModel):

@@ -11,6 +11,7 @@ import pytest_asyncio
 from bot.client import LmsClient, LmsError
 from bot.core.messages import Moment, View
 from bot.core.moves import after_move
+from lms_cluster.node.replication import Proposer
 from tests.cards.course import FILES, mid_term
 
 pytestmark = pytest.mark.slow
@@ -335,3 +336,107 @@ async def test_a_message_with_a_stated_password_is_replaced_in_the_chat(course, 
     assert len(course.place.deleted) == 1
     assert text in [reply.text.plain for _, reply in course.place.said]
     assert "hunter2xyz" not in repr((course.place.said, course.store.load("ada"), course.rows()))
+
+
+@pytest_asyncio.fixture
+async def short(course, monkeypatch):
+    """Ada has opened A9, which is due in two minutes and takes late work."""
+    monkeypatch.setitem(FILES, "short.txt", b"Who elects? (10 points)\n= most servers\n")
+    await course.play('grace: short.txt /newquiz Short "2026-11-05 12:02" | [Confirm]')
+    for change in ("cutoff 2026-11-08", "late 10%/day"):
+        await course.play(f"grace: /changeassignment A9 {change} | [Confirm]")
+    await course.play("ada: /quiz Short")
+
+
+@pytest.mark.parametrize("down", ["bot", "nodes"])
+@pytest.mark.parametrize(
+    ("command", "then"),
+    [("", "[Save my answer]"), ("", "/grades"), ("", "hello there"), ("/quiz A9 question=1/1 ", "/grades")],
+)
+async def test_staff_can_accept_the_time_of_an_answer_that_an_outage_has_made_late(
+    course, short, down, command, then
+):
+    message = {"text": f"{command}most servers", "sent_at": course.clock().timestamp() + 30}
+    if down == "bot":
+        await course.play("clock: 60")
+        await course._send("ada", **message)
+    else:
+        await course.play("clock: 1")
+        with pytest.MonkeyPatch.context() as outage:
+            outage.setattr(LmsClient, "_post", unavailable)
+            await course._send("ada", **message)
+        await course.play("clock: 60\nada: [Try again]")
+    await course.play(f"ada: {then}\nclock: 9000")
+    close(course)
+    assert "Sent in time" in await said(course, "ada: /quiz Short")
+    assert "1 submission was sent earlier" in await said(course, "grace: /pending")
+    assert (await lms(course, "grace").submission("S6")).late
+    await course.play(
+        "grace: /submissions accept=S6 | [Confirm]"
+        if then != "hello there"
+        else "grace: /submissions accept=S6"
+    )
+    work = await lms(course, "grace").submission("S6")
+    assert ("most servers" in work.text, work.late) == (True, False)
+    assert "due date:] hello" in work.text or "Short, 10 / 10" in await said(course, "ada: /quiz Short")
+
+
+async def test_a_late_answer_does_not_get_the_time_of_a_delayed_one(course):
+    await course.play("grace: /changeassignment A8 cutoff 2026-11-08 | [Confirm]")
+    sent_at = course.clock().timestamp() + 30
+    await course.play(f"clock: 60\nada.2: /quiz A8 question=2/1 {SECOND}\nclock: 5")
+    await course._send("ada", text=f"/quiz A8 question=1/1 {FIRST}", sent_at=sent_at)
+    work = await lms(course, "grace").submission("S6")
+    assert (work.late, work.if_accepted) == (True, None)
+
+
+@pytest.mark.parametrize(
+    ("is_reply", "text"),
+    [
+        (True, "My password is hunter2xyz"),
+        (False, "My password is hunter2xyz"),
+        (False, "It is correct horse"),
+    ],
+)
+async def test_a_final_answer_with_a_password_becomes_a_draft_without_it(course, short, is_reply, text):
+    await course.play(f"ada: {NEW_SESSION} | /quiz Short")
+    deleted = len(course.place.deleted)
+    if is_reply:
+        await course._send("ada", text=text, reply_to=course.place.ids[-1], message="7")
+    else:
+        await course._send("ada", text=f"/quiz A9 question=1/1 {text}", message="7")
+    (draft,) = (await lms(course, "ada").quiz("A9")).drafts
+    assert (draft.text[-6:], len(course.place.deleted)) == ("is •••", deleted + 1)
+    assert text[-10:] not in repr((course.place.said, course.store.load("ada"), course.rows()))
+
+
+async def test_an_unfinished_attempt_that_is_better_at_its_time_of_sending_is_not_discarded(
+    course, monkeypatch
+):
+    monkeypatch.setitem(FILES, "sums.txt", b"1 + 1? (20 points)\n= 2\n\n2 + 2? (19 points)\n= 4\n")
+    await course.play('grace: sums.txt /newquiz Sums "2026-11-05 12:02" | [Confirm]')
+    for change in ("cutoff 2026-11-08", "late 10%/day", "attempts 2"):
+        await course.play(f"grace: /changeassignment A9 {change} | [Confirm]")
+    sent_at = course.clock().timestamp() + 30
+    await course.play("ada: /quiz Sums | 3 | 4 | [Try again]\nclock: 60")
+    await course._send("ada", text="2", sent_at=sent_at)
+    await course.play("clock: 9000")
+    close(course)
+    work = await lms(course, "grace").submission("S7")
+    assert (work.held_unfinished, work.if_accepted.late) == (True, False)
+
+
+@pytest.mark.parametrize(
+    "then", ["ada: [Save my answer]", f"ada.2: /quiz Early | [Send a missing] | {FIRST}"]
+)
+async def test_a_text_for_a_question_that_was_shown_during_the_upgrade_is_no_zero(course, then):
+    with pytest.MonkeyPatch.context() as upgrade:
+        upgrade.setattr(Proposer, "_nodes_below", lambda proposer, version: ["n2"] if version > 11 else [])
+        await course.play('grace: essays.txt /newquiz Early "2026-11-05 12:02" | [Confirm]')
+        await course.play(f"clock: 1\nada: /quiz Early | {FIRST}\nclock: 5")
+        assert "0 points" not in await said(course, "grace: /missing A9")
+    await course.play("linus: /ask instructor Is the upgrade over?\nclock: 60")
+    assert "0 points" not in await said(course, "grace: /missing A9")
+    await course.play(then)
+    work = await lms(course, "grace").submission("S6")
+    assert (FIRST in work.text, work.held) == (True, True)

@@ -1,0 +1,66 @@
+"""The times of an answer. Those of an attempt's last answer become the times of its submission."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import timedelta
+from typing import NamedTuple
+
+from peewee import fn
+
+from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.deadlines.due_dates import DueDates
+from lms_cluster.classroom.rules_versions import QUIZ_DRAFTS_VERSION
+from lms_cluster.classroom.submissions.counted_time import time_of_work
+from protos.limits import SENT_AGO_MAX
+from storage.state.models.assignments import Assignment
+from storage.state.models.quizzes import QuizAnswer
+
+SENT_AGO_MAX_MS = SENT_AGO_MAX // timedelta(milliseconds=1)
+TIME_COLUMNS = (QuizAnswer.answered_ms, QuizAnswer.received_ms, QuizAnswer.sent_ms, QuizAnswer.disclosed_ms)
+CLAIMED_MS = fn.COALESCE(fn.NULLIF(QuizAnswer.sent_ms, 0), QuizAnswer.answered_ms)
+
+
+class Times(NamedTuple):
+    """The values of TIME_COLUMNS."""
+
+    answered_ms: int
+    received_ms: int
+    sent_ms: int = 0
+    disclosed_ms: int = 0
+
+    @property
+    def claimed_ms(self) -> int:
+        """The time that counts if an instructor believes the client."""
+        return self.sent_ms or self.answered_ms
+
+
+def possible_made_ms(assignment: Assignment, context: ApplyContext) -> int | None:
+    """When the client says that the student has made the request, unless that is too long ago."""
+    earliest_ms = max(assignment.created_ms, assignment.opens_ms or 0, context.now_ms - SENT_AGO_MAX_MS)
+    return context.made_ms if earliest_ms <= context.made_ms else None
+
+
+def times_of_answer(
+    assignment: Assignment, dates: DueDates, earlier: Sequence[QuizAnswer], context: ApplyContext
+) -> Times:
+    """No answer counts from before an earlier one of its attempt."""
+    time = time_of_work(context, assignment, dates, earlier[-1].answered_ms if earlier else 0)
+    made_ms = possible_made_ms(assignment, context) or time.counted_ms
+    sent_ms = max([made_ms, *(row.claimed_ms for row in earlier)])
+    if (
+        context.version < QUIZ_DRAFTS_VERSION
+        or sent_ms >= time.counted_ms
+        or not dates.is_late(time.counted_ms)
+    ):
+        return Times(time.counted_ms, time.received_ms)
+    disclosed_ms = time.disclosed_ms if sent_ms < time.disclosed_ms else 0
+    return Times(time.counted_ms, time.received_ms, sent_ms, disclosed_ms)
+
+
+def latest_times(rows: Sequence[QuizAnswer]) -> Times:
+    last = max(rows, key=lambda row: row.answered_ms)
+    sent_ms = max(row.claimed_ms for row in rows)
+    if sent_ms == last.answered_ms:
+        return Times(last.answered_ms, last.received_ms)
+    return Times(last.answered_ms, last.received_ms, sent_ms, last.disclosed_ms)
