@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Mapping
-
-from lxml import etree
+from typing import TYPE_CHECKING
 
 from documents.archives import MEMBERS_MAX, Archive, ArchiveError, Fault
 from documents.errors import ExtractionError
 from documents.hidden.findings import Unseen
+
+if TYPE_CHECKING:
+    from lxml import etree
 
 UNPACKED_BYTES_MAX = 128 * 1024 * 1024
 RATIO_MAX = 100
@@ -44,6 +46,8 @@ def extraction_error(error: ArchiveError) -> ExtractionError:
 
 
 def parsed_xml(part: bytes) -> etree._Element:
+    from lxml import etree  # noqa: PLC0415 (a node starts without it)
+
     parser = etree.XMLParser(
         resolve_entities=False, no_network=True, huge_tree=True, remove_comments=True, remove_pis=True
     )
@@ -59,3 +63,7 @@ def parts_named(content: bytes, pattern: str) -> Iterator[bytes]:
     """Raises ArchiveError."""
     archive = Archive(content, UNPACKED_BYTES_MAX, only=re.compile(pattern).fullmatch)
     return (archive.read_part(member.path) for member in archive.members)
+
+
+def name_of(markup: etree._Element) -> str:
+    return str(markup.tag).rpartition("}")[2]

@@ -17,7 +17,7 @@ _RIGHT = r"(?:correct|right|richtige?|korrekte?)"
 _ANSWER = (
     rf"(?:(?:the|die) )?(?:{_RIGHT} (?:option|choice)s?"
     rf"|(?:(?:{_RIGHT}|model|sample|expected|final|suggested|bonne) )?"
-    r"(?:answer key|answers?|ans\.?|solutions?|antwort(?:en)?|(?:muster)?lösung(?:en)?|réponse|respuesta"
+    r"(?:answer\skey|answers?|ans\.?|solutions?|antwort(?:en)?|(?:muster)?lösung(?:en)?|réponse|respuesta"
     r"|resposta|risposta|antwoord|ответ|答案)(?: correc?t[ae])?)"
     r"(?:\(s\))?"
 )

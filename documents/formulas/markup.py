@@ -5,11 +5,14 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Mapping
 from itertools import islice
-
-from lxml import etree
+from typing import TYPE_CHECKING
 
 from documents.formulas.latex import fraction, is_mixed_number, operand, stands_alone
 from documents.model import DOUBTFUL
+from documents.office import name_of
+
+if TYPE_CHECKING:
+    from lxml import etree
 
 OFFICE_MATH = "{http://schemas.openxmlformats.org/officeDocument/2006/math}"
 NEIGHBOURS_MAX = 20
@@ -41,7 +44,7 @@ def formula_text(element: etree._Element) -> str:
 def _text(element: etree._Element) -> str:
     if not isinstance(element.tag, str):
         return ""
-    name = etree.QName(element).localname
+    name = name_of(element)
     if name in _UNSEEN or name.endswith("Pr"):
         return ""
     # Office names the parts (num, den, e), MathML gives them by order.
@@ -68,7 +71,7 @@ def _fraction(element: etree._Element, parts: list[str]) -> str:
 
 def _neighbour(element: etree._Element, *, preceding: bool) -> str:
     """The characters beside the element, if its parent writes its parts in a row."""
-    if etree.QName(element.getparent()).localname in {*_FORMS, *_LOWER_UPPER, *_BOTH}:
+    if name_of(element.getparent()) in {*_FORMS, *_LOWER_UPPER, *_BOTH}:
         return ""
     siblings = islice(element.itersiblings("*", preceding=preceding), NEIGHBOURS_MAX)
     texts = ("".join(each.itertext()).strip() for each in siblings)
@@ -79,7 +82,7 @@ def _accent(element: etree._Element, parts: list[str]) -> str:
     """Office's hat or bar. One line has no exact form for it across several signs."""
     text = "".join(parts)
     bar = "\u0305" if _property(element, "pos", "bot") == "top" else "\u0332"
-    accent = _property(element, "chr", "\u0302") if etree.QName(element).localname == "acc" else bar
+    accent = _property(element, "chr", "\u0302") if name_of(element) == "acc" else bar
     return text + accent if len(text) == 1 else f"{DOUBTFUL}({text}){accent}"
 
 
@@ -101,7 +104,7 @@ def _root_of_degree(element: etree._Element, parts: list[str]) -> str:
 
 def _sum_or_integral(element: etree._Element, parts: list[str]) -> str:
     sign = _property(element, "chr", "∫")
-    names = [etree.QName(child).localname for child in element if _text(child)]
+    names = [name_of(child) for child in element if _text(child)]
     limits = {name: part for name, part in zip(names, parts, strict=True) if name in {"sub", "sup"}}
     marks = "".join(
         f"{mark}{operand(limits[name])}" for name, mark in (("sub", "_"), ("sup", "^")) if name in limits
@@ -121,7 +124,7 @@ def _fenced(element: etree._Element, parts: list[str]) -> str:
 
 def _property(element: etree._Element, name: str, default: str) -> str:
     """A property of an Office element. An empty value means no character."""
-    found = element.find(f"{OFFICE_MATH}{etree.QName(element).localname}Pr/{OFFICE_MATH}{name}")
+    found = element.find(f"{OFFICE_MATH}{name_of(element)}Pr/{OFFICE_MATH}{name}")
     return default if found is None else str(found.get(f"{OFFICE_MATH}val", ""))
 
 

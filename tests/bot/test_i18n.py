@@ -243,7 +243,6 @@ NOT_SHOWN = {
     *("this week", "next week", "this weekend", "this month"),
     *("diese woche", "nächste woche", "am wochenende", "diesen monat"),
     "the my for der die das mein meine fuer",
-    "p div li tr ul ol table blockquote h1 h2 h3 h4 h5 h6",
     "(correct|right|richtig|korrekt|lösung|solution|key$|answer key|answers?$|antwort$)",
 }
 """Compared with what libraries, servers and people say."""
@@ -261,7 +260,10 @@ IN_FILES = {
 
 @pytest.mark.slow
 def test_every_text_in_the_commands_is_marked_for_translation() -> None:
-    sources = {*BOT.glob("commands/**/*.py"), *BOT.glob("core/*.py"), BOT / "notifications.py"}
+    packages = "commands core arguments replies files reading tables quiz_formats course_folder"
+    packages += " autograder submission_archives"
+    sources = {path for each in packages.split() for path in (BOT / each).rglob("*.py")}
+    sources |= {BOT / "notifications.py", BOT / "chat.py"}
     for path in sources:
         for line, words in _unmarked(ast.parse(path.read_text("utf-8"))):
             if words not in NOT_SHOWN | OF_CANVAS | IN_FILES and not words.startswith("/"):

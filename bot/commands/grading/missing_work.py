@@ -71,7 +71,8 @@ async def preview_missing(chat: Chat, values: Values) -> Card:
     require_not_withdrawn(assignment)
     title = phrases.item_label(assignment.id, assignment.title)
     if assignment.is_estimated:
-        raise LmsError("FAILED_PRECONDITION", "NODES_OUTDATED", "The node does not say who still has time.")
+        # The node does not say who still has time.
+        raise LmsError("FAILED_PRECONDITION", "NODES_OUTDATED", "")
     if not assignment.past_due:
         when = chat.calendar.absolute(assignment.everybodys_due)
         raise BadValue(_("{assignment} is not due until {when}.", assignment=title, when=when))

@@ -18,7 +18,6 @@ from documents.formats.word.styles import (
     Numbering,
     Settings,
     Styles,
-    name_of,
     number_in,
     paragraph_settings,
     settings_of,
@@ -27,7 +26,7 @@ from documents.formulas.markup import OFFICE_MATH, formula_text
 from documents.hidden.findings import Unseen
 from documents.hidden.markers import is_placeholder
 from documents.model import Element, Node, element, plain_text, within
-from documents.office import HIDDEN_SHAPE, open_archive, parsed_xml, parts_named, signs_in
+from documents.office import HIDDEN_SHAPE, name_of, open_archive, parsed_xml, parts_named, signs_in
 from documents.text_files import without_control_characters
 
 COLUMNS_MAX = 63

@@ -10,7 +10,7 @@ from string import ascii_lowercase
 from lxml import etree
 
 from documents.hidden.conditions import is_for_staff
-from documents.office import STYLES_DEEP_MAX
+from documents.office import STYLES_DEEP_MAX, name_of
 
 WORD = "{http://schemas.openxmlformats.org/wordprocessingml/2006/main}"
 OFF = frozenset({"", "0", "false", "off", "none"})
@@ -20,10 +20,6 @@ _NAMES = {"w": WORD[1:-1]}
 _ROMAN = ("", "i", "ii", "iii", "iv", "v", "vi", "vii", "viii", "ix")
 
 Settings = dict[str, str]
-
-
-def name_of(markup: etree._Element) -> str:
-    return str(markup.tag).rpartition("}")[2]
 
 
 def settings_of(markup: etree._Element | None, path: str) -> Settings:
