@@ -9162,7 +9162,7 @@ class GetDraftsResponse(_message.Message):
     DRAFTS_FIELD_NUMBER: _builtins.int
     STORAGE_KEY_FIELD_NUMBER: _builtins.int
     storage_key: _builtins.bytes
-    """32 bytes with which a client encrypts what the caller has not sent yet. They change with the username and the cluster's secret."""
+    """32 bytes with which a client encrypts what the caller has not sent yet. They change with the cluster's secret."""
     @_builtins.property
     def drafts(self) -> Global___SavedDrafts: ...
     def __init__(
