@@ -193,7 +193,7 @@ async def _for_question(chat: Chat, assignment: Assignment, quiz: Quiz, values: 
     if values["answer"] is None:
         # Begins another attempt.
         return await _continue(chat, assignment, quiz, again=asked[1] == quiz.attempt)
-    if values["ask"]:
+    if values["ask"] or values.get(PREPARED) == text_answers.SAVE:
         return await _plain_message(chat, assignment, quiz, values)
     takes_text = any(each.takes_text for each in quiz.questions[asked[0] : asked[0] + 1])
     # What looks like a password can be the right answer, so the student must be able to correct the text.
