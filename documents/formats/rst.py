@@ -39,7 +39,7 @@ _DIRECTIVE = re.compile(
     + _INDENTED.format("outer")
     + r"|^(?P<indent>[ \t]*+)\.\. "
     + r"(?:(?P<code>[\w-]*(?:code(?:-block)?|plot|python|execute))|(?P<name>[\w:-]+))"
-    + r"::(?P<title>.*)(?:\n(?P<option>(?P=indent)[ \t]++):[\w-]++:(?!`).*(?:\n(?P=option)[ \t].*)*+)*+"
+    + r"::(?P<title>.*)(?>(?:\n(?P<option>(?P=indent)[ \t]++):[\w-]++:(?!`).*(?:\n(?P=option)[ \t].*)*)*)"
     + f"(?(code)(?P<lines>{_INDENTED.format('indent')}))",
     re.MULTILINE,
 )
@@ -63,10 +63,10 @@ def _for_docutils(found: re.Match[str]) -> str:
 
     indent, name, title = found.group("indent", "name", "title")
     head = found[0].removesuffix(found["lines"] or "")
-    if indent is None or re.search(r":hid(?:e|den)\b|:include-source: false", head) or marker_in_prose(head):
+    if indent is None or re.search(r":hid(?:e|den)\b", head) or marker_in_prose(head):
         return found[0]
     if found["code"]:
-        return f"{indent}.. code::\n{found['lines']}"
+        return f"{indent}.. code::\n{found['lines'].partition(' ====')[0]}"  # Runestone's tests follow
     if name.lower() in directives or _NOT_PRINTED.fullmatch(name):
         return found[0]
     return f"\n{indent}{title.strip() * (name != 'only')}\n\n{indent}.. container::\n"

@@ -81,7 +81,7 @@ _COMMENT = re.compile(
 )
 _BLOCK_COMMENT = re.compile(r"(?s)(?<!\S)(?:[/(]\*++|[{/]-++|%\{|#=)!?\s.*?(?:\*[/)]|-[}/]|%\}|=#|\Z)")
 _DOCSTRING = re.compile(r"""(?s)("{3}|'{3})(.*?)(?:\1|\Z)""")
-_PUNCTUATION = re.compile(r"(?m)^[ \t]*+\* |(?<=\w) (?:-{2,3}|[%;!]) ")
+_PUNCTUATION = re.compile(r"(?m)^[ \t]*+\* |(?<=\w) (?:-{2,3}|[%;!]) (?![A-Z]{3})")
 """Bullets and dashes, which would begin a comment in code."""
 _CODE_CONDITION = re.compile(
     r"^\s*+(?:#(?:el)?if\w*+|# ++(?:el)?if(?:n?def| !?defined)|#!?\[cfg|ifn?(?:def|eq)\b)"
@@ -152,6 +152,10 @@ _HIDDEN_EXERCISE = re.compile(
     r"\.\. exercise::.{0,200}+(?:\n[ \t]++:.{0,200}+){0,9}\n[ \t]++:hidden:"
     # The questions of Runestone contain their keys.
     r"|\.\. (?:mchoice|fillintheblank|parsonsprob|clickablearea|dragndrop)::"
+    r"|\.\. activecode::(?=(?s:.{0,5000}?)\n[ \t]++====\n)"
+    # Sphinx and its extensions do not show these.
+    r"|(?i::instructoronly:|:suppress:|:include-source: false)"
+    r"|\.\. only:: ++(?!(?:not )?(?:builder_|format_)?(?:html|latex|epub|text|man)\b).*"
 )
 _UNDERSTOOD = re.compile(
     r"\b(?:echo|include|(?:when|unless)-\w++) ?= ?[^,}]*+|\b(?:fig|tbl|eq|sec)-[\w-]++"

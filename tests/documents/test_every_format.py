@@ -140,3 +140,24 @@ def test_cells_that_conditional_formatting_may_hide_need_a_yes(colour, asks):
     book.active.conditional_formatting.add("A1", FormulaRule(["B1=0"], font=Font(color=colour)))
     book.save(content := io.BytesIO())
     assert bool(doubts_in("a.xlsx", content.getvalue())) == asks
+
+
+@pytest.mark.parametrize(
+    "start",
+    [
+        "reveal:: a\n   :instructoronly:\n",
+        "ipython::\n   :suppress:\n",
+        "plot::\n   :include-source: False\n",
+        "only:: internal\n",
+        "activecode:: a\n\n   pass\n   ====",
+    ],
+)
+def test_what_sphinx_does_not_show_is_not_read_and_needs_a_yes(start):
+    content = f"Count.\n\n.. {start}\n   heron\n".encode()
+    assert "heron" not in plain_text(extracted(Format.RST, content).sections)
+    assert doubts_in("a.rst", content)
+
+
+@pytest.mark.parametrize("line", [b"x = 1 -- BEGIN SOLUTION", b"x = 1 % SOLUTION"])
+def test_a_marker_after_code_in_prose_needs_a_yes(line):
+    assert doubts_in("a.rst", line)
