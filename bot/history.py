@@ -43,6 +43,8 @@ class Message:
     request: str = ""
     reply_to: Json | None = None
     takes_reply: bool = False
+    blocks: list[Json] = field(default_factory=list)
+    """The same as `spans`, with its structure; empty for a text that has none."""
 
     @property
     def text(self) -> str:

@@ -77,5 +77,5 @@ def digest(messages: Sequence[Reply]) -> Reply:
 
 
 def _without_mark(text: Text) -> Text:
-    mark, *rest = text.spans
-    return Text((Span(mark.text.removeprefix(f"{NOTIFICATION_MARK} "), mark.style), *rest))
+    mark = text.spans[0]
+    return Text((Span(mark.text.removeprefix(f"{NOTIFICATION_MARK} "), mark.style), *text.parts[1:]))

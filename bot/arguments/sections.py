@@ -144,8 +144,7 @@ def _marked(reply: Reply, sections: Sequence[str], words: str | None) -> Reply:
     """Names the sections, and keeps them in the buttons."""
     if words is not None:
         option = ",".join(map(handle, sections)) or ALL
-        rows = ([_with_option(each, option) for each in row] for row in reply.buttons)
-        reply = replace(reply, buttons=tuple(kept for row in rows if (kept := tuple(filter(None, row)))))
+        reply = reply.changing_buttons(lambda each: _with_option(each, option))
     return replace(reply, text=lines(reply.text, _note(sections, words))) if sections else reply
 
 

@@ -511,6 +511,8 @@ class Command:
     """A sentence for the help that says when the command asks for confirmation."""
     confirm_label: LazyText | None = None
     """The label of the button that confirms. Default: "Confirm"."""
+    is_dangerous: bool = False
+    """It deletes or withdraws something, which that button shows."""
     for_sender: bool = False
     """Usable in a group too, only by a person with one of the roles: Conversation.sender."""
     collects: bool = False

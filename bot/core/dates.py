@@ -10,6 +10,7 @@ from zoneinfo import ZoneInfo
 
 from babel.dates import get_day_names, get_month_names
 
+from bot.core.blocks import When
 from bot.core.command import Arg, BadValue
 from bot.core.date_phrases import BEGINNING_OF_DAY, END_OF_DAY, corrected, is_date, read_date, read_span
 from bot.core.i18n import LazyText, _, current_language, ngettext, time_zone
@@ -17,6 +18,7 @@ from bot.core.phrases import shorten
 
 ZONE_NAME = r"(?:UTC|GMT)(?: ?[+-]\d[\d:]*)?|[ECMP][SD]?T|[CE]ES?T|MES?Z|[BJ]ST|AE[SD]T|A[Oo]E|(?-i:IST)"
 """A pattern for the common abbreviations of time zones. "Ist" is also a German word."""
+_NEAR = timedelta(days=150)
 _ZONE = re.compile(r"[A-Z]{3,5}")
 _WRITTEN = re.compile(r"(\d{4}-\d\d-\d\d \d\d:\d\d) UTC")
 _IN_UTC = re.compile(r" ?(?:UTC|GMT)$|(?<=\d)Z$")
@@ -83,6 +85,22 @@ class Calendar:
             time=f"{local:%H:%M}",
             zone=_zone_name(local, self.zone),
         )
+
+    def day(self, moment: datetime, word: str = "") -> When:
+        """ "6 Nov" behind the word, for a row of a list. It has the year if that is not near."""
+        local = self._local(moment)
+        month = get_month_names("abbreviated", locale=current_language())[local.month]
+        year = local.year if abs(moment - self.now()) > _NEAR else ""
+        return When(f"{word} {_('{day} {month}', day=local.day, month=month)} {year}".strip())
+
+    def when(self, moment: datetime, word: str = "") -> When:
+        """ "Fri 6 Nov 18:00" behind the word, for a deadline in a list. A history keeps it, so it is never
+        "tomorrow"."""
+        local = self._local(moment)
+        weekday = get_day_names("abbreviated", "stand-alone", current_language())[local.weekday()]
+        words = f"{self.day(moment, f'{word} {weekday}').words} {local:%H:%M}"
+        offset = (local.utcoffset() or timedelta()) // timedelta(minutes=1)
+        return When(words, _zone_name(local, self.zone), offset)
 
     def relative(self, moment: datetime) -> str:
         """ "in 3 days", "2 hours ago"."""

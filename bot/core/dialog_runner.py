@@ -398,14 +398,15 @@ class DialogRunner:
         self, command: Command, card: Reply, dialog: Dialog, error: AnyText, confirm_label: LazyText | None
     ) -> None:
         confirm = Button(str(confirm_label or _("Confirm")), f"confirm:{steps.tag(dialog)}")
+        confirm = confirm.dangerous if command.is_dangerous else confirm.primary
         answers = (
             with_digest(with_version(confirm, dialog), dialog.effects or 0),
             with_version(Button(_("Cancel"), f"cancel:{steps.tag(dialog)}"), dialog),
         )
         removals = removal_buttons(command, dialog) if command.collects else ()
         removals = tuple(with_version(each, dialog) for each in removals)
-        own = (tuple(_with_tag(button, dialog) for button in row) for row in card.buttons)
-        rows = (*own, answers, *((removals,) if removals else ()))
+        card = card.changing_buttons(lambda button: _with_tag(button, dialog))
+        rows = (*card.buttons, answers, *((removals,) if removals else ()))
         await self.suspended.drop()
         card = _with_unused(card, dialog)
         if dialog.resumed:

@@ -8,7 +8,7 @@ from enum import Enum
 from typing import Protocol
 
 from bot.core.i18n import _, megabytes
-from bot.core.richtext import Text, lines
+from bot.core.richtext import Text, lines, rewritten
 
 AMBIGUOUS = "several"
 """Reply.on_reply of a message about several items: the core then asks which one is meant."""
@@ -117,7 +117,8 @@ class Incoming:
     press: str = ""
     """The data of the pressed button; text and files are empty then."""
     pressed_on: str = ""
-    """The id of the message with the button, if the adapter can edit messages."""
+    """The id of the message with the button, if the adapter can edit messages. With a text: the message whose
+    fields have written it, as those of a search or a form do."""
     message: str = ""
     """The message's id, for deleting it."""
     reply_to: str = ""
@@ -176,6 +177,14 @@ class Opens(Enum):
     """A group that the user chooses, and to which the bot is added."""
 
 
+class Weight(Enum):
+    PRIMARY = "primary"
+    """The step that most people take next. A reply has at most one."""
+    PLAIN = "plain"
+    DANGEROUS = "dangerous"
+    """It deletes or withdraws something."""
+
+
 @dataclass(frozen=True, slots=True)
 class Button:
     label: str
@@ -183,6 +192,15 @@ class Button:
     """A command line with colons, for example "grade:S17". At most 64 bytes of UTF-8."""
     opens: Opens | None = None
     """None: the command starts in this chat. Services without groups ignore it."""
+    weight: Weight = field(default=Weight.PLAIN, compare=False)
+
+    @property
+    def primary(self) -> Button:
+        return replace(self, weight=Weight.PRIMARY)
+
+    @property
+    def dangerous(self) -> Button:
+        return replace(self, weight=Weight.DANGEROUS)
 
 
 @dataclass(frozen=True, slots=True)
@@ -278,7 +296,7 @@ class Unfinished:
 class Reply:
     text: Text
     buttons: tuple[tuple[Button, ...], ...] = ()
-    """Rows of buttons."""
+    """Rows of buttons, also those that blocks of the text have. A page offers no others."""
     files: tuple[OutgoingFile, ...] = ()
     secret_next: bool = False
     """The next message is a password: the console hides it, Telegram deletes it."""
@@ -328,8 +346,16 @@ class Reply:
         return replace(self, text=lines(self.text, line), brief=self.brief and lines(self.brief, line))
 
     def keeping_buttons(self, is_kept: Callable[[Button], bool]) -> Reply:
-        rows = (tuple(filter(is_kept, row)) for row in self.buttons)
-        return replace(self, buttons=tuple(filter(None, rows)))
+        return self.changing_buttons(lambda button: button if is_kept(button) else None)
+
+    def changing_buttons(self, change: Callable[[Button], Button | None]) -> Reply:
+        """Changes them in the blocks of the text too. None removes a button."""
+
+        def changed(value: object) -> object:
+            return change(value) if isinstance(value, Button) else NotImplemented
+
+        rows = rewritten(self.buttons, changed)
+        return replace(self, text=rewritten(self.text, changed), buttons=tuple(filter(None, rows)))
 
 
 @dataclass(slots=True)

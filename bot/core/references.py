@@ -14,8 +14,8 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
 from functools import partial
 
-from bot.core.messages import Reply
-from bot.core.richtext import Text, label
+from bot.core.messages import Button, Reply
+from bot.core.richtext import Span, Text, label, rewritten
 
 LABEL_CHARACTERS_MAX = 48
 """The longest title that a button shows in full."""
@@ -121,17 +121,24 @@ def _texts(reply: Reply) -> list[str]:
 def _changed(reply: Reply, change: Callable[[str, bool], str]) -> Reply:
     """`change` gets each text of the reply, and whether it is a label."""
 
+    def changed(value: object) -> object:
+        match value:
+            case Span():
+                return Span(change(value.text, False), value.style, value.detail)
+            case Button():
+                return replace(value, label=change(value.label, True))
+            case str():
+                return change(value, False)
+        return NotImplemented
+
     def spans(text: Text) -> Text:
-        return Text(tuple(replace(span, text=change(span.text, False)) for span in text.spans))
+        return rewritten(text, changed)
 
     poll, topic, unfinished = reply.poll, reply.topic, reply.unfinished
     return replace(
         reply,
         text=spans(reply.text),
-        buttons=tuple(
-            tuple(replace(button, label=change(button.label, True)) for button in row)
-            for row in reply.buttons
-        ),
+        buttons=rewritten(reply.buttons, changed),
         brief=reply.brief and spans(reply.brief),
         poll=poll and replace(poll, description=spans(poll.description)),
         topic=topic and replace(topic, title=change(topic.title, True)),

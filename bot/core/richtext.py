@@ -1,20 +1,24 @@
-"""Formatted text as a list of spans.
+"""Formatted text as a list of spans and blocks.
 
-Each adapter renders the spans in its own way, so text from users can never become markup.
+Each adapter renders them in its own way, so text from users can never become markup.
 """
 
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Sequence
-from dataclasses import dataclass, field, replace
+from abc import ABC, abstractmethod
+from collections.abc import Callable, Iterable, Sequence
+from dataclasses import dataclass, field, fields, is_dataclass, replace
 from enum import Enum
 from itertools import accumulate
+from typing import Any, TypeVar
 from unicodedata import category
 
 from bot.core.i18n import AnyText
 from documents.formulas import FORMULA
 from documents.text_files import without_control_characters as without_control_characters  # noqa: PLC0414
+
+T = TypeVar("T")
 
 
 class Style(Enum):
@@ -56,26 +60,48 @@ class Span:
         return replace(self, text=text)
 
 
+class Block(ABC):
+    """A part of a text that a page draws itself, such as a list. It is a frozen dataclass, whose fields the
+    page gets. `bot.core.blocks` has the common ones."""
+
+    __slots__ = ()
+
+    @property
+    @abstractmethod
+    def text(self) -> Text:
+        """The same as spans, for other services and for programs."""
+
+
 @dataclass(frozen=True, slots=True)
 class Text:
     """Line breaks are part of the spans' text."""
 
-    spans: tuple[Span, ...] = ()
+    parts: tuple[Span | Block, ...] = ()
 
     def __add__(self, other: Text) -> Text:
-        return Text(self.spans + other.spans)
+        return Text(self.parts + other.parts)
 
     def replace(self, old: Text, new: Text) -> Text:
-        """Replaces the first run of the spans of `old` with `new`."""
-        size = len(old.spans)
-        for at in range(len(self.spans) - size + 1):
-            if self.spans[at : at + size] == old.spans:
-                return Text(self.spans[:at] + new.spans + self.spans[at + size :])
+        """Replaces the first run of the parts of `old` with `new`."""
+        size = len(old.parts)
+        for at in range(len(self.parts) - size + 1):
+            if self.parts[at : at + size] == old.parts:
+                return Text(self.parts[:at] + new.parts + self.parts[at + size :])
         return self
+
+    @property
+    def spans(self) -> tuple[Span, ...]:
+        """With the text of each block in its place."""
+        return tuple(
+            span for part in self.parts for span in ((part,) if isinstance(part, Span) else part.text.spans)
+        )
 
     @property
     def plain(self) -> str:
         return "".join(span.text for span in self.spans)
+
+
+Content = Text | Block | AnyText
 
 
 def plain(text: AnyText) -> Text:
@@ -116,18 +142,42 @@ def spoiler(text: AnyText) -> Text:
     return Text((Span(str(text), Style.SPOILER),))
 
 
-def join(parts: Iterable[Text | AnyText], separator: str = "") -> Text:
-    """Join texts; strings become plain text."""
-    spans: list[Span] = []
+def join(parts: Iterable[Content], separator: str = "") -> Text:
+    """Join texts; strings become plain text. A block without text, such as an empty list, gets no
+    separator."""
+    joined: list[Span | Block] = []
+    has_begun = False
     for part in parts:
-        if spans and separator:
-            spans.append(Span(separator))
-        spans.extend(part.spans if isinstance(part, Text) else (Span(str(part)),))
-    return Text(tuple(spans))
+        if isinstance(part, Block) and not part.text.parts:
+            joined.append(part)
+            continue
+        if has_begun and separator:
+            joined.append(Span(separator))
+        if isinstance(part, Text):
+            joined += part.parts
+        else:
+            joined.append(part if isinstance(part, Block) else Span(str(part)))
+        has_begun = has_begun or not isinstance(part, Text) or bool(part.parts)
+    return Text(tuple(joined))
 
 
-def lines(*parts: Text | AnyText) -> Text:
+def lines(*parts: Content) -> Text:
     return join(parts, "\n")
+
+
+def rewritten(value: T, change: Callable[[Any], Any]) -> T:
+    """The text or block with changes at any depth. `change` gets each value, and returns what takes its
+    place, or NotImplemented to have the parts of that value changed. A None in a sequence is left out."""
+    new: Any = change(value)
+    if new is not NotImplemented:
+        pass
+    elif isinstance(value, tuple | list):
+        new = tuple(each for old in value if (each := rewritten(old, change)) is not None)
+    elif is_dataclass(value) and not isinstance(value, type):
+        new = type(value)(*(rewritten(getattr(value, each.name), change) for each in fields(value)))
+    else:
+        new = value
+    return new  # type: ignore[no-any-return]
 
 
 def label(words: str) -> str:

@@ -10,6 +10,7 @@ from bot import arguments
 from bot.chat import Chat
 from bot.client import File, LmsError, Part, Receipt, Window
 from bot.core import phrases
+from bot.core.blocks import Search, row_buttons
 from bot.core.command import Arg, BadValue, Option
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import (
@@ -24,7 +25,7 @@ from bot.core.messages import (
     StoredFile,
 )
 from bot.core.rehearsal import REHEARSING
-from bot.core.richtext import Text, bold, lines
+from bot.core.richtext import Content, bold, lines
 from bot.core.richtext import label as as_label
 from documents.model import DOUBTFUL
 from protos.limits import FILES_MAX
@@ -44,22 +45,24 @@ SENT_TOGETHER_BYTES_MAX = 20 * 1024 * 1024
 
 def card(
     headline: AnyText,
-    *details: Text | AnyText,
+    *details: Content,
     buttons: Sequence[Button] = (),
     pager: Sequence[Button] = (),
     files: Sequence[OutgoingFile] = (),
     menu: frozenset[Role] | None = None,
     document: Document | None = None,
 ) -> Reply:
-    """`pager` are the buttons for other pages, in one row below `buttons`."""
-    rows = in_rows(buttons) + ((tuple(pager),) if pager else ())
-    return Reply(lines(bold(headline), *details), rows, tuple(files), menu=menu, document=document)
+    """The buttons of the lists in `details` come first. `pager` are those for other pages, in one row below
+    `buttons`."""
+    text = lines(bold(headline), *details)
+    rows = (*row_buttons(text.parts), *in_rows(buttons), *([tuple(pager)] if pager else []))
+    return Reply(text, rows, tuple(files), menu=menu, document=document)
 
 
 def saved_card(
     receipt: Receipt[Any],
     headline: AnyText,
-    *details: Text | AnyText,
+    *details: Content,
     buttons: Sequence[Button] = (),
     files: Sequence[OutgoingFile] = (),
 ) -> Reply:
@@ -103,8 +106,15 @@ class ListPage(Generic[T]):
     place: tuple[str, ...]
     """The line "Page 1 of 3", or nothing for a single page."""
     pager: tuple[Button, ...]
+    command: str
 
-    def card(self, headline: AnyText, *details: Text | AnyText, buttons: Sequence[Button] = ()) -> Reply:
+    def search(self, label: str, words: str | None, *options: str) -> list[Search]:
+        """A field for a list that has pages, or has been searched for `words`. The result replaces the list.
+        `options` are the command's other arguments, as for a button."""
+        call = ":".join((self.command, f"{PAGE.name}=1", *options))
+        return [Search(call, label, words or "")] if words or self.place else []
+
+    def card(self, headline: AnyText, *details: Content, buttons: Sequence[Button] = ()) -> Reply:
         """A card that ends with the page's number and the buttons for other pages."""
         return card(headline, *details, *self.place, buttons=buttons, pager=self.pager)
 
@@ -149,7 +159,7 @@ def _list_page(
     shown: Sequence[T], total: int, number: int, pages: int, command: str, *words: str
 ) -> ListPage[T]:
     if pages == 1:
-        return ListPage(shown, total, (), ())
+        return ListPage(shown, total, (), (), command)
     pager = pager_buttons(number, number < pages, command, *words)
     place = _("Page {page} of {pages}", page=number, pages=pages)
     if not pager:
@@ -159,7 +169,7 @@ def _list_page(
             pages=pages,
             next=number % pages + 1,
         )
-    return ListPage(shown, total, (place,), pager)
+    return ListPage(shown, total, (place,), pager, command)
 
 
 def pager_buttons(

@@ -113,6 +113,7 @@ class JsonPrinter:
                         "row": row_number,
                         "label": button.label,
                         "data": button.data,
+                        "weight": button.weight.value,
                     }
                     for row_number, row in enumerate(reply.buttons, start=1)
                     for button in row

@@ -16,7 +16,7 @@ from telegram.constants import ParseMode
 from telegram.error import BadRequest, ChatMigrated, Forbidden, NetworkError, RetryAfter, TelegramError
 from telegram.helpers import create_deep_linked_url
 
-from bot.core.messages import Button, ChatGone, Opens
+from bot.core.messages import Button, ChatGone, Opens, Weight
 from bot.core.parser import start_code
 from bot.core.richtext import Style, Text, without_control_characters
 
@@ -59,6 +59,7 @@ class Place:
 
 PLACE: ContextVar[Place | None] = ContextVar("place", default=None)
 """Where the current task writes; None in private chats."""
+_STYLES = {Weight.PRIMARY: "primary", Weight.DANGEROUS: "danger"}
 _RIGHTS = "&admin=delete_messages+pin_messages+manage_topics"
 """What the bot asks for when somebody adds it to a group."""
 _TAGS = {
@@ -196,7 +197,7 @@ def _button(button: Button, bot: str) -> InlineKeyboardButton:
     if button.opens is not None:
         url = create_deep_linked_url(bot, start_code(button.data), group=button.opens is Opens.GROUP)
         return InlineKeyboardButton(label, url=f"{url}{_RIGHTS if button.opens is Opens.GROUP else ''}")
-    return InlineKeyboardButton(label, callback_data=button.data)
+    return InlineKeyboardButton(label, callback_data=button.data, style=_STYLES.get(button.weight))
 
 
 def _fits(data: str) -> bool:

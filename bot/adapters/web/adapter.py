@@ -10,7 +10,7 @@ from contextvars import Context, ContextVar
 from dataclasses import asdict, dataclass, field, replace
 
 from bot.adapters.local import is_notification
-from bot.adapters.web import limits
+from bot.adapters.web import drawing, limits
 from bot.adapters.web.arrivals import Arrivals
 from bot.adapters.web.browsers import ADAPTER, Browsers
 from bot.adapters.web.records import Records
@@ -40,7 +40,7 @@ from bot.core.messages import (
 from bot.core.parser import BadLine
 from bot.core.phrases import shorten
 from bot.core.progress import ONCE_BUTTONS, works_once
-from bot.core.richtext import Text, plain
+from bot.core.richtext import plain
 from bot.history import Json, Message
 from bot.kept_files import NoRoom
 from bot.standby.draft_keeper import DraftKeeper
@@ -144,10 +144,13 @@ class WebAdapter:
             return ""
         return "current" if commands.signs_in(command) or arg.name.startswith("old") else "new"
 
+    def is_command(self, text: str) -> bool:
+        call = dispatcher.parse_command(text.strip())
+        return call is not None and call.name in self.registry.commands
+
     def answers_unseen(self, incoming: Incoming, state: ChatState) -> bool:
         """Whether the core would hold the text instead of passing it to a Reply.next_message."""
-        call = dispatcher.parse_command(incoming.text.strip())
-        if call is not None and call.name in self.registry.commands:
+        if self.is_command(incoming.text):
             return False
         known = prompts.prompts_of(self.registry, state, self.store.on_reply(incoming.chat, NEXT_MESSAGE))
         return bool(known[-1].call and prompts.other_prompt(self.registry, state, known, incoming))
@@ -175,7 +178,8 @@ class WebAdapter:
             replied=replied.text if replied else "",
             sent_at=incoming.sent_at or self.clock(),
         )
-        if incoming.message and not (hides_replies or self._may_be_secret(state, incoming.text)):
+        is_typed = incoming.message and not (incoming.pressed_on or hides_replies)
+        if is_typed and not self._may_be_secret(state, incoming.text):
             # In memory only, until the core has seen that it is neither a password nor a sign of distress.
             self.timelines.add(chat, self._own_message(incoming, state, replied), transient=True)
         task = asyncio.create_task(self._answer(incoming, state, turn), context=Context())
@@ -200,9 +204,9 @@ class WebAdapter:
             self.timelines.wake(chat)
 
     def _may_be_secret(self, state: ChatState, text: str) -> bool:
-        call = dispatcher.parse_command(text.strip())
-        if self.asked_secret(state) and (call is None or call.name not in self.registry.commands):
+        if self.asked_secret(state) and not self.is_command(text):
             return True
+        call = dispatcher.parse_command(text.strip())
         try:
             return call is not None and dispatcher.may_hold_secret(call, text.strip(), self.registry)
         except BadLine:
@@ -220,7 +224,7 @@ class WebAdapter:
             int(incoming.message),
             self.browsers.reader(incoming.chat, state.username),
             own=True,
-            spans=_spans(plain(incoming.text)),
+            spans=drawing.spans(plain(incoming.text)),
             files=files,
             request=incoming.request_id,
             reply_to=quoted,
@@ -247,7 +251,7 @@ class WebAdapter:
             return sent
         new = replace(await self._message(chat, reply), id=old.id)
         if reply.finishes:
-            new = replace(old, spans=new.spans, buttons=new.buttons)
+            new = replace(old, spans=new.spans, blocks=new.blocks, buttons=new.buttons)
         if turn := _turn.get():
             turn.edited.add(message)
         self.timelines.replace(chat, new)
@@ -262,7 +266,7 @@ class WebAdapter:
         shown_at = 0.0
         try:
             async for piece in reply.pieces:
-                self.timelines.writing[chat] = _spans(piece)
+                self.timelines.writing[chat] = drawing.spans(piece)
                 if time.monotonic() - shown_at >= PIECE_SECONDS:
                     shown_at = time.monotonic()
                     self.timelines.wake(chat)
@@ -320,8 +324,9 @@ class WebAdapter:
         return Message(
             0,
             reader,
-            spans=_spans(reply.text),
-            buttons=[[{"label": each.label, "data": each.data} for each in row] for row in reply.buttons],
+            spans=drawing.spans(reply.text),
+            blocks=drawing.blocks(reply.text),
+            buttons=[[*map(drawing.button, row)] for row in reply.buttons],
             files=[await self._kept(chat, reader, each) for each in reply.files],
             document=asdict(reply.document) if reply.document else None,
             kind=next((kind for kind, applies in kinds.items() if applies), ""),
@@ -348,10 +353,6 @@ class WebAdapter:
         """Returns the key of a new kept file. Raises NoRoom."""
         in_use = self.store.files_in_use({chat, *self.store.files.chats_of(username)})
         return self.store.files.add(chat, username, file, self.clock(), in_use)
-
-
-def _spans(text: Text) -> list[Json]:
-    return [{"text": each.text, "style": each.style.value, "detail": each.detail} for each in text.spans]
 
 
 def _file(name: str, media_type: str, size: int, picture: bool, **source: object) -> Json:

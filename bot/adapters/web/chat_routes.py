@@ -226,6 +226,8 @@ class ChatRoutes:
             incoming = replace(incoming, press=press, pressed_on=_message_id(body, "pressedOn"))
             if view := _view_in(body):
                 incoming = adapter.with_own_parts(incoming, state, view.before or ())
+        elif line := field_of(body, "line", ""):
+            incoming = self._from_fields(incoming, line, _message_id(body, "pressedOn"))
         elif query := field_of(body, "provider", ""):
             incoming = provider_routes.returned(request, incoming, query)
         else:
@@ -243,6 +245,12 @@ class ChatRoutes:
             username = arguments.username(dialog.words["username"])
             return self._attempt_sign_in(incoming, address_of(request), username)
         return adapter.receive(incoming)
+
+    def _from_fields(self, incoming: Incoming, line: str, message: str) -> Incoming:
+        """The line is always a command, so it never answers a question that has come meanwhile."""
+        if not (message and self._adapter.is_command(line)):
+            raise bad_request()
+        return replace(incoming, text=line, pressed_on=message)
 
     def _attempt_sign_in(self, incoming: Incoming, address: str, username: str) -> asyncio.Task[None]:
         """The core limits the attempts of a chat, but anybody can begin a new one. An attempt counts as wrong
@@ -349,7 +357,8 @@ def _owner(chat: str, state: ChatState) -> str:
 
 
 def _leaves_dialog(incoming: Incoming) -> bool:
-    return bool(incoming.press or incoming.provider_response) or incoming.text.strip() == "/cancel"
+    is_button = incoming.press or incoming.pressed_on or incoming.provider_response
+    return bool(is_button) or incoming.text.strip() == "/cancel"
 
 
 def _is_from_this_machine(request: web.Request) -> bool:
@@ -374,6 +383,7 @@ def _shown(message: Message) -> Json:
         "own": message.own,
         "request": message.request,
         "spans": message.spans,
+        "blocks": message.blocks,
         "buttons": message.buttons,
         "files": files,
         "document": message.document,

@@ -8,14 +8,15 @@ from dataclasses import dataclass
 from bot.arguments.days import Days, day_of
 from bot.chat import Chat
 from bot.client import Assignment
-from bot.commands.assignments.assignment_lines import OwnWork, assignment_line, open_button, own_work
+from bot.commands.assignments.assignment_lines import OwnWork, assignment_row, own_work
 from bot.commands.assignments.first_lines import due_line
 from bot.commands.assignments.staff_tasks import staff_tasks
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.blocks import Listing
 from bot.core.i18n import _, ngettext
-from bot.core.messages import Button, Reply, Role
-from bot.core.richtext import Text, bold
+from bot.core.messages import Reply, Role
+from bot.core.richtext import Content
 from bot.replies import PAGE_ITEMS, card
 
 
@@ -119,15 +120,14 @@ async def _agenda(
 
 
 def _agenda_card(chat: Chat, headline: str, agenda: _Agenda) -> Reply:
-    details: list[Text | str] = []
-    buttons: list[Button] = []
+    details: list[Content] = []
     for heading, listed in (
         ("", agenda.within),
         (_("Overdue, but still accepted"), agenda.overdue),
         (_("Due next"), agenda.following),
     ):
-        details += [bold(heading)] if heading and listed else []
-        details += [assignment_line(chat, each, agenda.own) for each in listed[:PAGE_ITEMS]]
+        details.append(
+            Listing([assignment_row(chat, each, agenda.own) for each in listed[:PAGE_ITEMS]], heading)
+        )
         details += phrases.and_more(len(listed) - PAGE_ITEMS)
-        buttons += map(open_button, listed[:PAGE_ITEMS])
-    return card(headline, *details, buttons=[*buttons, menu_button("assignments")])
+    return card(headline, *details, buttons=[menu_button("assignments")])

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from bot.chat import Chat
 from bot.client import Assignment, Grade, Submission
+from bot.core.blocks import Badge, Row, Tone
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Role
 from bot.replies import button
@@ -43,82 +44,68 @@ async def own_work(chat: Chat, assignment_id: str = "") -> OwnWork:
     )
 
 
-def assignment_line(chat: Chat, assignment: Assignment, own: OwnWork) -> str:
-    title = assignment.label
+def assignment_row(chat: Chat, assignment: Assignment, own: OwnWork) -> Row:
+    row, opens = Row(assignment.label, button=open_button(assignment)), assignment.opens_later
     if assignment.withdrawn:
-        return _("{title}, withdrawn", title=title)
-    opens = assignment.opens_later
+        return replace(row, badge=Badge(_("Withdrawn")))
     if opens is not None and assignment.past_term:
-        return _("{title}, never opened", title=title)
+        return replace(row, badge=Badge(_("Never opened")))
     if opens is not None:
-        return _(
-            "{title}, opens {opens}",
-            title=title,
-            opens=chat.calendar.due(opens),
-        )
-    due = chat.calendar.due(assignment.due)
-    if assignment.rules.on_paper:
-        line = _(
-            "{title}, on paper, {when}",
-            title=title,
-            when=due,
-        )
-        return "; ".join([line, *state_words(chat, assignment, own)])
-    return _(
-        "{title}, due {due}; {state}",
-        title=title,
-        due=due,
-        state=", ".join(state_words(chat, assignment, own)),
-    )
+        return replace(row, when=chat.calendar.when(opens, _("opens")))
+    badge, details = state_of(chat, assignment, own)
+    word = _("on paper,") if assignment.rules.on_paper else _("due")
+    return replace(row, when=chat.calendar.when(assignment.due, word), badge=badge, details=details)
 
 
-def state_words(chat: Chat, assignment: Assignment, own: OwnWork) -> list[str]:
+def state_of(chat: Chat, assignment: Assignment, own: OwnWork) -> tuple[Badge | None, list[str]]:
+    """The state of the reader's own work, or of the class, and what else applies to them."""
     if assignment.rules.on_paper:
-        return _state_on_paper(chat, assignment, own)
+        return _state_on_paper(chat, assignment, own), []
     if chat.role is Role.GROUP:
-        return [_("open") if assignment.is_open else _("closed")]
+        return None if assignment.is_open else Badge(_("Closed")), []
     if chat.role is not Role.STUDENT:
-        return [
-            ngettext("handed in by {count} student", "handed in by {count} students", assignment.submissions)
-        ]
-    grade, newest = own.grades.get(assignment.id), own.newest.get(assignment.id)
-    state = []
-    if grade is not None and newest is not None and newest.graded and assignment.rules.best_attempt:
-        state.append(_("best attempt {points}", points=grade_points(grade)))
-    elif grade is not None and (newest is None or grade.id == newest.id):
-        state.append(_("graded {points}", points=grade_points(grade)))
-    elif not assignment.submissions and not assignment.is_open:
-        state.append(_("closed, not handed in"))
-    else:
-        state.append(_own_attempts(assignment.submissions, newest is not None and newest.late))
-        if grade is not None:
-            state.append(_("an earlier attempt graded {points}", points=grade_points(grade)))
-    if assignment.id in own.drafts:
-        state.append(_("draft"))
+        return Badge(_("{count} handed in", count=assignment.submissions)), []
+    badge, details = _own_state(assignment, own)
     if assignment.is_open and assignment.attempts_left is not None:
-        state.append(ngettext("{count} attempt left", "{count} attempts left", assignment.attempts_left))
+        details.append(ngettext("{count} attempt left", "{count} attempts left", assignment.attempts_left))
     if assignment.extended_due is not None:
         section = assignment.due_section
-        state.append(_("date of {section}", section=section) if section else _("extended for you"))
+        details.append(_("date of {section}", section=section) if section else _("extended for you"))
     if assignment.extra_credit:
-        state.append(_("extra credit"))
-    return state
+        details.append(_("extra credit"))
+    return badge, details
 
 
-def _state_on_paper(chat: Chat, assignment: Assignment, own: OwnWork) -> list[str]:
+def _own_state(assignment: Assignment, own: OwnWork) -> tuple[Badge, list[str]]:
+    grade, newest = own.grades.get(assignment.id), own.newest.get(assignment.id)
+    has_draft = assignment.id in own.drafts
+    details = [_("you have a draft")] if has_draft else []
+    if grade is not None and newest is not None and newest.graded and assignment.rules.best_attempt:
+        return Badge(grade_points(grade), Tone.GOOD), [_("best attempt"), *details]
+    if grade is not None and (newest is None or grade.id == newest.id):
+        return Badge(grade_points(grade), Tone.GOOD), details
+    if grade is not None:
+        details.append(_("an earlier attempt graded {points}", points=grade_points(grade)))
+    if assignment.submissions:
+        is_late = newest is not None and newest.late
+        badge = Badge(_("Handed in late"), Tone.WARNING) if is_late else Badge(_("Handed in"), Tone.GOOD)
+        attempt = [_("attempt {number}", number=assignment.submissions)] if assignment.submissions > 1 else []
+        return badge, [*attempt, *details]
+    return _without_work(assignment, has_draft=has_draft), details
+
+
+def _without_work(assignment: Assignment, *, has_draft: bool) -> Badge:
+    if not assignment.is_open:
+        return Badge(_("Closed, not handed in"), Tone.BAD)
+    if assignment.past_due:
+        return Badge(_("Overdue"), Tone.BAD)
+    return Badge(_("Not handed in"), Tone.WARNING) if has_draft else Badge(_("To do"))
+
+
+def _state_on_paper(chat: Chat, assignment: Assignment, own: OwnWork) -> Badge | None:
     if grade := own.grades.get(assignment.id):
-        return [_("graded {points}", points=grade_points(grade))]
-    if chat.role is Role.INSTRUCTOR:
-        return [_("{count} graded", count=assignment.graded)]
-    return []
-
-
-def _own_attempts(attempts: int, late: bool) -> str:
-    if not attempts:
-        return _("not handed in yet")
-    if late:
-        return _("handed in LATE, attempt {attempt}", attempt=attempts)
-    return _("handed in, attempt {attempt}", attempt=attempts)
+        return Badge(grade_points(grade), Tone.GOOD)
+    return Badge(_("{count} graded", count=assignment.graded)) if chat.role is Role.INSTRUCTOR else None
 
 
 def open_button(assignment: Assignment) -> Button:

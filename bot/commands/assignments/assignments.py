@@ -12,10 +12,11 @@ from bot.arguments.days import Days, read_days
 from bot.chat import Chat
 from bot.client import Assignment, AssignmentChange, Extension
 from bot.commands.assignments import agenda, first_lines, router
-from bot.commands.assignments.assignment_lines import assignment_line, open_button, own_work, state_words
+from bot.commands.assignments.assignment_lines import assignment_row, open_button, own_work, state_of
 from bot.commands.assignments.student_view import PREVIEW, preview_assignment, preview_button
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.blocks import Listing
 from bot.core.command import GROUP, SIGNED_IN, Arg, BadValue, Choice, Option, Values
 from bot.core.dates import Calendar
 from bot.core.errors import ignoring
@@ -127,8 +128,9 @@ async def _list(chat: Chat, found: Sequence[Assignment], values: Values) -> Repl
     to_calendar = button(_("Add to my calendar"), "assignments", "calendar=yes")
     return shown.card(
         ngettext("{count} assignment", "{count} assignments", len(found)),
-        *(assignment_line(chat, each, own) for each in shown.items),
-        buttons=[*map(open_button, shown.items), *([to_calendar] if _upcoming(found) else [])],
+        *shown.search(_("Search by title"), words),
+        Listing([assignment_row(chat, each, own) for each in shown.items]),
+        buttons=[to_calendar] if _upcoming(found) else [],
     )
 
 
@@ -203,8 +205,8 @@ async def _assignment_card(chat: Chat, assignment: Assignment, about: str | None
         details.append(
             _("You can read the instructions when it opens: {when}", when=chat.calendar.due(opens))
         )
-    elif state := state_words(chat, assignment, own):
-        details.append(phrases.capitalize(", ".join(state)))
+    elif (state := state_of(chat, assignment, own))[0]:
+        details.append(", ".join([state[0].words, *state[1]]))
     previews = []
     if chat.role is Role.INSTRUCTOR:
         removed = await removed_from_assignment(chat, assignment)
@@ -297,7 +299,7 @@ def _next_steps(chat: Chat, assignment: Assignment) -> list[Button]:
             if assignment.questions:
                 # Shows the result after it has closed.
                 return [button(_("Open the quiz"), "quiz", assignment.id), others]
-            steps = [button(_("Hand in"), "submit", assignment.id)] if assignment.can_hand_in else []
+            steps = [button(_("Hand in"), "submit", assignment.id).primary] if assignment.can_hand_in else []
             if assignment.can_hand_in and assignment.team_max > 1:
                 steps.append(menu_button("team", assignment.id))
             return [*steps, others]

@@ -15,6 +15,7 @@ from bot.commands.grading.team_grades import team_grades
 from bot.commands.routing import menu_button
 from bot.commands.submissions.submissions import circumstances, essays_wait, same_files
 from bot.core import phrases
+from bot.core.blocks import in_panel
 from bot.core.effects import with_digest
 from bot.core.i18n import AnyText, _, ngettext, unless_zero
 from bot.core.messages import Button, Reply
@@ -46,7 +47,7 @@ async def work_card(chat: Chat, submission: Submission, assignment: Assignment) 
     return card(
         await piece_label(chat, submission),
         *await circumstances(chat, submission, assignment),
-        *preview.lines,
+        in_panel(*preview.lines),
         *same_files(submission),
         *runs.card_lines(chat, run, assignment),
         buttons=[

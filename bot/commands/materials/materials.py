@@ -21,6 +21,7 @@ from bot.commands.materials.replacement import REPLACES, uploaded_material
 from bot.commands.materials.scheduled import at_arg, scheduled_card
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.blocks import Listing, in_panel
 from bot.core.command import (
     GROUP,
     MAY_PUBLISH,
@@ -129,9 +130,8 @@ async def _list(chat: Chat, which: str, values: Values) -> Reply:
             words=phrases.shorten(found.words),
         ),
         *found.read_as,
-        *(line for line, _button in shown.items),
+        Listing(shown.items),
         buttons=[
-            *(each for _line, each in shown.items),
             *found.as_typed,
         ],
     )
@@ -214,10 +214,7 @@ async def _page(
         phrases.item_label(material.id, material.title),
         *(_details(chat, material) if number == 1 else []),
         *removed,
-        "",
-        *shown.lines,
-        "",
-        italic(_("Page {page} of {pages}", page=number, pages=len(pages))),
+        in_panel("", *shown.lines, "", italic(_("Page {page} of {pages}", page=number, pages=len(pages)))),
         buttons=[
             *shown.links,
             *_preview_button(material, removed),

@@ -10,11 +10,12 @@ from pathlib import PurePosixPath
 from bot.arguments.weeks import WEEK, week_in
 from bot.chat import Chat
 from bot.client import Assignment, Material
-from bot.commands.assignments.assignment_lines import assignment_line, open_button, own_work
+from bot.commands.assignments.assignment_lines import assignment_row, own_work
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.blocks import Badge, Listing, Row
 from bot.core.i18n import _, ngettext
-from bot.core.messages import Button, Reply
+from bot.core.messages import Reply
 from bot.course_folder.folder import natural_order
 from bot.replies import PAGE_ITEMS, button, paginate
 
@@ -78,38 +79,37 @@ async def week_list(chat: Chat, week: int, page: int | None) -> Reply | None:
     own = await own_work(chat)
     rows = [material_row(each, group.name) for each in group.materials]
     tasks.sort(key=lambda each: each.due)
-    rows += [(assignment_line(chat, each, own), open_button(each)) for each in tasks if not each.withdrawn]
+    rows += [assignment_row(chat, each, own) for each in tasks if not each.withdrawn]
     return _list(group.name, rows, page, f"week{week}", size=LONG_PAGE_ITEMS) if rows else None
 
 
-def material_row(material: Material, heading: str = "") -> tuple[str, Button]:
-    """The line does not repeat the topic in the `heading` of its list."""
-    details = [_("withdrawn")] if material.withdrawn else []
+def material_row(material: Material, heading: str = "") -> Row:
+    """The row does not repeat the topic in the `heading` of its list."""
+    details = []
     if topic := material.topic.partition(" / ")[2] if _main_topic(material) == heading else material.topic:
         details.append(topic)
     if material.file is not None and material.file.size:
         details.append(phrases.format_size(material.file.size))
     label = phrases.item_label(material.id, material.title)
-    return label + (f" ({', '.join(details)})" if details else ""), button(label, "materials", material.id)
+    badge = Badge(_("Withdrawn")) if material.withdrawn else None
+    return Row(label, details, badge=badge, button=button(label, "materials", material.id))
 
 
-def _list(
-    headline: str, rows: Sequence[tuple[str, Button]], page: int | None, *words: str, size: int = PAGE_ITEMS
-) -> Reply:
+def _list(headline: str, rows: Sequence[Row], page: int | None, *words: str, size: int = PAGE_ITEMS) -> Reply:
     shown = paginate(rows, page, "materials", *words, size=size)
     return shown.card(
         headline,
-        *(line for line, _button in shown.items),
-        buttons=[*(each for _line, each in shown.items), *([menu_button("materials")] if words else [])],
+        Listing(shown.items),
+        buttons=[menu_button("materials")] if words else [],
     )
 
 
-def _group_row(group: _Group) -> tuple[str, Button]:
+def _group_row(group: _Group) -> Row:
     if group.week is None and len(group.materials) == 1:
         return material_row(group.materials[0])
     word = f"beside={group.materials[0].id}" if group.week is None else f"week{group.week}"
-    line = f"{group.name} ({_counted(group.materials)})"
-    return line, button(phrases.shorten(group.name), "materials", word)
+    opens = button(phrases.shorten(group.name), "materials", word)
+    return Row(group.name, [_counted(group.materials)], button=opens)
 
 
 def _counted(materials: Sequence[Material]) -> str:

@@ -141,14 +141,15 @@ export function History({ covered, onOpen, children }) {
   const rows = messages.flatMap((message, n) => {
     const date = new Date(message.time);
     const day = date.toDateString();
-    const pressed = items.find((item) => item.pressedOn === message.id)?.press;
+    const pressed = items.find((item) => item.press && item.pressedOn === message.id)?.press;
     const row = html`<${SentMessage} key=${message.id} message=${message} pressed=${pressed} onOpen=${onOpen} />`;
     const isSameDay = n > 0 && new Date(messages[n - 1].time).toDateString() === day;
     return isSameDay ? [row] : [html`<h2 key="day-${message.id}" class="day">${dayName(date)}</h2>`, row];
   });
   const arrived = new Set(messages.map((message) => message.request));
   const unsent = items.filter(
-    (item) => !item.hidden && !item.press && !item.account && (!arrived.has(item.id) || item.reason),
+    (item) =>
+      !item.hidden && !item.press && !item.line && !item.account && (!arrived.has(item.id) || item.reason),
   );
   const isWorking = !failure && (writing || items.some((item) => item.posted && !unsent.includes(item)));
   return html`

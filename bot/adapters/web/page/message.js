@@ -1,54 +1,41 @@
 // One message: from the history, from the outbox, or the reply that is being written.
 
+import { Blocks, buttonsIn, ReplyButton } from "./blocks.js";
 import { plainText, subjectOf } from "./chat.js";
 import { draft } from "./draft.js";
 import { SentFile, UploadingFile } from "./files.js";
 import { input } from "./focus.js";
 import { icon } from "./icons.js";
-import { hasUnsent, outbox, press, sendCommand, takeBack } from "./outbox.js";
+import { hasUnsent, outbox, press, sendCommand, sendLine, takeBack } from "./outbox.js";
 import { side } from "./side.js";
 import { leavesPage } from "./sign_in.js";
 import { Spans } from "./spans.js";
 import { _, locale } from "./texts.js";
 import { html, useMemo, useState } from "./ui.js";
 
+/** @import { Controls } from "./blocks.js" */
 /** @import { Item } from "./outbox.js" */
 /** @import { Message, Span, Subject } from "./protocol.js" */
 
 const QUOTE_CHARACTERS = 120;
-const SHORT_LABEL_CHARACTERS = 22;
-const LONG_CHARACTERS = 600;
 
 /**
- * Short buttons that have a row each, because Telegram cuts labels off, can share a row that wraps.
- * @param {Message["buttons"]} rows
+ * The buttons that no block shows. Those that have a row each, because Telegram cuts labels off, share one
+ * that wraps.
+ * @param {Message} message
  */
-function joinedRows(rows) {
-  const isShort = (/** @type {number} */ n) =>
-    rows[n]?.length === 1 && rows[n][0].label.length <= SHORT_LABEL_CHARACTERS;
+function looseButtons({ buttons, blocks }) {
+  const shown = new Set(buttonsIn(blocks).map(({ data }) => data));
+  const rows = buttons
+    .map((row) => row.filter(({ data }) => !shown.has(data)))
+    .filter((row) => row.length > 0);
   /** @type {Message["buttons"]} */
   const joined = [];
   for (const [n, row] of rows.entries()) {
-    if (isShort(n) && isShort(n - 1)) joined.at(-1)?.push(...row);
-    else joined.push([...row]);
+    if (row.length === 1 && rows[n - 1]?.length === 1) joined.at(-1)?.push(...row);
+    else joined.push(row);
   }
   return joined;
-}
-
-/**
- * The spans without the long text of a material or of work, which the panel shows too.
- * @param {Message} message
- */
-function abridged({ spans, document }) {
-  if (!document || document.quotes.length > 0 || plainText(spans).length < LONG_CHARACTERS) return spans;
-  if (document.grading) {
-    const isText = (/** @type {Span | undefined} */ span) =>
-      span?.style === "code" || span?.style === "quote";
-    return spans.filter((span, at) => !isText(span) && !(span.text === "\n" && isText(spans[at + 1])));
-  }
-  // An empty line follows the details of a material that has pages.
-  const end = spans.findIndex(({ text }, at) => text === "" && spans[at - 1]?.text === "\n");
-  return document.item.startsWith("M") && end > 0 ? spans.slice(0, end - 1) : spans;
 }
 
 /** @param {{replyTo: Message["replyTo"]}} props */
@@ -92,20 +79,19 @@ function waitsForUnsent({ document }, data) {
   return true;
 }
 
-/** @param {KeyboardEvent} event */
-function pressOnce(event) {
-  if (event.repeat && event.key === "Enter") event.preventDefault();
-}
-
 /** @param {{message: Message, pressed: string | undefined, onOpen: (subject: Subject) => void}} props */
 export function SentMessage({ message, pressed, onOpen }) {
   const language = locale();
   const [isWhole, setWhole] = useState(!side.state.isWide);
   return useMemo(() => {
-    const { id, own, files, mark } = message;
+    const { id, own, spans, files, mark } = message;
     const subject = subjectOf(message);
-    const short = abridged(message);
-    const spans = isWhole ? message.spans : short;
+    const blocks = message.blocks?.length
+      ? message.blocks
+      : spans.length > 0
+        ? [{ kind: "Text", spans }]
+        : [];
+    const repeatsPanel = subject && blocks.some((block) => block.kind === "InPanel");
     const toggleLabel = isWhole ? _("Hide the text") : _("Show the text here");
     const time = new Date(message.time);
     const marks = { received: _("Received, not saved yet"), saved: _("Saved") };
@@ -115,20 +101,30 @@ export function SentMessage({ message, pressed, onOpen }) {
       if (data.startsWith("materials:read=")) setWhole(true); // the next page replaces this one
       if (!leavesPage(data)) press(data, id);
     }
-    /** @param {Message["buttons"][0][0]} button */
-    const button = ({ label, data }) => html`
-      <button key=${data + label} type="button" class="button ${pressed === data ? "pressed" : ""}"
-        aria-disabled=${pressed !== undefined} onKeyDown=${pressOnce} onClick=${() => pressHere(data)}>${label}</button>`;
+    /** @type {Controls} */
+    const controls = {
+      id,
+      offers: (button) => message.buttons.flat().some(({ data }) => data === button.data),
+      press: pressHere,
+      pressed,
+      send: (line) => sendLine(line, id),
+      onCommand: own ? undefined : sendCommand,
+      isWhole: isWhole || !subject,
+    };
+    /** @param {Message["buttons"][0][0]} each */
+    const button = (each) =>
+      html`<${ReplyButton} key=${each.data + each.label} button=${each} controls=${controls} />`;
     return html`
       <div class="message ${own ? "own" : "bot"} ${message.kind}" data-id=${id}>
-        <div class="bubble">
+        <div class="body">
           <${Sender} own=${own} />
           <${Quote} replyTo=${message.replyTo} />
-          ${spans.length > 0 && html`<div class="text" key=${JSON.stringify(spans)}><${Spans} spans=${spans} onCommand=${own ? undefined : sendCommand} /></div>`}
+          <${Blocks} blocks=${blocks} controls=${controls} />
           ${files.map((file) => html`<${SentFile} key=${file.url} file=${file} onOpen=${onOpen} />`)}
+          ${looseButtons(message).map((row) => html`<div class="buttons">${row.map(button)}</div>`)}
           <div class="meta">
             ${subject && !("file" in subject) && action([icon("panel"), _("Open")], () => onOpen(subject))}
-            ${short.length < message.spans.length && action(toggleLabel, () => setWhole(!isWhole))}
+            ${repeatsPanel && action(toggleLabel, () => setWhole(!isWhole))}
             ${message.takesReply && action([icon("reply"), _("Reply")], () => replyTo(message))}
             <span class="state">
               ${mark && html`<span key=${mark} class="mark-${mark}">${mark === "saved" && icon("check")}${marks[mark]}</span>`}
@@ -136,7 +132,6 @@ export function SentMessage({ message, pressed, onOpen }) {
             </span>
           </div>
         </div>
-        ${joinedRows(message.buttons).map((row) => html`<div class="buttons">${row.map(button)}</div>`)}
       </div>`;
   }, [message, pressed, onOpen, language, isWhole]);
 }
@@ -149,7 +144,7 @@ export function UnsentMessage({ item }) {
   const discard = () => outbox.set({ items: outbox.state.items.filter((other) => other !== item) });
   return html`
     <div class="message own unsent">
-      <div class="bubble">
+      <div class="body">
         <${Sender} own />
         <${Quote} replyTo=${item.replyTo} />
         ${item.text && html`<div class="text typed" dir="auto">${item.text}</div>`}
@@ -169,7 +164,7 @@ export function Writing({ spans }) {
   const dots = html`<span class="dots" role="img" aria-label=${_("Homeroom is working")}><i /><i /><i /></span>`;
   return html`
     <div class="message bot ${spans?.length ? "" : "working"}" data-id="writing">
-      <div class="bubble">
+      <div class="body">
         ${spans && html`<div class="text"><${Spans} spans=${spans} onCommand=${sendCommand} /></div>`}
         ${dots}
       </div>

@@ -21,6 +21,7 @@ const WITH_CREDENTIALS = /^\s*\/((login\s+\S+|password|start)\s+\S|(login|adduse
  * @property {"sending" | "waiting" | "refused"} status
  * @property {string} [reason] of the refusal
  * @property {string} [press]
+ * @property {string} [line] a command that the fields of the message `pressedOn` have written
  * @property {number} [pressedOn]
  * @property {number} [seen] the last message that the page had when the user sent this one, for 0.5.0
  * @property {string} [account] of the demo, to sign in
@@ -68,6 +69,27 @@ export function sendCommand(text) {
   add({ text });
 }
 
+/**
+ * The command as one would type it.
+ * @param {(string | string[])[]} parts those of a button's data, then values as `[value]` or `[name, value]`
+ */
+export function commandLine([command, ...parts]) {
+  const words = parts.map((part) => {
+    const pair = typeof part === "string" ? (part.match(/^([a-z_]+)=(.*)$/s)?.slice(1) ?? [part]) : part;
+    return [...pair.slice(0, -1), `"${pair.at(-1)?.replace(/["\\]/g, "\\$&")}"`].join("=");
+  });
+  return [`/${command}`, ...words].join(" ");
+}
+
+/**
+ * Sends a command for the fields of a message. The chat does not show it.
+ * @param {string} line
+ * @param {number} pressedOn
+ */
+export function sendLine(line, pressedOn) {
+  add({ line, pressedOn });
+}
+
 /** @param {string} text */
 export function sendPassword(text) {
   add({ text, secret: true, hidden: true, signsIn: true });
@@ -95,7 +117,7 @@ export function signInToDemo(account) {
  */
 export function press(data, pressedOn) {
   const isUnderWay = outbox.state.items.some((item) =>
-    pressedOn === undefined ? item.press === data : item.pressedOn === pressedOn,
+    pressedOn === undefined ? item.press === data : item.press && item.pressedOn === pressedOn,
   );
   if (!isUnderWay) add({ press: data, pressedOn, view: beginView(), signsIn: !chat.state.user });
 }
@@ -121,7 +143,7 @@ export function hasUnsent() {
 function dropPressesAfter(item) {
   const { items } = outbox.state;
   /** @param {Item} other */
-  const dependsOnIt = ({ press, pressedOn }) => pressedOn && !press?.startsWith("useline:");
+  const dependsOnIt = ({ press, pressedOn }) => pressedOn && press && !press.startsWith("useline:");
   outbox.set({ items: items.filter((other, at) => at <= items.indexOf(item) || !dependsOnIt(other)) });
 }
 
@@ -257,9 +279,11 @@ async function deliver(item) {
  * @param {Item} item
  * @param {string} owner
  */
-function post({ id, account, provider, press, pressedOn, text, files, replyTo, seen, view, secret }, owner) {
+function post(item, owner) {
+  const { id, account, provider, press, line, pressedOn, text, files, replyTo, seen, view, secret } = item;
   if (account) return exchange("api/demo", { body: { username: account } });
   if (provider) return exchange("api/messages", { body: { id, owner, provider } });
+  if (line) return exchange("api/messages", { body: { id, owner, line, pressedOn } });
   const content = press
     ? { press, pressedOn, view }
     : { text, files: files.map((file) => file.state.id), replyTo: replyTo?.id, seen, view, secret };

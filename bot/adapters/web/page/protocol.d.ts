@@ -6,6 +6,40 @@ export interface Span {
   detail: string;
 }
 
+export interface Button {
+  label: string;
+  data: string;
+  weight?: "primary" | "dangerous";
+}
+
+/** Its other fields are those of the class in `bot/core/blocks.py` that has the kind's name. */
+export interface Block {
+  kind: string;
+  [field: string]: unknown;
+}
+
+export interface When {
+  words: string;
+  zone: string;
+  offsetMinutes: number;
+}
+
+export interface Row {
+  title: string;
+  details: string[];
+  when: When | null;
+  badge: { words: string; tone: string } | null;
+  body: Span[] | null;
+  button: Button | null;
+  actions: Button[];
+  actionLabel: string;
+}
+
+export interface Fact {
+  label: string;
+  value: Span[];
+}
+
 export interface MessageFile {
   name: string;
   mediaType: string;
@@ -32,7 +66,8 @@ export interface Message {
   own: boolean;
   request: string;
   spans: Span[];
-  buttons: { label: string; data: string }[][];
+  blocks?: Block[];
+  buttons: Button[][];
   files: MessageFile[];
   document: MessageDocument | null;
   kind: "notification" | "refusal" | "saved" | "";

@@ -60,7 +60,7 @@ function block({ text, style, detail }, scope) {
 }
 
 /** @param {string[][]} rows */
-function table([head, ...rows]) {
+export function table([head, ...rows]) {
   return html`<${Scroller} class="table-box" label=${_("Table")}>
     <table>
       <thead><tr>${head.map((cell) => (cell ? html`<th scope="col">${cell}</th>` : html`<td />`))}</tr></thead>

@@ -1,0 +1,169 @@
+// The blocks of a reply: text, lists, facts and tables. Those with fields load their own module.
+
+import { icon } from "./icons.js";
+import { commandLine } from "./outbox.js";
+import { Spans, table } from "./spans.js";
+import { _ } from "./texts.js";
+import { html, useEffect, useState } from "./ui.js";
+
+/** @import { Block, Button, Fact, Row, Span, When } from "./protocol.js" */
+
+/**
+ * What a block can do in the place where it is shown.
+ * @typedef {object} Controls
+ * @property {number} id of the message
+ * @property {(button: Button) => boolean} offers false once the reply has lost that button
+ * @property {(data: string) => void} press
+ * @property {string | undefined} pressed the data of the press that is under way
+ * @property {(line: string) => void} send a command that fields have written; see `commandLine`
+ * @property {((command: string) => void) | undefined} onCommand for a command within a text
+ * @property {boolean} isWhole whether what the panel has is shown too
+ */
+
+/**
+ * The kinds that few replies have. Each module exports a component with the kind's name.
+ * @type {Record<string, () => Promise<Record<string, unknown>>>}
+ */
+const MODULES = {};
+
+/** @type {Record<string, Function>} */
+const components = { Text, Listing, Search, Facts, Table, InPanel };
+
+/** @param {{blocks: Block[], controls: Controls}} props */
+export function Blocks({ blocks, controls }) {
+  const counts = new Map();
+  return blocks.map((block) => {
+    // Fields keep their content when the reply is edited around them.
+    counts.set(block.kind, (counts.get(block.kind) ?? 0) + 1);
+    const key = `${block.kind} ${counts.get(block.kind)}`;
+    const component = block.kind in MODULES ? Loaded : components[block.kind];
+    return html`<${component} key=${key} block=${block} controls=${controls} />`;
+  });
+}
+
+/** @param {{block: Block, controls: Controls}} props */
+function Loaded({ block, controls }) {
+  const [state, setState] = useState(components[block.kind] ? "loaded" : "loading");
+  useEffect(() => {
+    MODULES[block.kind]().then(
+      (module) => {
+        components[block.kind] = /** @type {Function} */ (module[block.kind]);
+        setState("loaded");
+      },
+      () => setState("failed"),
+    );
+  }, []);
+  if (state === "loaded") return html`<${components[block.kind]} block=${block} controls=${controls} />`;
+  return html`<p class="text quiet-text" role="status">
+    ${state === "failed" ? _("This part cannot be shown. Reload the page.") : _("Loading…")}
+  </p>`;
+}
+
+/**
+ * A text that changes gets a new element, because a browser's translation replaces the old one's.
+ * @param {{block: {spans: Span[]}, controls: Controls}} props
+ */
+function Text({ block: { spans }, controls }) {
+  return html`<div class="text" key=${JSON.stringify(spans)}>
+    <${Spans} spans=${spans} onCommand=${controls.onCommand} />
+  </div>`;
+}
+
+/** @param {{block: {blocks: Block[]}, controls: Controls}} props */
+function InPanel({ block, controls }) {
+  return controls.isWhole && html`<${Blocks} blocks=${block.blocks} controls=${controls} />`;
+}
+
+/** @param {KeyboardEvent} event */
+function pressOnce(event) {
+  if (event.repeat && event.key === "Enter") event.preventDefault();
+}
+
+/** @param {{button: Button, controls: Controls, class?: string, text?: string}} props */
+export function ReplyButton({ button: { label, data, weight }, controls, class: name, text }) {
+  return html`
+    <button type="button" class="${name ?? `button ${weight ?? ""}`} ${controls.pressed === data ? "pressed" : ""}"
+      aria-disabled=${controls.pressed !== undefined} aria-label=${text && label.includes(text) ? label : undefined}
+      onKeyDown=${pressOnce} onClick=${() => controls.press(data)}>${text || label}</button>`;
+}
+
+/**
+ * The buttons that the blocks show themselves.
+ * @param {unknown} value blocks, or any part of one
+ * @returns {Button[]}
+ */
+export function buttonsIn(value) {
+  if (typeof value !== "object" || value === null) return [];
+  if ("label" in value && "data" in value) return [/** @type {Button} */ (value)];
+  return Object.values(value).flatMap(buttonsIn);
+}
+
+/** @param {When} when */
+function shortDate({ words, zone, offsetMinutes }) {
+  return zone && offsetMinutes !== -new Date().getTimezoneOffset() ? `${words} ${zone}` : words;
+}
+
+/** @param {{block: {rows: Row[], heading: string}, controls: Controls}} props */
+export function Listing({ block: { rows, heading }, controls }) {
+  if (rows.length === 0) return null;
+  return html`
+    <div class="listing">
+      ${heading && html`<h3 key=${heading}>${heading}</h3>`}
+      <ul>${rows.map((row, at) => html`<${ListRow} key=${at + JSON.stringify(row)} row=${row} controls=${controls} />`)}</ul>
+    </div>`;
+}
+
+/** @param {{row: Row, controls: Controls}} props */
+function ListRow({ row: { title, details, when, badge, body, button, actions, actionLabel }, controls }) {
+  const target = button && controls.offers(button) && { label: title, data: button.data };
+  const below = [when && shortDate(when), ...details].filter(Boolean);
+  const offered = actions.filter(controls.offers);
+  /** @param {Button} action */
+  const actionButton = (action) => html`
+    <${ReplyButton} button=${action} controls=${controls} text=${action === actions[0] ? actionLabel : ""} />`;
+  return html`
+    <li class="row ${target ? "opens" : ""}">
+      <div class="row-text">
+        <div class="row-title">
+          ${target ? html`<${ReplyButton} class="row-target" button=${target} controls=${controls} />` : title}
+        </div>
+        ${below.length > 0 && html`<div class="row-details">${below.map((each) => html`<bdi>${each}</bdi>`)}</div>`}
+      </div>
+      ${badge && html`<span class="badge ${badge.tone}">${badge.words}</span>`}
+      ${offered.length > 0 && html`<div class="row-actions">${offered.map(actionButton)}</div>`}
+      ${target && offered.length === 0 && icon("next")}
+      ${body && html`<div class="row-body"><${Spans} spans=${body} /></div>`}
+    </li>`;
+}
+
+/** @param {{block: {call: string, label: string, words: string}, controls: Controls}} props */
+function Search({ block: { call, label, words }, controls }) {
+  const [typed, setTyped] = useState(words);
+  /** @param {Event} event */
+  function search(event) {
+    event.preventDefault();
+    controls.send(commandLine(typed.trim() ? [...call.split(":"), [typed.trim()]] : call.split(":")));
+  }
+  return html`
+    <form class="search" onSubmit=${search}>
+      <input type="search" enterkeyhint="search" maxlength="100" aria-label=${label} placeholder=${label} value=${typed}
+        onInput=${(/** @type {{target: HTMLInputElement}} */ event) => setTyped(event.target.value)} />
+      <button class="icon-button" aria-label=${_("Search")} title=${_("Search")}>${icon("search")}</button>
+    </form>`;
+}
+
+/** @param {{block: {facts: Fact[]}, controls: Controls}} props */
+function Facts({ block: { facts }, controls }) {
+  if (facts.length === 0) return null;
+  /** @param {Fact} fact */
+  const pair = ({ label, value }) =>
+    html`<dt>${label}</dt><dd><${Spans} spans=${value} onCommand=${controls.onCommand} /></dd>`;
+  return html`<dl class="facts" key=${JSON.stringify(facts)}>${facts.map(pair)}</dl>`;
+}
+
+/** @param {{block: {head: string[], rows: string[][]}}} props */
+function Table({ block: { head, rows } }) {
+  return (
+    rows.length > 0 && html`<div class="text" key=${JSON.stringify(rows)}>${table([head, ...rows])}</div>`
+  );
+}

@@ -1,0 +1,166 @@
+"""The blocks that give a reply its structure: lists, facts and tables. A page draws them, and other services
+show their `text`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass
+from enum import Enum
+
+from bot.core.i18n import AnyText
+from bot.core.messages import Button
+from bot.core.richtext import Block, Content, Text, bold, code, join, lines
+
+BULLET = "• "
+SEPARATOR = " · "
+ALIGNED_CHARACTERS_MAX = 44
+"""A wider table would wrap on a phone, so its text is a list."""
+
+
+class Tone(Enum):
+    """The colour of a badge. Its words alone must be enough."""
+
+    NEUTRAL = "neutral"
+    NEW = "new"
+    GOOD = "good"
+    WARNING = "warning"
+    BAD = "bad"
+
+
+@dataclass(frozen=True, slots=True)
+class Badge:
+    """The state of an item, in one to three words."""
+
+    words: str
+    tone: Tone = Tone.NEUTRAL
+
+
+@dataclass(frozen=True, slots=True)
+class When:
+    """A short date, from Calendar.when or Calendar.day."""
+
+    words: str
+    zone: str = ""
+    """Follows a time of day. A page leaves it out if the browser's clock has the same `offset_minutes`."""
+    offset_minutes: int = 0
+
+    def __str__(self) -> str:
+        return f"{self.words} {self.zone}".rstrip()
+
+
+@dataclass(frozen=True, slots=True)
+class Row:
+    """An item of a list. In a page, a tap on it presses `button`."""
+
+    title: str
+    details: Sequence[str] = ()
+    """A few words each. Empty ones are left out."""
+    when: When | None = None
+    badge: Badge | None = None
+    body: Text | None = None
+    """What somebody has written, such as feedback. It begins a new line."""
+    button: Button | None = None
+    actions: Sequence[Button] = ()
+    """At most two further buttons."""
+    action_label: str = ""
+    """A page shows this instead of the label of the first action, which has to name the item elsewhere."""
+
+    @property
+    def text(self) -> Text:
+        after = (str(self.when or ""), self.badge.words if self.badge else "", *self.details)
+        line = join((BULLET, bold(self.title), *(SEPARATOR + each for each in after if each)))
+        return lines(line, self.body) if self.body else line
+
+
+@dataclass(frozen=True, slots=True)
+class Listing(Block):
+    """A group of rows. `bot.replies.card` adds their buttons to the reply."""
+
+    rows: Sequence[Row]
+    heading: str = ""
+
+    @property
+    def text(self) -> Text:
+        heading = [bold(self.heading)] if self.heading and self.rows else []
+        return lines(*heading, *(row.text for row in self.rows))
+
+
+@dataclass(frozen=True, slots=True)
+class Search(Block):
+    """A field that searches a list. Other services have no text for it, because one types the words there."""
+
+    call: str
+    """The data of a button, to which the words are added as the last argument."""
+    label: str
+    words: str = ""
+    """What the list was searched for."""
+
+    @property
+    def text(self) -> Text:
+        return Text()
+
+
+@dataclass(frozen=True, slots=True)
+class Fact:
+    label: str
+    value: Text
+
+
+@dataclass(frozen=True, slots=True)
+class Facts(Block):
+    facts: Sequence[Fact]
+
+    @property
+    def text(self) -> Text:
+        return lines(*(join((f"{each.label}: ", each.value)) for each in self.facts))
+
+
+@dataclass(frozen=True, slots=True)
+class Table(Block):
+    """The first column names the rows. A table with more than about five columns belongs into the panel."""
+
+    head: Sequence[str]
+    rows: Sequence[Sequence[str]]
+
+    @property
+    def text(self) -> Text:
+        if not self.rows:
+            return Text()
+        widths = [max(map(len, column)) for column in zip(self.head, *self.rows, strict=True)]
+        if sum(widths) + 2 * (len(widths) - 1) > ALIGNED_CHARACTERS_MAX:
+            return Listing([Row(first, self._labelled(cells)) for first, *cells in self.rows]).text
+        aligned = ("  ".join(map(str.ljust, row, widths)).rstrip() for row in (self.head, *self.rows))
+        return code("\n".join(aligned))
+
+    def _labelled(self, cells: Sequence[str]) -> list[str]:
+        return [f"{label}: {cell}" for label, cell in zip(self.head[1:], cells, strict=True) if cell]
+
+
+@dataclass(frozen=True, slots=True)
+class InPanel(Block):
+    """What the panel shows too (Reply.document). A page that has the panel beside the chat leaves it out."""
+
+    content: Text
+
+    @property
+    def text(self) -> Text:
+        return self.content
+
+
+def facts(*pairs: tuple[AnyText, Content | None]) -> Facts:
+    """Labels and their values. A pair without a value is left out."""
+    values = ((str(label), join((value,))) for label, value in pairs if value is not None)
+    return Facts([Fact(label, value) for label, value in values if value.plain])
+
+
+def in_panel(*parts: Content) -> InPanel:
+    return InPanel(lines(*parts))
+
+
+def row_buttons(parts: Iterable[object]) -> Iterator[tuple[Button, ...]]:
+    """The buttons of each row of the lists among the parts of a text."""
+    for part in parts:
+        if isinstance(part, InPanel):
+            yield from row_buttons(part.content.parts)
+        elif isinstance(part, Listing):
+            yield from filter(None, (tuple(filter(None, (row.button, *row.actions))) for row in part.rows))

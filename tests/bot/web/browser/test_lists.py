@@ -1,0 +1,39 @@
+"""Lists in the page."""
+
+from __future__ import annotations
+
+import pytest
+from playwright.async_api import expect
+
+from tests.bot.web.browser.tabs import PHONE
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+MARKUP = '<script>alert(1)</script> "a:b" \\'
+
+
+async def test_a_list_is_searched_in_its_place_and_a_row_opens_its_item(site) -> None:
+    grace = await site.other("grace")
+    for number in range(1, 10):
+        title = MARKUP.replace("\\", "\\\\").replace('"', '\\"') if number == 9 else f"Sheet {number}"
+        await grace.say(f'/newassignment "{title}" 20 +{number}d Compute it.')
+        await grace.press("Confirm")
+    ada = await site.open("ada", **PHONE)
+    reply = await ada.say("/assignments", "9 assignments")
+    await expect(reply.get_by_role("listitem")).to_have_count(8)
+    await expect(reply.get_by_text("Sheet 1")).to_have_count(1)
+    await ada.check_screen("list-phone")
+
+    await reply.get_by_role("searchbox").fill("sheet")
+    await reply.get_by_role("searchbox").press("Enter")
+    reply = await ada.shows("8 assignments")
+    await expect(ada.replies("9 assignments")).to_have_count(0)
+    await expect(ada.own("sheet")).to_have_count(0)
+    await expect(reply.get_by_role("searchbox")).to_be_focused()
+
+    await reply.get_by_role("searchbox").fill("")
+    await reply.get_by_role("button", name="Search").click()
+    await ada.press("Next ▶", MARKUP)
+    await ada.history.locator(".badge").last.click(force=True)
+    await ada.shows("Compute it.")
+    await ada.check_screen("assignment-phone")
