@@ -72,7 +72,7 @@ function PasswordForm({ kind }) {
   const label = kind === "new" ? _("New password") : _("Password");
   return html`
     <form class="input-row" method="post" onSubmit=${submit}>
-      <div class="field">
+      <div class="input-box">
         <span class="field-icon">${icon("lock")}</span>
         <input id="input" ref=${field} type="password" name="password" autocomplete="${kind}-password"
           enterkeyhint="send" aria-label=${label} placeholder=${label} />
@@ -168,7 +168,7 @@ function MessageForm() {
       </div>`
     }
     <form class="input-row" onSubmit=${submit}>
-      <div class="field">
+      <div class="input-box">
         <textarea id="input" ref=${box} rows="1" dir="auto" value=${text} autocomplete="off"
           autocapitalize=${isProse ? "sentences" : "none"} aria-label=${label} placeholder=${label}
           aria-describedby=${replyTo ? "replying" : undefined} ...${completion.inputAttributes}
