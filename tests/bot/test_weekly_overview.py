@@ -55,5 +55,5 @@ async def test_it_comes_once_a_week_to_those_who_want_it(tmp_path: Path) -> None
         (shown,) = as_shown(
             [shown_overview(assignments, Role.STUDENT, Calendar(lambda: now, ZoneInfo("UTC")))]
         )
-        assert shown.startswith("🔔 1 assignment is due this week Quorums, due ")
+        assert shown.startswith("🔔 1 assignment is due this week • Quorums · due ")
         assert shown.endswith("[Quorums] [Assignments]")

@@ -169,7 +169,7 @@ async def test_days_are_those_of_the_users_time_zone(course: Course) -> None:
     await freya.say("/settings zone=Asia/Tokyo")
     shown = await freya.say("what is due on friday")
     assert shown.startswith("Nothing is due on Fri 6 Nov. Overdue, but still accepted Clocks on paper")
-    assert "Due next Replication check, due in 3 days (Sat 7 Nov" in shown
+    assert "Due next • Replication check · due Sat 7 Nov" in shown
 
 
 async def test_staff_get_what_waits_for_them_as_far_as_they_may_do_it(course: Course) -> None:

@@ -85,15 +85,15 @@ async def test_an_attempt_after_the_graded_one_shows_beside_the_grade(chat: Chat
         """In the list, and on the card."""
         listed = await ada.run("assignments")
         opened = await ada.run("assignments", assignment=assignment)
-        return [listed.text.plain.split("; ")[1], opened.text.plain.split("\n")[3]]
+        return [listed.text.plain.split(" · ", 2)[2], opened.text.plain.split("\n")[3]]
 
     await ada.run("submit", assignment=assignment, text="Ticks.")
     await grace.run("grade", submission="S1", points=Marks(400))
     await grace.run("release", item="S1")
-    assert await lines() == ["graded 4 / 10", "Graded 4 / 10"]
+    assert await lines() == ["4 / 10", "4 / 10"]
     await ada.run("submit", assignment=assignment, text="Ticks and tocks.")
     assert await lines() == [
-        "handed in, attempt 2, an earlier attempt graded 4 / 10",
+        "Handed in · attempt 2 · an earlier attempt graded 4 / 10",
         "Handed in, attempt 2, an earlier attempt graded 4 / 10",
     ]
 
@@ -191,7 +191,7 @@ async def test_a_grade_without_a_submission_is_not_called_an_attempt(chat: Chats
     ada, grace = await chat("ada"), await chat("grace")
     await grace.run("grade", submission=f"{assignment} ada", points=Marks(1000))
     await grace.run("release", item="S1")
-    assert (await ada.run("assignments")).text.plain.split("; ")[1] == "graded 10 / 10"
+    assert (await ada.run("assignments")).text.plain.split(" · ")[2] == "10 / 10"
 
 
 async def test_an_excused_student_is_not_told_that_more_work_is_harmless(chat: Chats, clock: Clock) -> None:

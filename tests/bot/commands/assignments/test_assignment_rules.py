@@ -79,7 +79,7 @@ async def test_the_card_says_what_lateness_would_cost_by_now(chat: Chats, clock:
     assert "25 hours late, 15% for every day started: up to 3 of 10 points off (30%)" in card
     receipt = (await ada.run("submit", assignment=assignment, text="Ticks.")).text.plain
     assert "Late penalty: up to 30% of the points" in receipt
-    assert "Handed in LATE, attempt 1" in (await ada.run("assignments", assignment=assignment)).text.plain
+    assert "Handed in late" in (await ada.run("assignments", assignment=assignment)).text.plain
 
 
 @pytest.mark.parametrize(

@@ -132,4 +132,4 @@ async def test_a_past_term_lists_no_assignment_as_opening(chat: Chats, calendar:
     await assign(grace, "Clocks", opens=DUE - timedelta(days=1))
     await start(grace, await card(grace, calendar, "2027-04-12"))
     listed = await (await chat("ada")).run("assignments")
-    assert "Clocks, never opened" in listed.text.plain
+    assert "Clocks · Never opened" in listed.text.plain

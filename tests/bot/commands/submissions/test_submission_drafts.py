@@ -82,7 +82,7 @@ async def test_lists_show_a_draft_until_it_is_handed_in(chats: Chats, clock: Clo
         "No submissions yet. Draft for Elections: essay.md, text [Continue Elections] [Assignments]"
     ]
     (listed,) = await chats.say("ada", "/assignments")
-    assert "not handed in yet, draft" in listed
+    assert "Not handed in · you have a draft" in listed
     clock.pass_by(timedelta(days=3))
     (listed,) = await chats.say("ada", "/submissions")
     assert "Draft for Elections: essay.md, text. “Elections” closed on Thu 5 Nov 2026 18:00 CET." in listed
