@@ -8426,7 +8426,7 @@ class Filter(_message.Message):
     assignment_id: _builtins.str
     words: _builtins.str
     """Search words, for materials, questions and the FAQ. While the tutor is available, they also find what means the same.
-    For users: part of the username, name or sourced_id, or a role.
+    For users: part of the username, name or sourced_id, or a role. For progress and submissions: part of the student's username or name.
     """
     pending: _builtins.bool
     """Only items that wait for the caller: ungraded newest attempts, unanswered questions."""
@@ -8537,6 +8537,7 @@ class Window(_message.Message):
     NEWEST_FIRST_FIELD_NUMBER: _builtins.int
     ONE_PER_TEAM_FIELD_NUMBER: _builtins.int
     LONGEST_WAITING_FIRST_FIELD_NUMBER: _builtins.int
+    BY_FAMILY_NAME_FIELD_NUMBER: _builtins.int
     skip: _builtins.int
     """So many items before it are left out."""
     newest_first: _builtins.bool
@@ -8547,6 +8548,8 @@ class Window(_message.Message):
     """
     longest_waiting_first: _builtins.bool
     """Of the questions that wait for an instructor, those that have waited longest come first."""
+    by_family_name: _builtins.bool
+    """Users and progress by the family names of the people, instead of `newest_first`. Submissions by assignment, and then likewise."""
     def __init__(
         self,
         *,
@@ -8554,10 +8557,11 @@ class Window(_message.Message):
         newest_first: _builtins.bool = ...,
         one_per_team: _builtins.bool = ...,
         longest_waiting_first: _builtins.bool = ...,
+        by_family_name: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["longest_waiting_first", b"longest_waiting_first", "newest_first", b"newest_first", "one_per_team", b"one_per_team", "skip", b"skip"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["by_family_name", b"by_family_name", "longest_waiting_first", b"longest_waiting_first", "newest_first", b"newest_first", "one_per_team", b"one_per_team", "skip", b"skip"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -8585,7 +8589,7 @@ class GetRequest(_message.Message):
     def filter(self) -> Global___Filter: ...
     @_builtins.property
     def window(self) -> Global___Window:
-        """Instead of page_token. For lists of users, teams, regrade requests, gaps and announcements, and without `filter.words` for those of submissions, questions and the FAQ."""
+        """Instead of page_token. For lists of users, progress, submissions, teams, regrade requests, gaps and announcements, and without `filter.words` for those of questions and the FAQ."""
 
     def __init__(
         self,

@@ -12,11 +12,12 @@ from bot import arguments
 from bot.chat import Chat
 from bot.client import Section, User
 from bot.core import phrases
+from bot.core.blocks import Search
 from bot.core.command import SECTIONS, BadValue, Card, Option, Values
 from bot.core.errors import ignoring
 from bot.core.i18n import N_, _, unless_zero
 from bot.core.messages import BUTTON_BYTES_MAX, Button, Reply, Role
-from bot.core.richtext import lines
+from bot.core.richtext import lines, rewritten
 from protos.limits import SECTION_CHARACTERS_MAX, SECTIONS_MAX
 from protos.shared.context_values import ContextValue
 from protos.shared.name_search import Fit, called, plain_words
@@ -145,7 +146,15 @@ def _marked(reply: Reply, sections: Sequence[str], words: str | None) -> Reply:
     if words is not None:
         option = ",".join(map(handle, sections)) or ALL
         reply = reply.changing_buttons(lambda each: _with_option(each, option))
+        reply = replace(reply, text=rewritten(reply.text, lambda each: _searching_in(each, option)))
     return replace(reply, text=lines(reply.text, _note(sections, words))) if sections else reply
+
+
+def _searching_in(value: object, option: str) -> object:
+    if not isinstance(value, Search):
+        return NotImplemented
+    name, *words = value.call.split(":")
+    return replace(value, call=":".join([name, f"{SECTION.name}={option}", *words]))
 
 
 def _note(sections: Sequence[str], words: str | None) -> str:

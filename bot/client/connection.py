@@ -494,8 +494,15 @@ class Calls:
             newest_first=part.newest_first,
             one_per_team=part.one_per_team,
             longest_waiting_first=part.longest_waiting_first,
+            by_family_name=part.by_family_name,
         )
         request = lms_pb2.GetRequest(kind=kind, filter=wanted, page_size=part.size, window=window)
+        try:
+            return await self._get(request, try_seconds)
+        except LmsError as error:
+            if not (part.by_family_name and error.needs_upgrade):
+                raise
+        request.window.by_family_name = False
         return await self._get(request, try_seconds)
 
     async def _post(

@@ -202,10 +202,15 @@ class CourseworkCalls(Calls):
         *,
         pending: bool = False,
         sent_earlier: bool = False,
+        words: str = "",
     ) -> Window[Submission]:
-        """`sent_earlier`: only those with `if_accepted`, also held ones."""
+        """`sent_earlier`: only those with `if_accepted`, also held ones. `words`: of a student's name."""
         wanted = lms_pb2.Filter(
-            assignment_id=assignment_id, student=student, pending=pending, sent_earlier=sent_earlier
+            assignment_id=assignment_id,
+            student=student,
+            pending=pending,
+            sent_earlier=sent_earlier,
+            words=words,
         )
         return await self._window(Submission, lms_pb2.KIND_SUBMISSION, wanted, part)
 
@@ -228,8 +233,8 @@ class CourseworkCalls(Calls):
         wanted = lms_pb2.Filter(student=student, total_question=question)
         return next(iter(await self._list(Progress, lms_pb2.KIND_PROGRESS, wanted, limit=1)), None)
 
-    async def progress_part(self, part: Part) -> Window[Progress]:
-        return await self._window(Progress, lms_pb2.KIND_PROGRESS, lms_pb2.Filter(), part)
+    async def progress_part(self, part: Part, words: str = "") -> Window[Progress]:
+        return await self._window(Progress, lms_pb2.KIND_PROGRESS, lms_pb2.Filter(words=words), part)
 
     async def add_assignment(
         self,

@@ -52,6 +52,8 @@ class Part:
     in the list."""
     longest_waiting_first: bool = False
     """Sorts questions by how long they have waited for an instructor."""
+    by_family_name: bool = False
+    """Sorts users and progress, and the submissions of each assignment. Nodes up to 0.5.0 do not."""
 
 
 @dataclass(frozen=True, slots=True)

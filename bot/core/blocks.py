@@ -94,6 +94,8 @@ class Search(Block):
     label: str
     words: str = ""
     """What the list was searched for."""
+    option: str = ""
+    """The name of the argument for the words, if that is not the last one."""
 
     @property
     def text(self) -> Text:

@@ -28,7 +28,7 @@ from bot.core.rehearsal import REHEARSING
 from bot.core.richtext import Content, bold, lines
 from bot.core.richtext import label as as_label
 from documents.model import DOUBTFUL
-from protos.limits import FILES_MAX
+from protos.limits import DISPLAY_NAME_CHARACTERS_MAX, FILES_MAX
 
 T = TypeVar("T")
 
@@ -38,6 +38,11 @@ PAGES_MAX = 9_999
 
 PAGE = Option(
     "page", N_("Which page of the list?"), parse=arguments.whole_number(1, PAGES_MAX), replaces_message=True
+)
+NAME_SEARCH = Option(
+    "search",
+    N_("Whom do you look for? A part of the name."),
+    parse=arguments.bounded(DISPLAY_NAME_CHARACTERS_MAX),
 )
 FILE_NUMBER = Arg("file", N_("Which file? Its number."), arguments.whole_number(1, FILES_MAX), required=False)
 SENT_TOGETHER_BYTES_MAX = 20 * 1024 * 1024
@@ -114,6 +119,11 @@ class ListPage(Generic[T]):
         call = ":".join((self.command, f"{PAGE.name}=1", *options))
         return [Search(call, label, words or "")] if words or self.place else []
 
+    def name_search(self, words: str | None, *options: str) -> list[Search]:
+        """The field of a list of people, for a command with NAME_SEARCH."""
+        fields = self.search(_("Search by name"), words, *options)
+        return [replace(each, option=NAME_SEARCH.name) for each in fields]
+
     def card(self, headline: AnyText, *details: Content, buttons: Sequence[Button] = ()) -> Reply:
         """A card that ends with the page's number and the buttons for other pages."""
         return card(headline, *details, *self.place, buttons=buttons, pager=self.pager)
@@ -136,11 +146,12 @@ async def read_page(
     size: int = PAGE_ITEMS,
     newest_first: bool = False,
     one_per_team: bool = False,
+    by_family_name: bool = False,
 ) -> ListPage[T]:
     """Reads only the items of one page of a list, and returns the page as `paginate` does."""
 
     def part(number: int) -> Part:
-        return Part((number - 1) * size, size, newest_first, one_per_team)
+        return Part((number - 1) * size, size, newest_first, one_per_team, by_family_name=by_family_name)
 
     number = page or 1
     window = await fetch(part(number))
@@ -149,6 +160,11 @@ async def read_page(
         number = pages
         window = await fetch(part(number))
     return _list_page(window.items, window.total, number, pages, command, *words)
+
+
+def searched(words: str | None) -> list[str]:
+    """The value of NAME_SEARCH, for the buttons to other pages."""
+    return [f"{NAME_SEARCH.name}={words}"] if words else []
 
 
 def _count_pages(total: int, size: int) -> int:

@@ -44,6 +44,7 @@ AUDIENCES: Mapping[lms.Role.ValueType, tuple[Audience, ...]] = {
 _ABOUT_WORK = (lms.EVENT_KIND_SUBMISSION_RECEIVED, lms.EVENT_KIND_REGRADE_REQUESTED)
 """An assistant with sections gets these events only of their students. Not so with questions, which would
 reveal the section of who asked."""
+_SEARCHED_BY_NAME = (lms.KIND_USER, lms.KIND_PROGRESS, lms.KIND_SUBMISSION)
 _IS_PERSONAL = (Event.audience == int(Audience.PERSON)) & (Event.username == PARAMETER)
 _PERSONAL_EVENTS = EventQuery(_IS_PERSONAL)
 
@@ -140,7 +141,7 @@ def _check_request(request: lms.GetRequest, collection: Collection) -> None:
         fields.at_most(f"filter.{name}", len(values), FILTER_PEOPLE_MAX)
     if request.HasField("window") and (
         not collection.windows
-        or (request.filter.words and request.kind != lms.KIND_USER)
+        or (request.filter.words and request.kind not in _SEARCHED_BY_NAME)
         or request.page_token
     ):
         fields.wrong("window", "UNKNOWN_FILTER")

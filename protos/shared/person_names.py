@@ -72,6 +72,11 @@ def candidates(typed: str, names: Mapping[str, str]) -> set[str]:
     return found
 
 
+def people_fitting(typed: str, names: Mapping[str, str]) -> set[str]:
+    """The usernames of all whom the words fit in any way, for the search of a list."""
+    return {each for each in candidates(typed, names) if person_fit(typed, each, names[each])}
+
+
 def people_called(
     typed: str, names: Mapping[str, str], other_ids: Mapping[str, Sequence[str]] | None = None
 ) -> Match:

@@ -25,12 +25,14 @@ from lms_cluster.classroom.people.accounts import (
 )
 from lms_cluster.classroom.people.arrivals import has_arrived, has_unused_account
 from lms_cluster.classroom.people.mailboxes import is_address_doubtful, with_doubtful_address
+from lms_cluster.classroom.people.name_lists import window_by_name
 from lms_cluster.classroom.people.sign_in_links import has_unused_link
 from lms_cluster.classroom.permissions import ADMINISTRATOR, EVERYONE, STAFF, role_name, roles_of
 from lms_cluster.classroom.quizzes.open_questions import anybody_may_have_begun
 from lms_cluster.classroom.standing.missing_work import is_settled
 from lms_cluster.classroom.times import timestamp
 from protos import lms_pb2 as lms
+from protos.shared.name_order import by_family_name
 from protos.shared.person_names import person_fit
 from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
@@ -206,6 +208,8 @@ def _with_partners(assignment_id: str, past_term: int) -> ModelSelect[TeamMember
 def _page(query: ModelSelect[User], words: list[str], search: Search) -> Iterable[User]:
     """The users of the page or the window. Only a search for words reads the others as well."""
     window = search.window or lms.Window()
+    if window.by_family_name and not words:
+        return window_by_name(query, search, window)
     ordered = query.order_by(User.username.desc() if window.newest_first else User.username)
     if not words:
         if search.window is not None:
@@ -214,6 +218,8 @@ def _page(query: ModelSelect[User], words: list[str], search: Search) -> Iterabl
     matching = _matching(records(ordered), words)
     if search.window is not None:
         found = list(matching)
+        if window.by_family_name:
+            found.sort(key=lambda user: by_family_name(user.display_name, user.username))
         search.totals.append(len(found))
         matching = iter(found)
     return islice(matching, window.skip, window.skip + search.limit)

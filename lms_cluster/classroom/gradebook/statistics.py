@@ -16,6 +16,7 @@ from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import collection
 from lms_cluster.classroom.past_terms import material_existed_in
 from lms_cluster.classroom.people.accounts import counted_in_statistics, is_in_class
+from lms_cluster.classroom.people.name_lists import usernames_fitting, window_by_name
 from lms_cluster.classroom.permissions import STAFF, STUDENT
 from lms_cluster.classroom.standing.grade_versions import EARNED, counting_attempt, has_not_ended
 from lms_cluster.classroom.standing.missing_work import Duties
@@ -101,7 +102,7 @@ def _statistics(assignment: Assignment, search: Search) -> lms.Item:
     see_all=STAFF,
     see_own=STUDENT,
     action="see progress",
-    filters=["sections", "student", "total_question"],
+    filters=["sections", "student", "total_question", "words"],
     windows=True,
 )
 def find_progress(search: Search) -> list[lms.Item]:
@@ -123,7 +124,12 @@ def students_on_page(search: Search) -> list[User]:
         query = query.where(User.username == search.principal.username)
     if search.filter.student:
         query = query.where(User.username == search.filter.student)
-    return list(search.page(search.in_sections(query, User.username), User.username))
+    query = search.in_sections(query, User.username)
+    if words := search.filter.words:
+        query = query.where(among(User.username, usernames_fitting(words, query)))
+    if search.window is not None and search.window.by_family_name:
+        return window_by_name(query, search, search.window)
+    return list(search.page(query, User.username))
 
 
 def _progress(

@@ -14,9 +14,9 @@ from lms_cluster.classroom.permissions import INSTRUCTOR
 from lms_cluster.classroom.standing.late_days import load_late_days
 from lms_cluster.classroom.submissions.submissions import (
     attempt_from_held,
-    find_submissions,
     if_accepted,
     later_attempt,
+    submissions_with_keys,
     with_same_work,
 )
 from lms_cluster.errors import lms_error
@@ -54,7 +54,7 @@ def accept_sent_time(data: lms.NewSentTimeAcceptance, context: ApplyContext) -> 
         id_ = ids.SUBMISSION.id(row.number)
         context.notify(lms.EVENT_KIND_SENT_TIME_ACCEPTED, id_, Audience.PERSON, row.student_id)
     own = tuple(row.number for row in accepted if row.student_id == named.student_id)
-    (item,) = find_submissions(Search(context.author, own=False, now_ms=context.now_ms, keys=own))
+    (item,) = submissions_with_keys(Search(context.author, own=False, now_ms=context.now_ms, keys=own))
     return context.accepted(item)
 
 

@@ -61,7 +61,11 @@ from lms_cluster.classroom.quizzes.open_questions import (
 )
 from lms_cluster.classroom.quizzes.quiz_grades import Sheet, finish
 from lms_cluster.classroom.quizzes.undecided_texts import undecided_for
-from lms_cluster.classroom.submissions.submissions import attempt_count, find_submissions, submission_item
+from lms_cluster.classroom.submissions.submissions import (
+    attempt_count,
+    submission_item,
+    submissions_with_keys,
+)
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
@@ -122,7 +126,7 @@ def answer_quiz(data: lms.NewQuizAnswer, context: ApplyContext) -> lms.PostRespo
         require_open(assignment, dates, data.attempt, made_ms)
         held = hold_text(assignment, quiz, data, _place_of_draft(assignment, quiz, data), made_ms, context)
         delete_drafts(undecided_for(data, undecided))
-        (item,) = find_submissions(Search(context.author, own=True, now_ms=context.now_ms, keys=(held,)))
+        (item,) = submissions_with_keys(Search(context.author, own=True, now_ms=context.now_ms, keys=(held,)))
         record_action(context, "submit", item.id)
         return context.accepted(item)
     if data.attempt < attempt:

@@ -27,6 +27,7 @@ from lms_cluster.classroom.files import all_attached, files_of
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import COLLECTIONS, ItemFiles, collection
 from lms_cluster.classroom.people.accounts import class_list
+from lms_cluster.classroom.people.name_lists import in_name_order, usernames_fitting
 from lms_cluster.classroom.permissions import STAFF, STUDENT
 from lms_cluster.classroom.quiz_content.essays import essay_attempts
 from lms_cluster.classroom.quiz_content.quiz_questions import quizzes_of
@@ -353,6 +354,7 @@ def _files_of_item(item: lms.Item, search: Search) -> ItemFiles:
         "sent_earlier",
         "since",
         "student",
+        "words",
     ],
     windows=True,
     files=_files_of_item,
@@ -365,6 +367,11 @@ def _files_of_item(item: lms.Item, search: Search) -> ItemFiles:
 )
 def find_submissions(search: Search) -> list[lms.Item]:
     query = _matching(search)
+    if words := search.filter.words:
+        is_found = among(Submission.student, usernames_fitting(words, _students(search)))
+        if search.window is not None and search.window.one_per_team:  # with the rest of the team
+            is_found = PIECE.in_(Submission.select(PIECE).where(is_found))
+        query = query.where(is_found)
     if search.window is None:
         rows, member_ids = list(search.page(query, Submission.number)), None
     else:
@@ -378,6 +385,11 @@ def find_submissions(search: Search) -> list[lms.Item]:
     return items
 
 
+def submissions_with_keys(search: Search) -> list[lms.Item]:
+    """For commands, which must not reach the rules for names: these differ between versions of Python."""
+    return _items(list(search.page(_matching(search), Submission.number)), search)
+
+
 def _window_rows(
     query: ModelSelect[Submission], search: Search, window: lms.Window
 ) -> tuple[list[Submission], set[str] | None]:
@@ -385,13 +397,32 @@ def _window_rows(
     submissions. Reads the numbers of all submissions, which takes little time, and then only these rows."""
     key = PIECE if window.one_per_team else Submission.number
     numbers = search.matching(query, Submission.number).select(key, Submission.number)
-    same_work: dict[int, list[int]] = grouped(tuples(numbers.order_by(Submission.number)))
+    if window.by_family_name:
+        found = _by_family_name(numbers, search)
+    else:
+        found = tuples(numbers.order_by(Submission.number))
+    same_work: dict[int, list[int]] = grouped(found)
     search.totals.append(len(same_work))
-    order = reversed(same_work.values()) if window.newest_first else iter(same_work.values())
-    shown = list(islice(order, window.skip, window.skip + search.limit))
+    is_reversed = window.newest_first and not window.by_family_name
+    order = reversed(same_work.values()) if is_reversed else iter(same_work.values())
+    shown = [sorted(same) for same in islice(order, window.skip, window.skip + search.limit)]
     rows = {row.number: row for row in _joined().where(Submission.number.in_([first for first, *_ in shown]))}
     member_ids = {ids.SUBMISSION.id(number) for same in shown for number in same}
     return [rows[first] for first, *_ in shown], member_ids if window.one_per_team else None
+
+
+def _students(search: Search) -> ModelSelect[User]:
+    if search.own:
+        return User.select().where(User.username == search.principal.username)
+    return User.select().where(User.username.in_(class_list(search.past_term)))
+
+
+def _by_family_name(numbers: ModelSelect[Submission], search: Search) -> list[tuple[int, int]]:
+    """The two columns of `numbers`, by assignment and student, and then the newest attempt first."""
+    places = {username: place for place, username in enumerate(in_name_order(_students(search)))}
+    rows = tuples(numbers.select_extend(Submission.assignment, Submission.student))
+    rows.sort(key=lambda row: (row[2], places[row[3]], -row[1]))
+    return [(piece, number) for piece, number, _assignment, _student in rows]
 
 
 def of_students(query: ModelSelect[Row], search: Search) -> ModelSelect[Row]:

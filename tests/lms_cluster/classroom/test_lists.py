@@ -186,6 +186,28 @@ def test_a_part_of_a_list_is_read_by_its_position(course: Course) -> None:
     assert refusal.message == "window: does not apply to this kind."
 
 
+def test_people_and_their_work_are_searched_and_ordered_by_family_name(course: Course) -> None:
+    names = {"ann": "Ann Zorn", "bob": "Bob van der Berg", "mei": "Chen, Mei-Ling"}
+    rows = [RosterRow(username=each, display_name=name, role=ROLE_STUDENT) for each, name in names.items()]
+    course.accepted("root", import_roster=NewRoster(rows=rows))
+    first, second = course.assignment(), course.assignment()
+    work = [course.submission(*each) for each in [("bob", second), ("ann", first), ("bob", first)]]
+
+    def listed(reader: str, kind: int, skip: int = 0, **filters: object) -> tuple[list[str], int]:
+        found = course.get(reader, kind, filter=filters, window=Window(skip=skip, by_family_name=True))
+        return [item.id for item in found.items], found.total
+
+    assert listed("root", KIND_USER, enabled_role=ROLE_STUDENT) == (["bob", "mei", "ann"], 3)
+    assert listed("root", KIND_USER, 1, words="student") == (["mei", "ann"], 3)
+    assert listed("grace", KIND_PROGRESS, 1) == (["mei", "ann"], 3)
+    assert listed("grace", KIND_PROGRESS, words="mei chen") == (["mei"], 1)
+    assert listed("grace", KIND_SUBMISSION) == ([work[2], work[1], work[0]], 3)
+    assert listed("grace", KIND_SUBMISSION, words="berg") == ([work[2], work[0]], 2)
+    for kind in (KIND_PROGRESS, KIND_SUBMISSION):
+        assert listed("ann", kind, words="berg") == ([], 0)
+    assert listed("ann", KIND_SUBMISSION) == ([work[1]], 1)
+
+
 def test_assignments_have_the_number_of_their_grades_and_drafts(course: Course) -> None:
     assignment = course.assignment()
     for student in ("ann", "ann", "bob"):

@@ -136,13 +136,14 @@ function ListRow({ row: { title, details, when, badge, body, button, actions, ac
     </li>`;
 }
 
-/** @param {{block: {call: string, label: string, words: string}, controls: Controls}} props */
-function Search({ block: { call, label, words }, controls }) {
+/** @param {{block: {call: string, label: string, words: string, option?: string}, controls: Controls}} props */
+function Search({ block: { call, label, words, option }, controls }) {
   const [typed, setTyped] = useState(words);
   /** @param {Event} event */
   function search(event) {
     event.preventDefault();
-    controls.send(commandLine(typed.trim() ? [...call.split(":"), [typed.trim()]] : call.split(":")));
+    const value = option ? [option, typed.trim()] : [typed.trim()];
+    controls.send(commandLine(typed.trim() ? [...call.split(":"), value] : call.split(":")));
   }
   return html`
     <form class="search" onSubmit=${search}>

@@ -1,0 +1,98 @@
+"""The order of people in lists: by family name. An account has only a full name, so the family name is
+inferred from how that is written. A comma always settles it: "García Márquez, Gabriel"."""
+
+from __future__ import annotations
+
+import re
+from typing import NamedTuple
+
+from protos.shared import fixed_unicode
+from protos.shared.person_names import TITLES
+from protos.shared.text_caches import text_cache
+from protos.shared.words import words_of
+
+_TITLES = TITLES | words_of("mx sir dame rev ing dring dipling med rer nat phil habil")
+_SUFFIXES = words_of("jr sr jnr snr ii iii iv phd md msc bsc mba esq")
+_PARTICLES = words_of(
+    "al bin binti da das de del della den der di do dos du el la las le los ten ter van vom von zu zum zur"
+)
+_ASIDE = re.compile(r'\([^()]*\)|"[^"]*"|“[^“”]*”')
+"""A nickname, pronouns, or the username that the nodes add to a namesake."""
+_ARTICLE = re.compile("^[ae]l-")
+_LETTERS_OR_DIGITS = fixed_unicode.Pattern(r"[^\W_]+")
+_NUMBER = re.compile("[0-9]+")
+_NUMBER_DIGITS = 10
+_PLAIN_LETTERS = str.maketrans(dict(zip("øłđðħıæœþ", [*"olddhi", "ae", "oe", "th"], strict=True)))
+
+
+class _Word(NamedTuple):
+    written: str
+    plain: str
+    """Without case, accents and punctuation."""
+
+    @property
+    def is_lower(self) -> bool:
+        return self.written == fixed_unicode.lower(self.written)
+
+    @property
+    def is_upper(self) -> bool:
+        return not self.is_lower and self.written == fixed_unicode.upper(self.written)
+
+
+def by_family_name(name: str, username: str = "") -> tuple[str, str, str]:
+    """A sort key. The username orders namesakes."""
+    return *_family_and_given(name), username
+
+
+@text_cache(32_768)
+def _family_and_given(name: str) -> tuple[str, str]:
+    first, *others = map(_words, re.split("[,，]", _ASIDE.sub(" ", name)))
+    after_comma = [word for part in others for word in part]
+    if first and not all(word.plain in _SUFFIXES for word in after_comma):
+        family, given = _without_titles(first), _without_titles(after_comma)
+    else:
+        family, given = _split(_without_titles(first or after_comma or _words(name)))
+    # As in libraries, "van Dijk" is under D, and "Van Dyke" under V.
+    while len(family) > 1 and family[0].plain in _PARTICLES and family[0].is_lower:
+        given.append(family.pop(0))
+    return " ".join(word.plain for word in family), " ".join(word.plain for word in given)
+
+
+def _words(text: str) -> list[_Word]:
+    words = (_Word(written, _plain(written)) for written in text.split())
+    return [word for word in words if word.plain]
+
+
+def _plain(word: str) -> str:
+    bare = fixed_unicode.without_combining_marks(fixed_unicode.normalize("NFKD", _ARTICLE.sub("", word)))
+    letters = "".join(_LETTERS_OR_DIGITS.findall(fixed_unicode.casefold(bare).translate(_PLAIN_LETTERS)))
+    return _NUMBER.sub(lambda number: number[0].zfill(_NUMBER_DIGITS), letters)
+
+
+def _without_titles(words: list[_Word]) -> list[_Word]:
+    start = 0
+    while start < len(words) - 1 and words[start].plain in _TITLES:
+        start += 1
+    return words[start:]
+
+
+def _split(words: list[_Word]) -> tuple[list[_Word], list[_Word]]:
+    """The family name and the other words of a name without a comma."""
+    end = len(words)
+    while end > 1 and _is_addition(words[end - 1]):
+        end -= 1
+    names, additions = words[:end], words[end:]
+    if len(names) < 2 or fixed_unicode.is_wide(names[0].written[0]):  # Chinese, Japanese and Korean
+        return names[:1], words[1:]
+    # "CHEN Mei-Ling". Shorter words may be initials.
+    capitals = [word for word in names if word.is_upper and len(word.plain) > 2 and "." not in word.written]
+    if capitals and not all(word.is_upper for word in names):
+        return capitals, [word for word in words if word not in capitals]
+    start = end - 1
+    while start > 1 and names[start - 1].plain in _PARTICLES:
+        start -= 1
+    return names[start:], names[:start] + additions
+
+
+def _is_addition(word: _Word) -> bool:
+    return word.plain in _SUFFIXES or _NUMBER.fullmatch(word.plain) is not None
