@@ -121,7 +121,7 @@ def code(text: AnyText, language: str = "") -> Text:
 
 
 def with_formulas(text: str) -> Text:
-    """A page typesets the formulas in the text. Other services show them as typed."""
+    """A page typesets the formulas in the text, which must be by staff. Other services show them as typed."""
     spans, end = [], 0
     for found in FORMULA.finditer(text):
         spans += [Span(text[end : found.start()]), Span(found[0], Style.FORMULA, found[0])]
@@ -135,6 +135,7 @@ def table(columns: str, rows: Sequence[Sequence[str]]) -> Text:
 
 
 def quote(text: AnyText) -> Text:
+    """What somebody has written. A page typesets its formulas, and trusts none of them."""
     return Text((Span(str(text), Style.QUOTE),))
 
 

@@ -5,6 +5,8 @@ from __future__ import annotations
 from datetime import UTC, datetime
 from zoneinfo import ZoneInfo
 
+import pytest
+
 from bot.adapters.web import drawing
 from bot.core import phrases, references
 from bot.core.blocks import Badge, Listing, Row, Search, Table, Tone, facts, in_panel
@@ -60,3 +62,18 @@ def test_a_table_that_is_too_wide_for_a_phone_is_written_as_a_list() -> None:
 def test_a_short_date_has_its_year_only_if_that_is_far() -> None:
     days = [CALENDAR.day(datetime(year, 1, 5, tzinfo=UTC)) for year in (2027, 2026)]
     assert [str(each) for each in days] == ["5 Jan", "5 Jan 2026"]
+
+
+@pytest.mark.parametrize(
+    ("words", "formulas"),
+    [
+        ("Why is $x^2$ in CO$_2$ at most\n$$\\frac{a}{b}$$?", ["$x^2$", "$_2$", "$$\\frac{a}{b}$$"]),
+        ("It costs $5 and $6, or 5$-6$, or \\$x$.", []),
+        ("`$a$` and\n```\n$b$\n```\n    $c$\necho $(date)$(pwd) ${a}${b}", []),
+        ("`$a$` is $a$", ["$a$"]),
+    ],
+)
+def test_a_page_gets_the_formulas_of_a_quote_but_no_prices_or_code(words: str, formulas: list[str]) -> None:
+    (span,) = drawing.spans(quote(words))
+    pieces = span.get("pieces", [words])
+    assert (span["text"], "".join(pieces), pieces[1::2]) == (words, words, formulas)

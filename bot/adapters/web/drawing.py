@@ -10,15 +10,34 @@ from typing import Any
 
 from bot.core.blocks import InPanel
 from bot.core.messages import Button, Weight
-from bot.core.richtext import Block, Span, Text
+from bot.core.richtext import Block, Span, Style, Text
 from bot.history import Json
+from documents.formulas import FORMULA
 
 _BREAK = Span("\n")
 _NEXT_WORD = re.compile("_(.)")
+_CODE = r"```[\s\S]*?(?:```|\Z)|`[^`\n]*`|^(?: {4}|\t).*"
+_NO_FORMULA = r"\\\$|(?<=\w)\$(?![$_^\\])"
+"""An escaped dollar, or one that ends a word, as in "5$"."""
+_FORMULA_OR_CODE = re.compile(rf"{_CODE}|{_NO_FORMULA}|(?P<formula>{FORMULA.pattern})(?![({{])", re.MULTILINE)
+"""A bracket follows the dollar in a shell's "$(date)$(pwd)"."""
 
 
 def spans(text: Text) -> list[Json]:
-    return [{"text": each.text, "style": each.style.value, "detail": each.detail} for each in text.spans]
+    return [*map(_span, text.spans)]
+
+
+def _span(span: Span) -> Json:
+    """A quote with formulas also has `pieces`: its text, cut so that every second piece is a formula."""
+    shown: Json = {"text": span.text, "style": span.style.value, "detail": span.detail}
+    if span.style is not Style.QUOTE or "$" not in span.text:
+        return shown
+    pieces, end = [], 0
+    for found in _FORMULA_OR_CODE.finditer(span.text):
+        if found["formula"]:
+            pieces += [span.text[end : found.start()], found[0]]
+            end = found.end()
+    return {**shown, "pieces": [*pieces, span.text[end:]]} if pieces else shown
 
 
 def button(shown: Button) -> Json:

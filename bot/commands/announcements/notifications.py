@@ -9,6 +9,7 @@ from bot.commands.routing import Notice
 from bot.core.dates import Calendar
 from bot.core.i18n import _
 from bot.core.phrases import item_label
+from bot.core.richtext import quote
 from bot.replies.notices import new_sentences, open_item_button
 from protos import lms_pb2 as lms
 
@@ -23,7 +24,7 @@ def announced(event: Event, announcement: Announcement, calendar: Calendar) -> N
                 author=announcement.author,
                 sections=listed(announcement.sections),
             )
-        return Notice(headline, announcement.text)
+        return Notice(headline, quote(announcement.text))
     headline = _(
         "{announcement} by {author} was corrected",
         announcement=item_label(announcement.id, announcement.text),

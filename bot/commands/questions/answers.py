@@ -391,7 +391,7 @@ def _tutor_answer_text(answer: Answer, calendar: Calendar) -> Text:
 def _free_text(answer: Answer, calendar: Calendar) -> list[Text | str]:
     """The answer's text, then the quotes. If the text already has all of them, only their sources."""
     pieces = _FENCED_CODE.split(answer.text)
-    text = join(code(piece) if number % 2 else piece for number, piece in enumerate(pieces) if piece)
+    text = join((code if number % 2 else quote)(piece) for number, piece in enumerate(pieces) if piece)
     if not answer.generated or all(citation.quote in answer.text for citation in answer.citations):
         sources = _("Sources: {sources}", sources=_source_names(answer.citations))
         return [text, sources] if answer.citations else [text]

@@ -2,7 +2,7 @@
 
 import { icon } from "./icons.js";
 import { commandLine } from "./outbox.js";
-import { Spans, table } from "./spans.js";
+import { Spans, table, tappable } from "./spans.js";
 import { _ } from "./texts.js";
 import { html, useEffect, useState } from "./ui.js";
 
@@ -125,7 +125,7 @@ function ListRow({ row: { title, details, when, badge, body, button, actions, ac
     <li class="row ${target ? "opens" : ""}">
       <div class="row-text">
         <div class="row-title">
-          ${target ? html`<${ReplyButton} class="row-target" button=${target} controls=${controls} />` : title}
+          ${target ? html`<${ReplyButton} class="row-target" button=${target} controls=${controls} />` : tappable(title, controls.onCommand)}
         </div>
         ${below.length > 0 && html`<div class="row-details">${below.map((each) => html`<bdi>${each}</bdi>`)}</div>`}
       </div>

@@ -4,6 +4,8 @@ export interface Span {
   text: string;
   style: string;
   detail: string;
+  /** Of a quote with formulas: its text, cut so that every second piece is a formula. */
+  pieces?: string[];
 }
 
 export interface Button {

@@ -19,6 +19,7 @@ export function Spans({ spans, onCommand }) {
   const blocks = spans.map((_span, at) => isBlock(spans, at));
   const direction = directionOf(spans.map(({ text }) => text).join(""));
   const shown = spans.map((span, at) => {
+    if (span.style === "quote") return span.text.trim() && html`<${Quote} span=${span} />`;
     if (blocks[at]) return block(span, scope);
     // A block ends its line by itself.
     const rest = blocks[at - 1] ? span.text.replace(/^[ \n]/, "") : span.text;
@@ -46,7 +47,6 @@ function isBlock(spans, at) {
  * @param {FormulaScope} scope
  */
 function block({ text, style, detail }, scope) {
-  if (style === "quote") return text.trim() && html`<blockquote dir="auto">${tappable(text)}</blockquote>`;
   if (style === "table") return table(JSON.parse(detail));
   if (style === "formula") {
     return html`<${Scroller} class="displayed" label=${_("Formula")}>
@@ -57,6 +57,20 @@ function block({ text, style, detail }, scope) {
     ${detail && html`<div class="language">${detail}</div>`}
     <pre>${text}</pre>
   <//>`;
+}
+
+/**
+ * What somebody has written. It may be a student, so its formulas are tried first, and define no commands.
+ * @param {{span: Span}} props
+ */
+function Quote({ span: { text, pieces = [text] } }) {
+  const scope = useMemo(() => ({ macros: null, milliseconds: 0 }), []);
+  const isDisplayed = (/** @type {number} */ at) => at % 2 === 1 && pieces[at]?.startsWith("$$");
+  const shown = pieces.map((piece, at) => {
+    if (at % 2 === 0) return tappable(isDisplayed(at - 1) ? piece.replace(/^[ \n]/, "") : piece);
+    return (isDisplayed(at) ? block : inline)({ text: piece, style: "formula", detail: piece }, scope);
+  });
+  return html`<blockquote dir="auto">${shown}</blockquote>`;
 }
 
 /** @param {string[][]} rows */
@@ -99,7 +113,7 @@ function inline({ text, style, detail }, scope, onCommand) {
  * @param {string} text
  * @param {OnCommand} [onCommand] quotes have none: a tap must not run what somebody else wrote
  */
-function tappable(text, onCommand) {
+export function tappable(text, onCommand) {
   const parts = [];
   let end = 0;
   for (const { 1: written, 2: before, 3: command, index } of text.matchAll(TAPPABLE)) {

@@ -37,3 +37,15 @@ async def test_a_list_is_searched_in_its_place_and_a_row_opens_its_item(site) ->
     await ada.history.locator(".badge").last.click(force=True)
     await ada.shows("Compute it.")
     await ada.check_screen("assignment-phone")
+
+
+async def test_formulas_in_a_question_are_typeset_unless_they_define_commands(site) -> None:
+    ada = await site.other("ada")
+    await ada.say(r"/ask instructor Is $\def\a{b}\a$ or $x^2$ worth $5 and $6? $$\frac{1}{2}$$ See `$y$`.")
+    grace = await site.open("grace", **PHONE)
+    await grace.say("/inbox", "1 unanswered question")
+    question = grace.history.locator("blockquote").last
+    await expect(question.locator("math")).to_have_count(2)
+    await expect(question).to_contain_text(r"Is $\def\a{b}\a$ or")
+    await expect(question).to_contain_text("worth $5 and $6?")
+    await expect(question).to_contain_text("See `$y$`.")
