@@ -45,6 +45,8 @@ class Message:
     takes_reply: bool = False
     blocks: list[Json] = field(default_factory=list)
     """The same as `spans`, with its structure; empty for a text that has none."""
+    opened_by: str = ""
+    """The data of the button that has asked for this list or item."""
 
     @property
     def text(self) -> str:

@@ -250,6 +250,7 @@ class ChatStream:
         if isinstance(event.item, User) and event.kind == lms_pb2.EVENT_KIND_ACCOUNT_CHANGED:
             await self._engine.change_roles(self._chat, event.item)
             reply = reply and replace(reply, menu=self._session.with_roles_of(event.item).roles)
+        self._engine.on_event(self._chat, event)
         outdated = event if due > now and may_be_outdated(event) else None
         is_received = event.kind == lms_pb2.EVENT_KIND_SUBMISSION_RECEIVED
         pending = _Pending(

@@ -238,6 +238,8 @@ class ChatState:
     past_term_name: str = ""
     pages_read: dict[str, int] = field(default_factory=dict)
     """The page that the user last saw, by material."""
+    looked_at: dict[str, float] = field(default_factory=dict)
+    """When the web chat last showed an item or a list that can be new, by the data of its button."""
     join_token: str = ""
     """The token of a request to join that waits for approval. It then becomes the session's token."""
     signed_out: str = ""

@@ -25,6 +25,7 @@ from bot.core.messages import (
     StreamedReply,
 )
 from bot.core.naming import NameQuestion, People
+from bot.core.overview import OverviewSource
 from bot.core.phrases import shorten
 from bot.core.shown_answers import ShownAnswers
 from bot.core.sign_in_ways import PASSWORDS_AND_LINKS, SignInWays
@@ -621,6 +622,7 @@ class Registry:
     revoke_secret: RevokeSecret | None = None
     """Called when a message with a password or a sign-in code stays readable in a group."""
     distress_texts: DistressTexts | None = None
+    overviews: OverviewSource | None = None
     essentials: Mapping[frozenset[Role], Sequence[str]] = field(default_factory=dict)
     """The most important commands of each role."""
     services: Services | None = None

@@ -104,8 +104,15 @@ class Outcome:
     has_refused: bool = False
     holds_line: bool = False
     """The user was asked which prompt the message is for."""
+    calls: list[tuple[str, Mapping[str, str]]] = field(default_factory=list)
+    """The commands that have replied without a refusal, with their words."""
+    saved_by: set[str] = field(default_factory=set)
+    """Those of them that have saved something."""
 
-    def note(self, reply: Reply, new_messages: Sequence[str]) -> None:
+    def note(self, reply: Reply, new_messages: Sequence[str], running: Dialog | None) -> None:
+        if running is not None and not reply.refused:
+            self.calls.append((running.command, running.words))
+            self.saved_by |= {running.command} if reply.saved else set()
         self.last_shown = next((int(each) for each in new_messages if each.isdecimal()), 0)
         self.has_saved |= reply.saved
         self.has_refused |= reply.refused and not reply.notice
@@ -465,7 +472,7 @@ class ChatConversation:
                 reply = await self._for_chat(reply)
                 messages = await self._send(_unlike_a_notification(reply), replaced)
             self.replaced += [replaced] if replaced else []
-            self.outcome.note(reply, [each for each in messages[:1] if each != replaced])
+            self.outcome.note(reply, [each for each in messages[:1] if each != replaced], self.running)
             if reply.unfinished and messages:
                 self.unfinished[messages] = reply
             if reply.on_reply:

@@ -13,6 +13,7 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, field, replace
 from functools import partial
+from typing import Any
 
 from bot.core import distress, prompts
 from bot.core.chat_state import (
@@ -72,6 +73,10 @@ class Engine:
         self.on_session: SessionListener = lambda chat, session: None
         self.on_reader: SessionListener = lambda chat, session: None
         """Called in the chat's turn, before `on_session`, when another user or nobody may read the chat."""
+        self.on_handled: Callable[[ChatConversation, ChatState], None] = lambda conversation, before: None
+        """Called after the replies to a message. It can still change the state."""
+        self.on_event: Callable[[str, Any], None] = lambda chat, event: None
+        """Called with each event of a chat's stream, also if it is muted or its notification waits."""
         self.save_in_cluster: Callable[[str, ChatState], Awaitable[bool]] | None = None
         """Called before a reply confirms a new session or setting. Returns False if it has failed."""
         self.draft_copies: DraftCopies | None = None
@@ -139,6 +144,7 @@ class Engine:
         conversation.opened_id = self._opened_ids.pop(chat, "")
         conversation.before_reply = self._saving_changes(conversation)
         await self._dispatch(conversation, on_reply)
+        self.on_handled(conversation, before)
         self._note_prompt(conversation, before, next_message, request_ids[0])
         after = conversation.state = self._dated(before, conversation.state)
         is_press_of_same_user = bool(incoming.press) and after.session == before.session

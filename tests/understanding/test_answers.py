@@ -168,16 +168,16 @@ async def test_days_are_those_of_the_users_time_zone(course: Course) -> None:
     assert await first_line(freya, "what is due on friday") == "1 assignment is due on Fri 6 Nov"
     await freya.say("/settings zone=Asia/Tokyo")
     shown = await freya.say("what is due on friday")
-    assert shown.startswith("Nothing is due on Fri 6 Nov. Overdue, but still accepted Clocks on paper")
+    assert shown.startswith("Nothing is due on Fri 6 Nov. Overdue, but still accepted • Clocks on paper")
     assert "Due next • Replication check · due Sat 7 Nov" in shown
 
 
 async def test_staff_get_what_waits_for_them_as_far_as_they_may_do_it(course: Course) -> None:
     okonkwo = await course.sign_in("okonkwo")
     assert await okonkwo.say("what do i need to do today") == (
-        "6 things wait for you 3 submissions to grade 1 draft grade for Clocks on paper to release "
-        "1 question to answer 1 regrade request "
-        "[To grade] [Release Clocks on paper] [Inbox] [Regrade requests] [Assignments]"
+        "6 things wait for you • 3 submissions to grade • 1 draft grade to release · Clocks on paper "
+        "• 1 question to answer • 1 regrade request "
+        "[To grade] [Start grading] [Release Clocks on paper] [Inbox] [Regrade requests] [Assignments]"
     )
     admin = await course.sign_in("admin")
     await admin.say("/adduser tom assistant Tom")

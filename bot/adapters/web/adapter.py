@@ -3,16 +3,19 @@
 from __future__ import annotations
 
 import asyncio
+import re
 import time
 from collections.abc import Awaitable, Callable, Container, Sequence
 from contextlib import suppress
 from contextvars import Context, ContextVar
 from dataclasses import asdict, dataclass, field, replace
+from itertools import takewhile
 
 from bot.adapters.local import is_notification
 from bot.adapters.web import drawing, limits
 from bot.adapters.web.arrivals import Arrivals
 from bot.adapters.web.browsers import ADAPTER, Browsers
+from bot.adapters.web.overviews import Overviews
 from bot.adapters.web.records import Records
 from bot.adapters.web.settings import WebSettings
 from bot.adapters.web.timelines import NEWEST, Timelines
@@ -54,6 +57,8 @@ QUIET_SECONDS = 2.0
 STOP_SECONDS = 8.0
 PICTURE_TYPES = frozenset({"image/png", "image/jpeg", "image/gif", "image/webp"})
 
+_PLAIN_CALL = re.compile(r"[a-z]+(:[A-Z][0-9]{1,9})?")
+
 
 @dataclass(slots=True)
 class _Turn:
@@ -63,6 +68,8 @@ class _Turn:
     """The id of the user's message. Those of the replies are larger."""
     is_hidden: bool
     """The replies are not shown."""
+    opens: str = ""
+    """The press, if it only asks for a list or an item."""
     is_transient: bool = False
     edited: set[str] = field(default_factory=set)
 
@@ -90,6 +97,7 @@ class WebAdapter:
     def __post_init__(self) -> None:
         self.timelines = Timelines(self.store, self.clock)
         self.browsers = Browsers(self.store, self.timelines, self.clock)
+        self.overviews = Overviews(self.registry, self.timelines, self.clock)
         self.records = Records(self.client, self.store, self.browsers, self.timelines, self.clock)
         keeper = DraftKeeper(self.client, self.store, self.registry.commands, QUIET_SECONDS)
         self.drafts = self.records.drafts = SharedDrafts(
@@ -103,9 +111,11 @@ class WebAdapter:
         self.engine = self.records.engine = engine
         self.drafts.attach(engine)
         engine.on_reader = self._follow
+        engine.on_handled, engine.on_event = self.overviews.note_message, self.overviews.note_event
 
     def _follow(self, chat: str, session: Session | None) -> None:
         turn = _turn.get()
+        self.overviews.forget(chat)
         self.browsers.follow(chat, session, turn.first_id if turn else NEWEST)
         if session is not None:
             self.records.note_approval(chat, session.since)
@@ -171,6 +181,9 @@ class WebAdapter:
         connection is lost."""
         chat, state = incoming.chat, self.store.load(incoming.chat)
         replied, turn = self._find(chat, incoming.reply_to), _Turn(self.timelines.new_id(), hides_replies)
+        command = self.registry.command_of(incoming.press)
+        if command and not command.confirm and _PLAIN_CALL.fullmatch(incoming.press):
+            turn.opens = incoming.press
         incoming = replace(
             incoming,
             message="" if incoming.press else str(turn.first_id),
@@ -197,11 +210,23 @@ class WebAdapter:
                 self.timelines.add(chat, own)
             if works_once(incoming.press) and incoming.pressed_on not in turn.edited:
                 self.remove_buttons(chat, incoming.pressed_on, ONCE_BUTTONS)
+            if turn.opens and not (incoming.pressed_on or before.dialog or after.dialog):
+                self._delete_earlier_copy(chat, turn)
             if after.settings.language != before.settings.language:
                 self.timelines.reset(chat)
         finally:
             del self._running[chat]
             self.timelines.wake(chat)
+
+    def _delete_earlier_copy(self, chat: str, turn: _Turn) -> None:
+        """The same place of the bar again replaces its reply, if nothing has followed that."""
+        command, (messages, _more) = self.registry.command_of(turn.opens), self.timelines.before(chat)
+        said = [each for each in messages if each.kind != "notification"]
+        if not (command and command.aside and said and said[-1].id > turn.first_id and not said[-1].kind):
+            return
+        earlier = reversed([each for each in said if each.id < turn.first_id])
+        for each in takewhile(lambda each: each.opened_by == turn.opens and not each.kind, earlier):
+            self.timelines.delete(chat, each.id)
 
     def _may_be_secret(self, state: ChatState, text: str) -> bool:
         if self.asked_secret(state) and not self.is_command(text):
@@ -237,7 +262,7 @@ class WebAdapter:
         if turn is not None and turn.is_hidden and not reply.refused:
             return ()
         message = await self._message(chat, reply)
-        message = replace(message, id=self.timelines.new_id())
+        message = replace(message, id=self.timelines.new_id(), opened_by=turn.opens if turn else "")
         self.timelines.add(chat, message, transient=reply.transient)
         return (str(message.id),)
 
@@ -249,7 +274,7 @@ class WebAdapter:
             sent = await self.send(chat, reply)
             self.timelines.delete(chat, old.id)
             return sent
-        new = replace(await self._message(chat, reply), id=old.id)
+        new = replace(await self._message(chat, reply), id=old.id, opened_by=old.opened_by)
         if reply.finishes:
             new = replace(old, spans=new.spans, blocks=new.blocks, buttons=new.buttons)
         if turn := _turn.get():

@@ -73,6 +73,9 @@ def _merged(state: ChatState, added: ChatState) -> ChatState:
         repeatable=(*state.repeatable, *added.repeatable)[-REPEATABLE_MAX:],
         settings=replace(newer, language=newer.language or state.settings.language),
         pages_read=state.pages_read | added.pages_read,
+        looked_at=dict(
+            sorted([*state.looked_at.items(), *added.looked_at.items()], key=lambda each: each[1])
+        ),
     )
 
 
@@ -200,7 +203,8 @@ class Browsers:
         theirs = _with_dialogs(state, is_theirs)
         self._store.save(away, replace(_merged(self._store.load(away), theirs), active_at=self._clock()))
         left = _with_dialogs(state, lambda dialog: not is_theirs(dialog))
-        self._store.save(chat, replace(left, settings=Settings(state.settings.language), pages_read={}))
+        settings = Settings(state.settings.language)
+        self._store.save(chat, replace(left, settings=settings, pages_read={}, looked_at={}))
         self._store.history.move([username], chat, away, username)
         self._store.move_attachments(chat, away)
         self._store.save_notified(away, username, self._store.notified(chat, username))

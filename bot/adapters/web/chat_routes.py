@@ -30,8 +30,10 @@ from bot.adapters.web.visitors import (
     page_cursor,
     session_key,
     set_cookie,
+    signed_in,
     storage_key,
 )
+from bot.client import LmsError
 from bot.core.chat_state import ChatState
 from bot.core.command import signs_in
 from bot.core.completion import Completer
@@ -76,6 +78,7 @@ class ChatRoutes:
     def add_to(self, routes: web.RouteTableDef) -> None:
         routes.get("/api/chat", allow_head=False)(self._snapshot)
         routes.get("/api/events", allow_head=False)(self._events)
+        routes.get("/api/overview", allow_head=False)(self._overview)
         routes.get("/api/messages", allow_head=False)(self._older)
         routes.post("/api/messages")(self._post)
         routes.post("/api/completions")(self._completions)
@@ -146,7 +149,25 @@ class ChatRoutes:
             "moment": self._timelines.new_id(),
             "secret": self._adapter.asked_secret(state),
             "writing": self._timelines.writing.get(chat),
+            "asks": bool(state.open_question) or self._has_open_dialog(state),
+            "overview": self._adapter.overviews.version(chat),
         }
+
+    def _has_open_dialog(self, state: ChatState) -> bool:
+        return state.dialog is not None and self._adapter.clock() < state.dialog.expires_at
+
+    async def _overview(self, request: web.Request) -> web.Response:
+        """Without a read, the chat's event stream is what notices the end of the session."""
+        chat = signed_in(request)
+        try:
+            overview = await self._adapter.overviews.read(chat, is_fresh="fresh" in request.query)
+        except LmsError as error:
+            if error.code == "UNAUTHENTICATED":
+                await self._adapter.engine.report_ended(chat.incoming.chat, chat.token)
+            raise
+        if self._store.load(chat.incoming.chat).token != chat.token:
+            raise Refusal(403, _("Please sign in first."))
+        return json_response({**overview, "owner": _owner(chat.incoming.chat, chat.state)})
 
     async def _older(self, request: web.Request) -> web.Response:
         chat, before = browser_of(request).chat, request.query.get("before", "")
@@ -391,4 +412,5 @@ def _shown(message: Message) -> Json:
         "mark": message.mark,
         "replyTo": message.reply_to,
         "takesReply": message.takes_reply,
+        "openedBy": message.opened_by,
     }

@@ -37,6 +37,7 @@ async def follow_erasures(adapter: WebAdapter) -> NoReturn:
             if (latest := adapter.store.last_erasure_ms()) != known:
                 known = latest
                 clear_text_caches()
+                adapter.overviews.forget_all()
                 adapter.timelines.reset_all()
         except OSError as error:
             log.warning("cannot check for erasures: %s", error)
@@ -45,6 +46,7 @@ async def follow_erasures(adapter: WebAdapter) -> NoReturn:
 async def sweep(adapter: WebAdapter) -> None:
     store, now = adapter.store, adapter.clock()
     adapter.timelines.sweep()
+    adapter.overviews.sweep()
     store.history.forget_before(now - adapter.settings.history_days * limits.DAY_SECONDS)
     store.history.forget_surplus_of_visitors()
     file_seconds = min(limits.FILE_SECONDS_MAX, adapter.settings.history_days * limits.DAY_SECONDS)

@@ -124,6 +124,10 @@ class Timelines:
     def is_current(self, chat: str, cursor: str) -> bool:
         return chat in self._queues and cursor == self.cursor(chat)
 
+    def is_read(self, chat: str) -> bool:
+        """Whether a page has followed the chat lately."""
+        return chat in self._queues
+
     def is_foreign(self, cursor: str) -> bool:
         """Whether a process with another store has given a page this cursor."""
         return _CURSOR.fullmatch(cursor) is not None and not cursor.startswith(self._name)

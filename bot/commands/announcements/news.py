@@ -3,20 +3,24 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from datetime import datetime, timedelta
 
 from bot.arguments.days import since_arg
 from bot.chat import Chat
-from bot.client import Assignment, Part
+from bot.client import Announcement, Answer, Assignment, Grade, Part, Query
 from bot.commands.announcements import router
-from bot.commands.assignments.staff_tasks import staff_tasks
+from bot.commands.assignments.assignment_lines import assignment_row, own_work
+from bot.commands.assignments.staff_tasks import staff_tasks, task_list
+from bot.commands.materials.overview import material_row
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.blocks import Listing, Row
 from bot.core.command import STAFF, STUDENTS, Values
 from bot.core.dates import elapsed
 from bot.core.i18n import N_, _
-from bot.core.messages import Button, Reply, Role
-from bot.core.richtext import Text, bold, quote
+from bot.core.messages import Reply, Role
+from bot.core.richtext import Content, Text, plain
 from bot.replies import button, card
 from bot.replies.grade_lines import grade_points
 
@@ -25,8 +29,6 @@ ITEMS_MAX = 3
 """The items shown under each heading."""
 NEWEST_READ = 50
 EXCERPT_CHARACTERS = 300
-
-_Entry = tuple[Text | str, Button | None]
 
 
 @router.command(
@@ -42,89 +44,113 @@ async def show_news(chat: Chat, values: Values) -> Reply:
     assignments = await chat.lms.assignments()
     sections = {
         _("Announcements"): await _announcements(chat, since),
-        **_assignments(chat, assignments, since),
+        **await _assignments(chat, assignments, since),
         _("New materials"): await _materials(chat, since),
         **(await _for_student(chat, since) if chat.role is Role.STUDENT else {}),
     }
-    details: list[Text | str] = []
-    for heading, entries in sections.items():
-        if entries:
-            shown = (text for text, _button in entries[:ITEMS_MAX])
-            details += ["", bold(heading), *shown, *phrases.and_more(len(entries) - ITEMS_MAX)]
+    details: list[Content] = []
+    for heading, rows in sections.items():
+        if rows:
+            details += [Listing(rows[:ITEMS_MAX], heading), *phrases.and_more(len(rows) - ITEMS_MAX)]
     tasks = await staff_tasks(chat, assignments) if chat.role is Role.INSTRUCTOR else []
-    details += ["", bold(_("Waiting for you")), *(task.line for task in tasks)] if tasks else []
+    details += [task_list(tasks, _("Waiting for you"))] if tasks else []
     when = chat.calendar.absolute(since)
     return card(
         _("New since {when}", when=when) if details else _("Nothing is new since {when}", when=when),
         *details,
-        buttons=[
-            *_first_buttons(list(sections.values())),
-            *(task.button for task in tasks),
-            menu_button("announcements"),
-        ],
+        buttons=[menu_button("announcements")],
     )
 
 
-def _first_buttons(sections: Sequence[Sequence[_Entry]]) -> list[Button]:
-    return list(dict.fromkeys(first for entries in sections if entries and (first := entries[0][1])))
+def announcement_row(chat: Chat, announcement: Announcement, characters: int = EXCERPT_CHARACTERS) -> Row:
+    return Row(
+        announcement.author,
+        when=chat.calendar.day(announcement.announced_at),
+        body=_beginning(announcement.text, characters),
+        button=button(
+            phrases.item_label(announcement.id, announcement.text), "announcements", announcement.id
+        ),
+    )
 
 
-def _entry(command: str, item_id: str, title: str, remark: str = "") -> _Entry:
-    label = phrases.item_label(item_id, title)
-    return f"{label}, {remark}" if remark else label, button(label, command, item_id)
+def grade_row(grade: Grade, characters: int = EXCERPT_CHARACTERS) -> Row:
+    return Row(
+        grade.assignment_label,
+        [grade_points(grade)],
+        body=_beginning(grade.feedback, characters),
+        button=button(grade.assignment_label, "grades", grade.assignment_id),
+    )
 
 
-async def _announcements(chat: Chat, since: datetime) -> list[_Entry]:
+def answer_row(query: Query, characters: int = EXCERPT_CHARACTERS) -> Row:
+    """For a question that an instructor has answered."""
+    answer = _by_instructors(query)[-1]
+    opens = button(query.label, "questions", query.id)
+    return Row(query.label, [answer.author], body=_beginning(answer.text, characters), button=opens)
+
+
+def released_at(grade: Grade) -> datetime:
+    return grade.released_at or grade.graded_at
+
+
+def answered_at(query: Query) -> datetime | None:
+    """The time of the last answer of an instructor."""
+    return next((each.answered_at for each in reversed(_by_instructors(query))), None)
+
+
+def _by_instructors(query: Query) -> list[Answer]:
+    return [each for each in query.answers if not each.by_tutor]
+
+
+def _beginning(text: str, characters: int) -> Text | None:
+    return plain(phrases.excerpt(" ".join(text.split()), characters)) if text.strip() else None
+
+
+async def _announcements(chat: Chat, since: datetime) -> list[Row]:
     latest = await chat.lms.announcements_part(Part(0, NEWEST_READ, newest_first=True))
-    new = (each for each in latest.items if each.announced_at >= since)
-    return [(quote(phrases.excerpt(each.text, EXCERPT_CHARACTERS)), None) for each in new]
+    return [announcement_row(chat, each) for each in latest.items if each.announced_at >= since]
 
 
-async def _materials(chat: Chat, since: datetime) -> list[_Entry]:
+async def _materials(chat: Chat, since: datetime) -> list[Row]:
     found = await chat.lms.materials()
-    new = (each for each in reversed(found) if each.published_at >= since and not each.withdrawn)
-    return [_entry("materials", each.id, each.title) for each in new]
+    return [
+        material_row(each) for each in reversed(found) if each.published_at >= since and not each.withdrawn
+    ]
 
 
-def _assignments(chat: Chat, found: Sequence[Assignment], since: datetime) -> dict[str, list[_Entry]]:
+async def _assignments(chat: Chat, found: Sequence[Assignment], since: datetime) -> dict[str, list[Row]]:
     """The overdue, upcoming and new assignments, by heading. Overdue ones are listed regardless of
     `since`."""
-    now = chat.calendar.now()
-    missed: list[_Entry] = []
-    soon: list[_Entry] = []
-    new: list[_Entry] = []
+    now, own = chat.calendar.now(), await own_work(chat)
+    missed: list[Row] = []
+    soon: list[Row] = []
+    new: list[Row] = []
     for each in sorted(
         (each for each in found if not each.withdrawn), key=lambda each: abs(elapsed(each.due, now))
     ):
-        entry = _entry("assignments", each.id, each.title, _("due {when}", when=chat.calendar.due(each.due)))
+        row = assignment_row(chat, each, own)
         opened = each.rules.opens or each.created_at
         is_offered = (each.extra_credit or each.rules.on_paper) and not each.submissions
         if chat.role is Role.STUDENT and each.is_missing:
-            missed.append(entry)
+            missed.append(replace(row, badge=None) if each.is_open else row)
         elif (
             chat.role is Role.STUDENT
             and (each.is_owed or is_offered)
             and not each.past_due
             and elapsed(now, each.due) <= LATELY
         ):
-            soon.append(entry)
+            soon.append(row)
         elif opened is not None and since <= opened <= now:
-            new.append(entry)
+            new.append(row)
     return {_("Overdue"): missed, _("Due soon"): soon, _("New assignments"): new}
 
 
-async def _for_student(chat: Chat, since: datetime) -> dict[str, list[_Entry]]:
+async def _for_student(chat: Chat, since: datetime) -> dict[str, list[Row]]:
     grades = await chat.lms.grades()
     questions = await chat.lms.queries_part(Part(0, NEWEST_READ, newest_first=True))
     return {
-        _("New grades"): [
-            _entry("grades", each.assignment_id, each.assignment_title, grade_points(each))
-            for each in reversed(grades)
-            if (each.released_at or each.graded_at) >= since
-        ],
+        _("New grades"): [grade_row(each) for each in reversed(grades) if released_at(each) >= since],
         _("Answered by an instructor"): [
-            _entry("questions", each.id, each.text)
-            for each in questions.items
-            if any(not one.by_tutor and one.answered_at and one.answered_at >= since for one in each.answers)
+            answer_row(each) for each in questions.items if (at := answered_at(each)) and at >= since
         ],
     }

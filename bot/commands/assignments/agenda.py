@@ -10,7 +10,7 @@ from bot.chat import Chat
 from bot.client import Assignment
 from bot.commands.assignments.assignment_lines import OwnWork, assignment_row, own_work
 from bot.commands.assignments.first_lines import due_line
-from bot.commands.assignments.staff_tasks import staff_tasks
+from bot.commands.assignments.staff_tasks import staff_tasks, task_list
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Listing
@@ -91,9 +91,9 @@ async def _what_waits(chat: Chat, assignments: Sequence[Assignment], days: Days 
     due = agenda.within[:PAGE_ITEMS] if days else ()
     return card(
         waiting if tasks else _("Nothing waits for you."),
-        *(task.line for task in tasks),
-        *(due_line(each, chat.calendar) for each in due),
-        buttons=[*(task.button for task in tasks), menu_button("assignments")],
+        task_list(tasks),
+        Listing([assignment_row(chat, each, agenda.own) for each in due], _("Due soon")),
+        buttons=[menu_button("assignments")],
     )
 
 

@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
+from bot.arguments.sections import chosen_sections, only_sections
 from bot.chat import Chat
 from bot.client import Assignment, LmsError, Part, Window
 from bot.commands.assignments import sent_earlier
 from bot.commands.invitations.requests import list_button, waiting_requests
 from bot.commands.routing import menu_button
-from bot.core.command import MAY_RELEASE
+from bot.core.blocks import Listing, Row
+from bot.core.command import MAY_RELEASE, SECTIONS
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button
 from bot.replies import button
@@ -24,23 +26,33 @@ class Task:
     count: int
     line: str
     button: Button
+    detail: str = ""
+    actions: Sequence[Button] = ()
 
 
-async def staff_tasks(chat: Chat, assignments: Sequence[Assignment]) -> list[Task]:
-    """Returns the tasks that the user may see and do. `assignments` must have been read with their counts."""
+def task_list(tasks: Sequence[Task], heading: str = "") -> Listing:
+    rows = [Row(each.line, [each.detail], button=each.button, actions=each.actions) for each in tasks]
+    return Listing(rows, heading)
+
+
+async def staff_tasks(
+    chat: Chat, assignments: Sequence[Assignment], sections: Sequence[str] | None = None
+) -> list[Task]:
+    """Returns the tasks that the user may see and do. `assignments` must have been read with their counts.
+    `sections` are by default those of an assistant."""
     lms, one_per_team = chat.lms, Part(0, 1, one_per_team=True)
-    ungraded = await _count(lms.submissions_part(one_per_team, pending=True))
-    held = await _count(lms.submissions_part(one_per_team, sent_earlier=True))
+    with only_sections(await chosen_sections(chat, None) if sections is None else sections):
+        ungraded = await _count(lms.submissions_part(one_per_team, pending=True))
+        held = await _count(lms.submissions_part(one_per_team, sent_earlier=True))
+        regrades = await _count(lms.regrades_part(_FIRST, pending=True))
+        given = (each for each in assignments if chat.roles & MAY_RELEASE and not each.withdrawn)
+        releases = [_release(each, await drafts_of(chat, each)) for each in given]
     questions = await _count(lms.waiting_queries(_FIRST))
-    regrades = await _count(lms.regrades_part(_FIRST, pending=True))
-    joining = await _count(waiting_requests(chat))
+    to_grade = ngettext("{count} submission to grade", "{count} submissions to grade", ungraded)
+    in_a_row = replace(menu_button("gradenext"), label=_("Start grading"))
     tasks = [
-        Task(
-            ungraded,
-            ngettext("{count} submission to grade", "{count} submissions to grade", ungraded),
-            menu_button("pending"),
-        ),
-        *(_release(each) for each in assignments if chat.roles & MAY_RELEASE and not each.withdrawn),
+        Task(ungraded, to_grade, menu_button("pending"), actions=[in_a_row]),
+        *releases,
         Task(
             questions,
             ngettext("{count} question to answer", "{count} questions to answer", questions),
@@ -51,25 +63,36 @@ async def staff_tasks(chat: Chat, assignments: Sequence[Assignment]) -> list[Tas
             ngettext("{count} regrade request", "{count} regrade requests", regrades),
             menu_button("regrades"),
         ),
+        *await join_tasks(chat),
         Task(
-            joining,
-            ngettext("{count} person asks to join", "{count} people ask to join", joining),
-            list_button(),
+            held,
+            ngettext("{count} submission was sent earlier", "{count} submissions were sent earlier", held),
+            sent_earlier.list_button(),
+            _("That time counts if an instructor accepts it."),
         ),
-        Task(held, sent_earlier.headline(held), sent_earlier.list_button()),
     ]
     return [task for task in tasks if task.count]
 
 
-def _release(assignment: Assignment) -> Task:
-    line = ngettext(
-        "{count} draft grade for {assignment} to release",
-        "{count} draft grades for {assignment} to release",
-        assignment.drafts,
-        assignment=assignment.label,
-    )
+async def join_tasks(chat: Chat) -> list[Task]:
+    joining = await _count(waiting_requests(chat))
+    line = ngettext("{count} person asks to join", "{count} people ask to join", joining)
+    return [Task(joining, line, list_button())] if joining else []
+
+
+async def drafts_of(chat: Chat, assignment: Assignment) -> int:
+    """The number of draft grades in the sections that the command is limited to."""
+    if not (assignment.drafts and SECTIONS.get()):
+        return assignment.drafts
+    grades = await chat.lms.grades(assignment.id)
+    # Sorted by submission: a later attempt overwrites an earlier one.
+    return sum(not each.released for each in {grade.student: grade for grade in grades}.values())
+
+
+def _release(assignment: Assignment, count: int) -> Task:
+    line = ngettext("{count} draft grade to release", "{count} draft grades to release", count)
     release = button(_("Release {assignment}", assignment=assignment.label), "release", assignment.id)
-    return Task(assignment.drafts, line, release)
+    return Task(count, line, release, assignment.label)
 
 
 async def _count(reading: Awaitable[Window[Any] | Sequence[Any]]) -> int:

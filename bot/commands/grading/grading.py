@@ -14,6 +14,7 @@ from bot.chat import Chat
 from bot.client import Assignment, File, Grade, LmsError, Part, Receipt, Submission
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
+from bot.commands.assignments.staff_tasks import drafts_of
 from bot.commands.grading import router
 from bot.commands.grading.deductions import has_outdated_deductions, without_deductions
 from bot.commands.grading.graded_work import (
@@ -48,7 +49,6 @@ from bot.core import phrases
 from bot.core.command import (
     MAY_RELEASE,
     PREPARED,
-    SECTIONS,
     STAFF,
     Arg,
     BadFiles,
@@ -99,15 +99,6 @@ async def _count_drafts(chat: Chat, assignment_id: str = "") -> list[tuple[Assig
         listed = await chat.lms.assignments()
         assignments = [each for each in listed if not each.withdrawn]
     return [(each, count) for each in assignments if (count := await drafts_of(chat, each))]
-
-
-async def drafts_of(chat: Chat, assignment: Assignment) -> int:
-    """The number of draft grades in the sections that the command is limited to."""
-    if not (assignment.drafts and SECTIONS.get()):
-        return assignment.drafts
-    grades = await chat.lms.grades(assignment.id)
-    # Sorted by submission: a later attempt overwrites an earlier one.
-    return sum(not each.released for each in {grade.student: grade for grade in grades}.values())
 
 
 async def after_grading(chat: Chat, grade: Grade, graded: Recipients) -> list[Button]:

@@ -7,6 +7,7 @@ from bot.arguments.sections import SECTION, by_section
 from bot.chat import Chat
 from bot.client import LmsError
 from bot.commands.assignments.assignments import find_assignment
+from bot.commands.assignments.staff_tasks import drafts_of
 from bot.commands.grading import router
 from bot.commands.grading.graded_work import next_ungraded
 from bot.commands.grading.grades import buttons_to_close_regrade
@@ -14,7 +15,6 @@ from bot.commands.grading.grading import (
     CONTINUE_ANYWAY_PROMPT,
     VersionArgument,
     after_grading,
-    drafts_of,
     graded_label,
     missing_test_runs,
 )

@@ -122,13 +122,24 @@ def _groups(materials: Sequence[Material], now: datetime) -> list[_Group]:
     for material in _ordered(materials):
         by_key.setdefault(_group_key(material), _Group(_week_of(material), [])).materials.append(material)
     weeks = [by_key[week] for week in sorted(key for key in by_key if isinstance(key, int))]
-    if any(each.start for each in weeks):
-        current = [each for each in weeks if each.start and each.start <= now][-1:]
-    else:
-        current = [each for each in weeks if not all(material.withdrawn for material in each.materials)][-1:]
+    current = _current(weeks, now)
     general = [by_key.pop("")] if weeks and "" in by_key else []
     topics = [each for each in by_key.values() if each.week is None]
     return [*current, *general, *(each for each in weeks if each not in current), *topics]
+
+
+def _current(weeks: Sequence[_Group], now: datetime) -> list[_Group]:
+    if any(each.start for each in weeks):
+        return [each for each in weeks if each.start and each.start <= now][-1:]
+    return [each for each in weeks if not all(material.withdrawn for material in each.materials)][-1:]
+
+
+def current_week(materials: Sequence[Material], now: datetime) -> tuple[str, list[Material]]:
+    """Its name and its materials. Both are empty if the course has no weeks, or none has begun."""
+    weeks = sorted(
+        (each for each in _groups(materials, now) if each.week is not None), key=lambda each: each.week or 0
+    )
+    return next(((each.name, each.materials) for each in _current(weeks, now)), ("", []))
 
 
 def _ordered(materials: Sequence[Material]) -> list[Material]:

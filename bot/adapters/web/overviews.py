@@ -1,0 +1,120 @@
+"""The overviews of the open pages, in memory, and when a page has to ask for its own again."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Callable
+from dataclasses import dataclass, field, replace
+from itertools import count
+
+from cachetools import LRUCache
+
+from bot.adapters.web import drawing, limits
+from bot.adapters.web.timelines import Timelines
+from bot.client import Event
+from bot.core.chat_state import ChatState, Session
+from bot.core.command import Registry
+from bot.core.conversation import ChatConversation
+from bot.core.overview import Overview
+from bot.history import Json
+
+LOOKS_MAX = 100
+"""For each chat."""
+WAKE_SECONDS = 0.5
+"""Most changes come with a message, whose response also has the new version."""
+TURN_SECONDS = 20.0
+SECONDS_MIN = 2.0
+"""A node's clock can be behind, so that a deadline has passed only here."""
+
+
+@dataclass(slots=True)
+class _Entry:
+    session: Session
+    overview: Overview
+    version: int
+    is_reported: bool = True
+    """A response has had the version."""
+    reading: asyncio.Lock = field(default_factory=asyncio.Lock)
+
+
+class Overviews:
+    def __init__(self, registry: Registry, timelines: Timelines, clock: Callable[[], float]) -> None:
+        self._registry = registry
+        self._source = registry.overviews
+        self._timelines = timelines
+        self._clock = clock
+        self._entries = LRUCache[str, _Entry](limits.REQUESTS_MAX)
+        self._versions = count(1)
+
+    async def read(self, chat: ChatConversation, *, is_fresh: bool) -> Json:
+        """`is_fresh`: nothing is taken from earlier reads. Raises LmsError and Refusal."""
+        assert self._source is not None  # noqa: S101 -- the web chat has a classroom
+        entry = self._entries.get(chat.incoming.chat)
+        if entry is None or entry.session != chat.session:
+            entry = _Entry(chat.session, self._source.begin(chat), next(self._versions))
+            self._entries[chat.incoming.chat] = entry
+        async with limits.turn(TURN_SECONDS, entry.reading):
+            if is_fresh:
+                entry.overview = self._source.begin(chat)
+            version = entry.version
+            screen = await entry.overview.screen(chat, chat.state.looked_at)
+        reply = self._registry.without_forbidden(screen.reply, chat.roles)
+        if self._registry.titles:
+            reply = await self._registry.titles.shown(chat, reply)
+        left = screen.changes_at and (screen.changes_at - chat.calendar.now()).total_seconds()
+        return {
+            "version": version,
+            "spans": drawing.spans(reply.text),
+            "blocks": drawing.blocks(reply.text),
+            "buttons": [[*map(drawing.button, row)] for row in reply.buttons],
+            "places": [{**drawing.button(each.button), "count": each.count} for each in screen.places],
+            "seconds": None if left is None else max(SECONDS_MIN, left),
+        }
+
+    def version(self, chat: str) -> int:
+        """Changes with the chat's overview. 0 while none is kept."""
+        if (entry := self._entries.get(chat)) is None:
+            return 0
+        entry.is_reported = True
+        return entry.version
+
+    def note_event(self, chat: str, event: Event) -> None:
+        if (entry := self._entries.get(chat)) and entry.overview.note_event(event):
+            self._changed(chat, entry)
+
+    def note_message(self, conversation: ChatConversation, before: ChatState) -> None:
+        """Notes in the chat's state what the replies have shown."""
+        outcome, chat = conversation.outcome, conversation.incoming.chat
+        subjects = (self._source.subject(*call) for call in outcome.calls) if self._source else ()
+        if looks := dict.fromkeys(filter(None, subjects), self._clock()):
+            latest = sorted((conversation.state.looked_at | looks).items(), key=lambda each: each[1])
+            conversation.state = replace(conversation.state, looked_at=dict(latest[-LOOKS_MAX:]))
+        if entry := self._entries.get(chat):
+            writes = [entry.overview.note_write(command) for command in outcome.saved_by]
+            if any(writes) or _shown_of(before) != _shown_of(conversation.state):
+                self._changed(chat, entry)
+
+    def forget(self, chat: str) -> None:
+        self._entries.pop(chat, None)
+
+    def forget_all(self) -> None:
+        self._entries.clear()
+
+    def sweep(self) -> None:
+        for chat in [each for each in self._entries if not self._timelines.is_read(each)]:
+            self.forget(chat)
+
+    def _changed(self, chat: str, entry: _Entry) -> None:
+        def wake() -> None:
+            if not entry.is_reported:
+                self._timelines.wake(chat)
+
+        if entry.is_reported:
+            asyncio.get_running_loop().call_later(WAKE_SECONDS, wake)
+        entry.version, entry.is_reported = next(self._versions), False
+
+
+def _shown_of(state: ChatState) -> object:
+    """What an overview takes from the chat's state."""
+    drafts = [(each.origin, each.words.get("assignment")) for each in state.own_drafts]
+    return state.session, state.settings, state.looked_at, drafts

@@ -1,0 +1,133 @@
+"""The overview of instructors, assistants and administrators: what waits, and who has not handed in."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from datetime import timedelta
+
+from bot.arguments.sections import chosen_sections, describe_sections, only_sections
+from bot.chat import Chat
+from bot.client import Assignment, Event, Part
+from bot.commands.announcements.news import LATELY
+from bot.commands.assignments.staff_tasks import Task, join_tasks, staff_tasks, task_list
+from bot.commands.routing import menu_button
+from bot.core.blocks import Listing, Row
+from bot.core.command import MAY_ASSIGN, MAY_PUBLISH
+from bot.core.dates import elapsed
+from bot.core.i18n import _, ngettext
+from bot.core.messages import Role
+from bot.core.overview import Place, Screen
+from bot.core.richtext import plain
+from bot.replies import button, card
+
+FRESH = timedelta(seconds=30)
+"""No event tells of the work of other graders, so a page that is looked at asks this often."""
+COMING_SHOWN = 2
+NAMES_SHOWN = 3
+
+
+class StaffOverview:
+    """It keeps nothing: it has only counts, which few people read and most events change."""
+
+    def note_event(self, event: Event) -> bool:
+        return bool(event.kind)
+
+    def note_write(self, command: str) -> bool:
+        return True
+
+    async def screen(self, chat: Chat, looked_at: Mapping[str, float]) -> Screen:
+        return await (_teaching if chat.role is Role.INSTRUCTOR else _administering)(chat)
+
+
+async def _teaching(chat: Chat) -> Screen:
+    assignments = await chat.lms.assignments()
+    sections = await chosen_sections(chat, None)
+    tasks = await staff_tasks(chat, assignments, sections)
+    with only_sections(sections):
+        outstanding = [await _outstanding(chat, each) for each in _nearest(chat, assignments)]
+    first_steps = [] if assignments or Role.ASSISTANT in chat.roles else [_first_steps()]
+    offered = (("newassignment", MAY_ASSIGN), ("announce", chat.roles), ("upload", MAY_PUBLISH))
+    labels = {"announce": _("Write an announcement")}
+    reply = card(
+        _("Overview"),
+        *describe_sections(sections),
+        task_list(tasks, _("Waiting for you")) if tasks else _("Nothing waits for you."),
+        Listing(list(filter(None, outstanding)), _("Not handed in")),
+        *first_steps,
+        buttons=[
+            *(
+                button(labels[name], name) if name in labels else menu_button(name)
+                for name, roles in offered
+                if chat.roles & roles
+            ),
+            menu_button("assignments"),
+            menu_button("materials"),
+            menu_button("users"),
+        ],
+    )
+    places = (_place("pending", tasks), _place("inbox", tasks), Place(button(_("Gradebook"), "gradebook")))
+    return Screen(reply, places, chat.calendar.now() + FRESH)
+
+
+def _place(command: str, tasks: Sequence[Task]) -> Place:
+    return Place(menu_button(command), sum(each.count for each in tasks if each.button.data == command))
+
+
+def _nearest(chat: Chat, assignments: Sequence[Assignment]) -> list[Assignment]:
+    """The last deadline if it was this week, and the next ones."""
+    now = chat.calendar.now()
+    required = (
+        each
+        for each in sorted(assignments, key=lambda each: each.due)
+        if not (each.withdrawn or each.opens_later or each.extra_credit or each.rules.on_paper)
+        if each.maximum and elapsed(each.due, now) <= LATELY
+    )
+    by_state: dict[bool, list[Assignment]] = {True: [], False: []}
+    for each in required:
+        by_state[each.past_due].append(each)
+    return [*by_state[True][-1:], *by_state[False][:COMING_SHOWN]]
+
+
+async def _outstanding(chat: Chat, assignment: Assignment) -> Row | None:
+    missing = await chat.lms.students_without_work_part(assignment.id, Part(0, NAMES_SHOWN))
+    if not missing.total:
+        return None
+    names = ", ".join(each.name for each in missing.items)
+    if others := missing.total - len(missing.items):
+        names = _("{names} and {count} more", names=names, count=others)
+    return Row(
+        assignment.label,
+        [ngettext("{count} student", "{count} students", missing.total)],
+        chat.calendar.when(assignment.due, _("was due") if assignment.past_due else _("due")),
+        body=plain(names),
+        button=button(assignment.label, "outstanding", assignment.id),
+    )
+
+
+def _first_steps() -> Listing:
+    steps = (
+        ("invite", _("One link for all students")),
+        ("sync", _("Materials and assignments from a folder")),
+    )
+    rows = [Row(menu_button(name).label, [detail], button=menu_button(name)) for name, detail in steps]
+    return Listing(rows, _("First steps"))
+
+
+async def _administering(chat: Chat) -> Screen:
+    students, instructors = [
+        (await chat.lms.enabled_users(role.value, Part(0, 1))).total
+        for role in (Role.STUDENT, Role.INSTRUCTOR)
+    ]
+    tasks = await join_tasks(chat)
+    counted = (
+        (ngettext("{count} student", "{count} students", students), Role.STUDENT),
+        (ngettext("{count} instructor", "{count} instructors", instructors), Role.INSTRUCTOR),
+    )
+    reply = card(
+        _("Overview"),
+        task_list(tasks, _("Waiting for you")) if tasks else _("Nothing waits for you."),
+        Listing([Row(line, button=button(line, "users", role.value)) for line, role in counted], _("Users")),
+        buttons=[menu_button(name) for name in ("adduser", "invite", "teach")],
+    )
+    places = (Place(menu_button("users")), Place(button(_("Servers"), "status")), Place(menu_button("audit")))
+    return Screen(reply, places, chat.calendar.now() + FRESH)

@@ -1,0 +1,272 @@
+"""A student's overview: what is due, what is new, and this week's materials."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
+from datetime import datetime
+from typing import Any, TypeVar
+
+from bot.chat import Chat
+from bot.client import Announcement, Assignment, Event, Grade, Material, Part, Query
+from bot.commands.announcements.news import (
+    LATELY,
+    announcement_row,
+    answer_row,
+    answered_at,
+    grade_row,
+    released_at,
+)
+from bot.commands.assignments.assignment_lines import OwnWork, assignment_row
+from bot.commands.materials.overview import current_week, material_row
+from bot.commands.overview.kept import Kept
+from bot.commands.routing import menu_button
+from bot.core.blocks import Badge, Listing, Row, Tone
+from bot.core.dates import elapsed
+from bot.core.i18n import _
+from bot.core.messages import Button
+from bot.core.overview import Place, Screen
+from bot.replies import button, card
+from bot.replies.drafts import assignment_of
+from protos import lms_pb2 as lms
+from protos.shared.topics import TOPIC_OF_EVENT
+
+DUE_SHOWN = 5
+NEWS_SHOWN = 3
+MATERIALS_SHOWN = 6
+QUESTIONS_READ = 10
+EXCERPT_CHARACTERS = 140
+
+_ABOUT_EVERYTHING = frozenset(
+    {lms.EVENT_KIND_ACCOUNT_CHANGED, lms.EVENT_KIND_TERM_ENDED, lms.EVENT_KIND_TERM_STARTED}
+)
+_WITHOUT_WORK = frozenset({"ask", "followup", "personal", "rate", "regrade", "resolve", "settings"})
+"""Frequent writes that change neither what is due nor a grade."""
+
+Item = TypeVar("Item", Announcement, Assignment, Material, Query)
+
+
+@dataclass(frozen=True, slots=True)
+class _Dated:
+    row: Row
+    at: datetime
+
+
+class StudentOverview:
+    """An event that carries its item replaces that item, and causes no read."""
+
+    def __init__(self) -> None:
+        self._assignments = Kept[list[Assignment]]()
+        self._grades = Kept[list[Grade]]()
+        self._announcements = Kept[list[Announcement]]()
+        self._materials = Kept[list[Material]]()
+        self._answered = Kept[list[Query]]()
+
+    def note_event(self, event: Event) -> bool:
+        item, topic = event.item, TOPIC_OF_EVENT.get(event.kind, "")
+        parts: Sequence[Kept[Any]] = ()
+        if event.kind in _ABOUT_EVERYTHING:
+            parts = self._assignments, self._grades, self._announcements, self._materials, self._answered
+        elif isinstance(item, Announcement):
+            self._announcements.change(lambda kept: _newest(_with(kept, item)))
+        elif isinstance(item, Material) and event.kind == lms.EVENT_KIND_MATERIAL_WITHDRAWN:
+            self._materials.change(lambda kept: _without_material(kept, item))
+        elif isinstance(item, Material):
+            self._materials.change(lambda kept: _with(kept, item))
+        elif isinstance(item, Query):
+            if answered_at(item) is None:
+                return False
+            self._answered.change(lambda kept: _with(kept, item)[-QUESTIONS_READ:])
+        elif isinstance(item, Assignment) and topic != "grades" and not item.withdrawn:
+            self._assignments.change(lambda kept: _current(_with(kept, item)))
+        elif isinstance(item, Grade):
+            parts = [self._grades]
+            self._assignments.change(lambda kept: None if _waits(kept, item.assignment_id) else kept)
+        elif topic in {"assignments", "grades"}:
+            parts = self._assignments, self._grades
+        else:
+            return False
+        for part in parts:
+            part.forget()
+        return True
+
+    def note_write(self, command: str) -> bool:
+        if command in _WITHOUT_WORK:
+            return False
+        self._assignments.forget()
+        if command != "submit":  # a quiz has its grade at once
+            self._grades.forget()
+        return True
+
+    async def screen(self, chat: Chat, looked_at: Mapping[str, float]) -> Screen:
+        now = chat.calendar.now()
+        if any(moment <= now for moment in _deadlines(self._assignments.value or ())):
+            self._assignments.forget()
+        assignments, grades, announcements, materials, answered = await asyncio.gather(
+            self._assignments.get(lambda: _read_assignments(chat)),
+            self._grades.get(lambda: _read_grades(chat)),
+            self._announcements.get(lambda: _read_announcements(chat)),
+            self._materials.get(lambda: _read_materials(chat)),
+            self._answered.get(lambda: _read_answered(chat)),
+        )
+
+        def is_new(each: _Dated) -> bool:
+            data = each.row.button.data if each.row.button else ""
+            seen = max(looked_at.get(data, 0.0), looked_at.get(data.partition(":")[0], 0.0))
+            return elapsed(each.at, now) <= LATELY and seen < each.at.timestamp()
+
+        def news(heading: str, found: Iterable[_Dated]) -> Listing:
+            recent = (each for each in found if elapsed(each.at, now) <= LATELY)
+            first = sorted(recent, key=lambda each: (is_new(each), each.at), reverse=True)[:NEWS_SHOWN]
+            return Listing([_marked(each.row) if is_new(each) else each.row for each in first], heading)
+
+        graded = [_Dated(grade_row(each, EXCERPT_CHARACTERS), released_at(each)) for each in grades]
+        announced = (
+            _Dated(announcement_row(chat, each, EXCERPT_CHARACTERS), each.announced_at)
+            for each in announcements
+        )
+        answers = (
+            _Dated(answer_row(each, EXCERPT_CHARACTERS), answered_at(each) or now) for each in answered
+        )
+        heading, listed = _this_week(materials, now)
+        to_read = [_Dated(material_row(each, heading), each.published_at) for each in listed]
+        material_rows = [_marked(each.row) if is_new(each) else each.row for each in to_read]
+        own = OwnWork({each.assignment_id: each for each in grades}, {}, _drafts(chat))
+        to_do = sorted((each for each in assignments if _is_to_do(each, own)), key=lambda each: each.due)
+        lists = [
+            *_due_lists(chat, to_do, own),
+            news(_("Grades"), graded),
+            news(_("Announcements"), announced),
+            news(_("Answered by an instructor"), answers),
+            Listing(_first(material_rows, MATERIALS_SHOWN, menu_button("materials")), heading),
+        ]
+        is_empty = not any(each.rows for each in lists[2:]) and not assignments
+        reply = card(
+            _("Overview"),
+            *([] if to_do else [_("Nothing is left to do.")]),
+            *([_("Deadlines, grades, announcements and materials will appear here.")] if is_empty else []),
+            *(each for each in lists if each.rows),
+            buttons=[menu_button("ask"), menu_button("announcements")],
+        )
+        soon = sum(each.is_owed and elapsed(now, each.due) <= LATELY for each in to_do)
+        places = (
+            Place(menu_button("assignments"), soon),
+            Place(menu_button("materials"), sum(map(is_new, to_read))),
+            Place(button(_("Grades"), "grades"), sum(map(is_new, graded))),
+        )
+        return Screen(reply, places, min(_deadlines(assignments), default=None))
+
+
+async def _read_assignments(chat: Chat) -> list[Assignment]:
+    return _current(await chat.lms.assignments(counts=False))
+
+
+async def _read_grades(chat: Chat) -> list[Grade]:
+    """The grades that count. The list is sorted by attempt."""
+    counting = (each for each in await chat.lms.grades() if not (each.outdone or each.withdrawn))
+    return list({each.assignment_id: each for each in counting}.values())
+
+
+async def _read_announcements(chat: Chat) -> list[Announcement]:
+    return _newest((await chat.lms.announcements_part(Part(0, NEWS_SHOWN, newest_first=True))).items)
+
+
+async def _read_materials(chat: Chat) -> list[Material]:
+    """Keeps those that are or will be of the current week."""
+    found, now = await chat.lms.materials(), chat.calendar.now()
+    shown = {each.id for each in _this_week(found, now)[1]}
+    return [each for each in found if each.id in shown or (each.placement.week_start or now) > now]
+
+
+async def _read_answered(chat: Chat) -> list[Query]:
+    latest = await chat.lms.queries_part(Part(0, QUESTIONS_READ, newest_first=True))
+    return [each for each in reversed(latest.items) if answered_at(each)]
+
+
+def _with(items: Sequence[Item], item: Item) -> list[Item]:
+    return list(({each.id: each for each in items} | {item.id: item}).values())
+
+
+def _without_material(materials: Sequence[Material], gone: Material) -> list[Material] | None:
+    """After the last one of a week, the week before is the current one."""
+    return None if [each.id for each in materials] == [gone.id] else [m for m in materials if m.id != gone.id]
+
+
+def _newest(announcements: Iterable[Announcement]) -> list[Announcement]:
+    return sorted(announcements, key=lambda each: each.announced_at)[-NEWS_SHOWN:]
+
+
+def _current(assignments: Iterable[Assignment]) -> list[Assignment]:
+    return [
+        replace(each, instructions="")
+        for each in assignments
+        if (each.is_open or not each.past_due) and not (each.withdrawn or each.past_term)
+    ]
+
+
+def _waits(assignments: Iterable[Assignment], assignment_id: str) -> bool:
+    return any(each.id == assignment_id and each.is_owed for each in assignments)
+
+
+def _deadlines(assignments: Iterable[Assignment]) -> list[datetime]:
+    """When the state of work that is not handed in changes. Only the nodes say what it is then."""
+    waiting = (each for each in assignments if each.is_owed or not each.submissions)
+    return [moment for each in waiting if (moment := each.closes if each.past_due else each.late_from)]
+
+
+def _drafts(chat: Chat) -> frozenset[str]:
+    return frozenset(map(assignment_of, chat.drafts))
+
+
+def _is_to_do(assignment: Assignment, own: OwnWork) -> bool:
+    if assignment.is_owed or assignment.id in own.drafts:
+        return True
+    return not (assignment.past_due or assignment.submissions or assignment.id in own.grades)
+
+
+def _due_lists(chat: Chat, to_do: Sequence[Assignment], own: OwnWork) -> list[Listing]:
+    """Open quizzes and drafts are shown, however late they are due."""
+    overdue = [_due_row(chat, each, own) for each in reversed(to_do) if each.is_missing]
+    coming = [each for each in to_do if not each.is_missing]
+    begun = (each for each in coming if each.id in own.drafts or (each.questions and each.can_hand_in))
+    shown = [*coming[:DUE_SHOWN], *(each for each in begun if each not in coming[:DUE_SHOWN])]
+    return [
+        Listing(_first(overdue, NEWS_SHOWN, button("", "assignments", "about=overdue")), _("Overdue")),
+        Listing([_due_row(chat, each, own) for each in shown[: 2 * DUE_SHOWN]], _("Due next")),
+    ]
+
+
+def _due_row(chat: Chat, assignment: Assignment, own: OwnWork) -> Row:
+    """The heading says what the badge would. A quiz begins on its card."""
+    row = assignment_row(chat, assignment, own)
+    if not assignment.can_hand_in or assignment.rules.on_paper:
+        return row
+    if assignment.questions:
+        return replace(row, badge=Badge(_("Quiz")), actions=())
+    hand_in = button(_("Hand in {assignment}", assignment=assignment.label), "submit", assignment.id)
+    return replace(row, badge=None, actions=[hand_in], action_label=_("Hand in"))
+
+
+def _this_week(materials: Sequence[Material], now: datetime) -> tuple[str, list[Material]]:
+    """A heading, the materials of the course's current week, and others of the last seven days."""
+    name, listed = current_week(materials, now)
+    ids = {each.id for each in listed}
+    recent = [
+        each
+        for each in reversed(materials)
+        if each.id not in ids and elapsed(each.published_at, now) <= LATELY
+        if not (listed and each.placement.path)  # a folder is published with its other weeks
+    ]
+    return name if listed and not recent else _("This week's materials"), [*listed, *recent]
+
+
+def _marked(row: Row) -> Row:
+    return replace(row, badge=Badge(_("New"), Tone.NEW))
+
+
+def _first(rows: Sequence[Row], count: int, all_of_them: Button) -> Sequence[Row]:
+    if len(rows) <= count + 1:
+        return rows
+    label = _("{count} more", count=len(rows) - count)
+    return [*rows[:count], Row(label, button=replace(all_of_them, label=label))]

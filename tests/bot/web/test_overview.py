@@ -1,0 +1,126 @@
+"""The first screen, as its route returns it."""
+
+from __future__ import annotations
+
+import pytest
+
+from bot.client.connection import Calls
+from protos import lms_pb2
+from tests.bot.web.client import Json, Page, Refused, buttons_of, text_of
+from tests.bot.web.room import announce, set_assignment
+
+
+async def overview(page: Page) -> Json:
+    return await page.request("GET", "api/overview")
+
+
+async def changed(page: Page, before: Json) -> Json:
+    """Waits until the long poll has another version than this overview."""
+    await page.until(lambda: page.chat["overview"] not in {0, before["version"]})
+    page.chat["overview"] = 0
+    return await overview(page)
+
+
+async def showing(page: Page, screen: Json, words: str) -> Json:
+    while words not in text_of(screen):
+        screen = await changed(page, screen)
+    return screen
+
+
+def counts(screen: Json) -> dict[str, int]:
+    return {place["data"]: place["count"] for place in screen["places"]}
+
+
+async def hand_in(page: Page, assignment: str = "A1") -> None:
+    await page.say(f"/submit {assignment} My answer")
+    await page.press("Hand in")
+
+
+@pytest.fixture
+def reads(monkeypatch) -> list[tuple[str, str]]:
+    """The token and the kind of each read from the nodes."""
+    found, get = [], Calls._get
+
+    def counting(self, request, *rest):
+        found.append((self._token, lms_pb2.Kind.Name(request.kind)))
+        return get(self, request, *rest)
+
+    monkeypatch.setattr(Calls, "_get", counting)
+    return found
+
+
+@pytest.mark.slow
+async def test_events_keep_a_students_overview_current_and_read_only_what_they_lack(room, reads) -> None:
+    grace, ada = await room.open("grace"), await room.open("ada")
+    await ada.say("/settings mute=announcements")
+    screen = await overview(ada)
+    assert "Nothing is left to do." in text_of(screen)
+    token = reads[-1][0]
+    reads.clear()
+
+    await announce(grace, "No lecture <b>today</b>.")
+    screen = await showing(ada, screen, "New\nNo lecture <b>today</b>.")
+    await grace.say("/newassignment Essay 10 +2d Write about it.")
+    await grace.press("Confirm")
+    screen = await showing(ada, screen, "Due next\n• Essay")
+    await grace.say(
+        "/upload clocks notify=yes", files=[await grace.upload("clocks.md", b"# Clocks\nThey tick.")]
+    )
+    screen = await showing(ada, screen, "clocks")
+    assert counts(screen) == {"assignments": 1, "materials": 1, "grades": 0}
+    assert [kind for reader, kind in reads if reader == token] == []
+    assert not any("No lecture" in text for text in ada.texts), "it is muted"
+
+    await hand_in(ada)
+    screen = await showing(ada, screen, "Nothing is left to do.")
+    reads.clear()
+    await grace.say("/grade S1 8 Well argued.")
+    assert "Well argued" not in text_of(await ada.request("GET", "api/overview?fresh=1")), "a draft"
+    reads.clear()
+    await grace.say("/release S1")
+    screen = await showing(ada, screen, "Essay · New · 8 / 10\nWell argued.")
+    assert [kind for reader, kind in reads if reader == token] == ["KIND_GRADE"]
+    assert counts(screen) == {"assignments": 0, "materials": 1, "grades": 1}
+
+    await ada.say("/grades Essay")
+    await ada.say("/logout")
+    with pytest.raises(Refused, match="403"):
+        await overview(ada)
+    await ada.sign_in("linus")
+    screen = await overview(ada)
+    assert "Well argued" not in text_of(screen)
+    await grace.say("/withdrawmaterial M1")
+    await grace.press("Withdraw")
+    assert "clocks" not in text_of(await changed(ada, screen))
+    await room.restart()
+    assert counts(await overview(await room.open("ada")))["grades"] == 0, "she has looked"
+
+
+@pytest.mark.slow
+async def test_staff_see_what_waits_and_who_has_not_handed_in(room) -> None:
+    grace, ada = await room.open("grace"), await room.open("ada")
+    screen = await overview(grace)
+    assert "Nothing waits for you." in text_of(screen)
+    assert "invite" in [each["data"] for each in buttons_of(screen)]
+    await set_assignment(grace)
+    await hand_in(ada)
+    screen = await showing(grace, screen, "1 submission to grade")
+    assert counts(screen) == {"pending": 1, "inbox": 0, "gradebook": 0}
+    assert "Linus" in text_of(screen)
+    assert "Ada" not in text_of(screen)
+    assert 0 < screen["seconds"] <= 30, "other graders cause no event"
+    await grace.say("/grade S1 8")
+    screen = await showing(grace, screen, "1 draft grade to release · Essay")
+    assert counts(screen)["pending"] == 0
+    assert "2 instructors" in text_of(await overview(await room.open("root")))
+
+
+async def test_the_same_place_again_replaces_its_reply(room) -> None:
+    ada = await room.open("ada")
+    for place in ("assignments", "assignments", "grades", "grades"):
+        await ada.post(press=place)
+        await ada.poll()
+    assert [each["openedBy"] for each in ada.messages.values() if each["openedBy"]] == [
+        "assignments",
+        "grades",
+    ]
