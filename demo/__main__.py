@@ -91,12 +91,12 @@ def _start_demo() -> Mapping[str, Account]:
     folder = HOME / DEMO if exists(HOME / DEMO) or is_own(HOME) else HOME
     switch_to(folder, HOME)
     try:
-        return start(open_or_create(folder))
+        return start(open_or_create(folder), with_web=True)
     except OwnCourse:
         print("That is your own course. The demo gets its own classroom.", flush=True)
         mark_as_own(HOME)
     switch_to(HOME / DEMO, HOME)
-    return start(open_or_create(HOME / DEMO))
+    return start(open_or_create(HOME / DEMO), with_web=True)
 
 
 def print_welcome(accounts: Mapping[str, Account], web: WebAddress | None) -> None:

@@ -1,7 +1,7 @@
 """The demo classroom: a local cluster with the users, materials and assignments of `demo/course/`.
 
-The folder is loaded as by `homeroom sync`. Loading the course again after an interruption
-duplicates nothing.
+The folder is loaded as by `homeroom sync`, and `demo/fifth_week/` adds what has happened so far. Loading
+the course again after an interruption duplicates nothing.
 """
 
 from __future__ import annotations
@@ -11,6 +11,7 @@ import csv
 import json
 import secrets
 from collections.abc import Mapping
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from pathlib import Path
@@ -19,9 +20,12 @@ from zoneinfo import ZoneInfo
 
 from bot.client import LmsClient, LmsError
 from bot.core.dates import Calendar
+from bot.core.errors import ignoring
 from bot.course_folder.folder import read_directory
 from bot.course_folder.plan import carry_out, plan_for
 from demo import programming
+from demo.fifth_week.loading import load_fifth_week
+from lms_cluster.config import ConfigError
 from lms_cluster.dev_cluster.classrooms import exists
 from lms_cluster.dev_cluster.cluster import COMMAND, ClusterError, LocalCluster
 from lms_cluster.operator_client import OperationRefused
@@ -37,6 +41,8 @@ _LOADED_MARK: Final = "seeded"
 """An empty file in the cluster's folder, once the course is loaded."""
 _TESTS_MARK: Final = "seeded-tests"
 """The same for the programming assignment."""
+_NO_STORY_YET_MARK: Final = "needs-fifth-week"
+"""An empty file, from when the course is loaded until its fifth week is."""
 
 
 class OwnCourse(ClusterError):
@@ -93,18 +99,21 @@ def is_demo(folder: Path) -> bool:
     return (folder / _ACCOUNTS_FILE).exists() and LocalCluster.open(folder).config.title == TITLE
 
 
-def start(cluster: LocalCluster) -> dict[str, Account]:
+def start(cluster: LocalCluster, *, with_web: bool = False) -> dict[str, Account]:
     """Starts the cluster, the tutor and, if it can work, a runner. Loads the course if necessary, and returns
-    its users. Raises ClusterError."""
-    cluster.announce_and_start()
-    print("Loading the demo course …", flush=True)
+    its users. `with_web`: the caller will start the web chat, which may begin to load now. Raises
+    ClusterError."""
     accounts = load_accounts(cluster.folder)
+
+    def load() -> None:
+        print("Loading the demo course …", flush=True)
+        asyncio.run(_load_all(cluster, accounts, with_web=with_web))
+
     try:
-        asyncio.run(_load_course_once(cluster, accounts))
+        cluster.announce_and_start(meanwhile=load)
     except LmsError as error:
         logs = cluster.folder / "run"
         raise ClusterError(f"The demo course could not be loaded: {error} See the logs in {logs}.") from None
-    _offer_accounts(cluster, accounts)  # only now is it certain that this is the demo
     return accounts
 
 
@@ -137,7 +146,12 @@ async def load_course(cluster: LocalCluster, client: LmsClient, accounts: Mappin
     """Adds the users, materials and assignments. Idempotent. Raises LmsError, and OwnCourse."""
     if not has_course(cluster):
         await add_users(cluster, client, accounts)
-        await _sync_folder(client, first_account(accounts, "instructor"))
+        instructor = first_account(accounts, "instructor")
+        session = await client.login(instructor.username, instructor.password)
+        lms = client.as_user(session.token)
+        await sync_folder(lms, Calendar(lambda: datetime.now(UTC), ZoneInfo(session.time_zone or "UTC")))
+        await lms.logout()
+        (cluster.folder / _NO_STORY_YET_MARK).touch()
         (cluster.folder / _LOADED_MARK).touch()
 
 
@@ -165,33 +179,52 @@ async def add_users(cluster: LocalCluster, client: LmsClient, accounts: Mapping[
             raise
         raise OwnCourse from None
     lms = client.as_user(session.token)
-    for each in accounts.values():
-        if each != administrator:
-            request_id = f"demo-user-{each.username}"
-            await lms.add_user(request_id, each.username, each.display_name, each.role, each.password)
+    await asyncio.gather(
+        *(
+            lms.add_user(
+                f"demo-user-{each.username}", each.username, each.display_name, each.role, each.password
+            )
+            for each in accounts.values()
+            if each != administrator
+        )
+    )
     await lms.logout()
 
 
-async def _load_course_once(cluster: LocalCluster, accounts: Mapping[str, Account]) -> None:
+async def _load_all(cluster: LocalCluster, accounts: Mapping[str, Account], *, with_web: bool) -> None:
     client = LmsClient(cluster.config.addresses, cluster.config.certificate(CLIENT))
     try:
+        is_new = not has_course(cluster)
         await load_course(cluster, client, accounts)
+        _offer_accounts(cluster, accounts)  # only now is it certain that this is the demo
+        if with_web and is_new:
+            with suppress(ConfigError, OSError):  # the caller reports it
+                cluster.web.remember(cluster.web.start(None))
         if cluster.try_to_start_runner() and not (cluster.folder / _TESTS_MARK).exists():
-            instructor = first_account(accounts, "instructor")
-            lms = client.as_user((await client.login(instructor.username, instructor.password)).token)
+            lms = await _sign_in(client, first_account(accounts, "instructor"))
             await programming.add_tests(lms, await programming.add_assignment(lms))
             await lms.logout()
             (cluster.folder / _TESTS_MARK).touch()
+        await add_fifth_week(cluster.folder, client, accounts)  # last, so that the ids above do not change
     finally:
         await client.close()
 
 
-async def _sync_folder(client: LmsClient, instructor: Account) -> None:
-    """Raises LmsError, and ClusterError."""
-    session = await client.login(instructor.username, instructor.password)
-    lms = client.as_user(session.token)
-    calendar = Calendar(lambda: datetime.now(UTC), ZoneInfo(session.time_zone or "UTC"))
+async def add_fifth_week(folder: Path, client: LmsClient, accounts: Mapping[str, Account]) -> None:
+    """Follows `load_course`. Idempotent. Does nothing in the demo of an earlier release. Raises LmsError."""
+    mark = folder / _NO_STORY_YET_MARK
+    if mark.exists():
+        with ignoring("UNAUTHENTICATED"):  # a visitor has changed an account since an interrupted start
+            await load_fifth_week(lambda name: _sign_in(client, accounts[name]), lambda: datetime.now(UTC))
+        mark.unlink()
+
+
+async def _sign_in(client: LmsClient, account: Account) -> LmsClient:
+    return client.as_user((await client.login(account.username, account.password)).token)
+
+
+async def sync_folder(lms: LmsClient, calendar: Calendar) -> None:
+    """Publishes `demo/course/`. Raises LmsError, and ClusterError."""
     plan = await plan_for(read_directory(COURSE), lms, calendar)
     if refusals := await carry_out(plan, plan.changes, secrets.token_hex(16)):
         raise ClusterError(f"The demo course could not be loaded: {refusals[0]}")
-    await lms.logout()

@@ -1,0 +1,228 @@
+"""Tells the story of `story.toml` with ordinary requests, in the names of its people.
+
+The nodes date each request, so nothing can be handed in on an earlier day. Past assignments are therefore
+work that was done in class, and the pile to grade is due a moment after it is handed in.
+
+Every write has a fixed request id, so a repetition stores nothing twice and overwrites nothing.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import tomllib
+from collections.abc import Awaitable, Callable, Mapping
+from dataclasses import dataclass, field, replace
+from datetime import datetime, timedelta
+from pathlib import Path
+from typing import Any, Final
+
+from bot.client import (
+    Assignment,
+    AssignmentContent,
+    AssignmentRules,
+    File,
+    LmsClient,
+    LmsError,
+    QuizQuestion,
+    Recipient,
+    RubricLine,
+    RubricScore,
+    assignment_change,
+)
+from bot.core.errors import ignoring
+
+STORY: Final = Path(__file__).with_name("story.toml")
+WORK: Final = STORY.with_name("work")
+_TIME_TO_HAND_IN: Final = timedelta(seconds=30)
+_MEDIA_TYPES: Final = {".pdf": "application/pdf", ".jpg": "image/jpeg"}
+_REFUSALS: Final = frozenset(
+    {"INVALID_ARGUMENT", "FAILED_PRECONDITION", "ALREADY_EXISTS", "ABORTED", "NOT_FOUND", "PERMISSION_DENIED"}
+)
+
+Table = Mapping[str, Any]
+
+
+async def load_fifth_week(
+    sign_in: Callable[[str], Awaitable[LmsClient]], now: Callable[[], datetime]
+) -> list[LmsError]:
+    """Adds the story to a classroom with the people and the folder of `demo/course/`.
+
+    Returns the refusals. There are none unless somebody has changed the course after an interrupted call;
+    what they have changed stays. Raises LmsError without the nodes.
+    """
+    story = tomllib.loads(STORY.read_text(encoding="utf-8"))
+    names = [story["instructor"], *story["pile"]["work"]]
+    people = dict(zip(names, await asyncio.gather(*map(sign_in, names)), strict=True))
+    loader = _Loader(people[story["instructor"]], people, now)
+    await loader.load(story)
+    await asyncio.gather(*(each.logout() for each in people.values()))
+    return loader.refusals
+
+
+@dataclass(slots=True)
+class _Loader:
+    instructor: LmsClient
+    people: Mapping[str, LmsClient]
+    now: Callable[[], datetime]
+    assignments: dict[str, Assignment] = field(default_factory=dict)
+    """By title."""
+    refusals: list[LmsError] = field(default_factory=list)
+
+    async def load(self, story: Table) -> None:
+        await self._together(
+            self._place_materials(story["weeks"], story["this_week"]),
+            self._add_coursework(story),
+            self._ask(story["questions"]),
+            self._announce(story["announcements"]),
+        )
+
+    async def _together(self, *parts: Awaitable[object]) -> None:
+        """A refusal ends only its own part."""
+        for result in await asyncio.gather(*parts, return_exceptions=True):
+            if isinstance(result, LmsError) and result.code in _REFUSALS:
+                self.refusals.append(result)
+            elif isinstance(result, BaseException):
+                raise result
+
+    def _day(self, days: int, hour: int = 23, minute: int = 59) -> datetime:
+        return (self.now() + timedelta(days=days)).replace(hour=hour, minute=minute, second=0, microsecond=0)
+
+    # --- materials ---
+
+    async def _place_materials(self, weeks: list[int], this_week: int) -> None:
+        """As a sync does for a folder with weeks. All pages are published already, and stay so."""
+        pages = [each for each in await self.instructor.origins() if each.path.startswith("materials/")]
+        placed = [
+            replace(page, week=week, week_start=self._day(7 * (week - this_week), 0, 0))
+            for page, week in zip(sorted(pages, key=lambda each: each.path), weeks, strict=False)
+            if page.week is None
+        ]
+        await self.instructor.record_sync(placed)
+
+    # --- assignments ---
+
+    async def _add_coursework(self, story: Table) -> None:
+        """Assignments are added one after the other, so that their ids are always the same."""
+        self.assignments = {each.title: each for each in await self.instructor.assignments(counts=False)}
+        for past in story["past"]:
+            due = self._day(-past["days_ago"], 10, 0) if past.get("on_paper") else self._day(1)
+            await self._together(self._add_assignment(past, due))
+        await self._together(self._add_assignment(story["pile"], self.now() + _TIME_TO_HAND_IN))
+        await self._together(
+            self._add_quiz(story["quiz"]),
+            self._fill_pile(story["pile"]),
+            self._grade_past(story["past"], story["regrade"]),
+        )
+
+    async def _add_assignment(self, task: Table, due: datetime) -> None:
+        title = task["title"]
+        if title not in self.assignments:
+            added = await self.instructor.add_assignment(
+                _request_id("add", title),
+                title,
+                task["instructions"].strip(),
+                task["points"],
+                due,
+                _rules(task),
+            )
+            self.assignments[title] = added.item
+
+    async def _add_quiz(self, quiz: Table) -> None:
+        title, closes = quiz["title"], self._day(quiz["days_left"])
+        if title not in self.assignments:
+            rules = AssignmentRules(cutoff=closes, attempts_max=quiz["attempts"])
+            questions = [_question(each) for each in quiz["questions"]]
+            await self.instructor.add_quiz(
+                _request_id("add", title), title, quiz["instructions"], closes, rules, questions
+            )
+
+    async def _move_to_the_past(self, task: Table, assignment: Assignment) -> None:
+        """Only work on paper can be published with a past date, but such work is never missing."""
+        if not task.get("on_paper"):
+            due = self._day(-task["days_ago"])
+            content = AssignmentContent(
+                task["title"], assignment.instructions, task["points"], due, _rules(task)
+            )
+            change = assignment_change(assignment.id, 0, content)
+            with ignoring("REQUEST_ID_REUSED"):  # it was moved on another day
+                await self.instructor.change_assignment(_request_id("move", task["title"]), change)
+
+    # --- work and grades ---
+
+    async def _grade_past(self, tasks: list[Table], regrade: Table) -> None:
+        """The oldest first, so that the newest grade is that of the last assignment."""
+        for task in tasks:
+            if assignment := self.assignments.get(task["title"]):
+                await self._together(self._move_to_the_past(task, assignment))
+                await self._together(
+                    *(
+                        self._grade(task, name, f"{assignment.id} {name}", release=True)
+                        for name in task["grades"]
+                    )
+                )
+        if assignment := self.assignments.get(regrade["assignment"]):
+            student = self.people[regrade["student"]]
+            await student.request_regrade(_request_id("add", "regrade"), assignment.id, regrade["reason"])
+
+    async def _fill_pile(self, pile: Table) -> None:
+        if not (assignment := self.assignments.get(pile["title"])):
+            return
+        handed_in = {each.student: each.id for each in await self.instructor.submissions(assignment.id)}
+        missing = {name: work for name, work in pile["work"].items() if name not in handed_in}
+        uploads = await asyncio.gather(*(self._upload(name, work) for name, work in missing.items()))
+        for (name, work), files in zip(missing.items(), uploads, strict=True):
+            request_id = _request_id("submit", pile["title"])
+            receipt = await self.people[name].submit(request_id, assignment.id, work.get("text", ""), files)
+            handed_in[name] = receipt.item.id
+        await self._together(
+            *(self._grade(pile, name, handed_in[name], release=False) for name in pile["grades"])
+        )
+
+    async def _upload(self, student: str, work: Table) -> tuple[File, ...]:
+        if not (name := work.get("file")):
+            return ()
+        media_type = _MEDIA_TYPES.get(Path(name).suffix, "text/plain")
+        return (await self.people[student].upload(name, media_type, (WORK / name).read_bytes()),)
+
+    async def _grade(self, task: Table, student: str, work: str, *, release: bool) -> None:
+        grade = task["grades"][student]
+        scores = [
+            RubricScore(criterion=criterion, points=points)
+            for criterion, points in zip(task.get("rubric", ()), grade.get("scores", ()), strict=True)
+        ]
+        points = sum(each.points for each in scores) if scores else grade["points"]
+        request_id = _request_id(student, task["title"])
+        await self.instructor.put_grade(
+            request_id, work, points, grade["feedback"], 0, scores, release=release
+        )
+
+    # --- messages ---
+
+    async def _ask(self, questions: list[Table]) -> None:
+        for number, question in enumerate(questions):
+            request_id, student = _request_id("question", str(number)), self.people[question["student"]]
+            asked = await student.ask(request_id, question["text"], Recipient.INSTRUCTOR)
+            if "answer" in question:
+                await self.instructor.answer(request_id, asked.item.id, question["answer"])
+
+    async def _announce(self, texts: list[str]) -> None:
+        for number, text in enumerate(texts):
+            await self.instructor.announce(_request_id("announcement", str(number)), text)
+
+
+def _request_id(step: str, subject: str) -> str:
+    return f"demo-{step}-{subject}".replace(" ", "-")
+
+
+def _rules(task: Table) -> AssignmentRules:
+    rubric = tuple(
+        RubricLine(criterion=name, points=points) for name, points in task.get("rubric", {}).items()
+    )
+    return AssignmentRules(rubric=rubric, on_paper=task.get("on_paper", False))
+
+
+def _question(table: Table) -> QuizQuestion:
+    fields: dict[str, Any] = {
+        name: tuple(value) if isinstance(value, list) else value for name, value in table.items()
+    }
+    return QuizQuestion(**fields)

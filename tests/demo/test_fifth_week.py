@@ -1,0 +1,114 @@
+"""What a visitor finds in the demo course."""
+
+from __future__ import annotations
+
+import asyncio
+from collections import Counter
+from collections.abc import Mapping
+from datetime import UTC, datetime, timedelta
+from functools import partial
+from pathlib import Path
+
+import pytest
+
+from bot.client import LmsClient, Part
+from demo import classroom as demo
+from demo.fifth_week.loading import load_fifth_week
+from lms_cluster.dev_cluster.cluster import LocalCluster
+from protos.command_pb2 import Command
+from tests.solo.classroom import SoloClassroom
+from tests.solo.demo_course import ACCOUNTS, fifth_week, load_folder, signed_in
+
+pytestmark = pytest.mark.slow
+
+START = datetime(2026, 11, 3, 12, 0, 45, tzinfo=UTC)
+COUNTS = {"assignments": 8, "submissions": 7, "released": 23, "drafts": 3, "questions": 3, "announcements": 2}
+
+
+async def counts(lms: LmsClient) -> Mapping[str, int]:
+    grades = await lms.grades()
+    return {
+        "assignments": len(await lms.assignments()),
+        "submissions": sum(each.attempt > 0 for each in await lms.submissions()),
+        **Counter("released" if each.released else "drafts" for each in grades),
+        "questions": len(await lms.queries()),
+        "announcements": len(await lms.announcements()),
+    }
+
+
+async def test_the_course_is_in_its_fifth_week_and_its_open_assignments_are_untouched() -> None:
+    now = START
+    async with fifth_week(lambda: now) as classroom:
+        now += timedelta(minutes=2)
+        staff, amara = await signed_in(classroom, "okonkwo"), await signed_in(classroom, "amara")
+        assert await counts(staff) == COUNTS
+
+        materials = await amara.materials()
+        assert {each.id for each in materials if each.passages} == {f"M{n}" for n in range(1, 13)}
+        this_week = [
+            each for each in materials if timedelta() <= now - each.placement.week_start < timedelta(7)
+        ]
+        assert {(each.id, each.placement.week) for each in this_week} == {("M5", 5), ("M6", 5)}
+
+        assignments = {each.id: each for each in await staff.assignments()}
+        assert {
+            id_: (each.title, (each.due - START).days, each.past_due) for id_, each in assignments.items()
+        } == {
+            "A1": ("Clocks on paper", 7, False),
+            "A2": ("A counter that counts once", 14, False),
+            "A3": ("Five logs", 21, False),
+            "A4": ("Counting nines", -23, True),
+            "A5": ("Lost replies", -16, True),
+            "A6": ("Retry lab", -6, True),
+            "A7": ("Choosing a timeout", 0, True),
+            "A8": ("Replication quiz", 3, False),
+        }
+        work = [each for each in await staff.submissions() if each.attempt > 0]
+        assert {(each.assignment_id, each.late) for each in work} == {("A7", False)}
+        waiting = await staff.submissions(pending=True)
+        assert {Path(file.name).suffix for each in waiting for file in each.files} >= {".pdf", ".jpg", ".py"}
+        assert [each.student for each in await staff.progress() if each.assignments_graded < 3] == ["tavita"]
+        assert len(await staff.queries(pending=True)) == 2
+        assert len((await staff.regrades_part(Part(0, 10), pending=True)).items) == 1
+
+        session = await classroom.client.login("amara", ACCOUNTS["amara"].password)
+        assert not session.unseen_cursor, "a chat would begin with old notifications"
+
+
+async def test_an_interrupted_load_is_completed_and_keeps_what_a_visitor_did() -> None:
+    now = START
+    async with SoloClassroom(lambda: now) as classroom:
+        await load_folder(classroom, lambda: now)
+        load = partial(load_fifth_week, partial(signed_in, classroom), lambda: now)
+        loading = asyncio.create_task(load())
+
+        def interrupt(command: Command) -> None:
+            if command.HasField("submit"):
+                loading.cancel()
+
+        classroom.after_each(interrupt)
+        with pytest.raises(asyncio.CancelledError):
+            await loading
+        classroom.after_each(lambda command: None)
+        staff, emeka = await signed_in(classroom, "lindqvist"), await signed_in(classroom, "emeka")
+        await staff.put_grade("the-visitors-grade", "A6 mei", 20, "Mine.", 0, release=True)
+        await emeka.submit("the-visitors-work", "A7", "Mine.", ())
+
+        for _start in range(2):
+            now += timedelta(days=1)
+            assert [refusal.reason for refusal in await load()] == ["GRADE_CHANGED"]
+            assert await counts(staff) == COUNTS
+        assert [each.feedback for each in await staff.grades("A6", "mei")] == ["Mine."]
+        assert [each.text for each in await emeka.submissions("A7")] == ["Mine."]
+
+
+async def test_the_demo_of_an_earlier_release_gets_nothing_new(tmp_path: Path) -> None:
+    cluster = LocalCluster.create(tmp_path, 1)
+    (tmp_path / "seeded").touch()
+    async with SoloClassroom() as classroom:
+        for each in ACCOUNTS.values():
+            classroom.seat(each.username, each.display_name, each.role, each.password)
+        before = classroom.kinds.copy()
+        await demo.load_course(cluster, classroom.client, ACCOUNTS)
+        await demo.add_fifth_week(tmp_path, classroom.client, ACCOUNTS)
+        assert classroom.kinds == before
