@@ -14,6 +14,7 @@ from bot.core import phrases
 from bot.core.command import Arg, BadFiles, BadValue, Choice, NotThisArgument, Option, Values
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, LazyText, _, words_in_all_languages
+from bot.core.inputs import Input, Kind, Parser
 from bot.core.naming import People
 from protos.limits import PASSWORD_CHARACTERS_MIN, POINTS_MAX
 from protos.shared.numbers import parse_hundredths
@@ -30,6 +31,8 @@ NONE_WORDS = words_in_all_languages(N_("none"))
 NONE = "-"
 """Typed instead of a password by users who have none."""
 DIGITS_MAX = 9
+LINE_CHARACTERS_MAX = 500
+"""The field for a longer text has several lines."""
 
 
 def role(word: str) -> str:
@@ -125,7 +128,7 @@ def one_of(*words: str) -> Callable[[str], str]:
             raise BadValue(phrases.not_a_choice(word))
         return word.strip().lower()
 
-    return parse
+    return Parser(parse, Input(Kind.CHOICE, tuple((word, word) for word in words)))
 
 
 def translated(
@@ -139,7 +142,7 @@ def translated(
             raise refusal(str(why or phrases.not_a_choice(word)))
         return values[typed]
 
-    return parse
+    return Parser(parse, Input(Kind.CHOICE, tuple((name.message, name) for name in names.values())))
 
 
 def bounded(characters_max: int) -> Callable[[str], str]:
@@ -165,10 +168,10 @@ def whole_number(least: int, most: int) -> Callable[[str], int]:
             raise BadValue(phrases.out_of_range(word, least, most))
         return int(found)
 
-    return parse
+    return Parser(parse, Input(Kind.NUMBER))
 
 
-def points(word: str) -> int:
+def _points(word: str) -> int:
     """Reads "8", "8.5" and "8,25". In hundredths of a point."""
     try:
         hundredths = parse_hundredths(word.strip())
@@ -178,6 +181,9 @@ def points(word: str) -> int:
     if hundredths > 100 * POINTS_MAX:
         raise BadValue(phrases.out_of_range(word, 0, POINTS_MAX))
     return hundredths
+
+
+points = Parser(_points, Input(Kind.DECIMAL))
 
 
 def username(word: str) -> str:
@@ -211,17 +217,29 @@ recipient = translated(
 yes_or_no = translated({True: N_("yes"), False: N_("no")}, N_("Type yes or no."))
 
 
-def yes_no_option(name: str, prompt: LazyText) -> Arg:
-    return Option(name, prompt, yes_or_no)
+def yes_no_option(name: str, prompt: LazyText, label: LazyText | None = None) -> Arg:
+    return Option(name, prompt, yes_or_no, label=label)
 
 
-def number_option(name: str, prompt: LazyText, least: int = 0, most: int = 10**DIGITS_MAX - 1) -> Arg:
-    return Option(name, prompt, whole_number(least, most))
+def switch(name: str, prompt: LazyText, label: LazyText, hint: LazyText | None = None) -> Arg:
+    """An option that is off unless it is given as yes."""
+    return Option(name, prompt, yes_or_no, label=label, hint=hint, input=Input(Kind.SWITCH), none_word="no")
 
 
-def text_arg(name: str, prompt: LazyText, characters_max: int, *, required: bool = True) -> Arg:
+def number_option(
+    name: str, prompt: LazyText, least: int = 0, most: int = 10**DIGITS_MAX - 1, label: LazyText | None = None
+) -> Arg:
+    return Option(name, prompt, whole_number(least, most), label=label)
+
+
+def text_arg(
+    name: str, prompt: LazyText, characters_max: int, *, required: bool = True, label: LazyText | None = None
+) -> Arg:
     """An argument that takes the rest of the line."""
-    return Arg(name, prompt, bounded(characters_max), required=required, rest=True)
+    kind = Kind.TEXT if characters_max > LINE_CHARACTERS_MAX else Kind.LINE
+    return Arg(
+        name, prompt, bounded(characters_max), required=required, rest=True, label=label, input=Input(kind)
+    )
 
 
 def fixed_choices(labels: Mapping[str, LazyText]) -> Callable[[object, Values], Awaitable[list[Choice]]]:

@@ -63,14 +63,24 @@ def rubric(words: str) -> tuple[RubricLine, ...]:
     return tuple(lines)
 
 
-BEST = arguments.yes_no_option(
-    "best", N_("Does the best attempt count, instead of the newest? Type yes or no.")
+BEST = arguments.switch(
+    "best",
+    N_("Does the best attempt count, instead of the newest? Type yes or no."),
+    N_("The best attempt counts"),
+    N_("Otherwise the newest one counts."),
 )
-PAPER = arguments.yes_no_option(
-    "paper", N_("Is it an exam on paper, for which nothing is handed in? Type yes or no.")
+PAPER = arguments.switch(
+    "paper",
+    N_("Is it an exam on paper, for which nothing is handed in? Type yes or no."),
+    N_("Exam on paper"),
+    N_("Nothing is handed in."),
 )
 LATE_DAYS = arguments.number_option(
-    "latedays", N_("How many free late days can a student spend on it? 0 allows none."), 0, LATE_DAYS_MAX
+    "latedays",
+    N_("How many free late days can a student spend on it? 0 allows none."),
+    0,
+    LATE_DAYS_MAX,
+    N_("Free late days for it"),
 )
 
 

@@ -35,6 +35,7 @@ SECTION = Option(
     "section",
     N_("Which section? Its name, several with commas, or all."),
     parse=arguments.bounded(SECTIONS_MAX * SECTION_CHARACTERS_MAX),
+    label=N_("Section"),
 )
 
 

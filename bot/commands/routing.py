@@ -12,7 +12,7 @@ from typing import Any, TypedDict, TypeVar, Unpack
 from bot.chat import Chat
 from bot.client import Event
 from bot.commands.topics import Topic
-from bot.core.command import Amend, Arg, Command, Confirm, Run, Subject
+from bot.core.command import Amend, Arg, Command, Confirm, Present, Run, Subject, Values
 from bot.core.dates import Calendar
 from bot.core.i18n import LazyText
 from bot.core.messages import (
@@ -72,6 +72,7 @@ class Options(TypedDict, total=False):
     begun_by_question: bool
     lists: tuple[str, ...]
     label: LazyText
+    present: Callable[[Chat, Values], Awaitable[Present | None]]
 
 
 @dataclass(slots=True)

@@ -130,11 +130,15 @@ class AnswerHandler:
                     given.append(arg)
                 except UnclearName as unclear:
                     dialog = steps.with_name_question(dialog, arg, unclear.question)
+                    self._runner.forms.reject(arg, words[arg.name], unclear.question.text)
                 except BadValue as bad:
+                    self._runner.forms.reject(arg, words[arg.name], str(bad))
                     errors.append((str(bad), None if arg.secret else arg))
         dialog, file_error = await self.add_files(command, dialog, bool(words))
         if file_error:
             errors.append((file_error, None))
+        elif self._incoming.from_form and (files := steps.files_arg(command)):
+            dialog = replace(dialog, files_done=bool(dialog.files) or not files.required)
         error = "\n".join(dict.fromkeys(why for why, _arg in errors))
         again = errors[0][1] if errors else None
         text = next((dialog.words.get(arg.name) for arg in command.args if arg.rest), None)

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any, Protocol, Self, TypeVar
 
 from bot.core.chat_state import Account, ChatState, Dialog, Prompt, Session, Settings
 from bot.core.i18n import N_, AnyText, LazyText, _, duration
+from bot.core.inputs import Input, Kind, Parser
 from bot.core.known_passwords import KnownPasswords
 from bot.core.messages import (
     FILE_BYTES_MAX,
@@ -123,6 +124,18 @@ class NoCard:
     prepared: str
 
 
+@dataclass(frozen=True, slots=True)
+class Present:
+    """What a command would change, for its form."""
+
+    words: Mapping[str, str]
+    """The stored values as one would type them, by argument. The form has only these optional fields."""
+    given: Mapping[str, str] = field(default_factory=dict)
+    """The new values that arguments without a field have given."""
+
+
+FIELDS_MIN = 3
+"""Fewer arguments are faster to answer one by one."""
 PREPARED = "basis"
 """The key is stored with open dialogs."""
 AMENDMENTS = "amendments"
@@ -458,6 +471,31 @@ class Arg:
     """The value is a name that the bot cannot look up, so it cannot tell where that begins."""
     people: People | None = None
     """Whose names it takes. The core replaces them by usernames, or asks."""
+    replaced_by: tuple[str, ...] = ()
+    """Options that say the same in another way. With one of them this argument is not required, and after
+    this argument they are text."""
+    label: LazyText | None = None
+    """Of its field in the command's form. Without one, it has no field."""
+    hint: LazyText | None = None
+    """Below the label. Default for typed values: the prompt after its question."""
+    input: Input | None = None
+    """Only if the kind of its field follows neither from `parse` nor from the fields above."""
+    none_word: str = ""
+    """The word that removes a stored value. A form sends it for a field that was emptied."""
+
+    @property
+    def declared_input(self) -> Input:
+        default = Input(Kind.TEXT if self.rest else Kind.LINE)
+        return self.input or (self.parse.input if isinstance(self.parse, Parser) else default)
+
+    @property
+    def kind(self) -> Kind:
+        if self.files:
+            return Kind.FILES
+        if self.people:
+            return Kind.PERSON
+        declared = self.declared_input.kind
+        return Kind.CHOICE if self.choices and declared is Kind.LINE else declared
 
     def takes(self, word: str) -> bool:
         try:
@@ -539,6 +577,19 @@ class Command:
     """The label of a button that starts it."""
     topic: str = ""
     """Where the help lists it."""
+    present: Callable[[Conversation[Any], Values], Awaitable[Present | None]] | None = None
+    """For a command that changes only what it is given. It gets the required values, and returns None if
+    the user gets no form."""
+
+    @property
+    def fields(self) -> list[Arg]:
+        return [arg for arg in self.args if arg.label and not arg.secret]
+
+    @property
+    def has_form(self) -> bool:
+        needed = (arg for arg in self.args if arg.required and not (arg.secret or arg.replaced_by))
+        is_worth_it = len(self.fields) >= FIELDS_MIN or self.present is not None
+        return is_worth_it and all(arg.label for arg in needed) and not self.collects
 
     def arg(self, name: str) -> Arg | None:
         return next((arg for arg in self.args if arg.name == name), None)

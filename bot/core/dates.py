@@ -14,6 +14,7 @@ from bot.core.blocks import When
 from bot.core.command import Arg, BadValue
 from bot.core.date_phrases import BEGINNING_OF_DAY, END_OF_DAY, corrected, is_date, read_date, read_span
 from bot.core.i18n import LazyText, _, current_language, ngettext, time_zone
+from bot.core.inputs import Input, Kind
 from bot.core.phrases import shorten
 
 ZONE_NAME = r"(?:UTC|GMT)(?: ?[+-]\d[\d:]*)?|[ECMP][SD]?T|[CE]ES?T|MES?Z|[BJ]ST|AE[SD]T|A[Oo]E|(?-i:IST)"
@@ -177,7 +178,15 @@ def _no_date(words: str, examples: str) -> str:
     return _("“{words}” is not a date. {examples}", words=shorten(words), examples=examples)
 
 
-def date_arg(calendar: Calendar, name: str, prompt: LazyText, *, named: bool = False) -> Arg:
+def date_arg(
+    calendar: Calendar,
+    name: str,
+    prompt: LazyText,
+    *,
+    named: bool = False,
+    label: LazyText | None = None,
+    hint: LazyText | None = None,
+) -> Arg:
     """An argument with a date in the future. A named one is optional."""
     return Arg(
         name,
@@ -187,6 +196,9 @@ def date_arg(calendar: Calendar, name: str, prompt: LazyText, *, named: bool = F
         goes_on=continues_date,
         required=not named,
         named=named,
+        label=label,
+        hint=hint,
+        input=Input(Kind.DATE),
     )
 
 

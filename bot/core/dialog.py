@@ -292,7 +292,7 @@ def _too_many_files(files_max: int, left_out: Sequence[str]) -> str:
 def next_missing(command: Command, dialog: Dialog, secrets: Mapping[str, str]) -> Arg | None:
     """The next argument to ask for."""
     for arg in command.args:
-        is_needed = arg.required or name_question(dialog, arg)
+        is_needed = (arg.required and not _is_replaced(command, dialog, arg)) or name_question(dialog, arg)
         if is_needed and not (arg.files or arg.secret) and arg.name not in dialog.words:
             return arg
     files = files_arg(command)
@@ -311,6 +311,13 @@ def next_missing(command: Command, dialog: Dialog, secrets: Mapping[str, str]) -
         return files
     passwords = (arg for arg in command.args if arg.secret and not arg.inline and arg.required)
     return next((arg for arg in passwords if arg.name not in secrets), None)
+
+
+def _is_replaced(command: Command, dialog: Dialog, arg: Arg) -> bool:
+    """Whether the user has chosen the other way to give the argument (Arg.replaced_by)."""
+    has_files = bool(dialog.files) and dialog.files_done
+    given = [each for each in command.args if (has_files if each.files else each.name in dialog.words)]
+    return any(each.name in arg.replaced_by for each in given) and not any(each.replaced_by for each in given)
 
 
 def earliest(command: Command, *args: Arg | None) -> Arg | None:
@@ -364,7 +371,8 @@ def missing_text(command: Command, dialog: Dialog) -> Arg | None:
     """The required text, if it was not given yet, or one that collects several messages."""
     if command.collects:
         return text_arg(command)
-    return next((a for a in command.args if a.rest and a.required and a.name not in dialog.words), None)
+    texts = (arg for arg in command.args if arg.rest and arg.required and arg.name not in dialog.words)
+    return next((arg for arg in texts if not _is_replaced(command, dialog, arg)), None)
 
 
 def tag(dialog: Dialog) -> str:

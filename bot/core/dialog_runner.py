@@ -35,10 +35,11 @@ from bot.core.drafts import DRAFTS_MAX, OUT_OF_SIGHT, Drafts, item_of, removal_b
 from bot.core.drafts import LIFETIME_SECONDS as DRAFT_SECONDS
 from bot.core.effects import CONSENT, Consent, EffectsChanged, with_digest
 from bot.core.errors import LmsError, NotSignedIn
+from bot.core.forms import Forms, has_form, rejected_fields
 from bot.core.i18n import N_, AnyText, LazyText, _, duration, ngettext
 from bot.core.messages import Button, FileUnavailable, Reply, Role, StreamedReply
 from bot.core.naming import UnclearName
-from bot.core.phrases import excerpt, shorten
+from bot.core.phrases import shorten
 from bot.core.questions import Questions, keep_part
 from bot.core.richtext import Text, lines, plain
 from bot.core.score_changes import (
@@ -46,12 +47,11 @@ from bot.core.score_changes import (
     with_score_changes,
 )
 from bot.core.suspended_dialog import SuspendedDialog
-from bot.core.unused_words import not_acted_on
+from bot.core.unused_words import not_acted_on, unused_line
 from bot.core.vocabulary import confirms
 
 log = logging.getLogger(__name__)
 
-UNUSED_CHARACTERS_MAX = 1_000
 NOT_LINKED = N_("This group is not linked to the course. An instructor can link it with /linkgroup.")
 SESSION_ENDED = N_("Your session ended. Please /login again.")
 _NO_QUORUM = N_(
@@ -83,6 +83,7 @@ class DialogRunner:
         self._waiting_since = time.monotonic()
         self._questions = Questions(conversation, secrets)
         self._drafts = Drafts(conversation)
+        self.forms = Forms(conversation)
         self.suspended = SuspendedDialog(conversation, secrets)
         self.reports_bad_values = True
         """Whether a BadValue that ends the command is shown to the user. Otherwise it is raised."""
@@ -101,6 +102,11 @@ class DialogRunner:
 
     async def refuse(self, text: AnyText, *buttons: Button) -> None:
         await self.send(text, *buttons, refused=True)
+
+    async def _refuse_input(self, command: Command, dialog: Dialog, text: AnyText, *buttons: Button) -> None:
+        """For a refusal that other values may avoid."""
+        reply = Reply(plain(text), tuple((button,) for button in buttons), refused=True)
+        await self._show(dialog, await self.forms.for_refusal(command, dialog, reply))
 
     async def refuse_press(self, text: AnyText) -> None:
         """The pressed button no longer works."""
@@ -155,10 +161,12 @@ class DialogRunner:
         self._conversation.running = dialog
         self._store(None)
         self._drafts.update(dialog)
+        self.forms.reject(arg, None, error)
         try:
             dialog, error, arg = await self._without_rejected(command, dialog, given, error, arg)
-            typed, roles = self._conversation.incoming.text, self._conversation.roles
-            doubtful = (*dialog.doubtful, *unknown_options.find(command, dialog, given, typed, roles))
+            incoming, roles = self._conversation.incoming, self._conversation.roles
+            typed = () if incoming.from_form else given  # a field has no room for options
+            doubtful = (*dialog.doubtful, *unknown_options.find(command, dialog, typed, incoming.text, roles))
             if doubtful:
                 dialog = replace(dialog, doubtful=doubtful)
                 await self._ask_first(dialog, unknown_options.question(command, dialog), error)
@@ -190,7 +198,7 @@ class DialogRunner:
         except BadValue as bad:
             if not self.reports_bad_values:
                 raise
-            await self.refuse(f"{error}\n{bad}" if error else str(bad))
+            await self._refuse_input(command, dialog, f"{error}\n{bad}" if error else str(bad))
         except LmsError as failure:
             await self._report(command, dialog, failure)
         except Exception:
@@ -242,8 +250,10 @@ class DialogRunner:
             if text and (text_arg := steps.text_arg(command)) is not None:
                 filled = steps.append_paragraph(filled, text_arg, text, message)
         except UnclearName as unclear:
+            self.forms.reject(arg, word, unclear.question.text)
             await self.advance(steps.with_name_question(dialog, arg, unclear.question))
         except BadValue as bad:
+            self.forms.reject(arg, word, str(bad))
             await self.advance(dialog, str(bad), arg)
         except LmsError as failure:
             self._store(None)
@@ -280,6 +290,7 @@ class DialogRunner:
         """Returns also the first error and its argument."""
         for filled in given:
             if rejection := await self._check(command, dialog, filled):
+                self.forms.reject(filled, dialog.words.get(filled.name), rejection)
                 dialog = steps.without_rejected(dialog, filled)
                 error, arg = (error, arg) if arg is not None else (rejection, filled)
         return dialog, error, arg
@@ -316,7 +327,7 @@ class DialogRunner:
             await self.refuse(f"{error}\n{hint}" if error else hint)
             return
         if command.aside and self.suspended.dialog is not None:
-            await self.refuse(unclear.as_refusal() if unclear else error)
+            await self._refuse_input(command, dialog, unclear.as_refusal() if unclear else error)
             return
         invalid = (dialog.refusals if dialog.asking == arg.name else 0) + 1 if error else 0
         has_feedback = command.grades and steps.has_text(command, dialog)
@@ -344,7 +355,8 @@ class DialogRunner:
         # Before the card, these words matter where the user can still send them, or repeat them: "lost 3".
         has_number = any(map(str.isdigit, "".join(dialog.unused)))
         shows_unused = arg.rest or arg.files or command.grades or has_number
-        await self._open(dialog, _with_unused(reply, dialog) if shows_unused else reply)
+        reply = _with_unused(reply, dialog) if shows_unused else reply
+        await self._open(dialog, await self.forms.for_question(command, dialog, reply, prompt, error))
 
     async def _ask_first(self, dialog: Dialog, question: Reply, error: AnyText) -> None:
         if error:
@@ -362,6 +374,7 @@ class DialogRunner:
         elif command.collects:
             await self.advance(dialog, error)
         else:
+            self.forms.reject(files, None, error)
             dialog = replace(dialog, files_done=False)
             await self._ask(command, dialog, files, error, repeats_question=repeats_question)
 
@@ -416,6 +429,7 @@ class DialogRunner:
         if error or dialog.asking:
             # The user has not seen this card yet.
             card = replace(card, brief=None)
+        card = await self.forms.for_card(command, dialog, card)
         await self._open(replace(dialog, asking="", refusals=0), replace(card, buttons=rows))
 
     async def _open(self, dialog: Dialog, reply: Reply) -> None:
@@ -437,7 +451,8 @@ class DialogRunner:
             dialog = await self._drafts.show(dialog, reply)
         else:
             messages = await self._conversation.send(reply)
-            dialog = replace(dialog, card=messages[-1] if messages and reply.buttons else "", below=0)
+            is_card = messages and (reply.buttons or has_form(reply))
+            dialog = replace(dialog, card=messages[-1] if is_card else "", below=0)
         is_edited = dialog.card and dialog.card == earlier_card
         if not (is_edited and self._conversation.adapter.capabilities.edits):  # else it has not moved down
             dialog = replace(dialog, pushed_at=0.0)
@@ -507,7 +522,8 @@ class DialogRunner:
             else:
                 await self._conversation.send(Reply(plain(line)))
         if isinstance(reply, Reply):
-            await self._show(dialog, with_score_changes(reply, changes, for_staff=is_staff))
+            reply = with_score_changes(reply, changes, for_staff=is_staff)
+            await self._show(dialog, await self.forms.for_result(command, dialog, reply))
         else:
             await self._conversation.send(self._stream_with_offers(reply) if self.offers else reply)
         if not was_signed_in:
@@ -579,9 +595,9 @@ class DialogRunner:
                 await self.advance(steps.without_prepared(dialog), refusal=Refusal(None, error.message))
             case "NOT_FOUND" if str(error.message):
                 lists = buttons_for(self._registry, command.lists, self._conversation.roles)
-                await self.refuse(error.message, *lists)
+                await self._refuse_input(command, dialog, error.message, *lists)
             case code if code in _FOR_USERS and str(error.message):
-                await self.refuse(error.message, *self._retry_later(dialog, error))
+                await self._refuse_input(command, dialog, error.message, *self._retry_later(dialog, error))
             case _:
                 log.error("ref %s: %s: %s", _reference(dialog), error.code, error)
                 await self._report_bug(dialog)
@@ -642,10 +658,12 @@ class DialogRunner:
         reason = "\n".join(
             str(why) if why in sentences else f"{field}: {why}" for field, why in error.violations.items()
         )
-        invalid = {field.rpartition(".")[2] for field in error.violations}
-        arg = next((arg for arg in command.args if arg.name in invalid), None)
+        invalid = rejected_fields(command, error.violations)
+        for each, why in invalid:
+            self.forms.reject(each, dialog.words.get(each.name), why)
+        arg = invalid[0][0] if invalid else None
         if arg is None:
-            await self.refuse(reason)
+            await self._refuse_input(command, dialog, reason)
         elif arg.files:
             dialog = steps.without_files(dialog)
             await self._ask_for_files(command, dialog, reason, repeats_question=not sentences)
@@ -681,10 +699,7 @@ def _has_card(command: Command, dialog: Dialog) -> bool:
 
 
 def _with_unused(reply: Reply, dialog: Dialog) -> Reply:
-    if not dialog.unused:
-        return reply
-    parts = (_("“{text}”", text=excerpt(part, UNUSED_CHARACTERS_MAX)) for part in dialog.unused)
-    return reply.with_line(_("I did not use these words: {words}", words=", ".join(parts)))
+    return reply.with_line(unused_line(dialog.unused)) if dialog.unused else reply
 
 
 def _with_tag(button: Button, dialog: Dialog) -> Button:

@@ -91,6 +91,14 @@ class BadArgument(LmsError):
         super().__init__("INVALID_ARGUMENT", "INVALID_FIELD", why, {name: why})
 
 
+class BadArguments(LmsError):
+    """As BadArgument, for several at once. Each reason follows the argument's name: "must not be empty"."""
+
+    def __init__(self, reasons: Mapping[str, AnyText]) -> None:
+        message = "\n".join(f"{name}: {why}" for name, why in reasons.items())
+        super().__init__("INVALID_ARGUMENT", "INVALID_FIELD", message, reasons)
+
+
 class NotSignedIn(LmsError):
     """The command needs a session."""
 

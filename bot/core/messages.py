@@ -119,6 +119,8 @@ class Incoming:
     pressed_on: str = ""
     """The id of the message with the button, if the adapter can edit messages. With a text: the message whose
     fields have written it, as those of a search or a form do."""
+    from_form: bool = False
+    """The form of the message `pressed_on` has written the text. It has all values and files."""
     message: str = ""
     """The message's id, for deleting it."""
     reply_to: str = ""
@@ -382,6 +384,8 @@ class Capabilities:
     """Whether its messages are stored in the bot's own database."""
     follows_links: bool = False
     """Whether a tap on a link sends /start with its code, and the app does not ask first."""
+    draws_forms: bool = False
+    """Otherwise none are made, which saves reading their choices."""
 
 
 class Notifications(Protocol):

@@ -171,11 +171,12 @@ def parse_arguments(body: str, args: Sequence[Arg]) -> Arguments:
     quote is not closed.
     """
     places = [arg for arg in args if not arg.files and (arg.inline or not arg.secret)]
-    names = {arg.name for arg in places}
     words: dict[str, str] = {}
     starts: dict[str, int] = {}
     at = _skip(body, 0)
     while at < len(body):
+        are_text = {name for arg in places if arg.name in words for name in arg.replaced_by}
+        names = {arg.name for arg in places} - are_text
         key = _key(body, at, names)
         if key is not None:
             arg = next(arg for arg in places if arg.name == key[1])
@@ -189,7 +190,7 @@ def parse_arguments(body: str, args: Sequence[Arg]) -> Arguments:
             arg = free[0] if free[0].rest else _arg_of(_word(body, at)[0], free)
         starts[arg.name] = at
         if arg.rest:
-            options = {arg.name: arg for arg in places if arg.named and arg.name not in words}
+            options = {arg.name: arg for arg in places if arg.named and arg.name in names - words.keys()}
             end = _end_of_text(body, at, options)
             words[arg.name], at = _unquoted(body[at:end]), end
         else:

@@ -79,7 +79,8 @@ class CommandStarter:
         code = any(arg.inline and arg.name in given.words for arg in command.args)
         if code or (takes_secret and given.surplus):
             await self._conversation.delete_incoming()
-        if expired is not None and expired.username:
+        is_continued = self._incoming.from_form and expired is not None and expired.command == command.name
+        if expired is not None and expired.username and not is_continued:
             await self._runner.send(
                 _("{command} expired after ten minutes; nothing was saved.", command=f"/{expired.command}")
             )
@@ -155,7 +156,8 @@ class CommandStarter:
         if dialog is None:
             return
         self._runner.suspended.suspend()
-        if dialog.command == command.name and not _loses_input(command, dialog, words):
+        is_own_form = self._incoming.from_form and self._incoming.pressed_on == dialog.card
+        if dialog.command == command.name and (is_own_form or not _loses_input(command, dialog, words)):
             self._runner.suspended.dialog = None
         elif dialog.command == command.name or code:
             await self._runner.suspended.drop()

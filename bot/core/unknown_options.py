@@ -47,6 +47,7 @@ def find(
     is_plain_answer = command.awaits_text is not None and not typed.lstrip().startswith("/")
     if command.aside or is_plain_answer:
         return ()
+    command = _as_called(command, dialog)
     for_class = not roles.isdisjoint(_WRITE_FOR_THE_CLASS)
     # An answer to a question for a text has no places for options.
     any_name = for_class and parser.parse_call(typed.lstrip()) is not None
@@ -74,7 +75,7 @@ def find(
 
 
 def question(command: Command, dialog: Dialog) -> Reply:
-    names = ", ".join(f"{arg.name}=" for arg in command.args if arg.named)
+    names = ", ".join(f"{arg.name}=" for arg in _as_called(command, dialog).args if arg.named)
     called = f"/{command.name}"
     text = lines(
         _(
@@ -107,13 +108,21 @@ def left_out(command: Command, dialog: Dialog) -> tuple[Dialog, dict[str, str]]:
     if arg is None:
         return dialog, {}
     text = dialog.words[arg.name]
-    free = [each for each in command.args if each.named and each.name not in dialog.words]
+    free = [each for each in _as_called(command, dialog).args if each.named and each.name not in dialog.words]
     for option in reversed(list(_options(text))):
         if option[0] in dialog.doubtful:
             before, after = text[: option.start()], text[option.end() :]
             text = before + after.lstrip(" ") if after.startswith(" ") else before.rstrip(" ") + after
     words = parser.parse_arguments(text.strip(), [arg, *free]).words
     return replace(steps.without(dialog, arg), doubtful=()), words
+
+
+def _as_called(command: Command, dialog: Dialog) -> Command:
+    """Without the options that the given arguments rule out (Arg.replaced_by)."""
+    are_text = {name for arg in command.args if arg.name in dialog.words for name in arg.replaced_by}
+    return replace(
+        command, args=tuple(arg for arg in command.args if not (arg.named and arg.name in are_text))
+    )
 
 
 def _text_with_all(command: Command, dialog: Dialog) -> Arg | None:

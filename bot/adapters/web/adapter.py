@@ -12,7 +12,7 @@ from dataclasses import asdict, dataclass, field, replace
 from itertools import takewhile
 
 from bot.adapters.local import is_notification
-from bot.adapters.web import drawing, limits
+from bot.adapters.web import drawing, forms, limits
 from bot.adapters.web.arrivals import Arrivals
 from bot.adapters.web.browsers import ADAPTER, Browsers
 from bot.adapters.web.overviews import Overviews
@@ -71,7 +71,10 @@ class _Turn:
     opens: str = ""
     """The press, if it only asks for a list or an item."""
     is_transient: bool = False
+    has_saved: bool = False
     edited: set[str] = field(default_factory=set)
+    form: str = ""
+    """The message whose form was sent. The reply takes its place."""
 
 
 _turn: ContextVar[_Turn | None] = ContextVar("turn", default=None)
@@ -83,7 +86,11 @@ class WebAdapter:
 
     name = ADAPTER
     capabilities = Capabilities(
-        deletes=True, download_bytes_max=limits.STAFF_FILE_BYTES_MAX, edits=True, has_history=True
+        deletes=True,
+        download_bytes_max=limits.STAFF_FILE_BYTES_MAX,
+        edits=True,
+        has_history=True,
+        draws_forms=True,
     )
     store: BotStore
     registry: Registry
@@ -191,6 +198,9 @@ class WebAdapter:
             replied=replied.text if replied else "",
             sent_at=incoming.sent_at or self.clock(),
         )
+        source = self._find(chat, incoming.pressed_on) if incoming.text else None
+        if source and forms.is_in(source):
+            incoming, turn.form = replace(incoming, from_form=True), incoming.pressed_on
         is_typed = incoming.message and not (incoming.pressed_on or hides_replies)
         if is_typed and not self._may_be_secret(state, incoming.text):
             # In memory only, until the core has seen that it is neither a password nor a sign of distress.
@@ -212,6 +222,7 @@ class WebAdapter:
                 self.remove_buttons(chat, incoming.pressed_on, ONCE_BUTTONS)
             if turn.opens and not (incoming.pressed_on or before.dialog or after.dialog):
                 self._delete_earlier_copy(chat, turn)
+            self._remove_outdated_form(chat, before, after, turn)
             if after.settings.language != before.settings.language:
                 self.timelines.reset(chat)
         finally:
@@ -227,6 +238,14 @@ class WebAdapter:
         earlier = reversed([each for each in said if each.id < turn.first_id])
         for each in takewhile(lambda each: each.opened_by == turn.opens and not each.kind, earlier):
             self.timelines.delete(chat, each.id)
+
+    def _remove_outdated_form(self, chat: str, before: ChatState, after: ChatState, turn: _Turn) -> None:
+        """Its values are saved, or a later message of the same dialog has them."""
+        left, now_open = before.dialog, after.dialog
+        if left is None or (now_open and now_open.card == left.card):
+            return
+        if (now_open and tag(now_open) == tag(left)) or (turn.has_saved and self.clock() < left.expires_at):
+            self._change(chat, left.card, forms.removed)
 
     def _may_be_secret(self, state: ChatState, text: str) -> bool:
         if self.asked_secret(state) and not self.is_command(text):
@@ -264,6 +283,10 @@ class WebAdapter:
         message = await self._message(chat, reply)
         message = replace(message, id=self.timelines.new_id(), opened_by=turn.opens if turn else "")
         self.timelines.add(chat, message, transient=reply.transient)
+        if turn is not None:
+            turn.has_saved |= reply.saved
+            if turn.form and (forms.is_in(message) or not (reply.refused or reply.transient)):
+                await self.delete(chat, turn.form)
         return (str(message.id),)
 
     async def edit(self, chat: str, message: str, reply: Reply) -> tuple[str, ...]:
@@ -312,7 +335,8 @@ class WebAdapter:
     def remove_buttons(self, chat: str, message: str, data: Sequence[str]) -> None:
         def without(old: Message) -> Message:
             rows = ([each for each in row if not each["data"].startswith(tuple(data))] for row in old.buttons)
-            return replace(old, buttons=[row for row in rows if row])
+            left = replace(old, buttons=[row for row in rows if row])
+            return forms.ended(left) if "cancel:" in data else left
 
         self._change(chat, message, without)
 

@@ -248,7 +248,8 @@ class ChatRoutes:
             if view := _view_in(body):
                 incoming = adapter.with_own_parts(incoming, state, view.before or ())
         elif line := field_of(body, "line", ""):
-            incoming = self._from_fields(incoming, line, _message_id(body, "pressedOn"))
+            files = self._uploads(field_of(body, "files", list[object]()), state.username)
+            incoming = self._from_fields(replace(incoming, files=files), line, _message_id(body, "pressedOn"))
         elif query := field_of(body, "provider", ""):
             incoming = provider_routes.returned(request, incoming, query)
         else:

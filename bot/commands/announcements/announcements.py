@@ -125,7 +125,9 @@ async def preview_announcement(chat: Chat, values: Values) -> Reply:
     N_("send an announcement to the course or a section"),
     "/announce The lecture on Friday starts at 10:15.",
     STAFF,
-    arguments.text_arg("text", N_("What is the announcement?"), TEXT_CHARACTERS_MAX),
+    arguments.text_arg(
+        "text", N_("What is the announcement?"), TEXT_CHARACTERS_MAX, label=N_("Announcement")
+    ),
     SECTION,
     at_arg,
     confirm=preview_announcement,

@@ -46,7 +46,7 @@ from protos.shared.name_search import fit
 
 CHANGES_SHOWN = 5
 
-ASSIGNMENT = Arg("assignment", N_("Which assignment?"), parse=arguments.item_id("A"))
+ASSIGNMENT = Arg("assignment", N_("Which assignment?"), parse=arguments.item_id("A"), label=N_("Assignment"))
 
 
 _LEFT, _OVERDUE = "left", "overdue"

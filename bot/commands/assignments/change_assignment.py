@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import replace
 
 from bot import arguments
@@ -36,6 +36,9 @@ from bot.commands.assignments.new_assignment import (
     POINTS,
     RULES,
     TITLE,
+    cutoff_arg,
+    due_arg,
+    opens_arg,
 )
 from bot.commands.assignments.section_dates import reopening_warnings
 from bot.commands.routing import menu_button
@@ -49,15 +52,19 @@ from bot.core.command import (
     Choice,
     OptionalFiles,
     Part,
+    Present,
     Values,
 )
-from bot.core.errors import BadArgument
+from bot.core.dates import Calendar
+from bot.core.errors import BadArgument, BadArguments
 from bot.core.i18n import N_, LazyText, _, unless_zero
+from bot.core.inputs import Kind
 from bot.core.messages import Reply
+from bot.core.phrases import plain_points
 from bot.files.doubtful_parts import doubts_about_new
 from bot.files.hidden_parts import removed_from_assignment
 from bot.replies import card, saved_card, upload_files
-from bot.replies.assignment_changes import describe_change, describe_effects
+from bot.replies.assignment_changes import describe_change, describe_effects, late_words
 from protos.limits import ATTEMPTS_MAX, POINTS_MAX, TEXT_CHARACTERS_MAX
 
 NONE = "none"
@@ -77,6 +84,18 @@ _BUTTONS = {
 }
 """More buttons than these are not shown."""
 FIELDS = (*_BUTTONS, "opens", "attempts", "best", "latedays", "paper")
+_OPTIONS = (
+    *("title", "instructions", "due", "opens", "cutoff", "rubric", "points"),
+    *("attempts", "late", "min", "best", "latedays", "paper", "nofiles"),
+)
+"""They change several things at once. The points depend on the rubric, and the minimum on the penalty."""
+_OPTION_OF = {
+    "attempts_max": "attempts",
+    "best_attempt": "best",
+    "late_days_max": "latedays",
+    "on_paper": "paper",
+}
+"""By the name in the API, where that differs."""
 
 
 _ASSIGNMENT = replace(CHOSEN_ASSIGNMENT, parse=arguments.never_text(ASSIGNMENT.parse), check=find_changeable)
@@ -91,12 +110,17 @@ _QUESTIONS = {
 async def preview_change(chat: Chat, values: Values) -> Card:
     assignment = await find_assignment(chat, values["assignment"])
     files = await upload_files(chat, values["files"])
-    with arguments.blaming("value"):
-        content = _content(chat, assignment, values["field"], values["value"], files)
-    moves = values["field"] == "due" and assignment.rules.cutoff is not None
+    field, changes = values["field"], _changes(values)
+    if files and field not in {None, "files", "instructions"}:
+        raise BadFiles(_("Only files and instructions can be changed with a file."))
+    content = _stored(assignment, files)
+    for name, words in changes.items():
+        with arguments.blaming("value" if name == field else name):
+            content = _changed(chat, assignment, content, name, words, has_files=bool(files))
+    moves = "due" in changes and "cutoff" not in changes and assignment.rules.cutoff is not None
     prepared = assignment_change(assignment.id, assignment.version, content, move_cutoff=moves)
-    changed = (await send_change(chat, prepared, "value")).item
-    instructions = content.instructions if values["field"] == "instructions" else ""
+    changed = (await send_change(chat, prepared, "value" if field else "")).item
+    instructions = content.instructions if "instructions" in changes else ""
     reply = card(
         _("Change {assignment}?", assignment=assignment.label),
         *_described(chat, changed),
@@ -106,18 +130,69 @@ async def preview_change(chat: Chat, values: Values) -> Card:
     return Card(reply, prepared)
 
 
+def _changes(values: Values) -> dict[str, str]:
+    """The words for each thing that is changed, in the order in which they apply."""
+    changes = {name: values[name] for name in _OPTIONS if values.get(name) is not None}
+    if arguments.yes_or_no(changes.pop("nofiles", "no")) and not values["files"]:
+        changes["files"] = NONE
+    return changes | ({values["field"]: values["value"]} if values["field"] and values["value"] else {})
+
+
+def _option(arg: Arg, *, removable: bool = True) -> Arg:
+    """An argument of /newassignment as an option, whose value is its words."""
+
+    def is_none(words: str) -> bool:
+        return removable and words.strip().lower() in _NONE_WORDS
+
+    def parse(words: str) -> str:
+        if arg.kind is Kind.SWITCH:
+            return "yes" if not is_none(words) and arg.parse(words) else "no"
+        if is_none(words):
+            return NONE
+        value = arg.parse(words)
+        return arg.canonical(value) if arg.canonical else words.strip()
+
+    none_word = arg.none_word or (NONE if removable else "")
+    optional = replace(arg, required=False, named=True, rest=False, input=arg.declared_input)
+    return replace(optional, parse=parse, canonical=str, none_word=none_word)
+
+
+def _date_option(arg: Callable[[Calendar], Arg], *, removable: bool = True) -> Callable[[Calendar], Arg]:
+    return lambda calendar: _option(replace(arg(calendar), parse=calendar.parse_any), removable=removable)
+
+
+async def _present(chat: Chat, values: Values) -> Present:
+    assignment = await find_assignment(chat, values["assignment"])
+    rules, late, dated = assignment.rules, assignment.rules.late, chat.calendar.canonical
+    words = {
+        "title": assignment.title,
+        "points": plain_points(assignment.maximum),
+        "due": dated(assignment.everybodys_due),
+        "instructions": assignment.instructions,
+        "files": ", ".join(file.name for file in rules.files),
+        "opens": dated(rules.opens) if rules.opens else "",
+        "cutoff": dated(rules.cutoff) if rules.cutoff else "",
+        "attempts": str(rules.attempts_max or ""),
+        "late": late_words(replace(late, minimum_percent=0)) if late else "",
+        "min": f"{late.minimum_percent}%" if late and late.minimum_percent else "",
+        "rubric": _rubric_words(rules),
+        "best": "yes" if rules.best_attempt else "",
+        "latedays": "" if rules.late_days_max is None else str(rules.late_days_max),
+        "paper": "yes" if rules.on_paper else "",
+    }
+    given = _changes(values)
+    if given.pop("files", NEW).strip().lower() in _NONE_WORDS:
+        given["nofiles"] = "yes"
+    if both := _MINIMUM.fullmatch(given.get("late", "")):
+        given |= {"late": both["late"] or words["late"], "min": both["minimum"]}
+    return Present(words | ({"nofiles": ""} if rules.files else {}), given)
+
+
 async def _ask_for_value(chat: Chat, values: Values) -> Part | None:
     field = values["field"]
     if field is None or values["value"] is not None:
         return None
     return Part(due_question(chat.calendar) if field == "due" else _QUESTIONS[field], str, whole=True)
-
-
-def _field(word: str) -> str:
-    name, sign, _value = word.strip().lower().partition("=")
-    if sign and name in FIELDS:
-        raise BadValue(_("Type a space instead of “=”, for example: due fri 18:00."))
-    return arguments.one_of(*FIELDS)(word)
 
 
 async def _values_as_choices(chat: Chat, values: Values) -> list[Choice]:
@@ -145,8 +220,9 @@ async def _values_as_choices(chat: Chat, values: Values) -> list[Choice]:
             "What do you want to change? Type due, title, instructions, files, points, "
             "cutoff, late, rubric, opens, attempts, best, latedays or paper."
         ),
-        parse=_field,
+        parse=arguments.one_of(*FIELDS),
         choices=arguments.fixed_choices(_BUTTONS),
+        replaced_by=(*_OPTIONS, "files"),
     ),
     Arg(
         "value",
@@ -155,12 +231,21 @@ async def _values_as_choices(chat: Chat, values: Values) -> list[Choice]:
         rest=True,
         choices=_values_as_choices,
         parts=_ask_for_value,
+        replaced_by=(*_OPTIONS, "files"),
     ),
-    OptionalFiles("files", N_("Send the new files, then choose Done."), unasked=True),
+    OptionalFiles("files", N_("Send the new files, then choose Done."), unasked=True, label=N_("Files")),
+    _option(TITLE, removable=False),
+    _option(POINTS, removable=False),
+    _date_option(due_arg, removable=False),
+    _date_option(opens_arg),
+    _date_option(cutoff_arg),
+    *map(_option, (*RULES, INSTRUCTIONS)),
+    _option(arguments.switch("nofiles", N_("Remove its files? Type yes."), N_("Remove its files"))),
+    present=_present,
     confirm=preview_change,
 )
 async def change_assignment(chat: Chat, values: Values) -> Reply:
-    receipt = await send_change(chat, values[PREPARED], "value")
+    receipt = await send_change(chat, values[PREPARED], "value" if values["field"] else "")
     assignment = receipt.item.assignment
     return saved_card(
         receipt,
@@ -203,7 +288,7 @@ async def withdraw_assignment(chat: Chat, values: Values) -> Reply:
 
 
 async def send_change(chat: Chat, change: str, argument: str) -> Receipt[ChangedAssignment]:
-    """`argument` is asked for again if the nodes find the change invalid."""
+    """`argument` is asked for again if the nodes find the change invalid. Default: the option concerned."""
     try:
         return await chat.lms.change_assignment(chat.request_id, change, dry_run=chat.dry_run)
     except LmsError as error:
@@ -213,32 +298,38 @@ async def send_change(chat: Chat, change: str, argument: str) -> Receipt[Changed
             name: why.with_times(chat.calendar.absolute) if isinstance(why, LazyText) else why
             for name, why in error.violations.items()
         }
+        if not argument:
+            raise BadArguments({_OPTION_OF.get(name, name): why for name, why in reasons.items()}) from error
         raise BadArgument(argument, "\n".join(f"{name}: {why}" for name, why in reasons.items())) from error
 
 
-def _content(
-    chat: Chat, assignment: Assignment, field: str, words: str, files: Sequence[File]
-) -> AssignmentContent:
-    """Returns the assignment with the new value for `field`. Raises BadValue."""
-    if files and field not in {"files", "instructions"}:
-        raise BadFiles(_("Only files and instructions can be changed with a file."))
-    rules, none = assignment.rules, words.strip().lower() in _NONE_WORDS
-    current = AssignmentContent(
+def _stored(assignment: Assignment, new_files: Sequence[File]) -> AssignmentContent:
+    return AssignmentContent(
         assignment.title,
         assignment.instructions,
         assignment.points,
         assignment.everybodys_due,
-        rules,
+        replace(assignment.rules, files=tuple(new_files) or assignment.rules.files),
         assignment.hundredths,
     )
+
+
+def _changed(  # noqa: PLR0911 -- one for each field
+    chat: Chat, assignment: Assignment, current: AssignmentContent, field: str, words: str, *, has_files: bool
+) -> AssignmentContent:
+    """Returns `current` with the new value for `field`. Raises BadValue."""
+    rules, none = current.rules, words.strip().lower() in _NONE_WORDS
     match field:
         case "title":
             return replace(current, title=TITLE.parse(words))
         case "instructions":
-            rules = replace(rules, files=tuple(files) or rules.files)
-            return replace(current, instructions="" if none else words, rules=rules)
+            return replace(current, instructions="" if none else words)
+        case "files":
+            if not (none or has_files):
+                raise BadFiles(_("There is no new file yet."))
+            return replace(current, rules=replace(rules, files=() if none else rules.files))
         case "points":
-            return replace(current, points=_points(assignment, words))
+            return replace(current, points=_points(assignment, current, words))
         case "due":
             return replace(current, due=chat.calendar.parse_any(words))
         case "rubric":
@@ -246,18 +337,14 @@ def _content(
             points = sum(line.points for line in rubric) or current.points
             return replace(current, points=points, rules=replace(rules, rubric=rubric))
         case _:
-            return replace(current, rules=_changed_rule(chat, rules, field, None if none else words, files))
+            return replace(current, rules=_changed_rule(chat, rules, field, None if none else words))
 
 
 def _changed_rule(  # noqa: PLR0911 -- one for each field
-    chat: Chat, rules: AssignmentRules, field: str, words: str | None, files: Sequence[File]
+    chat: Chat, rules: AssignmentRules, field: str, words: str | None
 ) -> AssignmentRules:
     """`words` is None to remove the rule."""
     match field:
-        case "files":
-            if words is not None and not files:
-                raise BadFiles(_("There is no new file yet."))
-            return replace(rules, files=() if words is None else tuple(files))
         case "opens":
             return replace(rules, opens=None if words is None else chat.calendar.parse_any(words))
         case "cutoff":
@@ -267,6 +354,9 @@ def _changed_rule(  # noqa: PLR0911 -- one for each field
             return replace(rules, attempts_max=0 if words is None else read(words))
         case "late":
             return replace(rules, late=None if words is None else _late(rules, words))
+        case "min":
+            is_gone = words is None and rules.late is None
+            return rules if is_gone else replace(rules, late=_late(rules, f"min={words or 0}"))
         case "latedays":
             days = None if words is None else assignment_rules.LATE_DAYS.parse(words)
             return replace(rules, late_days_max=days)
@@ -292,15 +382,18 @@ def _described(chat: Chat, changed: ChangedAssignment) -> list[str]:
     ]
 
 
-def _points(assignment: Assignment, words: str) -> int:
+def _rubric_words(rules: AssignmentRules) -> str:
+    return ",".join(f"{line.criterion}:{line.points}" for line in rules.rubric)
+
+
+def _points(assignment: Assignment, current: AssignmentContent, words: str) -> int:
     points = arguments.whole_number(0, POINTS_MAX)(words)
-    if assignment.rules.rubric and points != assignment.points:
-        rubric = ",".join(f"{line.criterion}:{line.points}" for line in assignment.rules.rubric)
+    if current.rules.rubric and points != current.points:
         raise BadValue(
             _(
                 "The points of {assignment} come from its rubric. Change that instead: {command}",
                 assignment=assignment.label,
-                command=f"/changeassignment {assignment.id} rubric {rubric}",
+                command=f"/changeassignment {assignment.id} rubric {_rubric_words(current.rules)}",
             )
         )
     return points

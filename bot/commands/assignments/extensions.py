@@ -32,6 +32,7 @@ from bot.core.command import MAY_EXTEND, Arg, BadValue, Choice, Part, Values
 from bot.core.dates import continues_date, date_arg
 from bot.core.errors import BadArgument, unless_failed, unless_outdated
 from bot.core.i18n import N_, _, ngettext
+from bot.core.inputs import Input, Kind
 from bot.core.messages import Button, Reply, Role
 from bot.core.naming import People
 from bot.core.phrases import names_together
@@ -64,6 +65,7 @@ _STUDENT = Arg(
     count_choices=_count_students,
     check=student_name,
     people=People("students"),
+    label=N_("Student"),
 )
 
 
@@ -141,8 +143,12 @@ def _before_everybodys(chat: Chat, assignment: Assignment, given: datetime) -> L
         prompt=N_("For whom? A student or a section."),
         check=_require_student_or_section,
         people=People("students", or_section=True),
+        label=N_("Student or section"),
+        hint=N_("A name, or a part of it."),
     ),
-    lambda calendar: replace(date_arg(calendar, "due", due_question(calendar)), parse=calendar.parse_any),
+    lambda calendar: replace(
+        date_arg(calendar, "due", due_question(calendar), label=N_("New due date")), parse=calendar.parse_any
+    ),
     confirm=preview_extension,
 )
 async def extend(chat: Chat, values: Values) -> Reply:
@@ -254,6 +260,9 @@ async def _keep_due_date(chat: Chat, values: Values) -> list[Choice]:
         choices=_keep_due_date,
         parts=_new_due_date,
         after_files=True,
+        label=N_("New due date"),
+        hint=N_("Give one if the old one has passed."),
+        input=Input(Kind.DATE),
     ),
     confirm=preview_attempt,
     confirm_label=N_("Allow"),

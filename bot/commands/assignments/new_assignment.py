@@ -16,7 +16,6 @@ from bot.client import (
     AssignmentRules,
     AutograderSettings,
     File,
-    LmsError,
     Receipt,
 )
 from bot.client.quizzes import encoded_assignment
@@ -27,7 +26,7 @@ from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import MAY_ASSIGN, PREPARED, Arg, BadValue, Card, Option, OptionalFiles, Values
 from bot.core.dates import Calendar, date_arg
-from bot.core.errors import BadArgument, unless_failed
+from bot.core.errors import BadArguments, unless_failed
 from bot.core.i18n import N_, AnyText, _
 from bot.core.messages import FileRef, Reply
 from bot.core.richtext import Text, quote
@@ -37,27 +36,45 @@ from bot.replies import card, saved_card, upload_files
 from protos.limits import ATTEMPTS_MAX, POINTS_MAX, TEXT_CHARACTERS_MAX, TITLE_CHARACTERS_MAX
 from protos.shared.dates import moved_cutoff
 
-TITLE = Arg("title", N_("What is the title?"), parse=arguments.bounded(TITLE_CHARACTERS_MAX))
-POINTS = Arg("points", N_("How many points is it worth?"), parse=arguments.whole_number(0, POINTS_MAX))
+TITLE = Arg(
+    "title", N_("What is the title?"), parse=arguments.bounded(TITLE_CHARACTERS_MAX), label=N_("Title")
+)
+POINTS = Arg(
+    "points",
+    N_("How many points is it worth?"),
+    parse=arguments.whole_number(0, POINTS_MAX),
+    label=N_("Points"),
+)
 INSTRUCTIONS = arguments.text_arg(
-    "instructions", N_("What are the instructions?"), TEXT_CHARACTERS_MAX, required=False
+    "instructions",
+    N_("What are the instructions?"),
+    TEXT_CHARACTERS_MAX,
+    required=False,
+    label=N_("Instructions"),
 )
 OPENS_QUESTION = N_("When does it open? Until then, students see only its dates.")
 CUTOFF_QUESTION = N_("Until when is late work accepted?")
 RULES = (
-    arguments.number_option("attempts", N_("How many attempts does a student have?"), 1, ATTEMPTS_MAX),
+    arguments.number_option(
+        "attempts", N_("How many attempts does a student have?"), 1, ATTEMPTS_MAX, N_("Attempts")
+    ),
     Option(
         "late",
         N_("What is the late penalty? For example 10%/day, 5%/hour, 20%/week or 10%/12h."),
         parse=assignment_rules.late,
+        label=N_("Late penalty"),
     ),
     Option(
         "min",
         N_("What is the minimum score after late penalties? For example 40%."),
         parse=assignment_rules.percent,
+        label=N_("Minimum score after the penalty"),
     ),
     Option(
-        "rubric", N_("What is the rubric? For example clarity:8,proof:12."), parse=assignment_rules.rubric
+        "rubric",
+        N_("What is the rubric? For example clarity:8,proof:12."),
+        parse=assignment_rules.rubric,
+        label=N_("Rubric"),
     ),
     assignment_rules.BEST,
     assignment_rules.LATE_DAYS,
@@ -65,8 +82,8 @@ RULES = (
 )
 
 
-def _due_arg(calendar: Calendar) -> Arg:
-    return date_arg(calendar, "due", due_question(calendar))
+def due_arg(calendar: Calendar) -> Arg:
+    return date_arg(calendar, "due", due_question(calendar), label=N_("Due date"))
 
 
 def _due_or_exam_arg(calendar: Calendar) -> Arg:
@@ -76,11 +93,16 @@ def _due_or_exam_arg(calendar: Calendar) -> Arg:
         if not values["paper"] and values["due"] <= calendar.now():
             raise BadValue(_("{when} is in the past.", when=calendar.absolute(values["due"])))
 
-    return replace(_due_arg(calendar), parse=calendar.parse_any, check_with_others=check)
+    return replace(due_arg(calendar), parse=calendar.parse_any, check_with_others=check)
 
 
 def opens_arg(calendar: Calendar) -> Arg:
-    return date_arg(calendar, "opens", OPENS_QUESTION, named=True)
+    hint = N_("Until then, students see only its dates.")
+    return date_arg(calendar, "opens", OPENS_QUESTION, named=True, label=N_("Opens"), hint=hint)
+
+
+def cutoff_arg(calendar: Calendar) -> Arg:
+    return date_arg(calendar, "cutoff", CUTOFF_QUESTION, named=True, label=N_("Late work accepted until"))
 
 
 async def preview_assignment(chat: Chat, values: Values) -> Reply:
@@ -98,10 +120,14 @@ async def preview_assignment(chat: Chat, values: Values) -> Reply:
     POINTS,
     _due_or_exam_arg,
     opens_arg,
-    lambda calendar: date_arg(calendar, "cutoff", CUTOFF_QUESTION, named=True),
+    cutoff_arg,
     *RULES,
     INSTRUCTIONS,
-    OptionalFiles("files", N_("What are the instructions? Send text, files or both, then choose Done.")),
+    OptionalFiles(
+        "files",
+        N_("What are the instructions? Send text, files or both, then choose Done."),
+        label=N_("Files"),
+    ),
     confirm=preview_assignment,
     label=N_("New assignment"),
 )
@@ -134,7 +160,7 @@ async def preview_copy(chat: Chat, values: Values) -> Card:
         choices=assignment_choices,
     ),
     replace(TITLE, prompt=N_("What is the title of the new assignment?"), is_name=True),
-    _due_arg,
+    due_arg,
     opens_arg,
     confirm=preview_copy,
 )
@@ -164,7 +190,8 @@ def _copied(chat: Chat, template: Assignment, values: Values) -> AssignmentConte
     due = values["due"]
     # A copy that opened at once would show students the task of a template that has not opened.
     opens = values["opens"] or assignment_rules.opens_later(template.rules, chat.calendar.now())
-    _require_opens_before(chat, opens, due)
+    if wrong := _late_opening(chat, opens, due):
+        raise BadArguments(wrong)
     cutoff = template.rules.cutoff
     if cutoff is not None:
         cutoff = moved_cutoff(cutoff, template.everybodys_due, due, chat.calendar.course_zone)
@@ -217,38 +244,32 @@ def _described(chat: Chat, content: AssignmentContent | Assignment, questions: i
     ]
 
 
-def _require_opens_before(chat: Chat, opens: datetime | None, due: datetime) -> None:
-    if opens is not None and opens >= due:
-        when = chat.calendar.absolute(due)
-        raise _wrong("opens", _("must be before the due date ({due})", due=when))
+def _late_opening(chat: Chat, opens: datetime | None, due: datetime) -> dict[str, str]:
+    if opens is None or opens < due:
+        return {}
+    return {"opens": _("must be before the due date ({due})", due=chat.calendar.absolute(due))}
 
 
 def _require_consistent(chat: Chat, values: Values) -> None:
     """Raises LmsError for arguments that contradict each other."""
     due = values["due"]
-    _require_opens_before(chat, values["opens"], due)
-    when = chat.calendar.absolute(due)
+    wrong = _late_opening(chat, values["opens"], due)
     if values["cutoff"] is not None and values["cutoff"] < due:
-        raise _wrong("cutoff", _("must not be before the due date ({due})", due=when))
+        wrong["cutoff"] = _("must not be before the due date ({due})", due=chat.calendar.absolute(due))
     if values["min"] is not None and values["late"] is None:
-        raise _wrong("late", _("min= requires a late policy"))
-    if values["latedays"] and values["late"] is None:
-        raise _wrong("late", _("late days are spent only where late work has a penalty"))
+        wrong["late"] = _("min= requires a late policy")
+    elif values["latedays"] and values["late"] is None:
+        wrong["late"] = _("late days are spent only where late work has a penalty")
     for_handing_in = [name for name in ("cutoff", "attempts", "late", "best") if values[name]]
-    if values["paper"] and (for_handing_in or values["latedays"] is not None):
+    if values["paper"] and (for_handing_in or values["latedays"] is not None) and not wrong:
         why = _("is not possible for an exam on paper, because nothing is handed in")
         raise BadValue(f"{next(iter(for_handing_in), 'latedays')}: {why}")
-    if values["rubric"] is not None:
-        total = sum(line.points for line in values["rubric"])
-        if total != values["points"]:
-            raise _wrong(
-                "rubric",
-                _(
-                    "must add up to {points} points, you sent {total}",
-                    points=values["points"],
-                    total=total,
-                ),
-            )
+    if values["rubric"] and (total := sum(line.points for line in values["rubric"])) != values["points"]:
+        wrong["rubric"] = _(
+            "must add up to {points} points, you sent {total}", points=values["points"], total=total
+        )
+    if wrong:
+        raise BadArguments(wrong)
 
 
 def _content(values: Values) -> AssignmentContent:
@@ -267,10 +288,6 @@ def _content(values: Values) -> AssignmentContent:
     return AssignmentContent(
         values["title"], values["instructions"] or "", values["points"], values["due"], rules
     )
-
-
-def _wrong(argument: str, why: AnyText) -> LmsError:
-    return BadArgument(argument, f"{argument}: {why}")
 
 
 async def new_in_no_group(chat: Chat) -> list[str]:

@@ -17,8 +17,9 @@ from bot.commands.chat import router
 from bot.commands.chat.session import ACCOUNT_SECONDS
 from bot.commands.routing import menu_button
 from bot.core.chat_state import Settings
-from bot.core.command import EVERYONE, SIGNED_IN, Arg, BadValue, Option, Values
+from bot.core.command import EVERYONE, SIGNED_IN, Arg, BadValue, Option, Present, Values
 from bot.core.i18n import LANGUAGES, N_, AnyText, LazyText, _, current_language, words_in_all_languages
+from bot.core.inputs import Input, Kind
 from bot.core.messages import Button, Reply, Role
 from bot.core.phrases import not_a_choice, shorten
 from bot.replies import button, card, saved_card
@@ -221,6 +222,20 @@ def _language(word: str) -> str:
     return tag
 
 
+async def _present(chat: Chat, values: Values) -> Present:
+    settings = chat.settings
+    return Present(
+        {
+            "mute": ", ".join(str(TOPIC_NAMES[topic]) for topic in settings.muted),
+            "quiet": f"{settings.quiet_from}-{settings.quiet_until}" if settings.quiet_from else "",
+            "zone": settings.time_zone,
+            "language": settings.language or "auto",
+            "digest": settings.digest_at,
+            "weekly": "yes" if settings.weekly else "",
+        }
+    )
+
+
 @router.command(
     "settings",
     N_("notifications, time zone and language of this chat"),
@@ -232,6 +247,9 @@ def _language(word: str) -> str:
         parse=_topics,
         goes_on=_continues_topics,
         required=False,
+        label=N_("Muted notifications"),
+        hint=N_("Topics separated by commas, such as materials, reminders. Or all."),
+        none_word="none",
     ),
     Arg(
         "quiet",
@@ -239,28 +257,45 @@ def _language(word: str) -> str:
         parse=_hours,
         goes_on=_continues_hours,
         required=False,
+        label=N_("Quiet hours"),
+        none_word="off",
     ),
     Arg(
         "zone",
         N_("Which time zone? For example Europe/Berlin, or course."),
         parse=_zone,
         required=False,
+        label=N_("Time zone"),
+        hint=N_("For example Europe/Berlin. Leave it empty for that of the course."),
+        none_word="course",
     ),
-    Arg("language", N_("Which language? en, de, or auto."), parse=_language, required=False),
+    Arg(
+        "language",
+        N_("Which language? en, de, or auto."),
+        parse=_language,
+        required=False,
+        label=N_("Language"),
+        input=Input(Kind.CHOICE, (("auto", N_("Automatic")), *LANGUAGES.items())),
+    ),
     Arg(
         "digest",
         N_("When do you want a daily digest? For example 18:00, or off."),
         parse=_digest,
         required=False,
+        label=N_("Daily digest"),
+        none_word="off",
     ),
-    Arg(
-        "weekly",
-        N_("Do you want an overview of what is due, every Monday? yes or no."),
-        parse=arguments.yes_or_no,
-        required=False,
+    replace(
+        arguments.switch(
+            "weekly",
+            N_("Do you want an overview of what is due, every Monday? yes or no."),
+            N_("Overview on Mondays"),
+        ),
+        named=False,
     ),
     Option("mail", N_("Do you want unseen notifications by e-mail? on or off."), parse=_is_on),
     aside=True,
+    present=_present,
 )
 async def change_settings(chat: Chat, values: Values) -> Reply:
     if values["mail"] is not None:

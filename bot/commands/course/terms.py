@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from datetime import date, datetime, time, timedelta
 
 from bot import arguments
@@ -26,9 +27,10 @@ from bot.core.command import (
     Card,
     Values,
 )
-from bot.core.dates import Calendar, continues_date
+from bot.core.dates import Calendar, date_arg
 from bot.core.errors import BadArgument, unless_outdated
 from bot.core.i18n import N_, AnyText, LazyText, _, ngettext, unless_zero, words_in_all_languages
+from bot.core.inputs import Input, Kind
 from bot.core.messages import Reply, Role
 from bot.replies import button, card, saved_card
 from protos.limits import TITLE_CHARACTERS_MAX
@@ -44,10 +46,10 @@ async def _terms(chat: Chat) -> list[Term]:
     return await unless_outdated(chat.lms.terms(), [])
 
 
-def _day(calendar: Calendar, name: str, prompt: LazyText) -> Arg:
+def _day(calendar: Calendar, name: str, prompt: LazyText, label: LazyText) -> Arg:
     known = _known_start if name == "began" else None
-    parse, canonical = calendar.parse_any, calendar.canonical
-    return Arg(name, prompt, parse=parse, canonical=canonical, goes_on=continues_date, known=known)
+    date = date_arg(calendar, name, prompt, label=label)
+    return replace(date, parse=calendar.parse_any, known=known, input=Input(Kind.DAY))
 
 
 async def _known_start(chat: Chat) -> str | None:
@@ -101,13 +103,17 @@ async def preview_term(chat: Chat, values: Values) -> Card:
     Arg(
         "term",
         N_("What is the name of the new term? For example Spring 2027."),
+        label=N_("Name of the new term"),
         parse=arguments.bounded(TITLE_CHARACTERS_MAX),
     ),
-    lambda calendar: _day(calendar, "starts", N_("On which day does it start? For example 2027-02-15.")),
+    lambda calendar: _day(
+        calendar, "starts", N_("On which day does it start? For example 2027-02-15."), N_("Its first day")
+    ),
     lambda calendar: _day(
         calendar,
         "began",
         N_("On which day did the current term start? All dates move by the weeks between these days."),
+        N_("First day of the current term"),
     ),
     confirm=preview_term,
 )

@@ -10,7 +10,7 @@ from bot.commands.invitations import router
 from bot.commands.invitations.join import start_code
 from bot.commands.routing import menu_button
 from bot.core import phrases
-from bot.core.command import ADMINISTRATORS, INSTRUCTORS, STAFF, Arg, Values
+from bot.core.command import ADMINISTRATORS, INSTRUCTORS, STAFF, Arg, Present, Values
 from bot.core.dates import date_arg
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, OutgoingFile, Reply
@@ -34,6 +34,19 @@ _ADMISSIONS = {
 }
 
 
+async def _present(chat: Chat, values: Values) -> Present | None:
+    if not chat.roles & (INSTRUCTORS | ADMINISTRATORS) or values["action"] == "missing":
+        return None
+    with current_term():
+        invitation = await chat.lms.invitation()
+    if invitation is None:
+        return Present({"until": "", "approval": ""})
+    approval = {Admission.APPROVAL: "yes", Admission.OPEN: "no"}.get(invitation.admission)
+    return Present(
+        {"until": chat.calendar.canonical(invitation.expires)} | ({"approval": approval} if approval else {})
+    )
+
+
 @router.command(
     "invite",
     N_("invite the class with one link and a QR code"),
@@ -46,9 +59,18 @@ _ADMISSIONS = {
         required=False,
     ),
     lambda calendar: date_arg(
-        calendar, "until", N_("Until when does it work? By default for 14 days."), named=True
+        calendar,
+        "until",
+        N_("Until when does it work? By default for 14 days."),
+        named=True,
+        label=N_("It works until"),
     ),
-    arguments.yes_no_option("approval", N_("Without a roster: do students need your approval? yes or no.")),
+    arguments.yes_no_option(
+        "approval",
+        N_("Without a roster: do students need your approval? yes or no."),
+        N_("Do students need your approval?"),
+    ),
+    present=_present,
     aside=True,
     label=N_("Invite the class"),
 )

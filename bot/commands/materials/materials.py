@@ -263,10 +263,22 @@ async def preview_upload(chat: Chat, values: Values) -> Reply | None:
         parse=arguments.bounded(TITLE_CHARACTERS_MAX),
         goes_on=lambda _title, _word: True,
         required=False,
+        label=N_("Title"),
     ),
-    Option("topic", N_("What is its topic?"), parse=arguments.bounded(TITLE_CHARACTERS_MAX)),
-    Arg("notify", N_("Notify the students?"), parse=arguments.yes_or_no, named=True, choices=_NOTIFY_CHOICES),
-    arguments.yes_no_option("tutor", N_("May the tutor quote it? Choose no for solutions.")),
+    Option(
+        "topic", N_("What is its topic?"), parse=arguments.bounded(TITLE_CHARACTERS_MAX), label=N_("Topic")
+    ),
+    Arg(
+        "notify",
+        N_("Notify the students?"),
+        parse=arguments.yes_or_no,
+        named=True,
+        choices=_NOTIFY_CHOICES,
+        label=N_("Notify the students?"),
+    ),
+    arguments.yes_no_option(
+        "tutor", N_("May the tutor quote it? Choose no for solutions."), N_("May the tutor quote it?")
+    ),
     at_arg,
     REPLACES,
     Arg(
@@ -274,6 +286,8 @@ async def preview_upload(chat: Chat, values: Values) -> Reply | None:
         N_("Please send the file, such as a PDF, Word or text file (at most 20 MB)."),
         files=True,
         files_max=1,
+        label=N_("File"),
+        hint=N_("Such as a PDF, Word or text file, of at most 20 MB."),
     ),
     confirm=preview_upload,
     confirms=N_("Asks first if the file has notes, comments or parts that may be solutions."),

@@ -73,5 +73,6 @@ REPLACES = Option(
     choices=_choices,
     parts=_question,
     after_files=True,
+    label=N_("New version of"),
 )
 """The id of the replaced material; empty for a new one."""

@@ -35,7 +35,11 @@ _LONG_AGO = datetime(2000, 1, 1, tzinfo=UTC)
 
 def at_arg(calendar: Calendar) -> Arg:
     """The argument `at=`, with which a command publishes later."""
-    return date_arg(calendar, "at", N_("When is it published? Until then, only staff see it."), named=True)
+    prompt, hint = (
+        N_("When is it published? Until then, only staff see it."),
+        N_("Until then, only staff see it."),
+    )
+    return date_arg(calendar, "at", prompt, named=True, label=N_("Publish later"), hint=hint)
 
 
 def scheduled_card(chat: Chat, receipt: Receipt[Scheduled], *details: str) -> Reply:

@@ -53,9 +53,12 @@ async def _ask_about_past_student(chat: Chat, values: Values) -> Reply | None:
         N_("What is the new user name?"),
         parse=arguments.username,
         check=_require_new,
+        label=N_("User name"),
     ),
-    Arg("role", N_("Which role?"), parse=arguments.role, choices=_role_choices),
-    arguments.text_arg("display_name", N_("What is their full name?"), DISPLAY_NAME_CHARACTERS_MAX),
+    Arg("role", N_("Which role?"), parse=arguments.role, choices=_role_choices, label=N_("Role")),
+    arguments.text_arg(
+        "display_name", N_("What is their full name?"), DISPLAY_NAME_CHARACTERS_MAX, label=N_("Full name")
+    ),
     Arg(
         "password",
         N_("What is their first password? Type - for a sign-in link instead."),

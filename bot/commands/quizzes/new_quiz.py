@@ -95,7 +95,12 @@ def _places(word: str) -> range:
     return range(int(match[1]), int(match[2]) + 1)
 
 
-_ONLY = Option("only", N_("Which questions of the file? For example 11-20."), parse=_places)
+_ONLY = Option(
+    "only",
+    N_("Which questions of the file? For example 11-20."),
+    parse=_places,
+    label=N_("Only these questions"),
+)
 
 
 @router.command(
@@ -111,14 +116,22 @@ _ONLY = Option("only", N_("Which questions of the file? For example 11-20."), pa
             "When does it close ({zone})? For example 30 nov 18:00, fri 18:00 or +2h.",
             zone=LazyTimeZone(calendar.course_zone),
         ),
+        label=N_("Closes"),
     ),
     opens_arg,
     arguments.number_option(
-        "attempts", N_("How many attempts does a student have? One by default."), 1, ATTEMPTS_MAX
+        "attempts",
+        N_("How many attempts does a student have? One by default."),
+        1,
+        ATTEMPTS_MAX,
+        N_("Attempts"),
     ),
     BEST,
-    arguments.yes_no_option(
-        "practice", N_("Show the right answer after each question? Then attempts are unlimited by default.")
+    arguments.switch(
+        "practice",
+        N_("Show the right answer after each question? Then attempts are unlimited by default."),
+        N_("For practice"),
+        N_("It shows the right answer after each question, and has unlimited attempts by default."),
     ),
     _ONLY,
     Arg(
@@ -127,8 +140,19 @@ _ONLY = Option("only", N_("Which questions of the file? For example 11-20."), pa
         parse=_checked_text,
         required=False,
         rest=True,
+        label=N_("Questions"),
+        hint=N_(
+            "Leave an empty line between questions. Below each, begin the right choice with * and wrong ones "
+            "with -, or a number or short answer with =. A line [essay] asks for a text that you grade."
+        ),
     ),
-    OptionalFiles("files", _FORMAT, files_max=1),
+    OptionalFiles(
+        "files",
+        _FORMAT,
+        files_max=1,
+        label=N_("Or a file with the questions"),
+        hint=N_("Also GIFT, Aiken, text2qti, Moodle XML, Canvas QTI, Word or a table."),
+    ),
     confirm=preview_quiz,
     label=N_("New quiz"),
 )

@@ -12,8 +12,19 @@ from bot.client import ChangedRules, LateDayBudget, LateDays, Receipt
 from bot.commands.routing import menu_button
 from bot.commands.syllabus import router
 from bot.core import phrases
-from bot.core.command import STAFF, STUDENTS, Arg, BadValue, NotThisArgument, Option, Values
+from bot.core.command import (
+    INSTRUCTORS,
+    STAFF,
+    STUDENTS,
+    Arg,
+    BadValue,
+    NotThisArgument,
+    Option,
+    Present,
+    Values,
+)
 from bot.core.i18n import N_, _, ngettext
+from bot.core.inputs import Input, Kind, Parser
 from bot.core.messages import Reply, Role
 from bot.replies import PAGE, card, paginate, saved_card
 from bot.replies.late_day_lines import budget_lines, left_line
@@ -53,6 +64,13 @@ async def preview(chat: Chat, values: Values) -> Reply | None:
     )
 
 
+async def _present(chat: Chat, values: Values) -> Present | None:
+    if not chat.roles & INSTRUCTORS or values["student"]:
+        return None
+    budget = (await chat.lms.course_rules()).late_days
+    return Present({"days": str(budget.days or ""), "max": str(budget.per_assignment or "")})
+
+
 @router.command(
     "latedays",
     N_("show or set the free late days"),
@@ -61,13 +79,23 @@ async def preview(chat: Chat, values: Values) -> Reply | None:
     Arg(
         "days",
         N_("How many free late days does each student have? With a student: how many more?"),
-        parse=_days_or_name,
+        parse=Parser(_days_or_name, Input(Kind.NUMBER)),
         required=False,
+        label=N_("Free late days of each student"),
+        hint=N_("For the whole term."),
+        none_word="0",
     ),
-    Option("max", N_("How many can be spent on one assignment? 0 means all."), parse=_DAYS),
+    Option(
+        "max",
+        N_("How many can be spent on one assignment? 0 means all."),
+        parse=_DAYS,
+        label=N_("At most on one assignment"),
+        none_word="0",
+    ),
     SECTION,
     PAGE,
     STUDENT,
+    present=_present,
     confirm=preview,
     confirms=N_("Asks for confirmation before it changes the definition."),
     label=N_("Late days"),

@@ -15,7 +15,7 @@ import { html, useEffect, useState } from "./ui.js";
  * @property {(button: Button) => boolean} offers false once the reply has lost that button
  * @property {(data: string) => void} press
  * @property {string | undefined} pressed the data of the press that is under way
- * @property {(line: string) => void} send a command that fields have written; see `commandLine`
+ * @property {(line: string, files?: import("./uploads.js").Upload[]) => void} send a command that fields have written; see `commandLine`
  * @property {((command: string) => void) | undefined} onCommand for a command within a text
  * @property {boolean} isWhole whether what the panel has is shown too
  */
@@ -24,7 +24,9 @@ import { html, useEffect, useState } from "./ui.js";
  * The kinds that few replies have. Each module exports a component with the kind's name.
  * @type {Record<string, () => Promise<Record<string, unknown>>>}
  */
-const MODULES = {};
+const MODULES = {
+  Form: () => import("./form.js"),
+};
 
 /** @type {Record<string, Function>} */
 const components = { Text, Listing, Search, Facts, Table, InPanel };

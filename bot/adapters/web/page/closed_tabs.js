@@ -11,6 +11,7 @@ import { forgetOtherFiles, keepFile } from "./kept_files.js";
  * @property {string} owner
  * @property {import("./draft.js").Content} draft
  * @property {import("./outbox.js").Item[]} items
+ * @property {import("./filled.js").Filled[]} [forms]
  *
  * @typedef {object} Copy
  * @property {string} name in localStorage
@@ -67,10 +68,11 @@ export async function saveCopy(unsent, keys, isClosed) {
  * Keeps the text of an ended session apart from what this tab's next user writes. Resolves as `saveCopy`.
  * @param {Unsent["draft"]} draft
  * @param {Keys} keys
+ * @param {Unsent["forms"]} [forms]
  */
-export async function setAside(draft, keys) {
+export async function setAside(draft, keys, forms) {
   try {
-    return write(PREFIX + randomId(), { owner: ENDED, draft, items: [] }, keys, false);
+    return write(PREFIX + randomId(), { owner: ENDED, draft, items: [], forms }, keys, false);
   } catch {
     return false;
   }
@@ -132,6 +134,6 @@ export async function leftCopies() {
 }
 
 /** @param {Unsent} unsent */
-function filesOf({ draft, items }) {
-  return [draft, ...items].flatMap(({ files }) => files);
+function filesOf({ draft, items, forms = [] }) {
+  return [draft, ...items, ...forms].flatMap(({ files }) => files);
 }

@@ -42,12 +42,22 @@ export function discardDraft() {
  * @param {boolean} [photo]
  */
 export function attach(files, photo) {
-  const { user, limits } = chat.state;
-  if (!user) return draft.set({ problem: _("Sign in before you send a file.") });
-  if (draft.state.files.length + files.length > limits.files) {
-    return draft.set({
-      problem: _("A message can have at most {count} files.", { count: limits.files }),
-    });
+  if (!chat.state.user) return draft.set({ problem: _("Sign in before you send a file.") });
+  const { fitting, problem } = withinLimits(files, draft.state.files.length);
+  draft.set({ files: [...draft.state.files, ...fitting.map((file) => new Upload(file, photo))], problem });
+}
+
+/**
+ * The files that a message can take, and what is wrong with the others.
+ * @param {File[]} files
+ * @param {number} attached how many it has
+ * @param {number} [filesMax] if its command takes fewer than a message
+ */
+export function withinLimits(files, attached, filesMax = Number.POSITIVE_INFINITY) {
+  const { limits } = chat.state;
+  const count = Math.min(limits.files, filesMax);
+  if (attached + files.length > count) {
+    return { fitting: [], problem: _("A message can have at most {count} files.", { count }) };
   }
   /** @param {File} file */
   function problemOf({ name, size }) {
@@ -55,11 +65,10 @@ export function attach(files, photo) {
     if (size <= limits.fileBytes) return "";
     return _("{name} is too large: the limit is {size}.", { name, size: fileSize(limits.fileBytes) });
   }
-  const added = files.filter((file) => !problemOf(file)).map((file) => new Upload(file, photo));
-  draft.set({
-    files: [...draft.state.files, ...added],
+  return {
+    fitting: files.filter((file) => !problemOf(file)),
     problem: files.map(problemOf).filter(Boolean).join(" "),
-  });
+  };
 }
 
 /** @param {Upload} file */

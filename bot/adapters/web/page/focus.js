@@ -33,10 +33,11 @@ export function keepFocus() {
 }
 
 /**
- * Typing or pasting anywhere in the chat goes into the input.
+ * Typing or pasting anywhere in the chat, except in a field, goes into the input.
  * @param {KeyboardEvent} event
  */
-export function typeIntoInput({ key, ctrlKey, metaKey, altKey }) {
+export function typeIntoInput({ key, ctrlKey, metaKey, altKey, target }) {
+  if (target instanceof Element && target.matches("input, select, textarea")) return;
   const isShortcut = altKey || ((ctrlKey || metaKey) && key !== "v");
   if (key?.length === 1 && key !== " " && !isShortcut) input()?.focus();
 }

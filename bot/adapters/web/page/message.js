@@ -107,7 +107,7 @@ export function SentMessage({ message, pressed, onOpen }) {
       offers: (button) => message.buttons.flat().some(({ data }) => data === button.data),
       press: pressHere,
       pressed,
-      send: (line) => sendLine(line, id),
+      send: (line, files) => sendLine(line, id, files),
       onCommand: own ? undefined : sendCommand,
       isWhole: isWhole || !subject,
     };

@@ -85,9 +85,10 @@ export function commandLine([command, ...parts]) {
  * Sends a command for the fields of a message. The chat does not show it.
  * @param {string} line
  * @param {number} pressedOn
+ * @param {Content["files"]} [files]
  */
-export function sendLine(line, pressedOn) {
-  add({ line, pressedOn });
+export function sendLine(line, pressedOn, files = []) {
+  add({ line, pressedOn, files });
 }
 
 /** @param {string} text */
@@ -211,7 +212,7 @@ function isQueued(item) {
 function refuse(item, reason) {
   if (!isQueued(item)) return;
   dropPressesAfter(item);
-  if (item.hidden || isEmpty(item)) remove(item);
+  if (item.hidden || item.line || isEmpty(item)) remove(item);
   else if (isEmpty(draft.state)) takeBack(item);
   else return update(item, { status: "refused", reason, posted: false });
   draft.set({ problem: _("Not sent: {reason}", { reason }) });
@@ -283,9 +284,10 @@ function post(item, owner) {
   const { id, account, provider, press, line, pressedOn, text, files, replyTo, seen, view, secret } = item;
   if (account) return exchange("api/demo", { body: { username: account } });
   if (provider) return exchange("api/messages", { body: { id, owner, provider } });
-  if (line) return exchange("api/messages", { body: { id, owner, line, pressedOn } });
+  const uploads = files.map((file) => file.state.id);
+  if (line) return exchange("api/messages", { body: { id, owner, line, pressedOn, files: uploads } });
   const content = press
     ? { press, pressedOn, view }
-    : { text, files: files.map((file) => file.state.id), replyTo: replyTo?.id, seen, view, secret };
+    : { text, files: uploads, replyTo: replyTo?.id, seen, view, secret };
   return exchange("api/messages", { body: { id, owner, ...content } });
 }

@@ -42,6 +42,39 @@ export interface Fact {
   value: Span[];
 }
 
+export interface Field {
+  name: string;
+  label: string;
+  kind: string;
+  hint: string;
+  required: boolean;
+  isRare: boolean;
+  value: string;
+  present: string;
+  none: string;
+  error: string;
+  choices: { value: string; label: string }[];
+  files: { id: string; name: string; size: number }[];
+  filesMax: number;
+}
+
+export interface FormBlock {
+  command: string;
+  tag: string;
+  stage: "asking" | "checking" | "showing" | "ended";
+  title: string;
+  fields: Field[];
+  kept: string[][];
+  last: string;
+  zone: string;
+  submit: string;
+  isChange: boolean;
+  error: string;
+  question: Span[];
+  prompt: string;
+  note: string;
+}
+
 export interface MessageFile {
   name: string;
   mediaType: string;

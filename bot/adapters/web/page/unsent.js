@@ -1,11 +1,12 @@
-// Keeps the draft and the outbox over a reload and a closed tab, and deletes them when the chat gets another
-// owner. If a session ends without a sign-out, they wait for the same account, encrypted.
+// Keeps the draft, the outbox and filled forms over a reload and a closed tab, and deletes them when the chat gets
+// another owner. If a session ends without a sign-out, they wait for the same account, encrypted.
 
 import { randomId } from "./api.js";
 import { chat } from "./chat.js";
 import { deleteCopies, leftCopies, saveCopy, setAside, TAB } from "./closed_tabs.js";
 import { discardDraft, draft, EMPTY, isEmpty } from "./draft.js";
 import { decryptJson } from "./encryption.js";
+import { discardFilled, filled, keepFilled } from "./filled.js";
 import { isSignOut, mayHoldCredentials, outbox, replaceItems } from "./outbox.js";
 import { _ } from "./texts.js";
 import { Upload } from "./uploads.js";
@@ -41,8 +42,13 @@ export function keepUnsent() {
       void settleCopies();
     } else if (owner !== before.owner || (before.user && !user)) {
       const left = changeOwner(before.user);
-      if (user === before.user || !wasSignedOut(before)) keepInterrupted(before, left);
-      else if (before.user) deleteCopies((copy) => copy.owner === before.owner);
+      const { forms } = filled.state;
+      discardFilled(() => true);
+      if (user === before.user || !wasSignedOut(before)) {
+        keepInterrupted(before, left);
+        if (forms.length > 0 && before.storageKey)
+          void setAside(EMPTY, { storageKey: before.storageKey }, forms);
+      } else if (before.user) deleteCopies((copy) => copy.owner === before.owner);
       void settleCopies();
     } else if (secret && !before.secret) hideEarlyPassword();
     else if (storageKey !== before.storageKey) void settleCopies();
@@ -63,6 +69,7 @@ export function keepUnsent() {
     if (isEmpty(draft.state)) draftIsOlder = false;
     save();
   });
+  filled.subscribe(save);
   addEventListener("blur", () => {
     if (outbox.state.items.length === 0) draftIsOlder = !isEmpty(draft.state);
   });
@@ -75,7 +82,7 @@ export function keepUnsent() {
   addEventListener("beforeunload", (event) => {
     const files = [draft.state, ...outbox.state.items].flatMap((content) => content.files);
     const isWaiting = outbox.state.items.some((item) => !item.hidden && !isSignOut(item));
-    const isAtRisk = isWaiting || (!isSaved && !isEmpty(draft.state));
+    const isAtRisk = isWaiting || (!isSaved && (!isEmpty(draft.state) || filled.state.forms.length > 0));
     if (isAtRisk || files.some(({ state }) => !state.id && !state.error)) event.preventDefault();
   });
 }
@@ -138,7 +145,9 @@ function isCurrent({ owner }) {
  */
 function keepInterrupted({ user, storageKey }, unsent) {
   const all = [...(interrupted?.user === user ? [{ ...interrupted, hidden: false }] : []), ...unsent];
-  const kept = all.filter((each) => !isEmpty(each) && !each.hidden && !mayHoldCredentials(each.text));
+  const kept = all.filter(
+    (each) => !isEmpty(each) && !each.hidden && !("line" in each) && !mayHoldCredentials(each.text),
+  );
   if (!user || kept.length === 0) return;
   interrupted = { ...joined(kept), user, storageKey };
   if (!storageKey || storageKey === chat.state.storageKey) return;
@@ -178,8 +187,9 @@ function save() {
   if (!loaded) return;
   const { text, files, replyTo, view } = mayHoldCredentials(draft.state.text) ? EMPTY : draft.state;
   const items = outbox.state.items.filter((item) => !item.hidden && !item.account);
-  const hasUnsent = user && (text || files.length > 0 || items.length > 0);
-  const unsent = hasUnsent ? { owner, draft: { text, files, replyTo, view }, items } : null;
+  const { forms } = filled.state;
+  const hasUnsent = user && (text || files.length > 0 || items.length > 0 || forms.length > 0);
+  const unsent = hasUnsent ? { owner, draft: { text, files, replyTo, view }, items, forms } : null;
   isSaved = false;
   const saving = saveCopy(sessionKey && !items.some(isSignOut) ? unsent : null, chat.state, isClosed);
   lastSaving = saving;
@@ -195,7 +205,7 @@ function save() {
 }
 
 /**
- * @template {Content} Saved
+ * @template {Pick<Content, "files">} Saved
  * @param {Saved} content
  */
 function withUploads(content) {
@@ -214,6 +224,7 @@ async function settleCopies() {
     const unsent = await decryptJson({ storageKey, sessionKey }, encrypted).catch(() => null);
     // Meanwhile the user can have changed, or another tab can have taken the copy.
     if (!unsent || !isCurrent({ owner }) || !localStorage.getItem(name)) continue;
+    keepFilled((unsent.forms ?? []).map(withUploads));
     if (tab === TAB) resume(unsent.draft);
     else takeOver(unsent, savedAt, name === reloaded);
     deleteCopies((copy) => copy.name === name);
@@ -245,7 +256,7 @@ function takeOver(copy, savedAt, isOwn) {
   const arrived = isOwn ? [] : chat.state.messages.map(({ request }) => request);
   let items = copy.items.filter(({ id }) => !arrived.includes(id)).map(withUploads);
   const isOld = !isCurrent(copy) || (!isOwn && Date.now() > savedAt + RESEND_MS_MAX);
-  if (isOld) items = items.filter((item) => !isEmpty(item)).map(held);
+  if (isOld) items = items.filter((item) => !item.line && !isEmpty(item)).map(held);
   if (isEmpty(draft.state)) {
     draft.set(withUploads(copy.draft));
     draftIsOlder = !isEmpty(draft.state);

@@ -1,0 +1,37 @@
+"""What becomes of the form in a stored message when its dialog goes on or ends."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from bot.core.forms import Form, Stage
+from bot.history import Json, Message
+
+_OF_A_DIALOG = frozenset({Stage.ASKING.value, Stage.CHECKING.value})
+
+
+def is_in(message: Message) -> bool:
+    return any(map(_is_form, message.blocks))
+
+
+def ended(message: Message) -> Message:
+    """The form keeps its values, so that an expired dialog loses nothing."""
+    blocks = [
+        {**each, "stage": Stage.ENDED.value} if _is_form(each) and each["stage"] in _OF_A_DIALOG else each
+        for each in message.blocks
+    ]
+    return replace(message, blocks=blocks)
+
+
+def removed(message: Message) -> Message:
+    """Only the question stays."""
+    blocks = [
+        {"kind": "Text", "spans": each["question"]} if _is_form(each) else each
+        for each in message.blocks
+        if not _is_form(each) or each["question"]
+    ]
+    return replace(message, blocks=blocks)
+
+
+def _is_form(block: Json) -> bool:
+    return bool(block["kind"] == Form.__name__)

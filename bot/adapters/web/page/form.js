@@ -1,0 +1,173 @@
+// The form of a command (bot/core/forms.py). It sends the whole command as one line.
+
+import { discardFilled, filled, keepFilled } from "./filled.js";
+import { FormField, unfinishedDates } from "./form_fields.js";
+import { icon } from "./icons.js";
+import { commandLine, outbox } from "./outbox.js";
+import { Spans } from "./spans.js";
+import { useStore } from "./store.js";
+import { _ } from "./texts.js";
+import { html, useEffect, useMemo, useRef, useState } from "./ui.js";
+import { Upload } from "./uploads.js";
+import { loadStyles } from "./viewer/styles.js";
+
+/** @import { Controls } from "./blocks.js" */
+/** @import { Filled } from "./filled.js" */
+/** @import { Field, FormBlock } from "./protocol.js" */
+
+await Promise.all(["fields.css", "form.css"].map((name) => loadStyles(new URL(name, import.meta.url))));
+
+/** The last form that this tab has sent. If the user has done nothing since, a newer form is its reply. */
+let sent = { id: 0, actions: -1 };
+
+/** @param {{block: FormBlock, controls: Controls}} props */
+export function Form({ block, controls }) {
+  const { tag, stage, fields, question } = block;
+  const kept = useStore(filled).forms.find((each) => each.tag === tag);
+  const entered = kept ?? { tag, isOpen: false, edits: {}, files: [], removed: [] };
+  const isReply = useMemo(() => controls.id > sent.id && outbox.state.actions === sent.actions, []);
+  const [takesFocus, setTakesFocus] = useState(isReply);
+  const opener = useRef(/** @type {HTMLElement | null} */ (null));
+  const isOpen = stage === "asking" || entered.isOpen;
+
+  function open() {
+    setTakesFocus(true);
+    keepFilled([{ ...entered, isOpen: true }]);
+  }
+  function close() {
+    discardFilled((each) => each.tag === tag);
+    if (stage === "asking") controls.press(`cancel:${tag}`);
+    else requestAnimationFrame(() => opener.current?.focus());
+  }
+  useEffect(() => {
+    if (isReply && stage === "ended") open();
+  }, []);
+
+  if (isOpen) return html`<${OpenForm} ...${{ block, controls, entered, takesFocus }} onClose=${close} />`;
+  const hasInput =
+    kept ||
+    fields.some((each) => each.files.length > 0 || (each.kind !== "fixed" && each.value !== each.present));
+  // The user has seen the form, not its question.
+  const spans = block.prompt ? [{ text: block.title, style: "plain", detail: "" }] : question;
+  const label = { checking: _("Edit"), showing: _("Change"), ended: hasInput && _("Open the form again") }[
+    stage
+  ];
+  return html`
+    ${spans.length > 0 && html`<div class="text"><${Spans} spans=${spans} onCommand=${controls.onCommand} /></div>`}
+    ${label && html`<div class="form-opener"><button ref=${opener} type="button" class="button" onClick=${open}>${label}</button></div>`}`;
+}
+
+/**
+ * An answer that the user has typed into the chat meanwhile is newer than the edit.
+ * @param {Field} field
+ * @param {Filled} entered
+ */
+function valueIn({ name, value }, { edits }) {
+  return edits[name]?.before === value ? edits[name].value : value;
+}
+
+/**
+ * The values that differ from the stored ones, so that a colleague's change of the others stays.
+ * @param {FormBlock} block
+ * @param {Filled} entered
+ */
+function changedWords({ fields }, entered) {
+  return fields.flatMap((field) => {
+    const typed = valueIn(field, entered);
+    const value = typed.trim() ? typed : "";
+    return value === field.present ? [] : [[field.name, value || field.none]];
+  });
+}
+
+/** @param {{block: FormBlock, controls: Controls, entered: Filled, takesFocus: boolean, onClose: () => void}} props */
+function OpenForm({ block, controls, entered, takesFocus, onClose }) {
+  const { command, stage, fields, last, prompt } = block;
+  const form = useRef(/** @type {HTMLFormElement | null} */ (null));
+  const [problems, setProblems] = useState(/** @type {Record<string, string>} */ ({}));
+  const isSending = useStore(outbox).items.some((item) => item.line && item.pressedOn === controls.id);
+  const attached = useMemo(() => fields.flatMap(({ files }) => files).map((file) => new Upload(file)), []);
+  const files = [...attached.filter(({ state }) => !entered.removed.includes(state.id)), ...entered.files];
+  const isEdited = (/** @type {Field} */ field) => valueIn(field, entered) !== field.value;
+  const rare = fields.filter((field) => field.isRare);
+  const [showsRare, setShowsRare] = useState(rare.some(isEdited));
+  const id = `form-${controls.id}`;
+  const error = problems[""] ?? block.error;
+
+  useEffect(() => {
+    if (!takesFocus && Object.keys(problems).length === 0) return;
+    const places = ["[aria-invalid=true]", ".form-error", ".input, .choice input"];
+    const target = places.map((each) => form.current?.querySelector(each)).find(Boolean);
+    if (!(target instanceof HTMLElement)) return;
+    target.focus({ preventScroll: true });
+    (target.closest(".field") ?? target).scrollIntoView({ block: "nearest" });
+  }, [problems]);
+
+  /** @param {SubmitEvent} event */
+  function submit(event) {
+    event.preventDefault();
+    if (isSending || !form.current) return;
+    const words = changedWords(block, entered);
+    const unfinished = unfinishedDates(form.current);
+    const isSame = words.every(([name]) =>
+      fields.some((each) => each.name === name && each.kind === "fixed"),
+    );
+    if (Object.keys(unfinished).length > 0) {
+      if (rare.some(({ name }) => name in unfinished)) setShowsRare(true);
+      return setProblems(unfinished);
+    }
+    if (block.isChange && isSame && files.length === 0)
+      return setProblems({ "": _("You have changed nothing.") });
+    event.submitter?.focus(); // the fields are about to be disabled
+    const inOrder = [...block.kept, ...words].sort(([a], [b]) => Number(a === last) - Number(b === last));
+    keepFilled([{ ...entered, isOpen: true }]); // a refusal can end the dialog
+    controls.send(commandLine([command, ...inOrder]), files);
+    sent = { id: controls.id, actions: outbox.state.actions };
+  }
+
+  /** @param {Upload[]} wanted */
+  function setFiles(wanted) {
+    const removed = attached.filter((file) => !wanted.includes(file)).map(({ state }) => state.id);
+    const added = wanted.filter((file) => !attached.includes(file));
+    keepFilled([{ ...entered, removed, files: added }]);
+    for (const file of added) void file.settled.then(() => filled.set({})); // saves its id
+  }
+
+  /** @param {Field} field */
+  function row(field) {
+    const { name } = field;
+    const isAnswered = field.kind === "files" ? entered.files.length > 0 : isEdited(field);
+    /** @param {string} value */
+    function onChange(value) {
+      const now = filled.state.forms.find(({ tag }) => tag === block.tag) ?? entered;
+      keepFilled([{ ...now, edits: { ...now.edits, [name]: { before: field.value, value } } }]);
+    }
+    return html`
+      <${FormField} key=${name} id="${id}-${name}" value=${valueIn(field, entered)} onChange=${onChange}
+        error=${problems[name] ?? (isAnswered ? "" : field.error)} onFiles=${setFiles}
+        ...${{ field, block, files }} />`;
+  }
+
+  return html`
+    <form ref=${form} class="form ${stage}" aria-labelledby=${id} novalidate onSubmit=${submit}>
+      <h3 id=${id}>${block.title}</h3>
+      ${error && html`<p key=${error} class="form-error" tabindex="-1">${error}</p>`}
+      ${block.note && html`<p class="quiet-text">${block.note}</p>`}
+      <fieldset class="fields" disabled=${isSending}>
+        ${fields.filter((field) => !field.isRare).map(row)}
+        ${
+          rare.length > 0 &&
+          html`<details open=${showsRare} onToggle=${(/** @type {{target: HTMLDetailsElement}} */ event) => setShowsRare(event.target.open)}>
+            <summary>${icon("next")}${_("More options")}</summary>
+            <div class="fields">${rare.map(row)}</div>
+          </details>`
+        }
+      </fieldset>
+      <div class="form-buttons">
+        <button class="button primary" aria-disabled=${isSending}>${block.submit}</button>
+        <button type="button" class="button" onClick=${onClose}>
+          ${stage === "checking" ? _("Discard the changes") : _("Cancel")}
+        </button>
+      </div>
+      ${stage === "asking" && html`<p class="field-hint">${_("Or answer in the chat: {question}", { question: prompt })}</p>`}
+    </form>`;
+}

@@ -1,0 +1,293 @@
+"""Makes the form of a command from its arguments. A page draws it, and sends the command as one line."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from enum import Enum
+
+from bot.core import dialog as steps
+from bot.core.chat_state import Dialog
+from bot.core.command import Arg, BadValue, Choice, Command, Present, Values, asks_secret
+from bot.core.conversation import ChatConversation
+from bot.core.errors import LmsError
+from bot.core.i18n import AnyText, _
+from bot.core.inputs import Kind
+from bot.core.messages import Button, Reply
+from bot.core.phrases import capitalize
+from bot.core.references import reference
+from bot.core.richtext import Block, Text, lines
+from bot.core.unused_words import unused_line
+
+_AFTER_QUESTION = re.compile(r"\? (.+)")
+_FIRST_SENTENCE = re.compile(r"(?<=[?.]) |\n")
+_TYPED = frozenset({Kind.LINE, Kind.TEXT, Kind.NUMBER, Kind.DECIMAL, Kind.PERSON})
+_ANSWER_BUTTONS = ("pick:", "done:")
+
+
+class Stage(Enum):
+    ASKING = "asking"
+    """The form is shown instead of the dialog's question."""
+    CHECKING = "checking"
+    """Below a card, or a question that the form cannot ask. A button leads back to the form."""
+    SHOWING = "showing"
+    """Below the present values. A button opens the form."""
+    ENDED = "ended"
+    """The dialog has ended without saving. A button opens the form again."""
+
+
+@dataclass(frozen=True, slots=True)
+class Attached:
+    id: str
+    """FileRef.handle."""
+    name: str
+    size: int
+
+
+@dataclass(frozen=True, slots=True)
+class Field:
+    name: str
+    label: str
+    kind: Kind
+    hint: str
+    required: bool
+    is_rare: bool
+    """It is behind "More options"."""
+    value: str
+    """As one would type it. A date is in the chat's time zone."""
+    present: str
+    """The stored value. A field that has this value is not sent."""
+    none: str
+    """What is sent if the field is emptied."""
+    error: str
+    choices: Sequence[Choice]
+    """Of a CHOICE and a FIXED. Of other kinds: what an unclear name may mean."""
+    files: Sequence[Attached]
+    files_max: int
+
+
+@dataclass(frozen=True, slots=True)
+class Form(Block):
+    command: str
+    tag: str
+    """That of the dialog."""
+    stage: Stage
+    title: str
+    fields: Sequence[Field]
+    kept: Sequence[tuple[str, str]]
+    """The names and words of the given arguments that have no field."""
+    last: str
+    """The argument that takes the rest of the line."""
+    zone: str
+    submit: str
+    is_change: bool
+    error: str
+    """What is wrong, if no field says it."""
+    question: Text
+    """What the form is shown instead of."""
+    prompt: str
+    """What a typed line answers."""
+    note: str
+    """The words of a sentence that are in no field."""
+    buttons: Sequence[Button]
+    """Those of the question that the fields replace."""
+
+    @property
+    def text(self) -> Text:
+        return self.question
+
+
+@dataclass(frozen=True, slots=True)
+class _Rejected:
+    word: str | None
+    why: str
+
+
+class Forms:
+    """Adds forms to the replies to one message, if the chat service draws them."""
+
+    def __init__(self, conversation: ChatConversation) -> None:
+        self._conversation = conversation
+        self._rejected: dict[str, _Rejected] = {}
+
+    def reject(self, arg: Arg | None, word: str | None, why: AnyText) -> None:
+        """The dialog does not keep an invalid word, but its field does. The first reason counts."""
+        if arg and why and not arg.secret:
+            self._rejected.setdefault(arg.name, _Rejected(word, str(why)))
+
+    async def for_question(
+        self, command: Command, dialog: Dialog, reply: Reply, prompt: AnyText, error: AnyText
+    ) -> Reply:
+        asked = command.arg(dialog.asking)
+        if asked is None or asked.secret:
+            return reply
+        is_needed = asked.required or asked.files or error or steps.name_question(dialog, asked)
+        if not (is_needed and (asked.label or asked.replaced_by)):
+            return await self.for_card(command, dialog, reply)
+        if (form := await self._form(command, dialog, Stage.ASKING, error)) is None:
+            return reply
+        answers = [each for row in reply.buttons for each in row if each.data.startswith(_ANSWER_BUTTONS)]
+        short = _FIRST_SENTENCE.split(str(prompt))[0]
+        form = replace(
+            form, question=reply.text, prompt=short, note=unused_line(dialog.unused), buttons=answers
+        )
+        return replace(reply, text=lines(form))
+
+    async def for_card(self, command: Command, dialog: Dialog, reply: Reply) -> Reply:
+        return _above(reply, await self._form(command, dialog, Stage.CHECKING))
+
+    async def for_result(self, command: Command, dialog: Dialog, reply: Reply) -> Reply:
+        """A command that needs no argument never asks, so its reply offers the form."""
+        if any(arg.required for arg in command.args) or not await self._present(command, dialog):
+            return reply
+        return _above(reply, await self._form(command, replace(dialog, words={}, files=()), Stage.SHOWING))
+
+    async def for_refusal(self, command: Command, dialog: Dialog, reply: Reply) -> Reply:
+        """What a form has sent comes back in it."""
+        if not self._conversation.incoming.from_form:
+            return reply
+        form = await self._form(command, dialog, Stage.ENDED, reply.text.plain)
+        return replace(reply, text=lines(replace(form, question=reply.text))) if form else reply
+
+    async def _present(self, command: Command, dialog: Dialog) -> Present | None:
+        if command.present and self._conversation.adapter.capabilities.draws_forms:
+            with suppress(BadValue, LmsError):
+                return await command.present(self._conversation, steps.values(command, dialog, {}))
+        return None
+
+    async def _form(self, command: Command, dialog: Dialog, stage: Stage, error: AnyText = "") -> Form | None:
+        if not (command.has_form and self._conversation.adapter.capabilities.draws_forms):
+            return None
+        args = sorted(command.fields, key=lambda arg: (not arg.required, arg.files != arg.required))
+        required = [arg for arg in args if arg.required]
+        present = None
+        if command.present and not all(arg.name in dialog.words for arg in required):
+            args = required  # the others depend on the item
+        elif command.present:
+            if (present := await self._present(command, dialog)) is None:
+                return None
+            args = [arg for arg in args if arg.required or arg.name in present.words]
+        args.sort(key=lambda arg: not _is_basic(arg, present))
+        values = steps.values(command, dialog, {})
+        fields = [await self._field(command, dialog, arg, values, present) for arg in args]
+        is_explained = self._rejected and self._rejected.keys() <= {arg.name for arg in args}
+        others = (arg for arg in command.args if not (arg in args or arg.replaced_by or arg.replaces_message))
+        return Form(
+            command=command.name,
+            tag=steps.tag(dialog),
+            stage=stage,
+            title=capitalize(command.summary),
+            fields=fields,
+            kept=[(arg.name, dialog.words[arg.name]) for arg in others if arg.name in dialog.words],
+            last=next((arg.name for arg in command.args if arg.rest), ""),
+            zone=self._conversation.calendar.zone.key,
+            submit=_("Continue") if command.always_confirms or asks_secret(command) else _("Save"),
+            is_change=present is not None,
+            error="" if is_explained else str(error),
+            question=Text(),
+            prompt="",
+            note="",
+            buttons=(),
+        )
+
+    async def _field(
+        self, command: Command, dialog: Dialog, arg: Arg, values: Values, present: Present | None
+    ) -> Field:
+        stored = present.words.get(arg.name, "") if present else ""
+        given = {**(present.given if present else {}), **dialog.words}
+        rejected, unclear = self._rejected.get(arg.name), steps.name_question(dialog, arg)
+        value = given.get(arg.name, stored) if rejected is None or rejected.word is None else rejected.word
+        if arg.known and not value:
+            with suppress(LmsError):
+                value = await arg.known(self._conversation) or ""
+        error = _at_field(arg, rejected.why) if rejected else unclear.text if unclear else ""
+        if self._conversation.incoming.from_form and arg.required and not error:
+            is_missing = not (dialog.files if arg.files else value)
+            error = _("This is required.") if is_missing else ""
+        kind = Kind.FIXED if present and arg.required else arg.kind
+        choices = await self._choices(command, arg, values) if kind in {Kind.CHOICE, Kind.FIXED} else []
+        if unclear and not choices:
+            choices = [Choice(*each) for each in unclear.labels.items()]
+        value = "" if value == arg.none_word else _as_shown(arg, value, choices)
+        if kind is Kind.CHOICE and not choices:
+            kind = Kind.LINE
+        elif kind in {Kind.CHOICE, Kind.FIXED} and value and all(value != each.value for each in choices):
+            choices = [*choices, Choice(value, value if error else reference(value))]
+        return Field(
+            name=arg.name,
+            label=str(arg.label),
+            kind=kind,
+            hint=_hint(arg, kind, stored),
+            required=arg.required,
+            is_rare=not (_is_basic(arg, present) or value or stored or error),
+            value="" if arg.files else value,
+            present="" if arg.files else stored,
+            none=arg.none_word,
+            error=error,
+            choices=[each for each in choices if kind is not Kind.FIXED or each.value == value],
+            files=[Attached(each.handle, each.name, each.size) for each in dialog.files if arg.files],
+            files_max=arg.files_max,
+        )
+
+    async def _choices(self, command: Command, arg: Arg, values: Values) -> list[Choice]:
+        """Without them, the value is typed."""
+        titles = self._conversation.registry.titles
+        with suppress(BadValue, LmsError):
+            if arg.choices and not arg.parts:  # those of a part belong to its question
+                return await arg.choices(self._conversation, values)
+            if fixed := arg.declared_input.choices:
+                return [Choice(word, capitalize(label)) for word, label in fixed]
+            items = await titles.choices(self._conversation, command, arg, "") if titles else None
+            return [Choice(each.value, reference(each.value, each.label)) for each in items or ()]
+        return []
+
+
+def has_form(reply: Reply) -> bool:
+    return any(isinstance(part, Form) for part in reply.text.parts)
+
+
+def _above(reply: Reply, form: Form | None) -> Reply:
+    return replace(reply, text=lines(reply.text, form)) if form else reply
+
+
+def _is_basic(arg: Arg, present: Present | None) -> bool:
+    """Whether most uses of the command have it. So has a change, if the value cannot be removed."""
+    return arg.required or not arg.named or arg.kind is Kind.TEXT or bool(present and not arg.none_word)
+
+
+def _as_shown(arg: Arg, word: str, choices: Sequence[Choice]) -> str:
+    """The word in the spelling that its field knows: "yes" for "Ja", and a date in figures."""
+    if not (word and arg.takes(word)):
+        return word
+    value = arg.parse(word)
+    if arg.canonical:
+        return arg.canonical(value)
+    if arg.kind is Kind.SWITCH:
+        return "yes" if value == arg.parse("yes") else ""
+    same = (each.value for each in choices if arg.takes(each.value) and arg.parse(each.value) == value)
+    return next(same, word)
+
+
+def _hint(arg: Arg, kind: Kind, stored: str) -> str:
+    """What follows the question in a prompt explains how to type the value, so only typed fields show it."""
+    if arg.files and stored:
+        return _("New files replace {names}.", names=stored)
+    if arg.hint:
+        return str(arg.hint)
+    found = _AFTER_QUESTION.search(str(arg.prompt))
+    return found[1] if found and kind in _TYPED else ""
+
+
+def _at_field(arg: Arg, why: str) -> str:
+    """Makes a sentence of "cutoff: must not be before the due date"."""
+    reason = why.removeprefix(f"{arg.name}: ")
+    is_clause = reason[:1].islower() and not reason.endswith(".") and "=" not in reason.partition(" ")[0]
+    return f"{capitalize(reason)}." if is_clause else reason
+
+
+def rejected_fields(command: Command, violations: Mapping[str, AnyText]) -> list[tuple[Arg, AnyText]]:
+    """The arguments that the classroom has rejected, in their order, with the reasons."""
+    reasons = {field.rpartition(".")[2]: why for field, why in violations.items()}
+    return [(arg, reasons[arg.name]) for arg in command.args if arg.name in reasons]

@@ -1,0 +1,63 @@
+"""Forms in the page."""
+
+from __future__ import annotations
+
+import pytest
+from playwright.async_api import expect
+
+from tests.bot.web.browser.tabs import PHONE
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+TEXT = 'Say "why" \\ not.\nx=1 points=3'
+
+
+async def test_an_assignment_is_created_and_changed_with_its_forms(site) -> None:
+    grace = await site.open("grace", **PHONE, timezone_id="Asia/Tokyo")
+    form = grace.page.locator("form.form")
+    await grace.say("new homework Essay due 3 nov 2037", "Create an assignment")
+    await expect(form.get_by_label("Title")).to_have_value("Essay")
+    await form.get_by_label("Points").press_sequentially("many")
+    await form.get_by_label("Due date: time").fill("18:00")
+    await form.get_by_label("Instructions").fill(TEXT)
+    async with grace.page.expect_response("**/api/uploads?*"):
+        file = {"name": "task.txt", "mimeType": "text/plain", "buffer": b"Write."}
+        await form.locator("input[type=file]").set_input_files(file)
+    await form.get_by_text("More options").click()
+    await form.get_by_label("Late penalty").fill("lots")
+    await grace.page.wait_for_function("() => dispatchEvent(new Event('beforeunload', {cancelable: true}))")
+    await grace.page.reload()
+
+    await expect(form.get_by_label("Late penalty")).to_have_value("lots")
+    await form.get_by_label("Late penalty").press("Enter")
+    points = form.get_by_label("Points")
+    await expect(points).to_have_accessible_description("“many” is not a whole number.")
+    await expect(points).to_be_focused()
+    await expect(form.locator("[aria-invalid=true]")).to_have_count(2)
+    await expect(form.get_by_label("Instructions")).to_have_value(TEXT)
+    await grace.check_screen("form-errors-phone")
+
+    await points.fill("20")
+    await form.get_by_label("Late penalty").fill("10%/day")
+    card = await grace.press("Continue", "Publish the assignment “Essay”?")
+    await expect(card).to_contain_text("Tue 3 Nov 2037 18:00 UTC")
+    await expect(card).to_contain_text("task.txt")
+    await grace.screenshot("form-card-phone")
+    await grace.button("Edit").click()
+    await expect(card.get_by_role("button", name="Confirm")).to_have_count(0)
+    await form.get_by_label("Title").fill("Essay 1")
+    await grace.press("Continue", "Publish the assignment “Essay 1”?")
+    await expect(grace.replies("Publish the assignment")).to_have_count(1)
+    await grace.press("Confirm", "Published Essay 1")
+    await expect(grace.button("Edit")).to_have_count(0)
+
+    await grace.say("/changeassignment Essay 1", "Change a published assignment")
+    await expect(form.get_by_label("Instructions")).to_have_value(TEXT)
+    await grace.press("Continue", "You have changed nothing.")
+    await form.get_by_label("Late penalty").fill("")
+    await grace.say("/extend", "Extend a due date")
+    await expect(form).to_have_count(1)
+    await grace.press("Cancel", "Cancelled /extend")
+    await expect(form).to_have_count(0)
+    await grace.button("Open the form again").click()
+    await grace.press("Continue", "Late penalty: 10%/day → none")

@@ -1,0 +1,172 @@
+"""The forms of commands, through the web chat's protocol."""
+
+from __future__ import annotations
+
+import pytest
+
+from bot.core import dialog
+from bot.core.parser import quote
+from bot.generate import full_registry
+from tests.bot.web.client import Json, Page, buttons_of, text_of
+
+pytestmark = pytest.mark.slow
+
+TEXT = 'Say "why" \\ and\\\\ so.\n\n  x=1 due=fri points=3 title="no"'
+DUE, LATER = "2037-11-03 18:00", "2037-11-10 09:30"
+RULES = {"opens": "2037-10-01 08:00", "cutoff": LATER, "attempts": "2", "late": "10%/day", "min": "40%"}
+RULES |= {"rubric": "a:8,b:12", "points": "20", "best": "yes", "latedays": "1", "paper": "", "due": DUE}
+FILLED = {
+    "/newassignment": {"title": 'The "x=1" essay', "instructions": TEXT, **RULES},
+    "/changeassignment A1": {"assignment": "A1", "title": "none", "instructions": TEXT, **RULES},
+    "/copyassignment": {"assignment": "A1", "title": "Sums again", "due": LATER, "opens": DUE},
+    "/extend": {"assignment": "A1", "student": "ada", "due": LATER},
+    "/allowattempt": {"assignment": "A1", "student": "linus", "due": LATER},
+    "/newquiz": {
+        "title": "Q",
+        "closes": LATER,
+        "opens": DUE,
+        "attempts": "2",
+        "best": "yes",
+        "practice": "yes",
+        "only": "1-1",
+        "questions": 'Is x=1 "true"?\n* yes\n- no',
+    },
+    "/announce": {"text": TEXT, "section": "Lab", "at": DUE},
+    "/upload": {"notify": "no", "title": "A b", "topic": "c=d", "tutor": "no", "at": DUE, "replaces": "M1"},
+    "/newterm": {"term": "Spring 2038", "starts": "2038-02-15 23:59", "began": "2037-09-14 23:59"},
+    "/latedays": {"days": "5", "max": "2"},
+    "/invite": {"until": None, "approval": "no"},
+    "/settings": {
+        "mute": "materials, grades",
+        "quiet": "22:00-07:00",
+        "zone": "Europe/Berlin",
+        "language": "en",
+        "digest": "18:00",
+        "weekly": "yes",
+    },
+    "/adduser": {"username": "ada", "role": "assistant", "display_name": 'Ada "role=student" King'},
+}
+"""None keeps the present value. The user name is taken, so that its form comes back."""
+
+
+def form_of(message: Json) -> Json:
+    (form,) = (block for block in message["blocks"] if block["kind"] == "Form")
+    return form
+
+
+def column(message: Json, key: str) -> dict[str, str]:
+    return {field["name"]: field[key] for field in form_of(message)["fields"] if field[key]}
+
+
+async def submit(page: Page, message: Json, files: tuple[str, ...] = (), **words: str | None) -> Json:
+    form = form_of(message)
+    names = sorted((name for name in words if words[name]), key=lambda name: name == form["last"])
+    line = " ".join([f"/{form['command']}", *(f"{name}={quote(words[name])}" for name in names)])
+    await page.post(line=line, pressedOn=message["id"], files=files)
+    await page.poll()
+    return page.last
+
+
+async def with_assignment(room) -> Page:
+    grace = await room.open("grace")
+    await grace.say('/newassignment Sums 10 "2037-11-01 12:00" attempts=1 Add.')
+    await grace.press("Confirm")
+    return grace
+
+
+async def test_every_field_of_every_form_comes_back_with_its_words(room) -> None:
+    with_forms = {each.name for each in full_registry().commands.values() if each.has_form}
+    assert with_forms == {line.split()[0][1:] for line in FILLED}
+    grace, root = await with_assignment(room), await room.open("root")
+    await grace.say("/sections Lab add=ada")
+    await grace.say("/upload notify=no", files=[await grace.upload("notes.md", b"# Notes")])
+    for line, words in FILLED.items():
+        page = root if line == "/adduser" else grace
+        empty = await page.say(line)
+        typed = {field["name"] for field in form_of(empty)["fields"] if field["kind"] != "files"}
+        assert typed == words.keys(), line
+        reply = await submit(page, empty, **words)
+        if line == "/latedays":
+            assert column(reply, "value") == words
+            reply = await page.press("Confirm")
+        wanted = {name: word for name, word in words.items() if word}
+        assert wanted.items() <= column(reply, "value").items(), text_of(reply)
+        assert column(reply, "error").keys() <= {"username", "file"}, line
+        assert empty["id"] not in page.messages
+        await page.say("/cancel")
+
+
+async def test_all_errors_come_back_at_their_fields_with_the_words_and_files(room, monkeypatch) -> None:
+    grace = await room.open("grace")
+    monkeypatch.setattr(dialog, "LIFETIME_SECONDS", -60.0)  # each dialog has expired before its answer
+    asked = await grace.say("new homework Essay due 3 nov 2037")
+    assert column(asked, "value") == {"title": "Essay", "due": "2037-11-03 23:59"}
+    before, file = len(grace.messages), await grace.upload("task.txt", b"Write.")
+    words = {"points": "many", "due": "2001-01-01 10:00", "late": "lots", "instructions": TEXT}
+    refused = await submit(grace, asked, (file,), **words)
+    assert column(refused, "error").keys() == {"title", "points", "due", "late"}
+    assert column(refused, "value") == words
+    assert column(refused, "files") == {"files": [{"id": file, "name": "task.txt", "size": 6}]}
+    assert "late" not in column(refused, "isRare")
+
+    words = {"title": "Essay", "points": "5", "due": DUE, "opens": LATER, "rubric": "a:1"}
+    refused = await submit(grace, refused, (file,), **words)
+    assert column(refused, "error") == {
+        "opens": "Must be before the due date (Tue 3 Nov 2037 18:00 UTC).",
+        "rubric": "Must add up to 5 points, you sent 1.",
+    }
+    assert column(refused, "value") == words
+    card = await submit(grace, refused, (file,), title="Essay", points="5", due="2037-11-03")
+    assert "23:59" in text_of(card)
+    assert "task.txt" in text_of(card)
+    assert len(grace.messages) == before
+
+    assert "expired" in text_of(await grace.press("Confirm"))
+    assert form_of(grace.messages[card["id"]])["stage"] == "ended"
+    monkeypatch.undo()
+    card = await submit(grace, card, (file,), **column(card, "value"))
+    assert "Published Essay" in text_of(await grace.press("Confirm"))
+    assert [block["kind"] for block in grace.messages[card["id"]]["blocks"]].count("Form") == 0
+
+
+async def test_a_change_keeps_what_a_colleague_has_changed_meanwhile(room) -> None:
+    grace, alan = await with_assignment(room), await room.open("alan")
+    choice = await grace.say("/changeassignment")
+    assert column(choice, "kind") == {"assignment": "choice"}
+    asked = await submit(grace, choice, assignment="A1")
+    present = {"title": "Sums", "points": "10", "due": "2037-11-01 12:00", "attempts": "1"}
+    assert column(asked, "present") == present | {"instructions": "Add."}
+    await alan.say("/changeassignment A1 instructions Add them all.")
+    await alan.press("Confirm")
+
+    file = await grace.upload("task.txt", b"1 + 1")
+    card = await submit(grace, asked, (file,), assignment="A1", due=DUE, attempts="none")
+    assert "Attempts: 1 → no limit" in text_of(card)
+    assert "Instructions" not in text_of(card)
+    await grace.press("Confirm")
+    changed = await grace.say("/changeassignment A1")
+    assert column(changed, "present").items() >= {"due": DUE, "instructions": "Add them all."}.items()
+    card = await submit(grace, changed, assignment="A1", nofiles="yes")
+    assert "Files: task.txt → none" in text_of(card)
+
+
+async def test_an_option_of_a_change_stays_text_after_the_field(room) -> None:
+    grace = await with_assignment(room)
+    await grace.say("/changeassignment A1 instructions Solve it for points=3")
+    card = await grace.press("Keep as text")
+    assert "“Solve it for points=3”" in text_of(card)
+    assert column(card, "value")["points"] == "10"
+    assert column(card, "value")["instructions"] == "Solve it for points=3"
+
+
+async def test_an_unclear_name_is_asked_about_at_its_field(room) -> None:
+    for username, name in (("alee", "Ann Lee"), ("blee", "Bo Lee")):
+        room.classroom.seat(username, name, "student", "correct horse")
+    grace = await with_assignment(room)
+    words = {"assignment": "A1", "student": "Lee", "due": DUE}
+    asked = await submit(grace, await grace.say("/extend"), **words)
+    assert column(asked, "value") == words
+    assert [each["value"] for each in column(asked, "choices")["student"]] == ["alee", "blee"]
+    assert [each["label"] for each in buttons_of(asked)] == ["Ann Lee (alee)", "Bo Lee (blee)"]
+    assert "Extend Sums for Bo Lee?" in text_of(await grace.say("blee"))
+    assert [block["kind"] for block in grace.messages[asked["id"]]["blocks"]] == ["Text"]
