@@ -10,6 +10,7 @@ from bot.chat import Chat
 from bot.client import Assignment, Event, Part
 from bot.commands.announcements.news import LATELY
 from bot.commands.assignments.staff_tasks import Task, join_tasks, staff_tasks, task_list
+from bot.commands.overview.layout import overview_reply
 from bot.commands.routing import menu_button
 from bot.core.blocks import Listing, Row
 from bot.core.command import MAY_ASSIGN, MAY_PUBLISH
@@ -18,7 +19,7 @@ from bot.core.i18n import _, ngettext
 from bot.core.messages import Role
 from bot.core.overview import Place, Screen
 from bot.core.richtext import plain
-from bot.replies import button, card
+from bot.replies import button
 
 FRESH = timedelta(seconds=30)
 """No event tells of the work of other graders, so a page that is looked at asks this often."""
@@ -48,8 +49,7 @@ async def _teaching(chat: Chat) -> Screen:
     first_steps = [] if assignments or Role.ASSISTANT in chat.roles else [_first_steps()]
     offered = (("newassignment", MAY_ASSIGN), ("announce", chat.roles), ("upload", MAY_PUBLISH))
     labels = {"announce": _("Write an announcement")}
-    reply = card(
-        _("Overview"),
+    reply = overview_reply(
         *describe_sections(sections),
         task_list(tasks, _("Waiting for you")) if tasks else _("Nothing waits for you."),
         Listing(list(filter(None, outstanding)), _("Not handed in")),
@@ -123,8 +123,7 @@ async def _administering(chat: Chat) -> Screen:
         (ngettext("{count} student", "{count} students", students), Role.STUDENT),
         (ngettext("{count} instructor", "{count} instructors", instructors), Role.INSTRUCTOR),
     )
-    reply = card(
-        _("Overview"),
+    reply = overview_reply(
         task_list(tasks, _("Waiting for you")) if tasks else _("Nothing waits for you."),
         Listing([Row(line, button=button(line, "users", role.value)) for line, role in counted], _("Users")),
         buttons=[menu_button(name) for name in ("adduser", "invite", "teach")],

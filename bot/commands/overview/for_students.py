@@ -21,13 +21,14 @@ from bot.commands.announcements.news import (
 from bot.commands.assignments.assignment_lines import OwnWork, assignment_row
 from bot.commands.materials.overview import current_week, material_row
 from bot.commands.overview.kept import Kept
+from bot.commands.overview.layout import overview_reply
 from bot.commands.routing import menu_button
 from bot.core.blocks import Badge, Listing, Row, Tone
 from bot.core.dates import elapsed
 from bot.core.i18n import _
 from bot.core.messages import Button
 from bot.core.overview import Place, Screen
-from bot.replies import button, card
+from bot.replies import button
 from bot.replies.drafts import assignment_of
 from protos import lms_pb2 as lms
 from protos.shared.topics import TOPIC_OF_EVENT
@@ -142,11 +143,10 @@ class StudentOverview:
             Listing(_first(material_rows, MATERIALS_SHOWN, menu_button("materials")), heading),
         ]
         is_empty = not any(each.rows for each in lists[2:]) and not assignments
-        reply = card(
-            _("Overview"),
+        reply = overview_reply(
             *([] if to_do else [_("Nothing is left to do.")]),
             *([_("Deadlines, grades, announcements and materials will appear here.")] if is_empty else []),
-            *(each for each in lists if each.rows),
+            *lists,
             buttons=[menu_button("ask"), menu_button("announcements")],
         )
         soon = sum(each.is_owed and elapsed(now, each.due) <= LATELY for each in to_do)

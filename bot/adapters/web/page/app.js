@@ -5,7 +5,9 @@ import { Composer, DropZone } from "./composer.js";
 import { input, isTouch, keepFocus, typeIntoInput } from "./focus.js";
 import { History } from "./history.js";
 import { icon } from "./icons.js";
+import { followAddress, navigation } from "./navigation.js";
 import { isSignOut, outbox, press } from "./outbox.js";
+import { Bar, followOverview, Overview, showsOverview } from "./overview.js";
 import { followDocuments, openPanel, Side, side } from "./side.js";
 import { AccountsCard, AccountsDialog, begin, LinkCard } from "./sign_in.js";
 import { keepSignOut } from "./sign_out.js";
@@ -15,10 +17,14 @@ import { html, render, useLayoutEffect, useState } from "./ui.js";
 import { keepUnsent } from "./unsent.js";
 
 const ANNOUNCED_MAX = 5;
+const KEYBOARD_PIXELS_MIN = 150;
 
 function App() {
   const { loaded, owner, user, accounts, messages, secret } = useStore(chat);
   const { subject, opener, isWide } = useStore(side);
+  useStore(navigation);
+  /** Where the messages are, if the overview is shown. */
+  const layout = showsOverview() ? (isWide ? "beside" : "behind") : "";
   const [next] = useStore(outbox).items;
   useLayoutEffect(() => {
     if (loaded && !isTouch() && document.activeElement === document.body) input()?.focus();
@@ -29,16 +35,24 @@ function App() {
   const covered = subject !== null && !isWide;
   const offersAccounts = accounts.length > 0 && !user && !secret && !messages.some(({ own }) => own);
   return html`
-    <div class="chat" inert=${covered}>
-      <${Header} />
-      <main onKeyDown=${typeIntoInput}>
-        <${Connection} />
-        <${History} key=${owner} covered=${covered} onOpen=${openPanel}>
-          ${offersAccounts && html`<${AccountsCard} />`}
-        <//>
-        <${LinkCard} />
-        <${Composer} />
-      </main>
+    <div class="frame" inert=${covered}>
+      <div class="chat" inert=${covered}>
+        <${Header} />
+        <main onKeyDown=${typeIntoInput}>
+          <${Connection} />
+          <div class="panes ${layout}">
+            ${layout && html`<${Overview} />`}
+            <${History} key=${owner} covered=${covered || layout === "behind"} onOpen=${openPanel}>
+              ${offersAccounts && html`<${AccountsCard} />`}
+            <//>
+            <div class="below">
+              <${LinkCard} />
+              <${Composer} />
+            </div>
+          </div>
+        </main>
+      </div>
+      ${user && html`<${Bar} />`}
     </div>
     ${subject && html`<${Side} subject=${subject} opener=${opener} modal=${covered} />`}
     <${DropZone} />
@@ -112,12 +126,28 @@ function stayAboveKeyboard() {
   viewport.addEventListener("scroll", fit);
 }
 
+/** The bar makes room for a phone's keyboard. The focus alone does not tell: it stays when that is closed. */
+function noticeKeyboard() {
+  const viewport = window.visualViewport;
+  if (!viewport) return;
+  let full = { width: innerWidth, height: viewport.height };
+  viewport.addEventListener("resize", () => {
+    const height = viewport.height * viewport.scale;
+    if (innerWidth !== full.width || height > full.height) full = { width: innerWidth, height };
+    const isOpen = isTouch() && full.height - height > KEYBOARD_PIXELS_MIN;
+    document.documentElement.classList.toggle("with-keyboard", isOpen);
+  });
+}
+
 keepUnsent();
 keepSignOut();
 followDocuments();
+followAddress();
+followOverview();
 begin();
 keepFocus();
 stayAboveKeyboard();
+noticeKeyboard();
 addEventListener("online", reconnect);
 addEventListener("offline", reconnect);
 document.addEventListener("visibilitychange", () => document.hidden || reconnect());

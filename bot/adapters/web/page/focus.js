@@ -9,7 +9,8 @@ export function input() {
 
 /** On a phone, focus in the input would open the keyboard over the reply. */
 export function focusChat() {
-  (isTouch() ? document.getElementById("history") : input())?.focus({ preventScroll: true });
+  const shown = document.getElementById(document.querySelector(".behind") ? "overview" : "history");
+  (isTouch() ? shown : input())?.focus({ preventScroll: true });
 }
 
 /** Moves the focus on when its element disappears: to the button that replaces it, or else to the chat. */
@@ -17,7 +18,8 @@ export function keepFocus() {
   /** @type {{element: Element, area: Element | null} | null} */
   let last = null;
   addEventListener("focusin", ({ target }) => {
-    if (target instanceof Element) last = { element: target, area: target.closest(".message, .side") };
+    if (target instanceof Element)
+      last = { element: target, area: target.closest(".message, .side, #overview") };
   });
   new MutationObserver(() => {
     if (!last || last.element.isConnected || document.activeElement !== document.body) return;

@@ -2,7 +2,9 @@
 
 import { chat, loadOlder } from "./chat.js";
 import { icon } from "./icons.js";
+import { keepLastRead, storedLastRead } from "./last_read.js";
 import { SentMessage, UnsentMessage, Writing } from "./message.js";
+import { navigation } from "./navigation.js";
 import { outbox } from "./outbox.js";
 import { Scrolling } from "./scrolling.js";
 import { useChanges, useStore } from "./store.js";
@@ -32,9 +34,19 @@ function dayName(date) {
 function useArrivals(scrolling) {
   const expectsReply = useRef(false);
   useLayoutEffect(() => {
-    const last = chat.state.messages.at(-1);
-    if (last) scrolling.show(last.id);
+    const { messages } = chat.state;
+    const firstUnread = messages.find(({ id }) => id > storedLastRead());
+    const first = navigation.state.arrival.reply ?? firstUnread ?? messages.at(-1);
+    if (first) scrolling.show(first.id);
+    expectsReply.current = outbox.state.items.some((item) => item.press);
   }, []);
+  useChanges(navigation, (before) => {
+    const { arrival } = navigation.state;
+    if (arrival === before.arrival) return;
+    if (arrival.reply) scrolling.show(arrival.reply.id);
+    else scrolling.toEnd();
+    scrolling.update();
+  });
   useChanges(outbox, (before) => {
     const added = outbox.state.items.at(-1);
     if (!added || outbox.state.items.length <= before.items.length) return;
@@ -83,16 +95,16 @@ function useSettling() {
 
 /**
  * @param {object} props
- * @param {boolean} props.covered by the panel
+ * @param {boolean} props.covered by the panel or the overview
  * @param {(subject: Subject) => void} props.onOpen
  * @param {unknown} props.children below the messages
  */
 export function History({ covered, onOpen, children }) {
-  const { course, messages, more, writing, failure } = useStore(chat);
+  const { course, user, messages, more, writing, failure } = useStore(chat);
   const { items } = useStore(outbox);
   const scrolling = useMemo(() => new Scrolling(), []);
   const list = useRef(/** @type {HTMLElement | null} */ (null));
-  const [lastRead, setLastRead] = useState(messages.at(-1)?.id ?? 0);
+  const [lastRead, setLastRead] = useState(storedLastRead);
   const [isAtEnd, setAtEnd] = useState(true);
   const [older, setOlder] = useState(/** @type {"idle" | "loading" | "failed"} */ ("idle"));
   const isSettling = useSettling();
@@ -130,7 +142,9 @@ export function History({ covered, onOpen, children }) {
   }, []);
   useLayoutEffect(() => {
     document.title = `${unread.length > 0 ? `(${unread.length}) ` : ""}${course || "Homeroom"}`;
+    navigation.set({ unread: unread.length });
   }, [unread.length, course]);
+  useLayoutEffect(() => keepLastRead(lastRead), [lastRead, user]);
 
   function goDown() {
     if (unread.length > 0) scrolling.show(unread[0].id);

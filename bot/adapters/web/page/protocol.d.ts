@@ -109,6 +109,7 @@ export interface Message {
   mark: "received" | "saved" | "";
   replyTo: { id: number; text: string } | null;
   takesReply: boolean;
+  openedBy?: string;
 }
 
 export interface Account {
@@ -133,12 +134,25 @@ export interface Snapshot {
   moment: number;
   secret: "current" | "new" | "";
   writing: Span[] | null;
+  asks: boolean;
+  overview: number;
   limits: { textCharacters: number; files: number; fileBytes: number };
   accounts: Account[];
 }
 
-export interface Changes extends Pick<Snapshot, "cursor" | "moment" | "messages" | "secret" | "writing"> {
+export interface Changes
+  extends Pick<Snapshot, "cursor" | "moment" | "messages" | "secret" | "writing" | "asks" | "overview"> {
   deleted: number[];
+}
+
+export interface Screen {
+  owner: string;
+  version: number;
+  spans: Span[];
+  blocks: Block[];
+  buttons: Button[][];
+  places: (Button & { count: number })[];
+  seconds: number | null;
 }
 
 export interface Suggestion {

@@ -3,6 +3,7 @@
 import { chat, subjectOf } from "./chat.js";
 import { insert } from "./composer.js";
 import { focusChat } from "./focus.js";
+import { navigation, setCovered } from "./navigation.js";
 import { press } from "./outbox.js";
 import { Store } from "./store.js";
 import { _ } from "./texts.js";
@@ -34,19 +35,30 @@ export function openPanel(subject) {
   });
 }
 
-function closePanel() {
+export function closePanel() {
   side.set({ subject: null });
 }
 
-/** Lets the panel follow the replies. */
+/** Lets the panel follow the replies and the browser's Back. */
 export function followDocuments() {
   wide.addEventListener("change", () => side.set({ isWide: wide.matches }));
-  if (history.state?.panel) history.replaceState(null, ""); // reloaded with the panel open
+  side.subscribe(() => {
+    const isCovered = side.state.subject !== null && !side.state.isWide;
+    if (isCovered !== navigation.state.isCovered) setCovered(isCovered);
+  });
+  navigation.subscribe((before) => {
+    const { isCovered, arrival, address } = navigation.state;
+    const subject = wide.matches && arrival.reply ? subjectOf(arrival.reply) : null;
+    if (arrival !== before.arrival) side.set({ subject, opener: null });
+    else if (before.isCovered && !isCovered && !wide.matches) closePanel();
+    if (address !== before.address && !side.state.subject) shown = ""; // its reply opens the panel again
+  });
   chat.subscribe((before) => {
     const { generation, news } = chat.state;
     if (generation !== before.generation) {
       shown = "";
-      return closePanel();
+      if (before.loaded) closePanel();
+      return;
     }
     if (news === before.news || !wide.matches) return;
     const latest = news.findLast((message) => message.document && message.kind !== "notification");
@@ -55,16 +67,6 @@ export function followDocuments() {
     shown = JSON.stringify(subject);
     side.set({ subject, opener: null });
   });
-}
-
-/** The browser's Back closes the panel, instead of leaving the chat. */
-function closeOnBack() {
-  history.pushState({ panel: true }, "");
-  addEventListener("popstate", closePanel);
-  return () => {
-    removeEventListener("popstate", closePanel);
-    if (history.state?.panel) history.back();
-  };
 }
 
 /** Also from the chat, where the focus stays when a reply opens the panel. */
@@ -84,7 +86,6 @@ export function Side({ subject, opener, modal }) {
   const [viewer, setViewer] = useState(/** @type {{Panel: Function} | "failed" | null} */ (null));
   useEffect(() => void import("./viewer/panel.js").then(setViewer, () => setViewer("failed")), []);
   useLayoutEffect(closeOnEscape, []);
-  useLayoutEffect(() => (modal ? closeOnBack() : undefined), [modal]);
   useLayoutEffect(() => {
     if (opener || modal) frame.current?.focus();
   }, [opener, modal]);

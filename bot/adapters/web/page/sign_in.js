@@ -4,6 +4,7 @@ import { RequestError, request } from "./api.js";
 import { chat } from "./chat.js";
 import { draft } from "./draft.js";
 import { IconButton } from "./icons.js";
+import { keepAddress, rewriteAddress } from "./navigation.js";
 import { outbox, press, sendLinkCode, sendProviderResponse, signInToDemo } from "./outbox.js";
 import { Store, useStore } from "./store.js";
 import { _ } from "./texts.js";
@@ -35,7 +36,9 @@ async function goToProvider(route, body) {
   if (isLeaving) return; // a second request would replace the cookie of the first
   isLeaving = true;
   try {
-    location.assign((await request(route, { body })).url);
+    const { url } = await request(route, { body });
+    keepAddress();
+    location.assign(url);
   } catch (error) {
     if (!(error instanceof RequestError)) throw error;
     draft.set({ problem: error.message });
@@ -48,12 +51,12 @@ async function goToProvider(route, body) {
 export function begin() {
   let greeted = "";
   let response = new URLSearchParams(location.search).has("state") ? location.search.slice(1) : "";
-  if (response) history.replaceState(null, "", location.pathname);
+  if (response) rewriteAddress();
 
   function takeCode() {
     const code = new URLSearchParams(location.hash.slice(1)).get("start");
     if (code === null) return;
-    history.replaceState(null, "", location.pathname + location.search);
+    rewriteAddress();
     link.set({ code: /^[\w-]+$/.test(code) ? code : "" });
   }
 

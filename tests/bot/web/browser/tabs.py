@@ -15,7 +15,7 @@ from playwright.async_api import Browser, Locator, Page, Route, async_playwright
 from bench.browser import BROWSER, MISSING, launch_options
 from tests.world import PEOPLE
 
-SECONDS_MAX = 60
+SECONDS_MAX = 14
 AXE = Path(__file__).parents[4] / ".ci/page/node_modules/axe-core/axe.min.js"
 DESKTOP = {"viewport": {"width": 1280, "height": 800}}
 PHONE = {"viewport": {"width": 375, "height": 700}, "is_mobile": True, "has_touch": True}
@@ -26,7 +26,7 @@ _REPORT_VIOLATIONS = """addEventListener("securitypolicyviolation",
 _RUN_AXE = """async () => (await axe.run({resultTypes: ["violations"], preload: false})).violations.flatMap(
     ({id, nodes}) => nodes.map((node) => `${id}: ${node.html.slice(0, 200)} ${node.failureSummary}`))"""
 _TOO_WIDE = """() => [document.documentElement, document.body, ...document.querySelectorAll(
-    "#history, .header, .composer, .side, dialog")]
+    "#history, #overview, .bar, .header, .composer, .side, dialog")]
     .filter((each) => each.scrollWidth > each.clientWidth + 1).map((each) => each.cloneNode().outerHTML)"""
 
 
@@ -74,6 +74,7 @@ class Tab:
         self.box = page.locator("textarea#input")
         self.password = page.locator("input[type=password]")
         self.history = page.locator("#history")
+        self.overview = page.locator("#overview")
         self.panel = page.locator(".side")
         self._devtools = None
         page.on("pageerror", lambda error: self.problems.append(f"{error}\n{error.stack}"))
@@ -82,6 +83,8 @@ class Tab:
 
     def _note_console(self, message) -> None:
         failure = self.failures_allowed and f"Failed to load resource.*({self.failures_allowed})"
+        if "api/overview" in message.location["url"]:
+            return  # the page asks for it at any time, also during a sign-out or an outage
         if message.type == "error" and not (failure and re.match(failure, message.text)):
             self.problems.append(f"{message.text} at {message.location['url']}")
 
@@ -98,6 +101,10 @@ class Tab:
     def button(self, label: str) -> Locator:
         """The last one with this label."""
         return self.page.get_by_role("button", name=label, exact=True).last
+
+    def place(self, label: str) -> Locator:
+        """An entry of the bar."""
+        return self.page.locator(".bar a", has_text=label)
 
     async def shows(self, words: str) -> Locator:
         """Waits for a reply with the words, and returns the last one."""

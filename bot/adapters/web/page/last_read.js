@@ -1,0 +1,29 @@
+// The last message that the user has seen. The overview hides the chat, so notifications can wait there.
+
+import { chat } from "./chat.js";
+
+const KEY = "homeroom-last-read";
+
+/** A user has seen the reply to their last action. */
+function lastReply() {
+  return chat.state.messages.findLast(({ kind }) => kind !== "notification")?.id ?? 0;
+}
+
+export function storedLastRead() {
+  try {
+    const [owner, id] = (localStorage.getItem(KEY) ?? "").split(" ");
+    return Math.max(lastReply(), owner === chat.state.owner ? Number(id) : 0);
+  } catch {
+    return lastReply();
+  }
+}
+
+/** @param {number} id */
+export function keepLastRead(id) {
+  try {
+    if (chat.state.user && id > lastReply()) localStorage.setItem(KEY, `${chat.state.owner} ${id}`);
+    else localStorage.removeItem(KEY);
+  } catch {
+    // After a reload, the notifications count as new again.
+  }
+}

@@ -1,0 +1,181 @@
+// The first screen, and the bar with the counts. The server only says that they have changed.
+
+import { RequestError, request } from "./api.js";
+import { Blocks, buttonsIn, ReplyButton } from "./blocks.js";
+import { chat } from "./chat.js";
+import { icon } from "./icons.js";
+import { addressOf, CHAT, go, navigation, OVERVIEW } from "./navigation.js";
+import { press, sendCommand } from "./outbox.js";
+import { closePanel, side } from "./side.js";
+import { Store, useStore } from "./store.js";
+import { _ } from "./texts.js";
+import { html, useLayoutEffect, useRef } from "./ui.js";
+
+/** @import { Controls } from "./blocks.js" */
+/** @import { Screen } from "./protocol.js" */
+
+const PAUSE_SECONDS = 1;
+/** While only the counts are visible. The time is random, so that a class does not ask all at once. */
+const LATE_SECONDS = 20;
+const DEADLINE_SPREAD_SECONDS = 10;
+const RETRY_SECONDS = 5;
+/** Some changes have no event. A user who returns after this time gets everything read again. */
+const FRESH_SECONDS = 300;
+const WAIT_SECONDS_MAX = 3600;
+const COUNT_MAX = 99;
+
+/** @type {Record<string, Parameters<typeof icon>[0]>} */
+const ICONS = {
+  assignments: "tasks",
+  audit: "clock",
+  gradebook: "table",
+  grades: "award",
+  inbox: "inbox",
+  materials: "book",
+  pending: "tasks",
+  status: "servers",
+  users: "people",
+};
+
+const overview = new Store({ screen: /** @type {Screen | null} */ (null), failure: "" });
+
+const now = () => Date.now() / 1000;
+let scrollTop = 0;
+
+/** A wide screen has it beside the chat, unless a document is open. */
+export function showsOverview() {
+  const { isWide, subject } = side.state;
+  return Boolean(chat.state.user) && !subject && (isWide || navigation.state.address === OVERVIEW);
+}
+
+/** Keeps the overview current. A hidden page asks for nothing. */
+export function followOverview() {
+  let timer = 0;
+  let isReading = false;
+  let wasInView = false;
+  /** The chat's version of the overview at the last request. */
+  let askedFor = -1;
+  const times = { earliest: 0, late: 0, expires: Infinity, fresh: 0 };
+
+  function plan() {
+    const { user, overview: version } = chat.state;
+    const { screen } = overview.state;
+    const isInView = showsOverview() && !document.hidden;
+    if (isInView && !wasInView && now() > times.fresh + FRESH_SECONDS) times.fresh = 0;
+    wasInView = isInView;
+    clearTimeout(timer);
+    if (!user || document.hidden || isReading) return;
+    const hasChanged = !screen || !times.fresh || (version !== screen.version && version !== askedFor);
+    if (hasChanged) times.late ||= now() + LATE_SECONDS * (0.5 + Math.random() / 2);
+    const isUrgent = !screen || isInView || navigation.state.address !== CHAT;
+    const at = Math.min(times.expires, hasChanged ? (isUrgent ? 0 : times.late) : Infinity);
+    const seconds = Math.min(Math.max(at, times.earliest) - now(), WAIT_SECONDS_MAX);
+    timer = setTimeout(read, Math.max(0, seconds) * 1000);
+  }
+
+  async function read() {
+    const { generation, owner } = chat.state;
+    const isFresh = !times.fresh;
+    isReading = true;
+    askedFor = chat.state.overview;
+    try {
+      const screen = /** @type {Screen} */ (await request(`api/overview${isFresh ? "?fresh=1" : ""}`));
+      if (chat.state.generation !== generation) return;
+      if (screen.owner !== owner) throw new RequestError("", 409); // another tab has signed in
+      times.expires = now() + (screen.seconds ?? Infinity) + Math.random() * DEADLINE_SPREAD_SECONDS;
+      Object.assign(times, { earliest: now() + PAUSE_SECONDS, late: 0, fresh: times.fresh || now() });
+      overview.set({ screen, failure: "" });
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+      if (chat.state.generation !== generation) return;
+      Object.assign(times, { earliest: now() + RETRY_SECONDS * (1 + Math.random()), expires: 0 });
+      overview.set({ failure: error.message });
+    } finally {
+      isReading = false;
+      plan();
+    }
+  }
+
+  chat.subscribe((before) => {
+    if (chat.state.generation !== before.generation) {
+      Object.assign(times, { earliest: 0, expires: Infinity });
+      scrollTop = 0;
+      overview.set({ screen: null, failure: "" });
+    }
+    // Another process of the server counts its own versions.
+    if (chat.state.cursor.split("-")[0] !== before.cursor.split("-")[0]) times.expires = 0;
+    plan();
+  });
+  navigation.subscribe(plan);
+  side.subscribe(plan);
+  document.addEventListener("visibilitychange", plan);
+}
+
+/** @type {Controls} */
+const CONTROLS = {
+  id: 0,
+  offers: () => true,
+  press: (data) => press(data),
+  pressed: undefined,
+  send: sendCommand,
+  onCommand: undefined,
+  isWhole: true,
+};
+
+export function Overview() {
+  const { screen, failure } = useStore(overview);
+  const frame = useRef(/** @type {HTMLElement | null} */ (null));
+  useLayoutEffect(() => frame.current?.scrollTo(0, scrollTop), []);
+  const blocks = screen?.blocks.length ? screen.blocks : [{ kind: "Text", spans: screen?.spans ?? [] }];
+  const shown = new Set(buttonsIn(blocks).map(({ data }) => data));
+  const others = screen?.buttons.flat().filter(({ data }) => !shown.has(data)) ?? [];
+  const isOutdated = failure && screen && !chat.state.failure;
+  return html`
+    <section id="overview" ref=${frame} tabindex="0" aria-labelledby="overview-title" aria-busy=${!screen && !failure}
+      onScroll=${() => {
+        scrollTop = frame.current?.scrollTop ?? 0;
+      }}>
+      <h2 id="overview-title" class="visually-hidden">${_("Overview")}</h2>
+      ${isOutdated && html`<p class="problem">${_("This may be out of date. {reason}", { reason: failure })}</p>`}
+      ${screen ? html`<${Blocks} blocks=${blocks} controls=${CONTROLS} />` : html`<p class="quiet-text">${failure || _("Loading…")}</p>`}
+      <div class="buttons">
+        ${others.map((each) => html`<${ReplyButton} key=${each.data + each.label} button=${each} controls=${CONTROLS} />`)}
+      </div>
+    </section>`;
+}
+
+export function Bar() {
+  const { address, unread } = useStore(navigation);
+  const { screen } = useStore(overview);
+  const places = (screen?.places ?? []).map(({ label, data, count }) => ({
+    target: addressOf(data) ?? CHAT,
+    picture: ICONS[data] ?? "file",
+    label,
+    count,
+    open: () => press(data),
+  }));
+  function showOverview() {
+    closePanel();
+    go(OVERVIEW);
+  }
+  /** @type {typeof places} */
+  const all = [
+    { target: OVERVIEW, picture: "home", label: _("Overview"), count: 0, open: showOverview },
+    { target: CHAT, picture: "chat", label: _("Chat"), count: unread, open: () => go(CHAT) },
+    ...places,
+  ];
+  const current = all.find(({ target }) => target === address.split("/")[0]) ?? all[1];
+  /** @param {typeof places[0]} place */
+  const link = (place) => html`
+    <a key=${place.label} href="#${place.target}" aria-current=${place === current ? "page" : undefined}
+      onClick=${(/** @type {MouseEvent} */ event) => {
+        if (event.ctrlKey || event.metaKey || event.shiftKey) return;
+        event.preventDefault();
+        place.open();
+      }}>
+      <span class="place-icon">${icon(place.picture)}</span>
+      <span class="place-label">${place.label}</span>
+      ${place.count > 0 && html`<span key=${place.count} class="count">${place.count > COUNT_MAX ? `${COUNT_MAX}+` : place.count}</span>`}
+    </a>`;
+  return html`<nav class="bar" aria-label=${_("Course")}>${all.map(link)}</nav>`;
+}

@@ -1,0 +1,149 @@
+"""The overview, the bar and the addresses."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+from playwright.async_api import expect
+
+from tests.bot.web.browser.tabs import PHONE, Tab
+from tests.bot.web.browser.test_sessions import FIRST_LOAD_BYTES_MAX
+from tests.bot.web.room import announce
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+SCREEN = {"width": 390, "height": 844}
+TITLES = ("Clocks on paper", "Counting votes", "Five logs", "Vector clocks", "Two leaders", "A last essay")
+FEEDBACK = "<b>Clear</b> and complete, but the second proof skips the case of two candidates."
+
+
+async def a_week(site):
+    """Ada has a new grade for A1, and six assignments to do."""
+    grace, linus = await site.other("grace"), await site.other("linus")
+    for days, title in enumerate(("Warming up", *TITLES), start=1):
+        await grace.say(f'/newassignment "{title}" 20 +{days}d Compute {title}.')
+        await grace.press("Confirm")
+    await grace.say('/grade "Warming up" ada 18 ' + FEEDBACK)
+    await grace.say("/release S1")
+    await linus.say("/submit A2 Mine.")
+    await linus.press("Hand in")
+    await announce(grace, "The lecture on Friday starts at 10:15, in the large hall.")
+    file = await grace.upload("raft.md", b"# Raft\nA leader is elected.")
+    await grace.say('/upload "Leader election" topic="Week 5" notify=no', files=[file])
+    return grace
+
+
+async def is_at(tab: Tab, address: str) -> None:
+    await expect(tab.page).to_have_url(tab.url + address)
+
+
+async def test_a_student_on_a_phone_needs_few_taps(site) -> None:
+    grace = await a_week(site)
+    ada = await site.open("ada", **PHONE | {"viewport": SCREEN})
+    page, rows = ada.page, ada.overview.get_by_role("listitem")
+
+    # The next five deadlines: no tap, and half the screen.
+    await expect(rows.first).to_contain_text(TITLES[0])
+    await expect(rows.nth(4)).to_contain_text(TITLES[4])
+    fifth = await rows.nth(4).bounding_box()
+    assert fifth["y"] + fifth["height"] <= SCREEN["height"] / 2
+    sizes = await page.evaluate("performance.getEntries().map((entry) => entry.transferSize ?? 0)")
+    assert 0 < sum(sizes) < FIRST_LOAD_BYTES_MAX
+    print("first load", sum(sizes), "fifth deadline ends at", fifth["y"] + fifth["height"])
+    await expect(ada.place("Grades")).to_have_text("Grades1")
+    await ada.check_screen("overview-phone")
+
+    # New feedback: one tap.
+    feedback = ada.overview.get_by_role("button", name="Warming up")
+    await expect(feedback).to_be_in_viewport()
+    await feedback.tap()
+    await ada.shows(FEEDBACK)
+    await is_at(ada, "#grades/A1")
+    await expect(ada.place("Grades")).to_have_text("Grades")
+    await page.go_back()
+
+    # A material of this week: two taps.
+    await ada.overview.get_by_role("button", name="Leader election").tap()
+    await ada.shows("A leader is elected.")
+    await ada.button("Open").tap()
+    await expect(ada.panel).to_contain_text("A leader is elected.")
+    await page.go_back()
+    await expect(ada.panel).to_have_count(0)
+    await ada.button("Open").tap()
+    await expect(ada.panel).to_be_visible()
+    await page.keyboard.press("Escape")
+    await ada.place("Overview").tap()
+    await is_at(ada, "")
+
+    # A file: four taps.
+    await ada.overview.get_by_role("button", name=f"Hand in {TITLES[0]}").tap()
+    await ada.shows("Send your work")
+    async with page.expect_file_chooser() as dialog:
+        await ada.button("Attach files").tap()
+    await (await dialog.value).set_files({"name": "clocks.txt", "mimeType": "text/plain", "buffer": b"Tick."})
+    await ada.button("Send").tap()
+    await ada.history.get_by_role("button", name="Hand in", exact=True).tap()
+    await ada.shows(f"Handed in {TITLES[0]}")
+    await ada.place("Overview").tap()
+    await expect(rows.first).to_contain_text(TITLES[1])
+
+    # What arrives behind the overview is counted until it is seen, also after a reload.
+    await announce(grace, "No lecture today.")
+    await expect(ada.overview).to_contain_text("No lecture today.")
+    await page.reload()
+    await expect(ada.place("Chat")).to_have_text("Chat1")
+    await ada.place("Chat").tap()
+    await expect(ada.place("Chat")).to_have_text("Chat")
+    await ada.place("Overview").tap()
+    await page.reload()
+    await expect(ada.place("Grades")).to_have_text("Grades")
+    await expect(ada.place("Chat")).to_have_text("Chat")
+
+    await page.set_viewport_size({**SCREEN, "height": 480})
+    await expect(ada.place("Chat")).to_be_hidden()
+
+
+async def test_addresses_only_read_and_repeat_no_reply(site) -> None:
+    await a_week(site)
+    ada = await site.open("ada", fragment="#assignments/A3")
+    page, card = ada.page, ada.replies(TITLES[1])
+    await expect(ada.panel).to_contain_text(f"Compute {TITLES[1]}.")
+    await page.reload()
+    await expect(ada.panel).to_contain_text(f"Compute {TITLES[1]}.")
+    await expect(card).to_have_count(1)
+
+    await ada.place("Materials").click()
+    first = await (await ada.shows("1 material")).get_attribute("data-id")
+    await ada.place("Materials").press("Enter")
+    await expect(ada.replies("1 material")).not_to_have_attribute("data-id", first)
+    await page.go_back()
+    await is_at(ada, "#assignments/A3")
+    await page.go_forward()
+    await expect(ada.place("Materials")).to_have_attribute("aria-current", "page")
+    await expect(card).to_have_count(1)
+
+    posted = []
+    page.on("request", lambda sent: sent.url.endswith("api/messages") and posted.append(sent.post_data_json))
+    for address in ("logout", "quiz/A2", "submit/A2", "assignments/A2:x", "constructor"):
+        await page.goto(f"{ada.url}#{address}")
+        await is_at(ada, "")
+    await page.goto(f"{ada.url}#materials/M1")
+    await is_at(ada, "#materials")
+    await ada.say("/whoami", "Download my data")
+    assert [each.get("press") for each in posted] == ["materials:beside=M1", None]
+    await ada.screenshot("overview-desktop")
+
+
+async def test_an_instructor_writes_to_those_who_have_not_handed_in(site) -> None:
+    await a_week(site)
+    linus, edsger = await site.other("linus"), await site.other("edsger")
+    await edsger.say("/ask instructor Is the essay about one term only?")
+    grace = await site.open("grace")
+    await expect(grace.place("To grade")).to_have_text("To grade1")
+    await expect(grace.place("Inbox")).to_have_text("Inbox1")
+    row = grace.overview.get_by_role("listitem").filter(has_text=TITLES[0])
+    await expect(row).to_contain_text(re.compile("2 students.*Ada, Edsger"))
+    await grace.check_screen("overview-staff")
+    await grace.page.set_viewport_size(SCREEN)
+    await grace.screenshot("overview-staff-phone")
