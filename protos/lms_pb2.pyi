@@ -3838,8 +3838,11 @@ class Announcement(_message.Message):
     ANNOUNCED_AT_FIELD_NUMBER: _builtins.int
     EDITS_FIELD_NUMBER: _builtins.int
     SECTIONS_FIELD_NUMBER: _builtins.int
+    RECIPIENTS_FIELD_NUMBER: _builtins.int
     text: _builtins.str
     author: _builtins.str
+    recipients: _builtins.int
+    """Only so many students can read it: see NewAnnouncement.without_work. For one of them it is 1. 0: no such limit."""
     @_builtins.property
     def announced_at(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
@@ -3848,7 +3851,7 @@ class Announcement(_message.Message):
 
     @_builtins.property
     def sections(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
-        """Empty: for the whole class."""
+        """Empty: for the whole class, or for `recipients`."""
 
     def __init__(
         self,
@@ -3858,10 +3861,11 @@ class Announcement(_message.Message):
         announced_at: _timestamp_pb2.Timestamp | None = ...,
         edits: _abc.Iterable[Global___TextEdit] | None = ...,
         sections: _abc.Iterable[_builtins.str] | None = ...,
+        recipients: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["announced_at", b"announced_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["announced_at", b"announced_at", "author", b"author", "edits", b"edits", "sections", b"sections", "text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["announced_at", b"announced_at", "author", b"author", "edits", b"edits", "recipients", b"recipients", "sections", b"sections", "text", b"text"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -6805,7 +6809,12 @@ class NewAnnouncement(_message.Message):
 
     TEXT_FIELD_NUMBER: _builtins.int
     SECTIONS_FIELD_NUMBER: _builtins.int
+    WITHOUT_WORK_FIELD_NUMBER: _builtins.int
     text: _builtins.str
+    without_work: _builtins.str
+    """The id of an assignment. Of the class or the sections, only the students get it who have neither a submission nor a grade for it now,
+    apart from a zero for missing work. Fails with NOBODY_WITHOUT_WORK if there are none. It cannot be scheduled.
+    """
     @_builtins.property
     def sections(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Only the members of these sections are notified. Other students and the tutor cannot read it. Empty: the whole class."""
@@ -6815,10 +6824,11 @@ class NewAnnouncement(_message.Message):
         *,
         text: _builtins.str = ...,
         sections: _abc.Iterable[_builtins.str] | None = ...,
+        without_work: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["sections", b"sections", "text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["sections", b"sections", "text", b"text", "without_work", b"without_work"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -21,9 +21,9 @@ class AnnouncementCalls(Calls):
         return await self._one(Announcement, lms_pb2.KIND_ANNOUNCEMENT, announcement_id)
 
     async def announce(
-        self, request_id: str, text: str, sections: Sequence[str] = ()
+        self, request_id: str, text: str, sections: Sequence[str] = (), without_work: str = ""
     ) -> Receipt[Announcement]:
-        new = lms_pb2.NewAnnouncement(text=text, sections=sections)
+        new = lms_pb2.NewAnnouncement(text=text, sections=sections, without_work=without_work)
         return await self._write(Announcement, request_id, new)
 
     async def edit_announcement(

@@ -165,6 +165,7 @@ class Announcement:
     announced_at: datetime
     edits: tuple[TextEdit, ...] = ()
     sections: tuple[str, ...] = ()
+    recipients: int = 0
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -722,6 +723,7 @@ class NeededScores:
 class NewAnnouncement:
     text: str = ""
     sections: tuple[str, ...] = ()
+    without_work: str = ""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -71,7 +71,7 @@ async def _read_with_retries(lms: LmsClient, calendar: Calendar) -> _Export:
 async def _read(lms: LmsClient, calendar: Calendar) -> _Export:
     scheduled = await lms.scheduled()
     materials = await lms.materials()
-    announcements = await lms.announcements()
+    announcements = [each for each in await lms.announcements() if not each.recipients]
     assignments = [(each, quiz) for each, quiz in await existing_assignments(lms) if not each.withdrawn]
     weights = await lms.grade_weights()
     groups = weights.groups if weights else ()

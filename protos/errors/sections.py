@@ -8,6 +8,11 @@ ERRORS = {
         Code.FAILED_PRECONDITION,
         "The role of {username} cannot change: it is that of a student or an administrator.",
     ),
+    "NOBODY_WITHOUT_WORK": (Code.FAILED_PRECONDITION, "Everybody has handed in {assignment}."),
+    "WITHOUT_WORK_NOW": (
+        Code.INVALID_ARGUMENT,
+        "A message to those who have not handed in cannot be scheduled.",
+    ),
     "NOT_OWN_SECTIONS": (
         Code.PERMISSION_DENIED,
         "Assistants can write to their own sections. For others and the whole class, they need the "

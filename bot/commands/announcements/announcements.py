@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from bot import arguments
+from bot.arguments.assignment_rules import refusal
 from bot.arguments.sections import SECTION, by_section, describe_sections
 from bot.chat import Chat
 from bot.client import Announcement, NewAnnouncement, Part, current_term
 from bot.commands.announcements import router
+from bot.commands.assignments.assignments import find_changeable
 from bot.commands.materials.scheduled import at_arg, scheduled_card
 from bot.commands.routing import menu_button
 from bot.core import phrases
@@ -18,6 +20,7 @@ from bot.core.command import (
     STUDENTS,
     Arg,
     BadValue,
+    Option,
     Values,
 )
 from bot.core.i18n import N_, LazyText, _, ngettext
@@ -28,6 +31,7 @@ from bot.replies.text_edits import describe_edits
 from protos.errors import ERRORS
 from protos.limits import TEXT_CHARACTERS_MAX
 
+NAMES_SHOWN = 30
 EXCERPT_CHARACTERS = 300
 """For each announcement in a list, so that a page fits one Telegram message."""
 
@@ -73,10 +77,25 @@ def _describe(chat: Chat, announcement: Announcement, text: str) -> Text:
     when = chat.calendar.absolute(announcement.announced_at)
     return lines(
         bold(_("Announcement by {author}, {when}", author=announcement.author, when=when)),
-        *describe_sections(announcement.sections),
+        *describe_readers(chat, announcement),
         quote(text),
         *describe_edits(announcement.edits, chat.calendar),
     )
+
+
+def describe_readers(chat: Chat, announcement: Announcement) -> list[str]:
+    """Nothing if it is for the whole course."""
+    if not announcement.recipients:
+        return describe_sections(announcement.sections)
+    if chat.role is Role.STUDENT:
+        return [_("For those who had not handed in")]
+    return [
+        ngettext(
+            "For {count} student who had not handed in",
+            "For {count} students who had not handed in",
+            announcement.recipients,
+        )
+    ]
 
 
 def _edit_button(announcement: Announcement) -> Button:
@@ -94,6 +113,8 @@ async def preview_announcement(chat: Chat, values: Values) -> Reply:
         sections and {*sections} <= {*(await chat.lms.account()).sections}
     ):
         raise BadValue(str(LazyText(ERRORS["NOT_OWN_SECTIONS"][1])))
+    if values["outstanding"]:
+        return await _preview_for_outstanding(chat, values)
     with current_term():
         students, instructors = [
             (await chat.lms.enabled_users(role.value, Part(0, 1))).total
@@ -120,6 +141,29 @@ async def preview_announcement(chat: Chat, values: Values) -> Reply:
     )
 
 
+async def _preview_for_outstanding(chat: Chat, values: Values) -> Reply:
+    if values["at"]:
+        raise BadValue(str(LazyText(ERRORS["WITHOUT_WORK_NOW"][1])))
+    assignment = await find_changeable(chat, values["outstanding"])
+    if assignment.rules.on_paper or assignment.opens_later:
+        raise BadValue(refusal(assignment, chat.calendar))
+    with current_term():
+        missing = await chat.lms.students_without_work(assignment.id, with_zeros=True)
+    if not missing:
+        raise BadValue(_("Everybody has handed in {assignment}.", assignment=assignment.label))
+    return card(
+        ngettext(
+            "Send this to {count} student who has not handed in {assignment}?",
+            "Send this to {count} students who have not handed in {assignment}?",
+            len(missing),
+            assignment=assignment.label,
+        ),
+        quote(values["text"]),
+        ", ".join(phrases.first_lines((each.name for each in missing), NAMES_SHOWN)),
+        _("They do not see who else gets it. Those who hand in before you confirm do not get it."),
+    )
+
+
 @router.command(
     "announce",
     N_("send an announcement to the course or a section"),
@@ -130,6 +174,11 @@ async def preview_announcement(chat: Chat, values: Values) -> Reply:
     ),
     SECTION,
     at_arg,
+    Option(
+        "outstanding",
+        N_("Only for those who have not handed in which assignment?"),
+        parse=arguments.item_id("A"),
+    ),
     confirm=preview_announcement,
 )
 @by_section("announce")
@@ -139,6 +188,8 @@ async def announce(chat: Chat, values: Values) -> Reply:
         return scheduled_card(
             chat, await chat.lms.schedule_announcement(chat.request_id, values["at"], content)
         )
-    receipt = await chat.lms.announce(chat.request_id, values["text"], SECTIONS.get())
+    receipt = await chat.lms.announce(
+        chat.request_id, values["text"], SECTIONS.get(), values["outstanding"] or ""
+    )
     title = _("Sent announcement {item}", item=phrases.item_label(receipt.item.id, receipt.item.text))
     return saved_card(receipt, title, buttons=[_edit_button(receipt.item), menu_button("inbox")])

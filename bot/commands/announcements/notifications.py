@@ -18,7 +18,9 @@ from protos import lms_pb2 as lms
 def announced(event: Event, announcement: Announcement, calendar: Calendar) -> Notice:
     if event.kind == lms.EVENT_KIND_ANNOUNCEMENT:
         headline = _("Announcement by {author}", author=announcement.author)
-        if announcement.sections:
+        if announcement.recipients:
+            headline = _("Message from {author}", author=announcement.author)
+        elif announcement.sections:
             headline = _(
                 "Announcement by {author} for {sections}",
                 author=announcement.author,

@@ -14,6 +14,7 @@ from bot.commands.assignments.assignments import (
     find_assignment,
     find_changeable,
 )
+from bot.commands.assignments.staff_tasks import message_buttons
 from bot.commands.gradebook.grade_requests import import_all
 from bot.commands.grading import router
 from bot.commands.grading.grading import release_buttons
@@ -58,7 +59,11 @@ async def list_outstanding(chat: Chat, values: Values) -> Reply:
         _("Due {when}", when=chat.calendar.due(assignment.everybodys_due)),
         *phrases.first_lines((each.name for each in missing), STUDENTS_SHOWN),
         *_still_with_time(missing),
-        buttons=[submissions, *([button(_("Missing work"), "missing", assignment.id)] if is_over else [])],
+        buttons=[
+            *message_buttons(chat, assignment),
+            submissions,
+            *([button(_("Missing work"), "missing", assignment.id)] if is_over else []),
+        ],
     )
 
 

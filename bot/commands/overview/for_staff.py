@@ -7,14 +7,14 @@ from datetime import timedelta
 
 from bot.arguments.sections import chosen_sections, describe_sections, only_sections
 from bot.chat import Chat
-from bot.client import Assignment, Event, Part
+from bot.client import Assignment, Event, Part, Window
 from bot.commands.announcements.news import LATELY
-from bot.commands.assignments.staff_tasks import Task, join_tasks, staff_tasks, task_list
+from bot.commands.assignments.staff_tasks import Task, join_tasks, message_buttons, staff_tasks, task_list
 from bot.commands.overview.layout import overview_reply
 from bot.commands.routing import menu_button
 from bot.core.blocks import Listing, Row
-from bot.core.command import MAY_ASSIGN, MAY_PUBLISH
 from bot.core.dates import elapsed
+from bot.core.errors import unless_outdated
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Role
 from bot.core.overview import Place, Screen
@@ -47,23 +47,12 @@ async def _teaching(chat: Chat) -> Screen:
     with only_sections(sections):
         outstanding = [await _outstanding(chat, each) for each in _nearest(chat, assignments)]
     first_steps = [] if assignments or Role.ASSISTANT in chat.roles else [_first_steps()]
-    offered = (("newassignment", MAY_ASSIGN), ("announce", chat.roles), ("upload", MAY_PUBLISH))
-    labels = {"announce": _("Write an announcement")}
     reply = overview_reply(
         *describe_sections(sections),
         task_list(tasks, _("Waiting for you")) if tasks else _("Nothing waits for you."),
         Listing(list(filter(None, outstanding)), _("Not handed in")),
         *first_steps,
-        buttons=[
-            *(
-                button(labels[name], name) if name in labels else menu_button(name)
-                for name, roles in offered
-                if chat.roles & roles
-            ),
-            menu_button("assignments"),
-            menu_button("materials"),
-            menu_button("users"),
-        ],
+        _course(),
     )
     places = (_place("pending", tasks), _place("inbox", tasks), Place(button(_("Gradebook"), "gradebook")))
     return Screen(reply, places, chat.calendar.now() + FRESH)
@@ -89,7 +78,8 @@ def _nearest(chat: Chat, assignments: Sequence[Assignment]) -> list[Assignment]:
 
 
 async def _outstanding(chat: Chat, assignment: Assignment) -> Row | None:
-    missing = await chat.lms.students_without_work_part(assignment.id, Part(0, NAMES_SHOWN))
+    reading = chat.lms.students_without_work_part(assignment.id, Part(0, NAMES_SHOWN))
+    missing = await unless_outdated(reading, Window((), 0))
     if not missing.total:
         return None
     names = ", ".join(each.name for each in missing.items)
@@ -101,7 +91,22 @@ async def _outstanding(chat: Chat, assignment: Assignment) -> Row | None:
         chat.calendar.when(assignment.due, _("was due") if assignment.past_due else _("due")),
         body=plain(names),
         button=button(assignment.label, "outstanding", assignment.id),
+        actions=message_buttons(chat, assignment),
     )
+
+
+def _course() -> Listing:
+    """The lists that the bar has no room for. An assistant loses the buttons that need a permission."""
+    adding = {
+        "assignments": menu_button("newassignment"),
+        "materials": menu_button("upload"),
+        "announcements": button(_("Write an announcement"), "announce"),
+        "users": menu_button("invite"),
+    }
+    rows = [
+        Row(menu_button(name).label, button=menu_button(name), actions=[add]) for name, add in adding.items()
+    ]
+    return Listing(rows, _("Course"))
 
 
 def _first_steps() -> Listing:

@@ -48,6 +48,7 @@ class _Published:
     """In Query.answers."""
     sections: Sequence[str] = ()
     """Of an announcement that is not for the whole course."""
+    recipients: int = 0
 
 
 async def preview_edit(chat: Chat, values: Values) -> Card:
@@ -58,6 +59,8 @@ async def preview_edit(chat: Chat, values: Values) -> Card:
         raise BadValue(_("{item} already has this text.", item=label))
     if values["notify"] is False:
         notice = _("Nobody is notified.")
+    elif now.recipients:
+        notice = _("The students who got it are notified.")
     elif now.sections:
         notice = _("The students of {sections} are notified.", sections=listed(now.sections))
     elif item_id.startswith("N"):
@@ -191,7 +194,12 @@ async def _published(chat: Chat, item_id: str, number: int | None) -> _Published
     """`number` is that of the answer, from 1. Raises BadValue if it is missing and there are several."""
     if item_id.startswith("N"):
         announcement = await chat.lms.announcement(item_id)
-        return _Published(announcement.text, len(announcement.edits), sections=announcement.sections)
+        return _Published(
+            announcement.text,
+            len(announcement.edits),
+            sections=announcement.sections,
+            recipients=announcement.recipients,
+        )
     query = await chat.lms.query(item_id)
     answers = [(place, answer) for place, answer in enumerate(query.answers) if not answer.by_tutor]
     if not answers:

@@ -1,4 +1,4 @@
-"""Announcements for the course or for sections, and their corrections."""
+"""Announcements for the course, for sections or for those who have not handed in, and their corrections."""
 
 from __future__ import annotations
 
@@ -9,12 +9,15 @@ from collections.abc import Sequence
 from peewee import JOIN, ModelSelect, fn
 
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.assignments.assignments import changeable_assignment
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import collection, command
+from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.permissions import READERS, STAFF, Principal, require_allowed
 from lms_cluster.classroom.questions.outdated_answers import mark_replaced
 from lms_cluster.classroom.section_members import SectionNames, members, sections_of
+from lms_cluster.classroom.standing.missing_work import is_settled
 from lms_cluster.classroom.text_versions import ITEM, changed_words, describe_edits, edits_of, replace_text
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.validation import Fields, require_text
@@ -25,14 +28,31 @@ from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.events import Audience
 from storage.state.models.course import Announcement
 from storage.state.models.people import User
-from storage.state.models.sections import AnnouncementSection, SectionMember, is_for_class
-from storage.state.sets import values
+from storage.state.models.sections import (
+    AnnouncementRecipient,
+    AnnouncementSection,
+    SectionMember,
+    is_for_class,
+)
+from storage.state.models.submissions import Submission
+from storage.state.sets import insert_rows, values
 
 _announcement = CompiledSelect(Announcement.select().where(Announcement.number == PARAMETER))
 _sections = CompiledSelect(
     AnnouncementSection.select(AnnouncementSection.section)
     .where(AnnouncementSection.announcement == PARAMETER)
     .order_by(AnnouncementSection.section)
+)
+_recipients = CompiledSelect(
+    AnnouncementRecipient.select(AnnouncementRecipient.user)
+    .where(AnnouncementRecipient.announcement == PARAMETER)
+    .order_by(AnnouncementRecipient.user)
+)
+_any_recipient = CompiledSelect(AnnouncementRecipient.select(AnnouncementRecipient.announcement).limit(1))
+_count_recipients = CompiledSelect(
+    AnnouncementRecipient.select(fn.COUNT(AnnouncementRecipient.user)).where(
+        AnnouncementRecipient.announcement == PARAMETER
+    )
 )
 
 
@@ -42,12 +62,29 @@ _sections = CompiledSelect(
     roles=STAFF,
     action="announce",
     label="{author} makes an announcement",
-    new_fields={"NewAnnouncement.sections": 9},
+    new_fields={"NewAnnouncement.sections": 9, "NewAnnouncement.without_work": 12},
 )
 def announce(data: lms.NewAnnouncement, context: ApplyContext) -> lms.PostResponse:
-    row = add_announcement(checked_announcement(data, context), context.author.username, context)
+    checked = checked_announcement(data, context)
+    recipients = _without_work(data.without_work, checked.sections) if data.without_work else []
+    if recipients:
+        checked.ClearField("sections")
+    row = add_announcement(checked, context.author.username, context)
+    insert_rows(AnnouncementRecipient._meta.sorted_fields, ((row.number, each) for each in recipients))
     notify_readers(lms.EVENT_KIND_ANNOUNCEMENT, row, context.author.username, context)
-    return context.accepted(_item(row))
+    return context.accepted(_item(row, context.author))
+
+
+def _without_work(assignment_id: str, sections: Sequence[str]) -> list[str]:
+    """Raises LmsError as `changeable_assignment`, and NOBODY_WITHOUT_WORK."""
+    of_assignment = Submission.assignment == changeable_assignment(assignment_id).number
+    settled = Submission.select(Submission.student).where(of_assignment & is_settled(with_drafts=True))
+    students = class_list().where(User.username.not_in(settled)).order_by(User.username)
+    if sections:
+        students = students.where(User.username.in_(members(sections)))
+    if not (found := list(values(students))):
+        raise lms_error("NOBODY_WITHOUT_WORK", assignment=assignment_id)
+    return found
 
 
 def checked_announcement(data: lms.NewAnnouncement, context: ApplyContext) -> lms.NewAnnouncement:
@@ -79,13 +116,20 @@ def require_own_sections(sections: Sequence[str], author: Principal) -> None:
 def notify_readers(
     kind: lms.EventKind.ValueType, row: Announcement, author: str, context: ApplyContext
 ) -> None:
-    """Notifies the whole course, or the members of the announcement's sections, except `author`."""
+    """Notifies the whole course, the recipients, or the members of the sections, except `author`."""
     id_, sections = ids.ANNOUNCEMENT.id(row.number), _sections_of(row)
+    if recipients := _recipients_of(row):
+        context.notify_each(kind, [(id_, each) for each in recipients])
+        return
     if not sections:
         context.notify(kind, id_, Audience.COURSE, author)
         return
     readers = values(members(sections).distinct().order_by(SectionMember.user))
     context.notify_each(kind, [(id_, reader) for reader in readers if reader != author])
+
+
+def _recipients_of(row: Announcement) -> list[str]:
+    return [username for (username,) in _recipients.tuples(row.number)]
 
 
 def _sections_of(row: Announcement) -> list[str]:
@@ -106,7 +150,8 @@ def edit_announcement(data: lms.NewAnnouncementEdit, context: ApplyContext) -> l
         raise lms_error("PAST_TERM", item=data.announcement_id)
     if row.author_id != context.author.username:
         require_allowed(context.author, lms.PERMISSION_ANNOUNCEMENTS, "edit_announcement")
-    require_own_sections(_sections_of(row), context.author)
+    if not _recipients_of(row):
+        require_own_sections(_sections_of(row), context.author)
     require_text("text", data.text, TEXT_CHARACTERS_MAX)
     id_ = ids.ANNOUNCEMENT.id(row.number)
     replace_text(id_, ITEM, row.text, data.text, context, data.edits)
@@ -116,7 +161,7 @@ def edit_announcement(data: lms.NewAnnouncementEdit, context: ApplyContext) -> l
     mark_replaced(id_, row.text)
     if not data.silent:
         notify_readers(lms.EVENT_KIND_ANNOUNCEMENT_EDITED, row, context.author.username, context)
-    return context.accepted(_item(row, edits_of([id_])[id_, ITEM]))
+    return context.accepted(_item(row, context.author, edits_of([id_])[id_, ITEM]))
 
 
 @collection(
@@ -136,11 +181,17 @@ def find_announcements(search: Search) -> list[lms.Item]:
     elif search.keys is None:
         numbers = _numbers_of_term(search.past_term)
         query, total = query.where(Announcement.number.between(numbers.start, numbers.stop - 1)), len(numbers)
-    if search.principal.sees_only_open and AnnouncementSection.select().exists():
-        query, total = query.where(is_for_class() | Announcement.number.in_(_for_sections_of(search))), None
+    if search.principal.sees_only_open and (AnnouncementSection.select().exists() or _any_recipient.first()):
+        received = AnnouncementRecipient.select(AnnouncementRecipient.announcement).where(
+            AnnouncementRecipient.user == search.principal.username
+        )
+        is_own = Announcement.number.in_(_for_sections_of(search)) | Announcement.number.in_(received)
+        query, total = query.where(is_for_class() | is_own), None
     page = list(search.page(query, Announcement.number, total))
     edits = edits_of(ids.ANNOUNCEMENT.id(row.number) for row in page)
-    items = [_item(row, edits.get((ids.ANNOUNCEMENT.id(row.number), ITEM), ())) for row in page]
+    items = [
+        _item(row, search.principal, edits.get((ids.ANNOUNCEMENT.id(row.number), ITEM), ())) for row in page
+    ]
     if search.keys is not None:
         student = not search.principal.is_staff
         for item in items:
@@ -174,12 +225,14 @@ def _numbers_of_term(past_term: int) -> range:
     return numbers[bisect_left(numbers, term, key=term_of) : bisect_right(numbers, term, key=term_of)]
 
 
-def _item(row: Announcement, edits: Sequence[lms.TextEdit] = ()) -> lms.Item:
+def _item(row: Announcement, reader: Principal, edits: Sequence[lms.TextEdit] = ()) -> lms.Item:
+    ((recipients,),) = _count_recipients.tuples(row.number)
     data = lms.Announcement(
         text=row.text,
         author=shown_name(row.author),
         announced_at=timestamp(row.announced_ms),
         edits=edits,
         sections=_sections_of(row),
+        recipients=recipients if reader.is_staff else min(recipients, 1),
     )
     return lms.Item(id=ids.ANNOUNCEMENT.id(row.number), announcement=data)

@@ -93,8 +93,11 @@ def schedule_material(data: ScheduleMaterial, context: ApplyContext) -> lms.Post
     action="schedule announcements",
     label="{author} schedules an announcement",
     since=9,
+    new_fields={"NewAnnouncement.without_work": 12},
 )
 def schedule_announcement(data: lms.NewScheduledAnnouncement, context: ApplyContext) -> lms.PostResponse:
+    if data.announcement.without_work:
+        raise lms_error("WITHOUT_WORK_NOW")
     content = lms.Scheduled(announcement=checked_announcement(data.announcement, context))
     return _save(_new_or_replaced(data, "announcement", context), content, context)
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from peewee import BigIntegerField, CompositeKey, Expression, ForeignKeyField, IntegerField, TextField
+from peewee import BigIntegerField, CompositeKey, Expression, ForeignKeyField, IntegerField, TextField, fn
 
 from storage.state.columns import PastTimeField
 from storage.state.connection import BaseModel
@@ -43,7 +43,7 @@ class SectionDue(BaseModel):
 
 
 class AnnouncementSection(BaseModel):
-    """An announcement without such a row is for the whole class."""
+    """An announcement without such a row or a recipient is for the whole class."""
 
     announcement = ForeignKeyField(Announcement, column_name="announcement")
     announcement_id: int
@@ -54,6 +54,24 @@ class AnnouncementSection(BaseModel):
         primary_key = CompositeKey("announcement", "section")
 
 
+class AnnouncementRecipient(BaseModel):
+    """Among the students, only these can read the announcement. It has no sections then."""
+
+    announcement = ForeignKeyField(Announcement, column_name="announcement")
+    announcement_id: int
+    user = ForeignKeyField(User, column_name="username", object_id_name="user_id")
+    user_id: str
+
+    class Meta:
+        since = 11
+        primary_key = CompositeKey("announcement", "user")
+        # Without its last row, the announcement would be for the whole class.
+        personal = Owned("user", Fate.KEPT)
+
+
 def is_for_class() -> Expression:
-    """A condition on Announcement: it is not limited to sections."""
-    return Announcement.number.not_in(AnnouncementSection.select(AnnouncementSection.announcement))
+    """A condition on Announcement: it is limited neither to sections nor to some students."""
+    for_sections = AnnouncementSection.select(AnnouncementSection.announcement)
+    for_some = AnnouncementRecipient.select().where(AnnouncementRecipient.announcement == Announcement.number)
+    condition: Expression = Announcement.number.not_in(for_sections) & ~fn.EXISTS(for_some)
+    return condition

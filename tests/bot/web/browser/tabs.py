@@ -15,7 +15,7 @@ from playwright.async_api import Browser, Locator, Page, Route, async_playwright
 from bench.browser import BROWSER, MISSING, launch_options
 from tests.world import PEOPLE
 
-SECONDS_MAX = 14
+SECONDS_MAX = 60
 AXE = Path(__file__).parents[4] / ".ci/page/node_modules/axe-core/axe.min.js"
 DESKTOP = {"viewport": {"width": 1280, "height": 800}}
 PHONE = {"viewport": {"width": 375, "height": 700}, "is_mobile": True, "has_touch": True}

@@ -60,6 +60,8 @@ async def test_a_student_reads_asks_hands_in_and_gets_a_grade(site, device) -> N
     await expect(ada.password).to_have_attribute("autocomplete", "current-password")
     await ada.password.fill(PEOPLE["ada"].password)
     await ada.button("Send").click()
+    await expect(ada.overview).to_contain_text("Majority")
+    await ada.place("Chat").click()
     await ada.shows("Welcome, Ada")
     assert PEOPLE["ada"].password not in await ada.page.content()
 
@@ -113,7 +115,8 @@ async def test_a_student_reads_asks_hands_in_and_gets_a_grade(site, device) -> N
 @on_each_device
 async def test_an_instructor_publishes_grades_in_a_row_and_answers_a_question(site, device) -> None:
     grace = await site.open(**device)
-    await grace.press("Grace", "Welcome, Grace")
+    await grace.button("Grace").click()
+    await expect(grace.overview).to_contain_text("Nothing waits for you.")
     await grace.send("/newassignment Majority 20 +7d Compute it.")
     await grace.press("Confirm", "Published Majority")
     await hand_in(site, "ada")
@@ -148,7 +151,9 @@ async def test_an_instructor_publishes_grades_in_a_row_and_answers_a_question(si
     await ada.shows("Yes, about one.")
 
     await grace.button("Switch account").click()
-    await grace.press("Linus", "Welcome, Linus")
+    await grace.button("Linus").click()
+    await expect(grace.overview).to_contain_text("Nothing is left to do.")
+    await expect(grace.replies("Welcome, Linus")).to_have_count(1)
     await expect(grace.panel).to_have_count(0)
     assert "Yes, about one." not in await grace.page.content()
 
@@ -178,7 +183,7 @@ async def test_every_kind_of_screen_is_accessible_and_fits(site, device) -> None
     await page.locator(".link-card button").last.click()
     await tab.password.fill(PEOPLE["ada"].password)
     await tab.password.press("Enter")
-    await tab.shows("Ada")
+    await expect(tab.overview).to_contain_text("Majority")
 
     await tab.attach("proof.png", picture(), "image/png")
     await tab.say("/submit " + "long" * 30, "longlong")

@@ -9,6 +9,7 @@ from playwright.async_api import expect
 
 from tests.bot.web.browser.tabs import PHONE, Tab
 from tests.bot.web.browser.test_sessions import FIRST_LOAD_BYTES_MAX
+from tests.bot.web.client import text_of
 from tests.bot.web.room import announce
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -50,7 +51,6 @@ async def test_a_student_on_a_phone_needs_few_taps(site) -> None:
     assert fifth["y"] + fifth["height"] <= SCREEN["height"] / 2
     sizes = await page.evaluate("performance.getEntries().map((entry) => entry.transferSize ?? 0)")
     assert 0 < sum(sizes) < FIRST_LOAD_BYTES_MAX
-    print("first load", sum(sizes), "fifth deadline ends at", fifth["y"] + fifth["height"])
     await expect(ada.place("Grades")).to_have_text("Grades1")
     await ada.check_screen("overview-phone")
 
@@ -146,4 +146,12 @@ async def test_an_instructor_writes_to_those_who_have_not_handed_in(site) -> Non
     await expect(row).to_contain_text(re.compile("2 students.*Ada, Edsger"))
     await grace.check_screen("overview-staff")
     await grace.page.set_viewport_size(SCREEN)
+    await expect(grace.history).to_be_hidden()
     await grace.screenshot("overview-staff-phone")
+
+    await row.get_by_role("button", name="Message these students").click()
+    await grace.shows("announcement")
+    await grace.say("It is due soon.", f"Send this to 2 students who have not handed in {TITLES[0]}?")
+    await grace.press("Confirm", "Sent announcement")
+    await edsger.shows("It is due soon.")
+    assert "due soon" not in text_of(await linus.say("/announcements"))

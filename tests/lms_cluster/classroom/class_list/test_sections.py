@@ -130,6 +130,28 @@ def test_an_announcement_for_a_section_reaches_neither_other_students_nor_the_tu
         assert [text for _, _, text in announced_passages()] == ["For all."]
 
 
+def test_only_those_without_work_get_a_message_for_them(labs: Course) -> None:
+    reminder = {"text": "It is due soon.", "without_work": labs.assignment()}
+    assert labs.refused("tom", announce=reminder).reason == "NOT_OWN_SECTIONS"
+    later = {"at": at(labs.now_ms + 60_000), "announcement": reminder}
+    assert labs.refused("grace", schedule_announcement=later).reason == "WITHOUT_WORK_NOW"
+    labs.accepted("tom", announce={**reminder, "sections": ["Lab A"]})
+    assert labs.accepted("grace", announce=reminder).item.announcement.recipients == 2
+    labs.accepted("ann", submit={"assignment_id": "A1", "text": "Mine."})
+    labs.accepted("grace", announce=reminder)
+    labs.accepted("tom", edit_announcement={"announcement_id": "N1", "text": "It is due today."})
+    assert labs.refused("tom", announce={**reminder, "sections": ["Lab A"]}).reason == "NOBODY_WITHOUT_WORK"
+    for username, expected in [("ann", ["N1", "N2"]), ("bob", ["N2", "N3"])]:
+        page = labs.get(username, lms.KIND_ANNOUNCEMENT, window={})
+        assert ([item.id for item in page.items], page.total) == (expected, len(expected))
+        assert {item.announcement.recipients for item in page.items} == {1}
+        assert heard(labs, username, lms.EVENT_KIND_ANNOUNCEMENT) == expected
+    assert heard(labs, "bob", lms.EVENT_KIND_ANNOUNCEMENT_EDITED) == []
+    assert labs.refusal("ann", lms.KIND_ANNOUNCEMENT, id="N3").reason == "NO_SUCH_ITEM"
+    with labs.classroom.reading():
+        assert list(announced_passages()) == []
+
+
 def test_an_assistant_writes_only_to_their_own_sections_unless_allowed(labs: Course) -> None:
     edit = {"announcement_id": labs.announcement(), "text": "Other."}
     for sections in ([], ["Lab B"], ["Lab A", "Lab B"]):

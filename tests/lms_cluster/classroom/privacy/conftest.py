@@ -98,6 +98,7 @@ def _work(course: Course) -> None:
     course.accepted("grace", "reply-to-her", reply_regrade={"regrade_id": "R1", "text": "zqxreply"})
     course.accepted("grace", grade={**grade, "version": 1, "feedback": "zqxdraft"})
     project = course.assignment()
+    course.accepted("grace", announce={"text": "Please hand it in.", "without_work": project})
     course.accepted("grace", set_teams={"assignment_id": project, "teams": [{"members": [HER, "bob"]}]})
     shared = course.upload(HER, b"our project", "zqxfirst_zqxlast.txt")
     work = {"assignment_id": project, "text": "By Zqxfirst Zqxlast and Bob.", "files": [shared]}
