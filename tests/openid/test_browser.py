@@ -105,6 +105,7 @@ async def test_the_next_person_does_not_get_in_after_the_browser_was_closed(camp
     url = campus.config.redirect_uri
     async with opened(campus.browser, url, **PHONE) as tab:
         await campus.at_provider(tab, SIGN_IN, "linus")
+        await tab.place("Chat").click()
         await tab.shows("Signed in as linus")
         await tab.say("/logout", "still open")
         await tab.screenshot("provider-signed-out")
@@ -121,8 +122,10 @@ async def test_the_next_person_does_not_get_in_after_the_browser_was_closed(camp
         await tab.button("Sign out of Example University").click()
         await tab.page.get_by_role("button", name="Yes, sign me out").click()
         await expect(tab.page.get_by_role("heading", name="Sign-out Success")).to_be_visible()
-        await tab.page.goto(url)
+        await tab.page.goto(f"{url}#grades")
         await campus.at_provider(tab, SIGN_IN, "edsger")
+        await tab.shows("You have no grades yet.")
+        await tab.place("Chat").click()
         await tab.shows("Signed in as edsger")
 
 

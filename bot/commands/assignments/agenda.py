@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from bot.arguments.days import Days, day_of
 from bot.chat import Chat
 from bot.client import Assignment
 from bot.commands.assignments.assignment_lines import OwnWork, assignment_row, own_work
-from bot.commands.assignments.first_lines import due_line
 from bot.commands.assignments.staff_tasks import staff_tasks, task_list
 from bot.commands.routing import menu_button
 from bot.core import phrases
@@ -37,7 +36,7 @@ async def what_is_due(chat: Chat, assignments: Sequence[Assignment], days: Days 
     agenda = await _agenda(chat, assignments, days, with_done=True)
     count = len(agenda.within)
     if days is None and count:
-        headline = due_line(agenda.within[0], chat.calendar)
+        headline = ngettext("{count} assignment is due", "{count} assignments are due", count)
     elif days is None:
         headline = _("Nothing is due.")
     elif count:
@@ -126,8 +125,9 @@ def _agenda_card(chat: Chat, headline: str, agenda: _Agenda) -> Reply:
         (_("Overdue, but still accepted"), agenda.overdue),
         (_("Due next"), agenda.following),
     ):
-        details.append(
-            Listing([assignment_row(chat, each, agenda.own) for each in listed[:PAGE_ITEMS]], heading)
-        )
+        rows = [assignment_row(chat, each, agenda.own) for each in listed[:PAGE_ITEMS]]
+        if listed is agenda.overdue:  # the heading says it
+            rows = [replace(row, badge=None) for row in rows]
+        details.append(Listing(rows, heading))
         details += phrases.and_more(len(listed) - PAGE_ITEMS)
     return card(headline, *details, buttons=[menu_button("assignments")])

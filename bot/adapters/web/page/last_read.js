@@ -4,9 +4,10 @@ import { chat } from "./chat.js";
 
 const KEY = "homeroom-last-read";
 
-/** A user has seen the reply to their last action. */
+/** A user has seen the reply to their last action. A notice that came unasked has no buttons. */
 function lastReply() {
-  return chat.state.messages.findLast(({ kind }) => kind !== "notification")?.id ?? 0;
+  const said = chat.state.messages.filter(({ kind }) => kind !== "notification");
+  return said.findLast(({ own, buttons }, at) => own || buttons.length > 0 || said[at - 1]?.own)?.id ?? 0;
 }
 
 export function storedLastRead() {

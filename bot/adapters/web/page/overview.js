@@ -14,7 +14,8 @@ import { html, useLayoutEffect, useRef } from "./ui.js";
 /** @import { Controls } from "./blocks.js" */
 /** @import { Screen } from "./protocol.js" */
 
-const PAUSE_SECONDS = 1;
+/** Between two requests: ten times as long as the last one took, so that busy servers get fewer. */
+const PAUSE = { factor: 10, secondsMin: 1, secondsMax: 10 };
 /** While only the counts are visible. The time is random, so that a class does not ask all at once. */
 const LATE_SECONDS = 20;
 const DEADLINE_SPREAD_SECONDS = 10;
@@ -76,6 +77,7 @@ export function followOverview() {
   async function read() {
     const { generation, owner } = chat.state;
     const isFresh = !times.fresh;
+    const began = now();
     isReading = true;
     askedFor = chat.state.overview;
     try {
@@ -83,7 +85,8 @@ export function followOverview() {
       if (chat.state.generation !== generation) return;
       if (screen.owner !== owner) throw new RequestError("", 409); // another tab has signed in
       times.expires = now() + (screen.seconds ?? Infinity) + Math.random() * DEADLINE_SPREAD_SECONDS;
-      Object.assign(times, { earliest: now() + PAUSE_SECONDS, late: 0, fresh: times.fresh || now() });
+      const pause = Math.min(Math.max(PAUSE.factor * (now() - began), PAUSE.secondsMin), PAUSE.secondsMax);
+      Object.assign(times, { earliest: now() + pause, late: 0, fresh: times.fresh || now() });
       overview.set({ screen, failure: "" });
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
