@@ -137,6 +137,7 @@ class AnswerHandler:
         dialog, file_error = await self.add_files(command, dialog, bool(words))
         if file_error:
             errors.append((file_error, None))
+            self._runner.forms.reject(steps.files_arg(command), None, file_error)
         elif self._incoming.from_form and (files := steps.files_arg(command)):
             dialog = replace(dialog, files_done=bool(dialog.files) or not files.required)
         error = "\n".join(dict.fromkeys(why for why, _arg in errors))

@@ -24,6 +24,8 @@ from bot.core.unused_words import unused_line
 _AFTER_QUESTION = re.compile(r"\? (.+)")
 _FIRST_SENTENCE = re.compile(r"(?<=[?.]) |\n")
 _TYPED = frozenset({Kind.LINE, Kind.TEXT, Kind.NUMBER, Kind.DECIMAL, Kind.PERSON})
+_PICKED = frozenset({Kind.DATE, Kind.DAY, Kind.SWITCH})
+_PICKABLE = re.compile(r"|yes|\d{4}-\d\d-\d\d( \d\d:\d\d)?")
 _ANSWER_BUTTONS = ("pick:", "done:")
 
 
@@ -211,7 +213,9 @@ class Forms:
         if unclear and not choices:
             choices = [Choice(*each) for each in unclear.labels.items()]
         value = "" if value == arg.none_word else _as_shown(arg, value, choices)
-        if kind is Kind.CHOICE and not choices:
+        if kind in _PICKED and not _PICKABLE.fullmatch(value):
+            value = stored  # the user could neither see nor remove it
+        elif kind is Kind.CHOICE and not choices:
             kind = Kind.LINE
         elif kind in {Kind.CHOICE, Kind.FIXED} and value and all(value != each.value for each in choices):
             choices = [*choices, Choice(value, value if error else reference(value))]

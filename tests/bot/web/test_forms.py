@@ -150,6 +150,13 @@ async def test_a_change_keeps_what_a_colleague_has_changed_meanwhile(room) -> No
     assert "Files: task.txt → none" in text_of(card)
 
 
+async def test_a_word_that_its_field_cannot_show_is_not_sent_again(room) -> None:
+    grace = await with_assignment(room)
+    refused = await grace.say("/changeassignment A1 due=soon cutoff=later best=maybe")
+    assert column(refused, "error").keys() == {"due", "cutoff", "best"}
+    assert column(refused, "value") == {"assignment": "A1", **column(refused, "present")}
+
+
 async def test_an_option_of_a_change_stays_text_after_the_field(room) -> None:
     grace = await with_assignment(room)
     await grace.say("/changeassignment A1 instructions Solve it for points=3")

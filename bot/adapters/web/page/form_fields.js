@@ -53,8 +53,13 @@ export function FormField(props) {
     return html`<fieldset class="field"><legend class="field-label">${label}</legend>${hintLine}${input}${errorLine}</fieldset>`;
   }
   /** @param {Field["choices"][0]} meant */
-  const offer = ({ value, label }) =>
-    html`<button type="button" class="button" onClick=${() => onChange(value)}>${label}</button>`;
+  function offer({ value, label }) {
+    const choose = () => {
+      onChange(value);
+      document.getElementById(id)?.focus();
+    };
+    return html`<button type="button" class="button" onClick=${choose}>${label}</button>`;
+  }
   return html`
     <div class="field">
       <label class="field-label" for=${id}>${label}</label>
