@@ -131,22 +131,24 @@ class LocalCluster:
             init_node(cluster.config, node_id)
         return cluster
 
-    def start(self, *, with_tutor: bool = True, meanwhile: Callable[[], None] = lambda: None) -> None:
-        """Starts stopped processes and waits until they serve. Calls `meanwhile` when the nodes serve, and
-        the tutor may still be loading. Raises ClusterError."""
+    def start(self, *, with_tutor: bool = True) -> None:
+        """Starts stopped processes and waits until they serve. Raises ClusterError."""
         for process in self.tutors.values() if with_tutor else ():
             process.start()  # it loads while the nodes elect a leader
         for process in self.nodes.values():
             process.start()
         self.wait_for_leader()
-        meanwhile()
         if with_tutor:
             self.start_tutor()
 
-    def announce_and_start(self, meanwhile: Callable[[], None] = lambda: None) -> None:
-        """Raises ClusterError."""
+    def announce_and_start(self, meanwhile: Callable[[], None] | None = None) -> None:
+        """Calls `meanwhile` when the nodes serve, and the tutor may still be loading. Raises ClusterError."""
         print(f"Starting the tutor and {self.size} …", flush=True)
-        self.start(meanwhile=meanwhile)
+        if meanwhile:
+            self.tutor.start()
+            self.start(with_tutor=False)
+            meanwhile()
+        self.start()
 
     def start_tutor(self, seconds: float = READY_SECONDS) -> None:
         """Starts the stopped tutors and waits until all nodes reach one. Raises ClusterError."""
