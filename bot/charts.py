@@ -161,12 +161,13 @@ def ranges(scores_hundredths: Sequence[int], points_max: int) -> list[Range]:
     return bins
 
 
-def as_lines(bins: Sequence[Range]) -> list[str]:
-    """The histogram as text, one line for each range."""
+def as_rows(bins: Sequence[Range]) -> list[tuple[str, str]]:
+    """The histogram as text: the ranges from the lowest to the highest score, and their bars."""
+    used = [place for place, each in enumerate(bins) if each.count]
+    bins = bins[used[0] : used[-1] + 1] if used else ()
     most = max((each.count for each in bins), default=0)
-    widest = max((len(each.label) for each in bins), default=0)
     return [
-        f"{each.label.rjust(widest)} {HISTOGRAM_BAR * _bar_length(each.count, most)} {each.count}"
+        (each.label, f"{HISTOGRAM_BAR * _bar_length(each.count, most)} {each.count}".lstrip())
         for each in bins
     ]
 

@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 
 from bot.client import (
     Letter,
     LetterScale,
 )
 from bot.core import phrases
+from bot.core.blocks import Table
 from bot.core.command import BadValue
 from bot.core.i18n import _, percentage
+from bot.core.richtext import Content
 from protos.shared.numbers import parse_percent
 
 EXAMPLE = "A 90, B 80, C 70, D 60, F"
@@ -111,16 +114,17 @@ def scale_text(scale: LetterScale) -> str:
     return "; ".join(f"{each.name} {phrases.plain_points(each.from_hundredths)}" for each in scale.letters)
 
 
-def scale_lines(scale: LetterScale) -> list[str]:
+def scale_lines(scale: LetterScale, students: Counter[str] | None = None) -> list[Content]:
+    """`students` adds how many have each letter."""
     *higher, lowest = scale.letters
-    lines = [
-        _("{letter}: from {percent}", letter=each.name, percent=exact_percent(each.from_hundredths))
-        for each in higher
-    ]
-    lines.append(_("{letter}: the rest", letter=lowest.name))
+    head = [_("Letter"), _("Course total")]
+    rows = [[each.name, _("from {percent}", percent=exact_percent(each.from_hundredths))] for each in higher]
+    rows.append([lowest.name, _("the rest")])
+    if students:
+        head, rows = [*head, _("Students")], [[*row, str(students[row[0]])] for row in rows]
     if scale.rounded:
-        return [*lines, _("The total is first rounded to a whole percent: 89.5% counts as 90%.")]
-    return [*lines, _("The total counts as it is shown, with two decimals: 89.99% is below 90%.")]
+        return [Table(head, rows), _("The total is first rounded to a whole percent: 89.5% counts as 90%.")]
+    return [Table(head, rows), _("The total counts as it is shown, with two decimals: 89.99% is below 90%.")]
 
 
 def exact_percent(hundredths: int) -> str:

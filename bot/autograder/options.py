@@ -9,8 +9,10 @@ from typing import Any
 from bot import arguments
 from bot.client import AutograderSettings, File, RunLimits, TestEnvironment, TestLayout, TestVisibility
 from bot.core import phrases
+from bot.core.blocks import facts
 from bot.core.command import BadValue, Parse
-from bot.core.i18n import N_, LazyText, _, decimal, unless_zero, words_in_all_languages
+from bot.core.i18n import N_, LazyText, _, decimal, words_in_all_languages
+from bot.core.richtext import Content
 from protos.limits import (
     CRITERION_CHARACTERS_MAX,
     DEFAULT_ENVIRONMENT,
@@ -142,44 +144,72 @@ def format_score(score: int) -> str:
 
 
 def describe_layout(settings: AutograderSettings, *, has_setup_script: bool) -> list[str]:
+    return [facts(_layout(settings)).text.plain, *_setup_notes(has_setup_script)]
+
+
+def describe_environment(name: str, existing: Sequence[TestEnvironment]) -> str:
+    return facts(_environment_called(name, existing)).text.plain or _environment_notes(name, existing)[0]
+
+
+def describe(
+    settings: AutograderSettings,
+    environments: Sequence[TestEnvironment],
+    *more: tuple[str, str | None],
+    has_setup_script: bool,
+) -> list[Content]:
+    """The layout, the environment and `more` facts, followed by the notes on them."""
+    return [
+        facts(_layout(settings), _environment_called(settings.environment, environments), *more),
+        *_setup_notes(has_setup_script),
+        *_environment_notes(settings.environment, environments),
+    ]
+
+
+def _layout(settings: AutograderSettings) -> tuple[str, str]:
+    layout = "pytest"
     if settings.layout is TestLayout.GRADESCOPE:
-        layout = _("Layout: Gradescope, with run_autograder")
+        layout = _("Gradescope, with run_autograder")
     elif settings.command:
-        layout = _("Layout: JUnit XML from {command}", command=phrases.quoted(settings.command))
-    else:
-        layout = _("Layout: pytest")
+        layout = _("JUnit XML from {command}", command=phrases.quoted(settings.command))
+    return _("Layout"), layout
+
+
+def _setup_notes(has_setup_script: bool) -> list[str]:
     not_run = _("setup.sh is not run: the environment must already have what it installs.")
-    return [layout, *([not_run] if has_setup_script else [])]
+    return [not_run] if has_setup_script else []
 
 
-def describe_environments(name: str, existing: Sequence[TestEnvironment]) -> list[str]:
-    """The environment with this name, and the others."""
+def _environment_names(existing: Sequence[TestEnvironment]) -> dict[str, str]:
+    return {each.id: f"{each.id} ({each.description})" if each.description else each.id for each in existing}
+
+
+def _environment_called(name: str, existing: Sequence[TestEnvironment]) -> tuple[str, str | None]:
+    return _("Environment"), _environment_names(existing).get(name)
+
+
+def _environment_notes(name: str, existing: Sequence[TestEnvironment]) -> list[str]:
+    """Whether the environment with this name is missing, and the others."""
     if not existing:
         return [_("No runner has connected yet, so no test can run. Ask the operator to start one.")]
-    names = {each.id: f"{each.id} ({each.description})" if each.description else each.id for each in existing}
-    own = names.pop(name, "")
-    if own:
-        line = _("Environment: {environment}", environment=own)
-    else:
-        line = _("There is no environment {name}, so no test can run.", name=phrases.quoted(name))
-    others = _("With environment= you can choose: {names}", names="; ".join(names.values()))
-    return [line, *([others] if names else [])]
+    names, notes = _environment_names(existing), []
+    if not names.pop(name, ""):
+        notes.append(_("There is no environment {name}, so no test can run.", name=phrases.quoted(name)))
+    if names:
+        notes.append(_("With environment= you can choose: {names}", names="; ".join(names.values())))
+    return notes
 
 
-def describe_rules(settings: AutograderSettings, full_score: int) -> list[str]:
+def rule_facts(settings: AutograderSettings, full_score: int) -> list[tuple[str, str | None]]:
     """The limits, and the other options that differ from their defaults."""
     values = comparable(settings)
-    lines = [
-        _(
-            "Limits: {seconds} s, {memory} MB of memory, {processes} processes, {disk} MB of disk",
-            **{name: values[name] for name in ("seconds", "memory", "processes", "disk")},
-        )
+    limits = _(
+        "{seconds} s, {memory} MB of memory, {processes} processes, {disk} MB of disk",
+        **{name: values[name] for name in ("seconds", "memory", "processes", "disk")},
+    )
+    visibility = VISIBILITIES.get(values["visibility"])
+    return [
+        (_("Limits"), limits),
+        (_("Score for all points"), format_score(full_score) if full_score else None),
+        (_("Test runs a day"), str(settings.runs_per_day) if settings.runs_per_day else None),
+        (_("Tests without a rule of their own"), str(visibility) if visibility else None),
     ]
-    if full_score:
-        lines.append(_("A score of {score} earns all points", score=format_score(full_score)))
-    elif settings.layout is TestLayout.GRADESCOPE:
-        lines.append(_("Scores count as points. If their maximum is lower, set full_score= to it."))
-    lines += unless_zero("{count} test run a day", "{count} test runs a day", settings.runs_per_day)
-    if settings.visibility in VISIBILITIES:
-        lines.append(_("Tests without a rule of their own: {when}", when=VISIBILITIES[settings.visibility]))
-    return lines

@@ -5,9 +5,11 @@ from __future__ import annotations
 from bot.autograder.runs import report_button
 from bot.client import Autograder, Rerun, RerunChange
 from bot.core import phrases
+from bot.core.blocks import Badge, Row
 from bot.core.i18n import _, ngettext, unless_zero
 from bot.core.messages import Button
 from bot.replies import button
+from protos.shared.name_order import by_family_name
 
 COMMAND = "tests"
 SET, TRY, RERUN, CHANGES, REPORT, DOWNLOAD, REMOVE = ACTIONS = (
@@ -118,22 +120,27 @@ def changed_line(rerun: Rerun) -> str:
     )
 
 
-def change_line(change: RerunChange) -> str:
+def changes_by_name(rerun: Rerun) -> list[Row]:
+    return [*map(_change_row, sorted(rerun.changes, key=lambda each: by_family_name(each.student_name)))]
+
+
+def _change_row(change: RerunChange) -> Row:
     before, after = (
         _("no points") if each is None else phrases.format_points(each)
         for each in (change.before, change.after)
     )
-    name = change.student_name
-    if change.attempt:
-        name = _("{work} (attempt {attempt})", work=name, attempt=change.attempt)
-    line = f"{name}: {before} → {after}"
+    details = [_("attempt {number}", number=change.attempt)] if change.attempt else []
     if change.overridden:
-        return _("{change}, but the grade that a person gave stays", change=line)
-    return _("{change}, after you release it again", change=line) if change.released else line
+        details.append(_("but the grade that a person gave stays"))
+    elif change.released:
+        details.append(_("after you release it again"))
+    return Row(change.student_name, details, badge=Badge(f"{before} → {after}"))
 
 
 def next_buttons(tests: Autograder) -> list[Button]:
     """What follows a rerun that has changed points."""
     label = _("Release {assignment}", assignment=title(tests))
     changes = tests.rerun.changes if tests.rerun else ()
-    return [button(label, "release", tests.id)] if any(not each.overridden for each in changes) else []
+    return (
+        [button(label, "release", tests.id).primary] if any(not each.overridden for each in changes) else []
+    )

@@ -10,8 +10,10 @@ from bot.autograder.findings import sentence
 from bot.autograder.options import VISIBILITIES, format_score
 from bot.client import RunFailure, RunLimit, TestCase, TestReport, TestStatus, TestVisibility
 from bot.core import phrases
+from bot.core.blocks import Badge, Listing, Row, Tone
 from bot.core.i18n import N_, _, ngettext
-from bot.core.richtext import Text, bold, code, label, without_control_characters
+from bot.core.richtext import Content, Text, code, label, lines, without_control_characters
+from bot.replies.people_lists import first_rows
 from protos.limits import SCORE_UNIT
 
 TESTS_SHOWN = 10
@@ -19,7 +21,11 @@ NAME_CHARACTERS_SHOWN = 100
 EXPECTED_LINES_SHOWN = 8
 EXPECTED_CHARACTERS_SHOWN = 500
 
-MARKS = {TestStatus.PASSED: "✓", TestStatus.FAILED: "✗", TestStatus.SKIPPED: "–"}
+_BADGES = {
+    TestStatus.PASSED: (N_("Passed"), Tone.GOOD),
+    TestStatus.FAILED: (N_("Failed"), Tone.BAD),
+    TestStatus.SKIPPED: (N_("Skipped"), Tone.NEUTRAL),
+}
 _LIMITS = {
     RunLimit.TIME: N_("The run took too long and was stopped. Look for a loop that never ends."),
     RunLimit.MEMORY: N_("The run used too much memory and was stopped."),
@@ -73,24 +79,29 @@ def remarks(report: TestReport) -> list[str]:
     )
 
 
-def summary(report: TestReport) -> list[Text | str]:
+def summary(report: TestReport) -> list[Content]:
     """Which tests pass, and what the first failure with a text expected."""
     failed = _failed(report)
     # Of many tests, the headline counts those that pass.
     listed = failed if len(report.tests) > TESTS_SHOWN else list(report.tests)
     explained = next((each for each in failed if _texts(each.message, each.output)), None)
-    lines: list[Text | str] = [*remarks(report)]
-    for test in listed[:TESTS_SHOWN]:
-        lines.append(f"{MARKS[test.status]} {short_name(test.name)}")
-        if test is explained:
-            lines += _beginning(test.message or test.output)
-    lines += phrases.and_more(len(listed) - TESTS_SHOWN)
-    return [*lines, *_beginning(report.output)]
+    rows = [
+        _row(each, _beginning(each.message or each.output) if each is explained else ()) for each in listed
+    ]
+    return [*remarks(report), *first_rows(rows, TESTS_SHOWN), *_beginning(report.output)]
 
 
-def failed_names(report: TestReport, count: int) -> list[str]:
-    failed = _failed(report)
-    return phrases.first_lines((f"{MARKS[each.status]} {short_name(each.name)}" for each in failed), count)
+def failed_tests(report: TestReport, count: int) -> list[Content]:
+    return first_rows([*map(_row, _failed(report))], count)
+
+
+def _row(test: TestCase, texts: Sequence[Text] = ()) -> Row:
+    return Row(short_name(test.name), badge=_badge(test.status), body=lines(*texts) if texts else None)
+
+
+def _badge(status: TestStatus) -> Badge:
+    words, tone = _BADGES[status]
+    return Badge(str(words), tone)
 
 
 def short_name(name: str) -> str:
@@ -116,13 +127,17 @@ def entries(report: TestReport, *, for_staff: bool) -> list[Entry]:
     return found
 
 
-def whole(report: TestReport, *, for_staff: bool) -> list[Text | str]:
-    lines: list[Text | str] = [*remarks(report)]
-    for entry in entries(report, for_staff=for_staff):
-        title = f"{entry.title} ({entry.remark})" if entry.remark else entry.title
-        lines.append(f"{MARKS[entry.status]} {title}" if entry.status else bold(title))
-        lines += map(code, entry.texts)
-    return lines
+def whole(report: TestReport, *, for_staff: bool) -> list[Content]:
+    rows = [
+        Row(
+            each.title,
+            [each.remark],
+            badge=_badge(each.status) if each.status else None,
+            body=lines(*map(code, each.texts)) if each.texts else None,
+        )
+        for each in entries(report, for_staff=for_staff)
+    ]
+    return [*remarks(report), Listing(rows)]
 
 
 def _failed(report: TestReport) -> list[TestCase]:

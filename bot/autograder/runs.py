@@ -8,12 +8,13 @@ from bot.arguments.titles import submission_label
 from bot.autograder import reports
 from bot.chat import Chat
 from bot.client import Assignment, Submission, TestReport, TestRun, TestRunState
-from bot.core import phrases
+from bot.core.blocks import facts, in_panel
 from bot.core.dates import Calendar
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Document, OutgoingFile, Reply, Role
-from bot.core.richtext import lines
+from bot.core.richtext import Content, lines
 from bot.replies import button, card
+from bot.replies.grade_lines import out_of
 
 TESTS = "tests"
 """The value of `about=` with which /submissions shows the report."""
@@ -57,7 +58,7 @@ async def run_of(chat: Chat, submission: Submission, assignment: Assignment) -> 
     return await chat.lms.test_run(submission.id) if assignment.autograded else None
 
 
-def card_lines(chat: Chat, run: TestRun | None, assignment: Assignment) -> list[str]:
+def card_lines(chat: Chat, run: TestRun | None, assignment: Assignment) -> Sequence[Content]:
     """The result on the card of a submission."""
     if run is None:
         return []
@@ -65,9 +66,9 @@ def card_lines(chat: Chat, run: TestRun | None, assignment: Assignment) -> list[
     if run.report is None or run.report.failure:
         return waiting
     return [
-        _("Tests: {outcome}", outcome=reports.outcome(run.report)),
+        facts((_("Tests"), reports.outcome(run.report))),
         *reports.remarks(run.report),
-        *reports.failed_names(run.report, FAILURES_ON_CARD),
+        *reports.failed_tests(run.report, FAILURES_ON_CARD),
         *_points(run, assignment),
         *waiting,
     ]
@@ -77,7 +78,7 @@ def card_buttons(run: TestRun | None) -> list[Button]:
     return [report_button(run.submission_id)] if run and run.report else []
 
 
-def _points(run: TestRun, assignment: Assignment) -> list[str]:
+def _points(run: TestRun, assignment: Assignment) -> list[Content]:
     """Only staff get them."""
     if run.earned is None:
         return []
@@ -87,13 +88,9 @@ def _points(run: TestRun, assignment: Assignment) -> list[str]:
     hint = _(
         "No test has failed, but points are missing. Check full_score, and whether the report lacks tests."
     )
-    points = _(
-        "Points from the tests: {points} / {points_max}",
-        points=phrases.format_points(run.earned),
-        points_max=phrases.format_points(maximum),
-    )
+    points, criterion = out_of(run.earned, maximum), assignment.test_criterion
     return [
-        f"{points} ({assignment.test_criterion})" if assignment.test_criterion else points,
+        facts((_("Points from the tests"), f"{points} ({criterion})" if criterion else points)),
         *([hint] if is_unexplained else []),
         *([_("This is the result of earlier tests.")] if run.outdated else []),
     ]
@@ -120,7 +117,7 @@ async def run_card(
 def report_card(
     name: str,
     report: TestReport,
-    notes: Sequence[str],
+    notes: Sequence[Content],
     buttons: Sequence[Button],
     document: Document,
     *,
@@ -131,4 +128,4 @@ def report_card(
     if len(text) > WHOLE_CHARACTERS_MAX:
         details = [*reports.summary(report), _("The whole report is in the file.")]
         files = [OutgoingFile("test-report.txt", "text/plain", f"{text}\n".encode())]
-    return card(headline, *notes, *details, buttons=buttons, files=files, document=document)
+    return card(headline, *notes, in_panel(*details), buttons=buttons, files=files, document=document)

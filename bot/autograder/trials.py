@@ -10,7 +10,7 @@ from bot.client import TestReport, Trial
 from bot.core import phrases
 from bot.core.i18n import _, unless_zero
 from bot.core.messages import Button, Document, Reply
-from bot.core.richtext import Text, bold
+from bot.core.richtext import Content, bold
 from bot.replies import button
 
 
@@ -40,7 +40,7 @@ def points_lines(trial: Trial) -> list[str]:
     return lines
 
 
-def trial_lines(trial: Trial) -> list[Text | str]:
+def trial_lines(trial: Trial) -> list[Content]:
     """The points, and the message that a student would get."""
     report, seen = trial.report, trial.student_report
     if report is None:
@@ -65,7 +65,8 @@ def use_buttons(trial: Trial) -> list[Button]:
     if trial.earned is None:
         return []
     assignment = [trial.assignment_id] if trial.assignment_id else []
-    return [button(_("Use these tests"), COMMAND, *assignment, f"trial={trial.id}")]
+    use = button(_("Use these tests"), COMMAND, *assignment, f"trial={trial.id}")
+    return [use.primary if trial.earned == trial.earned_max else use]
 
 
 def whole_report_buttons(trial: Trial) -> list[Button]:

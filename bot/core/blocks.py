@@ -143,6 +143,10 @@ class InPanel(Block):
     """What the panel shows too (Reply.document). A page that has the panel beside the chat leaves it out."""
 
     content: Text
+    opener: str = ""
+    """With these words, a page has only a button that opens the panel, also on a phone."""
+    buttons: Sequence[Button] = ()
+    """Those of the reply that only move through the content. A page leaves them out."""
 
     @property
     def text(self) -> Text:
@@ -157,6 +161,10 @@ def facts(*pairs: tuple[AnyText, Content | None]) -> Facts:
 
 def in_panel(*parts: Content) -> InPanel:
     return InPanel(lines(*parts))
+
+
+def only_in_panel(opener: str, *parts: Content, buttons: Sequence[Button] = ()) -> InPanel:
+    return InPanel(lines(*parts), opener, buttons)
 
 
 def row_buttons(parts: Iterable[object]) -> Iterator[tuple[Button, ...]]:

@@ -97,8 +97,7 @@ async def _set(
     ]
     if old is None or "environment" in names:
         environment = OPTIONS["environment"].of(new)
-        # The rest is about the option of /tests, which has another name here.
-        details += options.describe_environments(environment, environments)[:1]
+        details.append(options.describe_environment(environment, environments))
         if others := ", ".join(each.id for each in environments if each.id != environment):
             details.append(_("test_environment can also be: {names}", names=others))
     details += overwritten(differences.from_both if old else [])

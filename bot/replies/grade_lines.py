@@ -15,9 +15,10 @@ from bot.client import (
     Submission,
 )
 from bot.core import phrases
+from bot.core.blocks import Table
 from bot.core.i18n import N_, _, percentage
 from bot.core.messages import Button
-from bot.core.richtext import Text, join, quote
+from bot.core.richtext import Content, join, quote
 from bot.replies import button
 
 FEEDBACK_LABEL = N_("Feedback:")
@@ -31,6 +32,11 @@ def grade_points(grade: Grade) -> str:
     if grade.ended:
         return _("0 points for missing work, which no longer count")
     return points_after_lateness(grade.earned, grade.maximum, grade.late_percent, grade.deducted_hundredths)
+
+
+def out_of(score: int, maximum: int) -> str:
+    """ "18 / 20", from hundredths of a point."""
+    return f"{phrases.format_points(score)} / {phrases.format_points(maximum)}"
 
 
 def is_from_tests(grade: Grade) -> bool:
@@ -54,12 +60,15 @@ def points_after_lateness(earned: int, maximum: int, late_percent: int, deducted
     )
 
 
-def grade_details(grade: Grade, rubric: Sequence[RubricLine] = ()) -> list[Text | str]:
-    """Rubric scores, feedback and files. `rubric` adds the maximum of each criterion."""
-    details: list[Text | str] = [*rubric_lines(grade.rubric, rubric), *essay_points(grade)]
+def grade_details(
+    grade: Grade, rubric: Sequence[RubricLine] = (), *, with_files: bool = True
+) -> list[Content]:
+    """Rubric scores, feedback and the names of files. `rubric` adds the maximum of each criterion."""
+    details: list[Content] = [*rubric_table(grade.rubric, rubric), *essay_points(grade)]
     if grade.feedback:
         details.append(join((f"{FEEDBACK_LABEL} ", quote(grade.feedback))))
-    return [*details, *(phrases.file_line(file.name, file.size) for file in grade.files)]
+    files = grade.files if with_files else ()
+    return [*details, *(phrases.file_line(file.name, file.size) for file in files)]
 
 
 def essay_points(grade: Grade) -> list[str]:
@@ -97,13 +106,13 @@ def release_one_button(grade: Grade, students: str) -> Button:
     return button(label, "release", grade.id, f"version={version_word(grade)}")
 
 
-def rubric_lines(scores: Sequence[RubricScore], rubric: Sequence[RubricLine]) -> list[str]:
+def rubric_table(scores: Sequence[RubricScore], rubric: Sequence[RubricLine]) -> list[Table]:
     """`rubric` adds the maximum of each criterion that it has."""
     most = {line.criterion: f" / {line.points}" for line in rubric}
-    return [
-        f"   {each.criterion}: {phrases.format_points(each.earned)}{most.get(each.criterion, '')}"
-        for each in scores
+    rows = [
+        (each.criterion, phrases.format_points(each.earned) + most.get(each.criterion, "")) for each in scores
     ]
+    return [Table((_("Criterion"), _("Points")), rows)] if rows else []
 
 
 def total_percent(total: CourseTotal) -> str:

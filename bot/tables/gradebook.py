@@ -11,6 +11,7 @@ from bot.client import Assignment, CourseTotal, Grade, User
 from bot.core import phrases
 from bot.core.i18n import _, ngettext
 from bot.replies.grade_lines import total_and_letter
+from bot.replies.people_lists import users_in_order
 
 Place = tuple[str, str]
 """A student's username and an assignment's id."""
@@ -46,7 +47,7 @@ class Gradebook:
 
     def total_hundredths(self, student: str) -> tuple[int, int]:
         """Score and maximum over all graded assignments, in hundredths of a point."""
-        own = [grade for (whose, _), grade in self.grades.items() if whose == student]
+        own = [grade for each in self.assignments if (grade := self.grades.get((student, each.id)))]
         return sum(grade.score_hundredths for grade in own), sum(grade.maximum for grade in own)
 
 
@@ -84,7 +85,7 @@ def grades_table(book: Gradebook) -> tuple[list[list[str]], list[str]]:
     """The header and a row for each student, and the notes on them."""
     titles = [f"{each.title} ({phrases.format_points(each.maximum)})" for each in book.assignments]
     rows = [[_("Student"), *titles, _("Total")]]
-    for student in sorted(book.students, key=lambda each: each.display_name.casefold()):
+    for student in users_in_order(book.students):
         grades = [book.grades.get((student.username, each.id)) for each in book.assignments]
         name = f"{student.display_name} ({student.username})"
         rows.append([name, *map(score_with_draft_mark, grades), total_text(book, student.username)])

@@ -12,7 +12,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot import charts
-from bot.charts import RANGES_MAX, Bar, Cell, as_lines, bars, heading_lines, histogram, picture, ranges, table
+from bot.charts import RANGES_MAX, Bar, Cell, as_rows, bars, heading_lines, histogram, picture, ranges, table
 from bot.core.i18n import ngettext, using_language
 from bot.core.phrases import shorten
 
@@ -89,12 +89,12 @@ def test_a_score_on_an_edge_belongs_to_the_range_that_begins_there() -> None:
 
 
 def test_the_words_show_a_bar_for_each_range() -> None:
-    assert as_lines(ranges([100, 150, 300], 4)) == ["0–1  0", "1–2 ██ 2", "2–3  0", "3–4 █ 1"]
+    assert as_rows(ranges([100, 150, 300], 4)) == [("1–2", "██ 2"), ("2–3", "0"), ("3–4", "█ 1")]
 
 
 def test_long_bars_are_drawn_in_proportion_and_none_vanishes() -> None:
-    lines = as_lines(ranges([50] * 400 + [150], 2))
-    assert [line.count("█") for line in lines] == [20, 1]
+    rows = as_rows(ranges([50] * 400 + [150], 2))
+    assert [bar.count("█") for _range, bar in rows] == [20, 1]
 
 
 @pytest.mark.parametrize("scores", [[], [0], [1_000] * 300])

@@ -7,6 +7,7 @@ import io
 from collections.abc import Iterator
 from fractions import Fraction
 
+from bot.core.blocks import Table
 from tests.classday.course import Course, Scene, scene
 from tests.classday.model import decimal
 
@@ -45,8 +46,9 @@ async def rule_differences(course: Course) -> list[str]:
     exported = {row["SIS Login ID"]: row["Current Grade"] for row in rows}
     for student in course.students:
         own = {course.model.assignments[id_].title: days for id_, days in spent[student.chat].items() if days}
-        expected = [f"{DAYS - sum(own.values())} of {DAYS} free late days left"]
-        expected += [f"{title}: {days} day" for title, days in own.items()]
+        left = f"{DAYS - sum(own.values())} of {DAYS} free late days left"
+        table = Table(("Assignment", "Days spent"), [(title, str(days)) for title, days in own.items()])
+        expected = [left, *table.text.plain.splitlines()]
         shown = (await student.do("/latedays")).text.plain
         if shown.splitlines()[: len(expected)] != expected:
             wrong.append(f"{student.username} has {expected}, not as in: {shown}")

@@ -108,7 +108,7 @@ async def test_only_the_button_that_says_so_connects_the_signed_in_account(
     )
     assert page.chat["user"] == ""
     grace = await room.open("grace")
-    assert "“x1” → a new account" in text_of(await grace.say("/approve"))
+    assert "“x1” · a new account" in text_of(await grace.say("/approve"))
 
 
 async def test_a_request_to_join_leaves_nothing_in_a_shared_browser(

@@ -56,12 +56,13 @@ def test_text_of_a_user_is_never_a_reference() -> None:
         (
             "okonkwo",
             ['/weights All 100: "Five logs", A1'],
-            "Calculate the course total like this? All, 100%: ",
+            "Calculate the course total like this? • All · 100% · ",
         ),
         (
             "okonkwo",
             ['/weights Rest 50: A1; "Five logs" 50: "Five logs"'],
-            'Calculate the course total like this? Rest, 50%: Clocks on paper "Five logs", 50%: Five logs',
+            "Calculate the course total like this? • Rest · 50% · Clocks on paper "
+            '• "Five logs" · 50% · Five logs',
         ),
     ],
 )

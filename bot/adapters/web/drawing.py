@@ -66,7 +66,8 @@ def _blocks(text: Text) -> list[Json]:
 
 def _fields(value: Any) -> Json:
     if isinstance(value, InPanel):
-        return {"blocks": _blocks(value.content)}
+        content = [] if value.opener else _blocks(value.content)
+        return {"blocks": content, "opener": value.opener, "buttons": _value(value.buttons)}
     return {_camel_case(each.name): _value(getattr(value, each.name)) for each in fields(value)}
 
 

@@ -26,15 +26,17 @@ from bot.autograder.overview import (
 )
 from bot.autograder.packing import ARCHIVE_NAME, CHECKED_BYTES_MAX, ZIP, packed, remarks_on_tests
 from bot.chat import Chat
-from bot.client import Assignment, Autograder, AutograderSettings, File, LmsError, Trial
+from bot.client import Assignment, Autograder, AutograderSettings, File, LmsError, TestLayout, Trial
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
 from bot.commands.autograder import router
 from bot.core import phrases
+from bot.core.blocks import Listing
 from bot.core.command import MAY_ASSIGN, Arg, BadFiles, BadValue, Choice, Option, OptionalFiles, Values
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, AnyText, LazyText, _, ngettext, unless_zero
 from bot.core.messages import Button, FileRef, Reply, file_too_large
 from bot.core.questions import CHOICES_MAX
+from bot.core.richtext import Content
 from bot.replies import PAGE, button, card, download_file, paginate, saved_card, upload_files
 from protos.errors import FIELD_ERRORS
 from protos.limits import FILE_BYTES_MAX
@@ -166,14 +168,13 @@ async def _overview(chat: Chat, assignment: Assignment) -> Reply:
         return card(
             _("{assignment} has no tests.", assignment=assignment.label),
             _("I take pytest files, an autograder for Gradescope, or a command that writes JUnit XML."),
-            buttons=[action_button(_("Add tests"), assignment.id, SET)],
+            buttons=[action_button(_("Add tests"), assignment.id, SET).primary],
         )
     tests = await chat.lms.autograder(assignment.id)
     changes = [action_button(_("Changes of the last rerun"), tests.id, CHANGES)] if tests.rerun else []
     return card(
         _("Tests of {assignment}", assignment=assignment.label),
-        *await _described(chat, tests),
-        _("Tested {tested}, waiting {waiting}", tested=tests.tested, waiting=tests.waiting),
+        *await _described(chat, tests, (_("Tested"), str(tests.tested)), (_("Waiting"), str(tests.waiting))),
         *overview.outdated_lines(tests),
         *overview.blocked_lines(tests),
         buttons=[
@@ -233,7 +234,10 @@ async def _save(chat: Chat, values: Values) -> Reply:
         _("Saved the tests of {assignment}", assignment=overview.title(tests)),
         _("Work is tested when it is handed in."),
         *overview.outdated_lines(tests),
-        buttons=[*([rerun_button(tests.id)] if tests.outdated else []), overview.try_button(tests.id)],
+        buttons=[
+            *([rerun_button(tests.id).primary] if tests.outdated else []),
+            overview.try_button(tests.id),
+        ],
     )
 
 
@@ -264,7 +268,7 @@ async def _offer_trial(chat: Chat, values: Values) -> Reply:
     _current, settings = await _settings(chat, values, values["files"])
     return card(
         _("Got {name}. Nothing is published.", name=settings.tests.name),
-        buttons=[_try_first(chat, values, settings, _("Try them on a solution"))],
+        buttons=[_try_first(chat, values, settings, _("Try them on a solution")).primary],
     )
 
 
@@ -329,11 +333,12 @@ def _changes(tests: Autograder, page: int | None) -> Reply:
     rerun = tests.rerun
     if rerun is None:
         return card(_("The work was not tested again yet."), buttons=[rerun_button(tests.id)])
-    shown = paginate(rerun.changes, page, COMMAND, tests.id, CHANGES, size=CHANGES_ON_PAGE)
-    is_last = not rerun.changes or shown.items[-1] is rerun.changes[-1]
+    rows = overview.changes_by_name(rerun)
+    shown = paginate(rows, page, COMMAND, tests.id, CHANGES, size=CHANGES_ON_PAGE)
+    is_last = not rows or shown.items[-1] is rows[-1]
     return card(
         f"{overview.title(tests)}: {overview.changed_line(rerun)}",
-        *map(overview.change_line, shown.items),
+        Listing(shown.items),
         *(phrases.and_more(rerun.changed - len(rerun.changes)) if is_last else []),
         *shown.place,
         *unless_zero("{count} run has not finished.", "{count} runs have not finished.", rerun.waiting),
@@ -385,19 +390,15 @@ def _without_tests(assignment_id: str) -> BadValue:
     return BadValue(_("{assignment} has no tests.", assignment=phrases.item_label(assignment_id)))
 
 
-async def _how(chat: Chat, tests: Autograder | Trial) -> list[str]:
-    """The layout and the environments."""
+async def _how(chat: Chat, tests: Autograder | Trial, *more: tuple[str, str | None]) -> list[Content]:
     environments = await chat.lms.test_environments()
-    return [
-        *options.describe_layout(tests.settings, has_setup_script=tests.has_setup_script),
-        *options.describe_environments(tests.settings.environment, environments),
-    ]
+    return options.describe(tests.settings, environments, *more, has_setup_script=tests.has_setup_script)
 
 
-async def _described(chat: Chat, tests: Autograder) -> list[str]:
-    return [
-        phrases.file_line(tests.settings.tests.name, tests.settings.tests.size),
-        *await _how(chat, tests),
-        *options.describe_rules(tests.settings, tests.full_score),
-        overview.points_line(tests),
-    ]
+async def _described(chat: Chat, tests: Autograder, *more: tuple[str, str]) -> list[Content]:
+    settings = tests.settings
+    file = (_("File"), phrases.file_line(settings.tests.name, settings.tests.size))
+    details = await _how(chat, tests, file, *options.rule_facts(settings, tests.full_score), *more)
+    if settings.layout is TestLayout.GRADESCOPE and not tests.full_score:
+        details.append(_("Scores count as points. If their maximum is lower, set full_score= to it."))
+    return [*details, overview.points_line(tests)]

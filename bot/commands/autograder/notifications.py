@@ -8,9 +8,10 @@ from bot.client import Autograder, Event, TestRun, TestRunState, Trial
 from bot.commands.autograder import router
 from bot.commands.routing import Notice, menu_button
 from bot.core import phrases
+from bot.core.blocks import Listing
 from bot.core.dates import Calendar
 from bot.core.i18n import _
-from bot.core.richtext import lines
+from bot.core.richtext import Content, lines
 from bot.replies import button, in_rows
 from protos import lms_pb2 as lms
 
@@ -29,7 +30,7 @@ def finished(event: Event, run: TestRun, calendar: Calendar) -> Notice | None:
     if reports.all_pass(run.report):
         details.append(_("Your grade follows. It can also depend on tests that you do not see."))
     elif run.report.tests or run.report.exceeded:
-        buttons.append(button(_("Hand in again"), "submit", run.assignment_id))
+        buttons.append(button(_("Hand in again"), "submit", run.assignment_id).primary)
     return Notice(headline, lines(*details), in_rows(buttons))
 
 
@@ -55,9 +56,9 @@ def rerun_finished(event: Event, tests: Autograder, calendar: Calendar) -> Notic
     if rerun is None or rerun.waiting:
         return None  # A later rerun has taken its place.
     hidden = max(rerun.changed, len(rerun.changes)) - CHANGES_SHOWN
-    details = [
+    details: list[Content] = [
         overview.changed_line(rerun),
-        *map(overview.change_line, rerun.changes[:CHANGES_SHOWN]),
+        Listing(overview.changes_by_name(rerun)[:CHANGES_SHOWN]),
         *phrases.and_more(hidden),
         *overview.blocked_lines(tests),
     ]

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Collection, Iterable, Sequence
+from collections.abc import Collection, Sequence
 
 from bot import arguments
 from bot.arguments.letter_scales import exact_percent
@@ -20,12 +20,14 @@ from bot.client import (
 )
 from bot.commands.gradebook import router
 from bot.core import phrases
+from bot.core.blocks import Badge, Facts, Listing, Row, Table, facts
 from bot.core.command import MAY_ASSIGN, PREPARED, BadValue, Card, Values
 from bot.core.errors import asking_again, unless_outdated
-from bot.core.i18n import N_, _, ngettext, words_in_all_languages
+from bot.core.i18n import N_, _, unless_zero, words_in_all_languages
 from bot.core.messages import Reply
+from bot.core.richtext import Content
 from bot.replies import button, card, saved_card
-from bot.replies.grade_lines import total_and_letter, total_percent
+from bot.replies.grade_lines import out_of, total_and_letter, total_percent
 from protos.limits import QUESTION_CHARACTERS_MAX
 from protos.shared.numbers import parse_percent
 
@@ -76,34 +78,40 @@ def _group(words: str, existing: Collection[str]) -> GradeGroup:
     )
 
 
-def total_lines(
-    total: CourseTotal, details: Callable[[GroupTotal], Iterable[str]] = lambda group: ()
-) -> list[str]:
-    """The total, its groups with their `details`, and the formula with the student's numbers."""
-    if total.percent_hundredths is None:
-        return [_("Course total: no grades yet")]
-    counted = [group for group in total.groups if group.maximum]
-    return [
-        _("Course total: {percent}", percent=total_and_letter(total)),
-        *(line for group in total.groups for line in (_group_line(group), *details(group))),
-        _("Formula: {formula} = {percent}", formula=_formula(counted), percent=total_percent(total)),
-    ]
-
-
-def standing_lines(progress: Progress) -> list[str]:
+def standing(progress: Progress) -> str:
     """The course total, or the sum of the points if the course has no total."""
-    if progress.total is not None:
-        return total_lines(progress.total)
+    if (total := progress.total) is not None:
+        if total.percent_hundredths is None:
+            return _("Course total: no grades yet")
+        return _("Course total: {percent}", percent=total_and_letter(total))
     if not progress.maximum:
-        return [_("Nothing is graded yet.")]
-    return [
-        _(
-            "{points} of {points_max} points so far ({percent})",
-            points=phrases.format_points(progress.score_hundredths),
-            points_max=phrases.format_points(progress.maximum),
-            percent=exact_percent(10 * (1000 * progress.score_hundredths // progress.maximum)),
-        )
-    ]
+        return _("Nothing is graded yet.")
+    return _(
+        "{points} of {points_max} points so far ({percent})",
+        points=phrases.format_points(progress.score_hundredths),
+        points_max=phrases.format_points(progress.maximum),
+        percent=exact_percent(10 * (1000 * progress.score_hundredths // progress.maximum)),
+    )
+
+
+def total_details(total: CourseTotal | None) -> list[Content]:
+    """The groups of a total, and its formula."""
+    if total is None or total.percent_hundredths is None:
+        return []
+    head = [_("Group"), _("Weight"), _("Points")]
+    rows = [[group.name, _weight_text(group), _group_points(group)] for group in total.groups]
+    if any(group.dropped for group in total.groups):
+        head.append(_("Dropped"))
+        rows = [
+            [*row, phrases.item_labels(group.dropped)] for row, group in zip(rows, total.groups, strict=True)
+        ]
+    return [Table(head, rows), formula(total)]
+
+
+def formula(total: CourseTotal) -> Facts:
+    """With the student's numbers."""
+    counted = [group for group in total.groups if group.maximum]
+    return facts((_("Formula"), f"{_formula(counted)} = {total_percent(total)}"))
 
 
 def _weight(group: GradeGroup | GroupTotal) -> int:
@@ -116,21 +124,12 @@ def _weight_text(group: GradeGroup | GroupTotal) -> str:
     return _("extra credit, up to {percent}", percent=weight) if group.extra_credit else weight
 
 
-def _group_line(group: GroupTotal) -> str:
-    values = {"group": group.name, "weight": _weight_text(group)}
-    if not group.maximum:
-        return _("{group} ({weight}): no grades yet", **values)
-    values |= {
-        "points": phrases.format_points(group.score_hundredths),
-        "points_max": phrases.format_points(group.maximum),
-    }
-    if group.dropped:
-        return _(
-            "{group} ({weight}): {points} of {points_max} points, without the lowest ({dropped})",
-            dropped=phrases.item_labels(group.dropped),
-            **values,
-        )
-    return _("{group} ({weight}): {points} of {points_max} points", **values)
+def _group_points(group: GroupTotal) -> str:
+    return out_of(group.score_hundredths, group.maximum) if group.maximum else _("no grades yet")
+
+
+def group_heading(group: GroupTotal) -> str:
+    return f"{group.name} ({_weight_text(group)}): {_group_points(group)}"
 
 
 def _formula(groups: Sequence[GroupTotal]) -> str:
@@ -157,20 +156,14 @@ def _weighted_mean(groups: Sequence[GroupTotal]) -> str:
     return f"({terms}) / {phrases.format_points(sum(map(_weight, groups)))}"
 
 
-def describe_weights(weights: GradeWeights) -> list[str]:
-    return [*map(_describe_group, weights.groups), *not_counted(weights)]
+def describe_weights(weights: GradeWeights) -> list[Content]:
+    return [Listing([*map(_group_row, weights.groups)]), *not_counted(weights)]
 
 
-def _describe_group(group: GradeGroup) -> str:
-    assignments = phrases.item_labels(group.assignment_ids) or "–"
-    values = {"group": group.name, "weight": _weight_text(group), "assignments": assignments}
-    if not group.drop_lowest:
-        return _("{group}, {weight}: {assignments}", **values)
-    return ngettext(
-        "{group}, {weight}: {assignments}, without the lowest grade",
-        "{group}, {weight}: {assignments}, without the {count} lowest grades",
-        group.drop_lowest,
-        **values,
+def _group_row(group: GradeGroup) -> Row:
+    dropped = unless_zero("without the lowest grade", "without the {count} lowest grades", group.drop_lowest)
+    return Row(
+        group.name, [phrases.item_labels(group.assignment_ids), *dropped], badge=Badge(_weight_text(group))
     )
 
 
@@ -227,7 +220,7 @@ async def _show_weights(chat: Chat) -> Reply:
     return card(
         _("Course total"),
         *describe_weights(weights),
-        _("Defined by {author}, {when}", author=weights.author, when=chat.calendar.absolute(weights.set_at)),
+        facts((_("Defined by"), weights.author), (_("Defined on"), chat.calendar.absolute(weights.set_at))),
         buttons=[button(_("Gradebook"), "gradebook")],
     )
 

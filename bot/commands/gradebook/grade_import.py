@@ -24,9 +24,11 @@ from bot.client import (
 from bot.commands.gradebook import router
 from bot.commands.gradebook.grade_requests import dry_run, import_all
 from bot.core import phrases
+from bot.core.blocks import Badge, Listing, Row, Tone
 from bot.core.command import PREPARED, STAFF, Arg, BadValue, Card, Choice, Option, Part, Values
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import Button, Reply
+from bot.core.richtext import Content, Text, with_formulas
 from bot.replies import button, card, saved_card
 from bot.replies.grade_lines import excuse_warning, grade_points, points_after_lateness
 from bot.tables import csv_files
@@ -58,8 +60,8 @@ class CheckedSheet:
 
     graded: Sequence[str] = ()
     """The submissions whose grades change."""
-    details: Sequence[str] = ()
-    """The lines of the card."""
+    details: Sequence[Content] = ()
+    """The content of the card."""
     prepared: str = ""
     nothing: BadValue | None = None
     """Why there is nothing to import."""
@@ -188,7 +190,7 @@ async def check_sheet(
         zip(changed, result.changes, strict=True),
         key=lambda each: (not is_of_other(each[0]), not each[0].found.bonus, not _replaced_text(*each)),
     )
-    details = [
+    details: list[Content] = [
         _import_counts(
             result.counts.added, result.counts.changed, len(found.grades) - len(skipped) - len(changed)
         ),
@@ -205,7 +207,7 @@ async def check_sheet(
         ),
         *reasons_shown,
         *_warnings(changed, book, sum(map(is_of_other, changed))),
-        *(_describe(chat, change, outcome, book) for change, outcome in shown[:CHANGES_SHOWN]),
+        Listing([_change_row(chat, change, outcome, book) for change, outcome in shown[:CHANGES_SHOWN]]),
         *phrases.and_more(len(shown) - CHANGES_SHOWN),
         *left_out,
         *([sheet.remark] if sheet.remark else []),
@@ -291,7 +293,7 @@ def _with_current_grade(problem: Problem, change: Change) -> Problem:
     )
 
 
-def _describe(chat: Chat, change: Change, outcome: GradeChange, book: Gradebook) -> str:
+def _change_row(chat: Chat, change: Change, outcome: GradeChange, book: Gradebook) -> Row:
     found, before = change.found, change.before
     name = next(each.name for each in book.students if each.username == found.student)
     assignment = next(each for each in book.assignments if each.id == found.assignment_id)
@@ -299,21 +301,21 @@ def _describe(chat: Chat, change: Change, outcome: GradeChange, book: Gradebook)
     points = points_after_lateness(outcome.earned, maximum, outcome.late_percent, outcome.deducted_hundredths)
     if found.excused:
         points = str(EXCUSED)
-    if before is None:
-        line = _("{student}, {assignment}: {value}, new", student=name, assignment=title, value=points)
-    elif points == grade_points(before):
-        line = f"{name}, {title}: {points}"
-    else:
-        when = chat.calendar.absolute(before.graded_at)
-        line = f"{name}, {title}: {grade_points(before)} ({before.grader}, {when}) → {points}"
+    badge, details = Badge(_("New"), Tone.NEW), [points]
+    if before is not None:
+        badge = Badge(_("Changed"), Tone.WARNING)
+        if points != grade_points(before):
+            when = chat.calendar.absolute(before.graded_at)
+            details = [f"{grade_points(before)} ({before.grader}, {when}) → {points}"]
     if found.rubric and sum(each.earned for each in found.rubric) == outcome.earned:
-        line += f" ({' + '.join(phrases.format_points(each.earned) for each in found.rubric)})"
+        details[0] += f" ({' + '.join(phrases.format_points(each.earned) for each in found.rubric)})"
     rival = change.rival
     if rival and not found.excused and rival.score_hundredths > outcome.earned - outcome.deducted_hundredths:
-        line += "; " + _("another attempt has {points}, and the best one counts", points=grade_points(rival))
-    if not outcome.new_feedback:
-        return line
-    return _with_feedback(line, found.feedback, _replaced_text(change, outcome))
+        details.append(_("another attempt has {points}, and the best one counts", points=grade_points(rival)))
+    feedback = (
+        _new_feedback(found.feedback, _replaced_text(change, outcome)) if outcome.new_feedback else None
+    )
+    return Row(f"{name}, {title}", details, badge=badge, body=feedback)
 
 
 def _replaced_text(change: Change, outcome: GradeChange) -> str:
@@ -322,10 +324,11 @@ def _replaced_text(change: Change, outcome: GradeChange) -> str:
 
 
 def _releases(assignments: Sequence[str]) -> list[Button]:
-    return [
+    buttons = [
         button(_("Release the grades of {assignment}", assignment=phrases.item_label(each)), "release", each)
         for each in assignments[:RELEASES_OFFERED]
     ]
+    return [buttons[0].primary] if len(buttons) == 1 else buttons
 
 
 def _fingerprint(content: bytes, found: Sequence[FoundGrade]) -> str:
@@ -342,17 +345,12 @@ def _import_counts(added: int, changed: int, unchanged: int) -> str:
     )
 
 
-def _with_feedback(change: str, feedback: str, replaced: str) -> str:
+def _new_feedback(feedback: str, replaced: str) -> Text:
     """`replaced` is the old feedback, shown in full because the user may not know it; it can be empty."""
-    new = phrases.shorten(feedback)
+    new, old = phrases.shorten(feedback), phrases.excerpt(" ".join(replaced.split()), _REPLACED_SHOWN)
     if not replaced:
-        return _("{change}, feedback: “{feedback}”", change=change, feedback=new)
-    return _(
-        "{change}, feedback: “{feedback}” instead of “{replaced}”",
-        change=change,
-        feedback=new,
-        replaced=phrases.excerpt(" ".join(replaced.split()), _REPLACED_SHOWN),
-    )
+        return with_formulas(_("Feedback: “{feedback}”", feedback=new))
+    return with_formulas(_("Feedback: “{feedback}” instead of “{replaced}”", feedback=new, replaced=old))
 
 
 def _warnings(changes: Sequence[Change], book: Gradebook, of_others: int) -> Iterator[str]:

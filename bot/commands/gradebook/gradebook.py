@@ -5,21 +5,24 @@ from __future__ import annotations
 import asyncio
 import secrets
 from collections.abc import Sequence
-from dataclasses import replace
 from datetime import datetime
+from functools import partial
 
 from bot.arguments.sections import SECTION, by_section
 from bot.charts import Cell, heading_lines, table
 from bot.chat import Chat
-from bot.client import Assignment, Grade, GradeWeights, Progress
+from bot.client import Assignment, Grade, Progress
 from bot.commands.gradebook import router
 from bot.commands.gradebook.course_total import not_counted
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.blocks import SEPARATOR, Badge, Listing, Row, facts, only_in_panel
 from bot.core.command import SECTIONS, STAFF, Arg, BadValue, Values
-from bot.core.i18n import N_, _, ngettext
+from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import GRADEBOOK, Document, OutgoingFile, Reply
-from bot.replies import PAGE, ListPage, button, card, read_page
+from bot.core.richtext import Content, plain
+from bot.replies import NAME_SEARCH, PAGE, button, card, read_page, searched
+from bot.replies.people_lists import nobody_matches
 from bot.tables import csv_files, workbooks
 from bot.tables.gaps import table_files
 from bot.tables.grade_export import (
@@ -75,12 +78,13 @@ def _form(word: str) -> str:
     ),
     PAGE,
     SECTION,
+    NAME_SEARCH,
     aside=True,
 )
 @by_section("gradebook")
 async def show_gradebook(chat: Chat, values: Values) -> Reply:
     if values["form"] is None:
-        return await _in_the_chat(chat, values["page"])
+        return await _in_the_chat(chat, values["page"], values["search"] or "")
     book = await read_gradebook(chat)
     if not book.students:
         return card(_("There are no students yet."), buttons=[menu_button("assignments")])
@@ -91,9 +95,14 @@ async def show_gradebook(chat: Chat, values: Values) -> Reply:
     return _as_file(book, values["form"])
 
 
-async def _in_the_chat(chat: Chat, page: int | None) -> Reply:
+async def _in_the_chat(chat: Chat, page: int | None, words: str) -> Reply:
     """Reads only the grades of the students on the page."""
-    shown = await read_page(chat.lms.progress_part, page, "gradebook", size=STUDENTS_SHOWN)
+    fetch = partial(chat.lms.progress_part, words=words)
+    shown = await read_page(
+        fetch, page, "gradebook", *searched(words), size=STUDENTS_SHOWN, by_family_name=True
+    )
+    if words and not shown.total:
+        return card(nobody_matches(words), buttons=[button(_("Gradebook"), "gradebook")])
     if not shown.total:
         return card(_("There are no students yet."), buttons=[menu_button("assignments")])
     found = await chat.lms.assignments()
@@ -105,45 +114,28 @@ async def _in_the_chat(chat: Chat, page: int | None) -> Reply:
     book = Gradebook((), assignments, {}, totals=totals)
     weights = await chat.lms.grade_weights() if totals else None
     book = without_withdrawn(with_grades(book, [each for own in grades for each in own]))
-    # Any grade can have changed since the last request.
-    document = Document(GRADEBOOK, secrets.token_hex(4), sections=SECTIONS.get())
-    return replace(await _chat_card(book, shown, weights), document=document)
-
-
-async def _chat_card(book: Gradebook, shown: ListPage[Progress], weights: GradeWeights | None) -> Reply:
-    """`book` has the grades of the students shown."""
-    drafts = sum(each.drafts for each in book.assignments)
-    lines = []
-    for student in shown.items:
-        scores = [
-            f"{_short_label(each)} {score_with_draft_mark(book.grades.get((student.student, each.id)))}"
-            for each in book.assignments
-        ]
-        name, total = student.student_name, total_text(book, student.student)
-        lines.append(
-            _("{student}: {scores}; total {total}", student=name, scores=", ".join(scores), total=total)
-        )
     headline = _(
         "Gradebook: {students}, {assignments}",
         students=ngettext("{count} student", "{count} students", shown.total),
         assignments=ngettext("{count} assignment", "{count} assignments", len(book.assignments)),
     )
-    newest = book.assignments[-COLUMNS_SHOWN:]
-    columns = [_("Student"), *_column_titles(newest), _("Total")]
-    rows = [
-        [
-            Cell(student.student_name),
-            *(_cell(book.grades.get((student.student, each.id))) for each in newest),
-            Cell(total_text(book, student.student)),
-        ]
-        for student in shown.items
-    ]
-    return card(
-        headline,
-        *map(_assignment_line, book.assignments),
-        *lines,
+    drafts = sum(each.drafts for each in book.assignments)
+    scores: list[Content] = [
+        Listing([*map(_assignment_row, book.assignments)], _("Assignments")),
+        Listing([_student_row(book, each) for each in shown.items], _("Students")),
         *shown.place,
         *drafts_included(drafts),
+    ]
+    # Any grade can have changed since the last request. The panel has its own search.
+    document = None if words else Document(GRADEBOOK, secrets.token_hex(4), sections=SECTIONS.get())
+    summary = facts(
+        (_("Graded"), str(sum(each.graded for each in book.assignments))),
+        (_("Not released yet"), str(drafts) if drafts else None),
+    )
+    return card(
+        headline,
+        *([] if words or SECTIONS.get() else [summary]),  # It counts the whole class.
+        *([only_in_panel(_("Open the gradebook"), *scores, buttons=shown.pager)] if document else scores),
         *(not_counted(weights) if weights is not None else []),
         buttons=[
             button(_("Excel workbook"), "gradebook", XLSX),
@@ -152,8 +144,35 @@ async def _chat_card(book: Gradebook, shown: ListPage[Progress], weights: GradeW
             button(_("CSV file, one row per grade"), "gradebook", LONG),
         ],
         pager=shown.pager,
-        files=await table("gradebook.png", headline, columns, rows),
+        files=() if chat.has_history else await _picture(headline, book, shown.items),
+        document=document,
     )
+
+
+def _student_row(book: Gradebook, student: Progress) -> Row:
+    """Names only the assignments with a grade."""
+    scores = [
+        f"{_short_label(each)} {score_with_draft_mark(grade)}"
+        for each in book.assignments
+        if (grade := book.grades.get((student.student, each.id)))
+    ]
+    if not scores:
+        return Row(student.student_name, badge=Badge(_("no grades yet")))
+    total = Badge(_("total {percent}", percent=total_text(book, student.student)))
+    return Row(student.student_name, badge=total, body=plain(SEPARATOR.join(scores)))
+
+
+async def _picture(headline: str, book: Gradebook, students: Sequence[Progress]) -> tuple[OutgoingFile, ...]:
+    newest = book.assignments[-COLUMNS_SHOWN:]
+    rows = [
+        [
+            Cell(student.student_name),
+            *(_cell(book.grades.get((student.student, each.id))) for each in newest),
+            Cell(total_text(book, student.student)),
+        ]
+        for student in students
+    ]
+    return await table("gradebook.png", headline, [_("Student"), *_column_titles(newest), _("Total")], rows)
 
 
 def _for_canvas(book: Gradebook, now: datetime) -> Reply:
@@ -245,19 +264,13 @@ def _column_titles(assignments: Sequence[Assignment]) -> list[str]:
     ]
 
 
-def _assignment_line(assignment: Assignment) -> str:
-    values = {
-        "label": assignment.label,
-        "graded": assignment.graded,
-        "points_max": phrases.format_points(assignment.maximum),
-    }
-    if assignment.drafts:
-        return _(
-            "{label}: {graded} graded (drafts: {drafts}), maximum {points_max}",
-            drafts=assignment.drafts,
-            **values,
-        )
-    return _("{label}: {graded} graded, maximum {points_max}", **values)
+def _assignment_row(assignment: Assignment) -> Row:
+    details = [
+        _("{count} graded", count=assignment.graded),
+        *unless_zero("{count} draft grade", "{count} draft grades", assignment.drafts),
+        _("maximum {points}", points=phrases.format_points(assignment.maximum)),
+    ]
+    return Row(assignment.label, details)
 
 
 def _cell(grade: Grade | None) -> Cell:

@@ -11,19 +11,21 @@ from bot.client import (
 from bot.commands.gradebook import router
 from bot.commands.gradebook.course_total import describe_weights
 from bot.commands.routing import Notice, menu_button
+from bot.core.blocks import Badge, Listing, Row
 from bot.core.dates import Calendar
 from bot.core.i18n import _, ngettext
 from bot.core.phrases import and_more
 from bot.core.richtext import lines
 from bot.replies import button
 from protos import lms_pb2 as lms
+from protos.shared.name_order import by_family_name
 
 
 @router.notification(GradeWeights, lms.EVENT_KIND_GRADE_WEIGHTS_CHANGED)
 def weights_changed(event: Event, weights: GradeWeights, calendar: Calendar) -> Notice:
     if not weights.groups:
         return Notice(_("There is no course total any more"), "", menu_button("grades"))
-    details = "\n".join(describe_weights(weights))
+    details = lines(*describe_weights(weights))
     return Notice(_("How your course total is calculated"), details, menu_button("grades"))
 
 
@@ -46,9 +48,14 @@ def totals_corrected(event: Event, corrected: CorrectedTotals, calendar: Calenda
             "Earlier releases dropped the grades with the lowest percentage. Now the grades are dropped "
             "without which the total is highest. The students are not notified."
         ),
-        *(
-            f"{each.student_name}: {exact_percent(each.before)} → {exact_percent(each.after)}"
-            for each in corrected.totals
+        Listing(
+            [
+                Row(
+                    each.student_name,
+                    badge=Badge(f"{exact_percent(each.before)} → {exact_percent(each.after)}"),
+                )
+                for each in sorted(corrected.totals, key=lambda each: by_family_name(each.student_name))
+            ]
         ),
         *and_more(corrected.count - len(corrected.totals)),
     )

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import partial
 
 from bot import arguments
 from bot.arguments.people import (
@@ -12,7 +13,7 @@ from bot.arguments.people import (
     unknown_student,
 )
 from bot.arguments.sections import SECTION, by_section
-from bot.charts import Bar, as_lines, bars, histogram, ranges
+from bot.charts import Bar, as_rows, bars, histogram, ranges
 from bot.chat import Chat
 from bot.client import Part, Progress
 from bot.commands.assignments.assignments import (
@@ -21,17 +22,19 @@ from bot.commands.assignments.assignments import (
     find_assignment,
 )
 from bot.commands.gradebook import router
-from bot.commands.gradebook.course_total import standing_lines
+from bot.commands.gradebook.course_total import standing, total_details
 from bot.commands.gradebook.total_questions import TOTAL_ARGS, answer_about_total
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.blocks import Badge, Facts, Listing, Row, Table, facts
 from bot.core.command import MAY_RELEASE, STAFF, STUDENTS, Option, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply, Role
-from bot.core.richtext import code
+from bot.core.richtext import Content
 from bot.core.richtext import label as one_line
-from bot.replies import PAGE, button, card, read_page
+from bot.replies import NAME_SEARCH, PAGE, button, card, read_page, searched
 from bot.replies.grade_lines import grade_points, total_and_letter
+from bot.replies.people_lists import nobody_matches
 
 EXAMPLE = "/progress"
 CHART_NAME = "progress.png"
@@ -56,33 +59,37 @@ async def show_statistics(chat: Chat, values: Values) -> Reply:
     assignment = await find_assignment(chat, values["assignment"])
     stats = await chat.lms.statistics(assignment.id)
     title = assignment.label
-    details = [
-        _(
-            "Handed in {submitted} of {students}: {late} late, {overdue} overdue",
-            submitted=stats.submitted,
-            students=stats.students,
-            late=stats.late,
-            overdue=stats.missing,
-        ),
-        _("Graded {graded}, released {released}", graded=stats.graded, released=stats.released),
-        *([_("Excused {excused}", excused=stats.excused)] if stats.excused else []),
-    ]
+    counts = facts(
+        (_("Handed in"), _count_of(stats.submitted, stats.students)),
+        (_("Late"), str(stats.late)),
+        (_("Overdue"), str(stats.missing)),
+        (_("Graded"), str(stats.graded)),
+        (_("Released"), str(stats.released)),
+        (_("Excused"), str(stats.excused) if stats.excused else None),
+    )
     missing = [button(_("Missing work"), "missing", assignment.id)] if stats.missing else []
     buttons = [menu_button("pending", assignment.id), *missing, button(_("Gradebook"), "gradebook")]
     if values["about"]:
         drafts = stats.graded - stats.released
         if drafts and chat.roles & MAY_RELEASE:
-            buttons.insert(0, button(_("Release {assignment}", assignment=title), "release", assignment.id))
+            release = button(_("Release {assignment}", assignment=title), "release", assignment.id)
+            buttons.insert(0, release.primary)
         ungraded = await chat.lms.submissions_part(Part(0, 1), assignment.id, pending=True)
         headline = _released(title, stats.released, stats.graded + ungraded.total)
-        return card(headline, *details, buttons=buttons)
+        return card(headline, counts, buttons=buttons)
     scores = stats.scores_hundredths
     failed = await _failed_tests(chat, assignment.id) if assignment.autograded else []
     if not scores:
-        nothing = _("Nothing is graded yet.")
-        return card(f"{title}: {details[0]}", *details[1:], nothing, *failed, buttons=buttons)
+        headline = _("Statistics of {assignment}", assignment=title)
+        return card(headline, counts, _("Nothing is graded yet."), *failed, buttons=buttons)
     # A bonus can exceed the maximum.
     counted = ranges(scores, -(-max(stats.maximum, scores[-1]) // 100))
+    quartiles = map(phrases.format_points, (stats.lower_quartile_hundredths, stats.upper_quartile_hundredths))
+    spread = facts(
+        (_("Lowest score"), phrases.format_points(scores[0])),
+        (_("Quartiles"), phrases.names_together([*quartiles])),
+        (_("Highest score"), phrases.format_points(scores[-1])),
+    )
     return card(
         _(
             "{assignment}: mean {mean}, median {median}, of {points_max}",
@@ -91,18 +98,13 @@ async def show_statistics(chat: Chat, values: Values) -> Reply:
             median=phrases.format_points(stats.median_hundredths),
             points_max=phrases.format_points(stats.maximum),
         ),
-        *details,
-        _(
-            "Quartiles {lower} and {upper}, lowest {least}, highest {most}",
-            lower=phrases.format_points(stats.lower_quartile_hundredths),
-            upper=phrases.format_points(stats.upper_quartile_hundredths),
-            least=phrases.format_points(scores[0]),
-            most=phrases.format_points(scores[-1]),
-        ),
-        *(code(line) for line in as_lines(counted)),
+        Facts([*counts.facts, *spread.facts]),
+        Table((_("Score"), _("Students")), as_rows(counted)),
         *failed,
         buttons=buttons,
-        files=await histogram(
+        files=()
+        if chat.has_history
+        else await histogram(
             f"{assignment.id}-scores.png",
             _("Statistics of {assignment}", assignment=assignment.title),
             counted,
@@ -112,18 +114,16 @@ async def show_statistics(chat: Chat, values: Values) -> Reply:
     )
 
 
-async def _failed_tests(chat: Chat, assignment_id: str) -> list[str]:
+def _count_of(part: int, whole: int) -> str:
+    return _("{part} of {whole}", part=part, whole=whole)
+
+
+async def _failed_tests(chat: Chat, assignment_id: str) -> list[Table]:
     tests = (await chat.lms.autograder(assignment_id)).failed_tests[:FAILED_TESTS_SHOWN]
-    lines = [
-        _(
-            "{test}: {failed} of {students}",
-            test=phrases.shorten(one_line(each.name), 100),
-            failed=each.failed,
-            students=each.students,
-        )
-        for each in tests
+    rows = [
+        (phrases.shorten(one_line(each.name), 100), _count_of(each.failed, each.students)) for each in tests
     ]
-    return [_("Tests that most students of the class fail:"), *lines] if lines else []
+    return [Table((_("Most failed tests"), _("Students")), rows)] if rows else []
 
 
 def _released(title: str, released: int, expected: int) -> str:
@@ -148,6 +148,7 @@ def _released(title: str, released: int, expected: int) -> str:
     Option("grade", N_("With a student: the assignment whose grade comes first."), parse=ASSIGNMENT.parse),
     STUDENT,
     SECTION,
+    NAME_SEARCH,
     *TOTAL_ARGS,
     aside=True,
     label=N_("Progress"),
@@ -163,20 +164,22 @@ async def show_progress(chat: Chat, values: Values) -> Reply:
         return await _student_card(chat, progress, values["grade"])
     if asks_about_total:
         return await answer_about_total(chat, "", values)
-    shown = await read_page(chat.lms.progress_part, values["page"], "progress")
+    words = values["search"] or ""
+    fetch = partial(chat.lms.progress_part, words=words)
+    shown = await read_page(fetch, values["page"], "progress", *searched(words), by_family_name=True)
     if chat.role is Role.STUDENT and shown.total:
         (own,) = shown.items
-        return card(
-            *_lines(own), buttons=[menu_button("grades")], files=await _student_chart(_("Your progress"), own)
-        )
+        chart = await _student_chart(chat, _("Your progress"), own)
+        return card(standing(own), *_details(own), buttons=[menu_button("grades")], files=chart)
     headline = ngettext("{count} student", "{count} students", shown.total)
     return card(
-        headline,
-        *(_student_line(each) for each in shown.items),
+        nobody_matches(words) if words and not shown.total else headline,
+        *shown.name_search(words),
+        Listing([*map(_student_row, shown.items)]),
         *shown.place,
         buttons=[menu_button("pending")],
         pager=shown.pager,
-        files=await _chart(headline, shown.items),
+        files=await _chart(chat, headline, shown.items),
     )
 
 
@@ -190,12 +193,13 @@ async def _progress_of(chat: Chat, words: str) -> Progress:
 
 async def _student_card(chat: Chat, progress: Progress, assignment_id: str | None) -> Reply:
     grade = [await _grade_line(chat, progress.student, assignment_id)] if assignment_id else []
-    standing, *details = *grade, *_lines(progress)
+    first, *others = *grade, standing(progress)
     return card(
-        f"{progress.student_name}: {standing}",
-        *details,
+        f"{progress.student_name}: {first}",
+        *others,
+        *_details(progress),
         buttons=[menu_button("submissions", f"student={progress.student}")],
-        files=await _student_chart(progress.student_name, progress),
+        files=await _student_chart(chat, progress.student_name, progress),
     )
 
 
@@ -207,39 +211,23 @@ async def _grade_line(chat: Chat, student: str, assignment_id: str) -> str:
     return ", ".join([title, grade_points(grades[-1]), *([] if grades[-1].released else [_("draft")])])
 
 
-def _lines(progress: Progress) -> list[str]:
-    """The lines about one student. The first has their total."""
-    return [
-        *standing_lines(progress),
-        ngettext(
-            "Read {read} of {count} material",
-            "Read {read} of {count} materials",
-            progress.materials,
-            read=progress.materials_read,
-        ),
-        ngettext(
-            "Handed in {done} of {count} assignment",
-            "Handed in {done} of {count} assignments",
-            progress.assignments,
-            done=progress.assignments_submitted,
-        ),
-        *([_("{count} graded", count=progress.assignments_graded)] if progress.assignments_graded else []),
-    ]
+def _details(progress: Progress) -> list[Content]:
+    counts = facts(
+        (_("Materials read"), _count_of(progress.materials_read, progress.materials)),
+        (_("Handed in"), _count_of(progress.assignments_submitted, progress.assignments)),
+        (_("Graded"), str(progress.assignments_graded) if progress.assignments_graded else None),
+    )
+    return [*total_details(progress.total), counts]
 
 
-def _student_line(progress: Progress) -> str:
+def _student_row(progress: Progress) -> Row:
     read, handed_in, points = (label for label, _fraction in _shares(progress))
-    values = {"student": progress.student_name, "read": read, "handed_in": handed_in}
-    if not progress.assignments_graded:
-        return _("{student}: read {read}, handed in {handed_in}, no grades yet", **values)
-    if progress.total is not None:
-        return _(
-            "{student}: read {read}, handed in {handed_in}, {points} points, course total {percent}",
-            **values,
-            points=points,
-            percent=total_and_letter(progress.total),
-        )
-    return _("{student}: read {read}, handed in {handed_in}, {points} points", **values, points=points)
+    details = [_("read {share}", share=read), _("handed in {share}", share=handed_in)]
+    state = _("{share} points", share=points) if progress.assignments_graded else _("no grades yet")
+    if progress.assignments_graded and progress.total is not None:
+        details, state = [*details, state], total_and_letter(progress.total)
+    opening = button(phrases.shorten(progress.student_name), "progress", progress.student)
+    return Row(progress.student_name, details, badge=Badge(state), button=opening)
 
 
 def _shares(progress: Progress) -> list[tuple[str, float]]:
@@ -253,7 +241,9 @@ def _shares(progress: Progress) -> list[tuple[str, float]]:
     ]
 
 
-async def _student_chart(title: str, progress: Progress) -> tuple[OutgoingFile, ...]:
+async def _student_chart(chat: Chat, title: str, progress: Progress) -> tuple[OutgoingFile, ...]:
+    if chat.has_history:  # A page draws the same numbers itself.
+        return ()
     read, handed_in, score = _shares(progress)
     graded = _share(progress.assignments_graded, progress.assignments)
     labels = (_("Read"), _("Handed in"), _("Graded"), _("Points"))
@@ -263,8 +253,8 @@ async def _student_chart(title: str, progress: Progress) -> tuple[OutgoingFile, 
     return await bars(CHART_NAME, title, rows)
 
 
-async def _chart(title: str, students: Sequence[Progress]) -> tuple[OutgoingFile, ...]:
-    if not students:
+async def _chart(chat: Chat, title: str, students: Sequence[Progress]) -> tuple[OutgoingFile, ...]:
+    if chat.has_history or not students:
         return ()
     rows = [Bar(student.student_name, _shares(student)) for student in students]
     return await bars(CHART_NAME, title, rows, [_("Read"), _("Handed in"), _("Points")])

@@ -2,27 +2,31 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+from dataclasses import replace
+
 from bot import arguments
 from bot.arguments.letter_scales import exact_percent
 from bot.chat import Chat
 from bot.client import CourseTotal, GroupTotal, LetterScale, NeededScores, Progress, TotalPart
 from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices, find_assignment
-from bot.commands.gradebook.course_total import find_weights, not_counted, standing_lines, total_lines
+from bot.commands.gradebook.course_total import find_weights, formula, group_heading, not_counted, standing
 from bot.commands.gradebook.goals import Goal, letters_line, read_goal
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.blocks import Badge, Listing, Row, Table, Tone
 from bot.core.command import BadValue, Option, Values
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply, Role
+from bot.core.richtext import Content
 from bot.replies import button, card
-from bot.replies.grade_lines import total_and_letter
+from bot.replies.grade_lines import out_of, total_and_letter
 from protos.limits import LETTER_CHARACTERS_MAX
 
 ALL, UNCLEAR = "all", "which"
 """Instead of an assignment: all open work, or a name that fits no assignment or several."""
 _NEEDED = "needed"
-_INDENT = "   "
 
 
 def _work(word: str) -> str:
@@ -56,6 +60,7 @@ async def answer_about_total(chat: Chat, student: str, values: Values) -> Reply:
             buttons=[button(_("Progress"), "progress", *([student] if student else []))],
         )
     scale = (await chat.lms.course_rules()).letters
+    lines: Sequence[Content]
     if weights is None:
         answer = next(iter(await chat.lms.progress(student)), None)
         lines = _sum_of_points(answer) if answer else []
@@ -65,12 +70,16 @@ async def answer_about_total(chat: Chat, student: str, values: Values) -> Reply:
         lines = _needed_lines(answer, goal, assignment_id) if answer else []
     else:
         answer = await chat.lms.progress_with_parts(student)
-        lines = [*_calculation(answer, scale), *not_counted(weights)] if answer and answer.total else []
+        lines = (
+            [*_calculation(answer, answer.total, scale), *not_counted(weights)]
+            if answer and answer.total
+            else []
+        )
     if answer is None or not lines:
         raise BadValue(_("The course has just changed. Please ask again."))
     if student:
         return card(_("{student} would get this answer:", student=answer.student_name), *lines)
-    return card(*lines, buttons=[menu_button("grades")])
+    return card(str(lines[0]), *lines[1:], buttons=[menu_button("grades")])
 
 
 def _goal(words: str | None, scale: LetterScale) -> Goal:
@@ -93,17 +102,17 @@ def _sum_of_points(answer: Progress) -> list[str]:
         "No weights are set, so this is the sum of your released scores, after late penalties. "
         "Work that is excused, withdrawn or not graded does not count."
     )
-    return [*standing_lines(answer), *([rule] if answer.maximum else [])]
+    return [standing(answer), *([rule] if answer.maximum else [])]
 
 
-def _calculation(answer: Progress, scale: LetterScale) -> list[str]:
-    def details(group: GroupTotal) -> list[str]:
-        return [_INDENT + _part_line(part, group) for part in answer.parts if part.group == group.name]
-
-    total = answer.total or CourseTotal(percent_hundredths=None, groups=())
-    lines = total_lines(total, details)
+def _calculation(answer: Progress, total: CourseTotal, scale: LetterScale) -> list[Content]:
+    lines: list[Content] = [standing(answer)]
     if total.percent_hundredths is None:
         return lines
+    for group in total.groups:
+        rows = [_part_row(part, group) for part in answer.parts if part.group == group.name]
+        lines.append(Listing(rows, group_heading(group)) if rows else group_heading(group))
+    lines.append(formula(total))
     if any(not group.maximum and not group.extra_credit for group in total.groups):
         lines.append(_("Groups without a grade are left out, so the others weigh more for now."))
     # The student's letter and the next higher one.
@@ -118,35 +127,40 @@ def _calculation(answer: Progress, scale: LetterScale) -> list[str]:
     return [*lines, *([" ".join(borders)] if borders else [])]
 
 
-def _part_line(part: TotalPart, group: GroupTotal) -> str:
-    facts = [_("missing")] if part.missing else []
-    if part.earned is None:
-        facts = facts or [_("excused") if part.excused else _("no grade yet")]
+def _part_row(part: TotalPart, group: GroupTotal) -> Row:
+    is_dropped, details = part.assignment_id in group.dropped, []
+    if part.earned is not None:
+        badge = Badge(
+            out_of(part.earned - part.deducted, part.maximum), Tone.NEUTRAL if is_dropped else Tone.GOOD
+        )
+        details += [_penalty(part.earned, part)] if part.deducted else []
+        if part.missing:
+            badge, details = replace(badge, tone=Tone.BAD), [*details, _("missing")]
+    elif part.missing:
+        badge = Badge(_("missing"), Tone.BAD)
     else:
-        facts.insert(0, _points(part.earned, part))
-    if part.assignment_id in group.dropped:
-        facts.append(_("dropped"))
+        badge = Badge(_("excused") if part.excused else _("no grade yet"))
+    if is_dropped:
+        details.append(_("dropped"))
     elif part.earned is None and group.extra_credit:
-        facts.append(_("adds nothing"))
+        details.append(_("adds nothing"))
     elif part.earned is None:
-        facts.append(_("does not count") if part.excused else _("counts once it is graded"))
-    return f"{phrases.item_label(part.assignment_id)}: {', '.join(facts)}"
+        details.append(_("does not count") if part.excused else _("counts once it is graded"))
+    return Row(phrases.item_label(part.assignment_id), details, badge=badge)
 
 
 def _points(earned: int, part: TotalPart) -> str:
     """ "8 / 10 (9 − 1 late penalty)"."""
-    score = f"{phrases.format_points(earned - part.deducted)} / {phrases.format_points(part.maximum)}"
-    if not part.deducted:
-        return score
-    return _(
-        "{score} ({points} − {deducted} late penalty)",
-        score=score,
-        points=phrases.format_points(earned),
-        deducted=phrases.format_points(part.deducted),
-    )
+    score = out_of(earned - part.deducted, part.maximum)
+    return f"{score} ({_penalty(earned, part)})" if part.deducted else score
 
 
-def _needed_lines(answer: Progress, goal: Goal, assignment_id: str) -> list[str]:
+def _penalty(earned: int, part: TotalPart) -> str:
+    points, deducted = map(phrases.format_points, (earned, part.deducted))
+    return _("{points} − {deducted} late penalty", points=points, deducted=deducted)
+
+
+def _needed_lines(answer: Progress, goal: Goal, assignment_id: str) -> list[Content]:
     """The first line is the answer. Empty if the nodes have none."""
     needed, total = answer.needed, answer.total
     if needed is None or total is None:
@@ -156,16 +170,16 @@ def _needed_lines(answer: Progress, goal: Goal, assignment_id: str) -> list[str]
     parts = {part.assignment_id: part for part in answer.parts}
     if assignment_id and not needed.scores:
         return [_not_open(assignment_id, parts.get(assignment_id)), *so_far]
-    lines = [_verdict(needed, goal.label), *_assumptions(needed, total, parts)]
+    lines: list[Content] = [_verdict(needed, goal.label), *_assumptions(needed, total, parts)]
     if not needed.reachable and any(each.score < each.maximum for each in needed.others):
         lines.append(_("With more points than assumed, the answer can change."))
     if needed.reachable and any(each.score for each in needed.scores):
         if len(needed.scores) > 1:
-            lines += [
-                f"{_INDENT}{phrases.item_label(each.assignment_id)}: "
-                f"{phrases.format_points(each.score)} / {phrases.format_points(each.maximum)}"
+            rows = [
+                (phrases.item_label(each.assignment_id), out_of(each.score, each.maximum))
                 for each in needed.scores
             ]
+            lines.append(Table((_("Assignment"), _("Points needed")), rows))
         if any(parts[each.assignment_id].may_be_late for each in needed.scores):
             lines.append(_("You need these points after any late penalty."))
     return [*lines, *goal.notes, *so_far]

@@ -17,12 +17,14 @@ from bot.commands.gradebook.grade_import import CheckedSheet, check_sheet, run_i
 from bot.commands.gradebook.grade_requests import stage
 from bot.commands.grading import router
 from bot.commands.grading.grading import release_buttons
-from bot.core import phrases
+from bot.core.blocks import Row
 from bot.core.command import PREPARED, STAFF, Arg, BadFiles, BadValue, Card, Values
 from bot.core.i18n import N_, _, duration, ngettext, unless_zero
 from bot.core.messages import Reply
+from bot.core.richtext import Content, lines
 from bot.files.archives import UNPACKED_BYTES_MAX
 from bot.replies import card, saved_card
+from bot.replies.people_lists import first_rows, in_name_order
 from bot.submission_archives.returned_feedback import Contents, FeedbackFile, Matched, ReturnedArchives, match
 from bot.submission_archives.submission_folders import Work
 
@@ -52,20 +54,20 @@ async def preview_feedback(chat: Chat, values: Values) -> Card:
     contents = await archives.contents()
     place, sheet = await _check_sheets(chat, contents)
     matched = await match(chat.lms, contents, sheet.graded)
-    lines = [*_feedback_lines(matched.feedback), *_left_out(matched)]
+    details = [*_feedback_rows(matched.feedback), *_left_out(matched)]
     if sheet.details:
-        lines += [_("Grades:"), *sheet.details]
+        details += [_("Grades:"), *sheet.details]
     if matched.feedback:
         headline = _("Attach {files}?", files=_files_of_students(matched.feedback))
     elif sheet.prepared:
         headline = ngettext("Import {count} grade?", "Import {count} grades?", len(sheet.graded))
     else:
-        raise BadFiles("\n".join([_("This archive contains no new feedback."), *lines]))
+        raise BadFiles(lines(_("This archive contains no new feedback."), *details).plain)
     assignments = sorted({work.newest.assignment_id for work, _files in matched.feedback.values()})
     prepared = json.dumps(
         [archives.digest, place, sheet.prepared, _chosen(matched.feedback, contents), assignments]
     )
-    return Card(card(headline, *lines), prepared)
+    return Card(card(headline, *details), prepared)
 
 
 async def _check_sheets(chat: Chat, contents: Contents) -> tuple[int, CheckedSheet]:
@@ -203,27 +205,29 @@ def _files_of_students(feedback: Mapping[str, tuple[object, Sequence[FeedbackFil
     )
 
 
-def _feedback_lines(feedback: Feedback) -> list[str]:
-    lines = [f"{work.name}: {', '.join(file.name for file in files)}" for work, files in feedback.values()]
-    return phrases.first_lines(lines, LINES_SHOWN)
+def _feedback_rows(feedback: Feedback) -> list[Content]:
+    ordered = in_name_order(feedback.values(), lambda each: (each[0].name, each[0].newest.student))
+    return first_rows([Row(work.name, [file.name for file in files]) for work, files in ordered], LINES_SHOWN)
 
 
-def _left_out(matched: Matched) -> list[str]:
+def _left_out(matched: Matched) -> list[Content]:
     """The files that are not attached, and why."""
-    lines = _listed(_("No grade yet, so the feedback has to wait:"), matched.ungraded)
-    if matched.ungraded:
-        lines.append(_("Enter the points in the CSV file, or use /grade. Then send the archive again."))
-    lines += _listed(_("Skipped:"), matched.skipped)
-    lines += unless_zero(
-        "{count} file is attached already.", "{count} files are attached already.", matched.attached
-    )
-    lines += unless_zero(
-        "{count} unchanged file of a student is ignored.",
-        "{count} unchanged files of students are ignored.",
-        matched.submitted,
-    )
-    return lines
-
-
-def _listed(heading: str, lines: Sequence[str]) -> list[str]:
-    return [heading, *phrases.first_lines(lines, LINES_SHOWN)] if lines else []
+    return [
+        *first_rows(
+            [*map(Row, matched.ungraded)], LINES_SHOWN, _("No grade yet, so the feedback has to wait:")
+        ),
+        *(
+            [_("Enter the points in the CSV file, or use /grade. Then send the archive again.")]
+            if matched.ungraded
+            else []
+        ),
+        *first_rows([*map(Row, matched.skipped)], LINES_SHOWN, _("Skipped:")),
+        *unless_zero(
+            "{count} file is attached already.", "{count} files are attached already.", matched.attached
+        ),
+        *unless_zero(
+            "{count} unchanged file of a student is ignored.",
+            "{count} unchanged files of students are ignored.",
+            matched.submitted,
+        ),
+    ]

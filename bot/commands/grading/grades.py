@@ -12,16 +12,17 @@ from bot.arguments.sections import SECTION, by_section
 from bot.arguments.titles import work_label
 from bot.chat import Chat
 from bot.client import Grade, LmsError, Part, Regrade, Submission
-from bot.commands.gradebook.course_total import standing_lines
+from bot.commands.gradebook.course_total import standing, total_details
 from bot.commands.grading import router
 from bot.commands.routing import menu_button
 from bot.commands.submissions.submissions import grade_of
 from bot.core import phrases
+from bot.core.blocks import Badge, Listing, Row, Tone, facts
 from bot.core.command import STAFF, STUDENTS, Arg, BadValue, Choice, Option, Values
 from bot.core.errors import BadArgument
-from bot.core.i18n import N_, _, ngettext
+from bot.core.i18n import N_, _, ngettext, percentage
 from bot.core.messages import Button, Reply, Role
-from bot.core.richtext import Text, join, quote
+from bot.core.richtext import quote
 from bot.replies import (
     FILE_NUMBER,
     PAGE,
@@ -36,10 +37,10 @@ from bot.replies import (
     saved_card,
 )
 from bot.replies.grade_lines import (
-    FEEDBACK_LABEL,
     grade_details,
     grade_points,
     is_from_tests,
+    out_of,
     release_one_button,
 )
 from bot.replies.late_day_lines import late_days_spent
@@ -92,11 +93,12 @@ async def list_grades(chat: Chat, values: Values) -> Reply:
         return card(_("You have no grades yet."), buttons=[menu_button("submissions")])
     by_assignment = sorted(newest.values(), key=lambda grade: arguments.number_of(grade.assignment_id))
     shown = paginate(by_assignment, values["page"], "grades")
-    progress = await chat.lms.progress()
+    own = next(iter(await chat.lms.progress()), None)
     return shown.card(
-        *(line for own in progress for line in standing_lines(own)),
-        *(line for grade in shown.items for line in _grade_lines(grade)),
-        buttons=[*(_open_grade(grade) for grade in shown.items), menu_button("progress")],
+        standing(own) if own else _("My grades"),
+        Listing([_grade_row(chat, each) for each in shown.items]),
+        *(total_details(own.total) if own else []),
+        buttons=[menu_button("progress")],
     )
 
 
@@ -138,9 +140,7 @@ async def _what_is_graded(chat: Chat, newest: Mapping[str, Submission], grades: 
     else:
         headline = _("All your work is graded.") if latest else _("You have no grades yet.")
     return card(
-        headline,
-        *(line for grade in latest for line in _grade_lines(grade)),
-        buttons=[*map(_open_grade, latest), menu_button("grades")],
+        headline, Listing([_grade_row(chat, each) for each in latest]), buttons=[menu_button("grades")]
     )
 
 
@@ -150,12 +150,15 @@ async def _one_grade(chat: Chat, grade: Grade) -> Reply:
     files = await attached_files(chat, grade.id, grade.files)
     is_zero_without_work = grade.recorded and not (grade.earned or grade.excused or assignment.rules.on_paper)
     return card(
-        _title_and_points(grade),
+        f"{grade.assignment_label}, {grade_points(grade)}",
         *([_("It was not handed in here.")] if is_zero_without_work else []),
         *late_days_spent(grade.late_days),
         *([_("The best attempt counts")] if assignment.rules.best_attempt else []),
-        *grade_details(grade, assignment.rules.rubric),
-        _graded_by(grade, chat.calendar.absolute(grade.graded_at)),
+        *grade_details(grade, assignment.rules.rubric, with_files=False),
+        facts(
+            (_("Graded by"), _("the tests") if is_from_tests(grade) else grade.grader),
+            (_("Graded on"), chat.calendar.absolute(grade.graded_at)),
+        ),
         buttons=[
             *file_buttons("grades", grade.assignment_id, grade.files),
             button(_("Request a regrade"), "regrade", grade.assignment_id),
@@ -165,24 +168,30 @@ async def _one_grade(chat: Chat, grade: Grade) -> Reply:
     )
 
 
-def _graded_by(grade: Grade, when: str) -> str:
-    if is_from_tests(grade):
-        return _("Graded by the tests, {when}", when=when)
-    return _("Graded by {grader}, {when}", grader=grade.grader, when=when)
-
-
-def _title_and_points(grade: Grade) -> str:
-    return f"{grade.assignment_label}, {grade_points(grade)}"
-
-
-def _grade_lines(grade: Grade) -> list[Text | str]:
-    line = _title_and_points(grade)
-    if grade.withdrawn:
-        line = _("{grade}, withdrawn: does not count", grade=line)
-    if not grade.feedback:
-        return [line]
-    feedback = phrases.excerpt(grade.feedback, FEEDBACK_SHOWN)
-    return [line, join((f"   {FEEDBACK_LABEL} ", quote(feedback)))]
+def _grade_row(chat: Chat, grade: Grade) -> Row:
+    details = [_("withdrawn: does not count")] if grade.withdrawn else []
+    badge = Badge(grade_points(grade))
+    if not (grade.excused or grade.ended):
+        counts = grade.score_hundredths and not grade.withdrawn
+        badge = Badge(out_of(grade.score_hundredths, grade.maximum), Tone.GOOD if counts else Tone.NEUTRAL)
+    if grade.deducted_hundredths:
+        details.append(
+            _(
+                "late ({percent}): {points} − {deducted}",
+                percent=percentage(grade.late_percent),
+                points=phrases.format_points(grade.earned),
+                deducted=phrases.format_points(grade.deducted_hundredths),
+            )
+        )
+    feedback = quote(phrases.excerpt(grade.feedback, FEEDBACK_SHOWN)) if grade.feedback else None
+    return Row(
+        grade.assignment_label,
+        details,
+        chat.calendar.day(grade.graded_at),
+        badge,
+        feedback,
+        _open_grade(grade),
+    )
 
 
 def _open_grade(grade: Grade) -> Button:
@@ -259,8 +268,7 @@ async def list_regrades(chat: Chat, values: Values) -> Reply:
         return card(_("You have no regrade requests."), buttons=[menu_button("grades")])
     return shown.card(
         ngettext("{count} regrade request", "{count} regrade requests", shown.total),
-        *(_regrade_line(chat, each) for each in shown.items),
-        buttons=[button(_regrade_label(chat, each), "regrades", each.id) for each in shown.items],
+        Listing([_regrade_row(chat, each) for each in shown.items]),
     )
 
 
@@ -279,11 +287,13 @@ async def buttons_to_close_regrade(chat: Chat, grade: Grade) -> list[Button]:
 
 
 def _thread(chat: Chat, regrade: Regrade) -> Reply:
-    messages: list[Text] = []
-    for each in regrade.messages:
-        who = _("{author}, {when}:", author=each.author, when=chat.calendar.absolute(each.written_at))
-        messages.append(join((f"{who} ", quote(each.text))))
-    shown = card(_regrade_headline(chat, regrade), *messages, buttons=_request_buttons(regrade, chat.role))
+    messages = [
+        Row(each.author, when=chat.calendar.when(each.written_at), body=quote(each.text))
+        for each in regrade.messages
+    ]
+    shown = card(
+        _regrade_headline(chat, regrade), Listing(messages), buttons=_request_buttons(regrade, chat.role)
+    )
     if chat.role is Role.INSTRUCTOR and not regrade.resolved:
         return replace(shown, on_reply=f"resolve:{regrade.id}:close=no")
     return shown
@@ -335,7 +345,7 @@ async def reply_to_regrade(chat: Chat, values: Values) -> Reply:
         *([quote(values["text"])] if values["text"] else []),
         *([_not_released(draft)] if draft else []),
         buttons=[
-            *([release_one_button(draft, regrade.student_name)] if draft else []),
+            *([release_one_button(draft, regrade.student_name).primary] if draft else []),
             button(_("Open the request"), "regrades", regrade.id),
             menu_button("regrades"),
         ],
@@ -353,7 +363,7 @@ def _request_buttons(regrade: Regrade, role: Role) -> list[Button]:
     return [
         look,
         button(_("Change the grade"), "grade", regrade.submission_id),
-        button(_("Answer"), "resolve", regrade.id, "close=no"),
+        button(_("Answer"), "resolve", regrade.id, "close=no").primary,
         button(_("Close"), "resolve", regrade.id),
     ]
 
@@ -368,11 +378,10 @@ def _regrade_label(chat: Chat, regrade: Regrade) -> str:
     return phrases.item_label(regrade.id, _work(regrade) if chat.role is Role.INSTRUCTOR else title)
 
 
-def _regrade_line(chat: Chat, regrade: Regrade) -> str:
-    work, when = _regrade_label(chat, regrade), chat.calendar.absolute(regrade.requested_at)
-    if regrade.resolved:
-        return _("{work}, {when}, closed", work=work, when=when)
-    return _("{work}, {when}, open", work=work, when=when)
+def _regrade_row(chat: Chat, regrade: Regrade) -> Row:
+    work, when = _regrade_label(chat, regrade), chat.calendar.day(regrade.requested_at)
+    badge = Badge(_("Closed")) if regrade.resolved else Badge(_("Waiting"), Tone.WARNING)
+    return Row(work, when=when, badge=badge, button=button(work, "regrades", regrade.id))
 
 
 def _regrade_headline(chat: Chat, regrade: Regrade) -> str:

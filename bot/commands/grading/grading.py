@@ -5,6 +5,7 @@ from __future__ import annotations
 import logging
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, replace
+from itertools import groupby
 
 from bot import arguments
 from bot.arguments.sections import SECTION, by_section
@@ -43,9 +44,9 @@ from bot.commands.submissions.submissions import (
     grade_of,
     newest_attempts,
     one_for_each_team,
-    submission_line,
 )
 from bot.core import phrases
+from bot.core.blocks import Badge, Listing, Row, Tone
 from bot.core.command import (
     MAY_RELEASE,
     PREPARED,
@@ -61,9 +62,10 @@ from bot.core.command import (
 from bot.core.effects import remember, with_digest
 from bot.core.errors import BadArgument, unless_failed
 from bot.core.i18n import N_, LazyText, _, ngettext
-from bot.core.messages import Button, Reply
+from bot.core.messages import Button, Reply, Weight
 from bot.core.questions import CHOICES_MAX
-from bot.replies import PAGE, button, card, read_page, saved_card, upload_files
+from bot.core.richtext import lines
+from bot.replies import NAME_SEARCH, PAGE, button, card, read_page, saved_card, searched, upload_files
 from bot.replies.grade_lines import (
     grade_details,
     grade_points,
@@ -71,6 +73,7 @@ from bot.replies.grade_lines import (
     release_one_button,
     version_word,
 )
+from bot.replies.people_lists import nobody_matches
 from protos.limits import FEEDBACK_CHARACTERS_MAX
 
 log = logging.getLogger(__name__)
@@ -121,19 +124,22 @@ async def after_grading(chat: Chat, grade: Grade, graded: Recipients) -> list[Bu
         log.info("cannot read the queue: %s %s", error.code, error.reason)
     else:
         if waiting is not None:
-            buttons.append(button(_("Grade the next one"), "gradenext", waiting.assignment_id))
+            buttons.append(button(_("Grade the next one"), "gradenext", waiting.assignment_id).primary)
         buttons += releases
+    if buttons and not grade.released and all(each.weight is Weight.PLAIN for each in buttons):
+        buttons[0] = buttons[0].primary
     return [*buttons, menu_button("pending")]
 
 
 async def release_buttons(chat: Chat, assignment_ids: Sequence[str]) -> list[Button]:
     """A button for each of the assignments that has drafts."""
     assignments = [await chat.lms.assignment(each) for each in assignment_ids]
-    return [
+    buttons = [
         await _release_button(chat, each, count)
         for each in assignments
         if (count := await drafts_of(chat, each))
     ]
+    return [buttons[0].primary] if len(buttons) == 1 else buttons
 
 
 async def missing_test_runs(chat: Chat, assignment: Assignment) -> list[str]:
@@ -171,7 +177,7 @@ async def _redirect_to_newest(error: LmsError, chat: Chat, submission_id: str) -
         return None
     buttons = [
         button(_("Open the newest attempt"), "submissions", newest.id),
-        button(_("Grade the newest attempt"), "grade", newest.id),
+        button(_("Grade the newest attempt"), "grade", newest.id).primary,
     ]
     return replace(card(error.message, buttons=buttons), refused=True)
 
@@ -344,6 +350,7 @@ _VERSION_TO_OVERWRITE = VersionArgument(
     PAGE,
     SECTION,
     DIVIDE,
+    NAME_SEARCH,
     aside=True,
     label=N_("To grade"),
 )
@@ -355,33 +362,58 @@ async def pending(chat: Chat, values: Values) -> Reply:
     if values["divide"]:
         return await divide(chat, wanted, values["divide"])
     shares = await shares_of(chat, wanted) if wanted else []
-    in_a_row = menu_button("gradenext", *([wanted] if wanted else []))
+    words, of = values["search"] or "", [wanted] if wanted else []
     shown = await read_page(
-        lambda part: chat.lms.submissions_part(part, wanted, pending=True),
+        lambda part: chat.lms.submissions_part(part, wanted, pending=True, words=words),
         values["page"],
         "pending",
-        *([wanted] if wanted else []),
+        *of,
+        *searched(words),
         one_per_team=True,
+        by_family_name=True,
     )
     unreleased = await _count_drafts(chat, wanted)
     releases = [await _release_button(chat, each, count) for each, count in unreleased]
+    if len(releases) == 1 and not (shown.total or shares):
+        releases = [releases[0].primary]
     sent, sent_buttons = await sent_earlier.waiting(chat, wanted)
     to_grade = ngettext("{count} submission to grade", "{count} submissions to grade", shown.total)
-    return card(
-        to_grade if shown.total else _("Nothing to grade."),
-        *(submission_line(each, chat.calendar, instructor=True) for each in shown.items),
-        *shown.place,
-        *shares,
-        *sent,
-        *(_drafts_waiting(each, count) for each, count in unreleased),
+    reply = shown.card(
+        to_grade if shown.total else nobody_matches(words) if words else _("Nothing to grade."),
+        *shown.name_search(words, *of),
+        *(
+            Listing([_waiting_row(chat, each) for each in work], phrases.item_label(assignment_id))
+            for assignment_id, work in groupby(shown.items, lambda each: each.assignment_id)
+        ),
         buttons=[
-            *(button(submission_label(each, for_staff=True), "submissions", each.id) for each in shown.items),
-            *([in_a_row] if shown.total or shares else []),
+            *([menu_button("gradenext", *of).primary] if shown.total or shares else []),
             *sent_buttons,
             *(releases if releases or shown.total else [menu_button("submissions")]),
         ],
-        pager=shown.pager,
     )
+    # Added afterwards, so that the buttons for a release stay last.
+    drafts = [_drafts_row(*each, release) for each, release in zip(unreleased, releases, strict=True)]
+    return replace(reply, text=lines(reply.text, *shares, *sent, Listing(drafts, _("Not released yet"))))
+
+
+def _waiting_row(chat: Chat, work: Submission) -> Row:
+    names = [member.display_name for member in work.team] or [work.student_name]
+    details = [_("attempt {number}", number=work.attempt)] if work.attempt > 1 else []
+    details += sent_earlier.mark(work)
+    if work.claimed_by and not work.own_claim:
+        details.append(_("{grader} is grading it", grader=work.claimed_by))
+    return Row(
+        phrases.names_together(names),
+        details,
+        chat.calendar.day(work.submitted_at),
+        Badge(_("Late"), Tone.WARNING) if work.late else None,
+        button=button(submission_label(work, for_staff=True), "submissions", work.id),
+    )
+
+
+def _drafts_row(assignment: Assignment, count: int, release: Button) -> Row:
+    drafts = ngettext("{count} draft grade", "{count} draft grades", count)
+    return Row(assignment.label, [drafts], actions=[release], action_label=_("Release"))
 
 
 async def _ungraded(chat: Chat, values: Values) -> list[Choice]:
@@ -470,12 +502,3 @@ async def _remove_deductions(chat: Chat, submission_id: str, seen: str) -> Reply
         chat.request_id, submission_id, text, (), 0 if alike else grade.version, alike or None
     )
     return await _feedback_card(chat, receipt, with_points=False)
-
-
-def _drafts_waiting(assignment: Assignment, count: int) -> str:
-    return ngettext(
-        "{count} draft grade for {assignment} is not released yet.",
-        "{count} draft grades for {assignment} are not released yet.",
-        count,
-        assignment=phrases.item_label(assignment.id),
-    )

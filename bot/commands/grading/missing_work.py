@@ -20,12 +20,16 @@ from bot.commands.grading import router
 from bot.commands.grading.grading import release_buttons
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.blocks import Badge, Listing, Row, facts
 from bot.core.command import PREPARED, STAFF, BadValue, Card, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply
-from bot.replies import button, card, saved_card
+from bot.replies import NAME_SEARCH, PAGE, button, card, paginate, saved_card, searched
+from bot.replies.people_lists import first_rows, nobody_matches, users_in_order
+from protos.shared.name_order import by_family_name
 
 STUDENTS_SHOWN = 50
+STUDENTS_ON_PAGE = 20
 _ARE_DRAFTS = N_("These grades are drafts: students see them after you release them.")
 
 
@@ -36,6 +40,8 @@ _ARE_DRAFTS = N_("These grades are drafts: students see them after you release t
     STAFF,
     CHOSEN_ASSIGNMENT,
     SECTION,
+    PAGE,
+    NAME_SEARCH,
 )
 @by_section("outstanding")
 async def list_outstanding(chat: Chat, values: Values) -> Reply:
@@ -49,16 +55,25 @@ async def list_outstanding(chat: Chat, values: Values) -> Reply:
         return card(_("Everybody has handed in {assignment}.", assignment=label), buttons=[submissions])
     is_required = not (assignment.withdrawn or assignment.extra_credit)
     is_over = is_required and assignment.past_due
-    return card(
+    words = values["search"]
+    found = users_in_order(missing, words)
+    shown = paginate(
+        found, values["page"], "outstanding", assignment.id, *searched(words), size=STUDENTS_ON_PAGE
+    )
+    still_has_time = Badge(_("Extended, still has time"))
+    return shown.card(
         ngettext(
             "{count} student has not handed in {assignment}",
             "{count} students have not handed in {assignment}",
             len(missing),
             assignment=label,
         ),
-        _("Due {when}", when=chat.calendar.due(assignment.everybodys_due)),
-        *phrases.first_lines((each.name for each in missing), STUDENTS_SHOWN),
-        *_still_with_time(missing),
+        facts((_("Due"), chat.calendar.due(assignment.everybodys_due))),
+        *shown.name_search(words, assignment.id),
+        Listing(
+            [Row(each.name, badge=still_has_time if each.has_more_time else None) for each in shown.items]
+        ),
+        *([] if found else [nobody_matches(words)]),
         buttons=[
             *message_buttons(chat, assignment),
             submissions,
@@ -95,7 +110,8 @@ async def preview_missing(chat: Chat, values: Values) -> Card:
                 assignment=title,
             )
         )
-    shown = ", ".join(each.name for each in students[:STUDENTS_SHOWN])
+    shown = [Row(each.name) for each in users_in_order(students)]
+    on_paper = _("It was on paper. Enter the grades of all who took part first.")
     reply = card(
         ngettext(
             "Give {count} student 0 points for {assignment}?",
@@ -103,13 +119,12 @@ async def preview_missing(chat: Chat, values: Values) -> Card:
             len(students),
             assignment=title,
         ),
-        _(
-            "It was on paper. Enter the grades of all who took part first. Without a grade: {students}",
-            students=shown,
-        )
-        if assignment.rules.on_paper
-        else _("Handed in nothing: {students}", students=shown),
-        *phrases.and_more(len(students) - STUDENTS_SHOWN),
+        *([on_paper] if assignment.rules.on_paper else []),
+        *first_rows(
+            shown,
+            STUDENTS_SHOWN,
+            _("Without a grade") if assignment.rules.on_paper else _("Handed in nothing"),
+        ),
         *left_out,
         *_still_with_time(missing),
         *(
@@ -162,7 +177,7 @@ async def grade_missing_work(chat: Chat, values: Values) -> Reply:
 
 def _left_out(waiting: Sequence[str], begun: Sequence[str]) -> list[str]:
     def listed(names: Sequence[str]) -> str:
-        return phrases.excerpt(", ".join(sorted(names)), 1_000)
+        return phrases.excerpt(", ".join(sorted(names, key=by_family_name)), 1_000)
 
     sent = _(
         "Left out, because they sent something before the close: {students}. See “Sent earlier” in /pending.",
@@ -177,6 +192,6 @@ def _left_out(waiting: Sequence[str], begun: Sequence[str]) -> list[str]:
 
 
 def _still_with_time(missing: Sequence[User]) -> list[str]:
-    students = [each.name for each in missing if each.has_more_time]
+    students = [each.name for each in users_in_order(missing) if each.has_more_time]
     line = _("Extended, still has time: {students}", students=", ".join(students[:STUDENTS_SHOWN]))
     return [line, *phrases.and_more(len(students) - STUDENTS_SHOWN)] if students else []

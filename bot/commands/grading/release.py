@@ -22,6 +22,7 @@ from bot.commands.grading.team_grades import recipients_in, team_grades
 from bot.commands.routing import menu_button
 from bot.commands.submissions.submissions import grade_of
 from bot.core import phrases
+from bot.core.blocks import facts
 from bot.core.command import MAY_RELEASE, Arg, BadValue, Choice, Values
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import Reply
@@ -141,7 +142,7 @@ async def _release_one(chat: Chat, values: Values) -> Reply:
     return saved_card(
         released,
         _("Released the grade of {work}", work=graded_label(grade, graded.everybody)),
-        f"{graded.names}: {points}" if graded.others else _("Grade: {points}", points=points),
+        facts((graded.names, points)) if graded.others else _("Grade: {points}", points=points),
         *grade_details(grade),
         *graded.others,
         buttons=[

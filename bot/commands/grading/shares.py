@@ -10,11 +10,13 @@ from bot.chat import Chat
 from bot.client import Division, User
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.blocks import Table
 from bot.core.command import BadValue, Option
 from bot.core.errors import unless_outdated
-from bot.core.i18n import N_, _, ngettext, unless_zero, words_in_all_languages
+from bot.core.i18n import N_, _, words_in_all_languages
 from bot.core.messages import Reply
 from bot.core.naming import People
+from bot.core.richtext import Content
 from bot.replies import saved_card
 
 _EVENLY = words_in_all_languages(N_("evenly even"))
@@ -43,10 +45,12 @@ async def divide(chat: Chat, assignment_id: str, how: str) -> Reply:
         graders = [_grader(name.strip(), staff) for name in re.split(r"[,;]", how) if name.strip()]
     evenly = how.lower() not in _BY_SECTION
     receipt = await chat.lms.divide_grading(chat.request_id, assignment_id, graders, evenly=evenly)
-    headline, *shares = describe_division(receipt.item) or [
-        _("No grader has a section, so all of them grade from one pile.")
-    ]
-    return saved_card(receipt, headline, *shares, buttons=[menu_button("gradenext", assignment_id)])
+    start = menu_button("gradenext", assignment_id).primary
+    if not receipt.item.shares:
+        return saved_card(
+            receipt, _("No grader has a section, so all of them grade from one pile."), buttons=[start]
+        )
+    return saved_card(receipt, *_described(receipt.item), buttons=[start])
 
 
 def _grader(name: str, staff: Sequence[User]) -> str:
@@ -62,18 +66,18 @@ def _grader(name: str, staff: Sequence[User]) -> str:
     return name.lower()
 
 
-async def shares_of(chat: Chat, assignment_id: str) -> list[str]:
-    """The lines that /pending shows about the shares, unless no share has work left."""
+async def shares_of(chat: Chat, assignment_id: str) -> list[Content]:
+    """What /pending shows about the shares, unless no share has work left."""
     division = await unless_outdated(chat.lms.division(assignment_id), None)
-    return describe_division(division) if division and any(each.left for each in division.shares) else []
+    return [*_described(division)] if division and any(each.left for each in division.shares) else []
 
 
-def describe_division(division: Division) -> list[str]:
-    if not division.shares:
-        return []
-    lines = [_("Divided evenly") if division.evenly else _("Divided by section")]
-    for share in division.shares:
-        grader = f"{share.grader} ({', '.join(share.sections)})" if share.sections else share.grader
-        lines.append(ngettext("{grader}: {count} left", "{grader}: {count} left", share.left, grader=grader))
-    lines += unless_zero("For any grader: {count} left", "For any grader: {count} left", division.unassigned)
-    return lines
+def _described(division: Division) -> tuple[str, Table]:
+    rows = [
+        (f"{each.grader} ({', '.join(each.sections)})" if each.sections else each.grader, str(each.left))
+        for each in division.shares
+    ]
+    if division.unassigned:
+        rows.append((_("Any grader"), str(division.unassigned)))
+    headline = _("Divided evenly") if division.evenly else _("Divided by section")
+    return headline, Table((_("Grader"), _("Left to grade")), rows)

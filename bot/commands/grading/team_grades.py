@@ -12,9 +12,11 @@ from bot.commands.grading.grades import FEEDBACK_SHOWN
 from bot.commands.submissions.submissions import earlier_excuses, grade_of, newest_attempts
 from bot.commands.teams.teams import member_names
 from bot.core import phrases
+from bot.core.blocks import facts
 from bot.core.command import BadValue, Choice
 from bot.core.i18n import _
 from bot.core.questions import CHOICES_MAX
+from bot.core.richtext import Content
 from bot.replies.grade_lines import grade_points
 
 KEPT = "-"
@@ -121,8 +123,8 @@ class Recipients:
     names: str
     everybody: str
     """The whole team."""
-    others: Sequence[str] = ()
-    """A line for each member with another grade, and for each excuse that the grade replaces."""
+    others: Sequence[Content] = ()
+    """The members with another grade, and a line for each excuse that the grade replaces."""
     with_drafts: str = ""
     """The members whose grades a release would include."""
 
@@ -144,9 +146,11 @@ def recipients_in(team: Sequence[MemberGrade], grade: Grade) -> Recipients:
         return Recipients(grade.student_name, grade.student_name)
     given = grade_points(grade), grade.feedback
     alike = [each for each in team if each.grade and (each.points, each.grade.feedback) == given]
-    others = [f"{each.member.display_name}: {each.points}" for each in team if each not in alike]
+    others = [(each.member.display_name, each.points) for each in team if each not in alike]
     drafts = [each for each in team if each.grade and not each.grade.released]
-    return Recipients(_names(alike), _names(team), others, _names(drafts) if drafts else "")
+    return Recipients(
+        _names(alike), _names(team), [facts(*others)] if others else [], _names(drafts) if drafts else ""
+    )
 
 
 def _names(team: Sequence[MemberGrade]) -> str:

@@ -32,6 +32,7 @@ from bot.commands.routing import menu_button
 from bot.commands.submissions.submissions import SUBMISSION_ID
 from bot.core import phrases
 from bot.core.answers import OLD_BUTTON
+from bot.core.blocks import facts
 from bot.core.command import STAFF, BadValue, MayBeAnswer, Option, Values
 from bot.core.context import using
 from bot.core.effects import CONSENT, EffectsChanged, digest_in
@@ -97,7 +98,7 @@ async def grade_next(chat: Chat, values: Values) -> Reply:
         return reply or await _handle_button(chat, values, assignment)
     except LmsError as error:
         if error.reason in _GONE:
-            go_on = button(_("Continue"), COMMAND, assignment.id)
+            go_on = button(_("Continue"), COMMAND, assignment.id).primary
             reply = card(error.message, _("Nothing was saved."), buttons=[go_on])
             return replace(reply, refused=True, next_message="")
         if error.reason != "COMMENTS_CHANGED":
@@ -333,6 +334,6 @@ async def _save(chat: Chat, submission_id: str, given: GivenGrade | int, assignm
     receipt = await chat.lms.grade_piece(chat.request_id, submission_id, given)
     first, *partners = receipt.item.grades
     change = button(_("Change the grade of {student}", student=first.student_name), "grade", first.id)
-    others = [f"{each.student_name}: {grade_points(each)}" for each in partners]
-    await chat.send(saved_card(receipt, grade_saved(first, first.student_name), *others, buttons=[change]))
+    others = facts(*((each.student_name, grade_points(each)) for each in partners))
+    await chat.send(saved_card(receipt, grade_saved(first, first.student_name), others, buttons=[change]))
     return await _show(chat, receipt.item.next, assignment)

@@ -20,10 +20,10 @@ from bot.core.effects import with_digest
 from bot.core.i18n import AnyText, _, ngettext, unless_zero
 from bot.core.messages import Button, Reply
 from bot.core.prompts import SHOWN
-from bot.core.richtext import italic
+from bot.core.richtext import Text, italic, with_formulas
 from bot.files.previews import preview_of, work_document
 from bot.replies import button, card, file_buttons
-from bot.replies.grade_lines import rubric_lines
+from bot.replies.grade_lines import rubric_table
 
 COMMAND = "gradenext"
 COMMENTS_SHOWN = 8
@@ -81,7 +81,7 @@ async def points_card(
     save = action(_("Save {points}", points=points), f"save={phrases.plain_points(piece.earned)}")
     reply = card(
         f"{await piece_label(chat, submission)}: {points}",
-        *rubric_lines(piece.rubric, assignment.rules.rubric),
+        *rubric_table(piece.rubric, assignment.rules.rubric),
         *chosen_lines(piece),
         *essays_wait(submission, for_staff=True),
         ngettext("{count} left for you.", "{count} left for you.", piece.left)
@@ -91,7 +91,7 @@ async def points_card(
         buttons=[
             *map(toggle, pages[page - 1]),
             *([action(_("Other comments"), f"page={page % len(pages) + 1}")] if len(pages) > 1 else []),
-            with_digest(save, piece.effects_digest),
+            with_digest(save, piece.effects_digest).primary,
         ],
         pager=[action(_("Skip"), "then=skip"), action(_("Stop"), "then=stop")],
         document=work_document(submission, grading=True),
@@ -100,8 +100,10 @@ async def points_card(
     return replace(reply, next_message=typed, on_reply=typed, free_text=True)
 
 
-def chosen_lines(piece: Piece) -> list[str]:
-    return [f"✓ {phrases.excerpt(describe(each), CHOSEN_CHARACTERS)}" for each in piece.comments]
+def chosen_lines(piece: Piece) -> list[Text]:
+    return [
+        with_formulas(f"✓ {phrases.excerpt(describe(each), CHOSEN_CHARACTERS)}") for each in piece.comments
+    ]
 
 
 def typed_call(submission: Submission, shown: int = 0) -> str:
@@ -184,7 +186,7 @@ async def end_card(chat: Chat, piece: Piece, assignment: Assignment) -> Reply:
             piece.left,
             assignment=title,
         )
-        buttons.append(button(_("Continue"), COMMAND, assignment.id))
+        buttons.append(button(_("Continue"), COMMAND, assignment.id).primary)
     elif piece.left_of_others or piece.claimed:
         headline = _("Your share of {assignment} is graded.", assignment=title)
     else:
@@ -192,7 +194,7 @@ async def end_card(chat: Chat, piece: Piece, assignment: Assignment) -> Reply:
         buttons += await release_buttons(chat, [assignment.id])
     if piece.left_of_others and not piece.left:
         lines.append(_left_of_others(piece))
-        buttons.append(button(_("Help the others"), COMMAND, assignment.id, "others=yes"))
+        buttons.append(button(_("Help the others"), COMMAND, assignment.id, "others=yes").primary)
     lines += unless_zero(
         "Somebody else is grading {count} now.", "Others are grading {count} now.", piece.claimed
     )

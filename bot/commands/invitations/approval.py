@@ -18,22 +18,23 @@ from bot.commands.invitations.requests import (
     REVOKED,
     approvable_in_bulk,
     as_file,
-    describe,
     is_former,
     list_button,
     needs_administrator,
     one_request,
     request_list,
+    request_row,
     require_request,
     waiting_requests,
 )
-from bot.core import phrases
+from bot.core.blocks import Listing
 from bot.core.command import ADMINISTRATORS, PREPARED, STAFF, Arg, BadValue, Card, NoCard, Values
 from bot.core.i18n import N_, _, ngettext, unless_zero, words_in_all_languages
 from bot.core.messages import Reply
 from bot.core.naming import People
 from bot.core.richtext import bold, lines
 from bot.replies import PAGE, as_saved, card
+from bot.replies.people_lists import first_rows
 
 LISTED_MAX = 10
 """A card lists at most so many clear requests. With more, it has a file with all of them."""
@@ -109,9 +110,9 @@ def _bulk_card(chat: Chat, requests: Sequence[JoinRequest]) -> Card | None:
     chosen = [*exact, *new, *similar[:SIMILAR_MAX]]
     if not chosen:
         return None
-    details = phrases.first_lines(map(describe, [*exact, *new]), LISTED_MAX)
-    if similar:
-        details += [_("Not quite as on the roster, so please check:"), *map(describe, similar[:SIMILAR_MAX])]
+    details = first_rows([*map(request_row, [*exact, *new])], LISTED_MAX)
+    to_check = _("Not quite as on the roster, so please check:")
+    details.append(Listing([*map(request_row, similar[:SIMILAR_MAX])], to_check))
     if any(each.has_link for each in chosen):
         details.append(_("Personal sign-in links of these students stop working."))
     details += unless_zero(
@@ -183,7 +184,7 @@ async def _rejection_card(chat: Chat, values: Values) -> Card | NoCard:
         raise BadValue(_("Nobody waits for approval."))
     question = card(
         ngettext("Reject {count} request?", "Reject {count} requests?", len(requests)),
-        *phrases.first_lines(map(describe, requests), LISTED_MAX),
+        *first_rows([*map(request_row, requests)], LISTED_MAX),
         _("They can ask again, unless you replace the link with /invite new."),
     )
     return Card(question, " ".join(each.id for each in requests))
@@ -197,6 +198,7 @@ async def _rejection_card(chat: Chat, values: Values) -> Card | NoCard:
     Arg("requests", N_("Which requests? For example J17 J20, or all."), parse=_request_ids, rest=True),
     confirm=_rejection_card,
     confirms=N_("Asks for confirmation for all."),
+    is_dangerous=True,
 )
 async def reject(chat: Chat, values: Values) -> Reply:
     receipt = await chat.lms.reject(chat.request_id, values[PREPARED].split())

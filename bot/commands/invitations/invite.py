@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 from bot import arguments
-from bot.arguments.people import user_label
 from bot.chat import Chat
 from bot.client import Admission, Invitation, current_term
 from bot.commands.invitations import router
 from bot.commands.invitations.join import start_code
 from bot.commands.routing import menu_button
-from bot.core import phrases
+from bot.core.blocks import facts
 from bot.core.command import ADMINISTRATORS, INSTRUCTORS, STAFF, Arg, Present, Values
 from bot.core.dates import date_arg
 from bot.core.i18n import N_, _, ngettext
@@ -17,6 +16,7 @@ from bot.core.messages import Button, OutgoingFile, Reply
 from bot.core.richtext import code, join
 from bot.replies import as_saved, button, card
 from bot.replies.links import newcomer_buttons, show_links
+from bot.replies.people_lists import account_rows, first_rows
 from bot.tables import csv_files
 
 NAMES_SHOWN_MAX = 20
@@ -95,8 +95,14 @@ async def invite(chat: Chat, values: Values) -> Reply:
 def _card(chat: Chat, invitation: Invitation, *, is_replaced: bool = False) -> Reply:
     until = chat.calendar.absolute(invitation.expires)
     may_change = chat.roles & (INSTRUCTORS | ADMINISTRATORS)
-    counts = _counts(invitation)
-    buttons = [menu_button("approve")] if invitation.waiting else []
+    arrived = _(
+        "{part} of {whole}", part=invitation.students - invitation.not_arrived, whole=invitation.students
+    )
+    counts = (
+        (_("Students who have arrived"), arrived if invitation.students else None),
+        (_("Waiting for approval"), str(invitation.waiting) if invitation.waiting else None),
+    )
+    buttons = [menu_button("approve").primary] if invitation.waiting else []
     buttons += [missing_button()] if invitation.not_arrived else []
     if invitation.off or invitation.expires <= chat.calendar.now():
         state = (
@@ -105,7 +111,7 @@ def _card(chat: Chat, invitation: Invitation, *, is_replaced: bool = False) -> R
             else _("The invitation expired on {when}", when=until)
         )
         buttons += [button(_("Turn it on"), "invite", "on")] if may_change else []
-        return card(state, _("Nobody can ask to join."), *counts, buttons=buttons)
+        return card(state, _("Nobody can ask to join."), facts(*counts), buttons=buttons)
     if may_change and invitation.admission is Admission.APPROVAL:
         buttons.append(button(_("Let everybody in without approval"), "invite", "approval=no"))
     if may_change:
@@ -120,19 +126,12 @@ def _card(chat: Chat, invitation: Invitation, *, is_replaced: bool = False) -> R
         _("Invitation to {course}", course=chat.course_title),
         *links.lines,
         join((how, code(f"/join {invitation.code}")), " "),
-        _("It works until {when}.", when=until),
         *([_("The earlier link no longer works.")] if is_replaced else []),
         _ADMISSIONS[invitation.admission],
-        *counts,
+        facts((_("Works until"), until), *counts),
         buttons=buttons,
         files=links.qr_codes,
     )
-
-
-def _counts(invitation: Invitation) -> list[str]:
-    arrived, students = invitation.students - invitation.not_arrived, invitation.students
-    counts = [_("Students who have arrived: {arrived} of {students}.", arrived=arrived, students=students)]
-    return [*(counts if students else []), *([people_wait(invitation.waiting)] if invitation.waiting else [])]
 
 
 def people_wait(count: int) -> str:
@@ -147,7 +146,7 @@ async def _not_arrived(chat: Chat) -> Reply:
     students = await chat.lms.students_not_arrived()
     invitation = await chat.lms.invitation()
     waiting = [people_wait(invitation.waiting)] if invitation and invitation.waiting else []
-    buttons = [menu_button("approve")] if waiting else []
+    buttons = [menu_button("approve").primary] if waiting else []
     if not students:
         return card(_("Nobody in the class is missing."), *waiting, buttons=buttons)
     if chat.roles & ADMINISTRATORS:
@@ -156,7 +155,7 @@ async def _not_arrived(chat: Chat) -> Reply:
     table = csv_files.write([("username", "name", "email", "section"), *rows])
     return card(
         ngettext("{count} student has not arrived", "{count} students have not arrived", len(students)),
-        *phrases.first_lines(map(user_label, students), NAMES_SHOWN_MAX),
+        *first_rows(account_rows(students), NAMES_SHOWN_MAX),
         *waiting,
         buttons=buttons,
         files=[OutgoingFile("not-arrived.csv", "text/csv", table)],

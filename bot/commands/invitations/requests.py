@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 
 from bot.arguments.people import user_label
 from bot.chat import Chat
@@ -10,12 +11,14 @@ from bot.client import JoinMatch, JoinRequest, User, current_term
 from bot.commands.invitations.invite import missing_button
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.blocks import Badge, Listing, Row, Tone, facts
 from bot.core.command import ADMINISTRATORS, ASSISTANTS, BadValue
 from bot.core.errors import ignoring
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, OutgoingFile, Reply
 from bot.replies import button, card, paginate
 from bot.tables import csv_files
+from protos.shared.name_order import by_family_name
 
 LIST = "list"
 CLEAR = frozenset({JoinMatch.EXACT, JoinMatch.SIMILAR, JoinMatch.NEW})
@@ -39,11 +42,24 @@ async def require_request(chat: Chat, id_: str) -> JoinRequest:
     raise BadValue(_("{id} does not wait for approval. /approve shows who does.", id=id_))
 
 
-def describe(request: JoinRequest) -> str:
-    """A line with what the person has typed, and who that may be. An unclear request also shows its id."""
+def _typed(request: JoinRequest) -> str:
+    """What the person has typed. An unclear request also shows its id."""
     typed = phrases.quoted(phrases.excerpt(request.introduction, TYPED_CHARACTERS_MAX))
-    line = f"{typed} → {_verdict(request)}"
-    return line if request.match in CLEAR else f"{request.id} {line}"
+    return typed if request.match in CLEAR else f"{request.id} {typed}"
+
+
+def request_row(request: JoinRequest) -> Row:
+    return Row(_typed(request), [_verdict(request)])
+
+
+def _listed_row(chat: Chat, request: JoinRequest) -> Row:
+    is_clear = request.match in {JoinMatch.EXACT, JoinMatch.NEW} and not request.revoked
+    return replace(
+        request_row(request),
+        when=chat.calendar.day(request.asked_at),
+        badge=None if is_clear else Badge(_("Please check"), Tone.WARNING),
+        button=button(phrases.item_label(request.id, request.introduction), "approve", request.id),
+    )
 
 
 def _verdict(request: JoinRequest) -> str:
@@ -105,21 +121,21 @@ def request_list(chat: Chat, requests: Sequence[JoinRequest], page: int | None) 
     """Requests that need a decision of their own come first, and those for one student are together."""
     if not requests:
         return card(_("Nobody waits for approval."), buttons=[missing_button()])
-    ordered = sorted(
-        requests, key=lambda each: (each.match in CLEAR, [*map(user_label, each.candidates[:1])])
-    )
+    ordered = sorted(requests, key=_place_in_list)
     shown = paginate(ordered, page, "approve", LIST)
-    buttons = [
-        button(phrases.item_label(each.id, each.introduction), "approve", each.id) for each in shown.items
-    ]
     return card(
         ngettext("{count} request to join", "{count} requests to join", shown.total),
-        *map(describe, shown.items),
+        Listing([_listed_row(chat, each) for each in shown.items]),
         *shown.place,
         *([str(ONLY_NEW_ACCOUNTS)] if chat.roles & ASSISTANTS else []),
-        buttons=[*buttons, *([menu_button("approve")] if approvable_in_bulk(chat, requests) else [])],
+        buttons=[menu_button("approve").primary] if approvable_in_bulk(chat, requests) else [],
         pager=shown.pager,
     )
+
+
+def _place_in_list(request: JoinRequest) -> tuple[bool, list[tuple[str, str, str]]]:
+    students = [by_family_name(each.display_name, each.username) for each in request.candidates[:1]]
+    return request.match in CLEAR, students
 
 
 def one_request(chat: Chat, request: JoinRequest) -> Reply:
@@ -145,15 +161,15 @@ def one_request(chat: Chat, request: JoinRequest) -> Reply:
     if request.name and not needs_instructor:
         buttons.append(button(_("Add as a new student"), "approve", request.id, "new=yes"))
     return card(
-        describe(request),
-        _("Asked: {when}", when=chat.calendar.absolute(request.asked_at)),
+        f"{_typed(request)} → {_verdict(request)}",
+        facts((_("Asked"), chat.calendar.absolute(request.asked_at))),
         *(
             [_("They have signed in with a university account. An equal name or user name is no proof.")]
             if request.from_provider
             else []
         ),
         *hints,
-        buttons=[*buttons, button(_("Reject"), "reject", request.id), list_button()],
+        buttons=[*buttons, button(_("Reject"), "reject", request.id).dangerous, list_button()],
     )
 
 

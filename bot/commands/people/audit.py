@@ -12,10 +12,12 @@ from bot.client import Audit
 from bot.commands.people import router
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.blocks import Listing, Row
 from bot.core.command import ADMINISTRATORS, Arg, BadValue, Values
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 from bot.core.naming import People
+from bot.core.richtext import Content
 from bot.replies import PAGE, PAGE_ITEMS, card, pager_buttons
 from bot.replies.assignment_changes import describe_change
 from protos.texts import ACTIONS
@@ -74,10 +76,10 @@ async def show_audit(chat: Chat, values: Values) -> Reply:
     words = [] if since is None else [f"since={chat.calendar.canonical(since).replace(':', '.')}"]
     words += [of] if of else []
     pager = pager_buttons(number, has_more, "audit", *words)
-    lines = [_line(chat, record) for record in shown]
+    details: list[Content] = [Listing([_row(chat, record) for record in shown])]
     if has_more and not pager:
-        lines.append(_("There are more entries: add page={page} before the words.", page=number + 1))
-    return card(_headline(of, when), *lines, buttons=[step], pager=pager)
+        details.append(_("There are more entries: add page={page} before the words.", page=number + 1))
+    return card(_headline(of, when), *details, buttons=[step], pager=pager)
 
 
 async def _newest(chat: Chat, of: str, since: datetime | None, count: int) -> list[Audit]:
@@ -95,20 +97,15 @@ async def _newest(chat: Chat, of: str, since: datetime | None, count: int) -> li
     return [records[index] for index in sorted(records, reverse=True)][:count]
 
 
-def _line(chat: Chat, record: Audit) -> str:
+def _row(chat: Chat, record: Audit) -> Row:
     author = record.username or str(_("an operator") if record.operator else _("somebody"))
-    where = _(
-        "{when}, entry {index}, term {term}",
-        when=chat.calendar.absolute(record.time),
-        index=record.index,
-        term=record.term,
-    )
+    where = _("entry {index}, term {term}", index=record.index, term=record.term)
     if record.change is None:
         detail = phrases.shorten(str(record.detail_text or record.detail))
     else:
         detail = "; ".join(describe_change(record.change, chat.calendar))
     action = ", ".join(filter(None, (_(ACTIONS.get(record.command, record.deed)), record.object)))
-    return f"{author}: {action} ({detail})\n    {where}" if detail else f"{author}: {action}\n    {where}"
+    return Row(f"{author}: {action}", [detail, where], chat.calendar.when(record.time))
 
 
 def _no_entries(what: str, since: str) -> str:

@@ -106,6 +106,7 @@ def _in_materials(erasure: Erasure) -> list[AnyText]:
     Option("term", N_("Which past term? Its number or name."), parse=arguments.bounded(TITLE_CHARACTERS_MAX)),
     confirm=preview_erasure,
     confirm_label=N_("Erase"),
+    is_dangerous=True,
 )
 async def erase(chat: Chat, values: Values) -> Reply:
     receipt = await chat.lms.erase(chat.request_id, values[PREPARED])

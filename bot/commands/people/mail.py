@@ -2,16 +2,18 @@
 
 from __future__ import annotations
 
-from bot.arguments.people import user_label
 from bot.chat import Chat
 from bot.client import MailedInvitations
 from bot.commands.people import router
 from bot.commands.people.sign_in_links import ENDS_ACCESS, NEWCOMERS, WHO
 from bot.core import phrases
+from bot.core.blocks import Listing
 from bot.core.command import ADMINISTRATORS, BadValue, Values
 from bot.core.i18n import N_, _, current_language, ngettext
 from bot.core.messages import Reply
+from bot.core.richtext import Content, lines
 from bot.replies import card
+from bot.replies.people_lists import account_rows
 
 
 async def _invite(chat: Chat, values: Values, *, dry_run: bool) -> MailedInvitations:
@@ -23,13 +25,13 @@ async def preview_invitations(chat: Chat, values: Values) -> Reply:
     mailed = await _invite(chat, values, dry_run=True)
     if not mailed.count:
         everybody = _("Everyone can already sign in, or has an invitation. To send one again, name the user.")
-        raise BadValue("\n".join(_skipped_lines(mailed)) or everybody)
+        raise BadValue(lines(*_skipped(mailed)).plain or everybody)
     return card(
         ngettext(
             "Mail a sign-in link to {count} person?", "Mail sign-in links to {count} people?", mailed.count
         ),
         *([] if values["who"] == (NEWCOMERS,) else [ENDS_ACCESS]),
-        *_skipped_lines(mailed),
+        *_skipped(mailed),
     )
 
 
@@ -51,7 +53,7 @@ async def mail_invitations(chat: Chat, values: Values) -> Reply:
     )
 
 
-def _skipped_lines(mailed: MailedInvitations) -> list[str]:
+def _skipped(mailed: MailedInvitations) -> list[Content]:
     if not mailed.skipped:
         return []
     return [
@@ -60,6 +62,6 @@ def _skipped_lines(mailed: MailedInvitations) -> list[str]:
             "{count} people have no usable e-mail address of their own in the roster. Use /linkcode for:",
             mailed.skipped,
         ),
-        *map(user_label, mailed.first_skipped),
+        Listing(account_rows(mailed.first_skipped)),
         *phrases.and_more(mailed.skipped - len(mailed.first_skipped)),
     ]

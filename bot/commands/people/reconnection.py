@@ -2,22 +2,24 @@
 
 from __future__ import annotations
 
-from bot.arguments.people import user_label
 from bot.chat import Chat
 from bot.commands.people import router
 from bot.core import phrases
+from bot.core.blocks import Listing
 from bot.core.command import ADMINISTRATORS, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply
+from bot.core.richtext import Content
 from bot.replies import card
+from bot.replies.people_lists import account_rows
 from protos.limits import RECONNECTION_DAYS
 
 
 async def preview_reconnection(chat: Chat, values: Values) -> Reply:
     planned = await chat.lms.reconnect(chat.request_id, dry_run=True)
-    left_out = [
+    left_out: list[Content] = [
         _("These people sign in with a password or a link, and then press Connect in /whoami:"),
-        *map(user_label, planned.first_left_out),
+        Listing(account_rows(planned.first_left_out)),
         *phrases.and_more(planned.left_out - len(planned.first_left_out)),
     ]
     return card(

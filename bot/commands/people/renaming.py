@@ -7,6 +7,7 @@ from bot.arguments.people import USER, require_user, user_label
 from bot.chat import Chat
 from bot.commands.people import router
 from bot.core import phrases
+from bot.core.blocks import facts
 from bot.core.command import ADMINISTRATORS, Arg, BadValue, Values
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
@@ -30,18 +31,18 @@ async def preview_renaming(chat: Chat, values: Values) -> Reply:
     username, name = username or user.username, name or user.display_name
     if (username, name) == (user.username, user.display_name):
         raise BadValue(_("{username} already has this name.", username=user.username))
-    details = []
-    if username != user.username:
-        details += [
-            _("User name: {before} → {after}", before=user.username, after=username),
-            _("They sign in with the new user name. Their password and everything else stay the same."),
-            _("Nobody else can get the user name {username}.", username=user.username),
-        ]
-    if name != user.display_name:
-        details.append(_("Name: {before} → {after}", before=user.display_name, after=name))
+    changes = facts(
+        (_("User name"), f"{user.username} → {username}" if username != user.username else None),
+        (_("Name"), f"{user.display_name} → {name}" if name != user.display_name else None),
+    )
+    sign_in = [
+        _("They sign in with the new user name. Their password and everything else stay the same."),
+        _("Nobody else can get the user name {username}.", username=user.username),
+    ]
     return card(
         _("Rename {name}?", name=user_label(user)),
-        *details,
+        changes,
+        *(sign_in if username != user.username else []),
         _("They are notified."),
     )
 

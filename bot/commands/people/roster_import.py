@@ -14,6 +14,7 @@ from bot.client import ImportCounts, LmsError, Receipt, User
 from bot.commands.people import router
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.blocks import Listing, Row, facts
 from bot.core.command import (
     ADMINISTRATORS,
     PREPARED,
@@ -27,8 +28,10 @@ from bot.core.command import (
 )
 from bot.core.i18n import N_, AnyText, _, ngettext, unless_zero
 from bot.core.messages import Reply, Role
+from bot.core.richtext import Content
 from bot.replies import card, saved_card
 from bot.replies.links import newcomer_buttons
+from bot.replies.people_lists import first_rows
 from bot.tables.columns import parse_columns, unknown_column
 from bot.tables.csv_files import BadSheet, row_problems
 from bot.tables.roster_files import Roster, UnknownColumn, find_unknown_column, read_roster
@@ -103,9 +106,11 @@ async def preview_roster(chat: Chat, values: Values) -> Card:
         raise BadValue("\n".join([nothing, *_left_as_is(roster, users)]))
     first = roster.rows[0]
     namesakes = second_accounts(roster, await chat.lms.users(), renames) if counts.added else []
-    details: list[AnyText] = [
-        _("First in the file: {user}, {role}", user=user_label(first), role=phrases.ROLES[first.role]),
-        *_new_staff(roster, users, renames),
+    details: list[Content] = [
+        facts(
+            (_("First in the file"), f"{user_label(first)}, {phrases.role_name(first.role)}"),
+            (_("New staff"), _new_staff(roster, users, renames)),
+        ),
         *_renames_listed(renames, roster),
         *_below(_("These may have an account already. If so, cancel and rename them first:"), namesakes),
         *_below(
@@ -156,7 +161,7 @@ async def import_roster(chat: Chat, values: Values) -> Reply:
     renames = json.loads(values.get(PREPARED) or "[]")
     roster = await _with_roles(chat, await _roster(chat, values), renames)
     receipt = await _import(chat, roster, renames)
-    ways_in = [menu_button("invite"), *newcomer_buttons(chat)]
+    ways_in = [menu_button("invite").primary, *newcomer_buttons(chat)]
     return saved_card(
         receipt,
         _imported(receipt.item.added, receipt.item.changed),
@@ -195,8 +200,8 @@ async def _import(chat: Chat, roster: Roster, renames: Renames) -> Receipt[Impor
         raise BadSheet(problems) from error
 
 
-def _below(heading: str, lines: Sequence[str]) -> list[str]:
-    return [heading, *phrases.first_lines(lines, CHANGES_SHOWN)] if lines else []
+def _below(heading: str, items: Sequence[object]) -> list[Content]:
+    return first_rows([Row(str(each)) for each in items], CHANGES_SHOWN, heading)
 
 
 async def _doubtful_owners(chat: Chat, roster: Roster, users: Sequence[User]) -> list[str]:
@@ -210,18 +215,19 @@ async def _doubtful_owners(chat: Chat, roster: Roster, users: Sequence[User]) ->
         "Whoever has signed in with the old address or number keeps the account. If that may be somebody "
         "else, type this after the import:"
     )
-    return _below(heading, [f"/resetpassword {each}" for each in usernames if each not in absent])
+    commands = [f"/resetpassword {each}" for each in usernames if each not in absent]
+    return [heading, *phrases.first_lines(commands, CHANGES_SHOWN)] if commands else []
 
 
-def _new_staff(roster: Roster, users: Sequence[User], renames: Sequence[Rename]) -> list[str]:
+def _new_staff(roster: Roster, users: Sequence[User], renames: Sequence[Rename]) -> str:
     """Names the new users who are no students, administrators first: they can read the data of the class."""
     existing = {*(user.username for user in users), *(each.row.username for each in renames)}
     new = sorted((row.role, row.username) for row in roster.rows if row.username not in existing)
     staff = [f"{name} ({phrases.role_name(role)})" for role, name in new if role != Role.STUDENT.value]
-    return [_("New staff: {users}", users=listed(staff))] if staff else []
+    return listed(staff)
 
 
-def _renames_listed(renames: Sequence[Rename], roster: Roster) -> list[str]:
+def _renames_listed(renames: Sequence[Rename], roster: Roster) -> list[Content]:
     if not renames:
         return []
     heading = ngettext(
@@ -230,7 +236,10 @@ def _renames_listed(renames: Sequence[Rename], roster: Roster) -> list[str]:
         len(renames),
         column=f"“{roster.id_column}”",
     )
-    return [heading, *map(str, renames), _("They keep their work and their password, and are notified.")]
+    return [
+        Listing([Row(str(each)) for each in renames], heading),
+        _("They keep their work and their password, and are notified."),
+    ]
 
 
 def _left_as_is(roster: Roster, users: Sequence[User]) -> list[str]:

@@ -7,11 +7,10 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from bot import arguments
-from bot.arguments.people import USER, named_users, require_user, unknown_users, user_label
+from bot.arguments.people import USER, named_users, require_user, unknown_users
 from bot.chat import Chat
 from bot.client import LinkCode, LmsError, Receipt, User
 from bot.commands.people import router
-from bot.core import phrases
 from bot.core.command import ADMINISTRATORS, PREPARED, Arg, BadValue, Values
 from bot.core.errors import unless_outdated
 from bot.core.i18n import N_, _, ngettext
@@ -20,6 +19,7 @@ from bot.core.naming import People
 from bot.core.richtext import Text
 from bot.replies import button, card, saved_card
 from bot.replies.links import ShownLinks, browser_link, show_links
+from bot.replies.people_lists import account_rows, first_rows
 from bot.tables import csv_files
 from protos.limits import LINK_CODES_MAX
 
@@ -115,7 +115,7 @@ async def _unused_links(chat: Chat) -> Reply:
             "{count} people have a sign-in link, but have not signed in yet",
             len(users),
         ),
-        *phrases.first_lines(map(user_label, users), NAMES_SHOWN_MAX),
+        *first_rows(account_rows(users), NAMES_SHOWN_MAX),
         _("If you create new links, the earlier ones no longer work."),
         buttons=[chat.again(_("Create new links for them"), prepared)],
     )
@@ -202,6 +202,7 @@ async def preview_reset(chat: Chat, values: Values) -> Reply:
     ADMINISTRATORS,
     USER,
     confirm=preview_reset,
+    is_dangerous=True,
 )
 async def reset_password(chat: Chat, values: Values) -> Reply:
     receipt = await chat.lms.reset_password(chat.request_id, values["username"])

@@ -11,6 +11,7 @@ from bot.commands.people import router
 from bot.commands.people.sign_in_links import one_link
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.blocks import Badge, Facts, Listing, Row, Tone, facts
 from bot.core.command import ADMINISTRATORS, Arg, BadValue, Choice, Values
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _, ngettext
@@ -80,7 +81,7 @@ async def add_user(chat: Chat, values: Values) -> Reply:
     return saved_card(
         receipt,
         _("Added {username} as {role}", username=user.username, role=phrases.role_name(user.shown_role)),
-        _describe_user(user),
+        _user_facts(user),
         *way_in.lines,
         buttons=[*new_link, button(_("Add another"), "adduser"), menu_button("users")],
         files=way_in.qr_codes,
@@ -118,19 +119,20 @@ async def _sign_in_link(chat: Chat, username: str) -> ShownLinks:
 @by_section("users")
 async def list_users(chat: Chat, values: Values) -> Reply:
     who = values["who"] or ""
-    if who and (user := await chat.lms.user_once_named(who.lower())):
+    # The field of the list sends a page: whoever searches there for "ben" means every Ben.
+    if who and not values["page"] and (user := await chat.lms.user_once_named(who.lower())):
         return _user_card(chat, user)
     shown = await read_page(
         lambda part: chat.lms.users_part(part, who),
         values["page"],
         "users",
         *([who] if who else []),
+        by_family_name=True,
     )
+    search = shown.search(_("Search by name"), who)
     if not shown.total:
-        return card(
-            _("No user matches “{words}”.", words=phrases.shorten(who)),
-            buttons=[menu_button("users")],
-        )
+        nobody = _("No user matches “{words}”.", words=phrases.shorten(who))
+        return card(nobody, *search, buttons=[menu_button("users")])
     matching = ngettext(
         "{count} user matches “{words}”",
         "{count} users match “{words}”",
@@ -139,11 +141,9 @@ async def list_users(chat: Chat, values: Values) -> Reply:
     )
     return shown.card(
         matching if who else ngettext("{count} user", "{count} users", shown.total),
-        *(_describe_user(each) for each in shown.items),
-        buttons=[
-            *(button(each.username, "users", each.username) for each in shown.items),
-            menu_button("adduser"),
-        ],
+        *search,
+        Listing([*map(_user_row, shown.items)]),
+        buttons=[menu_button("adduser")],
     )
 
 
@@ -153,21 +153,14 @@ def _user_card(chat: Chat, user: User) -> Reply:
     if not user.disabled:
         buttons.append(_link_button(user))
     if not (user.disabled or (user.without_password and not user.connected) or own):
-        buttons.append(button(_("Reset the password"), "resetpassword", user.username))
+        buttons.append(button(_("Reset the password"), "resetpassword", user.username).dangerous)
     if user.disabled:
         buttons.append(button(_("Enable"), "enable", user.username))
     elif not own:
-        buttons.append(button(_("Disable"), "disable", user.username))
+        buttons.append(button(_("Disable"), "disable", user.username).dangerous)
     return card(
         user.display_name,
-        _describe_user(user),
-        *([_("School id: {id}", id=user.sourced_id)] if user.sourced_id else []),
-        *([user.email] if user.email else []),
-        *(
-            [_("Earlier user names: {usernames}", usernames=", ".join(user.former_usernames))]
-            if user.former_usernames
-            else []
-        ),
+        _user_facts(user, with_name=False),
         buttons=[
             *buttons,
             button(_("Rename"), "rename", user.username),
@@ -189,7 +182,13 @@ async def preview_disabling(chat: Chat, values: Values) -> Reply:
 
 
 @router.command(
-    "disable", N_("disable a user"), "/disable barbara", ADMINISTRATORS, USER, confirm=preview_disabling
+    "disable",
+    N_("disable a user"),
+    "/disable barbara",
+    ADMINISTRATORS,
+    USER,
+    confirm=preview_disabling,
+    is_dangerous=True,
 )
 async def disable(chat: Chat, values: Values) -> Reply:
     receipt = await chat.lms.set_disabled(chat.request_id, values["username"], True)
@@ -197,7 +196,7 @@ async def disable(chat: Chat, values: Values) -> Reply:
     return saved_card(
         receipt,
         _("Disabled {username}", username=receipt.item.username),
-        _describe_user(receipt.item),
+        _user_facts(receipt.item),
         buttons=[again],
     )
 
@@ -220,18 +219,39 @@ async def enable(chat: Chat, values: Values) -> Reply:
     return saved_card(
         receipt,
         _("Enabled {username}", username=receipt.item.username),
-        _describe_user(receipt.item),
+        _user_facts(receipt.item),
         buttons=[_link_button(receipt.item)],
     )
 
 
-def _describe_user(user: User) -> str:
+def _states(user: User) -> list[str]:
     has_state = {
         _("in a past term"): user.left,
         _("disabled"): user.disabled,
         _("no password yet"): user.without_password and not user.connected,
         _("university account"): user.connected,
     }
-    states = [state for state, applies in has_state.items() if applies]
-    roles = phrases.role_names(user.shown_role, administers=user.administers)
-    return ", ".join([f"{user.username}: {user.display_name}", roles, *user.sections, *states])
+    return [state for state, applies in has_state.items() if applies]
+
+
+def _user_row(user: User) -> Row:
+    roles, states = phrases.role_names(user.shown_role, administers=user.administers), _states(user)
+    return Row(
+        user.display_name,
+        [user.username, roles, *user.sections, *states[1:]],
+        badge=Badge(states[0], Tone.BAD if user.disabled else Tone.NEUTRAL) if states else None,
+        button=button(user.username, "users", user.username),
+    )
+
+
+def _user_facts(user: User, *, with_name: bool = True) -> Facts:
+    """The headline has the name, or else the user name."""
+    return facts(
+        (_("Name"), user.display_name) if with_name else (_("User name"), user.username),
+        (_("Role"), phrases.role_names(user.shown_role, administers=user.administers)),
+        (_("Sections") if len(user.sections) > 1 else _("Section"), ", ".join(user.sections)),
+        (_("Account"), ", ".join(_states(user))),
+        (_("School id"), user.sourced_id),
+        (_("E-mail"), user.email),
+        (_("Earlier user names"), ", ".join(user.former_usernames)),
+    )

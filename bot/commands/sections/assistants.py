@@ -13,9 +13,10 @@ from bot.client import User
 from bot.commands.routing import menu_button
 from bot.commands.sections import router
 from bot.core import phrases
+from bot.core.blocks import Badge, Listing, Row, Tone
 from bot.core.command import ADMINISTRATORS, INSTRUCTORS, Arg, BadValue, Option, Values
 from bot.core.i18n import N_, LazyText, _, ngettext
-from bot.core.messages import Button, Reply, Role
+from bot.core.messages import Reply, Role
 from bot.core.naming import People
 from bot.replies import PAGE, as_saved, button, card, read_page
 
@@ -79,7 +80,10 @@ async def assistants(chat: Chat, values: Values) -> Reply:
 
 async def _list(chat: Chat, page: int | None) -> Reply:
     shown = await read_page(
-        lambda part: chat.lms.enabled_users(Role.ASSISTANT.value, part), page, "assistants"
+        lambda part: chat.lms.enabled_users(Role.ASSISTANT.value, part),
+        page,
+        "assistants",
+        by_family_name=True,
     )
     if not shown.total:
         return card(
@@ -89,9 +93,13 @@ async def _list(chat: Chat, page: int | None) -> Reply:
         )
     return shown.card(
         ngettext("{count} assistant", "{count} assistants", shown.total),
-        *(". ".join([user_label(each), *describe_place(each)]) for each in shown.items),
-        buttons=[button(phrases.shorten(each.name), "assistants", each.username) for each in shown.items],
+        Listing([*map(_assistant_row, shown.items)]),
     )
+
+
+def _assistant_row(user: User) -> Row:
+    opening = button(phrases.shorten(user.name), "assistants", user.username)
+    return Row(user.display_name, [user.username, *describe_place(user)], button=opening)
 
 
 def _staff_card(chat: Chat, user: User) -> Reply:
@@ -106,18 +114,17 @@ def _staff_card(chat: Chat, user: User) -> Reply:
         headline,
         *sections,
         _("Assistants grade, answer questions, and write to their sections. The rest needs a permission:"),
-        *(
-            f"{'✓' if name in user.permissions else '✗'} {name}: {meaning}"
-            for name, meaning in MEANINGS.items()
-        ),
-        buttons=[_switch(user, name) for name in MEANINGS],
+        Listing([_permission_row(user, name) for name in MEANINGS]),
     )
 
 
-def _switch(user: User, permission: str) -> Button:
-    """The button that allows or forbids a permission. Its name is cut, to fit beside any user name."""
+def _permission_row(user: User, permission: str) -> Row:
+    """Its button allows or forbids the permission, whose name is cut to fit beside any user name."""
     if permission in user.permissions:
-        label, option = _("Forbid {permission}", permission=permission), "forbid"
+        label, option, short = _("Forbid {permission}", permission=permission), "forbid", _("Forbid")
+        badge = Badge(_("Allowed"), Tone.GOOD)
     else:
-        label, option = _("Allow {permission}", permission=permission), "allow"
-    return button(label, "assistants", user.username, f"{option}={permission[:10]}")
+        label, option, short = _("Allow {permission}", permission=permission), "allow", _("Allow")
+        badge = Badge(_("Not allowed"))
+    switch = button(label, "assistants", user.username, f"{option}={permission[:10]}")
+    return Row(permission, [str(MEANINGS[permission])], badge=badge, actions=[switch], action_label=short)

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from functools import partial
 
 from bot import arguments
-from bot.arguments.people import named_users, user_label
+from bot.arguments.people import named_users
 from bot.arguments.sections import (
     all_sections,
     find_section,
@@ -20,15 +22,17 @@ from bot.client import User, current_term
 from bot.commands.routing import menu_button
 from bot.commands.sections import router
 from bot.core import phrases
+from bot.core.blocks import Badge, Listing, Row, Tone, facts
 from bot.core.command import ADMINISTRATORS, STAFF, BadValue, Values
 from bot.core.effects import several_writes
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply, Role
 from bot.core.naming import People
-from bot.replies import PAGE, button, card, paginate, previewed, read_page, saved_card
+from bot.replies import NAME_SEARCH, PAGE, button, card, paginate, previewed, read_page, saved_card, searched
+from bot.replies.people_lists import nobody_matches
 from protos.limits import SECTION_CHARACTERS_MAX
 
-MEMBERS_SHOWN = 30
+MEMBERS_SHOWN = 15
 PEOPLE_MAX = 50
 """The most user names in one argument."""
 _PEOPLE = People("everybody", several=True)
@@ -52,6 +56,7 @@ def _usernames(words: str) -> list[str]:
     arguments.list_arg("add", N_("Who joins it? Names, with commas."), _usernames, _PEOPLE),
     arguments.list_arg("move", N_("Who joins it and leaves their other sections?"), _usernames, _PEOPLE),
     arguments.list_arg("remove", N_("Who leaves it?"), _usernames, _PEOPLE),
+    NAME_SEARCH,
     aside=True,
     label=N_("Sections"),
 )
@@ -62,7 +67,9 @@ async def sections(chat: Chat, values: Values) -> Reply:
     if values["section"] is None:
         return await _list(chat, values["page"])
     names = [each.id for each in await all_sections(chat)]
-    return await _members(chat, find_section(values["section"], names), values["page"])
+    return await _members(
+        chat, find_section(values["section"], names), values["page"], values["search"] or ""
+    )
 
 
 async def _list(chat: Chat, page: int | None) -> Reply:
@@ -77,36 +84,44 @@ async def _list(chat: Chat, page: int | None) -> Reply:
             buttons=[menu_button("importusers" if Role.ADMINISTRATOR in chat.roles else "help")],
         )
     rows = [
-        "; ".join([f"{each.id}: {_students(each.students)}", *([listed(each.staff)] if each.staff else [])])
+        Row(
+            each.id,
+            [listed(each.staff)],
+            badge=Badge(ngettext("{count} student", "{count} students", each.students)),
+            button=button(phrases.shorten(each.id), "sections", handle(each.id)),
+        )
         for each in shown.items
     ]
-    return shown.card(
-        ngettext("{count} section", "{count} sections", shown.total),
-        *rows,
-        buttons=[button(phrases.shorten(each.id), "sections", handle(each.id)) for each in shown.items],
-    )
+    return shown.card(ngettext("{count} section", "{count} sections", shown.total), Listing(rows))
 
 
-def _students(count: int) -> str:
-    return ngettext("{count} student", "{count} students", count)
-
-
-async def _members(chat: Chat, name: str, page: int | None) -> Reply:
+async def _members(chat: Chat, name: str, page: int | None, words: str) -> Reply:
+    fetch, section = partial(chat.lms.users_part, words=words), f"section={handle(name)}"
     with only_sections([name]):
-        shown = await read_page(chat.lms.users_part, page, "sections", handle(name), size=MEMBERS_SHOWN)
-    option = f"section={handle(name)}"
-    lists = [menu_button("submissions", option), button(_("Gradebook"), "gradebook", option)]
+        shown = await read_page(
+            fetch, page, "sections", section, *searched(words), size=MEMBERS_SHOWN, by_family_name=True
+        )
+    lists = [menu_button("submissions", section), button(_("Gradebook"), "gradebook", section)]
     return shown.card(
         name,
-        *map(_member, shown.items),
+        *shown.name_search(words, section),
+        Listing([_member_row(chat, each) for each in shown.items]),
+        *([nobody_matches(words)] if words and not shown.total else []),
         buttons=[*(lists if chat.roles & STAFF else []), menu_button("sections")],
     )
 
 
-def _member(user: User) -> str:
-    role = [] if user.role == Role.STUDENT.value else [phrases.role_name(user.shown_role)]
-    disabled = [_("disabled")] if user.disabled else []
-    return ", ".join([user_label(user), *role, *disabled])
+def _member_row(chat: Chat, user: User) -> Row:
+    """It opens the progress of a student, or for an administrator the account."""
+    is_student = user.role == Role.STUDENT.value
+    row = Row(user.display_name, [user.username, "" if is_student else phrases.role_name(user.shown_role)])
+    if user.disabled:
+        row = replace(row, badge=Badge(_("disabled"), Tone.BAD))
+    if is_student and not (user.disabled or user.left) and chat.roles & STAFF:
+        return replace(row, button=button(phrases.shorten(user.name), "progress", user.username))
+    if chat.roles & ADMINISTRATORS:
+        return replace(row, button=button(phrases.shorten(user.name), "users", user.username))
+    return row
 
 
 async def _change(chat: Chat, values: Values) -> Reply:
@@ -128,10 +143,10 @@ async def _change(chat: Chat, values: Values) -> Reply:
     details = []
     for place, (username, new) in enumerate(wanted.items()):
         receipt = await chat.lms.set_sections(f"{chat.request_id}-{place}", username, new)
-        details.append(f"{users[username].name}: {listed(new) or _('no section')}")
+        details.append((users[username].name, listed(new) or _("no section")))
     is_changed = any(new != sorted(users[username].sections) for username, new in wanted.items())
     headline = _("Changed {section}", section=name) if is_changed else _("Nothing was changed.")
-    return saved_card(receipt, headline, *details, buttons=[menu_button("sections")])
+    return saved_card(receipt, headline, facts(*details), buttons=[menu_button("sections")])
 
 
 def _section_name(values: Values, names: Sequence[str]) -> str:

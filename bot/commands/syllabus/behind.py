@@ -10,10 +10,12 @@ from bot.chat import Chat
 from bot.client import Behind
 from bot.commands.syllabus import router
 from bot.core import phrases
+from bot.core.blocks import Badge, Listing, Row, Tone
 from bot.core.command import STAFF, Option, Values
 from bot.core.i18n import N_, _, ngettext, percentage
 from bot.core.messages import Reply
-from bot.replies import PAGE, button, card, paginate
+from bot.replies import NAME_SEARCH, PAGE, button, card, paginate, searched
+from bot.replies.people_lists import in_name_order, nobody_matches
 from protos.limits import LOW_TOTAL_PERCENT, QUIET_DAYS
 
 TITLES_SHOWN = 3
@@ -33,6 +35,7 @@ QUIET_DAYS_MAX = 365
         "quiet", N_("How many days without activity are too many? 14 by default."), 1, QUIET_DAYS_MAX
     ),
     PAGE,
+    NAME_SEARCH,
     aside=True,
 )
 @by_section("behind")
@@ -49,31 +52,26 @@ async def list_behind(chat: Chat, values: Values) -> Reply:
     if not students:
         return card(_("Nobody is falling behind."), rule, buttons=[button(_("Gradebook"), "gradebook")])
     options = [f"{name}={values[name]}" for name in ("below", "quiet") if values[name] is not None]
-    shown = paginate(sorted(students, key=_urgency), values["page"], "behind", *options)
-    return card(
+    words = values["search"]
+    found = in_name_order(students, lambda each: (each.student_name, each.student), words)
+    shown = paginate(found, values["page"], "behind", *options, *searched(words))
+    return shown.card(
         ngettext(
             "{count} student may be falling behind", "{count} students may be falling behind", len(students)
         ),
-        *(_line(chat, each) for each in shown.items),
-        *shown.place,
+        *shown.name_search(words, *options),
+        Listing([_row(chat, each) for each in shown.items]),
+        *([] if found else [nobody_matches(words)]),
         rule,
-        buttons=[button(each.student_name, "progress", each.student) for each in shown.items],
-        pager=shown.pager,
     )
 
 
-def _urgency(behind: Behind) -> tuple[int, int, int]:
-    """A sort key that puts the students with the most reasons first."""
-    reasons = bool(behind.missing) + behind.low + behind.quiet
-    return -reasons, -len(behind.missing), behind.percent_hundredths or 0
-
-
-def _line(chat: Chat, behind: Behind) -> str:
+def _row(chat: Chat, behind: Behind) -> Row:
+    """The first reason is the badge."""
     reasons = []
     if behind.missing:
-        titles = map(phrases.quoted, behind.missing[:TITLES_SHOWN])
-        named = ", ".join([*titles, *phrases.and_more(len(behind.missing) - TITLES_SHOWN)])
-        reasons.append(_("missing {assignments}", assignments=named))
+        reasons.append(ngettext("{count} missing", "{count} missing", len(behind.missing)))
+        reasons.append(", ".join(phrases.first_lines(map(phrases.quoted, behind.missing), TITLES_SHOWN)))
     if behind.low:
         reasons.append(_("total {percent}", percent=exact_percent(behind.percent_hundredths or 0)))
     if behind.quiet and behind.active_at is None:
@@ -81,4 +79,6 @@ def _line(chat: Chat, behind: Behind) -> str:
     elif behind.quiet and behind.active_at is not None:
         days = (chat.calendar.now() - behind.active_at).days
         reasons.append(ngettext("no activity for {count} day", "no activity for {count} days", days))
-    return f"{behind.student_name}: {'; '.join(reasons)}"
+    badge = Badge(reasons[0], Tone.BAD if behind.missing else Tone.WARNING)
+    opening = button(behind.student_name, "progress", behind.student)
+    return Row(behind.student_name, reasons[1:], badge=badge, button=opening)

@@ -12,6 +12,7 @@ from bot.client import ChangedRules, LateDayBudget, LateDays, Receipt
 from bot.commands.routing import menu_button
 from bot.commands.syllabus import router
 from bot.core import phrases
+from bot.core.blocks import Badge, Listing, Row, Table, Tone, facts
 from bot.core.command import (
     INSTRUCTORS,
     STAFF,
@@ -26,12 +27,13 @@ from bot.core.command import (
 from bot.core.i18n import N_, _, ngettext
 from bot.core.inputs import Input, Kind, Parser
 from bot.core.messages import Reply, Role
-from bot.replies import PAGE, card, paginate, saved_card
+from bot.replies import NAME_SEARCH, PAGE, button, card, paginate, saved_card, searched
 from bot.replies.late_day_lines import budget_lines, left_line
+from bot.replies.people_lists import in_name_order, nobody_matches
 from protos.limits import LATE_DAYS_MAX
 
 EXAMPLE = "/latedays 5 max=2"
-STUDENTS_SHOWN = 20
+STUDENTS_SHOWN = 15
 TITLES_SHOWN = 10
 _DAYS = arguments.whole_number(0, LATE_DAYS_MAX)
 
@@ -94,6 +96,7 @@ async def _present(chat: Chat, values: Values) -> Present | None:
     ),
     SECTION,
     PAGE,
+    NAME_SEARCH,
     STUDENT,
     present=_present,
     confirm=preview,
@@ -147,11 +150,7 @@ async def _preview_extra(chat: Chat, values: Values) -> Reply:
             values["days"],
             student=days.student_name,
         ),
-        _(
-            "Free late days: {before} → {after}",
-            before=days.days,
-            after=days.days - days.extra + values["days"],
-        ),
+        facts((_("Free late days"), f"{days.days} → {days.days - days.extra + values['days']}")),
     )
 
 
@@ -179,27 +178,33 @@ async def _show(chat: Chat, values: Values) -> Reply:
     balances = await chat.lms.late_days()
     if chat.role is Role.STUDENT:
         return card(*_balance(balances[0]), *budget_lines(budget), buttons=buttons)
-    listed = sorted((each for each in balances if each.spent or each.extra), key=lambda each: each.left)
-    shown = paginate(listed, values["page"], "latedays", size=STUDENTS_SHOWN)
+    words = values["search"]
+    listed = [each for each in balances if each.spent or each.extra or words]
+    found = in_name_order(listed, lambda each: (each.student_name, each.student), words)
+    shown = paginate(found, values["page"], "latedays", *searched(words), size=STUDENTS_SHOWN)
+    headline, *rules = budget_lines(budget)
     return shown.card(
-        *budget_lines(budget),
+        headline,
+        *rules,
         *await _without_penalty(chat),
-        *(
-            [f"{each.student_name}: {left_line(each)}" for each in shown.items]
-            or [_("Nobody has spent any yet.")]
-        ),
+        *shown.name_search(words),
+        Listing([*map(_student_row, shown.items)]),
+        *([] if found else [nobody_matches(words) if words else _("Nobody has spent any yet.")]),
         buttons=buttons,
     )
 
 
-def _balance(days: LateDays) -> list[str]:
-    return [
-        left_line(days),
-        *(
-            ngettext("{title}: {count} day", "{title}: {count} days", each.days, title=each.assignment_title)
-            for each in days.spent
-        ),
-    ]
+def _student_row(days: LateDays) -> Row:
+    left = _("{left} of {count} left", left=days.left, count=days.days)
+    opening = button(phrases.shorten(days.student_name), "latedays", f"student={days.student}")
+    return Row(
+        days.student_name, badge=Badge(left, Tone.NEUTRAL if days.left else Tone.WARNING), button=opening
+    )
+
+
+def _balance(days: LateDays) -> tuple[str, Table]:
+    spent = [(each.assignment_title, str(each.days)) for each in days.spent]
+    return left_line(days), Table((_("Assignment"), _("Days spent")), spent)
 
 
 async def _without_penalty(chat: Chat) -> list[str]:

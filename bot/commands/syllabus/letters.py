@@ -11,6 +11,7 @@ from bot.client import ChangedRules, LetterScale, Receipt
 from bot.commands.gradebook.course_total import find_weights
 from bot.commands.routing import menu_button
 from bot.commands.syllabus import router
+from bot.core.blocks import facts
 from bot.core.command import STAFF, STUDENTS, BadValue, Values
 from bot.core.errors import asking_again
 from bot.core.i18n import N_, _
@@ -94,14 +95,11 @@ async def _show(chat: Chat) -> Reply:
     progress = await chat.lms.progress()
     totals = [each.draft_total or each.total for each in progress]
     counts = Counter(total.letter for total in totals if total and total.letter)
-    if not counts:
-        now = [] if chat.role is Role.STUDENT else await _needs_total(chat)
-    elif chat.role is Role.STUDENT:
-        now = [_("With your grades so far: {letter}", letter=next(iter(counts)))]
-    else:
-        found = (f"{counts[each.name]} × {each.name}" for each in scale.letters if counts[each.name])
-        now = [_("So far, with drafts: {letters}", letters=", ".join(found))]
-    return card(_("Letter grades"), *scale_lines(scale), *now, buttons=[_next_step(chat)])
+    if chat.role is Role.STUDENT:
+        own = facts((_("With your grades so far"), next(iter(counts), None)))
+        return card(_("Letter grades"), *scale_lines(scale), own, buttons=[_next_step(chat)])
+    now = [_("The numbers of students include draft grades.")] if counts else await _needs_total(chat)
+    return card(_("Letter grades"), *scale_lines(scale, counts), *now, buttons=[_next_step(chat)])
 
 
 async def _needs_total(chat: Chat) -> list[str]:

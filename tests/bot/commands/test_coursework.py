@@ -34,7 +34,7 @@ async def test_after_the_due_date_work_is_marked_late_before_and_after_it_is_han
     clock.pass_by(timedelta(hours=2))
     assert "LATE" in (await ada.card("submit", assignment=assignment, text="Ticks.")).text.plain
     assert "LATE" in (await ada.run("submit", assignment=assignment, text="Ticks.")).text.plain
-    assert "LATE" in (await (await chat("grace")).run("pending")).text.plain
+    assert " · Late" in (await (await chat("grace")).run("pending")).text.plain
 
 
 async def test_nothing_is_not_handed_in(chat: Chats, clock: Clock) -> None:

@@ -86,7 +86,7 @@ async def test_commands_read_only_the_students_that_they_show(
         (grace, "importfeedback", {"files": ("back.zip", feedback)}, "1 feedback file for 2 students"),
         (grace, "grade", {"submission": "S1", "points": Marks(500)}, "The team already has grades"),
         (grace, "grade", {"submission": "A1 linus", "points": Marks(400)}, "This grade is now 7"),
-        (grace, "missing", {"assignment": "A1"}, "Handed in nothing: Edsger\n"),
+        (grace, "missing", {"assignment": "A1"}, "Handed in nothing\n• Edsger\n"),
         (grace, "setteams", {"assignment": "A1", "teams": "ada edsger"}, "Without a partner: Linus\n"),
         (
             grace,
@@ -137,7 +137,7 @@ async def test_feedback_finds_a_student_who_was_renamed_after_the_download(
 ) -> None:
     await client.as_user((await chat("root")).token).rename("new-username", "ada", "lovelace")
     archive = packed({"Ada (ada) S1/remarks.md": "Good."})
-    assert "Ada: remarks.md" in await confirmed(grace, "importfeedback", files=("a.zip", archive))
+    assert "Ada · remarks.md" in await confirmed(grace, "importfeedback", files=("a.zip", archive))
 
 
 async def test_feedback_reaches_the_new_partner_of_a_renamed_student(
@@ -151,7 +151,7 @@ async def test_feedback_reaches_the_new_partner_of_a_renamed_student(
     await confirmed(grace, "importgrades", file=("a.csv", b"username,A1\nada,7\nlinus,7\nedsger,7"))
     await client.as_user((await chat("root")).token).rename("new-username", "linus", "torvalds")
     archive = packed({"Ada (ada) S1/a.md": "Good.", f"Linus (linus) {last.item.id}/b.md": "Better."})
-    assert "Edsger: b.md" in await confirmed(grace, "importfeedback", files=("a.zip", archive))
+    assert "Edsger · b.md" in await confirmed(grace, "importfeedback", files=("a.zip", archive))
 
 
 @pytest.mark.slow

@@ -35,7 +35,7 @@ async def root(chat: Callable[[str], Awaitable[Chat]]) -> Chat:
 async def test_the_user_is_renamed_with_the_import(root: Chat, client: LmsClient) -> None:
     shown = await import_(root, "nlee,Noor Lee,4711", "ghopper,Grace,12", "dora,Dora Dahl,4712")
     assert shown.startswith("Import the roster: 1 new, 2 changed?")
-    assert "the same “Student ID”, and are renamed:\n4711: Noor Ali (noor) → Noor Lee (nlee)" in shown
+    assert "the same “Student ID”, and are renamed:\n• 4711: Noor Ali (noor) → Noor Lee (nlee)" in shown
     users = await client.as_user(root.token).users_among(["noor", "grace"])
     assert {(user.username, user.role) for user in users} == {("nlee", "student"), ("ghopper", "instructor")}
 
@@ -80,9 +80,9 @@ async def test_nobody_gets_a_second_account_or_that_of_somebody_else(
 @pytest.mark.parametrize(
     ("row", "line"),
     [
-        ("nali,Noor Ali,004711", "004711: Noor Ali (noor) → Noor Ali (nali)"),
-        ("noor,Noor Khan", "noor: Noor Ali → Noor Khan"),
-        ("noor,Noor Ali,4712", "noor: 4711 → 4712"),
+        ("nali,Noor Ali,004711", "• 004711: Noor Ali (noor) → Noor Ali (nali)"),
+        ("noor,Noor Khan", "• noor: Noor Ali → Noor Khan"),
+        ("noor,Noor Ali,4712", "• noor: 4711 → 4712"),
         ("sami,Sami Ali,,na@uni.example", "Import 1 new user?"),
     ],
 )
@@ -114,7 +114,7 @@ async def test_a_roster_is_imported_by_nodes_that_cannot_search_past_terms(
 
 
 async def test_the_card_shows_a_name_that_loses_a_word_and_a_number_that_gains_one(root: Chat) -> None:
-    assert "noor: Noor Ali → Ali\nnoor: 4711 → 4711.1" in await import_(root, "noor,Ali,4711.1")
+    assert "noor: Noor Ali → Ali\n• noor: 4711 → 4711.1" in await import_(root, "noor,Ali,4711.1")
 
 
 async def test_a_disabled_student_in_the_roster_is_named(root: Chat) -> None:

@@ -18,6 +18,7 @@ import { html, useEffect, useState } from "./ui.js";
  * @property {(line: string, files?: import("./uploads.js").Upload[]) => void} send a command that fields have written; see `commandLine`
  * @property {((command: string) => void) | undefined} onCommand for a command within a text
  * @property {boolean} isWhole whether what the panel has is shown too
+ * @property {() => void} [openPanel]
  */
 
 /**
@@ -71,8 +72,13 @@ function Text({ block: { spans }, controls }) {
   </div>`;
 }
 
-/** @param {{block: {blocks: Block[]}, controls: Controls}} props */
+/** @param {{block: {blocks: Block[], opener?: string}, controls: Controls}} props */
 function InPanel({ block, controls }) {
+  if (block.opener) {
+    return html`<div class="buttons">
+      <button type="button" class="button primary" onClick=${controls.openPanel}>${block.opener}</button>
+    </div>`;
+  }
   return controls.isWhole && html`<${Blocks} blocks=${block.blocks} controls=${controls} />`;
 }
 

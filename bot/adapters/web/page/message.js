@@ -91,7 +91,8 @@ export function SentMessage({ message, pressed, onOpen }) {
       : spans.length > 0
         ? [{ kind: "Text", spans }]
         : [];
-    const repeatsPanel = subject && blocks.some((block) => block.kind === "InPanel");
+    const hasOpener = blocks.some((block) => block.opener);
+    const repeatsPanel = subject && !hasOpener && blocks.some((block) => block.kind === "InPanel");
     const toggleLabel = isWhole ? _("Hide the text") : _("Show the text here");
     const time = new Date(message.time);
     const marks = { received: _("Received, not saved yet"), saved: _("Saved") };
@@ -110,6 +111,7 @@ export function SentMessage({ message, pressed, onOpen }) {
       send: (line, files) => sendLine(line, id, files),
       onCommand: own ? undefined : sendCommand,
       isWhole: isWhole || !subject,
+      openPanel: () => subject && onOpen(subject),
     };
     /** @param {Message["buttons"][0][0]} each */
     const button = (each) =>
@@ -123,7 +125,7 @@ export function SentMessage({ message, pressed, onOpen }) {
           ${files.map((file) => html`<${SentFile} key=${file.url} file=${file} onOpen=${onOpen} />`)}
           ${looseButtons(message).map((row) => html`<div class="buttons">${row.map(button)}</div>`)}
           <div class="meta">
-            ${subject && !("file" in subject) && action([icon("panel"), _("Open")], () => onOpen(subject))}
+            ${subject && !hasOpener && !("file" in subject) && action([icon("panel"), _("Open")], () => onOpen(subject))}
             ${repeatsPanel && action(toggleLabel, () => setWhole(!isWhole))}
             ${message.takesReply && action([icon("reply"), _("Reply")], () => replyTo(message))}
             <span class="state">

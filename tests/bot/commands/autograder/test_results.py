@@ -71,9 +71,9 @@ async def test_a_student_reads_the_first_failure_and_nothing_of_hidden_tests(lab
     told = await lab.told(lab.ada)
     assert told.text.plain.splitlines()[:4] == [
         "🔔 Sort (attempt 1): 11 of 13 tests pass",
-        "✗ X",
+        "• X · Failed",
         "<b>X</b>[2J",
-        "✗ Y",
+        "• Y · Failed",
     ]
     assert [span.text for span in told.text.spans if span.style is Style.CODE] == ["<b>X</b>[2J"]
     assert labels(told) == ["Whole report", "Hand in again"]
@@ -84,14 +84,16 @@ async def test_a_student_reads_the_first_failure_and_nothing_of_hidden_tests(lab
     seen = " ".join([told.text.plain, whole.text.plain, file.content.decode(), work.text.plain])
     assert "zebra" not in seen and "Points" not in seen
     of_staff = await lab.grace.run("submissions", submission="S1", about="tests")
-    assert "✗ zebra (hidden)" in of_staff.files[0].content.decode()
+    assert "• zebra · Failed · hidden" in of_staff.files[0].content.decode()
     card = (await lab.grace.run("submissions", submission="S1")).text.plain
     assert "Points from the tests: 7.86 / 10" in card and "7.86 / 10, from the tests, draft" in card
 
 
 async def test_the_first_failure_that_has_a_text_is_explained_once(lab: Lab) -> None:
     await lab.hand_in(case("mute"), case("leap", message="leap(4)\nNot True", output="  leap(4)\nE Not True"))
-    assert (await lab.told(lab.ada)).text.plain.endswith("✗ mute\n✗ leap\nleap(4)\nNot True")
+    assert (await lab.told(lab.ada)).text.plain.endswith(
+        "• mute · Failed\n• leap · Failed\nleap(4)\nNot True"
+    )
     assert (await lab.ada.run("submissions", about="tests")).text.plain.count("Not True") == 1
 
 
@@ -102,7 +104,7 @@ async def test_nobody_is_named_as_the_grader_of_points_from_the_tests(lab: Lab) 
     (table,) = (await lab.grace.run("gradebook", form="long")).files
     assert b",draft,1,(tests)," in table.content
     await lab.grace.run("release", item="A1")
-    assert "Graded by the tests" in (await lab.ada.run("grades", assignment="A1")).text.plain
+    assert "Graded by: the tests" in (await lab.ada.run("grades", assignment="A1")).text.plain
 
 
 async def test_the_card_says_that_low_scores_of_gradescope_are_not_scaled_up(lab: Lab) -> None:
@@ -142,7 +144,7 @@ async def test_a_rerun_names_whose_points_change_and_the_statistics_the_hardest_
         tests = case("easy", passes=True), case("hard"), case("middle", passes=student is lab.ada)
         await lab.hand_in(*tests, student=student)
     stats = (await lab.grace.run("stats", assignment="A1")).text.plain
-    assert stats.endswith("fail:\nhard: 3 of 3\nmiddle: 2 of 3")
+    assert stats.endswith("Most failed tests  Students\nhard               3 of 3\nmiddle             2 of 3")
     await lab.grace.lms.put_grade(str(uuid4()), "S2", 5, "", 1)
     await lab.grace.run("release", item="A1")
     await lab.grace.run("tests", assignment="A1", action="rerun")
@@ -151,8 +153,8 @@ async def test_a_rerun_names_whose_points_change_and_the_statistics_the_hardest_
     told = await lab.told(lab.grace, lms.EVENT_KIND_RERUN_FINISHED)
     assert told.text.plain.splitlines()[1:] == [
         "The points of 2 students change:",
-        "Edsger: 3.33 → 6.67, after you release it again",
-        "Linus: 3.33 → 6.67, but the grade that a person gave stays",
+        "• Edsger · 3.33 → 6.67 · after you release it again",
+        "• Linus · 3.33 → 6.67 · but the grade that a person gave stays",
     ]
 
 
@@ -204,7 +206,7 @@ async def test_a_rerun_names_the_attempt_if_the_best_one_counts(lab: Lab) -> Non
     await lab.report(case("easy", passes=True))
     await lab.grace.run("tests", assignment="A2", action="rerun")
     await lab.report(case("easy"))
-    assert "Ada (attempt 1): 8 → 0" in (await lab.told(lab.grace, lms.EVENT_KIND_RERUN_FINISHED)).text.plain
+    assert "Ada · 8 → 0 · attempt 1" in (await lab.told(lab.grace, lms.EVENT_KIND_RERUN_FINISHED)).text.plain
 
 
 async def test_a_long_report_lists_and_counts_only_its_failures(lab: Lab) -> None:
@@ -216,7 +218,7 @@ async def test_a_report_shows_a_deduction(lab: Lab) -> None:
     style = lms.TestCase(name="style", status=lms.TEST_STATUS_FAILED, score=-2_000_000)
     await lab.hand_in(case("easy", passes=True, points=10), style)
     report = await lab.ada.run("submissions", submission="S1", about="tests")
-    assert "style (-2 / 0)" in report.text.plain
+    assert "style · Failed · -2 / 0" in report.text.plain
 
 
 async def test_staff_are_told_if_points_are_missing_without_a_failure(lab: Lab) -> None:
@@ -244,12 +246,12 @@ async def test_tests_are_tried_before_their_assignment_exists_and_a_copy_keeps_t
     hidden = case("zebra", passes=True, visibility=lms.TEST_VISIBILITY_AFTER_DUE_DATE)
     await lab.report(case("easy", passes=True), hidden)
     told = (await lab.told(grace, lms.EVENT_KIND_TRIAL_FINISHED)).text.plain
-    assert told.endswith("not see 1 test.\nA student would see: 1 of 1 test passes\n✓ easy")
+    assert told.endswith("not see 1 test.\nA student would see: 1 of 1 test passes\n• easy · Passed")
     await grace.run("tests", assignment="A1", trial="V1")
     await grace.run("copyassignment", assignment="A1", title="Again", due=grace.calendar.now() + timedelta(9))
     settings = (await grace.lms.autograder("A2")).settings
     assert (settings.tests, settings.limits.seconds) == (tests, 7)
-    assert "A score of 2 earns all points" in (await grace.run("tests", assignment="A2")).text.plain
+    assert "Score for all points: 2" in (await grace.run("tests", assignment="A2")).text.plain
     await lab.ada.run("submit", assignment="A2", text="pass")
     assert (await lab.runner.claim()).settings.full_score == 2_000_000
     await grace.run("tests", assignment="A2", full_score=1_000_000)

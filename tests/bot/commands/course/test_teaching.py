@@ -63,9 +63,7 @@ async def test_the_chat_has_the_commands_of_both_roles_at_once(speaker: Speaker)
     assert (reply.menu, reply.saved) == (BOTH, True)
     assert {"To grade", "Users"} <= set(labels(reply))
     assert "Send this announcement" in (await speaker.say("/announce Hello!")).text.plain
-    assert "root: Root, instructor, administrator" in (await speaker.say("/users root")).text.plain.replace(
-        "\n", " "
-    )
+    assert "User name: root\nRole: instructor, administrator" in (await speaker.say("/users root")).text.plain
 
 
 async def test_every_place_names_both_roles(speaker: Speaker) -> None:

@@ -104,7 +104,10 @@ async def test_work_that_was_not_handed_in_gets_its_grade_once_the_card_has_said
     card = await card_of(grace, content)
     shown = card.reply.text.plain
     assert "1 grade has more than the maximum points, as a bonus.\n1 grade is for work that was not" in shown
-    assert "Edsger, Clocks: 11 / 10, new\nAda, Clocks: 8.5 / 10, new\nLinus, Clocks: excused, new" in shown
+    assert (
+        "Edsger, Clocks · New · 11 / 10\n• Ada, Clocks · New · 8.5 / 10\n• Linus, Clocks · New · excused"
+        in shown
+    )
     await take(grace, content, card.prepared)
     grades = await client.as_user(grace.token).grades()
     assert [(each.student, each.earned, each.excused, each.recorded) for each in grades] == [
@@ -143,7 +146,7 @@ async def test_more_grades_than_fit_one_request_are_imported_with_one_command(
     assert [each.line for each in caught.value.problems] == [2, 3]
     card = await card_of(grace, content)
     assert (
-        "2 new, 0 changed, 0 unchanged\nAda, Clocks: 8 / 10, new, feedback: “Good.”\nLinus"
+        "2 new, 0 changed, 0 unchanged\n• Ada, Clocks · New · 8 / 10\nFeedback: “Good.”\n• Linus"
         in card.reply.text.plain
     )
     grace.said.clear()
@@ -188,7 +191,7 @@ async def test_of_many_changes_the_card_shows_some_and_counts_the_rest(
 ) -> None:
     monkeypatch.setattr(grade_import, "CHANGES_SHOWN", 1)
     shown = (await card_of(grace, BOTH)).reply.text.plain
-    assert "Ada, Clocks: 8 / 10, new" in shown
+    assert "Ada, Clocks · New · 8 / 10" in shown
     assert "Linus" not in shown
     assert "… and 1 more." in shown
 
@@ -265,7 +268,7 @@ async def test_who_has_handed_in_again_keeps_nobody_else_s_grade_out(
         "0 new, 1 changed, 0 unchanged",
         "Skipped, because the file is out of date:",
         "line 3: the grade is for an earlier attempt, and linus has handed in again: use /grade S3",
-        "Ada, Clocks: 8 / 10 (Grace, Tue 3 Nov 2026 13:00 CET) → 9 / 10",
+        "• Ada, Clocks · Changed · 8 / 10 (Grace, Tue 3 Nov 2026 13:00 CET) → 9 / 10",
     ]
     await take(grace, changed, card.prepared)
     assert await points(client, grace) == {"S1": (9, 2), "S2": (7, 1)}
@@ -352,8 +355,8 @@ async def test_grades_that_others_have_given_come_first_on_the_card_with_their_n
     shown = (await card_of(grace, made_before.replace(b"ada,,8", b"ada,,9"))).reply.text.plain.splitlines()
     assert shown[2:5] == [
         "1 of them replaces another grader's grade; it is listed first.",
-        "Linus, Clocks: 10 / 10 (Alan, Tue 3 Nov 2026 14:00 CET) → 7 / 10",
-        "Ada, Clocks: 8 / 10 (Grace, Tue 3 Nov 2026 13:00 CET) → 9 / 10",
+        "• Linus, Clocks · Changed · 10 / 10 (Alan, Tue 3 Nov 2026 14:00 CET) → 7 / 10",
+        "• Ada, Clocks · Changed · 8 / 10 (Grace, Tue 3 Nov 2026 13:00 CET) → 9 / 10",
     ]
 
 
@@ -380,7 +383,7 @@ async def test_feedback_changed_in_a_file_becomes_a_draft_with_the_points_of_bef
     await grace.run("grade", submission="S1", points=Marks(800), feedback="Good.")
     changed = (await exported(grace, "long")).replace(b"Good.", b"Look at page 3.")
     card = await card_of(grace, changed)
-    assert "Ada, Clocks: 8 / 10, feedback: “Look at page 3.”" in card.reply.text.plain
+    assert "Ada, Clocks · Changed · 8 / 10\nFeedback: “Look at page 3.”" in card.reply.text.plain
     await take(grace, changed, card.prepared)
     grade = await client.as_user(grace.token).grade("S1")
     assert (grade.points, grade.feedback, grade.version) == (8, "Look at page 3.", 2)
@@ -393,9 +396,11 @@ async def test_a_text_that_an_import_replaces_is_shown_before_what_replaces_none
     await (await chat("alan")).run("feedback", submission="S2", text="Note by Alan")
     content = b"username,assignment,points,feedback\nada,A1,9,Good.\nlinus,A1,7,Fine.\n"
     shown = (await card_of(grace, content)).reply.text.plain.splitlines()
-    assert shown[2:4] == [
-        "Linus, Clocks: 7 / 10, feedback: “Fine.” instead of “Note by Alan”",
-        "Ada, Clocks: 8 / 10 (Grace, Tue 3 Nov 2026 13:00 CET) → 9 / 10, feedback: “Good.”",
+    assert shown[2:6] == [
+        "• Linus, Clocks · Changed · 7 / 10",
+        "Feedback: “Fine.” instead of “Note by Alan”",
+        "• Ada, Clocks · Changed · 8 / 10 (Grace, Tue 3 Nov 2026 13:00 CET) → 9 / 10",
+        "Feedback: “Good.”",
     ]
 
 

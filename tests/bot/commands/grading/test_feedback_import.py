@@ -75,7 +75,7 @@ async def test_new_and_changed_files_in_a_folder_are_feedback(grace: Chat, clien
     card = await card_of(grace, files)
     assert card.reply.text.plain.splitlines() == [
         "Attach 2 feedback files for 1 student?",
-        "Ada: text.txt, remarks.pdf",
+        "• Ada · text.txt · remarks.pdf",
         "1 unchanged file of a student is ignored.",
     ]
     reply = await import_(grace, files)
@@ -93,14 +93,14 @@ async def test_points_in_the_sheet_are_the_grade_that_feedback_needs(grace: Chat
     assert str(caught.value).splitlines() == [
         "This archive contains no new feedback.",
         "No grade yet, so the feedback has to wait:",
-        "Linus",
+        "• Linus",
         "Enter the points in the CSV file, or use /grade. Then send the archive again.",
         "2 unchanged files of students are ignored.",
     ]
     files["A1-grades.csv"] = files["A1-grades.csv"].replace(b"13:00,no,,0,", b"13:00,no,7,0,Fine")
     card = await card_of(grace, files)
     assert "1 feedback file for 1 student" in card.reply.text.plain
-    assert "Linus, Clocks: 7 / 10, new" in card.reply.text.plain
+    assert "Linus, Clocks · New · 7 / 10" in card.reply.text.plain
     reply = await import_(grace, files)
     assert "Imported 1 grade" in reply.text.plain
     grade = await client.as_user(grace.token).grade("S2")
@@ -162,9 +162,9 @@ async def test_files_that_match_no_newest_attempt_are_skipped_with_the_reason(
         await card_of(grace, files)
     assert str(caught.value).splitlines()[1:] == [
         "Skipped:",
-        "Ada: there is a newer attempt. Use /feedback S3",
-        "S99: there is no such submission",
-        "b.pdf: not in the folder of a student",
+        "• Ada: there is a newer attempt. Use /feedback S3",
+        "• S99: there is no such submission",
+        "• b.pdf: not in the folder of a student",
     ]
 
 
@@ -218,7 +218,7 @@ async def test_a_member_who_has_handed_in_again_without_the_team_is_named(
     await (await chat(again)).run("submit", assignment="A2", text="Mine.")
     with pytest.raises(BadFiles) as bad:
         await card_of(grace, {"Linus, Ada (linus) S3/remarks.pdf": b"pdf"})
-    assert f"has to wait:\n{other}\n" in str(bad.value)
+    assert f"has to wait:\n• {other}\n" in str(bad.value)
     assert f"{again.capitalize()}: there is a newer attempt. Use /feedback S5" in str(bad.value)
 
 
@@ -231,7 +231,7 @@ async def test_a_sheet_can_be_saved_as_a_workbook(grace: Chat, client: LmsClient
     ]
     files["A1-grades.xlsx"] = write_workbook("grades", [sheet.columns, *changed[1:2]])
     card = await card_of(grace, files)
-    assert "Linus, Clocks: 7 / 10, new" in card.reply.text.plain
+    assert "Linus, Clocks · New · 7 / 10" in card.reply.text.plain
     await import_(grace, files, card.prepared)
     assert (await client.as_user(grace.token).grade("S2")).earned == 700
 

@@ -80,7 +80,7 @@ async def test_a_grade_that_changed_since_it_was_looked_at_is_not_replaced(
 async def test_only_drafts_are_counted_and_released(graders: tuple[Chat, Chat]) -> None:
     grace, _ = graders
     await grace.run("grade", submission="S1", points=Marks(500))
-    assert "1 draft grade for Clocks" in (await grace.run("pending")).text.plain
+    assert "Not released yet\n• Clocks · 1 draft grade" in (await grace.run("pending")).text.plain
     assert "Released 1 grade of Clocks" in (await grace.run("release", item="A1")).text.plain
     assert "draft" not in (await grace.run("pending")).text.plain
 
@@ -128,7 +128,7 @@ async def test_a_draft_of_an_earlier_attempt_does_not_wait_once_a_later_one_is_g
     grace, _ = graders
     await grace.run("grade", submission="S1", points=Marks(500))
     await (await chat("ada")).run("submit", assignment="A1", text="Tocks.")
-    assert "1 draft grade for Clocks" in (await grace.run("pending")).text.plain
+    assert "Not released yet\n• Clocks · 1 draft grade" in (await grace.run("pending")).text.plain
     await grace.run("grade", submission="S2", points=Marks(700))
     assert "Release 1 grade of Clocks" in (await grace.card("release", item="A1")).text.plain
     assert "Released 1 grade of Clocks" in (await grace.run("release", item="A1")).text.plain

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import re
 from collections.abc import Awaitable, Callable
 from datetime import timedelta
 
@@ -24,8 +25,10 @@ Chats = Callable[[str], Awaitable[Chat]]
 
 
 def told_by(reply: Reply) -> list[str]:
-    """The headline and the acts, without their places in the log."""
-    return [line for line in reply.text.plain.splitlines() if ", entry" not in line]
+    """The headline and the acts with their details, without their times and places in the log."""
+    return re.sub(
+        r"^• | · [^·\n]+ CET| · (entry|Eintrag) .*", "", reply.text.plain, flags=re.MULTILINE
+    ).splitlines()
 
 
 async def let_an_operator_reset(root: Chat, classroom: SoloClassroom, client: LmsClient) -> None:
@@ -43,7 +46,7 @@ async def test_the_audit_of_a_person_joins_what_they_did_and_what_was_done_to_th
     await root.run("disable", username="grace")
     assert told_by(await root.run("audit", of="grace")) == [
         "Audit log of grace",
-        "root: disable and enable users, grace (disabled)",
+        "root: disable and enable users, grace · disabled",
         "grace: announce, N1",
         "root: add users, grace",
     ]
@@ -137,10 +140,10 @@ async def test_actions_are_translated_and_what_somebody_wrote_is_not(chat: Chats
     await root.run("disable", username="ada")
     await client.as_user(root.token).reveal("request-2", "Q1", "disabled")
     with using_language("de"):
-        lines = (await root.run("audit", of="root")).text.plain.splitlines()
-    assert lines[1:5:2] == [
-        "root: erfahren, wer eine Frage gestellt hat, Q1 (disabled)",
-        "root: Personen ausschließen und wieder zulassen, ada (ausgeschlossen)",
+        lines = told_by(await root.run("audit", of="root"))
+    assert lines[1:3] == [
+        "root: erfahren, wer eine Frage gestellt hat, Q1 · disabled",
+        "root: Personen ausschließen und wieder zulassen, ada · ausgeschlossen",
     ]
 
 
@@ -154,7 +157,7 @@ async def test_the_audit_tells_an_administrator_no_points_and_nobodys_extension(
     await grace.run("grade", submission="S1", points=Marks(700))
     await grace.run("extend", assignment="A1", student="ada", due=due + timedelta(days=1))
     assert told_by(await root.run("audit", of="grace"))[1:4] == [
-        "grace: grant extensions, E1 (A1)",
+        "grace: grant extensions, E1 · A1",
         "grace: grade, S1",
         "grace: set assignments, A1",
     ]

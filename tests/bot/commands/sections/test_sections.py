@@ -9,6 +9,7 @@ import pytest
 
 from bot.arguments.sections import handle, sections_called
 from bot.client import LatePolicy, RosterRow
+from bot.core.blocks import Search
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 
@@ -42,7 +43,9 @@ async def test_the_next_page_stays_in_a_section_whose_name_fits_no_button(chat: 
     first = await root.run("users", section="montag")
     assert first.buttons[-1][-1].data == f"users:section={handle(LONG)}:page=2"
     second = await root.run("users", section=handle(LONG), page=2)
-    assert second.text.plain.startswith("9 users\nst8: Pat")
+    assert second.text.plain.startswith("9 users\n• Pat · no password yet · st8 · ")
+    (search,) = (part for part in second.text.parts if isinstance(part, Search))
+    assert search.call == f"users:section={handle(LONG)}:page=1"
 
 
 async def test_missing_work_leaves_out_a_section_that_still_has_time(chat: Chats, clock: Clock) -> None:
@@ -100,6 +103,6 @@ async def test_a_list_of_one_section_counts_and_releases_only_its_drafts(chat: C
         work = await (await chat(name)).lms.submit(f"the-work-of-{name}", "A1", "Done.", ())
         await grace.lms.put_grade(f"the-grade-of-{name}", work.item.id, 8, "", 0)
     reply = await grace.run("pending", section="B")
-    assert "1 draft grade for" in reply.text.plain
+    assert "Not released yet\n• Lab · 1 draft grade\n" in reply.text.plain
     assert reply.buttons[-1][-1].label.startswith("Release 1 grade")
     assert reply.buttons[-1][-1].data.startswith("release:section=B:A1:~")

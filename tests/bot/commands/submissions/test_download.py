@@ -82,7 +82,7 @@ async def test_the_sheet_has_the_current_grades_and_can_be_imported(grace: Chat,
     assert (ada["points"], ada["version"], ada["feedback"]) == ("8", "1", "'=Good")
     edited = sheet.replace(b"13:00,no,,0,", b"13:00,no,7,0,")
     shown = await grace.card("importgrades", file=(grace.attach("A1-grades.csv", edited),))
-    assert "Linus, Clocks: 7 / 10, new" in shown.text.plain
+    assert "Linus, Clocks · New · 7 / 10" in shown.text.plain
 
 
 async def test_the_sheet_takes_points_for_work_that_was_not_handed_in(grace: Chat) -> None:

@@ -225,13 +225,26 @@ async def test_the_report_of_tests_is_text_and_fits_a_phone(site: Site) -> None:
     await expect(tab.panel.locator(".line")).to_have_count(6)
 
 
+async def test_on_a_phone_the_gradebook_is_one_tap_away_and_its_rows_are_filtered(site) -> None:
+    await Course(site.client).assign()
+    grace = await site.open("grace", **PHONE)
+    reply = await grace.say("/gradebook", "Gradebook: 3 students")
+    await expect(reply).not_to_contain_text("Ada")
+    await expect(reply.locator("img")).to_have_count(0)
+    await grace.button("Open the gradebook").click()
+    await grace.panel.get_by_role("searchbox").fill("LÍN")
+    await expect(grace.panel.get_by_role("rowheader")).to_have_text(["Linus (linus)"])
+    await expect(grace.panel.get_by_text("1 of 3")).to_be_visible()
+    await grace.check_screen("panel-gradebook-phone")
+
+
 async def test_open_reads_the_open_document_again_and_escape_closes_it_before_a_reply(site) -> None:
     grace, ada = await site.open("grace"), await site.other("ada")
     await Course(site.client).assign()
     await grace.send("/gradebook")
     await expect(grace.panel).to_contain_text("Ada")
     async with grace.page.expect_request("**/api/view/item"):
-        await grace.button("Open").click()
+        await grace.button("Open the gradebook").click()
     await ada.say("/ask instructor Is the room open?")
     await (await grace.shows("Is the room open?")).get_by_role("button", name="Reply").click()
     await grace.box.press("Escape")

@@ -3,7 +3,7 @@
 import { IconButton, icon } from "../icons.js";
 import { _, fileSize } from "../texts.js";
 import { html, useLayoutEffect, useMemo, useRef, useState } from "../ui.js";
-import { Choices, Pager, Zoom } from "./controls.js";
+import { Choices, Pager, RowFilter, Zoom } from "./controls.js";
 import { elementsOf, pictureSource, prose, table, textOf } from "./elements.js";
 import { Lines } from "./lines.js";
 import { Status, useResponse } from "./loading.js";
@@ -84,6 +84,7 @@ export function PartView({ part, onInsert, onPress }) {
       </div>`,
     root?.kind === "page" &&
       html`<${Pager} page=${response.isLoading ? (place.page ?? root.number) : root.number} pages=${root.pages} onPage=${onPage} />`,
+    root?.kind === "table" && part.source.item === "gradebook" && html`<${RowFilter} within=${body} />`,
     isPicture && html`<${Zoom} zoom=${zoom} onZoom=${setZoom} />`,
     onInsert &&
       root?.kind === "code" &&

@@ -1,0 +1,114 @@
+"""Lists of people: their order, their search, and what their rows open."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable
+from datetime import timedelta
+
+import pytest
+
+from bot.adapters.web import drawing
+from bot.client import LmsClient, RosterRow
+from bot.core import parser
+from bot.core.blocks import InPanel, Listing, Search
+from bot.core.errors import UNKNOWN_FIELD, LmsError
+from bot.core.messages import Reply, Weight
+from bot.core.richtext import Style, Text
+from tests.bot.commands.chatting import Chat
+from tests.bot.commands.conftest import Clock
+
+Chats = Callable[[str], Awaitable[Chat]]
+NAMES = {"ada": "Ada Zorn", "edsger": "Edsger van Dijk Jr.", "linus": "Élan, Linus"}
+IN_ORDER = [NAMES[each] for each in ("edsger", "linus", "ada")]
+
+
+@pytest.fixture
+async def grace(chat: Chats, clock: Clock) -> Chat:
+    """All have handed in A1, nobody the overdue A2, and each has an extra late day."""
+    rows = [
+        RosterRow(username=username, display_name=name, role="student", sections=("B",))
+        for username, name in NAMES.items()
+    ]
+    await (await chat("root")).lms.import_roster("the-roster", rows, dry_run=False)
+    grace = await chat("grace")
+    for title in ("Clocks", "Logs"):
+        await grace.run("newassignment", title=title, points=10, due=clock() + timedelta(days=1))
+    await grace.run("latedays", days=1)
+    for username in NAMES:
+        await (await chat(username)).lms.submit("the-first-work", "A1", "Ticks.", ())
+        await grace.run("latedays", days=1, student=username)
+    clock.pass_by(timedelta(days=5))
+    return grace
+
+
+def people_in(text: Text) -> list[str]:
+    parts = [
+        each for part in text.parts for each in (part.content.parts if isinstance(part, InPanel) else [part])
+    ]
+    rows = (row for part in parts if isinstance(part, Listing) for row in part.rows)
+    return [row.title for row in rows if row.title in IN_ORDER]
+
+
+async def search(chat: Chat, reply: Reply, words: str) -> Reply:
+    """Sends the command that the reply's field writes."""
+    (field,) = (part for part in reply.text.parts if isinstance(part, Search))
+    command = chat.command(field.call.partition(":")[0])
+    call = parser.parse_button(f"{field.call}:{field.option}={words}", [arg.name for arg in command.args])
+    given = parser.parse_arguments(call.body, command.args).words
+    return await chat.run(
+        command.name, **{name: command.arg(name).parse(word) for name, word in given.items()}
+    )
+
+
+@pytest.mark.slow
+async def test_lists_of_people_are_ordered_by_family_name_and_searched(grace: Chat, chat: Chats) -> None:
+    grace.has_history = True
+    lists = {
+        "pending": {"assignment": "A1"},
+        "progress": {},
+        "behind": {"quiet": 3},
+        "latedays": {},
+        "outstanding": {"assignment": "A2"},
+        "sections": {"section": "B"},
+    }
+    for command, values in lists.items():
+        assert people_in((await grace.run(command, **values)).text) == IN_ORDER, command
+        nobody = await grace.run(command, **values, search="nobody")
+        assert "Nobody in this list matches “nobody”." in nobody.text.plain, command
+        assert people_in((await search(grace, nobody, "linus elan")).text) == [NAMES["linus"]], command
+    gradebook = await grace.run("gradebook")
+    assert (people_in(gradebook.text), gradebook.files) == (IN_ORDER, ())
+    assert people_in((await grace.run("gradebook", search="dijk")).text) == [NAMES["edsger"]]
+    assert people_in((await (await chat("root")).run("users", who="student")).text) == IN_ORDER
+
+
+async def test_nodes_of_an_earlier_release_keep_their_order(
+    grace: Chat, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    get = LmsClient._get
+
+    async def earlier(lms, request, try_seconds=None):
+        if request.window.by_family_name:
+            raise LmsError("INVALID_ARGUMENT", UNKNOWN_FIELD, "")
+        return await get(lms, request, try_seconds)
+
+    monkeypatch.setattr(LmsClient, "_get", earlier)
+    assert people_in((await grace.run("pending")).text) == [*NAMES.values()]
+
+
+async def test_grading_has_one_next_step_and_formulas_in_feedback_are_typeset(
+    grace: Chat, chat: Chats
+) -> None:
+    def primary(reply: Reply) -> list[str]:
+        return [each.label for row in reply.buttons for each in row if each.weight is Weight.PRIMARY]
+
+    assert primary(await grace.run("pending")) == ["Grade in a row"]
+    points = await grace.run("gradenext", submission="S1", text="-1 Why is $x^2$ even?")
+    assert primary(points) == ["Save 9 / 10"]
+    assert [span.text for span in points.text.spans if span.style is Style.FORMULA] == ["$x^2$"]
+    await grace.run("gradenext", submission="S1", save=900)
+    await grace.run("release", item="A1")
+    ada = await chat("ada")
+    for reply in (await ada.run("grades"), await ada.run("grades", assignment="A1")):
+        (feedback,) = (span for span in drawing.spans(reply.text) if span["style"] == "quote")
+        assert feedback["pieces"][1::2] == ["$x^2$"]
