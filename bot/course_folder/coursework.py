@@ -27,6 +27,7 @@ from documents.tables.workbook import has_formulas
 WORDS_PER_REQUEST_MAX = 200
 OUTPUTS_PER_GAP_MAX = 3
 LINES_PER_GAP_MAX = 60
+REQUESTS_PER_EXAMPLE_LINE_MIN = 5
 PHRASE_WORDS = 5
 PHRASES_MIN = 20
 """A shorter text is not compared with others."""
@@ -63,6 +64,11 @@ _IMPORT = re.compile(
 )
 _WITHOUT_IMPORTS = frozenset({".java", ".cs", ".kt", ".scala", ".swift", ".m", ".ml", ".v", ".sv", ".vhd"})
 """Programs in these languages use another file by its bare name."""
+_SAVES = re.compile(
+    rb"(?i)(?:write|save|to_|export|dump|sink|open|system|source|output|download)[\w.]{0,30}+\(|\bfile ?="
+    rb"|```\{(?![rR]\b|python\b)"
+)
+"""A call in R or Python that may write a file, or a chunk in another language."""
 _FOR_GRADING = any_of("grade|graders?|grading|marking")
 _NAME = re.compile(r"[\w+-]++(?>(?:\.[\w+-]++)*)")
 _TEXTS = frozenset({Kind.PDF, Kind.DOCUMENT, Kind.NOTEBOOK, Kind.CODE, Kind.SOURCE})
@@ -138,6 +144,10 @@ class _File:
         return _names_in(" ".join(_IMPORT.findall(self.text)))
 
     @cached_property
+    def requests(self) -> int:
+        return len(REQUEST.findall(self.text))
+
+    @cached_property
     def sentences(self) -> list[str]:
         return re.split(r"\n\s*\n|\.\s", self.text.casefold())
 
@@ -156,6 +166,12 @@ class _File:
     def handed_in(self) -> set[str]:
         """The files that students make. If they lie beside the task, they are the author's results."""
         return {name for part in _HANDED_IN.findall(self.text.casefold()) for name in _NAME.findall(part)}
+
+    @cached_property
+    def may_save(self) -> bool:
+        """Whether it may produce files. Only the output of a script can be redirected."""
+        is_document = format_of(self.path.name) is Format.MARKDOWN
+        return self.gaps is not None and (not is_document or _SAVES.search(self.source.read()) is not None)
 
     @cached_property
     def phrases(self) -> list[int]:
@@ -194,15 +210,16 @@ class _Coursework:
             return why
         if file.kind in {Kind.DATA, Kind.ARCHIVE} and is_for_data(file.path.parent):
             return ""
-        if file.kind is Kind.DATA and not (self._has_program_beside(file) or _has_formulas(file)):
+        if file.kind is Kind.DATA and not (self._may_be_result(file) or _has_formulas(file)):
             return ""
         if file.kind not in _TEXTS:
             return _("No task names it, so it may be part of a solution.")
         return "" if file.path.name.casefold() in _BUILD_FILES else _in_text(file)
 
-    def _has_program_beside(self, data: _File) -> bool:
-        """Whether the data may be the result of a program."""
-        return any(each.gaps and data.path.is_relative_to(each.path.parent) for each in self._files)
+    def _may_be_result(self, data: _File) -> bool:
+        """Whether a program beside it may have produced the data."""
+        programs = [each for each in self._files if each.gaps and data.path.is_relative_to(each.path.parent)]
+        return any(each.may_save for each in programs) or (bool(programs) and self._is_made_by_students(data))
 
     def _is_made_by_students(self, file: _File) -> bool:
         """Whether any text near it asks students to hand it in or to write it, whoever else needs it."""
@@ -269,7 +286,7 @@ def _in_text(file: _File) -> str:
     if not words and not file.gaps:
         return _("I cannot read it, so it may be a solution.")
     is_lesson = _LESSON.search(file.name) or (file.gaps and file.gaps.open)
-    if not is_lesson and words > WORDS_PER_REQUEST_MAX * len(REQUEST.findall(file.text)):
+    if not is_lesson and words > WORDS_PER_REQUEST_MAX * file.requests:
         return _("It does not read like a task, so it may be a solution.")
     return answer_in(file.path, file.text)
 
@@ -296,6 +313,8 @@ def _is_stub(file: _File, gaps: Gaps) -> bool:
         return gaps.outputs <= OUTPUTS_PER_GAP_MAX * gaps.open and (
             gaps.code_lines <= LINES_PER_GAP_MAX * gaps.open or is_starter
         )
+    if gaps.only_examples and REQUESTS_PER_EXAMPLE_LINE_MIN * gaps.code_lines <= file.requests:
+        return True
     if gaps.filled or gaps.outputs:
         return False
     # A lab may only guide students through code that they run.

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 from datetime import datetime
 from pathlib import PurePosixPath
@@ -46,6 +46,8 @@ _LIBRARIES = re.compile(r"(?:^|/)(?:site_libs|_extensions|_freeze|renv)/|_files/
 """Quarto and R Markdown put their scripts, styles and caches into these folders."""
 _OF_PAGE = re.compile(r"(.+?)(?:_files|-Dateien|\.fld)/.*\.(?:s?css|m?js|map|download|woff2?|[ot]tf|eot)")
 """Browsers and editors save the styles, scripts and fonts of slides.html in slides_files."""
+_OF_RENDERING = re.compile(r"(.*?)(?:libs/.*\.(?:s?css|m?js|map|woff2?|[ot]tf|eot)|[^/]*\.s?css)")
+"""The themes beside a source of R Markdown or Quarto, and the libraries that its slides share."""
 _LATEX_TITLE = re.compile(r"\\(?:sub)?title(?:\[[^\[\]]*+\])?\{((?:[^{}]|\{[^{}]*+\}){1,500})\}")
 _LATEX_STYLE = re.compile(r"\\(?:text(?:bf|it|sc|sf|tt)|emph|bf(?:series)?|(?i:large|huge))\b|[{}]|\\(?=&)")
 _PROGRAMS = frozenset({Format.CODE, Format.NOTEBOOK})
@@ -100,6 +102,7 @@ def _candidates(
     of_named_kind = named_by(folder, tables, _names_kind)
     candidates: dict[FolderFile, str] = {}
     to_choose = []
+    rendered = {path.parent for path in folder.files if path.suffix.lower() in {".rmd", ".qmd"}}
     for path, source in folder.files.items():
         needs_entry = path in embedder.assignment_paths or folder.is_auxiliary(path)
         if source is folder.course_file or (needs_entry and path not in named):
@@ -110,7 +113,7 @@ def _candidates(
             candidates[source] = ""
         elif _ABOUT_THE_FOLDER.fullmatch(str(path).lower()):
             candidates[source] = _("It may be about the folder, not the course.")
-        elif path not in of_named_kind and (why := _part_of_something(path, folder, embedder)):
+        elif path not in of_named_kind and (why := _part_of_something(path, folder, embedder, rendered)):
             candidates[source] = why
         elif path in of_named_kind or (path in entries and is_common(path)):
             candidates[source] = ""
@@ -149,9 +152,13 @@ def _week(path: PurePosixPath, entry: Table, choice: Choice) -> int | None:
     return numbered_week(path) if week is None and choice is Choice.WEEKLY else week
 
 
-def _part_of_something(path: PurePosixPath, folder: Folder, embedder: Embedder) -> str:
-    """Why the file is no material of its own; empty if it can be one."""
-    if _LIBRARIES.search(str(path)) or _is_layout_of_page(path, folder):
+def _part_of_something(
+    path: PurePosixPath, folder: Folder, embedder: Embedder, rendered: Collection[PurePosixPath]
+) -> str:
+    """Why the file is no material of its own; empty if it can be one. The `rendered` folders have sources of
+    R Markdown or Quarto."""
+    is_theme = (found := _OF_RENDERING.fullmatch(str(path))) and PurePosixPath(found[1]) in rendered
+    if is_theme or _LIBRARIES.search(str(path)) or _is_layout_of_page(path, folder):
         return _("It belongs to the layout of a website.")
     if not is_picture(path.name):
         return ""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from bot.course_folder.first_pages import MARKUP_BYTES_MAX
 from bot.course_folder.folder import FolderFile
@@ -55,6 +55,9 @@ _STAND_IN = re.compile(
 """It stands in for a result, or begins a solution. The next line tells which."""
 _ASSIGNMENT_WITH_COMMENT = re.compile(r"[\w\s.,*\[\]]++(?:[-+*/]?=|<-)[^#/]*+(?:#|//)")
 _CHUNK = re.compile(r"^```+ ?\{[a-zA-Z].*\n((?>(?:(?!```).*\n)*))```", re.MULTILINE)
+_CHUNK_OPTIONS = re.compile(r"^```+ ?\{[a-zA-Z].*", re.MULTILINE)
+_EXAMPLE = re.compile(r"\b(?:eval|include) ?= ?F|(?i:(?<![a-z])(?:hint|example|setup)(?![a-z]))")
+"""In the options of a chunk that students get: it is not run, only prepares, or is named as a help."""
 
 
 @dataclass(slots=True)
@@ -66,6 +69,8 @@ class Gaps:
     """The cells with a stored result."""
     code_lines: int = 0
     has_prose: bool = False
+    only_examples: bool = False
+    """Whether all its code is in chunks of R Markdown or Quarto that are marked as examples."""
 
 
 def gaps_in(file: FolderFile) -> Gaps | None:
@@ -78,7 +83,10 @@ def gaps_in(file: FolderFile) -> Gaps | None:
         cells = list(_cells(format_, text))
     except (CannotCheck, ValueError):
         return None
-    return _count(cells) if any(cell.is_code for cell in cells) else None
+    if not any(cell.is_code for cell in cells):
+        return None
+    only_examples = format_ is Format.MARKDOWN and all(map(_EXAMPLE.search, _CHUNK_OPTIONS.findall(text)))
+    return replace(_count(cells), only_examples=only_examples)
 
 
 def _cells(format_: str | None, text: str) -> Iterator[Source]:

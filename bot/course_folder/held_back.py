@@ -99,6 +99,7 @@ _QUIZ_ANSWER = re.compile(
 _LINK = re.compile(r"(?<!!)\[([^\[\]]*+)\]\(([^()\s#]++)\)")
 _BACK = re.compile(r"\W*+(?:back|zurück)(?: (?:to|zu[mr]?) .*)?", re.IGNORECASE)
 _LECTURE = any_of(r"lec|lectures?|slides?|notes|chap|chapters?|book|syllabus|readme|index|faq|vorlesung")
+_LECTURE_FOLDER = any_of(r"lectures?|slides|vorlesung(?:en)?")
 _SENTENCE = any_of(r"your?|we|is|are|will|be|must|should|can|submit|upload|write|find|due|https?|sie")
 _SOLUTION_TITLE = any_of(_SOLUTIONS, r"answers|\d key$")
 _ONLY_SOLUTION = re.compile(rf"(?:title )?(?:\w+ )?(?:{_SOLUTIONS}|answers)(?: \d+)*")
@@ -333,9 +334,12 @@ def _doubtful_heading(path: PurePosixPath, lines: list[str]) -> str:
 
 def _printed_answer(path: PurePosixPath, lines: list[str]) -> str:
     """The first answer in a sheet of tasks, if there is one. Worked examples of a lecture do not count."""
-    if _LECTURE.search(words_of(path.stem)) and not _TASK.search(words_of(str(path))):
+    name = words_of(path.stem)
+    in_task = any(_TASK.search(words_of(each)) for each in [str(path), *lines[:1]])
+    is_numbered = re.match(r"\d+ [a-z]{3}", name) and _LECTURE_FOLDER.search(words_of(str(path.parent)))
+    if (is_numbered and not in_task) or (_LECTURE.search(name) and not _TASK.search(words_of(str(path)))):
         return ""
-    return _first_answer(lines, in_task=any(_TASK.search(words_of(each)) for each in [str(path), *lines[:1]]))
+    return _first_answer(lines, in_task=in_task)
 
 
 def _first_answer(lines: list[str], *, in_task: bool, below_headings: bool = False) -> str:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import posixpath
+import re
 from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import PurePosixPath
@@ -20,6 +21,9 @@ from documents.passages import sections_of
 
 _CONTAINER = "META-INF/container.xml"
 _CHAPTERS = frozenset({"application/xhtml+xml", "text/html"})
+_SHORT_COMMENT = re.compile(r"<!--(.{0,300}?)-->")
+_WITHOUT_TEXT = re.compile(r"\s*+(?:[^\w\s]|<(?:link|meta)\b[^<>]*+>|(?:INVISIBLE [A-Z]++))?\s*+")
+"""A tag that is switched off, or what tools for formulas note about a sign."""
 
 
 def read_epub(content: bytes) -> list[Section]:
@@ -44,8 +48,12 @@ def _pages(content: bytes, findings: Findings) -> Iterator[str]:
     }
     for chapter in _chapters(archive):
         with suppress(ExtractionError):  # a cover without text
-            page = decoded_page(archive.read_part(chapter))
+            page = _SHORT_COMMENT.sub(_unless_empty, decoded_page(archive.read_part(chapter)))
             yield filter_html(page, findings, [css for name, css in sheets.items() if name in page])
+
+
+def _unless_empty(comment: re.Match[str]) -> str:
+    return "" if _WITHOUT_TEXT.fullmatch(comment[1]) else comment[0]
 
 
 def _chapters(archive: Archive) -> Iterator[str]:

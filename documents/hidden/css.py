@@ -361,10 +361,14 @@ def _settings(rules: Iterable[Any]) -> list[_Setting]:
         value = getattr(token, "value", "")
         word = _ZERO if value == 0 else str(value).lower()
         if is_background:
-            found |= {} if word == "none" or _may_hide("color", token) else {(_BACKGROUND, False): False}
+            is_white = any(_may_hide("color", part) for part in each.value)
+            found |= {} if word == "none" or is_white else {(_BACKGROUND, False): False}
         elif name in _PLACING:
             is_flat = name.endswith("height") and word == _ZERO and "overflow" in names
             if is_flat or (token.type == "dimension" and token.value <= OFF_SCREEN):
+                found[name, each.important] = None
+        elif name == "color" and token.type == "error":
+            if any(_may_hide(name, part) for part in each.value):
                 found[name, each.important] = None
         elif word != "inherit" and (name, word) != ("display", "hidden"):
             hides = word in _HIDING[name]

@@ -60,7 +60,7 @@ _CLOSES_REGION = re.compile(
 _HARMLESS_REGION = re.compile(
     # Editors, formatters, linters and excerpts for a manual; then the end of a statement or of a licence
     r"(?i)--8<--|\[(?:start|end) |(?<![a-z])(?:region|fold|fmt|format(?:ter)?|yapf|isort|prettier|\w*lint\w*"
-    r"|coverage|lcov|anchor|snippet|toc|badges|question"
+    r"|coverage|lcov|anchor|snippet|toc|badges|question|deprecated"
     r"|if|else|for|while|loop|switch|try|class|function|method|main|namespace|module|licen[cs]e)(?![a-z])"
 )
 
@@ -101,6 +101,11 @@ _BLOCK_COMMENT = re.compile(r"(?s)(?<!\S)(?:[/(]\*++|[{/]-++|%\{|#=)!?\s.*?(?:\*
 _DOCSTRING = re.compile(r"""(?s)("{3}|'{3})(.*?)(?:\1|\Z)""")
 _PUNCTUATION = re.compile(r"(?m)^[ \t]*+\* |(?<=\w) (?:-{2,3}|[%;!]) (?!BEGIN|START|END\b|SOL|ANS|HID|KEY)")
 """Bullets and dashes, which would begin a comment in code."""
+_SHORT_ANSWERS = re.compile(r"(?im)^#++ (?:part \w++\W++)?short[ -]answer(?: questions)?[ \t\r]*+$")
+_OF_AN_EXAM = re.compile(
+    r"(?i)multiple[ -]choice|\bt(?:rue)? ?(?:/|or) ?f(?:alse)?\b|\b(?:exam|midterm|quiz)"
+)
+"""The heading "Short answer" names a kind of question. With these words, the text may be an exam."""
 _CODE_CONDITION = re.compile(
     r"^\s*+(?:#(?:el)?if\w*+|# ++(?:el)?if(?:n?def| !?defined)|#!?\[cfg|ifn?(?:def|eq)\b)"
     r"(?P<condition>(?!.*_H(?:PP)?_*\s*$).*)"
@@ -273,6 +278,7 @@ def unknown_region(text: str) -> str:
 
 def marker_in_prose(text: str) -> str:
     """The first marker in plain text or reStructuredText; empty if there is none."""
+    text = text if _OF_AN_EXAM.search(text) else _SHORT_ANSWERS.sub("", text)
     return marker_in_any_text(_PUNCTUATION.sub(" ", text))
 
 

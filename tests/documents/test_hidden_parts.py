@@ -514,6 +514,21 @@ def test_a_cell_that_an_unknown_tool_marks_is_reported_unless_it_is_blank(metada
     assert list(map(bool, markers)) == [True, False]
 
 
+@pytest.mark.parametrize(
+    ("before", "text", "asks"),
+    [
+        ("An example of flight.", "Herons glide.", False),
+        ("Do herons glide?", "They do.", True),
+        ("## Exercise 1", "Herons glide.", True),
+        ("Flight.", "The answer is 42.", True),
+        ("Flight.", "For the exam: herons glide.", True),
+    ],
+)
+def test_a_skipped_slide_is_reported_if_it_may_be_an_answer(before: str, text: str, asks: bool) -> None:
+    cells = [cell("markdown", before), cell("markdown", text, slideshow={"slide_type": "skip"})]
+    assert bool(student_file(Format.NOTEBOOK, json.dumps({"cells": cells}).encode()).findings.marker) == asks
+
+
 def test_a_broken_notebook_is_not_passed_on() -> None:
     with pytest.raises(CannotCheck):
         student_file(Format.NOTEBOOK, b'<<<<<<< HEAD\n{"cells": [{"cell_type": "code", "source": "zebra"')

@@ -14,7 +14,7 @@ from pptx.util import Inches, Pt
 
 from bot.files.doubtful_parts import doubt_inside
 from documents import worker
-from tests.documents.sample_files import paragraph, word, zipped
+from tests.documents.sample_files import epub, paragraph, word, zipped
 from tests.lms_cluster import drawn_pdf
 
 ASKED = "Students would also get: hidden text (“heron”)."
@@ -241,13 +241,13 @@ def test_a_note_that_covers_text_in_a_pdf_needs_a_yes():
     assert doubt_inside("a.pdf", drawn_pdf.document(HERON).replace(b"/MediaBox", note)) == ASKED
 
 
-def box_in_word(floats):
+def box_in_word(floats, place="", after=""):
     names = 'xmlns:p="{0}wordprocessingDrawing" xmlns:a="{0}main"'.format(
         "http://schemas.openxmlformats.org/drawingml/2006/"
     )
     wrap = "wrapNone" if floats else "wrapSquare"
-    box = f'<p:anchor {names} behindDoc="0"><p:{wrap}/><a:blip/><a:prstGeom prst="rect"/></p:anchor>'
-    return word([f"<p><r><drawing>{box}</drawing></r></p>"])
+    box = f'<p:anchor {names} behindDoc="0">{place}<p:{wrap}/><a:blip/><a:prstGeom prst="rect"/></p:anchor>'
+    return word([f"<p><r><drawing>{box}</drawing></r></p>{after}"])
 
 
 def box_in_rtf(floats):
@@ -266,6 +266,36 @@ def box_in_open_document(floats):
 def test_a_box_in_front_of_the_text_needs_a_yes(name, make):
     assert doubt_inside(name, make(floats=True)) == "Students would also get: any text behind a filled shape."
     assert doubt_inside(name, make(floats=False)) == ""
+
+
+@pytest.mark.parametrize(
+    ("origin", "height", "asks"), [("page", 9, False), ("page", 10, True), ("line", 9, True)]
+)
+def test_a_banner_in_the_top_margin_covers_no_text(origin, height, asks):
+    place = f'<p:positionV relativeFrom="{origin}"><p:posOffset>0</p:posOffset></p:positionV>'
+    margin = '<sectPr><pgMar w:top="1440"/></sectPr>'
+    content = box_in_word(True, f'{place}<p:extent cy="{height}00000"/>', margin)
+    assert bool(doubt_inside("a.docx", content)) == asks
+
+
+@pytest.mark.parametrize(
+    ("name", "content", "asks"),
+    [
+        ("a.html", "<style>p {background: #eee url(a.png)}</style><p>heron</p>", False),
+        ("a.html", "<style>p {color: #fff; background: #fff url(a.png)}</style><p>heron</p>", True),
+        ("a.html", "<style>/* <DEPRECATED> */\n.a {}\n/* </DEPRECATED> */\n</style><p>heron</p>", False),
+        ("a.txt", "## Short Answer\n\nName a bird.", False),
+        ("a.txt", "## Short answer: heron", True),
+        ("a.txt", "## True/False\n\n## Short Answer\n\nName a bird.", True),
+    ],
+)
+def test_ordinary_styles_and_headings_need_no_yes(name, content, asks):
+    assert bool(doubt_inside(name, content.encode())) == asks
+
+
+def test_a_comment_in_a_book_needs_a_yes_only_if_it_has_text():
+    assert not doubt_inside("a.epub", epub(["<p>a<!-- ∞ --><!--INVISIBLE TIMES--><!-- <link rel=a> --></p>"]))
+    assert doubt_inside("a.epub", epub(["<p>a<!-- 4 --></p>"]))
 
 
 PAGE = '<link rel="stylesheet" href="a.css"><p>Name it.</p><p class="{}">heron</p>'

@@ -20,7 +20,7 @@ from documents.hidden.code import (
 from documents.hidden.conditions import mentions_secrets
 from documents.hidden.css import sheets_in
 from documents.hidden.findings import Findings, Part
-from documents.hidden.markers import is_placeholder
+from documents.hidden.markers import is_placeholder, speaks_of_solutions
 from documents.hidden.markup import filter_markdown, without_examples
 
 _OTTER_BORDER = re.compile(r"\s*(?:```otter\s+)?# ?(BEGIN|END) (QUESTION|SOLUTION|TESTS|PROMPT)\b", re.I)
@@ -32,6 +32,10 @@ _UNSOLVED = re.compile(r"\s*+(?:raise NotImplementedError|fail\(\)|(?:stop|error
 """The statement by which nbgrader's stub fails."""
 _FRAME = re.compile(r"\s*+(?:$|#|//|@|(?:def|class|import|from) |pass$|\.\.\.$)")
 """A line of code that solves nothing."""
+_EXERCISE = re.compile(
+    r"(?im)\b(?:exercise|homework|quiz|exams?\b|midterm|aufgabe|your turn|(?:question|problem|task) \d)"
+    r"|^[#*> ]*+(?:question|problem|task|q)[* ]*+(?:$|:)"
+)
 _DOCSTRING = re.compile(r"(\"{3}|'{3}).*?(?:\1|\Z)", re.DOTALL)
 
 
@@ -53,7 +57,8 @@ def filter_notebook(text: str, findings: Findings) -> str:
 
 def _shown_cells(cells: list[Cell], findings: Findings) -> Iterator[Cell]:
     otter_block, styles = "", [sheet for cell in cells for sheet in _styles(cell)]
-    for cell in cells:
+    is_lecture = not any(_EXERCISE.search(source_of(cell)) for cell in cells)
+    for before, cell in zip([None, *cells], cells, strict=False):
         key, source = source_key(cell), source_of(cell)
         metadata = cell.get("metadata") or {}
         tags = [tag.replace("_", "-") for tag in metadata.get("tags") or []]
@@ -79,7 +84,8 @@ def _shown_cells(cells: list[Cell], findings: Findings) -> Iterator[Cell]:
             continue
         shown = _shown_source(cell, source, findings, styles, in_solution=otter_block == "SOLUTION")
         if not is_placeholder(shown):
-            findings.add_marker(_marker_in_metadata(metadata))
+            is_spare = is_lecture and _is_spare_slide(cell, before)
+            findings.add_marker(_marker_in_metadata(metadata, is_spare=is_spare))
         if shown != source:
             cell[key] = shown.splitlines(keepends=True)
             _clear_outputs(cell)
@@ -143,10 +149,17 @@ def _is_released(cell: Cell, source: str, grading: dict[str, Any]) -> bool:
     return bool(grading.get("checksum") == hashlib.md5(content, usedforsecurity=False).hexdigest())
 
 
-def _marker_in_metadata(metadata: dict[str, Any]) -> str:
+def _is_spare_slide(cell: Cell, before: Cell | None) -> bool:
+    """Whether it is a text that answers no question, so that a lecture skips it only for lack of time."""
+    text = source_of(cell)
+    follows_question = before is not None and "?" in source_of(before)
+    return cell["cell_type"] == "markdown" and not (follows_question or speaks_of_solutions(text))
+
+
+def _marker_in_metadata(metadata: dict[str, Any], *, is_spare: bool) -> str:
     """A tag or a setting that mentions solutions, or that keeps a cell off the slides."""
     match metadata:
-        case {"slideshow": {"slide_type": "notes" | "skip" as kind}}:
+        case {"slideshow": {"slide_type": "notes" | "skip" as kind}} if kind == "notes" or not is_spare:
             return f"slide_type: {kind}"
     names = [*(metadata.get("tags") or []), *(name for name, value in metadata.items() if value)]
     return next(filter(mentions_secrets, names), "")

@@ -60,6 +60,7 @@ _SYMBOLS = {
 _COVERING = etree.XPath(
     "//wp:anchor[@behindDoc = 0][wp:wrapNone]"
     "[.//a:prstGeom[@prst = 'rect' or @prst = 'roundRect'][not(../a:noFill or ../*/*/a:alpha)]]"
+    "[not(wp:positionV[@relativeFrom = 'page']/wp:posOffset + wp:extent/@cy <= $margin)]"
     " | //v:rect[contains(@style, 'absolute')]"
     "[not(contains(@style, 'z-index:-') or @filled = 'f' or */@type)]",
     namespaces={
@@ -69,7 +70,9 @@ _COVERING = etree.XPath(
         "v": "urn:schemas-microsoft-com:vml",
     },
 )
-"""Filled boxes and pictures around which the text does not flow. The second form is the older one."""
+"""Filled boxes and pictures around which the text does not flow, except banners within the top margin. The
+second form is the older one."""
+_EMU_PER_TWIP = 635
 _SIGNS = {
     Unseen.COMMENTS: rb"<\w++:comment(?:Reference)?\b",
     Unseen.CHANGES: rb"<(?!a:)\w++:(?:ins|del|delText|moveFrom|moveTo)\b",
@@ -91,7 +94,9 @@ class _Document:
             self._visible(self._parts(name))
             for name in ("document", "(?:foot|end)notes", "(?:header|footer)")
         )
-        self.unseen += [Unseen.COVERED for _ in _COVERING(self._body)]
+        tops = [each.get(f"{WORD}top", "") for each in self._body.iter(f"{WORD}pgMar")]
+        margin = min((int(each) if re.fullmatch("[0-9]{1,5}", each) else 0 for each in tops), default=0)
+        self.unseen += [Unseen.COVERED for _ in _COVERING(self._body, margin=margin * _EMU_PER_TWIP)]
 
     def _parts(self, name: str) -> etree._Element:
         """An element around the parts with this name."""

@@ -186,6 +186,11 @@ async def test_choosing_a_folder_of_a_first_yes_turns_on_the_rule_for_coursework
 STUB = "def count():\n    pass  # TODO"
 SHEET = "\n".join(f"Explain why heron {n} stands on leg {n + 1}." for n in range(9))
 SOLVED = notebook(f"# Exercise 1\n{SHEET}", CODE)
+SLIDES = '<title>Birds</title><textarea id="source">{}</textarea>'
+
+
+def r_markdown(options: str, code: str = "x <- count(birds)\n") -> str:
+    return f"## Problem 1\n{SHEET}\n```{{r {options}}}\n{code}```\n"
 
 
 @pytest.mark.parametrize(
@@ -226,6 +231,13 @@ SOLVED = notebook(f"# Exercise 1\n{SHEET}", CODE)
             {"a.pptx": course_files.slides(("Why?", ""))},
             {"b.pptx": course_files.slides(("Why?", ""), ("Answer: So.", ""))},
         ),
+        # A sheet may have a little code as an example, and cannot have made a file that it does not save.
+        ({"a.Rmd": r_markdown("eval=FALSE"), "a.csv": "1,2"}, {}),
+        ({}, {"a.Rmd": r_markdown("plot")}),
+        ({}, {"a.Rmd": r_markdown("eval=FALSE", CODE)}),
+        ({"a.Rmd": r_markdown("hint", "write_csv(x, name)\n")}, {"b.csv": "1,2"}),
+        ({"a.Rmd": r_markdown("hint") + "Submit b.csv."}, {"b.csv": "1,2"}),
+        ({"a.html": SLIDES.format(SHEET)}, {"b.html": SLIDES.format("Why?\n\n**Answer:** So.")}),
         # Copies of a task or a solution.
         ({"a.md": SHEET}, {"b.md": SHEET + "\nIt rests the other leg." * 9}),
         ({}, {"a.ipynb": SOLVED, "a.html": SHEET + CODE}),
@@ -513,3 +525,16 @@ async def test_a_terminal_asks_and_a_script_does_not(
     (tmp_path / "later.md").write_text("Not chosen yet.")
     monkeypatch.setattr("sys.stdin.isatty", lambda: False)
     assert "It is not chosen" in await run()
+
+
+def test_the_themes_of_r_markdown_are_no_materials_but_those_of_a_web_course_are(calendar: Calendar) -> None:
+    materials = texts("lectures/1/a.Rmd lectures/1/a.js lectures/2/index.html lectures/2/style.css")
+    layout = texts("lectures/1/theme.css lectures/1/libs/remark/main.js")
+    assert paths_of(suggested(materials | layout, calendar)) == set(materials)
+
+
+def test_only_a_numbered_lecture_may_answer_its_own_questions(calendar: Calendar) -> None:
+    text = "Birds\n\nQuestion 1: Why?\n\nAnswer 1: Because they can."
+    held = ("lectures/birds.md", "lectures/05_exercises.md", "code/05_birds.md")
+    contents = suggested(dict.fromkeys(("lectures/05_birds.md", *held), text), calendar)
+    assert (paths_of(contents), set(contents.screening.held_back)) == ({"lectures/05_birds.md"}, set(held))
