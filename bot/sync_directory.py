@@ -31,6 +31,10 @@ from bot.course_folder.steps import Plan
 from bot.course_folder.summary import summarize
 
 _YES = frozenset({"y", "yes"})
+_WITHDRAWING = {
+    Section.WITHDRAW: "Withdraw what is not in the folder?",
+    Section.UNSYNCED: "Withdraw what was made in the chat?",
+}
 
 LINK_PREFIX = "/start "
 
@@ -53,7 +57,8 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
         action="append",
         default=[],
         metavar='"WORD PATH"',
-        help="decide a line or a folder: publish, now, weekly, private, same, new or skip; can be repeated",
+        help="decide a line or a folder: publish, now, weekly, private, same, new, skip or assign; "
+        "can be repeated",
     )
 
 
@@ -190,15 +195,20 @@ async def _sync(folder: Folder, arguments: argparse.Namespace, lms: LmsClient, c
 def _chosen_steps(plan: Plan, arguments: argparse.Namespace) -> list[Step]:
     steps = [*plan.changes, *plan.withdrawals]
     if not (arguments.yes or arguments.dry_run):
-        question = "Withdraw what is not in the folder? This cannot be undone. [y/N] "
-        if sys.stdin.isatty():
-            _show(describe(plan.withdrawals))  # the summary may have only the first ones
-        return steps if plan.withdrawals and _ask(question).lower() in _YES else plan.changes
-    harmless = [each for each in steps if each.section not in {Section.HIDE, Section.WITHDRAW}]
+        return [*plan.changes, *(step for each in _WITHDRAWING for step in _if_agreed(plan, each))]
+    harmless = [each for each in plan.changes if each.section is not Section.HIDE]
     if arguments.withdraw or len(harmless) == len(steps):
         return steps
     _show(["With --yes, nothing is withdrawn or hidden without --withdraw."])
     return harmless
+
+
+def _if_agreed(plan: Plan, section: Section) -> list[Step]:
+    steps = plan.withdrawals_in(section)
+    if sys.stdin.isatty():
+        _show(describe(steps))  # the summary may have only the first ones
+    question = f"{_WITHDRAWING[section]} This cannot be undone. [y/N] "
+    return steps if steps and _ask(question).lower() in _YES else []
 
 
 async def _export(root: Path, lms: LmsClient, calendar: Calendar) -> int:

@@ -108,7 +108,10 @@ class AnswerHandler:
         try:
             amendments = command.amend(steps.values(command, dialog, self._secrets), line)
         except BadValue as bad:
-            await self._runner.refuse(str(bad))
+            if self._incoming.press:  # its card loses the buttons
+                await self._runner.show_again(dialog, str(bad))
+            else:
+                await self._runner.refuse(str(bad))
             return True
         if amendments is not None:
             # A new request, so that the button of the earlier card does not confirm this one.

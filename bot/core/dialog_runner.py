@@ -450,7 +450,10 @@ class DialogRunner:
         if dialog.origin:
             dialog = await self._drafts.show(dialog, reply)
         else:
-            messages = await self._conversation.send(reply)
+            chat, incoming = self._conversation, self._conversation.incoming
+            # In a page, the fields of an amended card keep their content.
+            stays = chat.has_history and incoming.press.startswith(f"{AMEND}:")
+            messages = await (chat.send_in_place(reply, incoming.pressed_on) if stays else chat.send(reply))
             is_card = messages and (reply.buttons or has_form(reply))
             dialog = replace(dialog, card=messages[-1] if is_card else "", below=0)
         is_edited = dialog.card and dialog.card == earlier_card

@@ -10,11 +10,17 @@ from enum import StrEnum
 from fnmatch import fnmatchcase
 from typing import NamedTuple
 
+from bot import arguments
 from bot.core.command import BadValue
 from bot.core.i18n import _
 from bot.core.phrases import shorten
+from protos.limits import POINTS_MAX
 
 _NUMBERS = re.compile(r"(\d{1,5})(?:[-–](\d{1,5}))?")
+_ASSIGNMENT = re.compile(
+    r"(?P<file>.{1,1000}?) (?P<points>[0-9]{1,9}) (?P<day>[0-9]{4}-[0-9-]{5})"
+    r"(?:[ T](?P<time>(?:[01]?[0-9]|2[0-3]):[0-5][0-9]))?"
+)
 _YEARS = range(2000, 2200)
 
 
@@ -29,12 +35,15 @@ class Verb(StrEnum):
     START = "start"
     SAME = "same"
     NEW = "new"
+    ASSIGN = "assign"
     UNDO = "undo"
 
 
 ABOUT_FILES = (Verb.PUBLISH, Verb.PRIVATE)
 ABOUT_FOLDERS = (*ABOUT_FILES, Verb.NOW, Verb.WEEKLY)
 ABOUT_IDENTITY = (Verb.SAME, Verb.NEW)
+CHOOSE = "choose"
+"""The verb of a tick on a file: students get it, unless the screening holds it back."""
 LIST, SHOW, SUMMARY = "list", "show", "summary"
 """The words that change only what is shown."""
 
@@ -44,7 +53,7 @@ class Answer(NamedTuple):
     key: str
     """The path, or what else names the line in every plan for the folder."""
     item_id: str = ""
-    """The item of the course that the line has named."""
+    """The item of the course that the line has named. For `assign`: the points, a space and the due date."""
 
 
 class Target(NamedTuple):
@@ -89,7 +98,10 @@ def with_answer(earlier: Iterable[Answer], line: str, targets: Sequence[Target])
     verb = Verb(word.lower())
     if verb is Verb.START:
         return [*(answer for answer in earlier if answer.verb != verb), Answer(verb, _day(rest.strip()))]
-    named = _named(rest.strip(), targets)
+    if verb is Verb.ASSIGN:
+        task = _assignment(rest.strip(), targets)
+        return [*(answer for answer in earlier if answer[:2] != task[:2]), task]
+    named = named_by(rest.strip(), targets)
     keys = {key for target in named for key in target.members or [target.key]}
     if verb is Verb.UNDO:
         return [answer for answer in earlier if answer.key not in keys]
@@ -106,10 +118,23 @@ def with_answer(earlier: Iterable[Answer], line: str, targets: Sequence[Target])
 
 def file_named(words: str, targets: Sequence[Target]) -> str:
     """The path of the first file with this number or pattern. Raises BadValue."""
-    files, named = {each.key for each in targets if each.is_file}, _named(words.strip(), targets)
+    files, named = {each.key for each in targets if each.is_file}, named_by(words.strip(), targets)
     if path := next((key for each in named for key in each.members or [each.key] if key in files), ""):
         return path
     raise BadValue(_("That line is no file that students can get. Type list to see all files."))
+
+
+def _assignment(words: str, targets: Sequence[Target]) -> Answer:
+    """The date has a year, so that it means the same when the card is confirmed. Raises BadValue."""
+    found = _ASSIGNMENT.fullmatch(words)
+    if found is None:
+        example = f"{Verb.ASSIGN} 3 10 2027-02-19 18:00"
+        raise BadValue(_("Type the file, the points and the due date, as in: {example}", example=example))
+    if len({key for each in named_by(found["file"], targets) for key in each.members or [each.key]}) > 1:
+        raise BadValue(_("Name one file for each assignment."))
+    points = arguments.whole_number(0, POINTS_MAX)(found["points"])
+    settings = f"{points} {_day(found['day'])} {found['time'] or '23:59'}"
+    return Answer(Verb.ASSIGN, file_named(found["file"], targets), settings)
 
 
 def _day(words: str) -> str:
@@ -120,7 +145,7 @@ def _day(words: str) -> str:
     raise BadValue(_("“{words}” is not a day such as 2027-02-01.", words=shorten(words)))
 
 
-def _named(words: str, targets: Sequence[Target]) -> list[Target]:
+def named_by(words: str, targets: Sequence[Target]) -> list[Target]:
     """`words` are numbers and ranges, or one path or name, which can have `*`. Raises BadValue."""
     parts = words.replace(",", " ").split()
     ranges = [found for part in parts if (found := _NUMBERS.fullmatch(part))]

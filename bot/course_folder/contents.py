@@ -7,14 +7,15 @@ from dataclasses import dataclass, field, replace
 from datetime import date, datetime, timedelta
 
 from bot import arguments
-from bot.arguments.weeks import Weeks
-from bot.client import File, FileDecision, NewAnnouncement, Origin
+from bot.arguments.weeks import Weeks, week_in
+from bot.client import Assignment, File, FileDecision, NewAnnouncement, Origin
 from bot.core.command import BadFiles, BadValue
 from bot.core.dates import Calendar
 from bot.core.i18n import _
 from bot.core.phrases import shorten
 from bot.course_folder.answers import Answer, Verb
 from bot.course_folder.choices import Choices, about_files
+from bot.course_folder.chosen_tasks import chosen_tasks
 from bot.course_folder.course_file import CourseFile, Problems, Table
 from bot.course_folder.draft import Draft
 from bot.course_folder.embedding import Embedder
@@ -63,6 +64,7 @@ class Earlier:
     """The SHA-256 of its materials and attached files."""
     attached: Mapping[str, Sequence[File]] = field(default_factory=dict)
     """By the path of their task."""
+    chosen_tasks: Sequence[tuple[Origin, Assignment]] = ()
 
 
 def read_contents(
@@ -108,10 +110,13 @@ def read_contents(
             screening.brought_along[path] = _("It may have the tests of an assignment.")
     syllabus = read_syllabus(file)
     reader = AssignmentReader(whole, folder, file, weeks, screening, earlier.attached)
-    assignments = reader.read([group.name for group in syllabus.groups])
+    chosen = chosen_tasks(folder, earlier.chosen_tasks, earlier.decisions, answers, calendar)
+    assignments = reader.read([group.name for group in syllabus.groups], chosen)
     embedder.assignment_paths = reader.used
     materials = read_materials(folder, file, weeks, embedder, screening, choices)
-    if not has_start and (choices.known_start() or any(each.week is not None for each in materials)):
+    has_weeks = any(each.week is not None for each in materials)
+    has_weeks = has_weeks or any(week_in(each.path) is not None for each in screening.tasks)
+    if not has_start and (choices.known_start() or has_weeks):
         choices.start = weeks.start
     embedder.material_paths = {each.source.path for each in materials}
     announcements = [

@@ -4,17 +4,19 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import datetime
 
 from bot import arguments
 from bot.arguments import assignment_rules
-from bot.arguments.weeks import Weeks
+from bot.arguments.weeks import Weeks, week_in
 from bot.client import AssignmentContent, AssignmentRules, File, QuizQuestion
 from bot.core.command import BadValue
 from bot.core.i18n import _
 from bot.core.messages import file_too_large
 from bot.core.phrases import quoted
+from bot.course_folder.chosen_tasks import ChosenTask
 from bot.course_folder.course_file import ENTRIES_MAX, CourseFile, Table, text_of, too_many_entries
 from bot.course_folder.entries import (
     by_file,
@@ -66,7 +68,8 @@ class FolderAssignment:
     place: str
     """Its path, or else its line in the course file."""
     entry_id: str
-    group: str
+    group: str | None
+    """None if the folder does not decide it."""
     week: int | None
     questions: tuple[QuizQuestion, ...] = ()
     practice: bool = False
@@ -96,7 +99,7 @@ class AssignmentReader:
         self.used = set(self._quizzes)
         """The files of assignments and quizzes, also those that are held back."""
 
-    def read(self, groups: Collection[str]) -> list[FolderAssignment]:
+    def read(self, groups: Collection[str], chosen: Sequence[ChosenTask]) -> list[FolderAssignment]:
         """The assignments and quizzes, ordered by due date. Entries with the same title need ids."""
         found: dict[tuple[str, str], FolderAssignment] = {}
         for kind in _KEYS:
@@ -112,7 +115,41 @@ class AssignmentReader:
                 if (first := found.setdefault((title.casefold(), task.entry_id), task)) is not task:
                     why = _("{title} is also the title of {other}.", title=quoted(title), other=first.place)
                     table.problems.add(task.place, why)
-        return sorted(found.values(), key=lambda each: each.content.due)
+        tasks = [*found.values(), *filter(None, map(self._chosen, chosen))]
+        return sorted(tasks, key=lambda each: each.content.due)
+
+    def _chosen(self, task: ChosenTask) -> FolderAssignment | None:
+        """Reads a file that an answer has made an assignment. An entry of course.toml goes first."""
+        source, old = task.source, task.existing
+        if source.path in self.used or task.entry_id in self._ids:
+            if old is None:
+                self.screening.leave_out(source.path, _("course.toml uses it already."), decides_points=True)
+            return None
+        self._ids[task.entry_id] = str(source.path)
+        self.screening.tasks.append(source)
+        if not (0 < source.size <= FILE_BYTES_MAX and self._admits(source, is_meant=False)):
+            return None
+        week = week_in(source.path)
+        try:
+            rules = old.rules if old else AssignmentRules(opens=self._opening(week, task.due))
+        except BadValue as bad:
+            self.screening.leave_out(source.path, str(bad), decides_points=True)
+            return None
+        title, text = default_title(source), ""
+        if format_of(source.path.name) in {Format.MARKDOWN, Format.TEXT}:
+            with suppress(BadValue):  # then it is attached
+                text = _INSTRUCTIONS(_with_task(title, "", text_of(source)))
+        attachments = () if text else (source,)
+        rules = replace(rules, files=tuple(map(described, attachments)))
+        content = AssignmentContent(title, text, task.points, task.due, rules)
+        return FolderAssignment(content, attachments, source, str(source.path), task.entry_id, None, week)
+
+    def _opening(self, week: int | None, due: datetime) -> datetime | None:
+        """Raises BadValue."""
+        opens = None if week is None else self.weeks.opening("", week)
+        if opens is not None and opens >= due:
+            raise BadValue(_("It would be due before its week begins."))
+        return opens
 
     def _entries(self, kind: str) -> list[tuple[FolderFile | None, Table]]:
         """The entries with their files, except those held back. Students never get the file of a quiz."""

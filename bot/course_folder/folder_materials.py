@@ -115,17 +115,20 @@ def _candidates(
             candidates[source] = _("It may be about the folder, not the course.")
         elif path not in of_named_kind and (why := _part_of_something(path, folder, embedder, rendered)):
             candidates[source] = why
+            screening.parts.add(path)
         elif path in of_named_kind or (path in entries and is_common(path)):
             candidates[source] = ""
         elif _is_jekyll_layout(path, folder):
             candidates[source] = _("It belongs to the layout of a website.")
+            screening.parts.add(path)
         else:
             candidates[source] = _("It is not chosen for students.")
             to_choose.append(source)
     choices.decide(to_choose, embedder.shown_in)
     chosen = [source for source in to_choose if choices.of(source.path).publishes]
     candidates |= dict.fromkeys(chosen, "")
-    _check_new(chosen, folder, choices, embedder, screening)
+    ticked = [source for source, why in candidates.items() if why and str(source.path) in screening.ticked]
+    _check_new([*chosen, *ticked], folder, choices, embedder, screening)
     # What a text shows goes with that text, unless it is a material anyway.
     return {
         source: why for source, why in candidates.items() if not (why and source.path in embedder.shown_in)
@@ -138,6 +141,7 @@ def _check_new(
     """Notes the doubts about new files that only the choice of their folder would publish."""
     new = [file for file in chosen if not choices.has_published(file)]
     asked = [file for file in chosen if choices.of(file.path) is not Choice.UNASKED]
+    asked += screening.tasks  # they name their data
     unproven = not_understood(asked, embedder.shown_in, screening.suspected(asked)) if new else {}
     for file in new:
         if why := personal_or_secret(file, kind_of(file.path, folder.files)):

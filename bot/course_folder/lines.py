@@ -24,6 +24,8 @@ class Section(Enum):
     """A decision in the chat stays in force."""
     LEFT_OUT = auto()
     WITHDRAW = auto()
+    UNSYNCED = auto()
+    """The withdrawal of an item that no sync has made."""
     CHOSEN = auto()
     """An earlier answer about folders."""
     OTHER = auto()

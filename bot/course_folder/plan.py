@@ -18,6 +18,7 @@ from bot.core.dates import Calendar
 from bot.core.effects import CONSENT, Consent, EffectsChanged
 from bot.core.i18n import _
 from bot.course_folder.answers import Answer
+from bot.course_folder.chosen_tasks import is_chosen_task
 from bot.course_folder.contents import Earlier, read_contents
 from bot.course_folder.folder import Folder
 from bot.course_folder.lines import Step
@@ -66,13 +67,16 @@ async def _read_earlier(lms: LmsClient) -> Earlier:
     decisions = await lms.file_decisions()
     scheduled, materials, origins = await _read_course(lms)
     assignments = await lms.assignments(counts=False)
+    synced = [origins[each.id] for each in assignments if each.id in origins]
+    tasks = [(each, await lms.assignment(each.item_id)) for each in synced if is_chosen_task(each)]
     if shared := SHARED_READS.get():
         shared.clear()
     files = [each.file for each in materials if each.file and not each.withdrawn]
     files += [each.material.file for each in scheduled if each.material]
     files += [file for each in assignments if not each.withdrawn for file in each.rules.files]
     attached = {origins[each.id].path: each.rules.files for each in assignments if each.id in origins}
-    return Earlier(decisions, list(origins.values()), frozenset(file.sha256 for file in files), attached)
+    digests = frozenset(file.sha256 for file in files)
+    return Earlier(decisions, list(origins.values()), digests, attached, tasks)
 
 
 async def _read_course(lms: LmsClient) -> tuple[list[Scheduled], list[Material], dict[str, Origin]]:

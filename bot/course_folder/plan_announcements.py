@@ -44,7 +44,7 @@ async def plan_announcements(plan: Plan, scheduled: Sequence[Scheduled]) -> None
             await _change(plan, entry, item)
     for item in missing:
         if item.value.at > now:
-            await plan.add(cancellation(plan, item.id, f"{item.id}: {item.name}", item.value.at))
+            await plan.add(cancellation(plan, item, item.id, f"{item.id}: {item.name}"))
 
 
 async def _unsent(plan: Plan, items: Sequence[Item[TimedAnnouncement]]) -> list[Entry[TimedAnnouncement]]:

@@ -29,7 +29,7 @@ from bot.course_folder.folder_assignments import FolderAssignment
 from bot.course_folder.identity import words_of
 from bot.course_folder.lines import Section, Step, WorkSoFar
 from bot.course_folder.origins import Entry, Item, Settings, digest, opening
-from bot.course_folder.steps import Plan, overwritten
+from bot.course_folder.steps import Plan, overwritten, section_of_missing
 from bot.files.archives import portable_name
 from bot.files.hidden_parts import removed_from_file, removed_from_text
 from bot.replies import previewed
@@ -137,7 +137,7 @@ async def plan_assignments(plan: Plan) -> dict[str, str]:
     for item in missing:
         withdraw = partial(plan.lms.withdraw_assignment, assignment_id=item.id)
         details = [WorkSoFar(item.work)] if item.work else []
-        step = Step(Section.WITHDRAW, item.name, details, item.id, run=withdraw, decides_points=True)
+        step = Step(section_of_missing(item), item.name, details, item.id, run=withdraw, decides_points=True)
         await plan.add(step, partial(_scores_after_withdrawal, plan, item.id))
     return ids
 

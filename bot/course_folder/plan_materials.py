@@ -21,7 +21,7 @@ from bot.course_folder.folder_materials import FolderMaterial
 from bot.course_folder.lines import Section, Step
 from bot.course_folder.origins import Entry, Item, Settings, digest, opening
 from bot.course_folder.plan_schedule import cancellation, cancelled_items, describe_move
-from bot.course_folder.steps import Plan, overwritten
+from bot.course_folder.steps import Plan, overwritten, section_of_missing
 from bot.files.archives import portable_name
 from bot.files.hidden_parts import removed_from_file
 from bot.reading.reading import WITH_PICTURES
@@ -61,9 +61,9 @@ async def plan_materials(plan: Plan, materials: Sequence[Material], scheduled: S
     for item in missing:
         if item.value.at is None:
             withdraw = partial(plan.lms.withdraw_material, material_id=item.id)
-            await plan.add(Step(Section.WITHDRAW, item.name, key=item.id, run=withdraw))
+            await plan.add(Step(section_of_missing(item), item.name, key=item.id, run=withdraw))
         elif item.value.at > plan.calendar.now():
-            await plan.add(cancellation(plan, item.value.id, item.name, item.value.at))
+            await plan.add(cancellation(plan, item, item.value.id, item.name))
 
 
 def _items(

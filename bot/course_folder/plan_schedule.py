@@ -9,9 +9,9 @@ from typing import Any
 
 from bot.client import Scheduled
 from bot.core.i18n import _
-from bot.course_folder.lines import Section, Step
+from bot.course_folder.lines import Step
 from bot.course_folder.origins import Item, remembered
-from bot.course_folder.steps import Plan
+from bot.course_folder.steps import Plan, section_of_missing
 
 
 def cancelled_items(plan: Plan, scheduled: Sequence[Scheduled], *, with_setting: str) -> list[Item[Any]]:
@@ -33,9 +33,11 @@ def cancelled_items(plan: Plan, scheduled: Sequence[Scheduled], *, with_setting:
     ]
 
 
-def cancellation(plan: Plan, scheduled_id: str, name: str, at: datetime) -> Step:
+def cancellation(plan: Plan, item: Item[Any], scheduled_id: str, name: str) -> Step:
     cancel = partial(plan.lms.change_schedule, scheduled_id=scheduled_id, at=None)
-    return Step(Section.WITHDRAW, name, [plan.calendar.absolute(at)], scheduled_id, run=cancel)
+    return Step(
+        section_of_missing(item), name, [plan.calendar.absolute(item.value.at)], scheduled_id, run=cancel
+    )
 
 
 def describe_move(plan: Plan, before: datetime | None, after: datetime | None) -> str:

@@ -61,7 +61,8 @@ class _Weights:
     the group of each assignment. Assignments that the folder lacks stay in their groups."""
 
     def __init__(self, plan: Plan, ids: Mapping[str, str], old: Sequence[GradeGroup]) -> None:
-        wanted = {ids[each.place]: each.group for each in plan.contents.assignments if ids.get(each.place)}
+        tasks = [each for each in plan.contents.assignments if ids.get(each.place)]
+        wanted = {ids[each.place]: each.group for each in tasks if each.group is not None}
         current = dict.fromkeys(wanted, "") | {id_: each.name for each in old for id_ in each.assignment_ids}
         settings, stored = _settings(plan.contents.syllabus.groups, wanted), plan.origins.get(_WEIGHTS)
         self.differences = compare(settings, _settings(old, current), stored, plan.calendar.now())

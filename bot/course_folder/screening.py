@@ -9,7 +9,7 @@ from pathlib import PurePosixPath
 
 from bot.client import FileDecision
 from bot.core.i18n import _
-from bot.course_folder.answers import ABOUT_FILES, Answer, Verb
+from bot.course_folder.answers import ABOUT_FILES, CHOOSE, Answer, Verb
 from bot.course_folder.first_pages import MARKUP_BYTES_MAX, doubts_inside
 from bot.course_folder.folder import Folder, FolderFile
 from bot.course_folder.held_back import (
@@ -47,8 +47,14 @@ class Screening:
         """Why files among coursework are neither a task nor something that a task needs."""
         self.in_course: set[str] = set()
         """The SHA-256 of the files that the course has already. Their inside is not asked about again."""
+        self.parts: set[PurePosixPath] = set()
+        """The figures and the files of a layout, which are no materials."""
+        self.tasks: list[FolderFile] = []
+        """The files that an answer has made assignments."""
+        self.paths = folder.files.keys()
+        self.ticked: set[str] = set()
+        """The files that are chosen one by one. They are screened like those of a chosen folder."""
         self._inside: dict[PurePosixPath, str] = {}
-        self._paths = folder.files.keys()
         texts = {str(path): file.read for path, file in folder.files.items() if file.size <= MARKUP_BYTES_MAX}
         self._doubts = {PurePosixPath(path): why for path, why in hidden_by_other_files(texts).items()}
         self._stored = {each.path: each for each in stored}
@@ -59,6 +65,11 @@ class Screening:
                 self._decisions[path] = FileDecision(
                     path=path, content=files[path].sha256, publish=verb == Verb.PUBLISH
                 )
+                self.ticked.discard(path)
+            elif verb in {CHOOSE, Verb.ASSIGN} and path in files:
+                self.ticked.add(path)
+                if path in self._decisions and not self._decisions[path].publish:
+                    del self._decisions[path]
         self._new_doubts = self._check_edits(files)
         self._private = {each.content: each.path for each in self._decisions.values() if not each.publish}
 
@@ -87,7 +98,7 @@ class Screening:
         """Reads many files together, which is faster than one by one in `admits`."""
         new = {file.path: file for file in files if file.path not in self._doubts}
         if new:
-            self._doubts |= dict.fromkeys(new, "") | reasons_to_hold_back(new.values(), self._paths)
+            self._doubts |= dict.fromkeys(new, "") | reasons_to_hold_back(new.values(), self.paths)
             undecided = [file for path, file in new.items() if str(path) not in self._decisions]
             found = doubts_inside(list(filter(self._is_new, undecided)))
             self._inside |= {path: explained(doubts) for path, doubts in found.items()}
@@ -101,7 +112,7 @@ class Screening:
             section, reason = Section.HELD_BACK, self._new_doubts[file.path]
         elif decision := self._decisions.get(path):
             section, reason = Section.LEFT_OUT, "" if decision.publish else _("You keep it private.")
-        elif unusual:
+        elif unusual and path not in self.ticked:
             section, reason = Section.LEFT_OUT, unusual
         elif is_meant:
             # To name a file is no yes to what is hidden in it.
@@ -112,7 +123,12 @@ class Screening:
             self.lines[path] = Line(section, path, [reason], path, ABOUT_FILES)
         if reason and section is Section.HELD_BACK:
             self.held_back[path] = file.sha256 if file.size <= FILE_BYTES_MAX else ""
+        if not reason and path in self.ticked:
+            self._decisions[path] = FileDecision(path=path, content=file.sha256, publish=True)
         return not reason
+
+    def is_decided(self, path: str) -> bool:
+        return path in self._decisions
 
     def doubt_about(self, file: FolderFile) -> str:
         """Why students should perhaps not get it; empty if nothing suggests that."""

@@ -63,6 +63,9 @@ class Plan:
         found.sort(key=lambda line: not line.decides_points)
         return [line for section in sections or Section for line in found if line.section is section]
 
+    def withdrawals_in(self, section: Section) -> list[Step]:
+        return [step for step in self.withdrawals if step.section is section]
+
     def records(self) -> list[FileDecision]:
         """The changes of the stored answers about files and folders."""
         return [*self.choices.records(), *self.screening.records()]
@@ -83,7 +86,7 @@ class Plan:
             previews = await rehearse(lambda: step.run(secrets.token_hex(16))) or previews
         found = Preview.sum_of(previews)
         step = replace(step, details=[*step.details, *(details or ())], effects=found.digests)
-        if step.section is Section.WITHDRAW:
+        if step.section in {Section.WITHDRAW, Section.UNSYNCED}:
             self.withdrawals.append(step)
         else:
             self.changes.append(step)
@@ -204,6 +207,10 @@ class Plan:
                 path, _("The course has it already, as {name}.", name=quoted(item.name))
             )
         return path in self.screening.lines
+
+
+def section_of_missing(item: Item[Any]) -> Section:
+    return Section.WITHDRAW if item.origin else Section.UNSYNCED
 
 
 def overwritten(labels: Iterable[object]) -> list[str]:

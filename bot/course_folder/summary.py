@@ -81,7 +81,7 @@ def _share(sections: dict[Section, list[Line]], room: int) -> Counter[Section]:
 def to_schedule(plan: Plan, questions: Sequence[Line]) -> list[Line]:
     """The questions whose files could open by week, because they are numbered or everything opens at
     once. One that is partly private is left out, because `weekly` would publish all of it."""
-    choices, at_once = plan.choices, _opens_at_once(plan)
+    choices, at_once = plan.choices, opens_at_once(plan)
 
     def is_numbered(group: Group) -> bool:
         opens_now = choices.choice(group) is Choice.PUBLISH and not group.has_weeks
@@ -95,7 +95,7 @@ def to_schedule(plan: Plan, questions: Sequence[Line]) -> list[Line]:
     return [line for line in questions if line.members and published.issuperset(line.members)]
 
 
-def _opens_at_once(plan: Plan) -> bool:
+def opens_at_once(plan: Plan) -> bool:
     has_dates = plan.contents.assignments or any(each.opens for each in plan.contents.materials)
     return not has_dates and len(plan.lines(Section.PUBLISH)) > 1
 
@@ -108,7 +108,7 @@ def _about_weeks(
             return []
         how = example(Verb.START, start.isoformat(), as_options=as_options)
         return [_("Week 1 begins on {day}. For another day: {answer}", day=start.isoformat(), answer=how)]
-    if not _opens_at_once(plan):
+    if not opens_at_once(plan):
         return []
     numbers = {each.key: each.number for each in targets}
     lines = [] if as_options else to_schedule(plan, questions)

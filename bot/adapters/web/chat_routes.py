@@ -35,7 +35,7 @@ from bot.adapters.web.visitors import (
 )
 from bot.client import LmsError
 from bot.core.chat_state import ChatState
-from bot.core.command import signs_in
+from bot.core.command import AMEND, signs_in
 from bot.core.completion import Completer
 from bot.core.i18n import _, current_language, duration, set_language
 from bot.core.last_message import RecentValues
@@ -258,7 +258,9 @@ class ChatRoutes:
             incoming = replace(incoming, text=text, files=files, reply_to=reply_to, view=_view_in(body))
             if "view" not in body and adapter.answers_unseen(incoming, state):  # as pages of 0.5.0 expect
                 raise Refusal(409, _("I have moved on since you wrote that. Please check if it still fits."))
-        if len(press) > PRESS_CHARACTERS_MAX or not (press or incoming.text or incoming.files):
+        # The fields of a card add the lines that one could type below it.
+        press_max = LINE_CHARACTERS_MAX if press.startswith(f"{AMEND}:") else PRESS_CHARACTERS_MAX
+        if len(press) > press_max or not (press or incoming.text or incoming.files):
             raise bad_request()
         if not browser_of(request).username:
             _count(self._visitor_messages, address_of(request))

@@ -6,15 +6,17 @@ import asyncio
 import hashlib
 import json
 import re
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
+from itertools import filterfalse
 
 from bot import arguments
 from bot.chat import Chat
 from bot.client import LmsError
 from bot.commands.routing import menu_button
 from bot.commands.sync import router
-from bot.commands.sync.cards import Row, file_card, list_card, rows_of, summary_card
+from bot.commands.sync.cards import Viewed, file_card, list_card, summary_card
+from bot.commands.sync.review import Review, decoded, review_of
 from bot.core.command import (
     AMENDMENTS,
     INSTRUCTORS,
@@ -26,17 +28,21 @@ from bot.core.command import (
     OptionalFiles,
     Values,
 )
+from bot.core.effects import Preview, collecting_previews, report
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import OutgoingFile, Reply
 from bot.core.references import plain_titles
+from bot.core.score_changes import describe_score_changes
 from bot.course_folder.answers import LIST, SHOW, SUMMARY, Answer, Target, file_named, is_answer, with_answer
 from bot.course_folder.export import exported_files
 from bot.course_folder.folder import Folder, read_archive
 from bot.course_folder.lines import Section, Step, WorkSoFar
 from bot.course_folder.plan import carry_out, plan_for
-from bot.course_folder.progress import Progress
+from bot.course_folder.progress import SILENT, Progress
 from bot.course_folder.report import describe, describe_outcome, targets_of
 from bot.course_folder.steps import Plan
+from bot.course_folder.student_view import student_view
+from bot.course_folder.tree import is_tick, with_ticks
 from bot.files.archives import ARCHIVE_BYTES_MAX, UNPACKED_BYTES_MAX, ArchiveWriter, packed_size
 from bot.replies import card
 
@@ -53,36 +59,56 @@ async def preview_sync(chat: Chat, values: Values) -> Card | NoCard | None:
     """The card comes also without changes if there is a question, or the user has asked for the list."""
     if values["export"]:
         return None
-    earlier = _targets(values)
+    targets, review = _targets(values), _review(values)
     # A new card begins with the summary. The other views confirm what that has shown.
-    views = {verb: key for verb, key, _item_id in _amendments(values) if verb in {LIST, SHOW} and earlier}
-    page = int(views.get(LIST, 1))
-    if SHOW not in views and LIST in views:
-        return Card(list_card(_rows(values), earlier, page), values[PREPARED])
-    folder = await _folder(chat, values)
-    if SHOW in views:
-        return Card(await file_card(folder, earlier, views[SHOW], page), values[PREPARED])
-    plan = await _plan(chat, folder, values)
+    views = {verb: key for verb, key, _item_id in _amendments(values) if verb in {LIST, SHOW}}
+    if review and views:
+        report(Preview.sum_of(()))  # otherwise the core would plan again, to find the effects
+        return Card(await _view(chat, values, review, views), values[PREPARED])
+    # In a page, the card of an answer takes the place of the earlier one, above any further message.
+    progress = SILENT if chat.has_history and review else _progress(chat)
+    with collecting_previews() as previews:
+        plan = await _plan(chat, await _folder(chat, values), values, progress)
+    for preview in previews:
+        report(preview)
     asks = plan.lines(Section.QUESTION) or plan.choices.open
     if not (plan.changes or asks or plan.answers or PREPARED in values):
         return NoCard(_name_of(plan.changes))
-    targets = targets_of(plan, earlier)
-    shown = f"{json.dumps(targets)}\n{json.dumps(rows_of(plan, targets))}"
-    return Card(summary_card(plan, targets), f"{_name_of(plan.changes)} {shown}")
+    targets = targets_of(plan, targets)
+    review = review_of(plan, targets, describe_score_changes(Preview.sum_of(previews).scores))
+    prepared = f"{_name_of(plan.changes)} {json.dumps(targets)}\n{review.encoded()}"
+    return Card(summary_card(review, targets, chat.calendar.zone.key), prepared)
 
 
-def amend_sync(values: Values, line: str) -> str | None:
-    """The amendments are the answers, and after them the view, unless that is the summary."""
-    word, _space, rest = line.strip().partition(" ")
-    word, answers = word.lower(), _answers(values)
+async def _view(chat: Chat, values: Values, review: Review, views: Mapping[str, str]) -> Reply:
+    targets, page = _targets(values), int(views.get(LIST, 1))
+    if SHOW not in views:
+        return list_card(review, targets, page)
+    folder = await _folder(chat, values)
+    viewed = Viewed(views[SHOW], *await asyncio.to_thread(student_view, folder, views[SHOW]))
+    if chat.has_history and LIST not in views:
+        return summary_card(review, targets, chat.calendar.zone.key, viewed)
+    return file_card(viewed, targets, page)
+
+
+def amend_sync(values: Values, message: str) -> str | None:
+    """The amendments are the answers, and after them the view, unless that is the summary. A message can have
+    an answer in each line."""
+    word, _space, rest = message.strip().partition(" ")
+    word, answers, targets = word.lower(), _answers(values), _targets(values)
     if word == SHOW and rest:
         page = [each for each in _amendments(values) if each.verb == LIST]
-        return json.dumps([*answers, *page, Answer(SHOW, file_named(rest, _targets(values)))])
+        return json.dumps([*answers, *page, Answer(SHOW, file_named(rest, targets))])
     if word == LIST and re.fullmatch(r"[0-9]{0,5}", rest):
         return json.dumps([*answers, Answer(LIST, rest or "1")])
     if word == SUMMARY and not rest:
         return json.dumps(answers)
-    return json.dumps(with_answer(answers, line, _targets(values))) if is_answer(line) else None
+    if not (is_answer(message) or is_tick(message)):
+        return None
+    lines, review = [line for line in message.split("\n") if line.strip()], _review(values)
+    for line in filterfalse(is_tick, lines):
+        answers = with_answer(answers, line, targets)
+    return json.dumps(with_ticks(answers, filter(is_tick, lines), review.files if review else (), targets))
 
 
 @router.command(
@@ -107,24 +133,34 @@ async def sync(chat: Chat, values: Values) -> Reply:
     """The prepared input tells whether the changes were confirmed, or the withdrawals."""
     if values["export"]:
         return await _export(chat)
-    plan = await _plan(chat, await _folder(chat, values), values)
+    plan = await _plan(chat, await _folder(chat, values), values, _progress(chat))
     confirmed = values[PREPARED].partition(" ")[0]
-    steps = next((each for each in (plan.changes, plan.withdrawals) if _name_of(each) == confirmed), None)
+    missing, unsynced = plan.withdrawals_in(Section.WITHDRAW), plan.withdrawals_in(Section.UNSYNCED)
+    steps = next((each for each in (plan.changes, missing, unsynced) if _name_of(each) == confirmed), None)
     if steps is None:
         raise LmsError("ABORTED", "COURSE_CHANGED", _("The course has changed meanwhile."))
     refusals = await carry_out(plan, steps, chat.request_id, _progress(chat))
-    others = [] if steps is plan.withdrawals else plan.withdrawals
-    remaining = [*plan.lines(Section.QUESTION, Section.REFUSED), *others] if steps else plan.lines()
+    missing, unsynced = ([] if each is steps else each for each in (missing, unsynced))
+    remaining = (
+        [*plan.lines(Section.QUESTION, Section.REFUSED), *missing, *unsynced] if steps else plan.lines()
+    )
 
     def described(lines_max: int | None) -> list[str]:
         return [*describe_outcome(plan, steps, refusals, lines_max), *describe(remaining, (), lines_max)]
 
-    label = ngettext("Withdraw {count} item", "Withdraw {count} items", len(others))
     is_decidable = any(each.key for each in remaining) or (plan.choices.groups and not steps)
-    buttons = [chat.again(label, _name_of(others))] if others else []
-    buttons += [chat.again(_("Decide line by line"), "")] if is_decidable else []
+    buttons = [chat.again(_("Decide line by line"), "")] if is_decidable else []
+    buttons.append(menu_button("scheduled"))
+    if missing:
+        label = ngettext("Withdraw {count} item", "Withdraw {count} items", len(missing))
+        buttons.append(chat.again(label, _name_of(missing)).dangerous)
+    if unsynced:
+        label = ngettext(
+            "Withdraw {count} item made in the chat", "Withdraw {count} items made in the chat", len(unsynced)
+        )
+        buttons.append(chat.again(label, _name_of(unsynced)).dangerous)
     shown = described(LINES_SHOWN)
-    reply = card(*shown, buttons=[*buttons, menu_button("scheduled")], files=_in_full(described(None), shown))
+    reply = card(*shown, buttons=buttons, files=_in_full(described(None), shown))
     return replace(reply, saved=bool(steps or plan.answers or plan.choices.open))
 
 
@@ -132,9 +168,8 @@ def _progress(chat: Chat) -> Progress:
     return Progress(lambda line: chat.send(card(line)))
 
 
-async def _plan(chat: Chat, folder: Folder, values: Values) -> Plan:
-    answers = _answers(values)
-    return await plan_for(folder, chat.lms, chat.calendar, answers, asks=True, progress=_progress(chat))
+async def _plan(chat: Chat, folder: Folder, values: Values, progress: Progress) -> Plan:
+    return await plan_for(folder, chat.lms, chat.calendar, _answers(values), asks=True, progress=progress)
 
 
 async def _folder(chat: Chat, values: Values) -> Folder:
@@ -146,7 +181,7 @@ async def _folder(chat: Chat, values: Values) -> Folder:
 
 def _name_of(steps: Sequence[Step]) -> str:
     """Names the steps with their effects, since a dialog cannot store them. A card adds a space, what its
-    numbers stand for, and a line with its list."""
+    numbers stand for, and a line with its review."""
     lasting = [
         replace(step, details=[each for each in step.details if not isinstance(each, WorkSoFar)])
         for step in steps
@@ -160,8 +195,8 @@ def _targets(values: Values) -> list[Target]:
     return [Target(*each) for each in json.loads(targets or "[]")]
 
 
-def _rows(values: Values) -> list[Row]:
-    return [Row(*each) for each in json.loads(values[PREPARED].partition("\n")[2] or "[]")]
+def _review(values: Values) -> Review | None:
+    return decoded(values.get(PREPARED, "").partition("\n")[2])
 
 
 def _answers(values: Values) -> list[Answer]:

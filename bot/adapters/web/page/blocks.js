@@ -26,6 +26,7 @@ import { html, useEffect, useState } from "./ui.js";
  * @type {Record<string, () => Promise<Record<string, unknown>>>}
  */
 const MODULES = {
+  FolderTree: () => import("./folder_tree.js"),
   Form: () => import("./form.js"),
 };
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from playwright.async_api import expect
+from playwright.async_api import Locator, expect
 
 from protos import lms_pb2 as lms
 from tests.bot.commands.autograder.lab import add_tests, case
@@ -67,30 +67,58 @@ async def test_a_student_reads_a_material_from_the_quoted_passage(site: Site) ->
     await expect(tab.panel).to_have_count(0)
 
 
-async def test_each_file_of_a_sync_opens_as_students_get_it_before_the_confirmation(site: Site) -> None:
+async def test_a_folder_is_reviewed_as_a_tree_and_its_files_open_as_students_get_them(site: Site) -> None:
+    markup = "misc/<img src=x onerror=alert(1)>.md"
     files = {
         "syllabus.md": "# Birds",
         "lectures/1/notes.md": "Herons wade.\n<!-- zebra -->\n",
         "lectures/2/notes.md": "Egrets wade.\n<!-- zebra -->\n",
         "lectures/c.pdf": pdf(["Swifts fly."]),
+        "misc/sheet.md": "Count the birds.",
+        "misc/sheet-solution.md": "Four.",
+        markup: "Owls.",
     }
     tab, ada = await site.open("grace"), await Course(site.client).of("ada")
     await tab.attach("birds.zip", zipped(files), "application/zip")
     await tab.say("/sync", "Make 4 changes?")
-    await tab.press("All files", "page 1 of 1")
-    for button, words in [("View 3", "Herons wade."), ("Next file", "Egrets wade."), ("Next file", "Swifts")]:
-        await tab.button(button).click()
+    card = tab.replies("changes?")
+
+    def box(path: str) -> Locator:
+        return card.get_by_role("checkbox", name=path, exact=True)
+
+    await box("lectures/2/notes.md").press("Space")
+    await expect(box("lectures/")).to_be_checked(indeterminate=True)
+    await expect(card.get_by_role("button", name="Confirm")).to_have_count(0)
+    for name, place, words in [("notes.md", 0, "Herons"), ("notes.md", 1, "Egrets"), ("c.pdf", 0, "Swifts")]:
+        await card.locator(".tree-name", has_text=name).nth(place).click()
         await expect(tab.panel).to_contain_text(words)
         await expect(tab.panel).to_contain_text("Student view")
         await expect(tab.panel).not_to_contain_text("zebra")
-    await tab.say("show syllabus.md", "Student view of syllabus.md")
-    await expect(tab.panel.get_by_role("heading", name="Birds")).to_be_visible()
+    await box("misc/").click()
+    await expect(box(markup)).to_be_checked()
     await tab.screenshot("panel-sync")
+    await tab.press("Apply choices", "Make 5 changes?")
+    await expect(card).to_contain_text("Its name suggests a solution.")
+    await box("misc/").click()
+    await box("misc/").click()
+    await expect(box("misc/sheet.md")).to_be_checked()
+    await expect(box("misc/sheet-solution.md")).not_to_be_checked()
+
+    await tab.page.keyboard.press("Escape")
+    await tab.page.set_viewport_size({"width": 390, "height": 844})
+    await card.get_by_role("button", name="Make assignment : misc/sheet.md").click()
+    await card.get_by_label("Points").fill("20")
+    await card.get_by_label("Due").fill("2090-02-17")
+    await tab.check_screen("folder-tree-phone")
+    await tab.press("Apply", "20 points, due Fri 17 Feb 2090 23:59")
+    await card.get_by_role("button", name="syllabus.md", exact=True).click()
+    await expect(tab.panel.get_by_role("heading", name="Birds")).to_be_visible()
+    await tab.page.keyboard.press("Escape")
+    await card.get_by_role("button", name="Held 1").click()
+    await expect(card.get_by_role("checkbox")).to_have_count(1)
     assert not await ada.materials()
-    await tab.press("Summary", "Make 4 changes?")
-    await tab.press("Keep 2 private", "Make 3 changes?")
-    await tab.press("Confirm", "Made 3 changes.")
-    assert len(await ada.materials()) == 3
+    await tab.press("Confirm", "Made 5 changes.")
+    assert (len(await ada.materials()), [each.points for each in await ada.assignments()]) == (4, [20])
 
 
 async def test_the_panel_follows_a_grader_who_names_lines(site: Site) -> None:
