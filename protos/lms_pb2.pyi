@@ -2351,6 +2351,8 @@ class Quiz(_message.Message):
     DRAFTS_FIELD_NUMBER: _builtins.int
     OPEN_QUESTION_FIELD_NUMBER: _builtins.int
     UNDECIDED_IN_TIME_FIELD_NUMBER: _builtins.int
+    KEPT_OPEN_FIELD_NUMBER: _builtins.int
+    CAN_CHANGE_FIELD_NUMBER: _builtins.int
     title: _builtins.str
     right_answers: _builtins.bool
     """For students: true in a practice quiz, and after the quiz has closed for everybody."""
@@ -2367,6 +2369,10 @@ class Quiz(_message.Message):
     """For staff: it has closed for the whole class, so students can read the right answers."""
     undecided_in_time: _builtins.bool
     """For a student: the unfinished attempt has an undecided message from before their due date."""
+    kept_open: _builtins.bool
+    """For a student: they have used NewQuizAnswer.replaces or keep_open in the unfinished attempt, so they expect to hand it in."""
+    can_change: _builtins.bool
+    """For a student: all nodes accept NewQuizAnswer.replaces and NewQuizHandIn."""
     @_builtins.property
     def questions(self) -> _containers.RepeatedCompositeFieldContainer[Global___QuizQuestion]:
         """Students get them when the quiz opens. `right`, `number`, `tolerance`, `texts` and `explanation` are empty as
@@ -2406,10 +2412,12 @@ class Quiz(_message.Message):
         drafts: _abc.Iterable[Global___QuizAnswer] | None = ...,
         open_question: Global___OpenQuestion | None = ...,
         undecided_in_time: _builtins.bool = ...,
+        kept_open: _builtins.bool = ...,
+        can_change: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["open_question", b"open_question"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "answers_shown", b"answers_shown", "attempt", b"attempt", "drafts", b"drafts", "finished", b"finished", "marks_wait", b"marks_wait", "open_question", b"open_question", "practice", b"practice", "questions", b"questions", "results", b"results", "right_answers", b"right_answers", "submission_id", b"submission_id", "title", b"title", "undecided_in_time", b"undecided_in_time"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "answers_shown", b"answers_shown", "attempt", b"attempt", "can_change", b"can_change", "drafts", b"drafts", "finished", b"finished", "kept_open", b"kept_open", "marks_wait", b"marks_wait", "open_question", b"open_question", "practice", b"practice", "questions", b"questions", "results", b"results", "right_answers", b"right_answers", "submission_id", b"submission_id", "title", b"title", "undecided_in_time", b"undecided_in_time"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -2453,6 +2461,8 @@ class QuizAnswer(_message.Message):
     TEXT_FIELD_NUMBER: _builtins.int
     RIGHT_PAIRS_FIELD_NUMBER: _builtins.int
     LATE_FIELD_NUMBER: _builtins.int
+    REVISION_FIELD_NUMBER: _builtins.int
+    OPEN_ITEMS_FIELD_NUMBER: _builtins.int
     question: _builtins.int
     """The index of the question, from 0."""
     number: _builtins.str
@@ -2463,9 +2473,17 @@ class QuizAnswer(_message.Message):
     """For a matching question, as soon as `right` is present: how many of its pairs are right."""
     late: _builtins.bool
     """In an unfinished attempt: it was sent after the student's due date."""
+    revision: _builtins.int
+    """In an unfinished attempt: PostResponse.index of the request that stored it; 0 if that was before version 0.6.0.
+    The revision of a question is the highest one of its answer and drafts, or 0.
+    """
     @_builtins.property
     def choices(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
         """The indexes of the choices. In a matching question, one for each item."""
+
+    @_builtins.property
+    def open_items(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """The indexes of the items of a matching question that have no choice. `choices` leaves them out."""
 
     def __init__(
         self,
@@ -2477,10 +2495,12 @@ class QuizAnswer(_message.Message):
         text: _builtins.str = ...,
         right_pairs: _builtins.int = ...,
         late: _builtins.bool = ...,
+        revision: _builtins.int = ...,
+        open_items: _abc.Iterable[_builtins.int] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_right", b"_right", "right", b"right"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_right", b"_right", "choices", b"choices", "late", b"late", "number", b"number", "question", b"question", "right", b"right", "right_pairs", b"right_pairs", "text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_right", b"_right", "choices", b"choices", "late", b"late", "number", b"number", "open_items", b"open_items", "question", b"question", "revision", b"revision", "right", b"right", "right_pairs", b"right_pairs", "text", b"text"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__right: _TypeAlias = _typing.Literal["right"]  # noqa: Y015
     _WhichOneofArgType__right: _TypeAlias = _typing.Literal["_right", b"_right"]  # noqa: Y015
@@ -5126,7 +5146,7 @@ Global___NewAssignment: _TypeAlias = NewAssignment  # noqa: Y015
 
 @_typing.final
 class NewQuiz(_message.Message):
-    """The cluster grades each attempt with the last answer, and unfinished ones when the quiz closes, unless the student has as good a grade.
+    """The cluster grades each attempt when it is finished, and unfinished ones when the quiz closes, unless the student has as good a grade.
     An attempt with an essay that has points waits for a grade like any other submission.
     In a change, existing answers move with their questions and choices.
     """
@@ -5623,7 +5643,7 @@ Global___ReplacedGrade: _TypeAlias = ReplacedGrade  # noqa: Y015
 
 @_typing.final
 class NewQuizAnswer(_message.Message):
-    """By a student. The first answer to a question counts. The last one finishes the attempt."""
+    """By a student. Without `replaces`, the first answer to a question counts, and the last one finishes the attempt."""
 
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -5640,6 +5660,10 @@ class NewQuizAnswer(_message.Message):
     SALT_FIELD_NUMBER: _builtins.int
     SHOWN_FIELD_NUMBER: _builtins.int
     SENT_AGAIN_FIELD_NUMBER: _builtins.int
+    REPLACES_FIELD_NUMBER: _builtins.int
+    CLEAR_FIELD_NUMBER: _builtins.int
+    KEEP_OPEN_FIELD_NUMBER: _builtins.int
+    OPEN_ITEMS_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     attempt: _builtins.int
     """Quiz.attempt."""
@@ -5673,8 +5697,21 @@ class NewQuizAnswer(_message.Message):
     """With `draft`, after the close: the student says that they had sent `text` for Quiz.open_question in time. The response has a
     held submission, in which the text is marked.
     """
+    replaces: _builtins.int
+    """The revision of the question that the student saw: see QuizAnswer.revision. The answer replaces the earlier one and its drafts,
+    and does not finish the attempt. With `draft`, the earlier answer becomes a draft before this one. Fails with ABORTED if the
+    question has got a different answer since. In a practice quiz, only an essay can be replaced.
+    """
+    clear: _builtins.bool
+    """With `replaces`, instead of an answer: leaves the question without one."""
+    keep_open: _builtins.bool
+    """The answer does not finish the attempt, even if it is the last one. NewQuizHandIn or the close does."""
     @_builtins.property
     def choices(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]: ...
+    @_builtins.property
+    def open_items(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """See QuizAnswer.open_items. At least one item needs a choice."""
+
     def __init__(
         self,
         *,
@@ -5691,16 +5728,56 @@ class NewQuizAnswer(_message.Message):
         salt: _builtins.str = ...,
         shown: _builtins.bool = ...,
         sent_again: _builtins.bool = ...,
+        replaces: _builtins.int | None = ...,
+        clear: _builtins.bool = ...,
+        keep_open: _builtins.bool = ...,
+        open_items: _abc.Iterable[_builtins.int] | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_version", b"_version", "version", b"version"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_replaces", b"_replaces", "_version", b"_version", "replaces", b"replaces", "version", b"version"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_version", b"_version", "assignment_id", b"assignment_id", "attempt", b"attempt", "choices", b"choices", "draft", b"draft", "number", b"number", "question", b"question", "remove_draft", b"remove_draft", "salt", b"salt", "sent_again", b"sent_again", "shown", b"shown", "text", b"text", "undecided_sha256", b"undecided_sha256", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_replaces", b"_replaces", "_version", b"_version", "assignment_id", b"assignment_id", "attempt", b"attempt", "choices", b"choices", "clear", b"clear", "draft", b"draft", "keep_open", b"keep_open", "number", b"number", "open_items", b"open_items", "question", b"question", "remove_draft", b"remove_draft", "replaces", b"replaces", "salt", b"salt", "sent_again", b"sent_again", "shown", b"shown", "text", b"text", "undecided_sha256", b"undecided_sha256", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__replaces: _TypeAlias = _typing.Literal["replaces"]  # noqa: Y015
+    _WhichOneofArgType__replaces: _TypeAlias = _typing.Literal["_replaces", b"_replaces"]  # noqa: Y015
     _WhichOneofReturnType__version: _TypeAlias = _typing.Literal["version"]  # noqa: Y015
     _WhichOneofArgType__version: _TypeAlias = _typing.Literal["_version", b"_version"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__replaces) -> _WhichOneofReturnType__replaces | None: ...
+    @_typing.overload
     def WhichOneof(self, oneof_group: _WhichOneofArgType__version) -> _WhichOneofReturnType__version | None: ...
 
 Global___NewQuizAnswer: _TypeAlias = NewQuizAnswer  # noqa: Y015
+
+@_typing.final
+class NewQuizHandIn(_message.Message):
+    """By a student: finishes the attempt with the answers that it has. Drafts become answers. The attempt counts from its latest answer."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
+    ATTEMPT_FIELD_NUMBER: _builtins.int
+    REVISIONS_FIELD_NUMBER: _builtins.int
+    assignment_id: _builtins.str
+    attempt: _builtins.int
+    """Quiz.attempt."""
+    @_builtins.property
+    def revisions(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """The revision of each question, as the student saw it. Fails with ABORTED if one has changed."""
+
+    def __init__(
+        self,
+        *,
+        assignment_id: _builtins.str = ...,
+        attempt: _builtins.int = ...,
+        revisions: _abc.Iterable[_builtins.int] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "attempt", b"attempt", "revisions", b"revisions"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewQuizHandIn: _TypeAlias = NewQuizHandIn  # noqa: Y015
 
 @_typing.final
 class NewGrade(_message.Message):
@@ -7445,6 +7522,7 @@ class PostRequest(_message.Message):
     MATERIAL_VERSION_FIELD_NUMBER: _builtins.int
     QUIZ_FIELD_NUMBER: _builtins.int
     QUIZ_ANSWER_FIELD_NUMBER: _builtins.int
+    QUIZ_HAND_IN_FIELD_NUMBER: _builtins.int
     TEAM_SUBMISSION_FIELD_NUMBER: _builtins.int
     TEAM_GRADE_FIELD_NUMBER: _builtins.int
     TEAM_MEMBERSHIP_FIELD_NUMBER: _builtins.int
@@ -7591,6 +7669,10 @@ class PostRequest(_message.Message):
         """The response has the submission if this answer finished the attempt, and no item otherwise."""
 
     @_builtins.property
+    def quiz_hand_in(self) -> Global___NewQuizHandIn:
+        """The response has the submission."""
+
+    @_builtins.property
     def team_submission(self) -> Global___NewSubmission:
         """A submission with `members`."""
 
@@ -7735,6 +7817,7 @@ class PostRequest(_message.Message):
         material_version: Global___NewMaterialVersion | None = ...,
         quiz: Global___NewAssignment | None = ...,
         quiz_answer: Global___NewQuizAnswer | None = ...,
+        quiz_hand_in: Global___NewQuizHandIn | None = ...,
         team_submission: Global___NewSubmission | None = ...,
         team_grade: Global___NewTeamGrade | None = ...,
         team_membership: Global___NewTeamMembership | None = ...,
@@ -7785,13 +7868,13 @@ class PostRequest(_message.Message):
         effects_digest: _builtins.int | None = ...,
         refused_request_id: _builtins.str = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "autograder", b"autograder", "claim", b"claim", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "own_link", b"own_link", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "rating", b"rating", "reading", b"reading", "reconnection", b"reconnection", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "release", b"release", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "autograder", b"autograder", "claim", b"claim", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "own_link", b"own_link", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "rating", b"rating", "reading", b"reading", "reconnection", b"reconnection", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "release", b"release", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "autograder", b"autograder", "claim", b"claim", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "keep_scores", b"keep_scores", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "own_link", b"own_link", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "preview", b"preview", "preview_effects", b"preview_effects", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "rating", b"rating", "reading", b"reading", "reconnection", b"reconnection", "refused_request_id", b"refused_request_id", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "release", b"release", "request_id", b"request_id", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "autograder", b"autograder", "claim", b"claim", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "keep_scores", b"keep_scores", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "own_link", b"own_link", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "preview", b"preview", "preview_effects", b"preview_effects", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "rating", b"rating", "reading", b"reading", "reconnection", b"reconnection", "refused_request_id", b"refused_request_id", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "release", b"release", "request_id", b"request_id", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__effects_digest: _TypeAlias = _typing.Literal["effects_digest"]  # noqa: Y015
     _WhichOneofArgType__effects_digest: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest"]  # noqa: Y015
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "query", "answer", "announcement", "user", "reading", "extension", "grade_import", "regrade", "regrade_reply", "follow_up", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "team_submission", "team_grade", "team_membership", "teams", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "own_link", "reconnection", "group", "sent_time_acceptance", "sections", "staff_change", "section_due", "erasure", "course_rules", "extra_late_days", "scheduled_material", "scheduled_announcement", "schedule_change", "invitation", "join_decisions", "claim", "piece_grade", "division", "personal_message", "time_decision", "support_contact", "grade_correction", "sync_records", "autograder", "rerun", "trial", "mail_invitations", "mail_setting"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "query", "answer", "announcement", "user", "reading", "extension", "grade_import", "regrade", "regrade_reply", "follow_up", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "quiz_hand_in", "team_submission", "team_grade", "team_membership", "teams", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "own_link", "reconnection", "group", "sent_time_acceptance", "sections", "staff_change", "section_due", "erasure", "course_rules", "extra_late_days", "scheduled_material", "scheduled_announcement", "schedule_change", "invitation", "join_decisions", "claim", "piece_grade", "division", "personal_message", "time_decision", "support_contact", "grade_correction", "sync_records", "autograder", "rerun", "trial", "mail_invitations", "mail_setting"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     @_typing.overload
     def WhichOneof(self, oneof_group: _WhichOneofArgType__effects_digest) -> _WhichOneofReturnType__effects_digest | None: ...

@@ -69,6 +69,7 @@ ACTIONS = {
     "grade_team": "grade teams",
     "grant_extension": "grant extensions",
     "grant_late_days": "give extra late days",
+    "hand_in_quiz": "hand in quizzes",
     "hold_lease": "hold a lease",
     "import_grades": "import grades",
     "import_roster": "import users",

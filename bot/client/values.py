@@ -865,6 +865,8 @@ class QuizFields:
     drafts: tuple[QuizAnswer, ...] = ()
     open_question: OpenQuestion | None = None
     undecided_in_time: bool = False
+    kept_open: bool = False
+    can_change: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -876,6 +878,8 @@ class QuizAnswer:
     text: str = ""
     right_pairs: int = 0
     late: bool = False
+    revision: int = 0
+    open_items: tuple[int, ...] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

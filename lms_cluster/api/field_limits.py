@@ -105,6 +105,7 @@ LENGTHS: Mapping[str, int] = {
 _SHORT_LISTS = (
     *("files", "rubric", "deductions", "questions", "choices", "right", "texts", "groups", "letters"),
     *("items", "sections", "members", "invited", "replaces", "allow", "forbid", "quotes"),
+    *("open_items", "revisions"),
     *("add_learners", "promote", "remove", "node_ids", "resolved_names"),
 )
 _LONG_LISTS = (

@@ -129,9 +129,9 @@ class Writes:
 
     def _has_hourly_limit(self, kind: str, request: lms.PostRequest) -> bool:
         """A quiz with a limited number of attempts must not wait for the end of the hour."""
-        if kind != "quiz_answer":
+        if kind not in {"quiz_answer", "quiz_hand_in"}:
             return kind in {"submission", "team_submission"}
-        return self.reader.read_now(lambda: has_unlimited_attempts(request.quiz_answer.assignment_id))
+        return self.reader.read_now(lambda: has_unlimited_attempts(getattr(request, kind).assignment_id))
 
     @contextmanager
     def _below_limit(self, request_id: str, token_sha256: bytes) -> Iterator[None]:

@@ -44,6 +44,17 @@ ERRORS = {
         Code.FAILED_PRECONDITION,
         "You have already answered question {question} of {assignment}. The first answer counts.",
     ),
+    "ANSWER_CHANGED": (
+        Code.ABORTED,
+        "You have changed your answer to question {question} meanwhile, perhaps in another tab or on another "
+        "device.",
+    ),
+    "ANSWERS_CHANGED": (
+        Code.ABORTED,
+        "Not handed in: your answers have changed meanwhile, perhaps in another tab or on another device. "
+        "Check them, and hand in again.",
+    ),
+    "NOTHING_ANSWERED": (Code.FAILED_PRECONDITION, "Answer at least one question before you hand in."),
     "ATTEMPT_FINISHED": (
         Code.FAILED_PRECONDITION,
         "This question belongs to an attempt at {assignment} that is finished.",

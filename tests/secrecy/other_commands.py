@@ -15,7 +15,7 @@ WITHOUT_TEXT = (
     "accept_sent_time", "add_first_administrator", "allow_attempt", "announce_opening", "change_schedule",
     "close_quiz", "correct_grades", "create_link_codes", "create_session", "decide_join_requests",
     "delete_uploads", "divide_grading", "expire_join_requests",
-    "grant_extension", "grant_late_days",
+    "grant_extension", "grant_late_days", "hand_in_quiz",
     "put_chunk", "put_file", "read_material", "record_backup", "record_transfer", "remind_of_due",
     "report_tutor_delay", "reset_administrator", "reset_password", "reset_time", "resolve", "review_totals",
     "set_disabled", "set_invitation", "set_section_due", "set_tutoring", "withdraw_join_request",

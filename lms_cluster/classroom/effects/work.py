@@ -22,8 +22,9 @@ from storage.state.sets import among, tuples, values
 AFTER_CUTOFF = Effect("HANDS_IN_AFTER_CUTOFF")
 """Such work replaces nothing until an instructor accepts it, so it is stored whatever its card has shown."""
 
-# An answer names its question and attempt. A time is accepted only for the newest attempt.
-without_effects("answer_quiz", "accept_sent_time")
+# An answer names its question and attempt, and a quiz is handed in with the revisions of its answers.
+# A time is accepted only for the newest attempt.
+without_effects("answer_quiz", "hand_in_quiz", "accept_sent_time")
 
 
 @effects_of("submit")

@@ -12,6 +12,7 @@ from typing import TypeVar
 from peewee import Case
 
 from lms_cluster.classroom.quiz_content.quiz_questions import (
+    NO_CHOICE,
     chosen,
     form_of,
     is_graded_by_staff,
@@ -44,7 +45,7 @@ class _Move:
         return any(list(places) != sorted(places) for places in (self.choices, self.items))
 
     def of_answer(self, choices: Sequence[int]) -> list[int]:
-        moved = [self.choices[choice] for choice in choices]
+        moved = [NO_CHOICE if choice == NO_CHOICE else self.choices[choice] for choice in choices]
         return _in_order(moved, self.items) if self.items else sorted(moved)
 
 

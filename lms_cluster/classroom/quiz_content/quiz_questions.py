@@ -43,6 +43,9 @@ from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect, 
 from storage.state.models.assignments import Assignment
 from storage.state.models.quizzes import Quiz, QuizAnswer
 
+NO_CHOICE = -1
+"""In a stored answer, for an item of a matching question."""
+
 
 def check_quiz(data: lms.NewAssignment, fields: Fields, version: int) -> None:
     questions = data.quiz.questions
@@ -199,21 +202,25 @@ def characters_max(quiz: lms.NewQuiz, place: int) -> int:
     return essay_characters_max(essays) if quiz.questions[place].essay else QUIZ_TEXT_CHARACTERS_MAX
 
 
-def checked_answer(quiz: lms.NewQuiz, data: lms.NewQuizAnswer, fields: Fields, version: int) -> str:
+def checked_answer(
+    quiz: lms.NewQuiz, place: int, data: lms.NewQuizAnswer, fields: Fields, version: int
+) -> str:
     """The answer as it is stored: "0,2", "9.81" or a text as it was typed."""
-    question = quiz.questions[data.question]
+    question = quiz.questions[place]
     if question.essay:
         is_shared = version >= QUIZ_DRAFTS_VERSION
         fields.text(
-            "text", data.text, characters_max(quiz, data.question) if is_shared else QUIZ_ESSAY_CHARACTERS_MAX
+            "text", data.text, characters_max(quiz, place) if is_shared else QUIZ_ESSAY_CHARACTERS_MAX
         )
         return data.text
     if question.items:
-        if len(data.choices) != len(question.items):
-            fields.wrong("choices", "CHOICE_FOR_EACH_ITEM", count=len(question.items))
+        matched = [item for item in range(len(question.items)) if item not in data.open_items]
+        if not matched or len(data.choices) != len(matched):
+            fields.wrong("choices", "CHOICE_FOR_EACH_ITEM", count=len(matched or question.items))
         elif max(data.choices) >= len(question.choices):
             fields.wrong("choices", "UNKNOWN_CHOICE")
-        return stored_choices(data.choices)
+        pairs = dict(zip(matched, data.choices, strict=False))
+        return stored_choices(pairs.get(item, NO_CHOICE) for item in range(len(question.items)))
     if question.choices:
         choices = sorted(set(data.choices))
         if not choices or choices[-1] >= len(question.choices):
@@ -281,7 +288,13 @@ def answer_message(
     if not question.choices:
         return lms.QuizAnswer(question=place, number=answer, right=right)
     pairs = sum(right_pairs(question, answer)) if graded and question.items else 0
-    return lms.QuizAnswer(question=place, choices=chosen(answer), right=right, right_pairs=pairs)
+    return lms.QuizAnswer(
+        question=place,
+        choices=[choice for choice in chosen(answer) if choice != NO_CHOICE],
+        open_items=[item for item, choice in enumerate(chosen(answer)) if choice == NO_CHOICE],
+        right=right,
+        right_pairs=pairs,
+    )
 
 
 def chosen(answer: str) -> list[int]:
@@ -297,7 +310,9 @@ def answer_line(place: int, question: lms.QuizQuestion, answer: str | None, is_d
         answer = f"{question.text}\n{'–' if is_draft and not answer else answer}\n"
     elif question.items:
         pairs = zip(question.items, chosen(answer), strict=True)
-        answer = "; ".join(f"{item} → {question.choices[choice]}" for item, choice in pairs)
+        answer = "; ".join(
+            f"{item} → {'–' if at == NO_CHOICE else question.choices[at]}" for item, at in pairs
+        )
     elif question.choices:
         answer = "; ".join(question.choices[choice] for choice in chosen(answer))
     elif question.unit:

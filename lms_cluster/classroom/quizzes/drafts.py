@@ -77,8 +77,22 @@ def with_drafts(
     return answer if answer.startswith(written) else written + QUIZ_DRAFT_SEPARATOR + answer, None
 
 
-def delete_drafts(drafts: Sequence[QuizAnswer]) -> None:
-    delete_rows([QuizAnswer.number], [(row.number,) for row in drafts])
+def delete_answers(rows: Sequence[QuizAnswer]) -> None:
+    delete_rows([QuizAnswer.number], [(row.number,) for row in rows])
+
+
+def confirm_drafts(quiz: lms.NewQuiz, rows: Sequence[QuizAnswer]) -> list[QuizAnswer]:
+    """Makes the drafts among an attempt's rows answers: all of an essay, and the last one of a short text.
+    Returns one row for each question that has any."""
+    last = {row.question: row for row in rows}
+    confirmed = [row for row in last.values() if row.is_draft]
+    for row in confirmed:
+        if quiz.questions[row.question].essay:
+            row.text = QUIZ_DRAFT_SEPARATOR.join(each.text for each in drafts_for(row.question, rows))
+    changes = [(row.text, False, row.number) for row in confirmed]
+    update_rows([QuizAnswer.text, QuizAnswer.is_draft], [QuizAnswer.number], changes)
+    delete_answers([row for row in rows if row is not last[row.question]])
+    return list(last.values())
 
 
 def add_empty_drafts(assignment: Assignment, quiz: lms.NewQuiz, attempts: Expression) -> None:

@@ -82,6 +82,12 @@ class Sheet(NamedTuple):
     """The times of the last answer."""
     drafts: tuple[int, ...] = ()
     """The questions whose answers the student has not confirmed."""
+    is_handed_in: bool | None = None
+    """See QuizAnswer.is_handed_in."""
+
+    def is_unfinished(self, quiz: lms.NewQuiz) -> bool:
+        """Whether the close has ended the attempt."""
+        return len(self.answers) < len(quiz.questions) if self.is_handed_in is None else not self.is_handed_in
 
     def needs_staff(self, quiz: lms.NewQuiz) -> bool:
         return essays_max(quiz, self.answers, self.drafts) > 0
@@ -120,6 +126,7 @@ def sheets_of(assignment: Assignment, condition: Expression, by: Field) -> dict[
         fn.GROUP_CONCAT(QuizAnswer.question),
         fn.GROUP_CONCAT(given, _SEPARATOR),
         fn.JSON_GROUP_ARRAY(QuizAnswer.question).filter(QuizAnswer.is_draft),
+        fn.SUM(QuizAnswer.is_handed_in),
         # With MAX, SQLite takes other columns from that row.
         *TIME_COLUMNS,
         fn.MAX(QuizAnswer.number),
@@ -131,8 +138,9 @@ def sheets_of(assignment: Assignment, condition: Expression, by: Field) -> dict[
             dict(zip(map(int, places.split(",")), answers.split(_SEPARATOR), strict=True)),
             Times(*times),
             tuple(json.loads(drafts)),
+            None if handed_in is None else bool(handed_in),
         )
-        for key, student, places, answers, drafts, *times, _ in tuples(rows)
+        for key, student, places, answers, drafts, handed_in, *times, _ in tuples(rows)
     }
 
 
@@ -245,7 +253,7 @@ def regrade_quiz(assignment: Assignment, before: lms.NewQuiz, context: ApplyCont
     events = [(ids.SUBMISSION.id(number), with_essays[number].student) for number in told]
     for number, sheet in sheets.items():
         # An unfinished attempt gets at least the points of the attempt before it.
-        is_unfinished = len(sheet.answers) < len(quiz.questions) and context.version >= FAIR_POINTS_VERSION
+        is_unfinished = sheet.is_unfinished(quiz) and context.version >= FAIR_POINTS_VERSION
         least, least_before = previous.get(sheet.student, (0, 0)) if is_unfinished else (0, 0)
         own_before = old_marker.total(sheet)
         earned, earned_before = max(least, marker.total(sheet)), max(least_before, own_before)

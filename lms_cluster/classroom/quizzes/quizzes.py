@@ -1,9 +1,8 @@
 """Quizzes: answers, and what students and instructors see.
 
-A quiz is an assignment with questions. Every answer is stored at once. The last one finishes the attempt,
-which becomes a submission with a released grade. When the quiz closes, the cluster finishes the attempts that
-were begun, unless the student already has as good a grade. An attempt with an essay waits for staff.
-A text can be stored as a draft first: see `drafts`.
+A quiz is an assignment with questions. Every answer is stored at once, and can be replaced until the attempt
+is finished: see `attempts`. When the quiz closes, the cluster finishes the attempts that were begun, unless
+the student already has as good a grade. A text can be stored as a draft first: see `drafts`.
 """
 
 from __future__ import annotations
@@ -21,11 +20,10 @@ from lms_cluster.classroom.context import ApplyContext, Search, without_index
 from lms_cluster.classroom.deadlines.access import require_open
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions, due_dates
 from lms_cluster.classroom.deadlines.opening import has_opened, opening_clock_ms
-from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import AuditPolicy, collection, command
 from lms_cluster.classroom.people.accounts import counted_in_statistics
 from lms_cluster.classroom.permissions import STAFF, STUDENT
-from lms_cluster.classroom.quiz_content.essays import essay_attempts, is_not_held
+from lms_cluster.classroom.quiz_content.essays import is_not_held
 from lms_cluster.classroom.quiz_content.quiz_questions import (
     answer_message,
     characters_max,
@@ -45,9 +43,15 @@ from lms_cluster.classroom.quizzes.answer_times import (
     latest_times,
     times_of_answer,
 )
+from lms_cluster.classroom.quizzes.attempts import (
+    finish_attempt,
+    new_revision,
+    require_replaceable,
+    unfinished_rows,
+)
 from lms_cluster.classroom.quizzes.delayed_texts import hold_text, timely_ms
 from lms_cluster.classroom.quizzes.drafts import (
-    delete_drafts,
+    delete_answers,
     drafts_for,
     fitting_text,
     require_unanswered,
@@ -59,38 +63,21 @@ from lms_cluster.classroom.quizzes.open_questions import (
     open_question,
     question_at_close,
 )
-from lms_cluster.classroom.quizzes.quiz_grades import Sheet, finish
 from lms_cluster.classroom.quizzes.undecided_texts import undecided_for
-from lms_cluster.classroom.submissions.submissions import (
-    attempt_count,
-    submission_item,
-    submissions_with_keys,
-)
+from lms_cluster.classroom.rules_versions import CHANGED_ANSWERS_VERSION
+from lms_cluster.classroom.standing.kept_grades import reviewed_rules
+from lms_cluster.classroom.submissions.submissions import attempt_count, submissions_with_keys
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from protos.limits import ANSWER_DELAY_MAX_MS, QUIZ_DRAFTS_MAX, TEXT_CHARACTERS_MAX
 from protos.shared.deadlines import has_passed_ms
-from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
 from storage.state.models.quizzes import Quiz, QuizAnswer
-from storage.state.models.submissions import Submission, SubmissionReceipt
 
 NUMBERS_SHOWN = 5
 TEXTS_SHOWN = 15
 """Results list more texts than numbers, because instructors look for spellings that they should accept."""
-
-_begun = CompiledSelect(
-    QuizAnswer.select()
-    .where((QuizAnswer.assignment == PARAMETER) & (QuizAnswer.student == PARAMETER))
-    .where(without_index(QuizAnswer.submission).is_null())
-    .order_by(QuizAnswer.number)
-)
-_receipt = CompiledSelect(
-    SubmissionReceipt.select(SubmissionReceipt, Submission)
-    .join(Submission)
-    .where(Submission.number == PARAMETER)
-)
 
 
 # The audit log records the answer that finishes an attempt, as "submit".
@@ -111,21 +98,25 @@ _receipt = CompiledSelect(
         "NewQuizAnswer.salt": 12,
         "NewQuizAnswer.shown": 12,
         "NewQuizAnswer.sent_again": 12,
+        "NewQuizAnswer.replaces": 12,
+        "NewQuizAnswer.clear": 12,
+        "NewQuizAnswer.keep_open": 12,
+        "NewQuizAnswer.open_items": 12,
     },
     optional="version",
 )
 def answer_quiz(data: lms.NewQuizAnswer, context: ApplyContext) -> lms.PostResponse:
-    """The first answer to a question counts."""
+    """The first answer to a question counts, unless the request names the one that it replaces."""
     assignment = changeable_assignment(data.assignment_id)
     quiz, student = quiz_of(assignment), context.author.username
     attempt = 1 + attempt_count(assignment, student)
-    (rows, undecided), dates = _unfinished(assignment, student), due_dates(assignment, student)
+    (rows, undecided), dates = unfinished_rows(assignment, student), due_dates(assignment, student)
     times = times_of_answer(assignment, dates, rows, context)
     made_ms = timely_ms(assignment, dates, data, context) if dates.is_closed(times.answered_ms) else None
     if data.draft and not data.remove_draft and made_ms and 0 < data.attempt <= attempt:
         require_open(assignment, dates, data.attempt, made_ms)
         held = hold_text(assignment, quiz, data, _place_of_draft(assignment, quiz, data), made_ms, context)
-        delete_drafts(undecided_for(data, undecided))
+        delete_answers(undecided_for(data, undecided))
         (item,) = submissions_with_keys(Search(context.author, own=True, now_ms=context.now_ms, keys=(held,)))
         record_action(context, "submit", item.id)
         return context.accepted(item)
@@ -138,13 +129,20 @@ def answer_quiz(data: lms.NewQuizAnswer, context: ApplyContext) -> lms.PostRespo
     elif data.draft or data.remove_draft or data.shown:
         _change_drafts(assignment, quiz, data, rows, undecided, times, context)
         return context.accepted()
+    elif data.HasField("replaces"):
+        _replace_answer(assignment, quiz, data, rows, times, context)
+        return context.accepted()
+    elif data.clear:
+        fields.wrong("clear", "WRONG_VALUE", expected="false", sent="true")
     if data.question >= len(quiz.questions):
         fields.wrong("question", "UNKNOWN_QUESTION", count=len(quiz.questions))
     fields.done()
     if data.HasField("version"):
         _require_as_shown(assignment, quiz, data)
     question, drafts = quiz.questions[data.question], drafts_for(data.question, rows)
-    answer, confirmed = with_drafts(question, checked_answer(quiz, data, fields, context.version), drafts)
+    answer, confirmed = with_drafts(
+        question, checked_answer(quiz, data.question, data, fields, context.version), drafts
+    )
     fields.done()
     require_unanswered(assignment, data.question, rows)
     if drafts and len(answer) > characters_max(quiz, data.question):
@@ -153,30 +151,69 @@ def answer_quiz(data: lms.NewQuizAnswer, context: ApplyContext) -> lms.PostRespo
     if confirmed is not None:
         # The button makes nobody late.
         times = latest_times([confirmed, *answers])
-    delete_drafts([*drafts, *drafts_for(data.question, undecided)])
+    delete_answers([*drafts, *drafts_for(data.question, undecided)])
     forget_open_question(assignment, student)
+    answers.append(_store_answer(assignment, question, data.question, answer, times, context, data.keep_open))
+    if data.keep_open or len(answers) < len(quiz.questions):
+        return context.accepted()
+    return finish_attempt(assignment, quiz, attempt, answers, times, context)
+
+
+def _store_answer(
+    assignment: Assignment,
+    question: lms.QuizQuestion,
+    place: int,
+    answer: str,
+    times: Times,
+    context: ApplyContext,
+    keeps_open: bool,
+) -> QuizAnswer:
     fix_marking_rules(assignment, context.version)
     is_text = question.short_text or question.essay
-    answers.append(
-        QuizAnswer.create(
-            assignment=assignment.number,
-            student=student,
-            question=data.question,
-            answer="" if is_text else answer,
-            text=answer if is_text else "",
-            **times._asdict(),
-        )
+    row: QuizAnswer = QuizAnswer.create(
+        assignment=assignment.number,
+        student=context.author.username,
+        question=place,
+        answer="" if is_text else answer,
+        text=answer if is_text else "",
+        revision=new_revision(context),
+        is_handed_in=False if keeps_open else None,
+        **times._asdict(),
     )
-    if len(answers) < len(quiz.questions):
-        return context.accepted()
-    sheet = Sheet(student, {row.question: row.given for row in answers}, times)
-    (number,) = finish(assignment, quiz, [(sheet, attempt)], context)
-    (receipt,) = _receipt.rows(number)
-    essays = essay_attempts({number: assignment.number}).get(number)
-    item = submission_item(receipt.submission, shown_name(context.author), (), receipt, essays)
-    item.submission.late, item.submission.graded = receipt.submission.late, essays is None
-    record_action(context, "submit", item.id)
-    return context.accepted(item)
+    return row
+
+
+def _replace_answer(
+    assignment: Assignment,
+    quiz: lms.NewQuiz,
+    data: lms.NewQuizAnswer,
+    rows: Sequence[QuizAnswer],
+    times: Times,
+    context: ApplyContext,
+) -> None:
+    """The same answer again is no conflict, and keeps its time. So a client can repeat a request whose
+    outcome it has not learnt."""
+    if data.text:
+        place = _place_of_draft(assignment, quiz, data)
+    elif (place := data.question) >= len(quiz.questions):
+        raise invalid_field("question", "UNKNOWN_QUESTION", count=len(quiz.questions))
+    elif data.HasField("version"):
+        _require_as_shown(assignment, quiz, data)
+    fields, question = Fields(), quiz.questions[place]
+    answer = "" if data.clear else checked_answer(quiz, place, data, fields, context.version)
+    fields.done()
+    earlier = [row for row in rows if row.question == place]
+    if [(row.given, row.is_draft) for row in earlier] == [(answer, False)]:
+        same = QuizAnswer.update(revision=new_revision(context), is_handed_in=False)
+        same.where(QuizAnswer.number == earlier[0].number).execute()
+        return
+    if earlier or answer:
+        require_replaceable(assignment, quiz, place, data.replaces, rows)
+    delete_answers(earlier)
+    if answer:
+        _store_answer(assignment, question, place, answer, times, context, keeps_open=True)
+        if (shown := open_question(assignment, context.author.username)) and shown.question == place:
+            shown.delete_instance()
 
 
 def _change_drafts(
@@ -189,26 +226,33 @@ def _change_drafts(
     context: ApplyContext,
 ) -> None:
     place = _place_of_draft(assignment, quiz, data)
+    is_change = data.HasField("replaces") and bool(data.text) and not data.remove_draft
+    if is_change and (final := [row for row in rows if row.question == place and not row.is_draft]):
+        require_replaceable(assignment, quiz, place, data.replaces, rows)
+        final[0].is_draft = True
+        QuizAnswer.update(is_draft=True, is_handed_in=False).where(
+            QuizAnswer.number == final[0].number
+        ).execute()
     require_unanswered(assignment, place, rows)
     if data.shown:
         note_open_question(assignment, context.author.username, data, times.answered_ms)
         return
     noted = undecided_for(data, drafts_for(place, undecided))
     if data.remove_draft:
-        delete_drafts(noted or [row for row in drafts_for(place, rows) if row.text == data.text][-1:])
+        delete_answers(noted or [row for row in drafts_for(place, rows) if row.text == data.text][-1:])
         return
     fix_marking_rules(assignment, context.version)
     if data.undecided_sha256 and not noted and len(undecided) >= QUIZ_DRAFTS_MAX:
         return
     text = "" if data.undecided_sha256 else fitting_text(quiz, place, data.text, rows)
     if noted and text:
-        QuizAnswer.update(text=text, undecided_sha256="").where(
+        QuizAnswer.update(text=text, undecided_sha256="", revision=new_revision(context)).where(
             QuizAnswer.number == noted[0].number
         ).execute()
         return
     if noted and due_dates(assignment, context.author.username).is_late(times.answered_ms):
         return  # sending a message again does not make it late
-    delete_drafts(noted)
+    delete_answers(noted)
     QuizAnswer.create(
         assignment=assignment.number,
         student=context.author.username,
@@ -217,6 +261,8 @@ def _change_drafts(
         text=text,
         undecided_sha256=data.undecided_sha256,
         is_draft=True,
+        revision=new_revision(context),
+        is_handed_in=False if is_change else None,
         **times._asdict(),
     )
 
@@ -259,12 +305,6 @@ def _require_as_shown(assignment: Assignment, quiz: lms.NewQuiz, data: lms.NewQu
         raise lms_error("QUESTION_CHANGED", assignment=ids.ASSIGNMENT.id(assignment.number))
 
 
-def _unfinished(assignment: Assignment, student: str) -> tuple[list[QuizAnswer], list[QuizAnswer]]:
-    """Returns the answers of the student's unfinished attempt and its undecided messages, oldest first."""
-    rows = list(_begun.rows(assignment.number, student))
-    return [row for row in rows if not row.undecided_sha256], [row for row in rows if row.undecided_sha256]
-
-
 # --- reading ---
 
 
@@ -290,6 +330,7 @@ def find_quizzes(search: Search) -> list[lms.Item]:
 def _for_student(assignment: Assignment, quiz: lms.NewQuiz, student: str, now_ms: int) -> lms.Quiz:
     attempt = 1 + attempt_count(assignment, student)
     data = lms.Quiz(title=assignment.title, practice=quiz.practice, attempt=attempt)
+    data.can_change = (reviewed_rules() or 0) >= CHANGED_ANSWERS_VERSION
     if not has_opened(assignment, now_ms):
         return data
     extensions = Extensions([assignment.number])
@@ -303,7 +344,10 @@ def _for_student(assignment: Assignment, quiz: lms.NewQuiz, student: str, now_ms
         data.open_question.CopyFrom(
             lms.OpenQuestion(attempt=shown.attempt, question=shown.question, version=shown.version)
         )
-    (answers, undecided), own_ms = _unfinished(assignment, student), extensions.due_ms(assignment, student)
+    (answers, undecided), own_ms = (
+        unfinished_rows(assignment, student),
+        extensions.due_ms(assignment, student),
+    )
     data.undecided_in_time = any(not has_passed_ms(own_ms, row.claimed_ms) for row in undecided)
     if not answers:
         answers = _newest_finished(assignment, student)
@@ -312,8 +356,14 @@ def _for_student(assignment: Assignment, quiz: lms.NewQuiz, student: str, now_ms
             data.submission_id = ids.SUBMISSION.id(int(answers[0].submission_id or 0))
         answers = [row for row in answers if row.text or not row.is_draft]
     else:
+        data.kept_open = any(row.is_handed_in is not None for row in answers)
         data.drafts.extend(
-            lms.QuizAnswer(question=row.question, text=row.text, late=has_passed_ms(own_ms, row.claimed_ms))
+            lms.QuizAnswer(
+                question=row.question,
+                text=row.text,
+                late=has_passed_ms(own_ms, row.claimed_ms),
+                revision=row.revision,
+            )
             for row in answers
             if row.is_draft
         )
@@ -329,7 +379,9 @@ def _for_student(assignment: Assignment, quiz: lms.NewQuiz, student: str, now_ms
         data.answers.append(
             answer_message(row.question, question, row.given, rules, graded=graded and not row.is_draft)
         )
-        data.answers[-1].late = not data.finished and has_passed_ms(own_ms, row.claimed_ms)
+        if not data.finished:
+            data.answers[-1].late = has_passed_ms(own_ms, row.claimed_ms)
+            data.answers[-1].revision = row.revision
     return data
 
 

@@ -39,7 +39,8 @@ class QuizAnswer(BaseModel):
     question = IntegerField()
     """Its index, from 0."""
     answer = impersonal(TextField())
-    """The indexes of the choices, separated by commas, or a number. Empty for a short text."""
+    """The indexes of the choices, separated by commas, or a number. Empty for a short text. An item of a
+    matching question that has no choice has -1."""
     answered_ms = PastTimeField()
     submission = ForeignKeyField(Submission, column_name="submission", null=True)
     submission_id: int | None
@@ -55,6 +56,10 @@ class QuizAnswer(BaseModel):
     """An earlier time than `answered_ms`, which an instructor can accept; or 0."""
     disclosed_ms = since(11, PastTimeField(default=0))
     """If students got something that can contain a solution between `sent_ms` and the arrival: when."""
+    revision = since(11, IntegerField(default=0))
+    """The index of the log entry that stored it. 0 before rules 12."""
+    is_handed_in = since(11, BooleanField(null=True))
+    """Whether the student has finished the attempt. None if the last answer was to finish it."""
 
     class Meta:
         since = 7

@@ -158,7 +158,9 @@ def student_is_notified(
     needs none, if the student has just finished it."""
     told = {event.item.grade.assignment_id for event in events if event.kind in GRADE_EVENTS}
     told |= {event.item.id for event in events if event.kind in ASSIGNMENT_EVENTS}
-    answers = [post for post in posts if (post.command, post.author) == ("answer_quiz", student)]
+    answers = [
+        post for post in posts if post.command in {"answer_quiz", "hand_in_quiz"} and post.author == student
+    ]
     told |= {post.response.item.submission.assignment_id for post in answers}
     old, new = before.counting[False], after.counting[False]
     for place in sorted(old.keys() | new.keys()):

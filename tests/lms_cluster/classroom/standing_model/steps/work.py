@@ -75,12 +75,12 @@ def _is_open_quiz(run: Run, task: Task) -> bool:
 
 @dataclass(repr=False)
 class Answer(Step):
-    """Answers the next questions of a quiz."""
+    """Answers the next questions of a quiz. After the choice 1, the student hands in with the button."""
 
     student: str
     title: str
     choices: tuple[int, ...]
-    commands = ("answer_quiz",)
+    commands = ("answer_quiz", "hand_in_quiz")
     weight = 2
 
     @classmethod
@@ -96,9 +96,13 @@ class Answer(Step):
         for choice in self.choices:
             given = task.unfinished.get(self.student, ())
             new = {"assignment_id": task.id, "attempt": attempt, "question": len(given), "choices": [choice]}
-            run.post(self.student, answer_quiz=new)
+            run.post(self.student, answer_quiz={**new, "keep_open": choice == 1})
             task.unfinished[self.student] = (*given, choice)
             if len(given) + 1 == len(task.key):
+                if choice == 1:
+                    answers = run.course.one(self.student, lms.KIND_QUIZ, task.id).quiz.answers
+                    shown = {"attempt": attempt, "revisions": [each.revision for each in answers]}
+                    run.post(self.student, hand_in_quiz={"assignment_id": task.id, **shown})
                 _grade_quiz(run, task, run.learn_work(task, run.facts.now))
                 return
 

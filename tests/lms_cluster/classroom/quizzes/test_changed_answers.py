@@ -1,0 +1,217 @@
+"""Answers that are changed until the student hands in, or the quiz closes."""
+
+from __future__ import annotations
+
+from random import Random
+from typing import Any
+
+import pytest
+
+from protos.command_pb2 import CloseQuiz, Outcome
+from protos.lms_pb2 import (
+    KIND_GRADE,
+    KIND_SUBMISSION,
+    NewAssignmentChange,
+    NewAssignmentWithdrawal,
+    NewExtension,
+    NewQuiz,
+    NewQuizAnswer,
+    NewQuizHandIn,
+    QuizQuestion,
+)
+from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import ESSAY, PAIRS, like, quiz
+from tests.lms_cluster.classroom.quizzes.test_quizzes import (
+    CLOSES,
+    HOUR,
+    LEADER,
+    QUORUM,
+    TERM,
+    answer,
+    new,
+    publish,
+    seen,
+)
+from tests.lms_cluster.course import Course, at
+from tests.seeds import seeds
+
+ROLE = QuizQuestion(text="Who sends heartbeats?", points=4, short_text=True, texts=["leader"])
+QUESTIONS = (LEADER, TERM, QUORUM, PAIRS, ROLE)
+ANSWERS: tuple[list[tuple[dict[str, Any], int]], ...] = (
+    [({"choices": [0]}, 1), ({"choices": [1]}, 0)],
+    [({"choices": [0, 2]}, 2), ({"choices": [0]}, 0)],
+    [({"number": "9.81"}, 1), ({"number": "3"}, 0)],
+    [({"choices": [1, 3, 0]}, 3), ({"choices": [1, 0], "open_items": [1]}, 2), ({"choices": [2, 2, 2]}, 0)],
+    [({"text": "Leader"}, 4), ({"text": "client"}, 0)],
+)
+"""For each of QUESTIONS: answers, and their points."""
+
+
+def revisions(course: Course, student: str = "ann") -> list[int]:
+    own = seen(course, student)
+    rows = [*own.answers, *own.drafts]
+    places = range(len(own.questions))
+    return [max((each.revision for each in rows if each.question == at), default=0) for at in places]
+
+
+def save(course: Course, place: int, attempt: int = 1, **given: Any) -> Outcome:
+    given = {"replaces": revisions(course)[place], **given}
+    return course.outcome(
+        "ann", answer_quiz=NewQuizAnswer(assignment_id="A1", attempt=attempt, question=place, **given)
+    )
+
+
+def hand_in(course: Course, attempt: int = 1, shown: list[int] | None = None) -> Outcome:
+    request = NewQuizHandIn(assignment_id="A1", attempt=attempt, revisions=shown or revisions(course))
+    return course.outcome("ann", hand_in_quiz=request)
+
+
+def close(course: Course, time_ms: int = CLOSES + HOUR // 2) -> Outcome:
+    course.now_ms = time_ms
+    return course.outcome("", close_quiz=CloseQuiz(assignment_id="A1"))
+
+
+def points(course: Course, submission: str = "S1") -> int:
+    return course.one("ann", KIND_GRADE, submission).grade.points
+
+
+@pytest.mark.parametrize("seed", seeds(60, in_every_run=4))
+def test_the_grade_is_that_of_the_last_saved_answers(course: Course, seed: int) -> None:
+    """Two screens save, clear and hand in, each with the revisions that it has seen."""
+    random = Random(seed)
+    course.accepted("grace", create_assignment=quiz(*QUESTIONS))
+    stored, earned = [0] * len(QUESTIONS), dict[int, tuple[dict[str, Any], int]]()
+    screens = [list(stored), list(stored)]
+    for _step in range(40):
+        screen, place, chance = random.choice(screens), random.randrange(len(QUESTIONS)), random.random()
+        if chance < 0.1:
+            screen[:] = revisions(course)
+            assert screen == stored
+        elif chance < 0.16:
+            outcome = hand_in(course, shown=screen)
+            reason = "ANSWERS_CHANGED" if screen != stored else "" if earned else "NOTHING_ANSWERED"
+            assert outcome.details.reason == reason
+            if not reason:
+                break
+        else:
+            given = None if chance < 0.3 else random.choice(ANSWERS[place])
+            outcome = save(course, place, replaces=screen[place], **(given[0] if given else {"clear": True}))
+            is_allowed = screen[place] == stored[place] or given == earned.get(place)
+            assert outcome.details.reason == ("" if is_allowed else "ANSWER_CHANGED")
+            if is_allowed:
+                assert not outcome.accepted.HasField("item")
+                screen[place] = stored[place] = outcome.accepted.index if given else 0
+                earned = {key: each for key, each in (earned | {place: given}).items() if each}
+            own = seen(course)
+            assert not (
+                own.right_answers or any(each.HasField("right") or each.right_pairs for each in own.answers)
+            )
+    else:
+        # An attempt that has stopped at a question for a text would wait for staff.
+        assert save(course, 4, **ANSWERS[4][1][0]).HasField("accepted")
+        earned[4] = ANSWERS[4][1]
+        assert close(course).HasField("accepted")
+    assert points(course) == sum(each for _given, each in earned.values())
+    assert save(course, 0, choices=[0]).details.reason == "ATTEMPT_FINISHED"
+
+
+def test_a_client_that_names_no_revision_changes_nothing_and_finishes_with_its_last_answer(
+    course: Course,
+) -> None:
+    publish(course)
+    save(course, 0, choices=[0])
+    assert course.refused("ann", answer_quiz=answer(0, 1)).reason == "QUESTION_ANSWERED"
+    course.accepted("ann", answer_quiz=answer(1, 0))
+    assert course.accepted("ann", answer_quiz=answer(2, number="1")).item.id == "S1"
+
+
+def test_the_last_answer_can_leave_the_attempt_open(course: Course) -> None:
+    publish(course)
+    course.accepted("ann", answer_quiz=answer(0, 0))
+    course.accepted("ann", answer_quiz=answer(1, 0))
+    assert not seen(course).kept_open
+    assert not save(course, 2, number="9.81", replaces=None, keep_open=True).accepted.HasField("item")
+    assert seen(course).kept_open
+    assert (hand_in(course).accepted.item.id, points(course)) == ("S1", 2)
+
+
+def test_a_save_never_reaches_a_later_attempt(course: Course) -> None:
+    publish(course, attempts_max=2)
+    save(course, 0, choices=[0])
+    shown = revisions(course)
+    hand_in(course)
+    assert save(course, 1, choices=[0]).details.reason == "ATTEMPT_FINISHED"
+    assert hand_in(course, shown=shown).details.reason == "ATTEMPT_FINISHED"
+    assert seen(course).finished
+
+
+@pytest.mark.parametrize(("choice", "is_late"), [(0, False), (1, True)])
+def test_only_a_change_after_the_due_date_makes_the_quiz_late(
+    course: Course, choice: int, is_late: bool
+) -> None:
+    publish(course, cutoff=at(CLOSES + HOUR))
+    save(course, 0, choices=[0])
+    course.now_ms = CLOSES + HOUR // 2
+    save(course, 0, choices=[choice])
+    assert hand_in(course).accepted.item.submission.late == is_late
+
+
+def test_an_extension_keeps_the_attempt_open_and_a_withdrawal_grades_nothing(course: Course) -> None:
+    publish(course)
+    save(course, 0, choices=[1])
+    course.accepted(
+        "grace", grant_extension=NewExtension(assignment_id="A1", student="ann", due=at(CLOSES + HOUR))
+    )
+    assert close(course).details.reason == "NO_UNFINISHED_QUIZ"
+    assert save(course, 0, choices=[0]).HasField("accepted")
+    shown = revisions(course)
+    course.accepted("grace", withdraw_assignment=NewAssignmentWithdrawal(assignment_id="A1"))
+    assert hand_in(course, shown=shown).details.reason == "WITHDRAWN"
+    assert close(course, CLOSES + 2 * HOUR).details.reason == "NO_UNFINISHED_QUIZ"
+
+
+@pytest.mark.parametrize("end", [hand_in, close])
+def test_an_essay_counts_as_typed_with_what_was_added_in_the_chat(course: Course, end: Any) -> None:
+    course.accepted("grace", create_assignment=quiz(ESSAY, LEADER))
+    save(course, 0, text="Two")
+    first = revisions(course)[0]
+    save(course, 0, text="  Two majorities\n")
+    assert save(course, 0, text="Unseen.", draft=True, replaces=first).details.reason == "ANSWER_CHANGED"
+    save(course, 0, text="overlap.", draft=True)
+    assert end(course).HasField("accepted")
+    work = course.one("ann", KIND_SUBMISSION, "S1").submission
+    assert "\n  Two majorities\n\n\noverlap.\n" in work.text
+    assert not work.graded
+
+
+def test_a_practice_quiz_keeps_an_answer_whose_key_was_shown(course: Course) -> None:
+    course.accepted(
+        "grace", create_assignment=new(quiz=NewQuiz(questions=[LEADER, ESSAY], practice=True), points=6)
+    )
+    save(course, 0, choices=[1])
+    for change in ({"choices": [0]}, {"clear": True}):
+        assert save(course, 0, **change).details.reason == "QUESTION_ANSWERED"
+    assert all(save(course, 1, text=text).HasField("accepted") for text in ("Two", "Two majorities"))
+
+
+def test_open_pairs_move_with_their_items(course: Course) -> None:
+    course.accepted("grace", create_assignment=quiz(PAIRS))
+    save(course, 0, choices=[1], open_items=[1, 2])
+    moved = like(PAIRS, items=["client", "leader", "follower"], right=[0, 1, 3])
+    course.accepted(
+        "grace", change_assignment=NewAssignmentChange(assignment_id="A1", assignment=quiz(moved))
+    )
+    (stored,) = seen(course).answers
+    assert (stored.choices, stored.open_items) == ([1], [0, 2])
+    assert hand_in(course).accepted.item.submission.text == "1. client → –; leader → leads; follower → –"
+    assert points(course) == 1
+
+
+def test_a_correction_leaves_a_worse_attempt_that_was_handed_in_with_gaps(course: Course) -> None:
+    publish(course, attempts_max=2)
+    save(course, 1, choices=[0, 2])
+    hand_in(course)
+    save(course, 0, attempt=2, choices=[0])
+    hand_in(course, attempt=2)
+    corrected = new(quiz=NewQuiz(questions=[LEADER, TERM, like(QUORUM, number="9.8")]), attempts_max=2)
+    course.accepted("grace", change_assignment=NewAssignmentChange(assignment_id="A1", assignment=corrected))
+    assert (points(course), points(course, "S2")) == (2, 1)
