@@ -109,7 +109,7 @@ _BY_SECTION = frozenset(
         *(lms_pb2.KIND_EXTENSION, lms_pb2.KIND_TEAM, lms_pb2.KIND_PROGRESS, lms_pb2.KIND_STATISTICS),
     }
 )
-_WITH_DEADLINE = frozenset({"submission", "team_submission", "quiz_answer"})
+_WITH_DEADLINE = frozenset({"submission", "team_submission", "quiz_answer", "quiz_hand_in"})
 _BEFORE_REQUEST_ID = frozenset({"INTERNAL", "RESOURCE_EXHAUSTED", "UNAUTHENTICATED"})
 """Codes that a node returns before it looks up the request id: they do not show what an earlier attempt did.
 TOO_MANY_QUESTIONS is the exception."""

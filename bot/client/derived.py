@@ -219,6 +219,18 @@ class Quiz(QuizFields):
         places = (place for place in range(len(self.questions)) if place not in answered)
         return None if self.finished else next(places, None)
 
+    @property
+    def revisions(self) -> list[int]:
+        """The revision of each question in the unfinished attempt."""
+        found = [0] * len(self.questions)
+        for each in (*self.answers, *self.drafts):
+            found[each.question] = max(found[each.question], each.revision)
+        return found
+
+    def is_final(self, place: int) -> bool:
+        """Whether the answer to the question cannot be replaced, because the right one follows it."""
+        return self.practice and not self.questions[place].essay
+
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class QuizQuestion(QuizQuestionFields):

@@ -49,6 +49,10 @@ class QuizCalls(Calls):
         salt: str = "",
         shown: bool = False,
         sent_again: bool = False,
+        replaces: int | None = None,
+        clear: bool = False,
+        keep_open: bool = False,
+        open_items: Sequence[int] = (),
     ) -> Receipt[Submission | None]:
         """Returns the submission if this answer finishes the attempt, or is held. `version`: that of the
         assignment when the question was shown."""
@@ -66,11 +70,22 @@ class QuizCalls(Calls):
             salt=salt,
             shown=shown,
             sent_again=sent_again,
+            replaces=replaces,
+            clear=clear,
+            keep_open=keep_open,
+            open_items=open_items,
         )
         request = post_request(request_id, new)
         response = await self._post_with_optional(request, "version")
         submission = item_of(Submission, response.item) if response.HasField("item") else None
         return receipt(response, submission)
+
+    async def hand_in_quiz(
+        self, request_id: str, assignment_id: str, attempt: int, revisions: Sequence[int]
+    ) -> Receipt[Submission]:
+        """`revisions`: Quiz.revisions of the answers that the student has seen."""
+        new = lms_pb2.NewQuizHandIn(assignment_id=assignment_id, attempt=attempt, revisions=revisions)
+        return await self._write(Submission, request_id, new)
 
 
 def encoded_assignment(content: AssignmentContent, quiz: Quiz | None) -> str:

@@ -556,7 +556,8 @@ class ChatConversation:
     async def hide_passwords(self, line: str) -> str:
         """Returns the line without them. The chat gets that in the place of the user's message."""
         masked = self.without_passwords(line)
-        if masked != line and self.adapter.capabilities.deletes and not self.was_held:
+        is_in_chat = not (self.was_held or self.incoming.pressed_on)
+        if masked != line and self.adapter.capabilities.deletes and is_in_chat:
             await self.send(Reply(plain(masked), transient=isinstance(self.to_remember, Distress)))
             await self.delete_incoming()
         return masked

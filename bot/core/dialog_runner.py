@@ -165,7 +165,7 @@ class DialogRunner:
         try:
             dialog, error, arg = await self._without_rejected(command, dialog, given, error, arg)
             incoming, roles = self._conversation.incoming, self._conversation.roles
-            typed = () if incoming.from_form else given  # a field has no room for options
+            typed = () if incoming.text and incoming.pressed_on else given  # a field has no room for options
             doubtful = (*dialog.doubtful, *unknown_options.find(command, dialog, typed, incoming.text, roles))
             if doubtful:
                 dialog = replace(dialog, doubtful=doubtful)

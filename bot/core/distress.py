@@ -59,9 +59,9 @@ async def holds(
         return False
     is_for_students = conversation.role in _STAFF and (call or dialog or on_reply or conversation.expected)
     was_asked_for = call is None and dialog is not None and dialog.intent == DISTRESS_INTENT and dialog.asking
-    if is_for_students or was_asked_for:
-        return False
     command = registry.commands.get(call.name) if call else None
+    if is_for_students or was_asked_for or _keeps_earlier(conversation, command):
+        return False
     text = _text_of(call, command) if call else incoming.text.strip()
     if len(text.split()) < (2 if may_be_secret else 1):
         return False
@@ -96,6 +96,14 @@ async def holds(
         reply = await registry.distress_texts.reply(conversation, is_held)
         await conversation.send(replace(reply, buttons=_buttons(conversation, noted), transient=True))
     return is_held
+
+
+def _keeps_earlier(conversation: ChatConversation, command: Command | None) -> bool:
+    """A field sends its text again as it grows. It gets the reply only once."""
+    is_field = bool(conversation.incoming.pressed_on and command and command.takes_any_text)
+    if is_repeated := is_field and isinstance(conversation.last, Distress):
+        conversation.to_remember = conversation.last
+    return is_repeated
 
 
 async def _in_one_sentence(understanding: Understanding, essay: str) -> Signs | None:

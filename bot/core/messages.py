@@ -140,6 +140,8 @@ class Incoming:
     question only after a tap."""
     typed_ahead: bool = False
     """It was written before the last reply appeared, as the lines of a script are."""
+    draws_blocks: bool = False
+    """The sender is a page that shows the fields of blocks."""
     view: View | None = None
     """None in a chat with one screen, whose lines answer whatever is open."""
     chosen_prompt: str | None = None
@@ -273,6 +275,8 @@ class Poll:
     """The indexes of the right options, which are shown after the vote. Empty if they are hidden."""
     explanation: str = ""
     """Shown with the right options. At most 200 characters and two line breaks."""
+    buttons: tuple[tuple[Button, ...], ...] = ()
+    """Those of the reply's buttons that the options do not replace."""
     anonymous: bool = False
     """Nobody sees who chose what, and the bot gets no votes. Groups have only such polls."""
 
@@ -339,6 +343,8 @@ class Reply:
     finishes: bool = False
     """It replaces an unfinished reply. Nobody waits for it, and nothing is sent if that message is gone."""
     document: Document | None = None
+    result: object = None
+    """A dataclass for the fields that have sent the command. Their page gets it instead of a message."""
     transient: bool = False
     """No history may store it, or the message that it answers."""
     reader: str | None = field(default=None, compare=False)

@@ -6,14 +6,15 @@ import re
 from collections.abc import Iterable, Sequence
 from string import ascii_lowercase
 
-from bot.client import QuizQuestion
+from bot.client import QuizAnswer, QuizQuestion
 from bot.core import phrases
-from bot.core.i18n import N_, AnyText, _
+from bot.core.blocks import Listing, Row
+from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button
-from bot.core.richtext import Style, Text, code, join, lines, plain
+from bot.core.richtext import Style, Text, code, join, lines, plain, with_formulas
 from bot.quiz_formats.markdown import formatted
 from bot.quiz_formats.matching import how_to_match, pairs_of
-from bot.quiz_formats.quiz_text import points_note, right_number
+from bot.quiz_formats.quiz_text import points_note, right_number, with_unit
 from protos.limits import essay_characters_max
 
 EXCERPT_CHARACTERS_MAX = 100
@@ -56,22 +57,22 @@ def question_text(question: QuizQuestion) -> Text:
     return formatted(question.text, with_bold=True)
 
 
+def points_of(question: QuizQuestion) -> str:
+    """ "2 points"; empty for an ungraded essay or opinion."""
+    is_ungraded = (question.opinion or question.essay) and not question.maximum
+    return "" if is_ungraded else ngettext("{count} point", "{count} points", question.maximum / 100)
+
+
 def heading(question: QuizQuestion) -> Text:
     """The question with its points."""
-    is_ungraded = (question.opinion or question.essay) and not question.maximum
-    return (
-        question_text(question) if is_ungraded else in_a_row(question_text(question), points_note(question))
-    )
+    text = question_text(question)
+    return in_a_row(text, points_note(question)) if points_of(question) else text
 
 
 def question_excerpt(question: QuizQuestion) -> Text:
     """The beginning of the question, or all of it if it has code."""
     text = question_text(question)
-    return (
-        text
-        if has_code(text)
-        else plain(phrases.excerpt(" ".join(text.plain.split()), EXCERPT_CHARACTERS_MAX))
-    )
+    return text if has_code(text) else with_formulas(excerpt(text.plain))
 
 
 def lettered_choices(question: QuizQuestion) -> list[Text]:
@@ -133,14 +134,39 @@ def marked_choices(question: QuizQuestion) -> list[Text]:
     ]
 
 
-def chosen_texts(question: QuizQuestion, places: Iterable[int]) -> Text:
+def chosen_texts(question: QuizQuestion, places: Iterable[int | None]) -> Text:
     if question.items:
-        return join(
-            [_pair(item, question.choices[at]) for item, at in zip(question.items, places, strict=False)],
-            "; ",
-        )
-    choices = [formatted(question.choices[place]) for place in places]
+        pairs = zip(question.items, places, strict=False)
+        return join([_pair(item, "?" if at is None else question.choices[at]) for item, at in pairs], "; ")
+    choices = [formatted(question.choices[place]) for place in places if place is not None]
     return join(choices, "\n\n" if any("\n" in choice.plain for choice in choices) else "; ")
+
+
+def choices_by_item(answer: QuizAnswer) -> list[int | None]:
+    """The choice for each item of a matching question, or None."""
+    choices: list[int | None] = list(answer.choices)
+    for item in answer.open_items:
+        choices.insert(item, None)
+    return choices
+
+
+def given_answer(question: QuizQuestion, answer: QuizAnswer) -> Text:
+    """A student's answer. Of an essay, only the beginning."""
+    if question.essay or "\n" in answer.text:
+        return plain(excerpt(answer.text))
+    if question.short_text:
+        return text_answer(question, answer.text)
+    if question.items:
+        return chosen_texts(question, choices_by_item(answer))
+    return (
+        chosen_texts(question, answer.choices)
+        if question.choices
+        else plain(with_unit(question, answer.number))
+    )
+
+
+def excerpt(text: str) -> str:
+    return phrases.excerpt(" ".join(text.split()), EXCERPT_CHARACTERS_MAX)
 
 
 def text_answer(question: QuizQuestion, text: str) -> Text:
@@ -159,40 +185,43 @@ def explanation_lines(question: QuizQuestion) -> list[Text]:
     return [in_a_row(">", formatted(question.explanation, with_bold=True))] if question.explanation else []
 
 
-def describe(questions: Iterable[QuizQuestion], before: Sequence[QuizQuestion] = ()) -> list[Text | AnyText]:
+def describe(questions: Iterable[QuizQuestion], before: Sequence[QuizQuestion] = ()) -> Listing:
     """Shows the questions with their right answers, for an instructor to check. Omits those that are the same
     in `before`."""
-    shown: list[Text | AnyText] = []
-    for place, question in enumerate(questions, start=1):
-        if place <= len(before) and question == before[place - 1]:
-            continue
-        shown += ["", in_a_row(f"{place}.", heading(question))]
-        if question.essay:
-            shown.append(
-                _("Students write a text, which you grade.")
-                if question.maximum
-                else _("Students write a text.")
-            )
-        elif question.items:
-            shown.append(_("Students match these pairs, and each right one earns its share:"))
-        elif question.opinion:
-            shown.append(
-                _("No answer is right or wrong. Students choose any number:")
-                if question.choose_all
-                else _("No answer is right or wrong. Students choose one:")
-            )
-        elif question.short_text:
-            shown.append(
-                _("Students type one of these texts, with the same capitals:")
-                if question.match_case
-                else _("Students type one of these texts:")
-            )
-            shown += [in_a_row("✓", text_answer(question, text)) for text in question.texts]
-        elif not question.choices:
-            shown.append(f"= {right_number(question)}")
-        elif question.choose_all:
-            shown.append(_("Students choose all right ones:"))
-        elif len(question.right) > 1:
-            shown.append(_("Students choose one, and each right one counts:"))
-        shown += [*marked_choices(question), *explanation_lines(question)]
-    return shown
+    rows = [
+        Row(
+            _("Question {number}", number=place),
+            [points_of(question)],
+            body=lines(question_text(question), *_key_lines(question), *explanation_lines(question)),
+        )
+        for place, question in enumerate(questions, start=1)
+        if place > len(before) or question != before[place - 1]
+    ]
+    return Listing(rows)
+
+
+def _key_lines(question: QuizQuestion) -> list[Text | str]:
+    if question.essay:
+        return [
+            _("Students write a text, which you grade.") if question.maximum else _("Students write a text.")
+        ]
+    if question.short_text:
+        how = (
+            _("Students type one of these texts, with the same capitals:")
+            if question.match_case
+            else _("Students type one of these texts:")
+        )
+        return [how, *(in_a_row("✓", text_answer(question, text)) for text in question.texts)]
+    if not question.choices:
+        return [f"= {right_number(question)}"]
+    if question.items:
+        how = _("Students match these pairs, and each right one earns its share:")
+    elif question.opinion and question.choose_all:
+        how = _("No answer is right or wrong. Students choose any number:")
+    elif question.opinion:
+        how = _("No answer is right or wrong. Students choose one:")
+    elif question.choose_all:
+        how = _("Students choose all right ones:")
+    else:
+        how = _("Students choose one, and each right one counts:") if len(question.right) > 1 else ""
+    return [*([how] if how else []), *marked_choices(question)]

@@ -90,6 +90,7 @@ class ReplySender:
                 explanation=sendable(poll.explanation) or None,
                 description=written or None,
                 description_parse_mode=parse_mode,
+                reply_markup=keyboard(poll.buttons, self._bot.username),
                 message_thread_id=topic_in(to),
             )
 

@@ -70,6 +70,9 @@ class _Turn:
     """The replies are not shown."""
     opens: str = ""
     """The press, if it only asks for a list or an item."""
+    is_from_fields: bool = False
+    result: Json | None = None
+    """What the fields get instead of a message."""
     is_transient: bool = False
     has_saved: bool = False
     edited: set[str] = field(default_factory=set)
@@ -112,7 +115,7 @@ class WebAdapter:
         )
         self.is_stopping = False
         self.arrivals = Arrivals()
-        self._running: dict[str, asyncio.Task[None]] = {}
+        self._running: dict[str, asyncio.Task[Json | None]] = {}
 
     def attach(self, engine: Engine) -> None:
         self.engine = self.records.engine = engine
@@ -149,7 +152,7 @@ class WebAdapter:
 
     # --- from the page ---
 
-    def running(self, chat: str) -> asyncio.Task[None] | None:
+    def running(self, chat: str) -> asyncio.Task[Json | None] | None:
         """The task that handles a message of the chat now."""
         return self._running.get(chat)
 
@@ -183,9 +186,9 @@ class WebAdapter:
         command = self.registry.commands[draft.command]
         return replace(press, press=draft_versions.including(press.press, command, draft, own))
 
-    def receive(self, incoming: Incoming, *, hides_replies: bool = False) -> asyncio.Task[None]:
+    def receive(self, incoming: Incoming, *, hides_replies: bool = False) -> asyncio.Task[Json | None]:
         """Has the core handle a message, while no other of the chat is running. The task goes on if the
-        connection is lost."""
+        connection is lost. It returns the result for the fields that have written the message, if any."""
         chat, state = incoming.chat, self.store.load(incoming.chat)
         replied, turn = self._find(chat, incoming.reply_to), _Turn(self.timelines.new_id(), hides_replies)
         command = self.registry.command_of(incoming.press)
@@ -201,6 +204,7 @@ class WebAdapter:
         source = self._find(chat, incoming.pressed_on) if incoming.text else None
         if source and forms.is_in(source):
             incoming, turn.form = replace(incoming, from_form=True), incoming.pressed_on
+        turn.is_from_fields = bool(incoming.text and incoming.pressed_on)
         is_typed = incoming.message and not (incoming.pressed_on or hides_replies)
         if is_typed and not self._may_be_secret(state, incoming.text):
             # In memory only, until the core has seen that it is neither a password nor a sign of distress.
@@ -209,7 +213,7 @@ class WebAdapter:
         self._running[chat] = task
         return task
 
-    async def _answer(self, incoming: Incoming, before: ChatState, turn: _Turn) -> None:
+    async def _answer(self, incoming: Incoming, before: ChatState, turn: _Turn) -> Json | None:
         chat = incoming.chat
         _turn.set(turn)
         try:
@@ -227,7 +231,9 @@ class WebAdapter:
                 self.timelines.reset(chat)
         finally:
             del self._running[chat]
-            self.timelines.wake(chat)
+            if turn.result is None:
+                self.timelines.wake(chat)
+        return turn.result
 
     def _delete_earlier_copy(self, chat: str, turn: _Turn) -> None:
         """The same place of the bar again replaces its reply, if nothing has followed that."""
@@ -279,6 +285,9 @@ class WebAdapter:
     async def send(self, chat: str, reply: Reply) -> tuple[str, ...]:
         turn = _turn.get()
         if turn is not None and turn.is_hidden and not reply.refused:
+            return ()
+        if turn is not None and turn.is_from_fields and reply.result is not None:
+            turn.result = drawing.result(reply)
             return ()
         message = await self._message(chat, reply)
         message = replace(message, id=self.timelines.new_id(), opened_by=turn.opens if turn else "")

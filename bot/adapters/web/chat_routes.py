@@ -193,6 +193,7 @@ class ChatRoutes:
         # Only now: a client that sends its body slowly must not get an earlier time.
         sent_at = self._sent_at(chat, body)
         self._adapter.browsers.note_use(browser)
+        fields: Json = {}
         try:
             async with asyncio.timeout(ANSWER_SECONDS):
                 # One message at a time, so that the guards see the state in which it will be handled.
@@ -204,14 +205,15 @@ class ChatRoutes:
                     await asyncio.wait([task])
                     if task.cancelled():
                         raise limits.too_busy()
-                    task.result()
+                    result = task.result()
+                    fields = {"result": result} if "line" in body else {}
                     break
         except TimeoutError:
             return json_response({}, 202)
         state, line = self._store.load(chat), Incoming(self._adapter.name, chat, request_id)
         self._refuse_copy(request, state, request_id)
-        is_held = self._adapter.engine.held_lines.has(line, state.token)
-        fields: Json = {"held": True} if is_held else {}
+        if self._adapter.engine.held_lines.has(line, state.token):
+            fields["held"] = True
         return await self._handled(request, **fields)
 
     def _sent_at(self, chat: str, body: Json) -> float:
@@ -232,7 +234,7 @@ class ChatRoutes:
 
     def _receive(
         self, request: web.Request, body: Json, state: ChatState, sent_at: float
-    ) -> asyncio.Task[None]:
+    ) -> asyncio.Task[Json | None]:
         """Raises Refusal."""
         adapter, chat = self._adapter, browser_of(request).chat
         if adapter.is_stopping:
@@ -243,6 +245,7 @@ class ChatRoutes:
         if field_of(body, "secret", False) and not adapter.asked_secret(state):
             raise Refusal(409, _("I was no longer waiting for a password, so I ignored that."))
         incoming = Incoming(adapter.name, chat, body["id"], language=language_of(request), sent_at=sent_at)
+        incoming = replace(incoming, draws_blocks=field_of(body, "blocks", False))
         if press := field_of(body, "press", ""):
             incoming = replace(incoming, press=press, pressed_on=_message_id(body, "pressedOn"))
             if view := _view_in(body):
@@ -276,7 +279,7 @@ class ChatRoutes:
             raise bad_request()
         return replace(incoming, text=line, pressed_on=message)
 
-    def _attempt_sign_in(self, incoming: Incoming, address: str, username: str) -> asyncio.Task[None]:
+    def _attempt_sign_in(self, incoming: Incoming, address: str, username: str) -> asyncio.Task[Json | None]:
         """The core limits the attempts of a chat, but anybody can begin a new one. An attempt counts as wrong
         while it runs."""
         counted = (self._wrong_passwords, address), (self._wrong_for_user, (address, username))

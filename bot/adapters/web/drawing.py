@@ -9,7 +9,7 @@ from itertools import groupby
 from typing import Any
 
 from bot.core.blocks import InPanel
-from bot.core.messages import Button, Weight
+from bot.core.messages import Button, Reply, Weight
 from bot.core.richtext import Block, Span, Style, Text
 from bot.history import Json
 from documents.formulas import FORMULA
@@ -48,6 +48,10 @@ def button(shown: Button) -> Json:
 def blocks(text: Text) -> list[Json]:
     """The blocks, and those of the kind "Text" for the spans between them. Nothing if it has only spans."""
     return _blocks(text) if any(isinstance(part, Block) for part in text.parts) else []
+
+
+def result(reply: Reply) -> Json:
+    return {**_fields(reply.result), "refusal": reply.text.plain if reply.refused else ""}
 
 
 def _blocks(text: Text) -> list[Json]:

@@ -29,6 +29,7 @@ from bot.commands.assignments.new_assignment import TITLE, new_in_no_group, open
 from bot.commands.quizzes import router
 from bot.commands.quizzes.quiz import find_quizzes
 from bot.core import phrases
+from bot.core.blocks import facts
 from bot.core.command import (
     MAY_ASSIGN,
     PREPARED,
@@ -44,8 +45,9 @@ from bot.core.command import (
 )
 from bot.core.dates import date_arg
 from bot.core.errors import BadArgument
-from bot.core.i18n import N_, AnyText, LazyTimeZone, _, ngettext, unless_zero
+from bot.core.i18n import N_, LazyTimeZone, _, ngettext, unless_zero
 from bot.core.messages import Reply
+from bot.core.richtext import Content
 from bot.quiz_formats.display import describe
 from bot.quiz_formats.quiz_files import ALL, ReadQuiz, read_questions, read_quiz_file
 from bot.quiz_formats.quiz_text import source
@@ -77,7 +79,7 @@ async def preview_quiz(chat: Chat, values: Values) -> Reply:
         *_described(chat, read.questions, values),
         *read.left_out,
         *read.remarks,
-        *describe(read.questions),
+        describe(read.questions),
     )
 
 
@@ -193,7 +195,7 @@ async def preview_change(chat: Chat, values: Values) -> Card:
         *_effects(changed.item.effects),
         *read.left_out,
         *read.remarks,
-        *describe(read.questions, before=quiz.questions),
+        describe(read.questions, before=quiz.questions),
     )
     return Card(reply, prepared)
 
@@ -252,7 +254,7 @@ async def change_quiz(chat: Chat, values: Values) -> Reply:
     )
 
 
-def _described(chat: Chat, questions: Sequence[QuizQuestion], values: Values) -> list[AnyText]:
+def _described(chat: Chat, questions: Sequence[QuizQuestion], values: Values) -> list[Content]:
     opens: datetime | None = values["opens"]
     if values["practice"]:
         right_answers = _("Practice: students see the right answer after each question, and can tell others.")
@@ -268,13 +270,14 @@ def _described(chat: Chat, questions: Sequence[QuizQuestion], values: Values) ->
     attempts = _attempts(values)
     count = ngettext("{count} question", "{count} questions", len(questions))
     points = ngettext("{count} point", "{count} points", sum(each.maximum for each in questions) / 100)
+    about = facts(
+        (_("Opens"), chat.calendar.due(opens) if opens else None),
+        (_("Closes"), chat.calendar.due(values["closes"])),
+        (_("Attempts"), str(attempts) if attempts else _("any number")),
+    )
     return [
         f"{count}, {points}",
-        *([_("Opens {when}", when=chat.calendar.due(opens))] if opens else []),
-        _("Closes {when}", when=chat.calendar.due(values["closes"])),
-        ngettext("{count} attempt", "{count} attempts", attempts)
-        if attempts
-        else _("Any number of attempts"),
+        about,
         *([_("The best attempt counts")] if values["best"] else []),
         right_answers,
     ]

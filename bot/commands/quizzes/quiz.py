@@ -1,4 +1,4 @@
-"""/quiz: students answer question by question; instructors get the results."""
+"""/quiz: students answer on one page or question by question; instructors get the results."""
 
 from __future__ import annotations
 
@@ -11,16 +11,17 @@ from datetime import UTC, datetime, timedelta
 from bot import arguments
 from bot.arguments import assignment_rules
 from bot.chat import Chat
-from bot.client import Assignment, LmsError, Quiz, QuizAnswer, QuizQuestion
+from bot.client import Assignment, LmsError, OpenQuestion, Quiz, QuizQuestion
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_quiz
-from bot.commands.quizzes import router, text_answers, undecided_texts
+from bot.commands.quizzes import quiz_page, review, router, text_answers, undecided_texts
+from bot.commands.quizzes.marks import answer_remark, result_card
 from bot.commands.quizzes.practice import PRACTICE, Round, begin_practice, continue_practice
 from bot.commands.quizzes.results import results_card
-from bot.commands.quizzes.text_answers import answer_call, excerpt
-from bot.commands.routing import menu_button
-from bot.commands.submissions.submissions import essays_wait, grade_of, receipt_line
+from bot.commands.quizzes.text_answers import answer_call
+from bot.commands.submissions.submissions import receipt_line
 from bot.core import phrases
+from bot.core.blocks import Facts, facts
 from bot.core.command import (
     PREPARED,
     STAFF,
@@ -37,28 +38,24 @@ from bot.core.dates import elapsed
 from bot.core.i18n import N_, AnyText, _, ngettext, words_in_all_languages
 from bot.core.known_passwords import MASK
 from bot.core.messages import Button, Poll, Reply, Role
-from bot.core.richtext import Text, bold, join, lines, plain, units
+from bot.core.richtext import Text, bold, join, lines, units
 from bot.core.understanding import Reading
 from bot.quiz_formats.display import (
     OPINION,
     choice_buttons,
-    chosen_texts,
+    excerpt,
     explanation_lines,
-    fill_in,
+    given_answer,
     has_code,
     heading,
     in_a_row,
     lettered_choices,
-    question_excerpt,
-    right_answer,
-    text_answer,
     to_answer,
 )
 from bot.quiz_formats.matching import parse_matches
-from bot.quiz_formats.quiz_text import parse_choices, with_unit
+from bot.quiz_formats.quiz_text import parse_choices
 from bot.quiz_formats.typed_answers import parse_answer_number, parse_text, without_backticks
 from bot.replies import as_saved, button, card
-from bot.replies.grade_lines import OUTDONE, essay_points, grade_points
 from protos.errors import ERRORS
 from protos.limits import QUESTION_CHARACTERS_MAX
 
@@ -72,8 +69,10 @@ LATE_TEXTS = timedelta(days=1)
 """For so long after the close, a message below a question is read as something else only after a tap."""
 
 _QUESTION = re.compile(r"([1-9]\d?)/([1-9]\d{0,3})(?:/(\d{1,6}))?", re.ASCII)
+_REVISIONS = re.compile(r"\d{1,15}(?: \d{1,15})*", re.ASCII)
 _PRACTICE_WORDS = words_in_all_languages(N_("practice practise"))
-_ANSWERED = frozenset({"QUESTION_ANSWERED", "ATTEMPT_FINISHED", "QUESTION_CHANGED"})
+_ANSWERED = frozenset({"QUESTION_ANSWERED", "ANSWER_CHANGED", "ATTEMPT_FINISHED", "QUESTION_CHANGED"})
+_NOT_HANDED_IN = frozenset({"ANSWERS_CHANGED", "NOTHING_ANSWERED"})
 _CLOSED = frozenset({"NOT_OPEN", "CLOSED", "ATTEMPTS_USED", "WITHDRAWN"})
 
 
@@ -85,10 +84,28 @@ def _question_and_attempt(word: str) -> tuple[int, ...]:
     return int(match[1]) - 1, *(int(each) for each in match.groups()[1:] if each)
 
 
-def _step(word: str) -> str:
+def _draft_step(word: str) -> str:
     if word.partition("-")[0] not in text_answers.STEPS:
         raise BadValue(_("Use the buttons below your text."))
     return word
+
+
+def _step(word: str) -> str:
+    if word.partition("-")[0] not in review.STEPS:
+        raise BadValue(_("Use the buttons of the quiz."))
+    return word
+
+
+def _field(word: str) -> str:
+    if word not in quiz_page.FIELDS:
+        raise BadValue(_("Use the fields of the quiz."))
+    return word
+
+
+def _revisions(word: str) -> list[int]:
+    if not _REVISIONS.fullmatch(word):
+        raise BadValue(_("Use the buttons of the quiz."))
+    return [*map(int, word.split())]
 
 
 def _quiz_or_practice(word: str) -> str:
@@ -143,7 +160,20 @@ async def _note_held(chat: Chat, text: str) -> None:
     ),
     Option("round", N_("Which round of practice? Its buttons name it."), parse=Round.parse),
     Option("ask", N_("Should the text stay open to changes until you save it?"), parse=arguments.yes_or_no),
-    Option("draft", N_("What should happen to your text? Its buttons name it."), parse=_step),
+    Option("draft", N_("What should happen to your text? Its buttons name it."), parse=_draft_step),
+    Option("step", N_("Show, clear, review or hand in? The buttons of a quiz name it."), parse=_step),
+    Option("field", N_("Which kind of field has the answer? The page of a quiz names it."), parse=_field),
+    Option(
+        "replaces",
+        N_("Which revision of your answer does this one replace? The quiz names it."),
+        parse=lambda word: _revisions(word)[0],
+    ),
+    Option(
+        "revisions",
+        N_("Which revisions of your answers do you hand in? The page of a quiz names them."),
+        parse=_revisions,
+        replaces_message=True,
+    ),
     Arg(
         "answer",
         N_("What is your answer to that question? After practice: which topic?"),
@@ -152,7 +182,7 @@ async def _note_held(chat: Chat, text: str) -> None:
         hides_passwords=True,
     ),
     takes_any_text=True,
-    subject=Subject(("question", "round", "ask"), _name_of_question),
+    subject=Subject(("question", "round", "ask", "replaces"), _name_of_question),
     awaits_text=_open_question,
     notes_held_text=_note_held,
     lists=("assignments",),
@@ -160,6 +190,17 @@ async def _note_held(chat: Chat, text: str) -> None:
 async def take_quiz(chat: Chat, values: Values) -> Reply:
     if values["assignment"] == PRACTICE:
         return await _practise(chat, values["round"], values["answer"] or "")
+    if values["field"] and values["question"]:
+        field, words = values["field"], values["answer"] or ""
+        return await quiz_page.use_field(
+            chat,
+            values["assignment"],
+            values["question"],
+            field,
+            values["replaces"] or 0,
+            words,
+            checks=values["step"] == review.SHOW,
+        )
     assignment = await find_quiz(chat, values["assignment"])
     quiz = await chat.lms.quiz(assignment.id)
     if chat.role is Role.INSTRUCTOR:
@@ -168,15 +209,21 @@ async def take_quiz(chat: Chat, values: Values) -> Reply:
         return await _for_question(chat, assignment, quiz, values)
     if values["draft"] != text_answers.AGAIN or not quiz.open_question:
         return await _continue(chat, assignment, quiz)
+    return await _ask_for_lost_text(chat, assignment, quiz, quiz.open_question)
+
+
+# --- students ---
+async def _ask_for_lost_text(chat: Chat, assignment: Assignment, quiz: Quiz, shown: OpenQuestion) -> Reply:
     if not assignment.is_open:
-        return undecided_texts.ask_again(assignment, quiz.open_question)
+        return undecided_texts.ask_again(assignment, shown)
     remark = _("I no longer have that message. If it is missing from your answer, send it again.")
     return await _continue(chat, assignment, quiz, [remark], again=True)
 
 
-# --- students ---
 async def _for_question(chat: Chat, assignment: Assignment, quiz: Quiz, values: Values) -> Reply:
     asked = values["question"]
+    if values["step"]:
+        return await _take_step(chat, assignment, quiz, values)
     if values["draft"] and not values["ask"]:
         return await _press(chat, assignment, quiz, asked, values["draft"])
     if values["answer"] is None:
@@ -187,7 +234,61 @@ async def _for_question(chat: Chat, assignment: Assignment, quiz: Quiz, values: 
     takes_text = any(each.takes_text for each in quiz.questions[asked[0] : asked[0] + 1])
     # What looks like a password can be the right answer, so the student must be able to correct the text.
     store = _keep_text if takes_text and _was_masked(chat, values["answer"]) else _answer
-    return await store(chat, assignment, quiz, asked, values["answer"])
+    return await store(chat, assignment, quiz, asked, values["answer"], values["replaces"])
+
+
+async def _take_step(chat: Chat, assignment: Assignment, quiz: Quiz, values: Values) -> Reply:
+    """Handles a button that goes to a question or to the list of answers, clears an answer, or hands in."""
+    (place, attempt, *shown), (step, _dash, tag) = values["question"], values["step"].partition("-")
+    is_closed = bool(assignment_rules.refusal(assignment, chat.calendar))
+    if attempt != quiz.attempt or place >= len(quiz.questions) or not quiz.can_change:
+        return await _continue(chat, assignment, quiz)
+    quiz = _new_attempt(quiz) if quiz.finished and not is_closed else quiz
+    try:
+        if step == review.HAND_IN:
+            seen = quiz.revisions if tag == review.revisions_tag(quiz.revisions) else values["revisions"]
+            return await _hand_in(chat, assignment, quiz, seen or ())
+        if step == review.CLEAR:
+            receipt = await chat.lms.answer_quiz(
+                chat.request_id,
+                assignment.id,
+                attempt,
+                place,
+                version=shown[0] if shown else None,
+                replaces=values["replaces"] or 0,
+                clear=True,
+            )
+            cleared = [_("Your answer is cleared.")]
+            quiz = await chat.lms.quiz(assignment.id)
+            return as_saved(
+                await _continue(chat, assignment, quiz, cleared, again=True, chosen=place), receipt
+            )
+    except LmsError as error:
+        if error.reason not in _ANSWERED | _CLOSED | _NOT_HANDED_IN:
+            raise
+        why = [] if is_closed else [error.message]
+        quiz = await chat.lms.quiz(assignment.id)
+        reply = await _continue(
+            chat, assignment, quiz, why, again=attempt == quiz.attempt, after=len(quiz.questions)
+        )
+        return replace(reply, refused=True)
+    if step == review.SHOW:
+        return await _continue(chat, assignment, quiz, chosen=place)
+    return await _continue(chat, assignment, quiz, after=len(quiz.questions))
+
+
+async def _hand_in(chat: Chat, assignment: Assignment, quiz: Quiz, revisions: Sequence[int]) -> Reply:
+    receipt = await chat.lms.hand_in_quiz(chat.request_id, assignment.id, quiz.attempt, revisions)
+    assignment, quiz = await chat.lms.assignment(assignment.id), await chat.lms.quiz(assignment.id)
+    return as_saved(await result_card(chat, assignment, quiz, [], [receipt_line(receipt.item)]), receipt)
+
+
+def _new_attempt(quiz: Quiz) -> Quiz:
+    return replace(quiz, answers=(), finished=False)
+
+
+def _shows_page(chat: Chat, quiz: Quiz) -> bool:
+    return chat.incoming.draws_blocks and quiz.can_change
 
 
 def _was_masked(chat: Chat, words: str) -> bool:
@@ -197,12 +298,12 @@ def _was_masked(chat: Chat, words: str) -> bool:
 async def _plain_message(chat: Chat, assignment: Assignment, quiz: Quiz, values: Values) -> Reply:
     """Handles a message that may be an answer, and the button that says what it is."""
     asked, choice, words = values["question"], values.get(PREPARED), values["answer"]
-    sent_again = values["draft"] == text_answers.AGAIN
+    sent_again, replaces = values["draft"] == text_answers.AGAIN, values["replaces"]
     shown = quiz.questions[asked[0] : asked[0] + 1]
     if choice == undecided_texts.USE and all(each.takes_text for each in shown):
-        return await _keep_text(chat, assignment, quiz, asked, words, sent_again=sent_again)
+        return await _keep_text(chat, assignment, quiz, asked, words, replaces, sent_again=sent_again)
     if choice in {undecided_texts.USE, text_answers.SAVE}:
-        return await _answer(chat, assignment, quiz, asked, words)
+        return await _answer(chat, assignment, quiz, asked, words, replaces)
     if choice:
         return await undecided_texts.use_otherwise(chat, quiz, asked, words, choice)
     if values["draft"] == text_answers.UNDECIDED or (
@@ -210,7 +311,7 @@ async def _plain_message(chat: Chat, assignment: Assignment, quiz: Quiz, values:
         and await undecided_texts.may_be_letter(chat, words, is_essay=any(each.essay for each in shown))
     ):
         return await undecided_texts.ask(chat, quiz, asked, words)
-    return await _keep_text(chat, assignment, quiz, asked, words, sent_again=sent_again)
+    return await _keep_text(chat, assignment, quiz, asked, words, replaces, sent_again=sent_again)
 
 
 async def _practise(chat: Chat, round_: Round | None, words: str) -> Reply:
@@ -253,6 +354,7 @@ async def _keep_text(
     quiz: Quiz,
     asked: Sequence[int],
     words: str,
+    replaces: int | None = None,
     *,
     sent_again: bool = False,
 ) -> Reply:
@@ -271,6 +373,7 @@ async def _keep_text(
             draft=True,
             salt=undecided_texts.salt_of(chat, words),
             sent_again=sent_again,
+            replaces=replaces,
         )
     except LmsError as error:
         why_not = assignment_rules.refusal(assignment, chat.calendar)
@@ -280,7 +383,9 @@ async def _keep_text(
             raise
         if why_not and _closed_long_before(assignment, chat.calendar.now()):
             raise BadValue(why_not) from None
-        if error.reason == "QUESTION_ANSWERED" or (error.reason == "ATTEMPT_FINISHED" and assignment.is_open):
+        if error.reason in {"QUESTION_ANSWERED", "ANSWER_CHANGED"} or (
+            error.reason == "ATTEMPT_FINISHED" and assignment.is_open
+        ):
             return await undecided_texts.already_saved(chat, assignment, quiz, place, words)
         hint = _("I have not used this message. /quiz shows where you are, and /cancel leaves the quiz.")
         raise MayBeAnswer(f"{why_not or error.message}\n{hint}") from None
@@ -291,13 +396,21 @@ async def _keep_text(
         if sent_again:  # tomorrow's question for the tutor must not be added; a reply to the prompt still is
             reply = replace(reply, buttons=((undecided_texts.again_button(quiz),),), next_message="")
         return as_saved(reply, receipt)
+    return as_saved(await _show_kept_text(chat, assignment, words, version), receipt)
+
+
+async def _show_kept_text(chat: Chat, assignment: Assignment, words: str, version: int) -> Reply:
     quiz = await chat.lms.quiz(assignment.id)
     if not quiz.drafts:
-        return as_saved(await _continue(chat, assignment, quiz), receipt)
+        return await _continue(chat, assignment, quiz)
     # A message that was undecided keeps its position.
     draft = next((each for each in reversed(quiz.drafts) if each.text == words), quiz.drafts[-1])
-    others = {} if chat.incoming.press else await text_answers.other_meanings(chat, quiz.drafts[-1].text)
-    reply = text_answers.drafts_card(assignment, quiz, draft.question, others)
+    if _shows_page(chat, quiz):
+        used = _("Your message is in the field of question {number}.", number=draft.question + 1)
+        reply = await _continue(chat, assignment, quiz, [used])
+    else:
+        others = {} if chat.incoming.press else await text_answers.other_meanings(chat, quiz.drafts[-1].text)
+        reply = _drafts_card(assignment, quiz, draft.question, others)
     if version != assignment.version:
         changed = _("The quiz was changed while you wrote. The question is now:")
         reply = replace(reply, text=lines(changed, heading(quiz.questions[draft.question]), "", reply.text))
@@ -311,7 +424,7 @@ async def _keep_text(
     if rest := words[len(draft.text) :].strip():
         cut = _("Your message was too long. It is not saved from here on: “{text}”", text=excerpt(rest))
         reply = replace(reply, text=lines(bold(cut), reply.text))
-    return as_saved(reply, receipt)
+    return reply
 
 
 async def _press(chat: Chat, assignment: Assignment, quiz: Quiz, asked: Sequence[int], step: str) -> Reply:
@@ -336,7 +449,15 @@ async def _press(chat: Chat, assignment: Assignment, quiz: Quiz, asked: Sequence
     return as_saved(await _continue(chat, assignment, quiz, [removed], again=True), receipt)
 
 
-async def _answer(chat: Chat, assignment: Assignment, quiz: Quiz, asked: Sequence[int], words: str) -> Reply:
+async def _answer(
+    chat: Chat,
+    assignment: Assignment,
+    quiz: Quiz,
+    asked: Sequence[int],
+    words: str,
+    replaces: int | None = None,
+) -> Reply:
+    """The last answer hands in, unless the student has gone back, or has used the page."""
     place, attempt, *shown = asked
     version = shown[0] if shown else None
     title = assignment.label
@@ -354,7 +475,16 @@ async def _answer(chat: Chat, assignment: Assignment, quiz: Quiz, asked: Sequenc
         return replace(await _continue(chat, assignment, quiz, [changed], again=True), refused=True)
     try:
         receipt = await chat.lms.answer_quiz(
-            chat.request_id, assignment.id, attempt, place, choices, number, version, text
+            chat.request_id,
+            assignment.id,
+            attempt,
+            place,
+            choices,
+            number,
+            version,
+            text,
+            replaces=replaces,
+            keep_open=quiz.kept_open or _shows_page(chat, quiz),
         )
     except LmsError as error:
         if error.reason not in _ANSWERED | _CLOSED:
@@ -362,19 +492,27 @@ async def _answer(chat: Chat, assignment: Assignment, quiz: Quiz, asked: Sequenc
         closed = assignment_rules.refusal(assignment, chat.calendar)
         if closed and text and text not in text_answers.possible_answers(quiz, place):
             with suppress(BadValue):  # it may have waited for the bot
-                return await _keep_text(chat, assignment, quiz, asked, text)
+                return await _keep_text(chat, assignment, quiz, asked, text, replaces)
         remarks = [error.message] if error.reason in _ANSWERED or not closed else []
+        if error.reason == "QUESTION_ANSWERED" and quiz.can_change and not quiz.is_final(place):
+            remarks = [
+                _(
+                    "Not saved: question {number} has an answer. To change it, go back to it.",
+                    number=place + 1,
+                )
+            ]
         again = error.reason == "QUESTION_CHANGED"
         reply = await _continue(chat, assignment, quiz, remarks, again=again)
         return replace(reply, refused=True)
     quiz = await chat.lms.quiz(assignment.id)
     answer = next((each for each in quiz.answers if each.question == place), None)
-    stored = [] if answer is None else [_remark(quiz, answer)]
+    stored = [] if answer is None else [answer_remark(quiz, answer)]
     if receipt.item is None:
-        return as_saved(await _continue(chat, assignment, quiz, stored), receipt)
+        after = place if quiz.kept_open else None
+        return as_saved(await _continue(chat, assignment, quiz, stored, after=after), receipt)
     assignment = await chat.lms.assignment(assignment.id)
     proof = [receipt_line(receipt.item)]
-    return as_saved(await _result(chat, assignment, quiz, [], proof), receipt)
+    return as_saved(await result_card(chat, assignment, quiz, [], proof), receipt)
 
 
 def _parsed(question: QuizQuestion, words: str) -> tuple[tuple[int, ...], str, str]:
@@ -393,43 +531,65 @@ async def _continue(
     remarks: Sequence[Text | AnyText] = (),
     *,
     again: bool = False,
+    chosen: int | None = None,
+    after: int | None = None,
 ) -> Reply:
-    """The next question, or the result. `again`: begin the next attempt."""
+    """The page, the next question, the list of answers, or the result. `again`: begin the next attempt.
+    `chosen`: the question that the student has asked for. `after`: skip the questions up to this one."""
     why_not = assignment_rules.refusal(assignment, chat.calendar)
     if again and quiz.finished and not why_not:
-        quiz = replace(quiz, answers=(), finished=False)
-    place = quiz.next_question
-    if place is None or why_not:
+        quiz = _new_attempt(quiz)
+    if quiz.finished or why_not:
         remarks = [*remarks, *([] if quiz.finished else [why_not])]
-        remarks += [_("The text that you sent before is kept, and will be handed in.")] if quiz.drafts else []
-        return await _result(chat, assignment, quiz, remarks)
+        if quiz.drafts:
+            remarks.append(_("The text that you sent before is kept, and will be handed in."))
+        elif quiz.answers and not (quiz.finished or assignment.withdrawn):
+            remarks.append(_("Your saved answers are kept, and will be handed in."))
+        return await result_card(chat, assignment, quiz, remarks)
     if chat.began_plainly:
         return _offer(chat, assignment, quiz)
-    if not (quiz.answers or quiz.drafts):
-        remarks = [*remarks, *_introduction(chat, assignment, quiz)]
-    elif assignment.past_due and text_answers.is_in_time(quiz):
+    answered = {each.question for each in quiz.answers}
+    unanswered = [place for place in range(len(quiz.questions)) if place not in answered]
+    if assignment.past_due and text_answers.is_in_time(quiz):
         remarks = [*remarks, _("The due date has passed. A further answer makes the whole quiz late.")]
-    if quiz.questions[place].takes_text:
-        await undecided_texts.note_shown(chat, assignment, quiz, place)
-    return _ask(chat, assignment, quiz, place, remarks)
+    if _shows_page(chat, quiz):
+        for place in [each for each in unanswered if quiz.questions[each].essay][:1]:
+            await undecided_texts.note_shown(chat, assignment, quiz, place)
+        return quiz_page.page_card(
+            assignment, quiz, _about(chat, assignment, quiz), [*remarks, *_which_counts(assignment, quiz)]
+        )
+    following = next((each for each in unanswered if after is None or each > after), None)
+    if (asked := following if chosen is None else chosen) is None:
+        return review.review_card(assignment, quiz, remarks)
+    if not (quiz.answers or quiz.drafts) and chosen is None:
+        remarks = [*remarks, *_introduction(chat, assignment, quiz)]
+    if quiz.questions[asked].takes_text and asked not in answered:
+        await undecided_texts.note_shown(chat, assignment, quiz, asked)
+    return _ask(chat, assignment, quiz, asked, remarks, is_chosen=chosen is not None)
+
+
+def _about(chat: Chat, assignment: Assignment, quiz: Quiz) -> Facts:
+    closes, attempts = assignment.closes or assignment.due, assignment.rules.attempts_max
+    count = ngettext("{count} question", "{count} questions", len(quiz.questions))
+    points = ngettext("{count} point", "{count} points", sum(each.maximum for each in quiz.questions) / 100)
+    return facts(
+        (_("Graded"), f"{count}, {points}"),
+        (_("Attempt"), _("{number} of {count}", number=quiz.attempt, count=attempts) if attempts else None),
+        (_("Due"), chat.calendar.absolute(assignment.due) if closes > assignment.due else None),
+        (_("Closes"), chat.calendar.absolute(closes)),
+    )
 
 
 def _offer(chat: Chat, assignment: Assignment, quiz: Quiz) -> Reply:
     """Asks whether to start. A plain message never opens a quiz, because the next message would count as an
     answer."""
-    count, attempts = len(quiz.questions), assignment.rules.attempts_max
-    attempt = _("This is attempt {attempt} of {count}.", attempt=quiz.attempt, count=attempts)
     return card(
         _("Continue {quiz}?", quiz=assignment.title)
         if quiz.answers
         else _("Start {quiz}?", quiz=assignment.title),
-        ngettext(
-            "It is graded, and has {count} question.", "It is graded, and has {count} questions.", count
-        ),
-        *([attempt] if attempts else []),
-        _("It closes {when}", when=chat.calendar.until(assignment.closes or assignment.due)),
+        _about(chat, assignment, quiz),
         buttons=[
-            button(_("Continue") if quiz.answers else _("Start the quiz"), "quiz", assignment.id),
+            button(_("Continue") if quiz.answers else _("Start the quiz"), "quiz", assignment.id).primary,
             button(_("Practise instead"), "quiz", PRACTICE),
         ],
     )
@@ -437,68 +597,34 @@ def _offer(chat: Chat, assignment: Assignment, quiz: Quiz) -> Reply:
 
 def _introduction(chat: Chat, assignment: Assignment, quiz: Quiz) -> list[str]:
     closes = chat.calendar.until(assignment.closes or assignment.due)
-    has_essay = any(question.essay and question.maximum for question in quiz.questions)
-    if assignment.rules.best_attempt:
-        which_counts = _("The best attempt counts, so this one cannot lower your grade.")
-    elif has_essay:
-        which_counts = _(
-            "If you finish, this attempt replaces the one before, even if it is worse. Otherwise it is "
-            "discarded, unless it is better even without its essays."
-        )
-    else:
-        which_counts = _(
-            "If you finish, this attempt replaces your grade, even if it is worse. "
-            "Otherwise the better one counts."
-        )
-    when_it_counts = _(
-        "Every answer counts as soon as you send it. /cancel leaves the quiz, and /quiz continues it."
-    )
-    if any(question.essay or question.short_text for question in quiz.questions):
-        when_it_counts = _(
-            "Every answer counts as soon as you send it, and you can change a text until you save it. "
-            "/cancel leaves the quiz, and /quiz continues it."
-        )
     return [
         _("{quiz} closes {when}", quiz=assignment.label, when=closes),
-        when_it_counts,
-        *([which_counts] if quiz.attempt > 1 else []),
+        _("Each answer is saved at once, and you can change it until you hand in.")
+        if quiz.can_change and not quiz.practice
+        else _("Each answer is saved at once, and cannot be changed."),
+        _("/cancel leaves the quiz, and /quiz continues it."),
+        *_which_counts(assignment, quiz),
     ]
 
 
-async def _result(
-    chat: Chat,
-    assignment: Assignment,
-    quiz: Quiz,
-    remarks: Sequence[Text | AnyText],
-    receipts: Sequence[AnyText] = (),
-) -> Reply:
-    answers = {answer.question: answer for answer in (*quiz.drafts, *quiz.answers)}
-    headline = assignment.label
-    # An instructor may have changed it.
-    grade = await grade_of(chat, quiz.submission_id) if quiz.finished else None
-    if grade is not None:
-        headline = f"{headline}, {grade_points(grade)}"
-        remarks = [*remarks, *essay_points(grade), *([OUTDONE] if grade.outdone else [])]
-    if quiz.finished and (grade is None or assignment.past_due):
-        submission = await chat.lms.submission(quiz.submission_id)
-        remarks = [*remarks, *([] if grade else essays_wait(submission, for_staff=False))]
-        remarks += sent_earlier.details(submission, chat.calendar) if submission.if_accepted else []
-    shown = (quiz.finished and not quiz.marks_wait) or quiz.right_answers
-    reviewed = [
-        _review(place, question, answers.get(place)) for place, question in enumerate(quiz.questions) if shown
+def _which_counts(assignment: Assignment, quiz: Quiz) -> list[str]:
+    if quiz.attempt == 1:
+        return []
+    if assignment.rules.best_attempt:
+        return [_("The best attempt counts, so this one cannot lower your grade.")]
+    if any(question.essay and question.maximum for question in quiz.questions):
+        return [
+            _(
+                "If you hand it in, this attempt replaces the one before, even if it is worse. "
+                "Otherwise it is discarded, unless it is better even without its essays."
+            )
+        ]
+    return [
+        _(
+            "If you hand it in, this attempt replaces your grade, even if it is worse. "
+            "Otherwise the better one counts."
+        )
     ]
-    hidden = (
-        []
-        if quiz.right_answers or not quiz.finished or all(q.essay or q.opinion for q in quiz.questions)
-        else [_("The right answers follow when the quiz has closed for everybody.")]
-    )
-    buttons = [menu_button("grades"), menu_button("assignments")]
-    if quiz.finished and assignment.can_hand_in:
-        buttons.insert(0, button(_("Try again"), "quiz", assignment.id, f"question=1/{quiz.attempt}"))
-    if quiz.open_question and not assignment.is_open:
-        buttons.append(undecided_texts.again_button(quiz))
-    reply = card(headline, *remarks, *reviewed, *hidden, *receipts, buttons=buttons)
-    return replace(reply, next_message="")
 
 
 # --- which quiz ---
@@ -517,26 +643,55 @@ async def find_quizzes(chat: Chat) -> list[Assignment]:
 
 
 def _ask(
-    chat: Chat, assignment: Assignment, quiz: Quiz, place: int, remarks: Sequence[Text | AnyText]
+    chat: Chat,
+    assignment: Assignment,
+    quiz: Quiz,
+    place: int,
+    remarks: Sequence[Text | AnyText],
+    *,
+    is_chosen: bool,
 ) -> Reply:
+    """An answer to a question that the student has chosen replaces theirs, and does not hand in."""
     question = quiz.questions[place]
-    answer = answer_call(assignment, place, quiz.attempt)
     number = _("Question {number} of {count}", number=place + 1, count=len(quiz.questions))
     introduction = lines(*remarks, *([""] if remarks else []), bold(number))
-    text = lines(introduction, to_answer(question, quiz.questions))
     if text_answers.messages(quiz, place):
-        drafts = text_answers.drafts_card(assignment, quiz, place, {})
-        return replace(drafts, text=lines(text, "", drafts.text))
+        drafts = _drafts_card(assignment, quiz, place, {})
+        return replace(drafts, text=lines(introduction, to_answer(question, quiz.questions), "", drafts.text))
+    answer = answer_call(assignment, place, quiz.attempt)
+    if is_chosen:
+        answer += f":replaces={quiz.revisions[place]}"
+    elif quiz.can_change and not quiz.practice and review.is_last_answer(quiz):
+        introduction = lines(
+            introduction, _("This answer hands in the quiz. To check first, press “Review”.")
+        )
+    for given in (each for each in quiz.answers if each.question == place):
+        introduction = lines(introduction, in_a_row(_("Your answer:"), given_answer(question, given)))
+        if question.essay:
+            introduction = lines(introduction, _("A message is added to it. To begin again, press “Clear”."))
     # Scripts rely on a reply being the whole essay.
-    may_go_on = question.essay and chat.incoming.adapter not in {"console", "script"}
-    buttons = () if question.choose_all or question.items else choice_buttons(question, answer)
+    may_go_on = question.essay and (is_chosen or chat.incoming.adapter not in {"console", "script"})
+    choices = () if question.choose_all or question.items else choice_buttons(question, answer)
+    ways, poll = (
+        review.ways_from(assignment, quiz, place, is_chosen=is_chosen),
+        poll_of(introduction, question),
+    )
     return Reply(
-        text,
-        (buttons,) if buttons else (),
+        lines(introduction, to_answer(question, quiz.questions)),
+        (choices, *ways) if choices else ways,
+        free_text=not choices,
         on_reply=text_answers.as_draft(answer, question) if may_go_on else answer,
         next_message=text_answers.as_draft(answer, question) if question.takes_text else answer,
-        poll=poll_of(introduction, question),
+        poll=poll and replace(poll, buttons=ways),
     )
+
+
+def _drafts_card(assignment: Assignment, quiz: Quiz, place: int, others: Mapping[str, Reading]) -> Reply:
+    reply = text_answers.drafts_card(assignment, quiz, place, others)
+    ways = review.ways_from(assignment, quiz, place, is_chosen=False)
+    if ways and review.is_last_answer(quiz):
+        reply = reply.with_line(_("Saving it hands in the quiz. To check first, press “Review”."))
+    return replace(reply, buttons=(*reply.buttons, *ways), free_text=True)
 
 
 def poll_of(introduction: Text, question: QuizQuestion) -> Poll | None:
@@ -560,50 +715,4 @@ def poll_of(introduction: Text, question: QuizQuestion) -> Poll | None:
         several=question.choose_all,
         right=right,
         explanation=explanation if units(explanation) <= EXPLANATION_UNITS_MAX else "",
-    )
-
-
-def _remark(quiz: Quiz, answer: QuizAnswer) -> Text:
-    """What was stored and, in a practice quiz, whether it is right."""
-    question = quiz.questions[answer.question]
-    given = _given(question, answer)
-    if not quiz.right_answers or answer.right is None:
-        remark = fill_in(_("Saved: {answer}", answer="{answer}"), answer=given)
-    elif answer.right:
-        remark = fill_in(_("Right: {answer}", answer="{answer}"), answer=given)
-    else:
-        sentence = (
-            _("Partly right: {answer}. Right: {right}", answer="{answer}", right="{right}")
-            if answer.right_pairs
-            else _("Wrong: {answer}. Right: {right}", answer="{answer}", right="{right}")
-        )
-        remark = fill_in(sentence, answer=given, right=right_answer(question))
-    return lines(remark, *explanation_lines(question)) if quiz.right_answers else remark
-
-
-def _review(place: int, question: QuizQuestion, answer: QuizAnswer | None) -> Text:
-    """One question with the student's answer and, if it is shown, the right one."""
-    given = plain(_("no answer")) if answer is None else _given(question, answer)
-    is_right = answer is not None and answer.right
-    is_unmarked = question.essay or question.opinion or (answer is not None and answer.right is None)
-    mark = "·" if is_unmarked else "✓" if is_right else "✗"
-    if answer is not None and answer.right_pairs and not is_right:
-        share = _("({right} of {count} pairs)", right=answer.right_pairs, count=len(question.items))
-        mark, given = "◐", in_a_row(given, share)
-    line = in_a_row(f"{mark} {place + 1}.", question_excerpt(question), "–", given)
-    right = right_answer(question)
-    if right.plain and not is_right:
-        line = fill_in(_("{line} (right: {right})", line="{line}", right="{right}"), line=line, right=right)
-    return lines(line, *explanation_lines(question))
-
-
-def _given(question: QuizQuestion, answer: QuizAnswer) -> Text:
-    if question.essay or "\n" in answer.text:
-        return plain(excerpt(answer.text))
-    if question.short_text:
-        return text_answer(question, answer.text)
-    return (
-        chosen_texts(question, answer.choices)
-        if question.choices
-        else plain(with_unit(question, answer.number))
     )

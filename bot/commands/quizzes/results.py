@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from bot.client import Assignment, QuestionResults, Quiz, QuizQuestion
 from bot.core import phrases
-from bot.core.i18n import AnyText, _, decimal, ngettext, percentage
+from bot.core.blocks import Badge, Listing, Row, Tone
+from bot.core.i18n import _, decimal, ngettext, percentage
 from bot.core.messages import Reply
-from bot.core.richtext import Text
+from bot.core.richtext import Text, lines
 from bot.quiz_formats.display import (
     fill_in,
     in_a_row,
@@ -18,43 +19,43 @@ from bot.replies import button, card
 
 
 def results_card(assignment: Assignment, quiz: Quiz) -> Reply:
-    headline = _("Results of {quiz}", quiz=assignment.label)
-    details: list[Text | AnyText] = [
-        ngettext("Finished by {count} student", "Finished by {count} students", assignment.submissions)
+    rows = [
+        _question_row(number, question, results)
+        for number, (question, results) in enumerate(zip(quiz.questions, quiz.results, strict=True), start=1)
     ]
-    for place, (question, results) in enumerate(zip(quiz.questions, quiz.results, strict=True), start=1):
-        details += [
-            "",
-            in_a_row(f"{place}.", question_excerpt(question)),
-            *_question_results(question, results),
-        ]
     has_essay = any(question.essay for question in quiz.questions)
     return card(
-        headline,
-        *details,
+        _("Results of {quiz}", quiz=assignment.label),
+        ngettext("Finished by {count} student", "Finished by {count} students", assignment.submissions),
+        Listing(rows),
         buttons=[
-            *([button(_("Read the essays"), "submissions", assignment.id)] if has_essay else []),
+            *([button(_("Read the essays"), "submissions", assignment.id).primary] if has_essay else []),
             button(_("Statistics"), "stats", assignment.id),
             button(_("Correct the questions"), "changequiz", assignment.id),
         ],
     )
 
 
-def _question_results(question: QuizQuestion, results: QuestionResults) -> list[Text | str]:
+def _question_row(number: int, question: QuizQuestion, results: QuestionResults) -> Row:
+    title, asked = _("Question {number}", number=number), question_excerpt(question)
     if not results.answers:
-        return [_("No answers yet.")]
-    count = ngettext("{count} answer", "{count} answers", results.answers)
+        return Row(title, [_("No answers yet")], body=asked)
+    body = lines(asked, *_counted_answers(question, results))
+    if question.essay or question.opinion:
+        return Row(title, [ngettext("{count} answer", "{count} answers", results.answers)], body=body)
+    percent = round(100 * results.right / results.answers)
+    tone = Tone.GOOD if 2 * results.right >= results.answers else Tone.WARNING
+    count = _("{number} of {count}", number=results.right, count=results.answers)
+    return Row(title, [count], badge=Badge(_("{share} right", share=percentage(percent)), tone), body=body)
+
+
+def _counted_answers(question: QuizQuestion, results: QuestionResults) -> list[Text | str]:
     if question.essay:
-        return [count]
-    share = percentage(round(100 * results.right / results.answers))
-    summary = _(
-        "{share} right: {right} of {answers}", share=share, right=results.right, answers=results.answers
-    )
+        return []
     if question.choices:
         # The choices that fit no item have no count.
         counted = zip(marked_choices(question), results.matched or results.chosen, strict=False)
-        shown = [fill_in(f"{{choice}}: {number}", choice=choice) for choice, number in counted]
-        return [count if question.opinion else summary, *shown]
+        return [fill_in(f"{{choice}}: {number}", choice=choice) for choice, number in counted]
     written = phrases.quoted if question.short_text else decimal
     numbers = ", ".join(f"{written(each.number)} ({each.answers})" for each in results.numbers)
-    return [summary, in_a_row("✓", right_answer(question)), _("Most frequent: {numbers}", numbers=numbers)]
+    return [in_a_row("✓", right_answer(question)), _("Most frequent: {numbers}", numbers=numbers)]

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 
 from bot.chat import Chat
-from bot.client import Assignment, Quiz, QuizQuestion
+from bot.client import Assignment, Quiz, QuizAnswer, QuizQuestion
 from bot.core import phrases
 from bot.core.command import KEEPS_ESSAY, KEEPS_TEXT
 from bot.core.distress import PERSONAL
@@ -16,7 +16,7 @@ from bot.core.messages import Button, Reply
 from bot.core.plain_messages import SURE
 from bot.core.richtext import bold, lines
 from bot.core.understanding import Reading, Sense
-from bot.quiz_formats.display import EXCERPT_CHARACTERS_MAX
+from bot.quiz_formats.display import excerpt
 from bot.quiz_formats.typed_answers import without_backticks
 from protos.limits import QUIZ_DRAFT_SEPARATOR, QUIZ_TEXT_CHARACTERS_MAX
 
@@ -56,14 +56,18 @@ def possible_answers(quiz: Quiz, place: int) -> list[str]:
     return [QUIZ_DRAFT_SEPARATOR.join(texts)] if texts and quiz.questions[place].essay else texts
 
 
+def present_answers(quiz: Quiz) -> dict[int, QuizAnswer]:
+    """The answers by the index of their question, as they would be handed in: drafts count."""
+    drafted = {
+        each.question: replace(each, text=possible_answers(quiz, each.question)[-1]) for each in quiz.drafts
+    }
+    return drafted | {each.question: each for each in quiz.answers}
+
+
 def as_stored(quiz: Quiz, place: int, text: str) -> str:
     """The text of the draft that the message becomes."""
     is_short = any(question.short_text for question in quiz.questions[place : place + 1])
     return without_backticks(text.strip()) if is_short else text
-
-
-def excerpt(text: str) -> str:
-    return phrases.excerpt(" ".join(text.split()), EXCERPT_CHARACTERS_MAX)
 
 
 def is_in_time(quiz: Quiz) -> bool:

@@ -19,7 +19,6 @@ from bot.commands.quizzes.text_answers import (
     UNDECIDED,
     answer_call,
     as_stored,
-    excerpt,
     meanings,
     other_meanings,
 )
@@ -35,6 +34,7 @@ from bot.core.plain_messages import SURE, VERY_SURE, WORK_CHARACTERS_MIN
 from bot.core.richtext import lines
 from bot.core.understanding import Reading, Sense
 from bot.core.vocabulary import is_short
+from bot.quiz_formats.display import excerpt
 from protos.limits import QUESTION_CHARACTERS_MAX
 
 USE = "use"

@@ -92,7 +92,7 @@ def test_the_card_says_how_two_right_choices_count() -> None:
     ):
         first, second = marks[: len(marks) // 2], marks[len(marks) // 2 :]
         questions = parse_questions(f"Which?\n{first} a\n{second} b")
-        assert any(str(each).startswith(line) for each in describe(questions))
+        assert any(each.startswith(line) for each in describe(questions).text.plain.splitlines())
 
 
 @given(st.text(alphabet="ab1 .,=*-[]x()?\n±", max_size=60))

@@ -131,7 +131,7 @@ async def send_poll(server: BotApiServer, parameters: Json) -> Json:
         raise Refusal(400, "Bad Request: quiz poll must have a correct option")
     seen = [f"{letter}) {option}" for letter, option in zip(ascii_lowercase, options, strict=False)]
     text = "\n".join([description, question, *seen])
-    message = BotMessage(0, chat, text, entities, [], versions=[text])
+    message = BotMessage(0, chat, text, entities, rows_of(parameters), versions=[text])
     message.poll = {
         "id": f"poll-{next(_poll_ids)}",
         "question": question,

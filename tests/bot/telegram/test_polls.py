@@ -57,6 +57,16 @@ async def test_each_vote_is_an_answer_and_the_right_one_stays_hidden(
     assert grade.points == 2
 
 
+async def test_a_button_below_a_poll_goes_back(ada: Person, grace: Person) -> None:
+    await set_quiz(grace)
+    await enter(ada, "ada")
+    ada.say("/quiz")
+    ada.vote(await ada.hears("Who elects a leader?"), 0)
+    ada.tap(await ada.hears("What does every term have?"), "◀ Previous")
+    ada.vote(await ada.hears("Your answer: the client"), 1)
+    await ada.hears("Saved: a majority")
+
+
 async def test_a_typed_answer_closes_its_poll_and_a_late_vote_answers_its_own_question(
     server: BotApiServer, ada: Person, grace: Person
 ) -> None:
@@ -69,7 +79,7 @@ async def test_a_typed_answer_closes_its_poll_and_a_late_vote_answers_its_own_qu
     await server.until(lambda: first.poll["is_closed"])
     # The vote was sent before the poll was closed.
     ada.vote(first, 0)
-    third = await ada.hears("You have already answered question 1 of Raft basics. The first answer counts.")
+    third = await ada.hears("Not saved: question 1 has an answer. To change it, go back to it.")
     await server.until(lambda: second.poll["is_closed"])
     ada.vote(third, 0, 2)
     await ada.hears("How many of 5 servers can fail?")

@@ -28,6 +28,7 @@ import { html, useEffect, useState } from "./ui.js";
 const MODULES = {
   FolderTree: () => import("./folder_tree.js"),
   Form: () => import("./form.js"),
+  QuizPage: () => import("./quiz.js"),
 };
 
 /** @type {Record<string, Function>} */

@@ -12,6 +12,7 @@ import { forgetOtherFiles, keepFile } from "./kept_files.js";
  * @property {import("./draft.js").Content} draft
  * @property {import("./outbox.js").Item[]} items
  * @property {import("./filled.js").Filled[]} [forms]
+ * @property {import("./saves.js").Save[]} [saves]
  *
  * @typedef {object} Copy
  * @property {string} name in localStorage

@@ -285,9 +285,10 @@ function post(item, owner) {
   if (account) return exchange("api/demo", { body: { username: account } });
   if (provider) return exchange("api/messages", { body: { id, owner, provider } });
   const uploads = files.map((file) => file.state.id);
-  if (line) return exchange("api/messages", { body: { id, owner, line, pressedOn, files: uploads } });
+  if (line)
+    return exchange("api/messages", { body: { id, owner, line, pressedOn, files: uploads, blocks: true } });
   const content = press
     ? { press, pressedOn, view }
     : { text, files: uploads, replyTo: replyTo?.id, seen, view, secret };
-  return exchange("api/messages", { body: { id, owner, ...content } });
+  return exchange("api/messages", { body: { id, owner, ...content, blocks: true } });
 }

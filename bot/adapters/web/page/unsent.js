@@ -8,6 +8,7 @@ import { discardDraft, draft, EMPTY, isEmpty } from "./draft.js";
 import { decryptJson } from "./encryption.js";
 import { discardFilled, filled, keepFilled } from "./filled.js";
 import { isSignOut, mayHoldCredentials, outbox, replaceItems } from "./outbox.js";
+import { replaceSaves, resumeSaves, saves } from "./saves.js";
 import { _ } from "./texts.js";
 import { Upload } from "./uploads.js";
 
@@ -65,6 +66,7 @@ export function keepUnsent() {
     }
     save();
   });
+  saves.subscribe(save);
   draft.subscribe(() => {
     if (isEmpty(draft.state)) draftIsOlder = false;
     save();
@@ -82,7 +84,11 @@ export function keepUnsent() {
   addEventListener("beforeunload", (event) => {
     const files = [draft.state, ...outbox.state.items].flatMap((content) => content.files);
     const isWaiting = outbox.state.items.some((item) => !item.hidden && !isSignOut(item));
-    const isAtRisk = isWaiting || (!isSaved && (!isEmpty(draft.state) || filled.state.forms.length > 0));
+    const isSaving = saves.state.items.some(
+      ({ status, isRead }) => !isRead && ["delayed", "queued"].includes(status),
+    );
+    const isAtRisk =
+      isWaiting || isSaving || (!isSaved && (!isEmpty(draft.state) || filled.state.forms.length > 0));
     if (isAtRisk || files.some(({ state }) => !state.id && !state.error)) event.preventDefault();
   });
 }
@@ -117,12 +123,23 @@ function changeOwner(previousUser) {
   const text = signIn < 0 || (previousUser && draftIsOlder) ? "" : draft.state.text;
   const rest = [
     ...items.filter((item) => !kept.includes(item)),
+    ...textsOf(saves.state.items),
     { ...draft.state, ...(text && { text: "" }) },
   ];
+  replaceSaves([]);
   discardDraft();
   draft.set({ text });
   replaceItems(kept.map((item) => ({ ...item, replyTo: null })));
   return rest;
+}
+
+/**
+ * What the user has written into fields, as messages. Of each field, only the last version.
+ * @param {import("./saves.js").Save[]} unsaved
+ */
+function textsOf(unsaved) {
+  const latest = new Map(unsaved.filter(({ isText }) => isText).map(({ field, words }) => [field, words]));
+  return [...latest.values()].map((text) => ({ ...EMPTY, text, id: randomId() }));
 }
 
 /**
@@ -188,8 +205,11 @@ function save() {
   const { text, files, replyTo, view } = mayHoldCredentials(draft.state.text) ? EMPTY : draft.state;
   const items = outbox.state.items.filter((item) => !item.hidden && !item.account);
   const { forms } = filled.state;
-  const hasUnsent = user && (text || files.length > 0 || items.length > 0 || forms.length > 0);
-  const unsent = hasUnsent ? { owner, draft: { text, files, replyTo, view }, items, forms } : null;
+  const unsaved = saves.state.items.filter(({ isRead }) => !isRead);
+  const hasUnsent = user && (text || [files, items, forms, unsaved].some((each) => each.length > 0));
+  const unsent = hasUnsent
+    ? { owner, draft: { text, files, replyTo, view }, items, forms, saves: unsaved }
+    : null;
   isSaved = false;
   const saving = saveCopy(sessionKey && !items.some(isSignOut) ? unsent : null, chat.state, isClosed);
   lastSaving = saving;
@@ -257,6 +277,8 @@ function takeOver(copy, savedAt, isOwn) {
   let items = copy.items.filter(({ id }) => !arrived.includes(id)).map(withUploads);
   const isOld = !isCurrent(copy) || (!isOwn && Date.now() > savedAt + RESEND_MS_MAX);
   if (isOld) items = items.filter((item) => !item.line && !isEmpty(item)).map(held);
+  if (isCurrent(copy)) resumeSaves(copy.saves ?? []);
+  else items.push(...textsOf(copy.saves ?? []).map(held));
   if (isEmpty(draft.state)) {
     draft.set(withUploads(copy.draft));
     draftIsOlder = !isEmpty(draft.state);

@@ -51,18 +51,18 @@ async def test_right_answers_are_shown_after_the_quiz_has_closed(
     ada, linus = await chat("ada"), await chat("linus")
     await answer(ada, 1, "a")
     result = await answer(ada, 2, "2")
-    assert "✗ 1. Who elects a leader? – the client\n" in result
+    assert "Question 1 · Wrong\nWho elects a leader?\nYour answer: the client\n• " in result
     assert "The right answers follow" in result
     clock.pass_by(timedelta(hours=3))
-    for student, line in ((ada, "the client (right: a majority)"), (linus, "no answer (right: a majority)")):
+    for student, line in ((ada, "Your answer: the client"), (linus, "No answer\nWho elects a leader?")):
         shown = await student.run("quiz", assignment="A1")
-        assert line in shown.text.plain
+        assert f"{line}\nRight answer: a majority" in shown.text.plain
 
 
 async def test_a_survey_promises_no_right_answers(chat: Chats) -> None:
     await publish(chat, questions="The pace?\n[opinion]\n- slow\n- fast")
     result = await answer(await chat("ada"), 1, "a")
-    assert "The pace? – slow" in result
+    assert "Question 1\nThe pace?\nYour answer: slow" in result
     assert "right answers" not in result
 
 
@@ -95,7 +95,7 @@ async def test_a_question_with_long_choices_is_no_poll(chat: Chats) -> None:
     await publish(chat, questions=f"Which?\n- a\n* {'b' * 101}")
     shown = await (await chat("ada")).run("quiz", assignment="A1")
     assert shown.poll is None
-    assert labels(shown) == ["a", "b"]
+    assert labels(shown) == ["a", "b", "Review"]
 
 
 async def test_questions_come_as_text_or_as_a_file(chat: Chats) -> None:

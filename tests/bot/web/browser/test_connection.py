@@ -21,6 +21,11 @@ FIRST_IN_VIEW = """() => {
     const first = messages.find((each) => each.getBoundingClientRect().top >= top);
     return [first.dataset.id, Math.round(first.getBoundingClientRect().top)];
 }"""
+WITHOUT_FIELDS = """() => {
+    const post = fetch;
+    window.fetch = (path, init) => post(path, { ...init, body: init?.body?.replace(',"blocks":true', "") });
+}"""
+"""The page then gets a quiz question by question, as it does during an upgrade."""
 BUTTON_TAKES_CLICKS_AT_FIRST = """() => { window.takesClicks = new Promise((resolve) => {
     new MutationObserver(() => {
         const last = [...document.querySelectorAll(".message")].findLast((m) => m.innerText.includes("Two?"));
@@ -263,6 +268,7 @@ async def test_a_double_click_or_a_repeated_text_answers_only_one_question(site)
     quiz = "".join(f"{question}\n* yes\n- no\n\n" for question in ("One $x^2$?", "Two?", "Three?"))
     await grace.say("/newquiz Sums +7d", files=[await grace.upload("q.txt", quiz.encode())])
     await grace.press("Confirm")
+    await ada.page.evaluate(WITHOUT_FIELDS)
     first = await ada.say("/quiz Sums", "Question 1")
     await expect(ada.box).to_have_attribute("autocapitalize", "none")
     await expect(first.locator(".copied")).to_be_attached()

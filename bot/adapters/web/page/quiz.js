@@ -1,0 +1,323 @@
+// A quiz as one page. Each answer is saved as it is given, and can be changed until it is handed in.
+
+import { ReplyButton } from "./blocks.js";
+import { chat } from "./chat.js";
+import { icon } from "./icons.js";
+import { commandLine, outbox } from "./outbox.js";
+import { hasOpenItems, INPUTS } from "./quiz_fields.js";
+import { addSave, discardSaves, saveOf, saves, sendNow } from "./saves.js";
+import { Spans } from "./spans.js";
+import { useChanges, useStore } from "./store.js";
+import { _ } from "./texts.js";
+import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from "./ui.js";
+import { loadStyles } from "./viewer/styles.js";
+
+/** @import { Controls } from "./blocks.js" */
+/** @import { Button, Span } from "./protocol.js" */
+/** @import { Question } from "./quiz_fields.js" */
+/** @import { Save } from "./saves.js" */
+
+/**
+ * @typedef {{words: string, revision: number, feedback?: Span[] | null, note?: string}} Answer as it is stored
+ *
+ * @typedef {object} Quiz
+ * @property {string} quiz
+ * @property {number} attempt
+ * @property {Question[]} questions
+ * @property {Answer[]} answers
+ * @property {number} closesMs
+ * @property {Button} again
+ *
+ * @typedef {object} Entry one question in its present state
+ * @property {Question} question
+ * @property {number} number
+ * @property {string} id of its element
+ * @property {string} field
+ * @property {Answer} answer
+ * @property {Save | undefined} save
+ * @property {string} words what its inputs show
+ */
+
+await Promise.all(["fields.css", "quiz.css"].map((name) => loadStyles(new URL(name, import.meta.url))));
+
+/** While the user types, a field is saved so often. */
+const TYPING_MILLISECONDS = { number: 2000, line: 2000, essay: 10_000 };
+const CLOSING_MILLISECONDS = 1500;
+/** The minute of the close still counts, and the browser's clock can be a little wrong. */
+const CLOSING_PERIOD_MILLISECONDS = 120_000;
+const NAME_CHARACTERS = 40;
+
+/**
+ * Only the newest page of a quiz has fields.
+ * @param {{block: Quiz, controls: Controls}} props
+ */
+export function QuizPage({ block, controls }) {
+  const wasFollowed = useRef(false); // the newer page becomes the result when it is handed in
+  const { messages } = useStore(chat);
+  wasFollowed.current ||= messages.some(
+    ({ id, blocks }) =>
+      id > controls.id && blocks?.some((each) => "quiz" in each && each.quiz === block.quiz),
+  );
+  const isNewest = !wasFollowed.current;
+  return useMemo(
+    () =>
+      isNewest
+        ? html`<${Attempt} block=${block} controls=${controls} />`
+        : html`<p class="text quiet-text">${_("The quiz continues below.")}</p>`,
+    [isNewest, block, controls],
+  );
+}
+
+/**
+ * The field keeps its name when the quiz is opened again, unless another question has taken its place.
+ * @param {Quiz} quiz
+ * @param {number} at
+ */
+function fieldOf({ quiz, attempt, questions }, at) {
+  const { kind, content } = questions[at];
+  return [
+    quiz,
+    attempt,
+    at,
+    kind,
+    content
+      .map(({ text }) => text)
+      .join("")
+      .slice(0, NAME_CHARACTERS),
+  ].join(" ");
+}
+
+/**
+ * The stored answers, and why the page takes no more. They are read again when they may have changed elsewhere.
+ * @param {Quiz} block
+ * @param {number} message
+ */
+function useStored(block, message) {
+  const [answers, setAnswers] = useState(block.answers);
+  const [ended, setEnded] = useState("");
+  const [isLoading, setLoading] = useState(() => !chat.state.news.some(({ id }) => id === message));
+  const own = `${block.quiz} ${message}`;
+  function read() {
+    const call = `${block.questions[0].call}:field=read`;
+    addSave({ field: own, pressedOn: message, call, words: "", replaces: 0, status: "queued", isRead: true });
+  }
+  useChanges(saves, (before) => {
+    const { done } = saves.state;
+    if (!done || done === before.done) return;
+    const { save } = done;
+    const { refusal, answer, answers: all, note, isOutdated } = /** @type {any} */ (done.result);
+    const at = block.questions.findIndex((_question, place) => fieldOf(block, place) === save.field);
+    if (save.field === own) {
+      setEnded(refusal);
+      if (!refusal) setAnswers(all);
+      setLoading(false);
+    } else if (at >= 0 && answer) {
+      const stored = refusal ? answer : { ...answer, words: save.words, note };
+      setAnswers((/** @type {Answer[]} */ old) => old.map((each, place) => (place === at ? stored : each)));
+    } else if (at >= 0 && isOutdated) read();
+  });
+  useLayoutEffect(() => {
+    if (isLoading) read();
+    function onVisibility() {
+      if (!document.hidden) read();
+      else for (const save of saves.state.items) sendNow(save, "delayed");
+    }
+    document.addEventListener("visibilitychange", onVisibility);
+    return () => document.removeEventListener("visibilitychange", onVisibility);
+  }, []);
+  return { answers, ended, isLoading };
+}
+
+/** @param {{block: Quiz, controls: Controls}} props */
+function Attempt({ block, controls }) {
+  const { answers, ended, isLoading } = useStored(block, controls.id);
+  useStore(saves);
+  const isHandingIn = useStore(outbox).items.some((item) => item.line && item.pressedOn === controls.id);
+  const entries = block.questions.map((question, at) => {
+    const [field, answer] = [fieldOf(block, at), answers[at]];
+    const save = saveOf(field);
+    const words = (save ?? answer).words;
+    return { question, number: at + 1, id: `quiz-${controls.id}-${at}`, field, answer, save, words };
+  });
+  // What is not saved can always be copied.
+  const shown = ended || isLoading ? entries.filter(({ save }) => save) : entries;
+  const isLocked = Boolean(ended) || isLoading || isHandingIn;
+  const intro = block.questions.some(({ isFinal }) => isFinal)
+    ? _("Check each answer to see the right one. After that you cannot change it.")
+    : _(
+        "Each answer is saved as you give it, and you can change it until you hand in. At the close, saved answers count.",
+      );
+  return html`
+    <div class="quiz">
+      ${!ended && html`<p class="field-hint" key=${isLoading}>${isLoading ? _("Loading…") : intro}</p>`}
+      ${shown.map(
+        (entry) =>
+          html`<${Field} key=${entry.id} entry=${entry} isLocked=${isLocked} quiz=${block} message=${controls.id} />`,
+      )}
+      <div class="quiz-end" hidden=${isLoading}>
+        <div role="alert">${ended}</div>
+        ${
+          ended
+            ? html`<div class="buttons"><${ReplyButton} button=${block.again} controls=${controls} /></div>`
+            : html`<${HandIn} entries=${entries} controls=${controls} isUnderWay=${isHandingIn} />`
+        }
+      </div>
+    </div>`;
+}
+
+/** @param {string} id of a question's element */
+function focusOn(id) {
+  const element = document.getElementById(id);
+  element?.scrollIntoView({ block: "nearest" });
+  /** @type {HTMLElement | null | undefined} */ (element?.querySelector("input, select, textarea"))?.focus();
+}
+
+/** @param {{entry: Entry, isLocked: boolean, quiz: Quiz, message: number}} props */
+function Field({ entry, isLocked, quiz, message }) {
+  const { question, number, id, field, answer, save, words } = entry;
+  const reason = save?.reason || saves.state.items.find((each) => each.field === field)?.reason;
+  return useMemo(() => {
+    const { kind, call, isFinal } = question;
+    const typing = /** @type {Record<string, number | undefined>} */ (TYPING_MILLISECONDS)[kind];
+    /** @type {(words: string, more?: Partial<Save>) => void} */
+    function change(changed, more = {}) {
+      if (isFinal && !changed.trim()) return discardSaves(field);
+      const isClosing = Math.abs(quiz.closesMs - Date.now()) < CLOSING_PERIOD_MILLISECONDS;
+      /** @type {Save} */
+      const next = {
+        field,
+        pressedOn: message,
+        call: `${call}:field=${kind}${isFinal ? ":step=show" : ""}`,
+        words: changed,
+        replaces: answer.revision,
+        status: isFinal ? "held" : typing ? "delayed" : "queued",
+        isText: kind === "essay",
+      };
+      addSave({ ...next, ...more }, isClosing ? CLOSING_MILLISECONDS : typing);
+    }
+    /** @type {(label: string, act: () => void) => unknown} */
+    function action(label, act) {
+      const onClick = () => {
+        focusOn(id); // the button disappears
+        act();
+      };
+      return html`<button type="button" class="action" onClick=${onClick}>${label}</button>`;
+    }
+    const isRefused = save?.status === "refused";
+    const isChecked = Boolean(answer.feedback) || (isFinal && save?.status === "queued");
+    const keep = () => change(words, { status: "queued", other: null });
+    const actions = isRefused
+      ? [
+          !isLocked && action(save.other ? _("Save this one instead") : _("Try again"), keep),
+          action(answer.words && !isLocked ? _("Use the saved answer") : _("Discard"), () =>
+            discardSaves(field),
+          ),
+        ]
+      : !isLocked && !isChecked && kind === "one" && words && action(_("Clear"), () => change(""));
+    const check = () => sendNow(saveOf(field), "held");
+    return html`
+      <fieldset id=${id} class="field quiz-question" aria-describedby=${question.hint ? `${id}-hint` : undefined}>
+        <legend>
+          <span class="quiz-number">${_("Question {number}", { number })} <span>${question.points}</span></span>
+          <div class="text"><${Spans} spans=${question.content} /></div>
+        </legend>
+        ${question.hint && html`<p id="${id}-hint" class="field-hint">${question.hint}</p>`}
+        <${INPUTS[kind]} question=${question} id=${id} words=${words} isLocked=${isLocked || isChecked}
+          isInvalid=${isRefused} onChange=${change} onLeave=${() => sendNow(saveOf(field), "delayed")} />
+        <div class="quiz-state">
+          <div id="${id}-mark" role="status"><${Mark} entry=${entry} reason=${reason} /></div>
+          ${actions}
+          ${
+            isFinal &&
+            html`<button type="button" class="button" aria-disabled=${save?.status !== "held"} onClick=${check}>
+              ${_("Check")}
+            </button>`
+          }
+        </div>
+        ${isRefused && save.other?.words && typing && html`<blockquote dir="auto">${save.other.words}</blockquote>`}
+      </fieldset>`;
+  }, [question, answer, words, save?.status, reason, isLocked]);
+}
+
+/** @param {{entry: Entry, reason: string | undefined}} props */
+function Mark({ entry: { save, answer }, reason }) {
+  if (save?.status === "refused")
+    return html`<p key="no" class="field-error">${_("Not saved: {reason}", { reason: reason ?? "" })}</p>`;
+  if (reason)
+    return html`<p key="later" class="field-error">${_("Not saved yet: {reason} I keep trying.", { reason })}</p>`;
+  if (save?.status === "held")
+    return html`<p key="held" class="field-hint">${_("Not saved until you check it")}</p>`;
+  if (save) return html`<p key="saving" class="field-hint">${icon("clock")}${_("Saving…")}</p>`;
+  if (answer.feedback) return html`<div class="text"><${Spans} spans=${answer.feedback} /></div>`;
+  return (
+    answer.words.trim() &&
+    html`<p key="saved" class="field-hint quiz-saved">${icon("check")}${_("Saved")} ${answer.note}</p>`
+  );
+}
+
+/**
+ * Asks first. The command names the revision of each answer, so the nodes hand in exactly those.
+ * @param {{entries: Entry[], controls: Controls, isUnderWay: boolean}} props
+ */
+function HandIn({ entries, controls, isUnderWay }) {
+  const [isAsking, setAsking] = useState(false);
+  const element = useRef(/** @type {HTMLElement | null} */ (null));
+  const hasAsked = useRef(false);
+  useEffect(() => {
+    if (hasAsked.current) element.current?.focus();
+    if (isAsking) element.current?.scrollIntoView({ block: "nearest" });
+    hasAsked.current ||= isAsking;
+  }, [isAsking]);
+  const unanswered = entries.filter(({ words }) => !words.trim());
+  const answered = entries.length - unanswered.length;
+  function ask() {
+    for (const { save } of entries) sendNow(save, "delayed");
+    hasAsked.current = true;
+    setAsking(true);
+  }
+  if (!isAsking) {
+    return html`
+      <div class="quiz-count">
+        <button ref=${element} type="button" class="button primary" onClick=${ask}>${_("Hand in")}</button>
+        <span key=${answered}>${_("{number} of {count} answered", { number: answered, count: entries.length })}</span>
+      </div>`;
+  }
+  const unsaved = entries.filter(({ save }) => save && (save.reason || save.status === "held"));
+  const isSaving = entries.some(({ save }) => save);
+  const isOff = isSaving || isUnderWay || answered === 0;
+  function handIn() {
+    if (isOff) return;
+    const revisions = entries.map(({ answer }) => answer.revision).join(" ");
+    controls.send(
+      commandLine([...entries[0].question.call.split(":"), ["step", "handin"], ["revisions", revisions]]),
+    );
+  }
+  /** @type {(label: string, named: Entry[]) => unknown} */
+  const numbers = (label, named) =>
+    named.length > 0 &&
+    html`<p class="quiz-numbers">${label} ${named.map(
+      ({ id, number }) => html`
+        <button type="button" class="button" aria-label=${_("Question {number}", { number })}
+          onClick=${() => focusOn(id)}>${number}</button>`,
+    )}</p>`;
+  let sentence = _("After that you cannot change your answers.");
+  if (unsaved.length > 0) sentence = _("You can hand in when all answers are saved.");
+  else if (isUnderWay) sentence = _("Handing in…");
+  else if (isSaving) sentence = _("Waiting until your answers are saved…");
+  else if (answered === 0) sentence = _("Answer at least one question before you hand in.");
+  return html`
+    <div ref=${element} class="quiz-ask" role="group" tabindex="-1" aria-label=${_("Hand in the quiz?")}>
+      <strong>${_("Hand in the quiz?")}</strong>
+      ${numbers(_("No answer:"), unanswered)}
+      ${numbers(
+        _("Pairs missing:"),
+        entries.filter(({ question, words }) => hasOpenItems(question, words)),
+      )}
+      ${numbers(_("Not saved:"), unsaved)}
+      <p role="status">${sentence}</p>
+      <div class="buttons">
+        <button type="button" class="button primary" aria-disabled=${isOff} onClick=${handIn}>${_("Hand in now")}</button>
+        <button type="button" class="button" onClick=${() => setAsking(false)}>${_("Keep working")}</button>
+      </div>
+    </div>`;
+}

@@ -1,0 +1,160 @@
+// Sends the commands of fields that save by themselves, such as those of a quiz. They are answered by a result
+// instead of a message. Each names the revision that it replaces, so it can be repeated, however late.
+
+import { exchange, RequestError, randomId } from "./api.js";
+import { backOff, chat, refresh } from "./chat.js";
+import { commandLine } from "./outbox.js";
+import { Store } from "./store.js";
+import { _ } from "./texts.js";
+
+/**
+ * @typedef {object} Save
+ * @property {string} field its name among all fields of the chat
+ * @property {number} pressedOn the message with the field
+ * @property {string} call the command as the data of a button
+ * @property {string} words the content of the field
+ * @property {number} replaces
+ * @property {"held" | "delayed" | "queued" | "refused"} status a held one waits for the user
+ * @property {boolean} [isText] the user would miss its words
+ * @property {boolean} [isRead] it only asks for what is stored
+ * @property {string} [id] of its request, once the server may have that
+ * @property {string} [reason] why it is not saved yet
+ * @property {Result["answer"]} [other] what was stored from elsewhere meanwhile
+ *
+ * @typedef {object} Result
+ * @property {string} refusal
+ * @property {boolean} [repeats]
+ * @property {{words: string, revision: number} | null} [answer]
+ */
+
+/** `done` is the last save that has got a result. A field has at most one save on its way, and one behind it. */
+export const saves = new Store({
+  items: /** @type {Save[]} */ ([]),
+  done: /** @type {{save: Save, result: Result} | null} */ (null),
+});
+
+let isSending = false;
+
+/**
+ * The save with the field's latest content.
+ * @param {string} field
+ */
+export function saveOf(field) {
+  return saves.state.items.findLast((each) => each.field === field);
+}
+
+/**
+ * Takes the place of the field's save that is not on its way. A conflict stays until `save.other` is null.
+ * @param {Save} save
+ * @param {number} [milliseconds] after which a delayed one is sent; further changes do not put that off
+ */
+export function addSave(save, milliseconds = 0) {
+  const last = saveOf(save.field);
+  if (last && !last.id) {
+    const isConflict = last.other && save.other === undefined;
+    const wasDelayed = last.status === "delayed";
+    const changes = isConflict ? { words: save.words } : { reason: "", ...save };
+    // The field may have got a newer revision since the user began to write.
+    const replaces = last.status === "refused" && !isConflict ? save.replaces : last.replaces;
+    Object.assign(last, changes, { replaces });
+    if (last.status === "delayed" && !wasDelayed) setTimeout(() => sendNow(last, "delayed"), milliseconds);
+    return replaceSaves(saves.state.items);
+  }
+  if (save.status === "delayed") setTimeout(() => sendNow(save, "delayed"), milliseconds);
+  replaceSaves([...saves.state.items, save]);
+}
+
+/**
+ * @param {Save | undefined} save
+ * @param {Save["status"][]} statuses those in which it is sent
+ */
+export function sendNow(save, ...statuses) {
+  if (!save || !statuses.includes(save.status)) return;
+  Object.assign(save, { status: "queued", reason: "" });
+  replaceSaves(saves.state.items);
+}
+
+/** @param {string} field */
+export function discardSaves(field) {
+  replaceSaves(saves.state.items.filter((each) => each.field !== field));
+}
+
+/**
+ * Continues the saves of a tab that was closed or reloaded.
+ * @param {Save[]} left
+ */
+export function resumeSaves(left) {
+  for (const save of left) if (save.status === "delayed") save.status = "queued";
+  if (left.length > 0) replaceSaves([...left, ...saves.state.items]);
+}
+
+/** @param {Save[]} items */
+export function replaceSaves(items) {
+  saves.set({ items: [...items] });
+  void sendAll();
+}
+
+async function sendAll() {
+  if (isSending) return;
+  isSending = true;
+  const next = () => saves.state.items.find(({ status }) => status === "queued");
+  try {
+    for (let save = next(); save; save = next()) {
+      const result = await deliver(save);
+      if (result) settle(save, result);
+    }
+  } finally {
+    isSending = false;
+  }
+}
+
+/**
+ * Repeats the request until its outcome is certain, or the save is gone.
+ * @param {Save} save
+ * @returns {Promise<Result | undefined>}
+ */
+async function deliver(save) {
+  const { call, replaces, words, pressedOn } = save;
+  const line = commandLine([...call.split(":"), ["replaces", `${replaces}`], ...(words ? [[words]] : [])]);
+  const { owner, limits } = chat.state;
+  const count = [...line].length - limits.textCharacters;
+  if (count > 0) return { refusal: _("The text is too long by {count} characters.", { count }) };
+  for (let failures = 0; saves.state.items.includes(save); ) {
+    save.id ??= randomId();
+    try {
+      const { status, body } = await exchange("api/messages", {
+        body: { id: save.id, owner, line, pressedOn },
+      });
+      if (status === 202) continue;
+      if (body.reset) await refresh();
+      if (body.result === null) return { refusal: _("See the last message of the chat.") };
+      if (body.result && !body.result.repeats) return body.result;
+      // The server does not keep a result, and handles an id only once.
+      save.id = randomId();
+      if (body.result) throw new RequestError(body.result.refusal, 503);
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+      if (error.status === 401 || error.status === 409) await refresh();
+      if (!error.isOutage) return { refusal: error.message };
+      save.reason = error.message;
+      saves.set({});
+      await backOff(failures++, error);
+    }
+  }
+}
+
+/**
+ * @param {Save} save
+ * @param {Result} result
+ */
+function settle(save, result) {
+  const { items } = saves.state;
+  if (!items.includes(save)) return;
+  const latest = saveOf(save.field) ?? save;
+  const { refusal, answer } = result;
+  const stays = refusal && !save.isRead && (latest === save || answer);
+  if (stays) Object.assign(latest, { status: "refused", reason: refusal, other: answer, id: undefined });
+  else latest.replaces = answer?.revision ?? save.replaces;
+  const left = items.filter((each) => each !== save || (stays && each === latest));
+  saves.set({ items: left, done: { save, result } });
+}

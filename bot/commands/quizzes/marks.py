@@ -1,0 +1,107 @@
+"""What a student reads about their answers: after each one, and when the attempt is finished."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from bot.chat import Chat
+from bot.client import Assignment, Quiz, QuizAnswer, QuizQuestion
+from bot.commands.assignments import sent_earlier
+from bot.commands.quizzes import undecided_texts
+from bot.commands.routing import menu_button
+from bot.commands.submissions.submissions import essays_wait, grade_of
+from bot.core.blocks import Badge, Listing, Row, Tone
+from bot.core.i18n import AnyText, _
+from bot.core.messages import Reply
+from bot.core.richtext import Text, lines
+from bot.quiz_formats.display import (
+    explanation_lines,
+    fill_in,
+    given_answer,
+    in_a_row,
+    question_excerpt,
+    right_answer,
+)
+from bot.replies import button, card
+from bot.replies.grade_lines import OUTDONE, essay_points, grade_points
+
+
+def answer_remark(quiz: Quiz, answer: QuizAnswer) -> Text:
+    """What was stored and, in a practice quiz, whether it is right."""
+    question = quiz.questions[answer.question]
+    given = given_answer(question, answer)
+    if not quiz.right_answers or answer.right is None:
+        remark = fill_in(_("Saved: {answer}", answer="{answer}"), answer=given)
+    elif answer.right:
+        remark = fill_in(_("Right: {answer}", answer="{answer}"), answer=given)
+    else:
+        sentence = (
+            _("Partly right: {answer}. Right: {right}", answer="{answer}", right="{right}")
+            if answer.right_pairs
+            else _("Wrong: {answer}. Right: {right}", answer="{answer}", right="{right}")
+        )
+        remark = fill_in(sentence, answer=given, right=right_answer(question))
+    return lines(remark, *explanation_lines(question)) if quiz.is_final(answer.question) else remark
+
+
+async def result_card(
+    chat: Chat,
+    assignment: Assignment,
+    quiz: Quiz,
+    remarks: Sequence[Text | AnyText],
+    receipts: Sequence[AnyText] = (),
+) -> Reply:
+    answers = {answer.question: answer for answer in (*quiz.drafts, *quiz.answers)}
+    headline = assignment.label
+    # An instructor may have changed it.
+    grade = await grade_of(chat, quiz.submission_id) if quiz.finished else None
+    if grade is not None:
+        headline = f"{headline}, {grade_points(grade)}"
+        remarks = [*remarks, *essay_points(grade), *([OUTDONE] if grade.outdone else [])]
+    if quiz.finished and (grade is None or assignment.past_due):
+        submission = await chat.lms.submission(quiz.submission_id)
+        remarks = [*remarks, *([] if grade else essays_wait(submission, for_staff=False))]
+        remarks += sent_earlier.details(submission, chat.calendar) if submission.if_accepted else []
+    shown = (quiz.finished and not quiz.marks_wait) or quiz.right_answers
+    reviewed = [
+        _marked_row(place, question, answers.get(place))
+        for place, question in enumerate(quiz.questions)
+        if shown
+    ]
+    hidden = (
+        []
+        if quiz.right_answers or not quiz.finished or all(q.essay or q.opinion for q in quiz.questions)
+        else [_("The right answers follow when the quiz has closed for everybody.")]
+    )
+    buttons = [menu_button("grades"), menu_button("assignments")]
+    if quiz.finished and assignment.can_hand_in:
+        buttons.insert(0, button(_("Try again"), "quiz", assignment.id, f"question=1/{quiz.attempt}"))
+    if quiz.open_question and not assignment.is_open:
+        buttons.append(undecided_texts.again_button(quiz))
+    reply = card(headline, *remarks, Listing(reviewed), *hidden, *receipts, buttons=buttons)
+    return replace(reply, next_message="")
+
+
+def _marked_row(place: int, question: QuizQuestion, answer: QuizAnswer | None) -> Row:
+    """One question with the student's answer and, if it is shown, the right one."""
+    body = [question_excerpt(question)]
+    if answer is not None:
+        body.append(in_a_row(_("Your answer:"), given_answer(question, answer)))
+    if (right := right_answer(question)).plain and not (answer and answer.right):
+        body.append(in_a_row(_("Right answer:"), right))
+    title = _("Question {number}", number=place + 1)
+    return Row(title, badge=_mark(question, answer), body=lines(*body, *explanation_lines(question)))
+
+
+def _mark(question: QuizQuestion, answer: QuizAnswer | None) -> Badge | None:
+    if answer is None:
+        return Badge(_("No answer"), Tone.WARNING)
+    if answer.right is None:
+        return None
+    if answer.right:
+        return Badge(_("Right"), Tone.GOOD)
+    if answer.right_pairs:
+        share = _("{right} of {count} pairs", right=answer.right_pairs, count=len(question.items))
+        return Badge(share, Tone.WARNING)
+    return Badge(_("Wrong"), Tone.BAD)

@@ -1,0 +1,273 @@
+"""A quiz as one page with fields, for the browser. `page/quiz.js` draws it.
+
+Each field sends `/quiz … field=KIND replaces=REVISION ANSWER`, and gets a result instead of a message. The
+kind says how to read the answer, so that saving needs no read.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from enum import Enum
+from string import ascii_lowercase
+
+from bot.arguments import assignment_rules
+from bot.chat import Chat
+from bot.client import Assignment, LmsError, Quiz, QuizAnswer, QuizQuestion
+from bot.commands.quizzes.marks import answer_remark
+from bot.commands.quizzes.text_answers import answer_call, present_answers
+from bot.core.blocks import Facts
+from bot.core.command import BadValue
+from bot.core.i18n import AnyText, _, decimal
+from bot.core.known_passwords import MASK
+from bot.core.messages import Button, Reply
+from bot.core.richtext import Block, Text, lines, plain
+from bot.quiz_formats.display import (
+    OPINION,
+    choices_by_item,
+    in_a_row,
+    points_of,
+    question_excerpt,
+    question_text,
+)
+from bot.quiz_formats.markdown import formatted
+from bot.quiz_formats.typed_answers import parse_answer_number, parse_text, without_backticks
+from bot.replies import button, card
+from protos.limits import QUIZ_TEXT_CHARACTERS_MAX, essay_characters_max
+
+READ = "read"
+"""In place of a kind: the page asks for the stored answers."""
+NO_CHOICE = "-"
+_LETTERS = re.compile(r"[a-z-](?: [a-z-])*")
+
+
+class Kind(Enum):
+    """The answer to the first three is letters, as in "a c". That to PAIRS has one for each item, or
+    NO_CHOICE."""
+
+    ONE = "one"
+    SEVERAL = "several"
+    PAIRS = "pairs"
+    NUMBER = "number"
+    LINE = "line"
+    ESSAY = "essay"
+
+
+FIELDS = frozenset({READ, *(each.value for each in Kind)})
+
+
+@dataclass(frozen=True, slots=True)
+class Question:
+    """It has no field for a key."""
+
+    call: str
+    kind: Kind
+    content: Text
+    points: str
+    hint: str
+    choices: Sequence[Text]
+    items: Sequence[Text]
+    unit: str
+    characters_max: int
+    is_final: bool
+    """The answer is sent by a button, and the right one follows."""
+
+
+@dataclass(frozen=True, slots=True)
+class Answer:
+    words: str = ""
+    """As the field sends it."""
+    revision: int = 0
+    feedback: Text | None = None
+    """Only for an answer that can no longer be changed."""
+
+
+@dataclass(frozen=True, slots=True)
+class QuizPage(Block):
+    quiz: str
+    attempt: int
+    questions: Sequence[Question]
+    answers: Sequence[Answer]
+    closes_ms: int
+    again: Button
+    """Shows the quiz as it is now. A client without blocks gets it question by question."""
+    overview: Text
+
+    @property
+    def text(self) -> Text:
+        return self.overview
+
+
+@dataclass(frozen=True, slots=True)
+class Stored:
+    """The result of READ. With a refusal, the page takes no more answers."""
+
+    answers: Sequence[Answer]
+
+
+@dataclass(frozen=True, slots=True)
+class Saved:
+    """The result of a field's command. Without a refusal, a majority of the nodes has the answer."""
+
+    answer: Answer | None = None
+    """The stored answer. With a refusal, it is one from elsewhere."""
+    note: str = ""
+    repeats: bool = False
+    """The page should send the command again."""
+    is_outdated: bool = False
+    """The page needs the result of READ."""
+
+
+def page_card(assignment: Assignment, quiz: Quiz, about: Facts, remarks: Sequence[Text | AnyText]) -> Reply:
+    again = button(_("Open the quiz again"), "quiz", assignment.id)
+    page = QuizPage(
+        assignment.id,
+        quiz.attempt,
+        [_question(assignment, quiz, place) for place in range(len(quiz.questions))],
+        _answers(quiz),
+        int(1000 * (assignment.closes or assignment.due).timestamp()),
+        again,
+        lines(
+            *(in_a_row(f"{at}.", question_excerpt(each)) for at, each in enumerate(quiz.questions, start=1))
+        ),
+    )
+    # A message in the box answers no question.
+    return replace(card(assignment.label, about, *remarks, page, buttons=[again]), next_message="")
+
+
+def _question(assignment: Assignment, quiz: Quiz, place: int) -> Question:
+    question = quiz.questions[place]
+    essays = sum(each.essay for each in quiz.questions)
+    hints = [
+        *([str(OPINION)] if question.opinion else []),
+        *([_("Choose all that apply.")] if question.choose_all else []),
+        *([_("Capitals matter.")] if question.match_case else []),
+    ]
+    return Question(
+        answer_call(assignment, place, quiz.attempt),
+        _kind_of(question),
+        question_text(question),
+        points_of(question),
+        " ".join(hints),
+        [*map(formatted, question.choices)],
+        [*map(formatted, question.items)],
+        question.unit,
+        essay_characters_max(essays) if question.essay else QUIZ_TEXT_CHARACTERS_MAX,
+        quiz.is_final(place),
+    )
+
+
+def _kind_of(question: QuizQuestion) -> Kind:
+    if question.choices:
+        return Kind.PAIRS if question.items else Kind.SEVERAL if question.choose_all else Kind.ONE
+    return Kind.ESSAY if question.essay else Kind.LINE if question.short_text else Kind.NUMBER
+
+
+def _answers(quiz: Quiz) -> list[Answer]:
+    """One for each question of the unfinished attempt."""
+    found = [Answer()] * len(quiz.questions)
+    revisions = quiz.revisions
+    for place, answer in () if quiz.finished else present_answers(quiz).items():
+        is_final = quiz.is_final(place) and answer in quiz.answers
+        feedback = answer_remark(quiz, answer) if is_final else None
+        found[place] = Answer(_words_of(answer), revisions[place], feedback)
+    return found
+
+
+def _words_of(answer: QuizAnswer) -> str:
+    letters = (NO_CHOICE if at is None else ascii_lowercase[at] for at in choices_by_item(answer))
+    return answer.text or decimal(answer.number) or " ".join(letters)
+
+
+async def use_field(
+    chat: Chat, quiz_id: str, asked: Sequence[int], field: str, replaces: int, words: str, *, checks: bool
+) -> Reply:
+    """Saves the answer of a field, or clears it if there are no words. `checks`: adds the feedback."""
+    try:
+        if field == READ:
+            return await _stored(chat, quiz_id, asked)
+        return await _save(chat, quiz_id, asked, Kind(field), replaces, words, checks=checks)
+    except BadValue as bad:
+        return _refusal(str(bad), Saved())
+    except LmsError as error:
+        if error.code == "UNAUTHENTICATED":
+            raise
+        if error.code in {"UNAVAILABLE", "UNKNOWN"}:
+            return _refusal(_("The course servers do not answer."), Saved(repeats=True))
+        why = chat.calendar.reread(str(error.message), chat.calendar.absolute)
+        return _refusal(why, Saved(is_outdated=error.code in {"FAILED_PRECONDITION", "ABORTED"}))
+
+
+def _refusal(why: AnyText, result: Saved | Stored) -> Reply:
+    return Reply(plain(why), refused=True, result=result)
+
+
+async def _stored(chat: Chat, quiz_id: str, asked: Sequence[int]) -> Reply:
+    _place, attempt, *version = asked
+    assignment, quiz = await chat.lms.assignment(quiz_id), await chat.lms.quiz(quiz_id)
+    if attempt != quiz.attempt:
+        return _refusal(_("This attempt is handed in."), Stored(()))
+    if why_not := assignment_rules.refusal(assignment, chat.calendar):
+        return _refusal(why_not, Stored(()))
+    if version != [assignment.version]:
+        return _refusal(_("The quiz has changed. Your saved answers are kept."), Stored(()))
+    return Reply(plain(_("Your saved answers are kept.")), result=Stored(_answers(quiz)))
+
+
+async def _save(
+    chat: Chat, quiz_id: str, asked: Sequence[int], kind: Kind, replaces: int, words: str, *, checks: bool
+) -> Reply:
+    """Raises BadValue, LmsError."""
+    place, attempt, *version = asked
+    is_empty = not (words.replace(NO_CHOICE, "") if kind is Kind.PAIRS else words).strip()
+    given = QuizAnswer() if is_empty else await _parsed(chat, quiz_id, place, kind, words)
+    try:
+        receipt = await chat.lms.answer_quiz(
+            chat.request_id,
+            quiz_id,
+            attempt,
+            place,
+            given.choices,
+            given.number,
+            version[0] if version else None,
+            given.text,
+            replaces=replaces,
+            clear=is_empty,
+            open_items=given.open_items,
+        )
+    except LmsError as error:
+        if error.reason != "ANSWER_CHANGED":
+            raise
+        return _refusal(error.message, Saved(await _stored_answer(chat, quiz_id, place)))
+    answer = Answer(revision=0 if is_empty else receipt.index)
+    result = Saved(await _stored_answer(chat, quiz_id, place) if checks else answer)
+    if MASK in words and MASK not in chat.incoming.text:
+        note = _("{mask} is stored in place of a password. Put an example between backticks.", mask=MASK)
+        result = replace(result, note=note)
+    return Reply(plain(_("Saved.")), result=result)
+
+
+async def _stored_answer(chat: Chat, quiz_id: str, place: int) -> Answer:
+    return _answers(await chat.lms.quiz(quiz_id))[place]
+
+
+async def _parsed(chat: Chat, quiz_id: str, place: int, kind: Kind, words: str) -> QuizAnswer:
+    """Raises BadValue. The nodes check whether the answer fits the question."""
+    if kind is Kind.ESSAY:
+        return QuizAnswer(text=words)
+    if kind is Kind.LINE:
+        return QuizAnswer(text=without_backticks(parse_text(words)))
+    if kind is Kind.NUMBER:
+        try:
+            return QuizAnswer(number=parse_answer_number(words, ""))
+        except BadValue:
+            units = [each.unit for each in (await chat.lms.quiz(quiz_id)).questions[place : place + 1]]
+            return QuizAnswer(number=parse_answer_number(words, "".join(units)))
+    if not _LETTERS.fullmatch(words):
+        raise BadValue(_("Type the letters of your choices, for example: a c"))
+    letters = words.split()
+    return QuizAnswer(
+        choices=tuple(ascii_lowercase.index(each) for each in letters if each != NO_CHOICE),
+        open_items=tuple(at for at, each in enumerate(letters) if each == NO_CHOICE),
+    )

@@ -1,0 +1,101 @@
+"""The commands that the fields of a quiz's page send, and their results."""
+
+from __future__ import annotations
+
+import json
+import secrets
+
+import pytest
+
+from bot.client import LmsError
+from bot.client.quizzes import QuizCalls
+from bot.core.parser import quote
+from protos import limits
+from tests.bot.web.client import Json, Page, text_of
+
+QUESTIONS = """Who leads?
+- one
+* two
+> Hidden reason.
+
+Which word?
+= hiddenword
+
+How many?
+= 4711
+
+Why?
+[essay]"""
+
+
+async def opened(room, questions: str = QUESTIONS, options: str = "") -> tuple[Page, Json]:
+    grace = await room.open("grace")
+    await grace.say(f"/newquiz Raft +7d {options}", files=[await grace.upload("q.txt", questions.encode())])
+    await grace.press("Confirm")
+    ada = await room.open("ada")
+    return ada, await ada.say("/quiz Raft", blocks=True)
+
+
+async def send(page: Page, message: Json, place: int, rest: str) -> Json:
+    (block,) = (each for each in message["blocks"] if each["kind"] == "QuizPage")
+    line = f"/{block['questions'][place]['call'].replace(':', ' ')} {rest}"
+    body = {"id": secrets.token_hex(8), "owner": page.chat["owner"], "line": line, "pressedOn": message["id"]}
+    result: Json = (await page.request("POST", "api/messages", json=body))["result"]
+    return result
+
+
+async def test_a_save_adds_no_message_and_shows_no_key(room) -> None:
+    ada, page = await opened(room)
+    results = [await send(ada, page, 0, "field=one a"), await send(ada, page, 1, "field=line word")]
+    results.append(await send(ada, page, 0, "field=read"))
+    assert [each["words"] for each in results[-1]["answers"]] == ["a", "word", "", ""]
+    await ada.load()
+    assert ada.last["id"] == page["id"]
+    shown = json.dumps([results, page["blocks"], page["spans"]]).lower()
+    assert not [key for key in ("hidden", '4711"', "right", "wrong") if key in shown]
+
+
+@pytest.mark.slow
+async def test_a_message_beside_the_page_is_an_answer_only_after_a_press(room) -> None:
+    ada, page = await opened(room)
+    await ada.say("b", blocks=True)
+    assert "Not saved yet" in text_of(await ada.say("Any two majorities share a server.", blocks=True))
+    assert not any(each["words"] for each in (await send(ada, page, 0, "field=read"))["answers"])
+
+
+async def test_a_practice_page_shows_a_key_only_with_its_final_answer(room) -> None:
+    ada, page = await opened(room, options="practice=yes")
+    assert "idden" not in json.dumps(page)
+    checked = (await send(ada, page, 0, "field=one step=show a"))["answer"]
+    assert "".join(each["text"] for each in checked["feedback"]) == "Wrong: one. Right: two\n> Hidden reason."
+    assert (await send(ada, page, 0, f"field=one replaces={checked['revision']} b"))["refusal"]
+    assert "hiddenword" not in json.dumps(await send(ada, page, 0, "field=read"))
+
+
+async def test_an_answer_is_not_called_saved_without_a_majority(room, monkeypatch) -> None:
+    ada, page = await opened(room)
+
+    async def refuse(*_arguments: object, **_options: object) -> None:
+        raise LmsError("UNAVAILABLE", "NO_QUORUM", "No majority.")
+
+    with monkeypatch.context() as patch:
+        patch.setattr(QuizCalls, "answer_quiz", refuse)
+        result = await send(ada, page, 0, "field=one a")
+    assert (result["repeats"], result["answer"]) == (True, None)
+    assert result["refusal"]
+
+
+@pytest.mark.slow
+async def test_a_quiz_at_its_limits_is_one_page(room) -> None:
+    choices = "".join(
+        f"{'-' if at else '*'} {at:02} {'word ' * 39}\n" for at in range(limits.QUIZ_CHOICES_MAX)
+    )
+    questions = "".join(f"{'Why ' * 240}{at}?\n{choices}\n" for at in range(limits.QUIZ_QUESTIONS_MAX - 1))
+    ada, page = await opened(room, f"{questions}Why?\n[essay]")
+    essay = "Long. " * 3_300
+    assert not (await send(ada, page, 48, "field=one l"))["refusal"]
+    assert not (await send(ada, page, 49, f"field=essay {quote(essay)}"))["refusal"]
+    assert [each["words"] for each in (await send(ada, page, 0, "field=read"))["answers"][48:]] == [
+        "l",
+        essay,
+    ]
