@@ -7,6 +7,7 @@ from dataclasses import replace
 from bot.client import Announcement, Assignment, Event, Material, Query
 from bot.commands.questions.answers import answer_text, unfinished_answer
 from bot.commands.routing import Notice, menu_button
+from bot.core.blocks import facts
 from bot.core.dates import Calendar
 from bot.core.i18n import _
 from bot.core.messages import Opens, Reply, Topic
@@ -59,7 +60,7 @@ def _due_soon(assignment: Assignment, calendar: Calendar) -> Reply | None:
     if assignment.is_late_at(calendar.now()):
         return None
     headline = _("{assignment} is due within a day", assignment=quoted(assignment.title))
-    due = _("Due {when}", when=calendar.due(assignment.due))
+    due = lines(facts((_("Due"), calendar.due(assignment.due))))
     return as_message(Notice(headline, due, button(_("Hand in"), "submit", assignment.id)))
 
 

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from datetime import datetime, timedelta
 
 from bot.client import Assignment, Event, Extension, TestRun, Trial
 from bot.commands.routing import Notice, notifications
 from bot.core.dates import Calendar
 from bot.core.i18n import ngettext
-from bot.core.messages import AMBIGUOUS, NOTIFICATION_MARK, Button, Reply
+from bot.core.messages import AMBIGUOUS, NOTIFICATION_MARK, Button, Reply, Weight
 from bot.core.richtext import Span, Text, bold, join, lines, plain
 from protos import lms_pb2
 from protos.shared.topics import TOPIC_OF_EVENT
@@ -73,7 +74,9 @@ def digest(messages: Sequence[Reply]) -> Reply:
     rows = list(dict.fromkeys(row for each in messages for row in each.buttons))
     on_replies = {each.on_reply for each in messages if each.on_reply}
     on_reply = on_replies.pop() if len(on_replies) == 1 else AMBIGUOUS
-    return Reply(join((title, *texts), "\n\n"), tuple(rows[:DIGEST_BUTTONS_MAX]), on_reply=on_reply)
+    reply = Reply(join((title, *texts), "\n\n"), tuple(rows[:DIGEST_BUTTONS_MAX]), on_reply=on_reply)
+    # None of several notifications is the next step.
+    return reply.changing_buttons(lambda each: replace(each, weight=Weight.PLAIN))
 
 
 def _without_mark(text: Text) -> Text:

@@ -13,6 +13,7 @@ from zoneinfo import ZoneInfo
 from bot.client import Assignment, LmsClient, LmsError
 from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.routing import menu_button
+from bot.core.blocks import Badge, Listing, Row, Tone
 from bot.core.chat_state import Session, Settings, using_locale
 from bot.core.dates import Calendar, elapsed
 from bot.core.i18n import _, ngettext
@@ -88,16 +89,18 @@ def overview(assignments: Sequence[Assignment], role: Role, calendar: Calendar) 
         "{count} assignment is due this week", "{count} assignments are due this week", len(due)
     )
     title = join((f"{NOTIFICATION_MARK} ", bold(headline if due else _("Nothing is due this week"))))
-    shown = [_line(each, role, calendar) for each in due[:ASSIGNMENTS_MAX]]
+    shown = [_row(each, role, calendar) for each in due[:ASSIGNMENTS_MAX]]
     buttons = [*(open_button(each) for each in due[:ASSIGNMENTS_MAX]), menu_button("assignments")]
-    text = lines(title, *shown, *and_more(len(due) - len(shown)))
+    text = lines(title, Listing(shown), *and_more(len(due) - len(shown)))
     return resolved(Reply(text, tuple((button,) for button in buttons)))
 
 
-def _line(assignment: Assignment, role: Role, calendar: Calendar) -> str:
-    title, due = assignment.label, calendar.absolute(assignment.due)
-    if assignment.rules.on_paper:
-        return _("{title}, on paper, {when}", title=title, when=due)
-    if role is Role.STUDENT and assignment.submissions:
-        return _("{title}, due {due}; handed in", title=title, due=due)
-    return _("{title}, due {due}", title=title, due=due)
+def _row(assignment: Assignment, role: Role, calendar: Calendar) -> Row:
+    on_paper = assignment.rules.on_paper
+    is_handed_in = role is Role.STUDENT and assignment.submissions and not on_paper
+    return Row(
+        assignment.label,
+        when=calendar.when(assignment.due, _("on paper,") if on_paper else _("due")),
+        badge=Badge(_("Handed in"), Tone.GOOD) if is_handed_in else None,
+        button=open_button(assignment),
+    )

@@ -242,6 +242,12 @@ def text_arg(
     )
 
 
+def has_words(words: str, *texts: str) -> bool:
+    """Whether each of the words that somebody searches for is in one of the texts."""
+    text = " ".join(texts).casefold()
+    return all(word in text for word in words.casefold().split())
+
+
 def fixed_choices(labels: Mapping[str, LazyText]) -> Callable[[object, Values], Awaitable[list[Choice]]]:
     """The buttons of a question that are the same in every chat. `labels` has a label for each answer."""
 

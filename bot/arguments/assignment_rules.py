@@ -8,6 +8,7 @@ from datetime import datetime, timedelta
 from bot import arguments
 from bot.client import Access, Assignment, AssignmentRules, LatePolicy, RubricLine
 from bot.core import phrases
+from bot.core.blocks import FactPair
 from bot.core.command import BadValue
 from bot.core.dates import Calendar
 from bot.core.i18n import N_, LazyText, LazyTimeZone, _, ngettext, percentage
@@ -84,64 +85,67 @@ LATE_DAYS = arguments.number_option(
 )
 
 
-def describe_rules(rules: AssignmentRules, due: datetime, calendar: Calendar) -> list[str]:
-    """One line for each rule. The opening date is left out once it has passed."""
-    lines = []
+def main_facts(maximum: int, due: datetime, rules: AssignmentRules, calendar: Calendar) -> list[FactPair]:
+    """The dates and the points. `maximum` is in hundredths of a point."""
+    return [opening_fact(rules, calendar), due_fact(due, rules, calendar), points_fact(maximum)]
+
+
+def opening_fact(rules: AssignmentRules, calendar: Calendar) -> FactPair:
+    """It has no value once the date has passed."""
     opens = opens_later(rules, calendar.now())
-    if opens is not None:
-        lines.append(_("Opens {when}", when=calendar.due(opens)))
-    lines += (
-        [_("On paper: nothing is handed in here")] if rules.on_paper else _late_work(rules, due, calendar)
-    )
-    if rules.attempts_max:
-        lines.append(ngettext("{count} attempt", "{count} attempts", rules.attempts_max))
+    return _("Opens"), calendar.due(opens) if opens else None
+
+
+def due_fact(due: datetime, rules: AssignmentRules, calendar: Calendar) -> FactPair:
+    return _("Takes place") if rules.on_paper else _("Due"), calendar.due(due)
+
+
+def points_fact(maximum: int) -> FactPair:
+    return _("Points"), phrases.format_points(maximum)
+
+
+def rule_facts(rules: AssignmentRules, due: datetime, calendar: Calendar, questions: int) -> list[FactPair]:
+    """`questions` is their number, if it is a quiz."""
+    return [
+        (_("Quiz"), ngettext("{count} question", "{count} questions", questions) if questions else None),
+        (_("On paper"), _("nothing is handed in here"))
+        if rules.on_paper
+        else (_("Late work"), _late_work(rules, due, calendar)),
+        (_("Late penalty"), _late_policy(rules.late) if rules.late else None),
+        (_("Free late days"), _late_days_limit(rules.late_days_max)),
+        (_("Attempts"), _attempts(rules)),
+        (_("Rubric"), ", ".join(f"{line.criterion} {line.points}" for line in rules.rubric)),
+    ]
+
+
+def _attempts(rules: AssignmentRules) -> str:
     if rules.best_attempt:
-        lines.append(_("The best attempt counts"))
-    if rules.late is not None:
-        lines.append(_late_policy(rules.late))
-    if rules.late_days_max is not None:
-        lines.append(_late_days_limit(rules.late_days_max))
-    if rules.rubric:
-        criteria = ", ".join(f"{line.criterion} {line.points}" for line in rules.rubric)
-        lines.append(_("Rubric: {rubric}", rubric=criteria))
-    return lines
+        return _("{attempts}; the best one counts", attempts=rules.attempts_max or _("any number"))
+    return str(rules.attempts_max or "")
 
 
-def points_and_date(maximum: int, due: datetime, rules: AssignmentRules, calendar: Calendar) -> str:
-    """`maximum`: in hundredths of a point."""
-    when = calendar.due(due)
-    if rules.on_paper:
-        return ngettext("{count} point, {when}", "{count} points, {when}", maximum / 100, when=when)
-    return ngettext("{count} point, due {due}", "{count} points, due {due}", maximum / 100, due=when)
+def _late_days_limit(days: int | None) -> str:
+    if days is None:
+        return ""
+    return _("at most {count}", count=days) if days else _("cannot be spent on it")
 
 
-def date_line(assignment: Assignment, calendar: Calendar) -> str:
-    when = calendar.due(assignment.due)
-    return _("On paper, {when}", when=when) if assignment.rules.on_paper else _("Due {when}", when=when)
-
-
-def _late_days_limit(days: int) -> str:
-    if not days:
-        return _("Free late days cannot be spent on it")
-    return ngettext("At most {count} free late day", "At most {count} free late days", days)
-
-
-def _late_work(rules: AssignmentRules, due: datetime, calendar: Calendar) -> list[str]:
+def _late_work(rules: AssignmentRules, due: datetime, calendar: Calendar) -> str:
     cutoff = rules.cutoff
     if cutoff is None:
-        return [] if rules.late else [_("Late work is accepted without penalty")]
+        return "" if rules.late else _("accepted without penalty")
     when = calendar.until(cutoff)
     if cutoff <= due:
-        return [_("Late work is not accepted")]
+        return _("not accepted")
     if calendar.is_past(cutoff):
-        return [_("Late work was accepted until {when}", when=when)]
+        return _("was accepted until {when}", when=when)
     if rules.late is None:
-        return [_("Late work is accepted until {when}, without penalty", when=when)]
-    return [_("Late work is accepted until {when}", when=when)]
+        return _("accepted until {when}, without penalty", when=when)
+    return _("accepted until {when}", when=when)
 
 
 def _late_policy(policy: LatePolicy) -> str:
-    penalty = _("Late penalty: {percent} of the points", percent=percentage(policy.percent))
+    penalty = _("{percent} of the points", percent=percentage(policy.percent))
     penalty = f"{penalty} {_for_every(policy.interval)}"
     if not policy.minimum_percent:
         return penalty

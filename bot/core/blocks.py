@@ -153,7 +153,21 @@ class InPanel(Block):
         return self.content
 
 
-def facts(*pairs: tuple[AnyText, Content | None]) -> Facts:
+@dataclass(frozen=True, slots=True)
+class Attached(Block):
+    """The names of the reply's files. A page leaves them out, because it draws the files."""
+
+    names: Sequence[str]
+
+    @property
+    def text(self) -> Text:
+        return lines(*self.names)
+
+
+FactPair = tuple[AnyText, Content | None]
+
+
+def facts(*pairs: FactPair) -> Facts:
     """Labels and their values. A pair without a value is left out."""
     values = ((str(label), join((value,))) for label, value in pairs if value is not None)
     return Facts([Fact(label, value) for label, value in values if value.plain])

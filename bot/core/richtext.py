@@ -78,6 +78,10 @@ class Text:
 
     parts: tuple[Span | Block, ...] = ()
 
+    def __hash__(self) -> int:
+        """A block can have lists, which have no hash."""
+        return hash(self.spans)
+
     def __add__(self, other: Text) -> Text:
         return Text(self.parts + other.parts)
 
@@ -118,6 +122,10 @@ def italic(text: AnyText) -> Text:
 
 def code(text: AnyText, language: str = "") -> Text:
     return Text((Span(str(text), Style.CODE, language),))
+
+
+def link(words: AnyText, address: str) -> Text:
+    return Text(tuple(Span(text, Style.LINK, address) for text in (str(words), f" ({address})")))
 
 
 def with_formulas(text: str) -> Text:

@@ -10,7 +10,7 @@ from bot import arguments
 from bot.chat import Chat
 from bot.client import File, LmsError, Part, Receipt, Window
 from bot.core import phrases
-from bot.core.blocks import Search, row_buttons
+from bot.core.blocks import Attached, Search, row_buttons
 from bot.core.command import Arg, BadValue, Option
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import (
@@ -44,6 +44,7 @@ NAME_SEARCH = Option(
     N_("Whom do you look for? A part of the name."),
     parse=arguments.bounded(DISPLAY_NAME_CHARACTERS_MAX),
 )
+WORD_SEARCH = replace(NAME_SEARCH, prompt=N_("What are you looking for?"))
 FILE_NUMBER = Arg("file", N_("Which file? Its number."), arguments.whole_number(1, FILES_MAX), required=False)
 SENT_TOGETHER_BYTES_MAX = 20 * 1024 * 1024
 
@@ -121,8 +122,11 @@ class ListPage(Generic[T]):
 
     def name_search(self, words: str | None, *options: str) -> list[Search]:
         """The field of a list of people, for a command with NAME_SEARCH."""
-        fields = self.search(_("Search by name"), words, *options)
-        return [replace(each, option=NAME_SEARCH.name) for each in fields]
+        return self.option_search(_("Search by name"), words, *options)
+
+    def option_search(self, label: str, words: str | None, *options: str) -> list[Search]:
+        """Like `search`, for a command with WORD_SEARCH or NAME_SEARCH."""
+        return [replace(each, option=NAME_SEARCH.name) for each in self.search(label, words, *options)]
 
     def card(self, headline: AnyText, *details: Content, buttons: Sequence[Button] = ()) -> Reply:
         """A card that ends with the page's number and the buttons for other pages."""
@@ -253,12 +257,8 @@ async def file_card(chat: Chat, item_id: str, files: Sequence[File], number: int
             )
         )
     file = await download_file(chat, item_id, files[number - 1])
-    return card(
-        f"{phrases.item_label(item_id)}: {file.name}",
-        phrases.file_line(file.name, file.size),
-        buttons=[back],
-        files=[file],
-    )
+    name = Attached([phrases.file_line(file.name, file.size)])
+    return card(phrases.item_label(item_id), name, buttons=[back], files=[file])
 
 
 def file_buttons(command: str, item_id: str, files: Sequence[File]) -> list[Button]:

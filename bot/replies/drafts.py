@@ -35,7 +35,7 @@ def draft_line(draft: Dialog) -> str:
 def delete_button(draft: Dialog) -> Button:
     title = phrases.item_label(assignment_of(draft))
     label = _("Delete the draft for {assignment}", assignment=title)
-    return with_version(Button(label, f"cancel:{tag(draft)}"), draft)
+    return with_version(Button(label, f"cancel:{tag(draft)}").dangerous, draft)
 
 
 def contents(draft: Dialog) -> str:

@@ -46,6 +46,10 @@ def test_a_page_gets_titles_that_tell_two_items_apart() -> None:
     assert texts == [["Work"], ["Text"], ["End"]]
 
 
+def test_equal_replies_with_blocks_are_one_notification() -> None:
+    assert len({card("Work", facts(("Due", "today")), Listing([essay()])) for _each in range(2)}) == 1
+
+
 def test_a_removed_button_leaves_its_row() -> None:
     reply = card("Work", Listing([essay("A1"), essay("A2")]))
     reply = reply.keeping_buttons(lambda each: each.data != "assignments:A1")

@@ -90,13 +90,13 @@ OF_TUTOR = Answer(
         (
             lms_pb2.EVENT_KIND_ATTEMPT_ALLOWED,
             ASSIGNMENT,
-            "🔔 You can hand in “Elections” again Due in 7 days (Sun 8 Nov 2026 00:00 UTC) [Hand in]",
+            "🔔 You can hand in “Elections” again Due: in 7 days (Sun 8 Nov 2026 00:00 UTC) [Hand in]",
         ),
         (
             lms_pb2.EVENT_KIND_ATTEMPT_ALLOWED,
             replace(ASSIGNMENT, questions=2),
-            "🔔 You can take quiz “Elections” again 20 points "
-            "Closes in 7 days (Sun 8 Nov 2026 00:00 UTC) [Start]",
+            "🔔 You can take quiz “Elections” again "
+            "Closes: in 7 days (Sun 8 Nov 2026 00:00 UTC) Points: 20 [Start]",
         ),
         (
             lms_pb2.EVENT_KIND_MATERIAL_PUBLISHED,
@@ -141,13 +141,13 @@ OF_TUTOR = Answer(
         (
             lms_pb2.EVENT_KIND_ASSIGNMENT_PUBLISHED,
             ASSIGNMENT,
-            "🔔 New assignment “Elections” 20 points Due in 7 days (Sun 8 Nov 2026 00:00 UTC) "
+            "🔔 New assignment “Elections” Due: in 7 days (Sun 8 Nov 2026 00:00 UTC) Points: 20 "
             "[Open Elections]",
         ),
         (
             lms_pb2.EVENT_KIND_ASSIGNMENT_OPENED,
             ASSIGNMENT,
-            "🔔 Assignment “Elections” is open 20 points Due in 7 days (Sun 8 Nov 2026 00:00 UTC) "
+            "🔔 Assignment “Elections” is open Due: in 7 days (Sun 8 Nov 2026 00:00 UTC) Points: 20 "
             "[Open Elections]",
         ),
         (
@@ -491,15 +491,15 @@ def test_a_group_reads_only_what_is_for_everybody() -> None:
     due_soon = group_notice(Event("", lms_pb2.EVENT_KIND_DUE_SOON, ASSIGNMENT), CALENDAR)
     assert due_soon is not None
     assert as_shown([due_soon]) == [
-        "🔔 “Elections” is due within a day Due in 7 days (Sun 8 Nov 2026 00:00 UTC) [Hand in]"
+        "🔔 “Elections” is due within a day Due: in 7 days (Sun 8 Nov 2026 00:00 UTC) [Hand in]"
     ]
     assert {button.opens for row in due_soon.buttons for button in row} == {Opens.PRIVATE}
     quiz = replace(ASSIGNMENT, questions=3)
     closes_soon = group_notice(Event("", lms_pb2.EVENT_KIND_DUE_SOON, quiz), CALENDAR)
     assert closes_soon is not None
     assert as_shown([closes_soon]) == [
-        "🔔 Quiz “Elections” closes within a day 20 points "
-        "Closes in 7 days (Sun 8 Nov 2026 00:00 UTC) [Start]"
+        "🔔 Quiz “Elections” closes within a day "
+        "Closes: in 7 days (Sun 8 Nov 2026 00:00 UTC) Points: 20 [Start]"
     ]
     for_single_people = {
         lms_pb2.EVENT_KIND_ATTEMPT_ALLOWED: ASSIGNMENT,

@@ -64,7 +64,7 @@ async def test_joining_asks_only_if_the_team_has_other_people_than_the_invitatio
 async def test_the_second_look_may_last_beyond_the_cutoff():
     async with mid_term() as course:
         await course.play(f"{TO_THE_DEADLINE}\nada: rough.txt /submit A3\n{TEAM_WORK}\nada: [Hand in]")
-        assert "For Ada and Linus" in (await course.play("clock: 20\nada: done"))[-1].text.plain
+        assert "For: Ada and Linus" in (await course.play("clock: 20\nada: done"))[-1].text.plain
         await course.play("ada: [Hand in]")
         assert attempts(course, 3) == {1: False, 2: False}
 

@@ -18,6 +18,8 @@ _NEGATION = re.compile(
 )
 _TIME = re.compile(
     r"\b\w{2,3}\.?,? \d{1,2}\.? \w{3,4}\.? (?P<year>\d{4})( \d\d:\d\d)?"
+    r"|(\b[A-Z][a-z]{1,2}\.? )?\b\d{1,2}\.? (Jan|Feb|M[aä]r|Apr|Ma[yi]|Ju[nl]|Aug|Sep|O[ck]t|Nov|De[cz])"
+    r"\w?\b\.?(?! \d{4})( \d\d:\d\d)?"
     r"|(?:(?<=\bin )|(?<=\bvor ))\d+ (second|min|hour|day|week|month|year|Sek|Min|Stunde|Tag|Woche|Monat)\w*"
     r"|\b\d+ \w+(?= ago\b)|\b[A-Z]\d+-\d+-\d+-[0-9a-f]+"
 )

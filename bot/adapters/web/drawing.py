@@ -8,7 +8,7 @@ from enum import Enum
 from itertools import groupby
 from typing import Any
 
-from bot.core.blocks import InPanel
+from bot.core.blocks import Attached, InPanel
 from bot.core.messages import Button, Reply, Weight
 from bot.core.richtext import Block, Span, Style, Text
 from bot.history import Json
@@ -59,13 +59,17 @@ def _blocks(text: Text) -> list[Json]:
     for is_span, group in groupby(text.parts, lambda part: isinstance(part, Span)):
         parts = list(group)
         if not is_span:
-            found += [{"kind": type(each).__name__, **_fields(each)} for each in parts]
+            found += [{"kind": type(each).__name__, **_fields(each)} for each in parts if _is_drawn(each)]
             continue
         # A block begins and ends its lines itself.
         shown = [at for at, each in enumerate(parts) if each not in (_BREAK, Span(""))]
         if shown:
             found.append({"kind": "Text", "spans": spans(Text(tuple(parts[shown[0] : shown[-1] + 1])))})
     return found
+
+
+def _is_drawn(block: object) -> bool:
+    return not isinstance(block, Attached) and block != InPanel(Text())
 
 
 def _fields(value: Any) -> Json:

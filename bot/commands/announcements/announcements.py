@@ -12,6 +12,7 @@ from bot.commands.assignments.assignments import find_changeable
 from bot.commands.materials.scheduled import at_arg, scheduled_card
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.blocks import Badge, Listing, Row
 from bot.core.command import (
     GROUP,
     MAY_ANNOUNCE,
@@ -25,8 +26,8 @@ from bot.core.command import (
 )
 from bot.core.i18n import N_, LazyText, _, ngettext
 from bot.core.messages import Button, Reply, Role
-from bot.core.richtext import Text, bold, lines, quote
-from bot.replies import PAGE, button, card, in_rows, read_page, saved_card
+from bot.core.richtext import quote
+from bot.replies import PAGE, WORD_SEARCH, button, card, paginate, read_page, saved_card, searched
 from bot.replies.text_edits import describe_edits
 from protos.errors import ERRORS
 from protos.limits import TEXT_CHARACTERS_MAX
@@ -48,6 +49,7 @@ EXCERPT_CHARACTERS = 300
         parse=arguments.item_id("N"),
         required=False,
     ),
+    WORD_SEARCH,
     aside=True,
     lists=("announcements",),
     label=N_("Announcements"),
@@ -56,30 +58,45 @@ async def list_announcements(chat: Chat, values: Values) -> Reply:
     if values["announcement"] is not None:
         announcement = await chat.lms.announcement(values["announcement"])
         edit = [_edit_button(announcement)] if chat.role is Role.INSTRUCTOR else []
-        return Reply(
-            _describe(chat, announcement, announcement.text), in_rows([*edit, menu_button("announcements")])
+        when = chat.calendar.absolute(announcement.announced_at)
+        return card(
+            _("Announcement by {author}, {when}", author=announcement.author, when=when),
+            *describe_readers(chat, announcement),
+            quote(announcement.text),
+            *describe_edits(announcement.edits, chat.calendar),
+            buttons=[*edit, menu_button("announcements")],
         )
-    page = await read_page(chat.lms.announcements_part, values["page"], "announcements", newest_first=True)
-    if not page.total:
+    if words := values[WORD_SEARCH.name]:
+        everything = reversed(await chat.lms.announcements())
+        found = [each for each in everything if arguments.has_words(words, each.text, each.author)]
+        page = paginate(found, values["page"], "announcements", *searched(words))
+    else:
+        fetch = chat.lms.announcements_part
+        page = await read_page(fetch, values["page"], "announcements", newest_first=True)
+    if not (page.total or words):
         return card(_("There are no announcements yet."), buttons=[menu_button("assignments")])
     return page.card(
-        ngettext("{count} announcement", "{count} announcements", page.total),
-        *(_describe(chat, each, _excerpt_of(each)) for each in page.items),
-        buttons=[
-            button(phrases.open_item(each.id, each.text), "announcements", each.id)
-            for each in page.items
-            if chat.role is Role.INSTRUCTOR or _excerpt_of(each) != each.text.strip()
-        ],
+        ngettext("{count} announcement", "{count} announcements", page.total)
+        if page.total
+        else _("No announcement matches “{words}”.", words=phrases.shorten(words)),
+        *page.option_search(_("Search the announcements"), words),
+        Listing([_row(chat, each) for each in page.items]),
+        buttons=[menu_button("announcements")] if words else [],
     )
 
 
-def _describe(chat: Chat, announcement: Announcement, text: str) -> Text:
-    when = chat.calendar.absolute(announcement.announced_at)
-    return lines(
-        bold(_("Announcement by {author}, {when}", author=announcement.author, when=when)),
-        *describe_readers(chat, announcement),
-        quote(text),
-        *describe_edits(announcement.edits, chat.calendar),
+def _row(chat: Chat, announcement: Announcement) -> Row:
+    """It opens only if there is more to read or to do."""
+    excerpt = _excerpt_of(announcement)
+    has_more = chat.role is Role.INSTRUCTOR or excerpt != announcement.text.strip()
+    opens = button(phrases.open_item(announcement.id, announcement.text), "announcements", announcement.id)
+    return Row(
+        announcement.author,
+        describe_readers(chat, announcement),
+        chat.calendar.when(announcement.announced_at),
+        Badge(_("Edited")) if announcement.edits else None,
+        quote(excerpt),
+        opens if has_more else None,
     )
 
 

@@ -7,9 +7,10 @@ from dataclasses import dataclass, field, replace
 
 from bot.chat import Chat
 from bot.client import Assignment, Grade, Submission
-from bot.core.blocks import Badge, Row, Tone
+from bot.core.blocks import Badge, FactPair, Row, Tone
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Role
+from bot.core.richtext import bold, join
 from bot.replies import button
 from bot.replies.drafts import assignment_of
 from bot.replies.grade_lines import grade_points
@@ -74,6 +75,17 @@ def state_of(chat: Chat, assignment: Assignment, own: OwnWork) -> tuple[Badge | 
     if assignment.extra_credit:
         details.append(_("extra credit"))
     return badge, details
+
+
+def state_fact(chat: Chat, assignment: Assignment, own: OwnWork) -> FactPair:
+    """The state for the assignment's card, which has other lines for an extension."""
+    if chat.role is Role.INSTRUCTOR and assignment.rules.on_paper:
+        return _("Graded"), str(assignment.graded)
+    if chat.role not in {Role.STUDENT, Role.GROUP}:
+        return _("Handed in"), None if assignment.rules.on_paper else str(assignment.submissions)
+    badge, details = state_of(chat, replace(assignment, extended_due=None), own)
+    label = _("Your work") if chat.role is Role.STUDENT else _("State")
+    return label, join((bold(badge.words), *details), ", ") if badge else None
 
 
 def _own_state(assignment: Assignment, own: OwnWork) -> tuple[Badge, list[str]]:

@@ -12,17 +12,17 @@ from bot.arguments.days import Days, read_days
 from bot.chat import Chat
 from bot.client import Assignment, AssignmentChange, Extension
 from bot.commands.assignments import agenda, first_lines, router
-from bot.commands.assignments.assignment_lines import assignment_row, open_button, own_work, state_of
+from bot.commands.assignments.assignment_lines import assignment_row, open_button, own_work, state_fact
 from bot.commands.assignments.student_view import PREVIEW, preview_assignment, preview_button
 from bot.commands.routing import menu_button
 from bot.core import phrases
-from bot.core.blocks import Listing
+from bot.core.blocks import Attached, Listing, Row, Search, facts, in_panel
 from bot.core.command import GROUP, SIGNED_IN, Arg, BadValue, Choice, Option, Values
 from bot.core.dates import Calendar
 from bot.core.errors import ignoring
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import Button, Reply, Role
-from bot.core.richtext import Text, quote
+from bot.core.richtext import Content, lines, link, quote
 from bot.files.hidden_parts import removed_from_assignment
 from bot.reading.display import ShownPage, assignment_document, shown_instructions
 from bot.replies import (
@@ -42,6 +42,7 @@ from bot.replies.earlier_files import EARLIER, earlier_button, show_earlier
 from bot.replies.late_day_lines import late_days_available
 from documents.student_copy import student_text
 from protos.limits import TITLE_CHARACTERS_MAX
+from protos.shared.name_order import by_family_name
 from protos.shared.name_search import fit
 
 CHANGES_SHOWN = 5
@@ -101,6 +102,7 @@ async def list_assignments(chat: Chat, values: Values) -> Reply:
         if not found:
             return card(
                 _("No assignment has “{words}” in its title.", words=phrases.shorten(words)),
+                Search(f"assignments:{PAGE.name}=1", _("Search by title"), words),
                 buttons=[menu_button("assignments")],
             )
         if len(found) == 1:
@@ -146,19 +148,24 @@ def _all_for_calendar(chat: Chat, assignments: Sequence[Assignment]) -> Reply:
         ngettext("{count} due date for your calendar", "{count} due dates for your calendar", len(upcoming)),
         _("Open the file to add them. If a date changes, open a new file: it moves the event."),
         _("For a link to Google Calendar or Outlook, choose an assignment."),
-        buttons=[
-            button(each.label, "assignments", "calendar=yes", each.id) for each in upcoming[:PAGE_ITEMS]
-        ],
+        Listing([_calendar_row(chat, each) for each in upcoming[:PAGE_ITEMS]]),
         files=[calendar_file(upcoming, chat.calendar.now())],
     )
+
+
+def _calendar_row(chat: Chat, assignment: Assignment) -> Row:
+    opens = button(assignment.label, "assignments", "calendar=yes", assignment.id)
+    return Row(assignment.label, when=chat.calendar.when(assignment.due), button=opens)
 
 
 def _one_for_calendar(chat: Chat, assignment: Assignment) -> Reply:
     return card(
         assignment.label,
-        assignment_rules.date_line(assignment, chat.calendar),
-        f"Google: {google_link(assignment)}",
-        f"Outlook: {outlook_link(assignment)}",
+        facts(
+            assignment_rules.due_fact(assignment.due, assignment.rules, chat.calendar),
+            ("Google", link(_("Add it"), google_link(assignment))),
+            ("Outlook", link(_("Add it"), outlook_link(assignment))),
+        ),
         buttons=[open_button(assignment)],
     )
 
@@ -182,47 +189,35 @@ async def _open(chat: Chat, values: Values) -> Reply:
 
 async def _assignment_card(chat: Chat, assignment: Assignment, about: str | None) -> Reply:
     chat.opened_id = assignment.id
-    own = await own_work(chat, assignment.id)
-    student = chat.role in {Role.STUDENT, Role.GROUP}
-    opens = assignment.opens_later if student else None
-    has_ended = assignment.withdrawn or assignment.past_term
-    rules = replace(assignment.rules, opens=None) if has_ended else assignment.rules
+    is_hidden = chat.role in {Role.STUDENT, Role.GROUP} and assignment.opens_later is not None
     files = assignment.rules.files
-    details: list[Text | str] = [
+    details: list[Content] = [
         *([_("Withdrawn: it accepts no work and counts in no total.")] if assignment.withdrawn else []),
         *([_("From a past term: it accepts no work.")] if assignment.past_term else []),
-        assignment_rules.points_and_date(assignment.maximum, assignment.due, assignment.rules, chat.calendar),
-        *quiz_size(assignment.questions),
+        await _facts(chat, assignment, about, with_state=not is_hidden),
         *_extended(chat, assignment),
-        *assignment_rules.describe_rules(rules, assignment.due, chat.calendar),
         *late_days_available(assignment),
-        *team_size(assignment),
-        *_testing(assignment),
     ]
-    if opens is not None and has_ended:
+    if is_hidden and (assignment.withdrawn or assignment.past_term):
         details.append(_("It will not open."))
-    elif opens is not None:
-        details.append(
-            _("You can read the instructions when it opens: {when}", when=chat.calendar.due(opens))
-        )
-    elif (state := state_of(chat, assignment, own))[0]:
-        details.append(", ".join([state[0].words, *state[1]]))
+    elif is_hidden:
+        details.append(_("You can read the instructions when it opens."))
     previews = []
     if chat.role is Role.INSTRUCTOR:
         removed = await removed_from_assignment(chat, assignment)
         if removed or assignment.opens_later:
             previews.append(preview_button("assignments", assignment.id))
         details += removed
-        details += await _extensions(chat, assignment)
-        details += [_change_line(chat, change) for change in assignment.changes[-CHANGES_SHOWN:]]
+        details.append(await _extensions(chat, assignment))
+        changes = [_change_row(chat, change) for change in assignment.changes[-CHANGES_SHOWN:]]
+        details.append(Listing(changes, _("Changes")))
     sent = await attached_files(chat, assignment.id, files)
     # A student's copy can be smaller than the stored file.
-    sizes = [each.size for each in sent] or [file.size for file in files]
-    details += [phrases.file_line(file.name, size) for file, size in zip(files, sizes, strict=True)]
+    details.append(Attached([phrases.file_line(each.name, each.size) for each in sent]))
     instructions = await _instructions(chat, assignment)
     if instructions.lines:
-        details += instructions.lines
-    elif opens is None and not files and not assignment.questions and not assignment.rules.on_paper:
+        details.append(in_panel(*instructions.lines))
+    elif not (is_hidden or files or assignment.questions or assignment.rules.on_paper):
         details.append(_("No instructions."))
     return card(
         first_lines.first_line(chat, assignment, about),
@@ -239,6 +234,31 @@ async def _assignment_card(chat: Chat, assignment: Assignment, about: str | None
     )
 
 
+async def _facts(chat: Chat, assignment: Assignment, about: str | None, *, with_state: bool) -> Content:
+    """Without what the first line has answered."""
+    calendar, due, rules = chat.calendar, assignment.due, assignment.rules
+    has_ended = assignment.withdrawn or assignment.past_term
+    pairs = [] if has_ended else [assignment_rules.opening_fact(rules, calendar)]
+    if about != first_lines.DUE:
+        pairs.append(assignment_rules.due_fact(due, rules, calendar))
+    pairs += [
+        (_("Due for {section}", section=each.section), calendar.absolute(each.due))
+        for each in assignment.section_dues
+        if assignment.extended_due is None
+    ]
+    if about != first_lines.POINTS:
+        pairs.append(assignment_rules.points_fact(assignment.maximum))
+    if with_state:
+        pairs.append(state_fact(chat, assignment, await own_work(chat, assignment.id)))
+    teams = _("up to {count} students", count=assignment.team_max) if assignment.team_max > 1 else None
+    return facts(
+        *pairs,
+        *assignment_rules.rule_facts(rules, due, calendar, assignment.questions),
+        (_("Teams"), teams),
+        (_("Tests"), _testing(assignment)),
+    )
+
+
 async def _instructions(chat: Chat, assignment: Assignment) -> ShownPage:
     """Staff see a text with hidden parts as it was written, because the markup says which parts those are."""
     text = assignment.instructions
@@ -249,47 +269,27 @@ async def _instructions(chat: Chat, assignment: Assignment) -> ShownPage:
 
 def _extended(chat: Chat, assignment: Assignment) -> list[str]:
     if assignment.extended_due is None:
-        return [
-            _("For {section}: due {when}", section=each.section, when=chat.calendar.absolute(each.due))
-            for each in assignment.section_dues
-        ]
+        return []
     if assignment.due_section:
         return [_("This is the due date of {section}.", section=assignment.due_section)]
     when = chat.calendar.absolute(assignment.everybodys_due)
     return [_("You have an extension. For everyone else it is due {when}", when=when)]
 
 
-async def _extensions(chat: Chat, assignment: Assignment) -> list[Text | str]:
+async def _extensions(chat: Chat, assignment: Assignment) -> Listing:
     """Later due dates and extra attempts of single students."""
     active = await active_extensions(chat, assignment)
-    return [
-        *(
-            ngettext(
-                "{student} has {count} attempt",
-                "{student} has {count} attempts",
-                each.attempts_max,
-                student=each.student_name,
-            )
-            for each in assignment.extra_attempts
-        ),
-        *(
-            _(
-                "{student} has until {when}",
-                student=extension.student_name,
-                when=chat.calendar.absolute(extension.due),
-            )
-            for extension in active.values()
-        ),
+    rows = [
+        Row(each.student_name, [ngettext("{count} attempt", "{count} attempts", each.attempts_max)])
+        for each in assignment.extra_attempts
     ]
+    rows += [Row(each.student_name, when=chat.calendar.when(each.due, _("due"))) for each in active.values()]
+    return Listing(sorted(rows, key=lambda row: by_family_name(row.title)), _("Exceptions"))
 
 
-def _change_line(chat: Chat, change: AssignmentChange) -> str:
-    return _(
-        "Changed by {author}, {when}: {changes}",
-        author=change.author,
-        when=chat.calendar.absolute(change.changed_at),
-        changes="; ".join(describe_change(change, chat.calendar)),
-    )
+def _change_row(chat: Chat, change: AssignmentChange) -> Row:
+    changed = lines(*describe_change(change, chat.calendar))
+    return Row(change.author, when=chat.calendar.when(change.changed_at), body=changed)
 
 
 def _next_steps(chat: Chat, assignment: Assignment) -> list[Button]:
@@ -298,14 +298,14 @@ def _next_steps(chat: Chat, assignment: Assignment) -> list[Button]:
         case Role.STUDENT | Role.GROUP:
             if assignment.questions:
                 # Shows the result after it has closed.
-                return [button(_("Open the quiz"), "quiz", assignment.id), others]
+                return [button(_("Open the quiz"), "quiz", assignment.id).primary, others]
             steps = [button(_("Hand in"), "submit", assignment.id).primary] if assignment.can_hand_in else []
             if assignment.can_hand_in and assignment.team_max > 1:
                 steps.append(menu_button("team", assignment.id))
             return [*steps, others]
         case Role.INSTRUCTOR if assignment.rules.on_paper and not assignment.withdrawn:
             return [
-                button(_("Enter grades"), "grade", assignment.id),
+                button(_("Enter grades"), "grade", assignment.id).primary,
                 button(_("Gradebook"), "gradebook"),
                 others,
             ]
@@ -323,16 +323,12 @@ def _next_steps(chat: Chat, assignment: Assignment) -> list[Button]:
                 first = menu_button("pending", assignment.id)
             return [
                 *submissions,
-                first,
+                first.primary,
                 button(_("Grant an extension"), "extend", assignment.id),
                 button(_("Change"), "changeassignment", assignment.id),
             ]
         case _:
             return [others]
-
-
-def quiz_size(count: int) -> list[str]:
-    return unless_zero("A quiz with {count} question", "A quiz with {count} questions", count)
 
 
 async def find_assignment(chat: Chat, assignment_id: str) -> Assignment:
@@ -372,11 +368,11 @@ def team_size(assignment: Assignment) -> list[str]:
     return [_("Students can form teams of up to {count}", count=assignment.team_max)]
 
 
-def _testing(assignment: Assignment) -> list[str]:
+def _testing(assignment: Assignment) -> str:
     if not assignment.autograded:
-        return []
+        return ""
     runs = unless_zero("{count} test run a day", "{count} test runs a day", assignment.runs_per_day)
-    return [_("Work is tested when it is handed in"), *runs]
+    return "; ".join([_("run when work is handed in"), *runs])
 
 
 def require_not_withdrawn(assignment: Assignment, title: str) -> None:

@@ -21,15 +21,16 @@ from bot.client import (
 from bot.client.quizzes import encoded_assignment
 from bot.commands.assignments import router
 from bot.commands.assignments.assignment_lines import open_button
-from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices, find_assignment, quiz_size
+from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices, find_assignment
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.blocks import facts
 from bot.core.command import MAY_ASSIGN, PREPARED, Arg, BadValue, Card, Option, OptionalFiles, Values
 from bot.core.dates import Calendar, date_arg
 from bot.core.errors import BadArguments, unless_failed
 from bot.core.i18n import N_, AnyText, _
 from bot.core.messages import FileRef, Reply
-from bot.core.richtext import Text, quote
+from bot.core.richtext import Content, Text, quote
 from bot.files.doubtful_parts import doubts_about_new
 from bot.files.hidden_parts import removed_from_assignment
 from bot.replies import card, saved_card, upload_files
@@ -234,12 +235,13 @@ async def _published(chat: Chat, receipt: Receipt[Assignment]) -> Reply:
     )
 
 
-def _described(chat: Chat, content: AssignmentContent | Assignment, questions: int = 0) -> list[str]:
+def _described(chat: Chat, content: AssignmentContent | Assignment, questions: int = 0) -> list[Content]:
     opens = assignment_rules.opens_later(content.rules, chat.calendar.now())
     return [
-        assignment_rules.points_and_date(content.maximum, content.due, content.rules, chat.calendar),
-        *quiz_size(questions),
-        *assignment_rules.describe_rules(content.rules, content.due, chat.calendar),
+        facts(
+            *assignment_rules.main_facts(content.maximum, content.due, content.rules, chat.calendar),
+            *assignment_rules.rule_facts(content.rules, content.due, chat.calendar, questions),
+        ),
         *([_("Students are notified when it opens.")] if opens else []),
     ]
 

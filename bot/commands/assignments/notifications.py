@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from bot.arguments.assignment_rules import date_line
+from datetime import datetime
+
+from bot.arguments.assignment_rules import due_fact, points_fact
 from bot.client import (
     Assignment,
     Event,
@@ -11,8 +13,9 @@ from bot.client import (
 from bot.commands.assignments import router
 from bot.commands.routing import Notice, menu_button
 from bot.core import phrases
+from bot.core.blocks import Facts, facts
 from bot.core.dates import Calendar
-from bot.core.i18n import _, ngettext
+from bot.core.i18n import _
 from bot.core.messages import Button
 from bot.core.richtext import lines
 from bot.replies.assignment_changes import describe_change
@@ -63,14 +66,14 @@ def extended(event: Event, extension: Extension, calendar: Calendar) -> Notice:
     headline = _(
         "Your due date for {assignment} has changed", assignment=phrases.item_label(extension.assignment_id)
     )
-    details = _("Due {when}", when=calendar.due(extension.due))
+    details = lines(_due(extension.due, calendar))
     return Notice(headline, details, open_item_button("assignments", extension.assignment_id))
 
 
 @router.notification(Assignment, lms.EVENT_KIND_SECTION_DUE_CHANGED)
 def moved_for_section(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
     headline = _("Your due date for {assignment} has changed", assignment=phrases.quoted(assignment.title))
-    details = _("Due {when}", when=calendar.due(assignment.due))
+    details = lines(_due(assignment.due, calendar))
     return Notice(headline, details, open_item_button("assignments", assignment.id, assignment.title))
 
 
@@ -80,9 +83,7 @@ def attempt_allowed(event: Event, assignment: Assignment, calendar: Calendar) ->
     if assignment.questions:
         return _quiz(_("You can take quiz {quiz} again", quiz=title), assignment, calendar)
     headline = _("You can hand in {assignment} again", assignment=title)
-    due = _("Due {when}", when=calendar.due(assignment.due))
-    hand_in = Button(_("Hand in"), f"submit:{assignment.id}")
-    return Notice(headline, due, hand_in)
+    return Notice(headline, lines(_due(assignment.due, calendar)), _hand_in(assignment))
 
 
 @router.notification(Assignment, lms.EVENT_KIND_DUE_SOON)
@@ -98,19 +99,22 @@ def due_soon(event: Event, assignment: Assignment, calendar: Calendar) -> Notice
         return _quiz(_("Quiz {quiz} closes within a day", quiz=title), assignment, calendar)
     headline = _("{assignment} is due within a day", assignment=title)
     details = _("It is extra credit.") if assignment.extra_credit else _("You have not handed it in yet.")
-    due = _("Due {when}", when=calendar.due(assignment.due))
-    return Notice(headline, lines(details, due), Button(_("Hand in"), f"submit:{assignment.id}"))
+    return Notice(headline, lines(details, _due(assignment.due, calendar)), _hand_in(assignment))
 
 
 def _assignment(headline: str, assignment: Assignment, calendar: Calendar) -> Notice:
-    details = lines(_worth(assignment), date_line(assignment, calendar))
-    return Notice(headline, details, open_item_button("assignments", assignment.id, assignment.title))
+    details = facts(due_fact(assignment.due, assignment.rules, calendar), points_fact(assignment.maximum))
+    return Notice(headline, lines(details), open_item_button("assignments", assignment.id, assignment.title))
 
 
 def _quiz(headline: str, quiz: Assignment, calendar: Calendar) -> Notice:
-    closes = _("Closes {when}", when=calendar.due(quiz.closes or quiz.due))
-    return Notice(headline, lines(_worth(quiz), closes), Button(_("Start"), f"quiz:{quiz.id}"))
+    details = facts((_("Closes"), calendar.due(quiz.closes or quiz.due)), points_fact(quiz.maximum))
+    return Notice(headline, lines(details), Button(_("Start"), f"quiz:{quiz.id}").primary)
 
 
-def _worth(assignment: Assignment) -> str:
-    return ngettext("{count} point", "{count} points", assignment.maximum / 100)
+def _due(due: datetime, calendar: Calendar) -> Facts:
+    return facts((_("Due"), calendar.due(due)))
+
+
+def _hand_in(assignment: Assignment) -> Button:
+    return Button(_("Hand in"), f"submit:{assignment.id}").primary

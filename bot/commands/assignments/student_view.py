@@ -8,10 +8,11 @@ from bot import arguments
 from bot.chat import Chat
 from bot.client import Assignment, File, Material, Scheduled
 from bot.core import phrases
+from bot.core.blocks import in_panel
 from bot.core.command import BadValue
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, OutgoingFile, Reply
-from bot.core.richtext import Text, bold, lines, plain
+from bot.core.richtext import Text, bold, lines
 from bot.files.hidden_parts import removed_from_assignment, removed_from_stored
 from bot.quiz_formats.display import to_answer
 from bot.reading.display import Display, assignment_document, material_document, shown_instructions
@@ -38,8 +39,7 @@ async def preview_material(chat: Chat, item: Material | Scheduled, page: int | N
     return card(
         _headline(item_id, title),
         *([] if page else await removed_from_stored(chat, item_id, file)),
-        *text.lines,
-        *shown.place,
+        in_panel(*text.lines, *shown.place),
         buttons=[*text.links, button(phrases.open_item(item_id), command, item_id)],
         pager=shown.pager,
         files=[*text.pictures, *([] if page else [copy])],
@@ -53,10 +53,13 @@ async def preview_assignment(chat: Chat, assignment: Assignment, page: int | Non
     fit_together = sum(file.size for file in files) <= SENT_TOGETHER_BYTES_MAX
     groups = [files] if fit_together else [(file,) for file in files]
     shown = paginate(groups, page, "assignments", _YES, assignment.id, size=1)
+    questions = await _questions(chat, assignment)
     return card(
         _headline(assignment.id, assignment.title),
         *await removed_from_assignment(chat, assignment),
-        *([*instructions.lines, *await _questions(chat, assignment)] or [plain(_("No instructions."))]),
+        in_panel(*instructions.lines),
+        *questions,
+        *([] if questions or instructions.lines else [_("No instructions.")]),
         *shown.place,
         buttons=[button(phrases.open_item(assignment.id), "assignments", assignment.id)],
         pager=shown.pager,

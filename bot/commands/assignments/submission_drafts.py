@@ -11,6 +11,7 @@ from bot.chat import Chat
 from bot.client import Assignment, LmsError
 from bot.commands.assignments import sent_earlier
 from bot.core import phrases
+from bot.core.blocks import facts
 from bot.core.chat_state import Dialog
 from bot.core.dates import Calendar
 from bot.core.i18n import _
@@ -83,9 +84,9 @@ def remind_at(due: datetime, changed_at: datetime, zone: ZoneInfo) -> datetime:
 
 def reminder(draft: Dialog, assignment: Assignment, due: datetime, calendar: Calendar) -> Reply:
     headline = _("You have not handed in your draft for {assignment}", assignment=assignment.title)
-    when = _("Due {when}", when=calendar.due(due))
-    text = lines(join((f"{NOTIFICATION_MARK} ", bold(headline))), contents(draft), when)
-    return Reply(text, ((button(_("Hand in"), COMMAND, assignment.id),),))
+    details = facts((_("Draft"), contents(draft)), (_("Due"), calendar.due(due)))
+    text = lines(join((f"{NOTIFICATION_MARK} ", bold(headline))), details)
+    return Reply(text, ((button(_("Hand in"), COMMAND, assignment.id).primary,),))
 
 
 def drafts_to_remind(drafts: Sequence[Dialog], username: str) -> list[Dialog]:

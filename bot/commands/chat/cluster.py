@@ -10,11 +10,12 @@ from bot.client.cluster import TutorServer, TutorWriter, problem_lines
 from bot.commands.chat import router
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.blocks import Table, facts
 from bot.core.command import ADMINISTRATORS, EVERYONE, Arg, BadValue, Values
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _, ngettext, percentage, unless_zero
 from bot.core.messages import Button, Reply, Role
-from bot.core.richtext import code
+from bot.core.richtext import Content, code
 from bot.replies import button, card
 from protos.problems import MAIL_CONTENT, MAIL_GIVEN_UP, MAIL_UNDELIVERED, NO_MAJORITY
 
@@ -53,8 +54,8 @@ async def status(chat: Chat, values: Values) -> Reply:
     problems = (await chat.client.survey()).problems
     # The other lines already show who does not answer.
     further = (each for each in problems if each.kind != NO_MAJORITY and each.text.reason != "NO_ANSWER")
-    details = [
-        *map(_node_line, nodes),
+    details: list[Content] = [
+        *_servers(nodes),
         *_tutor_lines(nodes),
         *(f"⚠ {line}" for line in problem_lines(further)),
     ]
@@ -117,12 +118,15 @@ async def cluster(chat: Chat, values: Values) -> Reply:
         return card(_("{node} is the leader now", node=leader), buttons=[menu_button("cluster")])
     nodes = await chat.client.status()
     leader_view = _leader(nodes)
-    details = [line for node in nodes for line in _details(node, leader_view)]
     voters = leader_view.voters if leader_view is not None else ()
     return card(
         _headline(nodes),
-        *details,
-        *([_("Voters: {names}", names=", ".join(voters))] if voters else []),
+        *_servers(nodes, in_detail=True),
+        *(f"⚠ {node.node_id}: {alarm}" for node in nodes for alarm in node.alarms),
+        facts(
+            *((node.node_id, ", ".join(_states(node, leader_view))) for node in nodes if not node.error),
+            (_("Voters"), ", ".join(voters)),
+        ),
         *_tutor_lines(nodes),
         buttons=[*_transfer_buttons(nodes, leader_view), button(_("Refresh"), "cluster")],
     )
@@ -146,9 +150,11 @@ async def backup(chat: Chat, values: Values) -> Reply:
     saved = await chat.lms.save_backup()
     return card(
         _("Saved a backup on {node}, up to entry {index}", node=saved.node_id, index=saved.index),
-        code(saved.path),
-        phrases.format_size(saved.size),
-        f"SHA-256 {saved.sha256}",
+        facts(
+            (_("File"), code(saved.path)),
+            (_("Size"), phrases.format_size(saved.size)),
+            ("SHA-256", saved.sha256),
+        ),
         _("The server keeps the five newest backups. Restore one with lmsctl restore."),
         buttons=[menu_button("cluster"), menu_button("audit", saved.node_id)],
     )
@@ -211,34 +217,27 @@ def _leader(nodes: Sequence[NodeStatus]) -> NodeStatus | None:
     return max(leaders, key=lambda node: node.term, default=None)
 
 
-def _node_line(node: NodeStatus) -> str:
-    if node.error:
-        return f"{node.node_id}: {node.error}"
-    return _(
-        "{node}: {role}, term {term}, applied up to entry {applied}",
-        node=node.node_id,
-        role=_NODE_ROLES.get(node.role, node.role),
-        term=node.term,
-        applied=node.applied_index,
-    )
+def _servers(nodes: Sequence[NodeStatus], *, in_detail: bool = False) -> list[Content]:
+    """A table of those that answer, and a line for each other one."""
+    head = [_("Server"), _("Role"), _("Raft term"), _("Applied")]
+    head += [_("Committed"), _("Last entry"), _("Free disk")] if in_detail else []
+    rows = [_cells(node)[: len(head)] for node in nodes if not node.error]
+    return [Table(head, rows), *(f"{node.node_id}: {node.error}" for node in nodes if node.error)]
 
 
-def _details(node: NodeStatus, leader: NodeStatus | None) -> list[str]:
-    if node.error:
-        return [_node_line(node)]
+def _cells(node: NodeStatus) -> list[str]:
+    role = _NODE_ROLES.get(node.role, node.role)
+    numbers = node.term, node.applied_index, node.commit_index, node.last_index
+    return [node.node_id, str(role), *map(str, numbers), phrases.format_size(node.disk_free)]
+
+
+def _states(node: NodeStatus, leader: NodeStatus | None) -> list[str]:
     states = [] if node.synced else [_("not synchronized yet")]
     if leader is not None:
         states += [_("no vote yet")] if node.node_id in leader.learners else []
         lag = leader.lags.get(node.node_id, 0)
         states += unless_zero("{count} entry behind", "{count} entries behind", lag)
-    log_and_disk = _(
-        "log up to entry {last}, committed up to {commit}, {free} of disk free",
-        last=node.last_index,
-        commit=node.commit_index,
-        free=phrases.format_size(node.disk_free),
-    )
-    alarms = [f"    ⚠ {alarm}" for alarm in node.alarms]
-    return [", ".join([_node_line(node), *states]), f"    {log_and_disk}", *alarms]
+    return states
 
 
 def _transfer_buttons(nodes: Sequence[NodeStatus], leader: NodeStatus | None) -> list[Button]:

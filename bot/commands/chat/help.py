@@ -12,6 +12,7 @@ from bot.commands.chat.session import first_steps
 from bot.commands.routing import menu_button
 from bot.commands.topics import TOPICS
 from bot.core import phrases
+from bot.core.blocks import Listing, Row, facts
 from bot.core.command import (
     ADMINISTRATORS,
     ASSISTANTS,
@@ -30,7 +31,7 @@ from bot.core.command import (
 )
 from bot.core.i18n import N_, _
 from bot.core.messages import PERMISSIONS, Reply, Role
-from bot.core.richtext import Span, Style, Text, code, join
+from bot.core.richtext import Text, code, link
 from bot.replies import button, card, in_rows
 from protos.shared.web_addresses import is_loopback
 
@@ -107,9 +108,8 @@ async def show_help(chat: Chat, values: Values) -> Reply:
     return card(
         phrases.capitalize(command.summary),
         *([str(command.confirms)] if command.confirm is not None else []),
-        join((_("Usage:"), " ", code(usage(command)))),
-        *(join((code(_argument_name(arg)), f"  {arg.prompt}")) for arg in command.args),
-        join((_("Example:"), " ", code(command.example))),
+        facts((_("Usage"), code(usage(command))), (_("Example"), code(command.example))),
+        Listing([Row(_argument_name(arg), [str(arg.prompt)]) for arg in command.args]),
         *_manual_link(chat, name),
         buttons=[menu_button("help")],
     )
@@ -125,7 +125,7 @@ def _manual_link(chat: Chat, command: str = "") -> list[Text]:
         address = f"{url}manual/help/{command}?for={','.join(guides) or 'students'}"
     else:
         address = f"{url}manual/{guides[0] if guides else 'index'}.html"
-    return [Text(tuple(Span(text, Style.LINK, address) for text in (_("Open the manual"), f" ({address})")))]
+    return [link(_("Open the manual"), address)]
 
 
 def _overview(chat: Chat, available: Mapping[str, Command], topic: str | None) -> Reply:
@@ -145,8 +145,8 @@ def _overview(chat: Chat, available: Mapping[str, Command], topic: str | None) -
         ]
     else:
         headline, shown = _("The most important commands"), list(ESSENTIALS[roles])
-    # Not formatted as code: Telegram makes commands in ordinary text tappable.
-    lines = [f"/{name}  {available[name].summary}" for name in shown]
+    # The rows need no buttons: Telegram and the page make a command tappable.
+    rows = [Row(f"/{name}", [str(available[name].summary)]) for name in shown]
     hint = _("For details, type /help and the name of a command.")
     if topic not in offered and roles & (STUDENTS | STAFF):
         hint += " " + (
@@ -158,7 +158,7 @@ def _overview(chat: Chat, available: Mapping[str, Command], topic: str | None) -
     if topic in offered:
         others.append(button(_("◀ Most important"), "help", "topic=-"))
     return replace(
-        card(headline, *lines, hint, *_manual_link(chat)),
+        card(headline, Listing(rows), hint, *_manual_link(chat)),
         buttons=in_rows(
             others or [step for step in first_steps(roles) if step.data != "help"], _BUTTONS_IN_ROW
         ),

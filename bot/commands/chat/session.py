@@ -9,7 +9,7 @@ from contextlib import suppress
 from dataclasses import replace
 
 from bot import arguments
-from bot.arguments.sections import describe_place
+from bot.arguments.sections import describe_place, listed
 from bot.chat import Chat
 from bot.client import FoundChat, LmsError, Session, User
 from bot.commands.chat import provider, router
@@ -17,6 +17,7 @@ from bot.commands.chat.mail_login import mail_buttons
 from bot.commands.chat.own_data import EXPORT, export
 from bot.commands.routing import menu_button
 from bot.core import chat_state, phrases
+from bot.core.blocks import facts
 from bot.core.command import (
     ADMINISTRATORS,
     ASSISTANTS,
@@ -479,7 +480,10 @@ async def whoami(chat: Chat, values: Values) -> Reply:
     return card(
         user.display_name,
         _signed_in_as(user),
-        *describe_place(user),
+        facts(
+            (_("Sections") if len(user.sections) > 1 else _("Section"), listed(user.sections)),
+            (_("Permissions"), ", ".join(user.permissions)),
+        ),
         *([_NO_PASSWORD_YET] if _needs_password(chat, user) else []),
         *also_in_browser(chat),
         buttons=[
@@ -529,7 +533,7 @@ def waiting_card(
         # After the approval the button signs out, and only a browser asks first.
         return card(headline, *details, waits, buttons=buttons)
     shared = _("The approval signs you in here. Before you leave a shared computer, withdraw your request.")
-    withdraw = button(_("Withdraw my request"), "logout")
+    withdraw = button(_("Withdraw my request"), "logout").dangerous
     return card(headline, *details, waits, shared, buttons=[*buttons, withdraw])
 
 

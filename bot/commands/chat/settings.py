@@ -16,12 +16,14 @@ from bot.client import LmsError, Tutoring, TutorPolicy
 from bot.commands.chat import router
 from bot.commands.chat.session import ACCOUNT_SECONDS
 from bot.commands.routing import menu_button
+from bot.core.blocks import facts
 from bot.core.chat_state import Settings
 from bot.core.command import EVERYONE, SIGNED_IN, Arg, BadValue, Option, Present, Values
 from bot.core.i18n import LANGUAGES, N_, AnyText, LazyText, _, current_language, words_in_all_languages
 from bot.core.inputs import Input, Kind
 from bot.core.messages import Button, Reply, Role
 from bot.core.phrases import not_a_choice, shorten
+from bot.core.richtext import Content
 from bot.replies import button, card, saved_card
 from protos.errors import ERRORS
 from protos.shared.mail_addresses import is_mailable
@@ -310,7 +312,7 @@ async def change_settings(chat: Chat, values: Values) -> Reply:
     chat.change_settings(changed)
     headline = _("Settings of this chat") if changed == before else _("Changed the settings of this chat")
     mail_lines, mail_buttons = await _mail_setting(chat)
-    return card(headline, *_lines(chat, changed), *mail_lines, buttons=[*_next_steps(changed), *mail_buttons])
+    return card(headline, _facts(chat, changed), *mail_lines, buttons=[*_next_steps(changed), *mail_buttons])
 
 
 async def _mail_setting(chat: Chat) -> tuple[list[str], list[Button]]:
@@ -333,29 +335,29 @@ async def _mail_setting(chat: Chat) -> tuple[list[str], list[Button]]:
     return [line, follows], [button(_("No e-mail"), "settings", "mail=off")]
 
 
-def _lines(chat: Chat, settings: Settings) -> list[AnyText]:
+def _facts(chat: Chat, settings: Settings) -> Content:
     zone, now = chat.calendar.zone.key, chat.calendar.absolute(chat.calendar.now())
     language = LANGUAGES[current_language()]
     muted = ", ".join(str(_TOPICS[topic]) for topic in settings.muted)
-    return [
-        _("Language: {name}", name=language)
-        if settings.language
-        else _("Language: {name} (automatic)", name=language),
-        _("Time zone: {name} (now {now})", name=zone, now=now)
-        if settings.time_zone
-        else _("Time zone: {name}, as for the course (now {now})", name=zone, now=now),
-        _("Muted: {topics}.", topics=muted) if muted else _("All notifications are on."),
-        _(
-            "Quiet hours: {begin} to {end}. Notifications are sent afterwards.",
-            begin=settings.quiet_from,
-            end=settings.quiet_until,
-        )
-        if settings.quiet_from
-        else _("No quiet hours."),
-        _("Daily digest at {at}.", at=settings.digest_time) if settings.digest_at else _("No daily digest."),
-        *([_("Due date reminders are still sent immediately.")] if settings.digest_at else []),
-        *([_("Overview of the week: Mondays at 8:00.")] if settings.weekly else []),
-    ]
+    quiet = _(
+        "{begin} to {end}; notifications are sent afterwards",
+        begin=settings.quiet_from,
+        end=settings.quiet_until,
+    )
+    digest = _("at {at}; due date reminders are still sent immediately", at=settings.digest_time)
+    return facts(
+        (_("Language"), language if settings.language else _("{name} (automatic)", name=language)),
+        (
+            _("Time zone"),
+            _("{name} (now {now})", name=zone, now=now)
+            if settings.time_zone
+            else _("{name}, as for the course (now {now})", name=zone, now=now),
+        ),
+        (_("Muted"), muted) if muted else (_("Notifications"), _("all are on")),
+        (_("Quiet hours"), quiet if settings.quiet_from else _("off")),
+        (_("Daily digest"), digest if settings.digest_at else _("off")),
+        (_("Weekly overview"), _("Mondays at 8:00") if settings.weekly else _("off")),
+    )
 
 
 def _changed(settings: Settings, values: Values) -> Settings:

@@ -17,6 +17,7 @@ from bot.client import (
 from bot.commands.course import router
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.blocks import Badge, Listing, Row, Tone, facts
 from bot.core.command import (
     ADMINISTRATORS,
     MAY_END_TERM,
@@ -29,9 +30,10 @@ from bot.core.command import (
 )
 from bot.core.dates import Calendar, date_arg
 from bot.core.errors import BadArgument, unless_outdated
-from bot.core.i18n import N_, AnyText, LazyText, _, ngettext, unless_zero, words_in_all_languages
+from bot.core.i18n import N_, LazyText, _, ngettext, unless_zero, words_in_all_languages
 from bot.core.inputs import Input, Kind
 from bot.core.messages import Reply, Role
+from bot.core.richtext import Content
 from bot.replies import button, card, saved_card
 from protos.limits import TITLE_CHARACTERS_MAX
 from protos.shared.name_search import called
@@ -116,6 +118,7 @@ async def preview_term(chat: Chat, values: Values) -> Card:
         N_("First day of the current term"),
     ),
     confirm=preview_term,
+    is_dangerous=True,
 )
 async def start_term(chat: Chat, values: Values) -> Reply:
     receipt = await chat.lms.start_term(chat.request_id, values[PREPARED], dry_run=chat.dry_run)
@@ -132,7 +135,7 @@ async def start_term(chat: Chat, values: Values) -> Reply:
     )
 
 
-def _dates(chat: Chat, copies: Sequence[MovedAssignment], weeks: int) -> list[AnyText]:
+def _dates(chat: Chat, copies: Sequence[MovedAssignment], weeks: int) -> list[Content]:
     if not copies:
         return []
     return [
@@ -142,18 +145,15 @@ def _dates(chat: Chat, copies: Sequence[MovedAssignment], weeks: int) -> list[An
             len(copies),
             span=ngettext("{count} week", "{count} weeks", weeks),
         ),
-        *(
-            _(
-                "{title}: opens {opens}, due {due}",
-                title=copy.title,
-                opens=chat.calendar.absolute(copy.dates.opens),
-                due=chat.calendar.absolute(copy.dates.due),
-            )
-            for copy in copies[:ASSIGNMENTS_SHOWN]
-        ),
+        Listing([_copy_row(chat.calendar, each) for each in copies[:ASSIGNMENTS_SHOWN]]),
         *phrases.and_more(len(copies) - ASSIGNMENTS_SHOWN),
         _("You can change the dates afterwards. Students are notified when an assignment opens."),
     ]
+
+
+def _copy_row(calendar: Calendar, copy: MovedAssignment) -> Row:
+    opens, due = calendar.absolute(copy.dates.opens), calendar.absolute(copy.dates.due)
+    return Row(copy.title, [f"{_('opens')} {opens}", f"{_('due')} {due}"])
 
 
 def _monday(day: date) -> date:
@@ -216,30 +216,34 @@ async def show_term(chat: Chat, values: Values) -> Reply:
         buttons += [menu_button("submissions"), button(_("Gradebook"), "gradebook")]
     if len(past) < len(terms):
         buttons.append(button(_("Current term"), "term", CURRENT))
-    return card(term_label(term), _described(chat, term), buttons=buttons)
+    details = facts(
+        (_("Ended"), chat.calendar.absolute(term.ended_at) if term.ended_at else None),
+        (_("Students"), str(term.students)),
+        (_("Assignments"), str(term.assignments)),
+    )
+    return card(term_label(term), details, buttons=buttons)
 
 
 def _list_terms(chat: Chat, terms: Sequence[Term], past: Sequence[Term]) -> Reply:
     if not past:
         return card(_("There is no past term."), buttons=[menu_button("assignments")])
-    return card(
-        _("Terms"),
-        *(f"{term.id}: {term_label(term)}, {_described(chat, term)}" for term in terms),
-        buttons=[
-            *(button(_("Show {term}", term=term_label(term)), "term", term.id) for term in past),
-            *([button(_("Current term"), "term", CURRENT)] if len(past) < len(terms) else []),
-        ],
-    )
+    return card(_("Terms"), Listing([_term_row(chat, term) for term in terms]))
 
 
-def _described(chat: Chat, term: Term) -> str:
-    sizes = [
+def _term_row(chat: Chat, term: Term) -> Row:
+    title = f"{term.id}: {term_label(term)}"
+    if term.ended_at is None:
+        opens = button(_("Current term"), "term", CURRENT)
+        return Row(title, _sizes(term), badge=Badge(_("Current"), Tone.NEW), button=opens)
+    opens = button(_("Show {term}", term=term_label(term)), "term", term.id)
+    return Row(title, _sizes(term), chat.calendar.day(term.ended_at, _("ended")), button=opens)
+
+
+def _sizes(term: Term) -> list[str]:
+    return [
         ngettext("{count} student", "{count} students", term.students),
         ngettext("{count} assignment", "{count} assignments", term.assignments),
     ]
-    if term.ended_at is None:
-        return ", ".join([_("current term"), *sizes])
-    return ", ".join([_("ended {when}", when=chat.calendar.absolute(term.ended_at)), *sizes])
 
 
 def term_label(term: Term) -> str:

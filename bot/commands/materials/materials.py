@@ -16,12 +16,12 @@ from bot.chat import Chat
 from bot.client import LmsError, Material, NewMaterial, Receipt
 from bot.commands.assignments.student_view import PREVIEW, preview_button, preview_material
 from bot.commands.materials import router
-from bot.commands.materials.overview import course_list, material_row, topic_list, week_list
+from bot.commands.materials.overview import course_list, material_row, search_field, topic_list, week_list
 from bot.commands.materials.replacement import REPLACES, uploaded_material
 from bot.commands.materials.scheduled import at_arg, scheduled_card
 from bot.commands.routing import menu_button
 from bot.core import phrases
-from bot.core.blocks import Listing, in_panel
+from bot.core.blocks import Listing, facts, in_panel
 from bot.core.command import (
     GROUP,
     MAY_PUBLISH,
@@ -34,7 +34,7 @@ from bot.core.command import (
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, OutgoingFile, Reply, Role
-from bot.core.richtext import italic
+from bot.core.richtext import Content, italic
 from bot.files.doubtful_parts import doubts_about_new
 from bot.files.hidden_parts import removed_from_stored
 from bot.reading.blocks import Block, missing_files
@@ -115,7 +115,6 @@ async def list_materials(chat: Chat, values: Values) -> Reply:
 
 
 async def _list(chat: Chat, which: str, values: Values) -> Reply:
-
     found = await spelling.search(chat, values, which, chat.lms.materials)
     if not found.items:
         return _nothing_found(chat.role, which)
@@ -129,11 +128,10 @@ async def _list(chat: Chat, which: str, values: Values) -> Reply:
             shown.total,
             words=phrases.shorten(found.words),
         ),
+        search_field(found.words),
         *found.read_as,
         Listing(shown.items),
-        buttons=[
-            *found.as_typed,
-        ],
+        buttons=found.as_typed,
     )
 
 
@@ -153,11 +151,11 @@ async def _open(chat: Chat, material_id: str, earlier: int | None) -> Reply:
     read = button(_("Read the text"), "materials", f"text={chat.page_read(material.id)}", material.id)
     return card(
         phrases.item_label(material.id, material.title),
-        *_details(chat, material),
+        *_details(chat, material, names_file=False),
         *removed,
-        *shown.lines,
+        in_panel(*shown.lines),
         buttons=[
-            *([read] if material.text and not opens_as_text else []),
+            *([read.primary] if material.text and not opens_as_text else []),
             *shown.links,
             *_preview_button(material, removed),
             *earlier_button("materials", material),
@@ -232,16 +230,22 @@ async def _page(
     return replace(reply, buttons=tuple(filter(None, rows)), has_pages=True)
 
 
-def _details(chat: Chat, material: Material) -> list[str]:
-    details = [_("Topic: {topic}", topic=material.topic)] if material.topic else []
-    if material.file is not None:
-        details.append(phrases.file_line(material.file.name, material.file.size))
+def _details(chat: Chat, material: Material, *, names_file: bool = True) -> list[Content]:
+    """A reply to which the file is attached need not name it."""
+    file = material.file if names_file else None
+    details: list[Content] = [
+        facts(
+            (_("Topic"), material.topic),
+            (_("File"), phrases.file_line(file.name, file.size) if file else None),
+            (_("Published"), chat.calendar.absolute(material.published_at)),
+        )
+    ]
     details += [_("Withdrawn: only instructors still see it.")] if material.withdrawn else []
     if not material.passages:
         details.append(str(_ONLY_FOR_DOWNLOAD))
     elif material.unquotable:
         details.append(_("The tutor does not use it."))
-    return [*details, _("Published {when}", when=chat.calendar.absolute(material.published_at))]
+    return details
 
 
 _NOTIFY_CHOICES = arguments.fixed_choices({"yes": N_("Publish and notify"), "no": N_("Publish silently")})
@@ -362,13 +366,13 @@ def _unread_file_lines(receipt: Receipt[Any]) -> list[str]:
 def _withdraw_button(role: Role, material: Material) -> list[Button]:
     if role is not Role.INSTRUCTOR or material.withdrawn:
         return []
-    return [button(_("Withdraw it"), "withdrawmaterial", material.id)]
+    return [button(_("Withdraw it"), "withdrawmaterial", material.id).dangerous]
 
 
 def _nothing_found(role: Role, words: str) -> Reply:
     if words:
         headline = _("No material matches “{words}”.", words=phrases.shorten(words))
-        return card(headline, buttons=[menu_button("materials")])
+        return card(headline, search_field(words), buttons=[menu_button("materials")])
     next_step = "sync" if role is Role.INSTRUCTOR else "assignments"
     return card(_("There are no materials yet."), buttons=[menu_button(next_step)])
 

@@ -9,9 +9,11 @@ from bot.client import (
 )
 from bot.commands.materials import router
 from bot.commands.routing import Notice
+from bot.core.blocks import Listing, Row
 from bot.core.dates import Calendar
 from bot.core.i18n import _, ngettext
 from bot.core.phrases import and_more, quoted
+from bot.core.richtext import lines
 from bot.replies.notices import open_item_button
 from protos import lms_pb2 as lms
 
@@ -39,7 +41,8 @@ def hidden_parts_found(event: Event, found: MaterialsWithHiddenParts, calendar: 
         "Open a material to see what is removed. Office files and e-books keep these parts in the download, "
         "so replace those."
     )
-    return Notice(headline, "\n".join([advice, *found.titles, *and_more(found.count - len(found.titles))]))
+    titles = Listing([Row(title) for title in found.titles])
+    return Notice(headline, lines(advice, titles, *and_more(found.count - len(found.titles))))
 
 
 @router.notification(Material, lms.EVENT_KIND_MATERIAL_UPDATED)

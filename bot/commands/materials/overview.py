@@ -13,11 +13,11 @@ from bot.client import Assignment, Material
 from bot.commands.assignments.assignment_lines import assignment_row, own_work
 from bot.commands.routing import menu_button
 from bot.core import phrases
-from bot.core.blocks import Badge, Listing, Row
+from bot.core.blocks import Badge, Listing, Row, Search
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Reply
 from bot.course_folder.folder import natural_order
-from bot.replies import PAGE_ITEMS, button, paginate
+from bot.replies import PAGE, PAGE_ITEMS, button, paginate
 
 LONG_PAGE_ITEMS = 20
 """The weeks of a term fit on one page, and so does a week."""
@@ -49,7 +49,12 @@ def course_list(chat: Chat, materials: Sequence[Material], page: int | None) -> 
     if len(materials) <= PAGE_ITEMS or sum(len(group.materials) > 1 for group in groups) <= 1:
         rows = [material_row(each) for group in groups for each in group.materials]
         return _list(_counted(materials), rows, page)
-    return _list(_counted(materials), [_group_row(each) for each in groups], page, size=LONG_PAGE_ITEMS)
+    shown = paginate([_group_row(each) for each in groups], page, "materials", size=LONG_PAGE_ITEMS)
+    return shown.card(_counted(materials), search_field(), Listing(shown.items))
+
+
+def search_field(words: str = "") -> Search:
+    return Search(f"materials:{PAGE.name}=1", _("Search the materials"), words)
 
 
 async def topic_list(chat: Chat, material_id: str, page: int | None) -> Reply:
@@ -99,6 +104,7 @@ def _list(headline: str, rows: Sequence[Row], page: int | None, *words: str, siz
     shown = paginate(rows, page, "materials", *words, size=size)
     return shown.card(
         headline,
+        *([search_field()] if shown.place else []),
         Listing(shown.items),
         buttons=[menu_button("materials")] if words else [],
     )

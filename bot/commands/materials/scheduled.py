@@ -13,11 +13,12 @@ from bot.commands.assignments.student_view import PREVIEW, preview_button, previ
 from bot.commands.materials import router
 from bot.commands.routing import Notice, menu_button
 from bot.core import phrases
+from bot.core.blocks import Badge, Listing, Row, Tone, facts
 from bot.core.command import STAFF, Arg, Values
 from bot.core.dates import Calendar, continues_date, date_arg
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import Reply
-from bot.core.richtext import Text, quote
+from bot.core.richtext import Content, quote
 from bot.files.hidden_parts import removed_from_stored
 from bot.reading.display import material_document
 from bot.replies import PAGE, button, card, download_file, paginate, saved_card
@@ -120,23 +121,26 @@ async def _list(chat: Chat, page: int | None) -> Reply:
     shown = paginate(sorted(items, key=lambda each: each.at or _LONG_AGO), page, "scheduled")
     return shown.card(
         ngettext("{count} scheduled item", "{count} scheduled items", len(items)),
-        *(_line(each, chat.calendar) for each in shown.items),
-        buttons=[button(_label(each), "scheduled", each.id) for each in shown.items],
+        Listing([_row(each, chat.calendar) for each in shown.items]),
     )
 
 
-def _line(item: Scheduled, calendar: Calendar) -> str:
-    when = [calendar.absolute(item.delayed_until or item.at)] if item.at else []
-    return ", ".join([_label(item), *when, *([_("on hold")] if item.stopped else [])])
+def _row(item: Scheduled, calendar: Calendar) -> Row:
+    return Row(
+        _label(item),
+        when=calendar.when(item.delayed_until or item.at) if item.at else None,
+        badge=Badge(_("On hold"), Tone.WARNING) if item.stopped else None,
+        button=button(_label(item), "scheduled", item.id),
+    )
 
 
 async def _show(chat: Chat, item: Scheduled) -> Reply:
-    details: list[Text | str] = []
+    details: list[Content] = []
     if item.announcement:
         details += describe_sections(item.announcement.sections)
         details.append(quote(item.announcement.text))
     if item.material:
-        details += [_("Topic: {topic}", topic=item.material.topic)] if item.material.topic else []
+        details.append(facts((_("Topic"), item.material.topic)))
         details += [_("The tutor does not use it.")] if item.material.unquotable else []
         details += await removed_from_stored(chat, item.id, item.material.file)
     shown = card(
@@ -147,7 +151,7 @@ async def _show(chat: Chat, item: Scheduled) -> Reply:
         buttons=[
             *([preview_button("scheduled", item.id)] if item.material else []),
             button(_("Publish now"), "scheduled", item.id, NOW),
-            button(_("Delete"), "scheduled", item.id, CANCEL),
+            button(_("Delete"), "scheduled", item.id, CANCEL).dangerous,
             menu_button("scheduled"),
         ],
         files=[await download_file(chat, item.id, item.material.file)] if item.material else [],

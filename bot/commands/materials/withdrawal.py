@@ -50,6 +50,7 @@ async def preview_withdrawal(chat: Chat, values: Values) -> Reply:
     ),
     confirm=preview_withdrawal,
     confirm_label=N_("Withdraw"),
+    is_dangerous=True,
     lists=("materials",),
 )
 async def withdraw_material(chat: Chat, values: Values) -> Reply:

@@ -30,6 +30,7 @@ from bot.commands.questions.answers import FROM_CLASSROOM, latest_answer, source
 from bot.commands.questions.attachments import FILES, anonymous_file_lines, file_lines, without_text
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.blocks import Listing, Row
 from bot.core.command import (
     GROUP,
     PREPARED,
@@ -45,7 +46,7 @@ from bot.core.command import (
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import Button, Reply, Role, StreamedReply, Topic
-from bot.core.richtext import Text, bold, italic, lines, quote
+from bot.core.richtext import Text, italic, lines, quote
 from bot.python_check.causes import search_words
 from bot.python_check.faults import FAULTS_MAX, NAME_ERROR
 from bot.python_check.pasted import last_line_of_traceback
@@ -267,8 +268,7 @@ async def preview_question(chat: Chat, values: Values) -> Card | NoCard:
     found = await _similar_questions(chat, read.text)
     if not (found or values["files"] or chat.began_plainly or await _sounds_personal(chat, values)):
         return NoCard(prepared)
-    similar = [f"{phrases.shorten(each.question)}\n    {each.answer}" for each in found]
-    buttons = [button(phrases.shorten(each.question), each.opened_by, each.query_id) for each in found]
+    buttons = []
     if chat.role is Role.STUDENT:
         buttons.append(chat.instead(_("Send under my name"), "personal", {"text": values["question"]}))
     shown = card(
@@ -276,10 +276,15 @@ async def preview_question(chat: Chat, values: Values) -> Card | NoCard:
         quote(values["question"]),
         *(anonymous_file_lines(values["files"]) or [_("Nobody sees who asked.")]),
         PRIVATE if values["anon"] else _("An instructor may add it to the FAQ, which the whole class reads."),
-        *([lines("", bold(_("Similar questions have been answered:")), *similar)] if similar else []),
+        Listing([_similar_row(each) for each in found], _("Similar questions have been answered:")),
         buttons=buttons,
     )
     return Card(shown, prepared)
+
+
+def _similar_row(similar: Similar) -> Row:
+    title = phrases.shorten(similar.question)
+    return Row(title, body=quote(similar.answer), button=button(title, similar.opened_by, similar.query_id))
 
 
 async def _sounds_personal(chat: Chat, values: Values) -> bool:

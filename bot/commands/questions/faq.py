@@ -10,8 +10,10 @@ from bot.chat import Chat
 from bot.client import KnownAnswer
 from bot.commands.questions import router
 from bot.commands.questions.answers import answer_text, source_buttons
+from bot.commands.questions.personal_threads import ROW_CHARACTERS
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.blocks import Listing, Row, Search
 from bot.core.command import GROUP, SIGNED_IN, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
@@ -48,17 +50,27 @@ async def show_faq(chat: Chat, values: Values) -> Reply:
     found = await spelling.search(chat, values, which, chat.lms.faq)
     if not found.items:
         message = _("No FAQ entry matches “{words}”.", words=phrases.shorten(which))
-        return card(message, buttons=[menu_button("faq"), next_step])
-    return _faq_page(paginate(found.items, values["page"], "faq", found.words), found.read_as, found.as_typed)
+        return card(
+            message,
+            Search(f"faq:{PAGE.name}=1", _("Search the FAQ"), which),
+            buttons=[menu_button("faq"), next_step],
+        )
+    page = paginate(found.items, values["page"], "faq", found.words)
+    return _faq_page(page, found.words, found.read_as, found.as_typed)
 
 
 def _faq_page(
-    page: ListPage[KnownAnswer], remarks: Iterable[Text] = (), buttons: Iterable[Button] = ()
+    page: ListPage[KnownAnswer], words: str = "", remarks: Iterable[Text] = (), buttons: Iterable[Button] = ()
 ) -> Reply:
-    entries = {each.id: phrases.item_label(each.id, each.question) for each in page.items}
     return page.card(
         ngettext("{count} answered question", "{count} answered questions", page.total),
+        *page.search(_("Search the FAQ"), words),
         *remarks,
-        *entries.values(),
-        buttons=[*(button(label, "faq", id_) for id_, label in entries.items()), *buttons],
+        Listing([_row(each) for each in page.items]),
+        buttons=[*buttons],
     )
+
+
+def _row(known: KnownAnswer) -> Row:
+    opens = button(phrases.item_label(known.id, known.question), "faq", known.id)
+    return Row(phrases.shorten(known.question, ROW_CHARACTERS), button=opens)

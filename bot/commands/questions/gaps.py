@@ -16,6 +16,7 @@ from bot.commands.questions.questions import QUESTION_ID
 from bot.commands.questions.threads import withdraw_button
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.blocks import Listing, Row
 from bot.core.command import (
     PREPARED,
     STAFF,
@@ -77,8 +78,7 @@ async def list_gaps(chat: Chat, values: Values) -> Reply:
     return page.card(
         ngettext("{count} gap in the materials", "{count} gaps in the materials", page.total),
         _("The tutor had no sure answer to these questions, or a student rated its answer as wrong."),
-        *map(_line, page.items),
-        buttons=[button(phrases.open_item(gap.id), "gaps", gap.id) for gap in page.items],
+        Listing([_row(gap) for gap in page.items]),
     )
 
 
@@ -100,7 +100,7 @@ async def preview_answer(chat: Chat, values: Values) -> Card:
         *_examples(gap, LINE_CHARACTERS),
         "",
         *public,
-        *([wording] if wording else []),
+        *([quote(wording)] if wording else []),
         quote(values["text"]),
         *names_warning(names),
     )
@@ -174,6 +174,7 @@ async def preview_dismissal(chat: Chat, values: Values) -> Card:
     STAFF,
     _GAP,
     confirm=preview_dismissal,
+    is_dangerous=True,
 )
 async def dismiss_gap(chat: Chat, values: Values) -> Reply:
     query_ids = json.loads(values[PREPARED])
@@ -191,7 +192,7 @@ def _opened(gap: Gap) -> Reply:
         _("Gap: {counts}", counts=_counts(gap)),
         *_examples(gap, EXAMPLE_CHARACTERS),
         buttons=[
-            button(ngettext("Answer it", "Answer all", len(gap.query_ids)), "answergap", gap.id),
+            button(ngettext("Answer it", "Answer all", len(gap.query_ids)), "answergap", gap.id).primary,
             button(_("Dismiss"), "dismissgap", gap.id),
             *(
                 button(phrases.open_item(each.query_id, each.text), "questions", each.query_id)
@@ -202,8 +203,9 @@ def _opened(gap: Gap) -> Reply:
     return replace(shown, on_reply=f"answergap:{gap.id}")
 
 
-def _line(gap: Gap) -> str:
-    return f"{reference(gap.id, phrases.shorten(gap.examples[0].text, LINE_CHARACTERS))} ({_counts(gap)})"
+def _row(gap: Gap) -> Row:
+    title = reference(gap.id, phrases.shorten(gap.examples[0].text, LINE_CHARACTERS))
+    return Row(title, [_counts(gap)], button=button(phrases.open_item(gap.id), "gaps", gap.id))
 
 
 def _counts(gap: Gap) -> str:
@@ -214,6 +216,6 @@ def _counts(gap: Gap) -> str:
 def _examples(gap: Gap, characters_max: int) -> list[Text | str]:
     shown: list[Text | str] = []
     for each in gap.examples:
-        text = phrases.shorten(each.text, characters_max)
+        text = quote(phrases.shorten(each.text, characters_max))
         shown.append(join((text, italic(_("(private)"))), " ") if each.private else text)
     return [*shown, *phrases.and_more(len(gap.query_ids) - len(shown))]

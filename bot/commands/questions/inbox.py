@@ -282,7 +282,7 @@ def _inbox_card(chat: Chat, query: Query) -> Reply:
         *file_lines(query.files),
         *_reasons(query),
         buttons=[
-            button(_("Answer {query}", query=query.label), "answer", query.id),
+            button(_("Answer {query}", query=query.label), "answer", query.id).primary,
             *(
                 [button(_("Send the tutor's answer"), "answer", query.id, DRAFT)]
                 if tutor_draft(query)

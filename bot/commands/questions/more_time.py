@@ -15,6 +15,7 @@ from bot.commands.questions import router
 from bot.commands.questions.personal import TEXT, sent_card
 from bot.commands.questions.personal_threads import readers
 from bot.core import phrases
+from bot.core.blocks import facts
 from bot.core.command import STUDENTS, Arg, BadValue, Choice, NotThisArgument, Values
 from bot.core.date_phrases import FOLDED_DAY_WORDS
 from bot.core.dates import Calendar, continues_date, elapsed
@@ -109,8 +110,7 @@ async def preview_request(chat: Chat, values: Values) -> Reply:
         )
     return card(
         _("Ask for more time for {assignment}, under your name?", assignment=title),
-        _("Current due date: {when}", when=shown(assignment.due)),
-        _("Requested: {when}", when=shown(due)),
+        facts((_("Current due date"), shown(assignment.due)), (_("Requested"), shown(due))),
         *([quote(values["text"])] if values["text"] else []),
         readers(asks_for_time=True),
     )

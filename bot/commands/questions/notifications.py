@@ -8,6 +8,7 @@ from bot.commands.questions.answers import answer_text, earlier_turns, unfinishe
 from bot.commands.questions.ask import ASKS_ON, answer_buttons, handover_button, instructors_offer
 from bot.commands.questions.attachments import file_lines
 from bot.commands.routing import Notice
+from bot.core.blocks import facts
 from bot.core.dates import Calendar
 from bot.core.i18n import _
 from bot.core.messages import Button
@@ -23,7 +24,7 @@ def asked(event: Event, query: Query, calendar: Calendar) -> Notice:
         details = lines(*personal_threads.message_lines(query, calendar))
         buttons = tuple((each,) for each in personal_threads.staff_buttons(query))
         return Notice(personal_threads.headline(query), details, (*to_files, *buttons), f"answer:{query.id}")
-    button = Button(_("Answer {query}", query=query.label), f"answer:{query.id}")
+    button = Button(_("Answer {query}", query=query.label), f"answer:{query.id}").primary
     return Notice(
         _("{pseudonym} asks a question", pseudonym=query.pseudonym),
         lines(excerpt_of(query.text), *file_lines(query.files)),
@@ -87,7 +88,7 @@ def answered(event: Event, query: Query, calendar: Calendar) -> Notice:
 def decided(event: Event, query: Query, calendar: Calendar) -> Notice | None:
     if (request := query.time_request) is None:
         return None
-    due = _("Due {when}", when=calendar.due(request.current_due))
+    due = facts((_("Due"), calendar.due(request.current_due)))
     return _in_thread(
         personal_threads.headline(query), lines(personal_threads.outcome(request, calendar), due), query
     )

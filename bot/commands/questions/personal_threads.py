@@ -5,14 +5,17 @@ from __future__ import annotations
 from bot.client import Query, TimeRequest, TimeRequestState
 from bot.commands.questions.attachments import file_lines
 from bot.core import phrases
+from bot.core.blocks import facts
 from bot.core.dates import Calendar
-from bot.core.i18n import N_, AnyText, _
+from bot.core.i18n import N_, _
 from bot.core.messages import Button
-from bot.core.richtext import Text, quote
+from bot.core.richtext import Content, quote
 from bot.replies import button
 
 GRANT, DECLINE = "grant", "decline"
 """The values of /decide, besides a date."""
+ROW_CHARACTERS = 100
+"""A question in a list is cut to this length."""
 
 STATES = {
     TimeRequestState.WAITING: N_("waiting"),
@@ -59,17 +62,16 @@ def list_label(query: Query) -> str:
     return phrases.shorten(subject if query.own else f"{query.pseudonym}: {subject}")
 
 
-def message_lines(query: Query, calendar: Calendar) -> list[Text | AnyText]:
+def message_lines(query: Query, calendar: Calendar) -> list[Content]:
     """The student's whole text, and the dates and the state of a request."""
     if (request := query.time_request) is None:
         return [quote(query.text), *file_lines(query.files)]
-    requested = _("Requested: {when}", when=calendar.absolute(request.requested_due))
+    requested = _("Requested"), calendar.absolute(request.requested_due)
     words = [quote(request.text)] if request.text else []
     if not request.waits:
-        return [requested, *words, outcome(request, calendar)]
+        return [facts(requested), *words, outcome(request, calendar)]
     return [
-        _("Current due date: {when}", when=calendar.absolute(request.current_due)),
-        requested,
+        facts((_("Current due date"), calendar.absolute(request.current_due)), requested),
         *words,
         *([_("An extension applies to the whole team.")] if request.in_team else []),
         *([_("It replaces an earlier request.")] if request.replaces else []),
@@ -96,7 +98,7 @@ def decision_buttons(query: Query) -> list[Button]:
     if query.time_request is None or not query.time_request.waits:
         return []
     return [
-        button(_("Grant"), "decide", query.id, GRANT),
+        button(_("Grant"), "decide", query.id, GRANT).primary,
         another_date_button(query),
         button(_("Decline"), "decide", query.id, DECLINE),
     ]

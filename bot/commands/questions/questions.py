@@ -8,18 +8,31 @@ from dataclasses import replace
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import LmsError, Part, Query, QueryState
+from bot.client import PAGE_SIZE, LmsError, Part, Query, QueryState, TimeRequestState
 from bot.commands.questions import personal_threads, router
 from bot.commands.questions.answers import withdrawn_sources
 from bot.commands.questions.threads import personal_thread, question_thread
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.blocks import Badge, Listing, Row, Search, Tone
 from bot.core.command import STAFF, STUDENTS, Arg, Choice, Option, Values
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import Reply, Role
 from bot.core.questions import CHOICES_MAX
-from bot.replies import PAGE, attached_files, button, card, file_buttons, file_card, read_page
+from bot.replies import (
+    PAGE,
+    WORD_SEARCH,
+    ListPage,
+    attached_files,
+    button,
+    card,
+    file_buttons,
+    file_card,
+    paginate,
+    read_page,
+    searched,
+)
 
 _STATES = {
     "pending": N_("waiting"),
@@ -28,6 +41,10 @@ _STATES = {
     "unsure": N_("the tutor is not sure"),
     "resolved": N_("resolved"),
 }
+_TONES = {"pending": Tone.WARNING, "answered": Tone.GOOD}
+_REQUEST_TONES = {TimeRequestState.WAITING: Tone.WARNING, TimeRequestState.GRANTED: Tone.GOOD}
+SEARCHED_MAX = 500
+"""A search reads only so many questions, the newest."""
 
 WHICH_QUESTION = N_("Which question?")
 QUESTION_ID = arguments.item_id("Q")
@@ -47,6 +64,7 @@ QUESTION_ID = arguments.item_id("Q")
         N_("What do you want to know? answered: whether an instructor has answered your latest question."),
         parse=arguments.one_of("answered"),
     ),
+    WORD_SEARCH,
     aside=True,
     lists=("questions", "faq"),
     label=N_("Questions"),
@@ -67,12 +85,13 @@ async def list_questions(chat: Chat, values: Values) -> Reply:
             )
         withdrawn = await withdrawn_sources(chat.lms, query.answers)
         return await _with_files(chat, query, question_thread(chat, query, withdrawn))
-    page = await read_page(
-        chat.lms.queries_part,
-        values["page"],
-        "questions",
-        newest_first=True,
-    )
+    return await _list(chat, values)
+
+
+async def _list(chat: Chat, values: Values) -> Reply:
+    if words := values[WORD_SEARCH.name]:
+        return await _search(chat, words, values["page"])
+    page = await read_page(chat.lms.queries_part, values["page"], "questions", newest_first=True)
     if not page.total:
         next_step = menu_button("pending" if chat.role is Role.INSTRUCTOR else "ask")
         return card(_("No questions yet."), buttons=[next_step])
@@ -81,9 +100,52 @@ async def list_questions(chat: Chat, values: Values) -> Reply:
         _is_answered(chat, latest)
         if values["about"] and latest
         else ngettext("{count} question", "{count} questions", page.total),
-        *(_line(chat, query) for query in page.items),
-        buttons=[button(personal_threads.list_label(query), "questions", query.id) for query in page.items],
+        *_listing(chat, page),
     )
+
+
+async def _search(chat: Chat, words: str, number: int | None) -> Reply:
+    found: list[Query] = []
+    for skip in range(0, SEARCHED_MAX, PAGE_SIZE):
+        window = await chat.lms.queries_part(Part(skip, PAGE_SIZE, newest_first=True))
+        found += [each for each in window.items if arguments.has_words(words, each.text, _title(each))]
+        if skip + PAGE_SIZE >= window.total:
+            break
+    page = paginate(found, number, "questions", *searched(words))
+    limit = _("Only the newest {count} questions were searched.", count=SEARCHED_MAX)
+    return page.card(
+        ngettext("{count} question", "{count} questions", page.total)
+        if found
+        else _("No question matches “{words}”.", words=phrases.shorten(words)),
+        *_listing(chat, page, words),
+        *([limit] if window.total > SEARCHED_MAX else []),
+        buttons=[menu_button("questions")],
+    )
+
+
+def _listing(chat: Chat, page: ListPage[Query], words: str = "") -> list[Search | Listing]:
+    rows = [_row(chat, each) for each in page.items]
+    return [*page.option_search(_("Search the questions"), words), Listing(rows)]
+
+
+def _title(query: Query) -> str:
+    if query.is_personal:
+        return personal_threads.list_label(query)
+    return phrases.shorten(query.text, personal_threads.ROW_CHARACTERS)
+
+
+def _row(chat: Chat, query: Query) -> Row:
+    row = Row(
+        _title(query),
+        when=chat.calendar.day(query.asked_at),
+        button=button(personal_threads.list_label(query), "questions", query.id),
+    )
+    if _is_unsure(query):
+        return replace(row, details=[str(_state(query))])
+    tone = _TONES.get(query.state.value, Tone.NEUTRAL)
+    if query.time_request is not None:
+        tone = _REQUEST_TONES.get(query.time_request.state, Tone.NEUTRAL)
+    return replace(row, badge=Badge(phrases.capitalize(_state(query)), tone))
 
 
 async def _with_files(chat: Chat, query: Query, thread: Reply) -> Reply:
@@ -132,10 +194,15 @@ async def explaining_not_own(chat: Chat, query_id: str) -> AsyncIterator[None]:
         raise LmsError(error.code, error.reason, why) from error
 
 
+def _is_unsure(query: Query) -> bool:
+    is_answered = query.time_request is None and query.state is QueryState.ANSWERED
+    return is_answered and all(answer.is_unsure for answer in query.answers)
+
+
 def _state(query: Query) -> AnyText:
     if query.time_request is not None:
         return personal_threads.STATES[query.time_request.state]
-    if query.state is QueryState.ANSWERED and all(answer.is_unsure for answer in query.answers):
+    if _is_unsure(query):
         return _STATES["unsure" if any(answer.citations for answer in query.answers) else "unfound"]
     return _STATES[query.state.value]
 

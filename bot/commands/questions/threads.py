@@ -52,7 +52,8 @@ def personal_thread(chat: Chat, query: Query) -> Reply:
     if query.own:
         buttons = [button(_("Follow up"), "followup", query.id)]
         if is_open:
-            buttons.append(button(_("Withdraw the request") if waits else _("Resolved"), "resolve", query.id))
+            close = button(_("Withdraw the request") if waits else _("Resolved"), "resolve", query.id)
+            buttons.append(close.dangerous if waits else close)
     else:
         buttons = personal_threads.staff_buttons(query)
         if query.answers:
@@ -119,7 +120,8 @@ def _student_buttons(query: Query, withdrawn: set[str]) -> tuple[tuple[Button, .
 
 def _instructor_buttons(query: Query, withdrawn: set[str]) -> tuple[tuple[Button, ...], ...]:
     by_instructor = any(not answer.by_tutor for answer in query.answers)
-    rows = [button(_("Answer"), "answer", query.id)]
+    answer = button(_("Answer"), "answer", query.id)
+    rows = [answer.primary if query.state is QueryState.PENDING else answer]
     if (draft := tutor_draft(query)) is not None:
         if not by_instructor:
             rows.append(button(_("Send the tutor's answer"), "answer", query.id, DRAFT))
@@ -140,7 +142,7 @@ def _instructor_buttons(query: Query, withdrawn: set[str]) -> tuple[tuple[Button
 
 
 def withdraw_button(query_id: str) -> Button:
-    return button(_("Remove from the FAQ"), "publish", query_id, "faq=no")
+    return button(_("Remove from the FAQ"), "publish", query_id, "faq=no").dangerous
 
 
 def _thread_headline(query: Query, when: str) -> str:

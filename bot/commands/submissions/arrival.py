@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import timedelta
 
 from bot.arguments import assignment_rules, number_of
@@ -17,6 +17,7 @@ from bot.commands.assignments.first_lines import due_line
 from bot.commands.assignments.submission_drafts import describe_drafts
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.blocks import Badge, Listing, Row, Tone
 from bot.core.dates import elapsed
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Reply
@@ -202,10 +203,27 @@ def _overview(chat: Chat, works: Sequence[_Work]) -> Reply:
             len(works),
             done=sum(each.arrived is not None for each in works),
         ),
-        *(_sentence(chat, ARRIVED, each) for each in nearest),
+        Listing([_row(chat, each) for each in nearest]),
         *phrases.and_more(len(works) - PAGE_ITEMS),
-        buttons=[*(open_button(each.assignment) for each in nearest), menu_button("submissions")],
+        buttons=[menu_button("submissions")],
     )
+
+
+def _row(chat: Chat, work: _Work) -> Row:
+    assignment, arrived = work.assignment, work.arrived
+    when = chat.calendar.when(assignment.due, _("due"))
+    row = Row(assignment.label, when=when, badge=Badge(_("Not handed in")), button=open_button(assignment))
+    if work.is_begun:
+        answered = _("{done} of {count} questions answered", done=work.answered, count=assignment.questions)
+        begun = _("you have a draft") if work.draft else answered
+        return replace(row, details=[begun], badge=Badge(_("Not handed in"), Tone.WARNING))
+    if work.held:
+        waits = _("it waits for an instructor")
+        return replace(row, details=[waits], badge=Badge(_("Does not count yet"), Tone.WARNING))
+    if arrived is None:
+        return row
+    badge = Badge(_("Handed in late"), Tone.WARNING) if arrived.late else Badge(_("Handed in"), Tone.GOOD)
+    return replace(row, when=chat.calendar.when(arrived.submitted_at), badge=badge)
 
 
 def _sentence(chat: Chat, about: str, work: _Work) -> str:
@@ -248,5 +266,5 @@ def _next_steps(work: _Work) -> list[Button]:
     if not assignment.can_hand_in or (steps and not work.is_begun):
         return steps
     if assignment.questions:
-        return [button(_("Open the quiz"), "quiz", assignment.id), *steps]
-    return [button(_("Hand in"), "submit", assignment.id), *steps]
+        return [button(_("Open the quiz"), "quiz", assignment.id).primary, *steps]
+    return [button(_("Hand in"), "submit", assignment.id).primary, *steps]

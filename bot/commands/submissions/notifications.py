@@ -13,10 +13,11 @@ from bot.commands.routing import Notice, menu_button
 from bot.commands.submissions import router
 from bot.commands.submissions.submissions import essays_wait, student_names_of
 from bot.core import phrases
+from bot.core.blocks import Listing, Row
 from bot.core.dates import Calendar
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button
-from bot.core.richtext import lines
+from bot.core.richtext import Content, lines
 from bot.replies.grade_lines import open_work_button
 from protos import lms_pb2 as lms
 
@@ -73,10 +74,11 @@ def many_received(submissions: Sequence[Submission]) -> Notice:
     for submission in submissions:
         students.setdefault(submission.assignment_id, {})[student_names_of(submission)] = None
     details = [
-        f"{phrases.item_label(assignment)}: {phrases.excerpt(', '.join(names), 100)}"
+        Row(phrases.item_label(assignment), [phrases.excerpt(", ".join(names), 100)])
         for assignment, names in students.items()
     ]
-    shown, buttons = details[:ASSIGNMENTS_MAX], [menu_button("pending")]
+    shown: list[Content] = [Listing(details[:ASSIGNMENTS_MAX])]
+    buttons = [menu_button("pending").primary]
     if waiting := sum(each.if_accepted is not None for each in submissions):
         shown.append(sent_earlier.headline(waiting))
         buttons.append(sent_earlier.list_button())

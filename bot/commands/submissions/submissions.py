@@ -21,6 +21,7 @@ from bot.commands.routing import menu_button
 from bot.commands.submissions import arrival, router
 from bot.commands.teams.teams import member_names
 from bot.core import phrases
+from bot.core.blocks import Attached, Badge, FactPair, Listing, Row, Tone, facts, in_panel
 from bot.core.command import (
     STAFF,
     STUDENTS,
@@ -35,9 +36,11 @@ from bot.core.dates import Calendar, elapsed
 from bot.core.errors import ignoring
 from bot.core.i18n import N_, _, ngettext, percentage
 from bot.core.messages import Button, Reply, Role
+from bot.core.richtext import Content
 from bot.files.previews import Preview, preview_of, work_document
 from bot.replies import (
     FILE_NUMBER,
+    NAME_SEARCH,
     PAGE,
     attached_files,
     button,
@@ -46,6 +49,7 @@ from bot.replies import (
     file_card,
     read_page,
     saved_card,
+    searched,
 )
 from bot.replies.grade_lines import (
     excuse_warning,
@@ -98,6 +102,7 @@ def _submission_id(word: str) -> str:
     ),
     STUDENT,
     SECTION,
+    NAME_SEARCH,
     aside=True,
     lists=("submissions",),
     label=N_("Submissions"),
@@ -133,18 +138,25 @@ async def _list(chat: Chat, values: Values, assignment: Assignment | None) -> Re
         if values["about"] and assignment:
             return await arrival.arrival_of(chat, values["about"], assignment, student, name)
     instructor = chat.role is Role.INSTRUCTOR
+    words = (values[NAME_SEARCH.name] or "") if instructor and not student else ""
     of = [
         *([f"assignment={wanted}"] if wanted else []),
         *([f"student={student}"] if student else []),
     ]
     shown = await read_page(
-        lambda part: chat.lms.submissions_part(part, wanted, student),
+        lambda part: chat.lms.submissions_part(part, wanted, student, words=words),
         values["page"],
         "submissions",
         *of,
+        *searched(words),
         newest_first=True,
+        by_family_name=instructor and bool(wanted),
         one_per_team=instructor and not student,
     )
+    search = shown.name_search(words, *of) if instructor and not student else []
+    if words and not shown.total:
+        nothing = _("No submission is by “{words}”.", words=phrases.shorten(words))
+        return card(nothing, *named, *search, buttons=[menu_button("submissions", *of)])
     drafts, draft_buttons = await describe_drafts(chat)
     waiting, waiting_buttons = await sent_earlier.waiting(chat, wanted)
     if not shown.total:
@@ -153,19 +165,43 @@ async def _list(chat: Chat, values: Values, assignment: Assignment | None) -> Re
     return card(
         ngettext("{count} submission", "{count} submissions", shown.total),
         *named,
-        *(submission_line(each, chat.calendar, instructor) for each in shown.items),
+        *search,
+        Listing([_row(chat, each, of_assignment=bool(wanted)) for each in shown.items]),
         *shown.place,
         *waiting,
         *drafts,
-        buttons=[
-            *(
-                button(submission_label(each, for_staff=instructor), "submissions", each.id)
-                for each in shown.items
-            ),
-            *waiting_buttons,
-            *draft_buttons,
-        ],
+        buttons=[*waiting_buttons, *draft_buttons],
         pager=shown.pager,
+    )
+
+
+def _row(chat: Chat, submission: Submission, *, of_assignment: bool) -> Row:
+    """In the list `of_assignment`, the row does not repeat that."""
+    for_staff = chat.role is Role.INSTRUCTOR
+    title = label = submission_label(submission, for_staff=for_staff)
+    details = [*sent_earlier.mark(submission), *_being_graded(submission)]
+    if of_assignment and for_staff:
+        title = student_names_of(submission)
+        details[:0] = [_("attempt {number}", number=submission.attempt)] if submission.attempt > 1 else []
+    elif of_assignment and not submission.recorded:
+        title = _("Attempt {attempt}", attempt=submission.attempt)
+    badge = Badge(_("Late"), Tone.WARNING) if submission.late else None
+    if submission.graded:
+        badge, details = Badge(_("Graded"), Tone.GOOD), [_("late") if submission.late else "", *details]
+    when = chat.calendar.when(submission.submitted_at)
+    return Row(title, details, when, badge, button=button(label, "submissions", submission.id))
+
+
+def _waiting_row(chat: Chat, submission: Submission) -> Row:
+    for_staff = chat.role is Role.INSTRUCTOR
+    label = submission_label(submission, for_staff=for_staff)
+    return Row(
+        label,
+        sent_earlier.mark(submission),
+        chat.calendar.when(submission.sent_at or submission.submitted_at),
+        button=button(label, "submissions", submission.id),
+        actions=sent_earlier.accept_buttons(submission) if for_staff else (),
+        action_label=_("Accept"),
     )
 
 
@@ -181,15 +217,8 @@ async def _waiting(chat: Chat, page: int | None, assignment_id: str) -> Reply:
     )
     if not shown.total:
         return card(_("No work waits to be accepted."), buttons=[menu_button("submissions")])
-    lines, buttons = [], []
-    for each in shown.items:
-        when = chat.calendar.absolute(each.sent_at or each.submitted_at)
-        lines.append(
-            ", ".join([submission_label(each, for_staff=instructor), *sent_earlier.mark(each), when])
-        )
-        opening = button(submission_label(each, for_staff=instructor), "submissions", each.id)
-        buttons += sent_earlier.accept_buttons(each) if instructor else [opening]
-    return shown.card(sent_earlier.headline(shown.total), *lines, buttons=buttons)
+    rows = [_waiting_row(chat, each) for each in shown.items]
+    return shown.card(sent_earlier.headline(shown.total), Listing(rows))
 
 
 async def _accept(chat: Chat, submission_id: str) -> Reply:
@@ -200,7 +229,7 @@ async def _accept(chat: Chat, submission_id: str) -> Reply:
     return saved_card(
         receipt,
         _("Accepted {submission}", submission=submission_label(accepted, for_staff=True)),
-        when_handed_in(accepted, chat.calendar),
+        facts((_("Handed in"), when_handed_in(accepted, chat.calendar))),
         buttons=[
             open_work_button(accepted, for_staff=True),
             sent_earlier.list_button(),
@@ -215,18 +244,24 @@ async def _open(chat: Chat, submission_id: str) -> Reply:
     instructor = chat.role is Role.INSTRUCTOR
     work = await (preview_of if instructor else _as_handed_in)(chat, submission)
     run = await runs.run_of(chat, submission, assignment)
+    names = [phrases.file_line(file.name, file.size) for file in submission.files]
     return card(
         submission_label(submission, for_staff=instructor),
-        *await circumstances(chat, submission, assignment),
-        *work.lines,
+        *await circumstances(
+            chat,
+            submission,
+            assignment,
+            *([_grade_fact(grade, instructor)] if grade else []),
+            # Submissions from before there were receipts have no hash.
+            *([receipt_fact(submission)] if submission.sha256 and not instructor else []),
+        ),
+        Attached([] if instructor else names),
+        in_panel(*work.lines),
         *same_files(submission),
         *runs.card_lines(chat, run, assignment),
         *_being_graded(submission),
-        *([_grade_detail(grade, instructor)] if grade else []),
-        *(await _different_grades(chat, submission, grade) if instructor else []),
+        facts(*(await _different_grades(chat, submission, grade) if instructor else [])),
         *(grade_details(grade) if grade and instructor else []),
-        # Submissions from before there were receipts have no hash.
-        *([receipt_line(submission)] if submission.sha256 and not instructor else []),
         buttons=[
             *file_buttons("submissions", submission.id, submission.files),
             *runs.card_buttons(run),
@@ -264,18 +299,24 @@ async def _test_report(chat: Chat, submission_id: str) -> Reply:
 
 async def _as_handed_in(chat: Chat, submission: Submission) -> Preview:
     """Students get their files back."""
-    work = Preview([phrases.file_line(file.name, file.size) for file in submission.files])
+    work = Preview()
     work.add_text(submission.text, f"{submission.id}.txt")
     work.files += await attached_files(chat, submission.id, submission.files)
     return work
 
 
-async def circumstances(chat: Chat, submission: Submission, assignment: Assignment) -> list[str]:
-    """When it was handed in, and what that costs."""
+async def circumstances(
+    chat: Chat, submission: Submission, assignment: Assignment, *further: FactPair
+) -> list[Content]:
+    """When it was handed in, and what that costs. `further` facts join these."""
     return [
-        when_handed_in(submission, chat.calendar),
+        *([_("Not handed in here")] if submission.recorded else []),
+        facts(
+            (_("Handed in"), None if submission.recorded else when_handed_in(submission, chat.calendar)),
+            (_("Late penalty"), await _lateness(chat, submission, assignment)),
+            *further,
+        ),
         *([] if submission.held else late_days_spent(submission.late_days)),
-        *await _lateness(chat, submission, assignment),
         *sent_earlier.details(submission, chat.calendar),
         *(await earlier_excuses(chat, submission) if chat.role is Role.INSTRUCTOR else []),
         *essays_wait(submission, for_staff=chat.role is Role.INSTRUCTOR),
@@ -339,36 +380,31 @@ def _being_graded(submission: Submission) -> list[str]:
     return [_("{grader} is grading it", grader=submission.claimed_by)]
 
 
-async def _different_grades(chat: Chat, submission: Submission, grade: Grade | None) -> list[str]:
+async def _different_grades(chat: Chat, submission: Submission, grade: Grade | None) -> list[FactPair]:
     """Lists the members of the team whose grade differs from `grade`."""
     points = grade and grade_points(grade)
-    lines = []
+    different: list[FactPair] = []
     for member in submission.team:
         other = await grade_of(chat, member.submission_id)
         if other is not None and grade_points(other) != points:
-            lines.append(f"{member.display_name}: {grade_points(other)}")
-    return lines
+            different.append((member.display_name, grade_points(other)))
+    return different
 
 
-async def _lateness(chat: Chat, submission: Submission, assignment: Assignment) -> list[str]:
+async def _lateness(chat: Chat, submission: Submission, assignment: Assignment) -> str:
     """The late penalty and its explanation."""
     policy = assignment.rules.late
     if submission.held or not submission.late_percent or policy is None:
-        return []
+        return ""
     if chat.role is Role.INSTRUCTOR:
         if assignment.is_estimated:
-            return []
+            return ""
         assignment = await chat.lms.assignment_for(assignment.id, submission.student)
     # Work from before an upgrade can be late by less than a minute.
     late_by = max(elapsed(assignment.due, submission.submitted_at), timedelta(minutes=1))
     how_late = assignment_rules.explain_penalty(policy, late_by, submission.late_days)
-    return [
-        _(
-            "{how_late}: up to {percent} of the points off",
-            how_late=how_late,
-            percent=percentage(submission.late_percent),
-        )
-    ]
+    percent = percentage(submission.late_percent)
+    return _("{how_late}: up to {percent} of the points off", how_late=how_late, percent=percent)
 
 
 def _student_buttons(submission: Submission, assignment: Assignment) -> list[Button]:
@@ -420,24 +456,19 @@ async def grade_of(chat: Chat, submission_id: str) -> Grade | None:
     return None
 
 
-def submission_line(submission: Submission, calendar: Calendar, instructor: bool) -> str:
-    headline = submission_label(submission, for_staff=instructor)
-    marks = ([_("LATE")] if submission.late else []) + ([_("graded")] if submission.graded else [])
-    when = calendar.absolute(submission.submitted_at)
-    return ", ".join([headline, when, *marks, *sent_earlier.mark(submission), *_being_graded(submission)])
+def _grade_fact(grade: Grade, instructor: bool) -> FactPair:
+    return (_("Current grade"), _for_staff(grade)) if instructor else (_("Your grade"), grade_points(grade))
 
 
-def _grade_detail(grade: Grade, instructor: bool) -> str:
+def _for_staff(grade: Grade) -> str:
     points = grade_points(grade)
-    if not instructor:
-        return _("Grade: {points}", points=points)
     if is_from_tests(grade):
         if grade.released:
-            return _("Grade: {points}, from the tests, released", points=points)
-        return _("Grade: {points}, from the tests, draft", points=points)
+            return _("{points}, from the tests, released", points=points)
+        return _("{points}, from the tests, draft", points=points)
     if grade.released:
-        return _("Grade: {points}, by {grader}, released", points=points, grader=grade.grader)
-    return _("Grade: {points}, by {grader}, draft", points=points, grader=grade.grader)
+        return _("{points}, by {grader}, released", points=points, grader=grade.grader)
+    return _("{points}, by {grader}, draft", points=points, grader=grade.grader)
 
 
 def _instructor_buttons(submission: Submission, assignment: Assignment, grade: Grade | None) -> list[Button]:
@@ -445,25 +476,31 @@ def _instructor_buttons(submission: Submission, assignment: Assignment, grade: G
         return [*sent_earlier.accept_buttons(submission), menu_button("pending")]
     extra = {each.student: each.attempts_max for each in assignment.extra_attempts}
     attempts_max = extra.get(submission.student, assignment.rules.attempts_max)
+    grade_it = button(_("Grade it"), "grade", submission.id)
     another = button(_("Allow another attempt"), "allowattempt", assignment.id, submission.student)
     return [
         *sent_earlier.accept_buttons(submission),
-        button(_("Grade it"), "grade", submission.id),
+        grade_it if grade else grade_it.primary,
         *([menu_button("feedback", submission.id)] if grade else []),
-        *([release_one_button(grade, student_names_of(submission))] if grade and not grade.released else []),
+        *(
+            [release_one_button(grade, student_names_of(submission)).primary]
+            if grade and not grade.released
+            else []
+        ),
         *([another] if attempts_max and submission.attempt >= attempts_max else []),
         menu_button("pending"),
     ]
 
 
 def when_handed_in(submission: Submission, calendar: Calendar) -> str:
-    if submission.recorded:
-        return _("Not handed in here")
     when = calendar.absolute(submission.submitted_at)
-    return _("Handed in {when}, LATE", when=when) if submission.late else _("Handed in {when}", when=when)
+    return _("{when}, LATE", when=when) if submission.late else when
+
+
+def receipt_fact(submission: Submission) -> tuple[str, str]:
+    """The receipt that `lmsctl receipt verify` checks."""
+    return _("Receipt"), short_receipt(submission.id, submission.sha256, submission.index, submission.term)
 
 
 def receipt_line(submission: Submission) -> str:
-    """Shows the receipt that `lmsctl receipt verify` checks."""
-    short = short_receipt(submission.id, submission.sha256, submission.index, submission.term)
-    return _("Receipt: {receipt}", receipt=short)
+    return ": ".join(receipt_fact(submission))

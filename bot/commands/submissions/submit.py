@@ -18,9 +18,10 @@ from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
 from bot.commands.assignments.submission_drafts import first_sent
 from bot.commands.routing import menu_button
 from bot.commands.submissions import router
-from bot.commands.submissions.submissions import grade_of, receipt_line, when_handed_in
+from bot.commands.submissions.submissions import grade_of, receipt_fact, when_handed_in
 from bot.commands.teams.teams import member_names, own_teams
 from bot.core import phrases
+from bot.core.blocks import facts
 from bot.core.command import (
     PREPARED,
     SENT_AT,
@@ -36,9 +37,9 @@ from bot.core.command import (
 from bot.core.dates import Calendar, elapsed
 from bot.core.effects import CONSENT, Preview
 from bot.core.errors import unless_failed
-from bot.core.i18n import N_, AnyText, _, percentage
+from bot.core.i18n import N_, _, percentage
 from bot.core.messages import FileRef, FileUnavailable, Reply
-from bot.core.richtext import Text, quote
+from bot.core.richtext import Content, bold, lines, quote
 from bot.files.photos import describe_files, upload_work, with_fewer_photos
 from bot.replies import card, saved_card
 from bot.replies.code_check import syntax_warnings
@@ -67,7 +68,7 @@ async def same_file_warnings(
         for file in submission.files:
             holders.setdefault(file.sha256, submission)
     sizes = {file.size for submission in earlier for file in submission.files}
-    lines = []
+    warnings = []
     for reference in references:
         if not holders or (reference.size and reference.size not in sizes):
             continue
@@ -77,8 +78,8 @@ async def same_file_warnings(
             continue  # reported when the work is handed in
         holder = holders.get(hashlib.sha256(content).hexdigest())
         if holder is not None:
-            lines.append(_same_file_warning(reference.name, holder, assignment_id))
-    return lines
+            warnings.append(_same_file_warning(reference.name, holder, assignment_id))
+    return warnings
 
 
 def _same_name_warnings(files: Sequence[FileRef]) -> list[str]:
@@ -169,25 +170,32 @@ async def preview_submission(chat: Chat, values: Values) -> Card:
     advice = sent_earlier.advice(assignment, calendar, first, _sent_at(chat, values)) if lateness.late else ""
     if preview and preview.pressed_at and not lateness.late and assignment.is_late_at(now + _SOON):
         advice = _("You pressed in time. If you confirm this same work within a day, it is not late.")
-    content: list[Text | AnyText] = [
-        *describe_files(files),
+    attached = _("Files"), lines(*describe_files(files))
+    content: list[Content] = [
         *_same_name_warnings(files),
         *await syntax_warnings(chat, assignment, files),
         *await same_file_warnings(chat, files, earlier, assignment.id),
         *([quote(_indentation(words) + phrases.excerpt(words, SHOWN_CHARACTERS))] if words else []),
     ]
     members = [] if team is None else [each.username for each in team.joined if not each.closed]
+    due = chat.calendar.due(assignment.due)
     shown = card(
         headline,
-        *(_for_team(team) if team else _invitations(teams)),
-        *_due(chat, assignment, lateness, now),
+        *([bold(_("LATE: it was due {due}", due=due))] if lateness.late else []),
+        facts(
+            (_("For"), _recipients(team) if team else None),
+            (_("Due"), None if lateness.late else due),
+            (_("Late penalty"), _penalty(assignment, lateness, now)),
+            attached,
+        ),
+        *(_team_notes(team) if team else _invitations(teams)),
         *await _late_days(chat, assignment.id, lateness.late_days),
         *_late_for_teammates(assignment, members, lateness),
         *([advice] if advice else []),
         *await replaced_attempt(chat, earlier, assignment),
         *content,
     )
-    shown = replace(shown, brief=card(headline, *content).text)
+    shown = replace(shown, brief=card(headline, facts(attached), *content).text)
     return Card(shown, f"\n{assignment.title}")  # earlier releases have stored more before it
 
 
@@ -283,18 +291,21 @@ async def submit(chat: Chat, values: Values) -> Reply:
     submission = receipt.item
     title = values.get(PREPARED, "").partition("\n")[2]
     label = phrases.item_label(submission.assignment_id, title)
-    penalty = _("Late penalty: up to {percent} of the points", percent=percentage(submission.late_percent))
+    penalty = _("up to {percent} of the points", percent=percentage(submission.late_percent))
+    parts = [phrases.file_line(file.name, file.size) for file in submission.files]
+    parts += [phrases.file_line(_("text"), len(submission.text.encode()))] if submission.text else []
     return saved_card(
         receipt,
         _receipt_headline(submission, label),
-        *([_("For {names}", names=member_names(submission.team))] if submission.team else []),
-        when_handed_in(submission, chat.calendar),
+        facts(
+            (_("For"), member_names(submission.team)),
+            (_("Time"), when_handed_in(submission, chat.calendar)),
+            (_("Late penalty"), penalty if submission.late_percent and not submission.held else None),
+            (_("Content"), lines(*parts)),
+            receipt_fact(submission),
+        ),
         *([] if submission.held else late_days_spent(submission.late_days)),
-        *([penalty] if submission.late_percent and not submission.held else []),
         *sent_earlier.details(submission, chat.calendar),
-        *(phrases.file_line(file.name, file.size) for file in submission.files),
-        *([phrases.file_line(_("text"), len(submission.text.encode()))] if submission.text else []),
-        receipt_line(submission),
         *receipt_lines(receipt.test_run, chat.calendar),
         buttons=[menu_button("submissions"), menu_button("assignments")],
     )
@@ -309,24 +320,17 @@ def _refusal(chat: Chat, assignment: Assignment) -> str:
     return assignment_rules.refusal(assignment, chat.calendar, sent)
 
 
-def _due(chat: Chat, assignment: Assignment, lateness: Lateness, now: datetime) -> list[str]:
-    """The due date, and the late penalty after it."""
-    due = chat.calendar.due(assignment.due)
-    lines = [_("LATE: it was due {due}", due=due) if lateness.late else _("Due {due}", due=due)]
-    if lateness.percent and assignment.rules.late:
-        how_late = assignment_rules.explain_penalty(
-            assignment.rules.late, elapsed(assignment.due, now), lateness.late_days
-        )
-        lines.append(
-            _(
-                "{how_late}: up to {points} of {points_max} points off ({percent})",
-                how_late=how_late,
-                points=phrases.format_points(lateness.percent * assignment.points),
-                points_max=assignment.points,
-                percent=percentage(lateness.percent),
-            )
-        )
-    return lines
+def _penalty(assignment: Assignment, lateness: Lateness, now: datetime) -> str:
+    policy = assignment.rules.late
+    if not (lateness.percent and policy):
+        return ""
+    return _(
+        "{how_late}: up to {points} of {points_max} points off ({percent})",
+        how_late=assignment_rules.explain_penalty(policy, elapsed(assignment.due, now), lateness.late_days),
+        points=phrases.format_points(lateness.percent * assignment.points),
+        points_max=assignment.points,
+        percent=percentage(lateness.percent),
+    )
 
 
 async def _late_days(chat: Chat, assignment_id: str, needed: int) -> list[str]:
@@ -381,23 +385,28 @@ def _invitations(teams: Sequence[Team]) -> list[str]:
     ]
 
 
-def _for_team(team: Team) -> list[str]:
-    """Who gets the work, and who does not. Empty if nobody else is in the team."""
+def _recipients(team: Team) -> str:
+    """Who gets the work. Empty if nobody else is in the team."""
+    return member_names([each for each in team.joined if not each.closed]) if len(team.members) > 1 else ""
+
+
+def _team_notes(team: Team) -> list[str]:
+    """Who gets the work later, and who does not."""
     if len(team.members) < 2:
         return []
     invited = [member for member in team.members if member.invited]
     closed = [member for member in team.joined if member.closed]
-    lines = [_("For {names}", names=member_names([each for each in team.joined if not each.closed]))]
+    notes = []
     if invited:
-        lines.append(_("{names} will get it as well after joining your team.", names=member_names(invited)))
+        notes.append(_("{names} will get it as well after joining your team.", names=member_names(invited)))
     if closed:
-        lines.append(
+        notes.append(
             _(
                 "Not for {names}, who cannot hand in any more: earlier work stays.",
                 names=member_names(closed),
             )
         )
-    return lines
+    return notes
 
 
 def _late_for_teammates(assignment: Assignment, members: Sequence[str], lateness: Lateness) -> list[str]:

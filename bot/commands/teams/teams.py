@@ -26,6 +26,7 @@ from bot.commands.assignments.assignments import (
 from bot.commands.routing import menu_button
 from bot.commands.teams import router
 from bot.core import phrases
+from bot.core.blocks import Listing, Row
 from bot.core.command import (
     MAY_ASSIGN,
     PREPARED,
@@ -44,13 +45,16 @@ from bot.core.errors import BadArgument, asking_again, unless_outdated
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import Button, Reply, Role
 from bot.core.naming import People
-from bot.replies import PAGE, button, card, read_page, saved_card
+from bot.core.richtext import Content
+from bot.replies import NAME_SEARCH, PAGE, button, card, paginate, read_page, saved_card, searched
 from bot.tables import csv_files
 from bot.tables.columns import PERSON_COLUMNS, find_columns
 from bot.tables.csv_files import BadSheet, Problem, Sheet
 from bot.tables.spoilt_cells import why_lost
 from bot.tables.student_rows import StudentRows, users_in_rows
 from protos.limits import QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
+from protos.shared.name_order import by_family_name
+from protos.shared.name_search import fit
 
 JOIN = "join"
 LEAVE = "leave"
@@ -76,6 +80,7 @@ _TEAM_COLUMNS = ("team", "group", "teamname", "groupname", "gruppe", "gruppennam
     replace(ASSIGNMENT, required=False),
     PAGE,
     SECTION,
+    NAME_SEARCH,
     aside=True,
     label=N_("Teams"),
 )
@@ -86,24 +91,36 @@ async def list_teams(chat: Chat, values: Values) -> Reply:
     if wanted:
         assignment = await find_assignment(chat, wanted)
         details = [assignment.label, *team_size(assignment)]
-    fetch = partial(chat.lms.teams_part, wanted)
-    shown = await read_page(fetch, values["page"], "teams", *([wanted] if wanted else []))
-    instructor = chat.role is Role.INSTRUCTOR
-    if instructor and wanted and shown.total:
-        alone = await chat.lms.enabled_users(Role.STUDENT.value, Part(0, NAMES_SHOWN), wanted)
-        details += _without_team([user.name for user in alone.items], alone.total)
+    instructor, words = chat.role is Role.INSTRUCTOR, values[NAME_SEARCH.name]
+    of = [wanted] if wanted else []
+    if words:
+        found = [team for team in await chat.lms.teams(wanted) if _has_member(team, words)]
+        shown = paginate(found, values["page"], "teams", *of, *searched(words))
+    else:
+        shown = await read_page(partial(chat.lms.teams_part, wanted), values["page"], "teams", *of)
+    without = []
+    if instructor and wanted and shown.total and not words:
+        first = Part(0, NAMES_SHOWN, by_family_name=True)
+        alone = await chat.lms.enabled_users(Role.STUDENT.value, first, wanted)
+        without = _without_team([user.name for user in alone.items], alone.total)
+    if shown.total:
+        headline = ngettext("{count} team", "{count} teams", shown.total)
+    elif words:
+        headline = _("No team has “{words}”.", words=phrases.shorten(words))
+    else:
+        headline = _("There are no teams yet.")
     return shown.card(
-        ngettext("{count} team", "{count} teams", shown.total)
-        if shown.total
-        else _("There are no teams yet."),
+        headline,
         *details,
-        *(_team_line(team) for team in shown.items),
-        buttons=[
-            *([] if instructor else [each for team in shown.items for each in team_buttons(team)]),
-            *([menu_button("setteams", *([wanted] if wanted else []))] if instructor else []),
-            menu_button("assignments"),
-        ],
+        *shown.name_search(words, *of),
+        Listing([_team_row(chat, team, of_assignment=bool(wanted)) for team in shown.items]),
+        *without,
+        buttons=[*([menu_button("setteams", *of)] if instructor else []), menu_button("assignments")],
     )
+
+
+def _has_member(team: Team, words: str) -> bool:
+    return any(fit(words, name) for each in team.members for name in (each.display_name, each.username))
 
 
 async def _assignment_choices(chat: Chat, values: Values) -> list[Choice]:
@@ -170,7 +187,7 @@ async def preview_teams(chat: Chat, values: Values) -> Card:
             assignment=title,
         )
         without = await _left_without_team(chat, assignment.id, changed)
-        details = [*_describe(changed), *without]
+        details: Sequence[Content] = [*_describe(changed), *without]
     elif team_max > 1:
         headline = _("Let students form teams for {assignment}?", assignment=title)
         details = team_size(replace(assignment, team_max=team_max))
@@ -211,7 +228,8 @@ async def set_teams(chat: Chat, values: Values) -> Reply:
     assignment_id = values["assignment"]
     assignment = await chat.lms.assignment(assignment_id)
     headline = _("Changed the teams for {assignment}", assignment=phrases.item_label(assignment_id))
-    details = _describe(receipt.item) or team_size(assignment) or [_("Every student hands in alone.")]
+    rule = team_size(assignment) or [_("Every student hands in alone.")]
+    details = _describe(receipt.item) if receipt.item else rule
     return saved_card(
         receipt, headline, *details, buttons=[menu_button("teams", assignment_id), open_button(assignment)]
     )
@@ -273,7 +291,7 @@ async def _left_without_team(chat: Chat, assignment_id: str, changed: Sequence[T
     newcomers = members - {each.username for team in old_teams for each in team}
     names, count = await _alone(chat, assignment_id, newcomers)
     names |= abandoned
-    return _without_team([names[username] for username in sorted(names)], count + len(abandoned))
+    return _without_team(sorted(names.values(), key=by_family_name), count + len(abandoned))
 
 
 async def _alone(chat: Chat, assignment_id: str, excluded: Set[str]) -> tuple[dict[str, str], int]:
@@ -282,7 +300,7 @@ async def _alone(chat: Chat, assignment_id: str, excluded: Set[str]) -> tuple[di
     names: dict[str, str] = {}
     needed = NAMES_SHOWN + len(excluded)
     for skip in range(0, needed, PAGE_SIZE):
-        part = Part(skip, min(PAGE_SIZE, needed - skip))
+        part = Part(skip, min(PAGE_SIZE, needed - skip), by_family_name=True)
         alone = await chat.lms.enabled_users(Role.STUDENT.value, part, assignment_id)
         names |= {user.username: user.name for user in alone.items if user.username not in excluded}
     return names, alone.total - len(excluded)
@@ -300,7 +318,7 @@ def team_buttons(team: Team) -> list[Button]:
         return [with_digest(join, team.effects_digest), button(_("Decline"), "team", team.id, LEAVE)]
     if team.fixed or len(team.members) < 2:
         return []
-    return [button(_("Leave the team for {assignment}", assignment=title), "team", team.id, LEAVE)]
+    return [button(_("Leave the team for {assignment}", assignment=title), "team", team.id, LEAVE).dangerous]
 
 
 async def own_teams(chat: Chat, assignment_id: str) -> list[Team]:
@@ -341,23 +359,30 @@ def _teams_from_file(sheet: Sheet, students: StudentRows) -> list[list[str]]:
     return list(teams.values())
 
 
-def _team_line(team: Team) -> str:
+def _team_row(chat: Chat, team: Team, *, of_assignment: bool) -> Row:
+    """In the list `of_assignment`, the row does not repeat that."""
     invited = [member for member in team.members if member.invited]
-    line = f"{phrases.item_label(team.assignment_id, team.assignment_title)}: {member_names(team.joined)}"
-    if not invited:
-        return line
-    return _("{team}; invited: {names}", team=line, names=member_names(invited))
+    actions = [] if chat.role is Role.INSTRUCTOR else team_buttons(team)
+    return Row(
+        member_names(team.joined),
+        [
+            "" if of_assignment else phrases.item_label(team.assignment_id, team.assignment_title),
+            _("invited: {names}", names=member_names(invited)) if invited else "",
+        ],
+        actions=actions,
+        action_label=_("Join") if team.invited else _("Leave"),
+    )
 
 
-def _describe(teams: Sequence[Team]) -> list[str]:
+def _describe(teams: Sequence[Team]) -> list[Content]:
     """The members, and who gets work that was handed in before."""
-    lines = [member_names(team.members) for team in teams[:TEAMS_SHOWN]]
-    lines += phrases.and_more(len(teams) - TEAMS_SHOWN)
+    shown: list[Content] = [Listing([Row(member_names(team.members)) for team in teams[:TEAMS_SHOWN]])]
+    shown += phrases.and_more(len(teams) - TEAMS_SHOWN)
     given = [member.display_name for team in teams for member in team.members if member.submission_id]
     if given:
         names = _listed(given, len(given))
-        lines.append(_("What the team has already handed in also counts for {names}.", names=names))
-    return [*lines, *_separate_work(teams)]
+        shown.append(_("What the team has already handed in also counts for {names}.", names=names))
+    return [*shown, *_separate_work(teams)]
 
 
 def _separate_work(teams: Sequence[Team]) -> list[str]:
@@ -449,4 +474,4 @@ def _left(receipt: Receipt[Team]) -> Reply:
 
 
 def _next_steps(team: Team) -> list[Button]:
-    return [button(_("Hand in"), "submit", team.assignment_id), menu_button("teams")]
+    return [button(_("Hand in"), "submit", team.assignment_id).primary, menu_button("teams")]

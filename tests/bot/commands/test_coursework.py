@@ -90,11 +90,11 @@ async def test_an_attempt_after_the_graded_one_shows_beside_the_grade(chat: Chat
     await ada.run("submit", assignment=assignment, text="Ticks.")
     await grace.run("grade", submission="S1", points=Marks(400))
     await grace.run("release", item="S1")
-    assert await lines() == ["4 / 10", "4 / 10"]
+    assert await lines() == ["4 / 10", "Your work: 4 / 10"]
     await ada.run("submit", assignment=assignment, text="Ticks and tocks.")
     assert await lines() == [
         "Handed in · attempt 2 · an earlier attempt graded 4 / 10",
-        "Handed in, attempt 2, an earlier attempt graded 4 / 10",
+        "Your work: Handed in, attempt 2, an earlier attempt graded 4 / 10",
     ]
 
 

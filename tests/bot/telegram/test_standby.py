@@ -246,7 +246,7 @@ async def test_an_outdated_state_undoes_no_sign_out_and_no_setting(
     shutil.copy(tmp_path / "copy.db", database)
     async with bot("first"):
         ada.say("/settings")
-        assert "All notifications are on" in (await ada.hears("Settings of this chat")).text
+        assert "Notifications: all are on" in (await ada.hears("Settings of this chat")).text
         await announce(client, "Afterwards.")
         await ada.hears("Afterwards.")
         grace.say("/materials")

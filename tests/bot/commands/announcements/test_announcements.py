@@ -22,7 +22,7 @@ async def test_they_come_page_by_page_the_newest_first(chat: Chats) -> None:
     assert told == [f"Number {number}." for number in range(9, 1, -1)]
     assert [button.data for row in first.buttons for button in row] == ["announcements:page=2"]
     second = await ada.run("announcements", page=2)
-    assert "Announcement by Grace, Tue 3 Nov 2026 13:00 CET\nNumber 1." in second.text.plain
+    assert "• Grace · Tue 3 Nov 13:00 CET\nNumber 1." in second.text.plain
 
 
 async def test_a_long_one_is_cut_in_the_list_and_opened_whole(chat: Chats) -> None:

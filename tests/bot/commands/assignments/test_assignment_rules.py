@@ -149,14 +149,14 @@ async def test_no_card_says_that_lateness_takes_more_than_it_can(chat: Chats, cl
 @pytest.mark.parametrize(
     ("cutoff", "policy", "said"),
     [
-        (None, None, "Late work is accepted without penalty"),
-        (DAY, None, "Late work is accepted until Wed 4 Nov 2026 14:00 CET (in 25 hours), without penalty"),
+        (None, None, "Late work: accepted without penalty"),
+        (DAY, None, "Late work: accepted until Wed 4 Nov 2026 14:00 CET (in 25 hours), without penalty"),
         (
             DAY,
             LatePolicy(10, DAY),
-            "Late work is accepted until Wed 4 Nov 2026 14:00 CET (in 25 hours)\nLate penalty",
+            "Late work: accepted until Wed 4 Nov 2026 14:00 CET (in 25 hours)\nLate penalty",
         ),
-        (timedelta(), None, "Late work is not accepted"),
+        (timedelta(), None, "Late work: not accepted"),
     ],
 )
 async def test_what_becomes_of_late_work_is_said_in_every_case(
@@ -308,5 +308,5 @@ async def test_a_cutoff_that_has_passed_is_told_of_as_past(chat: Chats, clock: C
     )
     clock.pass_by(3 * DAY)
     opened = (await ada.run("assignments", assignment=assignment)).text.plain
-    assert "Late work was accepted until Thu 5 Nov 2026 13:00 CET (24 hours ago)" in opened
+    assert "Late work: was accepted until Thu 5 Nov 2026 13:00 CET (24 hours ago)" in opened
     assert "is accepted" not in opened

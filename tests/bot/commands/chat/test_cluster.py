@@ -54,12 +54,15 @@ async def test_an_administrator_sees_lags_alarms_votes_and_disks(
     reply = await root.run("cluster")
     lines = reply.text.plain.splitlines()
     assert lines[0] == "4 of 4 course servers are up"
-    assert "n1: follower, term 7, applied up to entry 39, 1 entry behind" in lines
-    assert "n2: leader, term 7, applied up to entry 40" in lines
-    assert "    log up to entry 41, committed up to 40, 5.0 GB of disk free" in lines
-    assert "    ⚠ the disk is almost full" in lines
-    states = "not synchronized yet, no vote yet, 30 entries behind"
-    assert f"n4: follower, term 7, applied up to entry 0, {states}" in lines
+    assert lines[1].startswith("• n1 · Role: follower · Raft term: 7 · Applied: 39 ·")
+    details = "Committed: 40 · Last entry: 41 · Free disk: 5.0 GB"
+    assert lines[2] == f"• n2 · Role: leader · Raft term: 7 · Applied: 40 · {details}"
+    assert any(line.startswith("• n4 · Role: follower · Raft term: 7 · Applied: 0 ·") for line in lines)
+    assert "⚠ n3: the disk is almost full" in lines
+    assert [line for line in lines if line.startswith("n")] == [
+        "n1: 1 entry behind",
+        "n4: not synchronized yet, no vote yet, 30 entries behind",
+    ]
     assert "Voters: n1, n2, n3" in lines
     assert labels(reply) == ["Transfer to n1", "Transfer to n3", "Refresh"]
 
@@ -107,7 +110,7 @@ async def test_a_student_sees_only_whether_the_servers_and_the_tutor_work(
         "4 of 4 course servers are up",
         "The tutor is online.",
     ]
-    assert "n1: follower, term 7" in (await (await chat("root")).run("status")).text.plain
+    assert "n1      follower  7 " in (await (await chat("root")).run("status")).text.plain
 
 
 async def test_administrators_see_why_there_are_no_short_answers(

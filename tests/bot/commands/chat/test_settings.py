@@ -158,5 +158,5 @@ async def test_without_a_word_nothing_changes_and_everything_is_shown(chat: Chat
     assert ada.settings == Settings()
     shown = reply.text.plain
     assert "Time zone: Europe/Berlin, as for the course" in shown
-    assert "All notifications are on." in shown
-    assert "No quiet hours." in shown
+    assert "Notifications: all are on" in shown
+    assert "Quiet hours: off" in shown

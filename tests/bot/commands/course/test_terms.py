@@ -36,7 +36,7 @@ async def start(chat: Chat, shown: Card) -> None:
 
 
 def dates(shown: Card) -> list[str]:
-    return [line for line in shown.reply.text.plain.splitlines() if ": opens " in line]
+    return [line for line in shown.reply.text.plain.splitlines() if " · opens " in line]
 
 
 async def test_weekday_and_time_stay_when_summer_time_begins(chat: Chats, calendar: Calendar) -> None:
@@ -44,7 +44,7 @@ async def test_weekday_and_time_stay_when_summer_time_begins(chat: Chats, calend
     opens = DUE - timedelta(days=4, hours=9)
     await assign(grace, "Clocks", opens=opens, cutoff=DUE + timedelta(days=2))
     shown = await card(grace, calendar, "2027-04-12")
-    assert dates(shown) == ["Clocks: opens Mon 17 May 2027 09:00 CEST, due Fri 21 May 2027 18:00 CEST"]
+    assert dates(shown) == ["• Clocks · opens Mon 17 May 2027 09:00 CEST · due Fri 21 May 2027 18:00 CEST"]
     await start(grace, shown)
     assert first_id(await grace.run("assignments")) == "A2"
 
@@ -55,11 +55,11 @@ async def test_without_an_opening_date_copies_open_when_the_old_ones_were_create
     grace = await chat("grace")
     await assign(grace, "Clocks")
     assert dates(await card(grace, calendar, "2027-02-15")) == [
-        "Clocks: opens Tue 9 Mar 2027 13:00 CET, due Fri 26 Mar 2027 18:00 CET"
+        "• Clocks · opens Tue 9 Mar 2027 13:00 CET · due Fri 26 Mar 2027 18:00 CET"
     ]
     # Created long before the term, as if it was prepared in the holidays.
     assert dates(await card(grace, calendar, "2027-02-15", began="2026-11-16")) == [
-        "Clocks: opens Mon 15 Feb 2027 00:00 CET, due Fri 19 Feb 2027 18:00 CET"
+        "• Clocks · opens Mon 15 Feb 2027 00:00 CET · due Fri 19 Feb 2027 18:00 CET"
     ]
 
 

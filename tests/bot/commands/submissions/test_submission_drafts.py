@@ -107,8 +107,8 @@ async def test_a_student_is_reminded_of_a_draft_once(chats: Chats, clock: Clock)
     assert await chats.reminded() == []
     clock.time = datetime(2026, 11, 5, 14, 5, tzinfo=UTC)
     assert await chats.reminded() == [
-        "🔔 You have not handed in your draft for Elections text "
-        "Due in 2 hours (Thu 5 Nov 2026 18:00 CET) [Hand in]"
+        "🔔 You have not handed in your draft for Elections Draft: text "
+        "Due: in 2 hours (Thu 5 Nov 2026 18:00 CET) [Hand in]"
     ]
     assert await chats.reminded() == []
 
