@@ -115,6 +115,27 @@ async def test_staff_see_what_waits_and_who_has_not_handed_in(room) -> None:
     assert "2 instructors" in text_of(await overview(await room.open("root")))
 
 
+@pytest.mark.slow
+async def test_an_assistant_sees_their_section_and_only_what_they_may_do(room) -> None:
+    root, grace = await room.open("root"), await room.open("grace")
+    await root.say("/adduser tom assistant Tom")
+    await root.say("purple walrus tom")
+    for line in ("/sections Lab add=ada,edsger,tom", "/newassignment Essay 10 +2d Write about it."):
+        if any(each["label"] == "Confirm" for each in buttons_of(await grace.say(line))):
+            await grace.press("Confirm")
+    for username in ("ada", "linus"):
+        await hand_in(await room.open(username))
+    await grace.say("/grade S1 8")
+    tom = await room.open()
+    await tom.sign_in("tom", "purple walrus tom")
+    screen = await overview(tom)
+    assert text_of(screen).startswith("Section: Lab\nNothing waits for you.\nNot handed in\n• Essay")
+    assert "1 student\nEdsger" in text_of(screen)
+    offered = {each["data"] for each in buttons_of(screen)}
+    assert "announce:outstanding=A1" in offered
+    assert offered.isdisjoint({"newassignment", "upload", "release:A1"})
+
+
 async def test_the_same_place_again_replaces_its_reply(room) -> None:
     ada = await room.open("ada")
     for place in ("assignments", "assignments", "grades", "grades"):

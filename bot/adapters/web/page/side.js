@@ -3,8 +3,8 @@
 import { chat, subjectOf } from "./chat.js";
 import { insert } from "./composer.js";
 import { focusChat } from "./focus.js";
-import { navigation, setCovered } from "./navigation.js";
-import { press } from "./outbox.js";
+import { addressOf, navigation, setCovered } from "./navigation.js";
+import { outbox, press } from "./outbox.js";
 import { Store } from "./store.js";
 import { _ } from "./texts.js";
 import { html, useEffect, useLayoutEffect, useRef, useState } from "./ui.js";
@@ -47,11 +47,14 @@ export function followDocuments() {
     if (isCovered !== navigation.state.isCovered) setCovered(isCovered);
   });
   navigation.subscribe((before) => {
-    const { isCovered, arrival, address } = navigation.state;
+    const { isCovered, arrival } = navigation.state;
     const subject = wide.matches && arrival.reply ? subjectOf(arrival.reply) : null;
     if (arrival !== before.arrival) side.set({ subject, opener: null });
     else if (before.isCovered && !isCovered && !wide.matches) closePanel();
-    if (address !== before.address && !side.state.subject) shown = ""; // its reply opens the panel again
+  });
+  outbox.subscribe(() => {
+    // The user asks for a document that they have closed.
+    if (!side.state.subject && outbox.state.items.some((item) => addressOf(item.press ?? ""))) shown = "";
   });
   chat.subscribe((before) => {
     const { generation, news } = chat.state;

@@ -113,6 +113,10 @@ async def test_addresses_only_read_and_repeat_no_reply(site) -> None:
     await expect(ada.panel).to_contain_text(f"Compute {TITLES[1]}.")
     await expect(card).to_have_count(1)
 
+    await page.keyboard.press("Escape")
+    await ada.overview.get_by_role("button", name=TITLES[1], exact=True).press("Enter")
+    await expect(ada.panel).to_contain_text(f"Compute {TITLES[1]}.")
+
     await ada.place("Materials").click()
     first = await (await ada.shows("1 material")).get_attribute("data-id")
     await ada.place("Materials").press("Enter")
