@@ -474,20 +474,24 @@ class ReadIndexRequest(_message.Message):
     TO_FIELD_NUMBER: _builtins.int
     TERM_FIELD_NUMBER: _builtins.int
     ID_FIELD_NUMBER: _builtins.int
+    SYNCED_FIELD_NUMBER: _builtins.int
     to: _builtins.str
     term: _builtins.int
     id: _builtins.int
     """New for every attempt."""
+    synced: _builtins.bool
+    """The sender has forgotten no term, so the request counts as its confirmation of the leader."""
     def __init__(
         self,
         *,
         to: _builtins.str = ...,
         term: _builtins.int = ...,
         id: _builtins.int = ...,
+        synced: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["from", b"from", "id", b"id", "term", b"term", "to", b"to"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["from", b"from", "id", b"id", "synced", b"synced", "term", b"term", "to", b"to"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

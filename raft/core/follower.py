@@ -61,7 +61,7 @@ class Forwarding:
             return
         wire_id = core.fresh_wire_id()
         self._reads[wire_id] = (read_id, self._now)
-        core.send(ReadIndexRequest(core.node_id, self._leader_id, core.term, wire_id))
+        core.send(ReadIndexRequest(core.node_id, self._leader_id, core.term, wire_id, core.is_synced))
 
     def handle_propose_reply(self, reply: ProposeReply) -> None:
         for result in reply.results:

@@ -326,7 +326,10 @@ class Leader(RoleState):
                 self._handle_append_reply(message)
             case ProposeRequest():
                 self._appender.append_request(message, self._refusal())
-                self._replication.send_commit_at_once(message.from_)
+                self._replication.send_commit_at_once(message.from_, self._core.log.last_index)
+            case ReadIndexRequest() if self._is_confirmed_by(message):
+                self._replication.send_commit_at_once(message.from_, self._core.commit_index)
+                self._finish_read(ReadRequest(message.from_, message.id), self._core.commit_index)
             case ReadIndexRequest():
                 self._read(ReadRequest(message.from_, message.id))
             case InstallSnapshotReply():
@@ -386,6 +389,20 @@ class Leader(RoleState):
     def _read(self, request: ReadRequest) -> None:
         if not self._reads.add(request):
             self._finish_read(request, None)
+
+    def _is_confirmed_by(self, request: ReadIndexRequest) -> bool:
+        """The request was sent after its reads began, and has this term. So it proves as much about its
+        sender as a reply to a round. It proves nothing for other reads."""
+        core, progress = self._core, self._replication.peers.get(request.from_)
+        return (
+            core.config.requests_confirm_reads
+            and request.synced
+            and progress is not None
+            and progress.resync is None
+            and progress.state is ProgressState.REPLICATE
+            and core.commit_index >= self._noop_index
+            and core.quorum.agrees({core.node_id, request.from_})
+        )
 
     def _can_start_round(self) -> bool:
         """Until an entry of this term is committed, the commit index may be behind acknowledged writes."""

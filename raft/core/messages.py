@@ -126,6 +126,8 @@ class ReadIndexRequest:
     to: NodeId
     term: Term
     id: int
+    synced: bool = False
+    """The sender has forgotten no term. Nodes of 0.5.0 never say so."""
 
 
 @dataclass(frozen=True, slots=True)

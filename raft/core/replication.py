@@ -242,10 +242,10 @@ class Replication:
             progress.silent_ticks += 1
             progress.commit_due = max(progress.commit_due, self._core.commit_index)
 
-    def send_commit_at_once(self, peer: NodeId) -> None:
-        """`peer` has forwarded proposals, and answers its clients only when it has applied them."""
+    def send_commit_at_once(self, peer: NodeId, index: Index) -> None:
+        """`peer` answers its clients only when it has applied `index`."""
         if (progress := self.peers.get(peer)) is not None:
-            progress.commit_due = self._core.log.last_index
+            progress.commit_due = max(progress.commit_due, index)
 
     def matches(self) -> dict[NodeId, Index]:
         """The index up to which each log is known to be durable, or 0 for peers that are not synced."""

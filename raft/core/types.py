@@ -227,6 +227,9 @@ class Config:
     """Whether a leader sends a new commit index with its next message, after one tick at most, rather than
     at once. This halves the messages of a single write. Followers that wait for a proposal or a membership
     change still get it at once."""
+    requests_confirm_reads: bool = False
+    """Whether a leader answers a follower's read without a round, if the two are a quorum. With three nodes,
+    such a read needs two messages instead of six."""
     startup_ticks: int = 0
     """How long after its start a node waits to hear from a leader or from all other voters, before it takes
     part in an election without them. They may know that its disk is an older copy."""

@@ -141,7 +141,7 @@ def encode(message: NonSnapshotMessage) -> WireMessage:  # noqa: PLR0911 - one c
             ]
             return wire.ProposeResponse(**fields, results=results)
         case ReadIndexRequest():
-            return wire.ReadIndexRequest(**fields, id=message.id)
+            return wire.ReadIndexRequest(**fields, id=message.id, synced=message.synced)
         case ReadIndexReply():
             return wire.ReadIndexResponse(
                 **fields, id=message.id, index=message.index, refused=message.refused
@@ -206,7 +206,7 @@ def decode(received: WireMessage) -> NonSnapshotMessage:  # noqa: PLR0911 - one 
             ]
             return ProposeReply(*fields, tuple(results))
         case wire.ReadIndexRequest():
-            return ReadIndexRequest(*fields, _number(received.id))
+            return ReadIndexRequest(*fields, _number(received.id), received.synced)
         case wire.ReadIndexResponse():
             return ReadIndexReply(*fields, _number(received.id), _number(received.index), received.refused)
         case wire.RequestVoteRequest():

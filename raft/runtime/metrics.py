@@ -35,6 +35,7 @@ class Metrics:
         self.write_seconds = WriteSeconds()
         registry.register(self.write_seconds)
         self.sent_messages = self._counter("raft_sent_messages", "Messages to peers, without snapshots")
+        self.reads = self._counter("raft_reads", "Linearizable reads that were asked of this node")
         self.apply_transactions = self._counter("raft_apply_transactions", "Batches of applied entries")
         self.slow_disk_transfers = self._counter(
             "raft_slow_disk_transfers", "Leadership transfers because of a slow disk"

@@ -167,6 +167,7 @@ class RaftNode:
     async def read_index(self, timeout: float) -> Index:  # noqa: ASYNC109 - becomes an error of ours
         """Wait until the state machine has every write that was acknowledged before this call, on any node. A
         read after that is linearizable. Returns the confirmed index. Raises ReadUnavailable."""
+        self._metrics.reads.inc()
         try:
             async with asyncio.timeout(timeout):
                 while not self._refusal:

@@ -78,7 +78,7 @@ class SimulatedNode:
         """The cluster has accepted it, so that it goes on without --join."""
         self.speed = DiskSpeed()
         self.clock_rate = 1.0
-        self.config = Config(node_id, defer_commit_index=True)
+        self.config = Config(node_id, defer_commit_index=True, requests_confirm_reads=True)
         """For the next runs."""
         self.run = 0
         self.process: Process | None = None

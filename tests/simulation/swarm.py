@@ -42,11 +42,14 @@ class Report:
 
 
 def run_seed(seed: int, *, defer_commit_index: bool = True, keeps_evidence: bool = True) -> Report:
-    """Real nodes defer the commit index and keep evidence. Seeds that were found without that run differently
-    with it."""
+    """Real nodes defer the commit index, let requests confirm reads, and keep evidence. Seeds that were found
+    without that run differently with it. The first argument stands for the first two."""
     random = Random(f"{seed} swarm")
     profile = draw_profile(random, tuple(FAULTS))
-    profile = replace(profile, config=replace(profile.config, defer_commit_index=defer_commit_index))
+    config = replace(
+        profile.config, defer_commit_index=defer_commit_index, requests_confirm_reads=defer_commit_index
+    )
+    profile = replace(profile, config=config)
     profile = replace(profile, keeps_evidence=keeps_evidence)
     if keeps_evidence and not profile.has_classroom and random.random() < WITH_ROLLBACKS:
         faults = profile.faults | {"membership change": 0.0, "node joins": 0.0}

@@ -2,8 +2,18 @@
 
 from __future__ import annotations
 
-from raft import AppendEntries, AppendEntriesReply, ReadIndexReply, ReadIndexRequest, ReadReady
-from tests.raft.core.disk import log_of_terms
+import pytest
+
+from raft import (
+    AppendEntries,
+    AppendEntriesReply,
+    Config,
+    HardState,
+    ReadIndexReply,
+    ReadIndexRequest,
+    ReadReady,
+)
+from tests.raft.core.disk import Disk, log_of_terms
 from tests.raft.core.lone import Lone, only
 from tests.raft.core.network import Network
 
@@ -192,3 +202,58 @@ def test_every_node_reads_what_was_committed_before() -> None:
         ids += [network.read(name) for name in network.machines]
         network.settle()
     assert all(network.read_indexes[read] is not None for read in ids)
+
+
+def leader_that_counts_requests(voters: str = "abc", *, has_commit: bool = True) -> Lone:
+    config = Config("a", heartbeat_ticks=5, defer_commit_index=True, requests_confirm_reads=True)
+    lone = Lone(voters=voters, config=config)
+    lone.lead()
+    for peer in voters[1:]:
+        lone.acknowledge(peer, 1 if has_commit else 0)
+    lone.tick()
+    return lone
+
+
+def test_a_synced_followers_request_confirms_the_leader_for_its_own_read_alone() -> None:
+    lone = leader_that_counts_requests()
+    lone.node.read_index(7)
+    lone.run()
+    assert lone.say(ReadIndexRequest("b", "a", 1, 99, synced=True)) == [ReadIndexReply("a", "b", 1, 99, 1)]
+    assert lone.reads == []
+
+
+def test_such_a_follower_gets_the_commit_index_that_it_has_to_apply() -> None:
+    lone = leader_that_counts_requests()
+    lone.propose(b"new")
+    lone.acknowledge("c", 2)
+    sent = lone.say(ReadIndexRequest("b", "a", 1, 99, synced=True))
+    assert [each.index for each in only(ReadIndexReply, sent)] == [2]
+    assert [(each.to, each.commit_index) for each in only(AppendEntries, sent)] == [("b", 2)]
+
+
+@pytest.mark.parametrize("case", ["not synced", "lost its disk", "five nodes", "no commit", "no member"])
+def test_other_requests_wait_for_a_round(case: str) -> None:
+    lone = leader_that_counts_requests(
+        "abcde" if case == "five nodes" else "abc", has_commit=case != "no commit"
+    )
+    if case == "lost its disk":
+        lone.acknowledge("b", 1, unsynced_run=5)
+    sender = "x" if case == "no member" else "b"
+    request = ReadIndexRequest(sender, "a", 1, 99, synced=case != "not synced")
+    assert only(ReadIndexReply, lone.say(request)) == []
+
+
+def test_a_request_of_an_earlier_term_confirms_nothing() -> None:
+    lone = Lone(term=3, config=Config("a", requests_confirm_reads=True))
+    lone.lead()
+    lone.acknowledge("b", 1)
+    (reply,) = only(ReadIndexReply, lone.say(ReadIndexRequest("b", "a", 3, 99, synced=True)))
+    assert reply.refused
+
+
+@pytest.mark.parametrize("is_synced", [True, False])
+def test_a_follower_says_whether_it_is_synced(is_synced: bool) -> None:
+    lone = Lone(disk=Disk(HardState(synced=is_synced), (), "abc"))
+    lone.follow("b", 1)
+    lone.node.read_index(7)
+    assert [each.synced for each in only(ReadIndexRequest, lone.run())] == [is_synced]

@@ -82,6 +82,7 @@ MESSAGES: list[NonSnapshotMessage] = [
     ProposeRequest("n2", "n1", 7, (Proposal(1, b"one"), Proposal(BIG, b""))),
     ProposeReply("n1", "n2", 7, (ProposalResult(1, 7, 33), ProposalResult(2, refusal="overloaded"))),
     ReadIndexRequest("n2", "n1", 7, 99),
+    ReadIndexRequest("n2", "n1", 7, 99, synced=True),
     ReadIndexReply("n1", "n2", 7, 99, index=33),
     ReadIndexReply("n1", "n2", 7, 99, refused=True),
     TimeoutNow("n1", "n2", 7),
