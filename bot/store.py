@@ -356,7 +356,8 @@ class BotStore:
         no other chat than this."""
         joining = "json_extract(state, '$.join_token')"
         key = {"chat": only} if only else {}
-        return self._rows("chat", f"chat, {joining}, token != ''", f"AND {joining} != ''", **key).fetchall()
+        table = "chat" if only else "chat INDEXED BY chat_joining"  # SQLite would parse every state
+        return self._rows(table, f"chat, {joining}, token != ''", f"AND {joining} != ''", **key).fetchall()
 
     # --- messages ---
 

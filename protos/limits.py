@@ -149,6 +149,8 @@ CHAT_KEY_BYTES: Final = 32
 CURSORS_AHEAD_MAX: Final = 50
 DRAFTS_BYTES_MAX: Final = 200_000
 """The document with all drafts of a student."""
+DRAFT_FILE_BYTES_MAX: Final = 256 * 1024
+"""A file that is sent together with the drafts. It is one chunk."""
 DRAFTS_KEPT_MS: Final = 180 * 86_400_000
 """After the last change of that document."""
 

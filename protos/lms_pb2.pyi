@@ -9174,10 +9174,13 @@ class SavedDrafts(_message.Message):
     VERSION_FIELD_NUMBER: _builtins.int
     DOCUMENT_FIELD_NUMBER: _builtins.int
     FILES_FIELD_NUMBER: _builtins.int
+    NEW_FILE_FIELD_NUMBER: _builtins.int
     version: _builtins.int
     """Counts the changes; 0 before the first."""
     document: _builtins.str
     """In the bot's own format."""
+    new_file: _builtins.bytes
+    """Only in a request: content of at most 256 KiB that is stored first, as by Upload, whatever the version."""
     @_builtins.property
     def files(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """The digests of the uploads to keep. Those that the student has not uploaded are left out. Download has them with `own_data`."""
@@ -9188,10 +9191,11 @@ class SavedDrafts(_message.Message):
         version: _builtins.int = ...,
         document: _builtins.str = ...,
         files: _abc.Iterable[_builtins.str] | None = ...,
+        new_file: _builtins.bytes = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["document", b"document", "files", b"files", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["document", b"document", "files", b"files", "new_file", b"new_file", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

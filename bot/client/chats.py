@@ -64,6 +64,10 @@ class ChatCalls(Calls):
         """The user's own."""
         return (await self._get_drafts()).drafts
 
+    def recent_drafts(self) -> lms_pb2.SavedDrafts | None:
+        """What the nodes have last returned, without a call. It may be outdated."""
+        return self._nodes.drafts.get(self._token)
+
     async def storage_key(self) -> bytes:
         """Encrypts what the user has not sent yet."""
         return (await self._get_drafts()).storage_key
@@ -73,7 +77,7 @@ class ChatCalls(Calls):
         request = lms_pb2.GetDraftsRequest()
         with ignoring("UNIMPLEMENTED"):
             response = await self._call(lambda stub: stub.GetDrafts, request, CHATS_SECONDS, self._bearer)
-            self._nodes.draft_files[str(self._bearer)] = frozenset(response.drafts.files)
+            self._nodes.drafts.keep(self._token, response.drafts)
             return response
         return lms_pb2.GetDraftsResponse()
 
@@ -83,7 +87,7 @@ class ChatCalls(Calls):
         response = await self._call(
             lambda stub: stub.SaveDrafts, request, CHATS_SECONDS, self._bearer, writes=True
         )
-        self._nodes.draft_files[str(self._bearer)] = frozenset(response.drafts.files)
+        self._nodes.drafts.keep(self._token, response.drafts)
         return response.drafts
 
     async def hold_lease(self, request: lms_pb2.HoldLeaseRequest) -> lms_pb2.HoldLeaseResponse:

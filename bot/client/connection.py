@@ -26,6 +26,7 @@ from google.rpc import error_details_pb2, status_pb2
 from bot.client.derived import Assignment
 from bot.client.memory_budget import MemoryBudget
 from bot.client.outdated_nodes import with_estimated_state
+from bot.client.recent_drafts import RecentDrafts
 from bot.client.types import (
     FETCHED_PAGES_MAX,
     Part,
@@ -40,7 +41,6 @@ from bot.core.context import using
 from bot.core.effects import CONSENT, Consent, Effect, EffectsChanged, Preview, report
 from bot.core.errors import UNKNOWN_FIELD, LmsError, ignoring
 from bot.core.i18n import _
-from bot.core.last_message import RecentValues
 from bot.core.rehearsal import REHEARSING, EndOfRehearsal
 from bot.core.score_changes import ScoreChanges, collect
 from protos import lms_pb2
@@ -220,8 +220,7 @@ class Nodes:
         self.certificate = certificate
         self.streams = 0
         """The number of open event streams."""
-        self.draft_files = RecentValues[frozenset[str]]()
-        """By session: the digests of the files that the nodes keep for its drafts. They need no upload."""
+        self.drafts = RecentDrafts()
         self.unended: set[str] = set()
         """The tokens of sessions that are still to be ended."""
         self.replaced: dict[str, str] = {}

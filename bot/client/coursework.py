@@ -100,7 +100,7 @@ class CourseworkCalls(Calls):
             parts = _upload_parts(file, content)
             return file_from((await stub.Upload(parts, timeout=seconds, metadata=self._bearer)).file)
 
-        if file.sha256 in (self._nodes.draft_files.get(str(self._bearer)) or ()):
+        if (drafts := self._nodes.drafts.get(self._token)) and file.sha256 in drafts.files:
             return file_from(to_file(file))
         async with self._nodes.upload_turn():
             with ignoring("FILE_INCOMPLETE"):  # an erasure deletes all unfinished uploads

@@ -63,16 +63,21 @@ def with_titles(reply: Reply, titles: Mapping[str, str]) -> Reply:
 
 def resolved(reply: Reply) -> Reply:
     """The reply as people read it. An item whose title is unknown is shown as its id."""
-    if not any(map(has_references, _texts(reply))):
-        return reply
-    reply = with_titles(reply, {})
+    texts = _texts(reply)
+    if any(map(_UNTITLED.search, texts)):
+        reply = with_titles(reply, {})
+        texts = _texts(reply)
     for level in _LEVELS:
         ids: defaultdict[str, set[str]] = defaultdict(set)
-        for text in _texts(reply):
+        for text in texts:
             for item_id, title in level.findall(text):
                 ids[_cut(title).casefold()].add(item_id)
-        alike = {item_id for same in ids.values() if len(same) > 1 for item_id in same}
-        reply = _changed(reply, partial(_shown, level, alike))
+        if ids:
+            alike = {item_id for same in ids.values() if len(same) > 1 for item_id in same}
+            show = partial(_shown, level, alike)
+            reply = _changed(reply, show)
+            has_more = any(has_references(show(text, False)) for text in texts)
+            texts = _texts(reply) if has_more else []
     return reply
 
 
@@ -108,10 +113,12 @@ def _titles(texts: list[str]) -> Iterator[tuple[str, str]]:
 
 
 def _texts(reply: Reply) -> list[str]:
+    """Those with references."""
     texts: list[str] = []
 
     def note(text: str, _is_label: bool) -> str:
-        texts.append(text)
+        if has_references(text):
+            texts.append(text)
         return text
 
     _changed(reply, note)
@@ -124,9 +131,11 @@ def _changed(reply: Reply, change: Callable[[str, bool], str]) -> Reply:
     def changed(value: object) -> object:
         match value:
             case Span():
-                return Span(change(value.text, False), value.style, value.detail)
+                text = change(value.text, False)
+                return value if text is value.text else Span(text, value.style, value.detail)
             case Button():
-                return replace(value, label=change(value.label, True))
+                text = change(value.label, True)
+                return value if text is value.label else replace(value, label=text)
             case str():
                 return change(value, False)
         return NotImplemented

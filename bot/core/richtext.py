@@ -10,7 +10,9 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field, fields, is_dataclass, replace
 from enum import Enum
+from functools import cache
 from itertools import accumulate
+from operator import is_
 from typing import Any, TypeVar
 from unicodedata import category
 
@@ -181,12 +183,25 @@ def rewritten(value: T, change: Callable[[Any], Any]) -> T:
     if new is not NotImplemented:
         pass
     elif isinstance(value, tuple | list):
-        new = tuple(each for old in value if (each := rewritten(old, change)) is not None)
-    elif is_dataclass(value) and not isinstance(value, type):
-        new = type(value)(*(rewritten(getattr(value, each.name), change) for each in fields(value)))
+        new = tuple([each for old in value if (each := rewritten(old, change)) is not None])
     else:
-        new = value
+        kind: type = type(value)
+        before = [getattr(value, name) for name in _field_names(kind)]
+        after = [rewritten(each, change) for each in before]
+        new = value if all(map(_is_same, before, after)) else kind(*after)
     return new  # type: ignore[no-any-return]
+
+
+@cache
+def _field_names(kind: type) -> tuple[str, ...]:
+    return tuple(each.name for each in fields(kind)) if is_dataclass(kind) else ()
+
+
+def _is_same(old: object, new: object) -> bool:
+    """Not by equality, which ignores the details of spans."""
+    if isinstance(old, tuple) and isinstance(new, tuple):
+        return len(old) == len(new) and all(map(is_, old, new))
+    return old is new
 
 
 def label(words: str) -> str:

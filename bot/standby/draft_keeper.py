@@ -10,9 +10,10 @@ import asyncio
 import logging
 import math
 import time
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import replace
+from hashlib import sha256
 from itertools import islice
 from typing import NoReturn
 from weakref import WeakValueDictionary
@@ -27,6 +28,8 @@ from bot.standby import draft_copy
 from bot.standby.draft_copy import Commands, DraftCopy
 from bot.standby.keeper import RETRY_SECONDS
 from bot.store import BotStore
+from protos.limits import DRAFT_FILE_BYTES_MAX
+from protos.lms_pb2 import SavedDrafts
 
 log = logging.getLogger(__name__)
 
@@ -84,10 +87,12 @@ class DraftKeeper:
             while not self._backlog:
                 self._has_backlog.clear()
                 await self._has_backlog.wait()
-            chat, since = next(iter(self._backlog.items()))
+            since = next(iter(self._backlog.values()))
             if (seconds := min(self._quiet_at, since + DELAY_SECONDS_MAX) - time.monotonic()) > 0:
                 await asyncio.sleep(seconds)
-            elif not await self.save_noted(chat):
+                continue
+            chats = list(islice(self._backlog, CHATS_AT_ONCE))  # their writes share a batch
+            if not all(await asyncio.gather(*map(self.save_noted, chats))):
                 await asyncio.sleep(RETRY_SECONDS)
 
     async def save_backlog(self) -> None:
@@ -111,7 +116,9 @@ class DraftKeeper:
 
     async def find(self, state: ChatState) -> DraftCopy:
         """Raises LmsError."""
-        saved = await self._client.as_user(state.token).saved_drafts()
+        return self._copy_in(await self._client.as_user(state.token).saved_drafts(), state)
+
+    def _copy_in(self, saved: SavedDrafts, state: ChatState) -> DraftCopy:
         return draft_copy.read(self._commands, saved, state.username, self._store.adapter)
 
     async def _save(self, chat: str, state: ChatState) -> bool:
@@ -129,38 +136,56 @@ class DraftKeeper:
         return False
 
     async def _write(self, chat: str, state: ChatState) -> bool:
-        """The files go first, so that one write is enough, and names no file that the cluster lacks."""
-        client, copy = self._client.as_user(state.token), await self.find(state)
+        """Begins with the copy that was seen last. If that is outdated, the nodes ignore the write and return
+        theirs."""
+        client = self._client.as_user(state.token)
+        recent = client.recent_drafts()
+        is_current = recent is None
+        copy = await self.find(state) if recent is None else self._copy_in(recent, state)
         own = [file for draft in state.own_drafts for file in draft.files]
-        for _attempt in range(ATTEMPTS_MAX):
+        for _attempt in range(ATTEMPTS_MAX if is_current else ATTEMPTS_MAX + 1):
             new = draft_copy.merged(self._commands, copy, state)
             if not state.moved_at:  # a move closes the dialog, whatever the user was doing
                 new = draft_copy.with_open_draft(new, chat, state)
-            uploaded = {
-                file.handle: await self._upload(client, file)
+            missing = [
+                file
                 for file in own
                 if file.size and file.handle not in copy.digests and self._store.files.has(file.handle)
-            }
-            wanted = draft_copy.written(self._commands, replace(new, digests={**new.digests, **uploaded}))
+            ]
+            digests, small_file = await self._upload(client, missing)
+            wanted = draft_copy.written(self._commands, replace(new, digests={**new.digests, **digests}))
             if wanted != draft_copy.written(self._commands, copy):
                 wanted.version += 1
+                wanted.new_file = small_file
                 saved = await client.save_drafts(wanted)
-                copy = draft_copy.read(self._commands, saved, state.username, self._store.adapter)
+                copy, is_current = self._copy_in(saved, state), True
                 if saved.document != wanted.document:
+                    self._uploaded.update(digests)
                     continue  # another process was faster
-                for handle in uploaded:
+                for handle in digests:
                     self._uploaded.pop(handle, None)
                 if saved.files != wanted.files:
                     continue  # an erasure has deleted the unused uploads
+            elif not is_current:
+                copy, is_current = await self.find(state), True
+                continue
             return set(part_keys(*state.own_drafts)) <= {*part_keys(*copy.drafts), *copy.dropped}
         self.note(chat)
         return False
 
-    async def _upload(self, client: LmsClient, file: FileRef) -> str:
-        """Returns the digest."""
-        if not (digest := self._uploaded.get(file.handle)):
+    async def _upload(self, client: LmsClient, files: Sequence[FileRef]) -> tuple[dict[str, str], bytes]:
+        """The files go first, so that the copy names none that the cluster lacks. The last one can be part of
+        its write, if it is small. Returns the digests by handle, and the content that is still to be sent."""
+        digests, small_file = {}, b""
+        for file in files:
+            if digest := self._uploaded.get(file.handle):
+                digests[file.handle] = digest
+                continue
             async with client.room_for(file.size):
                 content = await asyncio.to_thread(self._store.files.read, file.handle)
-                digest = (await client.upload(file.name, file.media_type, content)).sha256
-            self._uploaded[file.handle] = digest
-        return digest
+                if file is files[-1] and 0 < len(content) <= DRAFT_FILE_BYTES_MAX:
+                    digests[file.handle], small_file = sha256(content).hexdigest(), content
+                else:
+                    uploaded = await client.upload(file.name, file.media_type, content)
+                    digests[file.handle] = self._uploaded[file.handle] = uploaded.sha256
+        return digests, small_file

@@ -11,6 +11,7 @@ from functools import partial
 from hashlib import sha256
 
 from lms_cluster.api.auth import Caller, digest
+from lms_cluster.api.files import FileTransfers
 from lms_cluster.api.limits import Deadline, HourlyUse
 from lms_cluster.classroom.chats.drafts import account_label, saved_drafts
 from lms_cluster.classroom.chats.leases import lease_changes, lease_state, stored_lease
@@ -40,7 +41,10 @@ _NUMBER = re.compile(r"[0-9]{0,18}")
 
 
 class Chats:
-    def __init__(self, proposer: Proposer, reader: Reader, secret: ClusterSecret) -> None:
+    def __init__(
+        self, proposer: Proposer, reader: Reader, files: FileTransfers, secret: ClusterSecret
+    ) -> None:
+        self._files = files
         self._secret = secret
         self._proposer = proposer
         self._reader = reader
@@ -81,10 +85,13 @@ class Chats:
     ) -> lms.SaveDraftsResponse:
         """Raises LmsError."""
         declared, command = COMMANDS["save_drafts"], Command(save_drafts=request.drafts)
-        author = await self._reader.principal(token_sha256, deadline)
-        declared.require_role(author)
+        author = await self._reader.author(token_sha256, declared.name, deadline)
         await self._proposer.require_nodes_for(declared, command)
-        self._draft_bytes.spend(author.username, "NODE_BUSY", max(request.ByteSize(), DRAFT_BYTES_MIN))
+        file_size = len(request.drafts.new_file)
+        size = max(request.ByteSize() - file_size, DRAFT_BYTES_MIN)
+        self._draft_bytes.spend(author.username, "NODE_BUSY", size)
+        if file_size:
+            self._files.count_small_file(author.username)
         await self._proposer.propose_new(command, token_sha256, deadline)
         drafts = self._reader.read_now(lambda: saved_drafts(principal_of(token_sha256).username))
         return lms.SaveDraftsResponse(drafts=drafts)

@@ -92,7 +92,7 @@ class EventFeed:
         if not self._watchers:
             self._read_index = None
             return
-        self._read_index, tokens = await self._reader.read(partial(_recipients, self._read_index))
+        self._read_index, tokens = self._reader.read_now(partial(_recipients, self._read_index))
         for watcher in self._watchers if tokens else ():
             if watcher.token_sha256 in tokens:
                 watcher.wake.set()

@@ -97,6 +97,7 @@ LENGTHS: Mapping[str, int] = {
     "RunFinding.text": NAME,
     "SavedDrafts.document": limits.DRAFTS_BYTES_MAX,
     "SavedDrafts.files": NAME,
+    "SavedDrafts.new_file": limits.DRAFT_FILE_BYTES_MAX,
     "TestCase.message": limits.TEST_MESSAGE_CHARACTERS_MAX,
     "TestCase.name": limits.TEST_NAME_CHARACTERS_MAX,
 }

@@ -17,6 +17,7 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.permissions import Principal, principal_of
 from lms_cluster.classroom.privacy.export import own_data, own_file
 from lms_cluster.classroom.queries import file_of, visible_files
+from lms_cluster.classroom.rules_versions import LAST_CHUNK_VERSION
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field, lms_error, violation
 from lms_cluster.node.replication import Proposer, Reader
@@ -56,12 +57,13 @@ class FileTransfers:
     ) -> lms.UploadResponse:
         """Returns when the whole file is durable on a majority. Raises LmsError."""
         with self._uploads.admitted():
-            principal = await self._reader.principal(token_sha256, deadline)
+            principal = await self._reader.author(token_sha256, "put_file", deadline)
             with self._uploads_per_user.admitted(principal.username):
                 header = _checked_header(await _next_part(requests, deadline))
                 self._require_below_limit(principal.username, header.size)
-                keys = await self._store_chunks(header, requests, principal.username, token_sha256, deadline)
-                command = Command(put_file=PutFile(sha256=header.sha256, size=header.size, chunk_sha256=keys))
+                command = await self._store_chunks(
+                    header, requests, principal.username, token_sha256, deadline
+                )
                 await self._proposer.propose_new(command, token_sha256, deadline)
         file = lms.File(
             sha256=header.sha256, name=header.name, media_type=header.media_type, size=header.size
@@ -125,6 +127,11 @@ class FileTransfers:
         digest = sha256(data).hexdigest()
         return lms.File(sha256=digest, name="page.jpg", media_type="image/jpeg", size=len(data)), data
 
+    def count_small_file(self, username: str) -> None:
+        """Counts a file of one chunk that comes with another call. Raises LmsError UPLOADS_PER_HOUR."""
+        self._require_below_limit(username, CHUNK_BYTES_MAX)
+        self._recent.add(username, CHUNK_BYTES_MAX)
+
     def _require_below_limit(self, username: str, size: int) -> None:
         """Raises LmsError UPLOADS_PER_HOUR, before the content is sent."""
         if wait := self._recent.seconds_until(username, max(size, CHUNK_BYTES_MAX)):
@@ -138,23 +145,28 @@ class FileTransfers:
         username: str,
         token_sha256: bytes,
         deadline: Deadline,
-    ) -> list[bytes]:
-        """Proposes chunks as they arrive, with at most CHUNKS_IN_FLIGHT unconfirmed."""
-        whole = sha256()
-        keys: list[bytes] = []
+    ) -> Command:
+        """Proposes chunks as they arrive, with at most CHUNKS_IN_FLIGHT unconfirmed. Returns the command that
+        completes the file."""
+        whole, left = sha256(), header.size
+        command = Command(put_file=PutFile(sha256=header.sha256, size=header.size))
         window = asyncio.Semaphore(CHUNKS_IN_FLIGHT)
         async with _tasks() as stored:
             async for piece in _equal_chunks(header, requests, deadline):
                 whole.update(piece)
-                keys.append(sha256(piece).digest())
                 # Every chunk counts fully, since each one is a log entry.
                 self._recent.add(username, CHUNK_BYTES_MAX)
+                left -= len(piece)
+                if not left and self._proposer.rules_version() >= LAST_CHUNK_VERSION:
+                    command.put_file.last_chunk = piece
+                    continue
+                command.put_file.chunk_sha256.append(sha256(piece).digest())
                 await window.acquire()
                 task = stored.create_task(self._store_chunk(piece, token_sha256, deadline))
                 task.add_done_callback(lambda _: window.release())
         if whole.hexdigest() != header.sha256:
             raise invalid_field("sha256", "CONTENT_DIFFERS")
-        return keys
+        return command
 
     async def _store_chunk(self, data: bytes, token_sha256: bytes, deadline: Deadline) -> None:
         """Proposes known chunks as well. Otherwise the number of log entries, which everybody can see, would

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from dataclasses import dataclass, field
+import json
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, field, replace
+from functools import lru_cache
 from typing import Any, TypeVar
 
 from peewee import SQL, Expression, Model, ModelSelect, NodeList
@@ -15,6 +17,7 @@ from lms_cluster.classroom.rules_versions import PRIVATE_AUDIT_VERSION
 from lms_cluster.classroom.section_members import members
 from lms_cluster.classroom.times import instant_ms
 from protos import lms_pb2 as lms
+from storage.state.connection import CompiledSelect
 from storage.state.events import Audience, Cursor, add_event, add_personal_events
 from storage.state.models.assignments import Assignment
 from storage.state.models.course import TermStudent
@@ -22,6 +25,9 @@ from storage.state.models.course import TermStudent
 Row = TypeVar("Row", bound=Model)
 Key = int | str
 """The key of an item: a number or a username."""
+
+_NOT_ABOUT_ROWS = frozenset({"state_of", "without_counts"})
+"""These filters change what the items say, but not which there are."""
 
 
 @dataclass(slots=True)
@@ -158,6 +164,19 @@ class Search:
             query = query.where(key > self.after)
         return query.order_by(key).limit(self.limit)
 
+    def rows(self, select: Callable[[Search], ModelSelect[Row]], key: Any) -> list[Row]:
+        """The rows of `page(select(self), key)`, for frequent reads. The first page without a filter, and a
+        read by keys, use one statement for all readers with the same rights. There `select` must read nothing
+        and not use the time. It may compare a column with the username, and test whether there are keys."""
+        is_plain = all(each.name in _NOT_ABOUT_ROWS for each, _ in self.filter.ListFields())
+        if not is_plain or self.window is not None or self.after is not None:
+            return list(self.page(select(self), key))
+        rights = replace(self.principal, username="", display_name="")
+        page = _compiled_page(select, key, rights, self.own, self.keys is not None)
+        return list(
+            page.rows_with(username=self.principal.username, keys=json.dumps(self.keys), limit=self.limit)
+        )
+
     def matching(self, query: ModelSelect[Row], key: Any) -> ModelSelect[Row]:
         """Applies the term and `keys`."""
         table = key.model
@@ -181,3 +200,13 @@ class Search:
         elif self.keys is not None:
             condition = past_term >= 0
         return condition
+
+
+@lru_cache(maxsize=256)
+def _compiled_page(
+    select: Callable[[Search], ModelSelect[Any]], key: Any, rights: Principal, own: bool, has_keys: bool
+) -> CompiledSelect[Any]:
+    sql: Any = SQL
+    keys = sql("(SELECT value FROM json_each(:keys))") if has_keys else None
+    search = Search(replace(rights, username=sql(":username")), own, 0, keys, limit=sql(":limit"))
+    return CompiledSelect(search.page(select(search), key))

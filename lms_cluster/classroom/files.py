@@ -11,7 +11,11 @@ from peewee import ForeignKeyField
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.permissions import CLUSTER, EVERYONE, principal_of
-from lms_cluster.classroom.rules_versions import CHUNK_SESSIONS_VERSION, OWN_DIGESTS_VERSION
+from lms_cluster.classroom.rules_versions import (
+    CHUNK_SESSIONS_VERSION,
+    LAST_CHUNK_VERSION,
+    OWN_DIGESTS_VERSION,
+)
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
@@ -41,12 +45,21 @@ def put_chunk(data: PutChunk, context: ApplyContext) -> lms.PostResponse:
     after their erasure."""
     if context.token_sha256 and context.version >= CHUNK_SESSIONS_VERSION:
         principal_of(context.token_sha256)
-    if not 0 < len(data.data) <= blobs.CHUNK_BYTES_MAX:
-        raise invalid_field(
-            "chunk", "BYTES_OUT_OF_RANGE", min=1, max=blobs.CHUNK_BYTES_MAX, sent=len(data.data)
-        )
-    blobs.put_chunk(data.data)
+    _store_chunk(data.data)
     return context.accepted()
+
+
+def store_small_file(content: bytes, owner: str) -> None:
+    """Stores a file of one chunk. Raises LmsError INVALID_FIELD."""
+    key = _store_chunk(content)
+    blobs.put_file(key.hex(), len(content), [key], owner)
+
+
+def _store_chunk(chunk: bytes) -> bytes:
+    """Returns its SHA-256. Raises LmsError INVALID_FIELD."""
+    if not 0 < len(chunk) <= blobs.CHUNK_BYTES_MAX:
+        raise invalid_field("chunk", "BYTES_OUT_OF_RANGE", min=1, max=blobs.CHUNK_BYTES_MAX, sent=len(chunk))
+    return blobs.put_chunk(chunk)
 
 
 @command(
@@ -56,6 +69,7 @@ def put_chunk(data: PutChunk, context: ApplyContext) -> lms.PostResponse:
     label="a file is complete",
     audit=AuditPolicy.NOT,
     once=False,
+    new_fields={"PutFile.last_chunk": LAST_CHUNK_VERSION},
 )
 def put_file(data: PutFile, context: ApplyContext) -> lms.PostResponse:
     """Combines stored chunks into a file. The accepting node has verified the SHA-256 of the whole file."""
@@ -65,16 +79,19 @@ def put_file(data: PutFile, context: ApplyContext) -> lms.PostResponse:
     fields.sha256("sha256", data.sha256)
     if not data.size:
         fields.wrong("file", "EMPTY")
-    if len(data.chunk_sha256) > blobs.CHUNKS_MAX:
+    keys, last_chunk = list(data.chunk_sha256), data.last_chunk
+    if len(keys) + bool(last_chunk) > blobs.CHUNKS_MAX:
         fields.wrong("file", "TOO_MANY_CHUNKS", max=blobs.CHUNKS_MAX)
     fields.done()
-    sizes = blobs.chunk_sizes(data.chunk_sha256)
-    if any(chunk not in sizes for chunk in data.chunk_sha256):
+    sizes = blobs.chunk_sizes(keys)
+    if any(key not in sizes for key in keys):
         raise lms_error("FILE_INCOMPLETE")
-    if sum(sizes[chunk] for chunk in data.chunk_sha256) != data.size:
+    if sum(sizes[key] for key in keys) + len(last_chunk) != data.size:
         raise lms_error("FILE_SIZE_WRONG")
+    if last_chunk:
+        keys.append(_store_chunk(last_chunk))
     owner, is_private = context.author.username, context.version >= OWN_DIGESTS_VERSION
-    blobs.put_file(data.sha256, data.size, data.chunk_sha256, owner, has_private_digest=is_private)
+    blobs.put_file(data.sha256, data.size, keys, owner, has_private_digest=is_private)
     return context.accepted()
 
 

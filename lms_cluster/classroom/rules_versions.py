@@ -113,5 +113,7 @@ STORAGE_KEY_VERSION: Final = 12
 """A renamed user keeps the key for their unsent texts."""
 PARTNER_NAMES_VERSION: Final = 12
 """A partner's name may have any spelling. With a capital, it is not only the owner of that username."""
+LAST_CHUNK_VERSION: Final = 12
+"""The command that completes a file has its last chunk."""
 STYLES_VERSION: Final = 12
 """Nodes use version 5 of the text extraction, which leaves out what styles hide."""

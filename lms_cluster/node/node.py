@@ -135,7 +135,9 @@ class Node:
             node_id, config.addresses, secret, self._store.cluster_id, self._store.set_cluster_id, certificate
         )
         self._raft_node = RaftNode(
-            Config(node_id, defer_commit_index=True, startup_ticks=STARTUP_TICKS),
+            Config(
+                node_id, defer_commit_index=True, requests_confirm_reads=True, startup_ticks=STARTUP_TICKS
+            ),
             self._store,
             self._classroom,
             transport,
@@ -399,15 +401,16 @@ class Services:
             proposer, self.reader, self._previews, accounts, self._extractor, config.hourly.submissions
         )
         self._student_files = StudentFiles(self.reader)
+        files = FileTransfers(proposer, self.reader, self._student_files, config.hourly.upload_mb)
         self._lms = LmsService(
             Sessions(proposer, self.reader, check),
             self._writes,
             Reads(self.reader, search, self._student_files),
-            FileTransfers(proposer, self.reader, self._student_files, config.hourly.upload_mb),
+            files,
             EventStreams(self.reader, self._feed, self._student_files),
             Spelling(self.reader, tutor),
             Joining(proposer, self.reader),
-            Chats(proposer, self.reader, secret),
+            Chats(proposer, self.reader, files, secret),
             self._provider,
             MailRequests(proposer, self.reader, mails_links=passwords.allowed_for(STUDENT)),
         )

@@ -52,7 +52,9 @@ class Previews:
         await self._reader.barrier(deadline)
         command.time_ms, command.version = self._reader.now_ms(), self._proposer.rules_version()
         command.utc_offset_changes.extend(changes_in(self._reader.time_zone, command.time_ms))
-        return await self._reader.read(partial(read_effects, command))
+        view = partial(read_effects, command)
+        # A hand-in concerns one student or team, and is quicker than a change of threads.
+        return self._reader.read_now(view) if command.HasField("submit") else await self._reader.read(view)
 
     def close(self) -> None:
         self._thread.shutdown(wait=True, cancel_futures=True)

@@ -256,6 +256,20 @@ class Reader:
         await self.barrier(deadline)
         return self.read_now(lambda: principal_of(token_sha256))
 
+    async def author(self, token_sha256: bytes, command: str, deadline: Deadline) -> Principal:
+        """The owner of the token, who may send this command. Apply checks both again, so only a refusal needs
+        a barrier. Raises LmsError SESSION_ENDED, WRONG_ROLE and NO_QUORUM."""
+
+        def checked() -> Principal:
+            author = principal_of(token_sha256)
+            COMMANDS[command].require_role(author)
+            return author
+
+        with suppress(LmsError):
+            return self.read_now(checked)
+        await self.barrier(deadline)
+        return self.read_now(checked)
+
     async def state_hash(self) -> tuple[Index, str]:
         """The applied index, and the SHA-256 of all replicated rows in hexadecimal."""
         return await self.read(lambda: (applied_index(), state_hash()))

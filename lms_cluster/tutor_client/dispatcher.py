@@ -20,7 +20,11 @@ from lms_cluster.classroom.meaning import WORDS_ALONE
 from lms_cluster.classroom.questions.conversations import may_continue
 from lms_cluster.classroom.questions.logistics_answers import answer_logistics
 from lms_cluster.classroom.questions.opened_items import has_opened_item
-from lms_cluster.classroom.questions.tutoring import PendingQuery, pending_tutor_queries
+from lms_cluster.classroom.questions.tutoring import (
+    PendingQuery,
+    count_pending_tutor_queries,
+    pending_tutor_queries,
+)
 from lms_cluster.classroom.rules_versions import CONVERSATIONS_VERSION
 from lms_cluster.node.replication import Proposer, Reader
 from lms_cluster.tutor_client.asking import ask_tutor
@@ -99,7 +103,8 @@ class TutorDispatcher:
             self._wake.clear()
 
     async def _begin_pending(self) -> None:
-        pending = await self.reader.read(pending_tutor_queries)
+        has_any = self.reader.read_now(count_pending_tutor_queries)  # most entries are no questions
+        pending = await self.reader.read(pending_tutor_queries) if has_any else []
         waiting = [query for query in pending if query.query_id not in self._asking]
         await self._answer_from_classroom(waiting)
         # A question may continue the asker's previous one, so it waits for that answer.

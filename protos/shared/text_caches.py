@@ -6,12 +6,17 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import lru_cache
 from threading import Lock
-from typing import Any, TypeVar, cast
+from typing import Any, Protocol, TypeVar, cast
 from weakref import WeakSet
 
 _Function = TypeVar("_Function", bound=Callable[..., Any])
 
-_caches: WeakSet[Any] = WeakSet()
+
+class _Cache(Protocol):
+    def cache_clear(self) -> None: ...
+
+
+_caches: WeakSet[_Cache] = WeakSet()
 _lock = Lock()
 
 
@@ -20,11 +25,15 @@ def text_cache(size: int) -> Callable[[_Function], _Function]:
 
     def decorate(function: _Function) -> _Function:
         cached = lru_cache(size)(function)
-        with _lock:
-            _caches.add(cached)
+        clear_after_erasures(cached)
         return cast("_Function", cached)
 
     return decorate
+
+
+def clear_after_erasures(cache: _Cache) -> None:
+    with _lock:
+        _caches.add(cache)
 
 
 def clear_text_caches() -> None:

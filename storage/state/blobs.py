@@ -10,10 +10,10 @@ from operator import and_
 from peewee import Expression, fn
 
 from storage.errors import StateCorrupted
-from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
+from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect, CompiledStatement, insert_of
 from storage.state.models import references_to
 from storage.state.models.files import Chunk, FileChunk, FileOwner, StoredFile
-from storage.state.sets import values
+from storage.state.sets import insert_rows, values
 
 CHUNK_BYTES_MAX = 256 * 1024
 CHUNKS_MAX = 4096
@@ -21,6 +21,10 @@ CHUNKS_MAX = 4096
 
 _USES = [column for column in references_to(StoredFile) if column.model not in {FileChunk, FileOwner}]
 """The columns by which items contain files."""
+_insert_chunk = CompiledStatement(insert_of(Chunk).on_conflict_ignore())
+_insert_owner = CompiledStatement(insert_of(FileOwner).on_conflict_ignore())
+_chunk_size = CompiledStatement(Chunk.select(fn.LENGTH(Chunk.data)).where(Chunk.sha256 == PARAMETER))
+_file_size = CompiledStatement(StoredFile.select(StoredFile.size).where(StoredFile.sha256 == PARAMETER))
 _owned_size = CompiledSelect(
     StoredFile.select(StoredFile.size)
     .join(FileOwner)
@@ -39,14 +43,13 @@ _public_digests = CompiledSelect(
 def put_chunk(data: bytes) -> bytes:
     """Store a chunk and return its SHA-256. Idempotent."""
     sha256 = hashlib.sha256(data).digest()
-    Chunk.insert(sha256=sha256, data=data).on_conflict_ignore().execute()
+    _insert_chunk.run(sha256, data)
     return sha256
 
 
 def chunk_sizes(chunk_sha256: Sequence[bytes]) -> dict[bytes, int]:
     """The sizes of those chunks that are stored."""
-    query = Chunk.select(Chunk.sha256, fn.LENGTH(Chunk.data)).where(Chunk.sha256.in_(list(chunk_sha256)))
-    return dict(query.tuples().iterator())
+    return {key: row[0] for key in chunk_sha256 if (row := _chunk_size.first(key))}
 
 
 def put_file(
@@ -56,8 +59,8 @@ def put_file(
     if not file_exists(sha256):
         StoredFile.create(sha256=sha256, size=size, has_private_digest=has_private_digest)
         places = [(sha256, place, chunk) for place, chunk in enumerate(chunk_sha256)]
-        FileChunk.insert_many(places, fields=[FileChunk.file, FileChunk.place, FileChunk.chunk]).execute()
-    FileOwner.insert(file=sha256, user=owner).on_conflict_ignore().execute()
+        insert_rows([FileChunk.file, FileChunk.place, FileChunk.chunk], places)
+    _insert_owner.run(sha256, owner)
 
 
 def unused_files() -> list[str]:
@@ -94,7 +97,7 @@ def _is_in_no_file() -> Expression:
 
 
 def file_exists(sha256: str) -> bool:
-    return StoredFile.select().where(StoredFile.sha256 == sha256).exists()
+    return _file_size.first(sha256) is not None
 
 
 def owned_file_size(sha256: str, username: str) -> int | None:

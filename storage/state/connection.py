@@ -206,7 +206,13 @@ class CompiledSelect(CompiledStatement, Generic[Row]):
         self._row_of: Callable[[Any], Row] | None = None
 
     def rows(self, *values: object) -> Iterator[Row]:
-        cursor = self.tuples(*values)
+        return self._rows(self.tuples(*values))
+
+    def rows_with(self, **values: object) -> Iterator[Row]:
+        """For a query whose parameters have names, as `SQL(":name")`. It need not use all of them."""
+        return self._rows(bound_database().execute_sql(self._sql, values))
+
+    def _rows(self, cursor: Any) -> Iterator[Row]:
         if self._row_of is None:  # Peewee would match the columns with the fields again for each query
             reader = self._query._get_cursor_wrapper(cursor)
             reader.initialize()

@@ -6,6 +6,7 @@ import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
+from hashlib import sha256
 
 import pytest
 import pytest_asyncio
@@ -138,6 +139,22 @@ async def test_uploads_beyond_the_hourly_limit_are_refused_before_they_are_sent(
         await upload(classroom, linus, b"a small file")
 
 
+async def test_a_file_that_comes_with_drafts_counts_as_an_upload(clock: Clock) -> None:
+    async with seated(clock, hourly=HourlyLimits(upload_mb=25)) as classroom:
+        ada = classroom.client.as_user(await sign_in(classroom.client, "ada"))
+        with pytest.raises(LmsError) as too_large:
+            await ada.save_drafts(SavedDrafts(version=1, new_file=bytes(MB // 4 + 1)))
+        assert too_large.value.reason == "INVALID_FIELD"
+        for size in (20 * MB, 5 * MB - MB // 4):
+            await ada.upload("work.bin", "", bytes(size))
+        digest = sha256(b"Small.").hexdigest()
+        saved = await ada.save_drafts(SavedDrafts(version=1, files=[digest], new_file=b"Small."))
+        assert (saved, await ada.own_file(digest)) == (SavedDrafts(version=1, files=[digest]), b"Small.")
+        with pytest.raises(LmsError) as refused:
+            await ada.save_drafts(SavedDrafts(version=2, new_file=b"Another."))
+        assert refused.value.reason == "UPLOADS_PER_HOUR"
+
+
 async def test_an_upload_does_not_show_whether_a_classmate_has_the_same_file(
     classroom: SoloClassroom,
 ) -> None:
@@ -147,7 +164,7 @@ async def test_an_upload_does_not_show_whether_a_classmate_has_the_same_file(
         before = classroom.kinds.total()
         await upload(classroom, token, content)
         numbers.append(classroom.kinds.total() - before)
-    assert numbers == [2, 2, 2]
+    assert numbers == [1, 1, 1]
 
 
 async def test_a_file_that_is_in_no_submission_is_deleted_after_six_hours(

@@ -151,11 +151,17 @@ def earlier_files(assignment: int, current: Iterable[lms.File]) -> list[lms.Earl
     return list(replaced.values())
 
 
+_versions_with_authors = CompiledSelect(
+    AssignmentVersion.select(AssignmentVersion, User)
+    .join(User)
+    .where(AssignmentVersion.assignment.in_(LIST_PARAMETER))
+    .order_by(AssignmentVersion.assignment, AssignmentVersion.version)
+)
+
+
 def changes_of(assignments: Sequence[int], reader: Principal) -> Mapping[int, list[lms.AssignmentChange]]:
     """Maps assignment numbers to their changes, the newest last, without values that `reader` may not see."""
-    rows = AssignmentVersion.select(AssignmentVersion, User).join(User)
-    rows = rows.where(AssignmentVersion.assignment.in_(list(assignments)))
-    rows = rows.order_by(AssignmentVersion.assignment, AssignmentVersion.version)
+    rows = _versions_with_authors.rows(list(assignments))
     changes = {}
     for number, versions in grouped((row.assignment_id, row) for row in rows).items():
         contents = [lms.NewAssignment.FromString(bytes(row.content)) for row in versions]

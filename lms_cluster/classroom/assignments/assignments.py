@@ -9,7 +9,7 @@ from types import MappingProxyType
 from typing import Any
 
 from google.protobuf.timestamp_pb2 import Timestamp
-from peewee import fn
+from peewee import ModelSelect, fn
 
 from documents.student_copy import student_text
 from lms_cluster.classroom import ids
@@ -338,12 +338,7 @@ def find_assignments(search: Search) -> list[lms.Item]:
     After it was withdrawn, they find it only by its id."""
     student = search.principal.sees_only_open
     whose = _whose_state(search)
-    query = Assignment.select()
-    query = search.of_assignment(query, Assignment.number)
-    query = search.since(query, Assignment.created_ms)
-    if student and search.keys is None:
-        query = query.where(Assignment.withdrawn_ms.is_null())
-    rows = list(search.page(query, Assignment.number))
+    rows = search.rows(_matching, Assignment.number)
     numbers = [row.number for row in rows]
     changes = {} if search.keys is None else changes_of(numbers, search.principal)
     counted = [] if search.filter.without_counts or student else rows
@@ -394,6 +389,14 @@ def find_assignments(search: Search) -> list[lms.Item]:
             item.assignment.earlier_files.extend(earlier[-EARLIER_FILES_MAX:])
         found.append(item)
     return _with_autograders(found, shown)
+
+
+def _matching(search: Search) -> ModelSelect[Assignment]:
+    query = search.of_assignment(Assignment.select(), Assignment.number)
+    query = search.since(query, Assignment.created_ms)
+    if search.principal.sees_only_open and search.keys is None:
+        query = query.where(Assignment.withdrawn_ms.is_null())
+    return query
 
 
 def _whose_state(search: Search) -> str:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.files import store_small_file
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.permissions import STUDENT
 from protos import lms_pb2 as lms
@@ -36,6 +37,8 @@ _files = CompiledSelect(DraftFile.select(DraftFile.file).where(DraftFile.user ==
 def save_drafts(data: lms.SavedDrafts, context: ApplyContext) -> lms.PostResponse:
     """Ignores all but the next version, so that a late or repeated request undoes nothing."""
     username = context.author.username
+    if content := data.new_file:
+        store_small_file(content, username)
     if data.version == saved_drafts(username).version + 1:
         delete_rows([SavedDrafts.user], [[username]])
         delete_rows([DraftFile.user], [[username]])

@@ -6,7 +6,7 @@ import hashlib
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from peewee import fn
+from peewee import ModelSelect, fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import (
@@ -104,22 +104,9 @@ def _details_of(grades: Sequence[GradeVersion]) -> Mapping[int, lms.Grade]:
 def find_grades(search: Search) -> list[lms.Item]:
     """Instructors see the newest version, students their newest released one. `since` compares the time of
     grading, for students that of the release."""
-    of_submission = (
-        Submission.number,
-        Submission.assignment,
-        Submission.student,
-        Submission.attempt,
-        Submission.submitted_ms,
-    )
-    query = (
-        GradeVersion.select(GradeVersion, *of_submission)
-        .join(Submission)
-        .join(Assignment)
-        .where(is_newest(released=search.own, also_ended=search.keys is not None or search.filter.with_ended))
-    )
-    query = of_students(query, search)
-    query = search.since(query, GradeVersion.released_ms if search.own else GradeVersion.graded_ms)
-    rows = list(search.page(query, GradeVersion.submission))
+    rows = search.rows(_matching, GradeVersion.submission)
+    if not rows:
+        return []
     details = _details_of(rows)
     # Not joined: many grades have the same assignment and grader.
     numbers = sorted({row.submission.assignment_id for row in rows})
@@ -139,6 +126,24 @@ def find_grades(search: Search) -> list[lms.Item]:
             item.grade.ClearField("rubric")
         items.append(item)
     return items
+
+
+def _matching(search: Search) -> ModelSelect[GradeVersion]:
+    of_submission = (
+        Submission.number,
+        Submission.assignment,
+        Submission.student,
+        Submission.attempt,
+        Submission.submitted_ms,
+    )
+    query = (
+        GradeVersion.select(GradeVersion, *of_submission)
+        .join(Submission)
+        .join(Assignment)
+        .where(is_newest(released=search.own, also_ended=search.keys is not None or search.filter.with_ended))
+    )
+    query = of_students(query, search)
+    return search.since(query, GradeVersion.released_ms if search.own else GradeVersion.graded_ms)
 
 
 def _outdone(submissions: Sequence[Submission], *, released: bool) -> set[int]:

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from itertools import groupby, islice, pairwise
 from typing import Any
 
-from peewee import Expression
+from peewee import Expression, ModelSelect
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext, Search
@@ -147,6 +147,22 @@ def _files_of_item(item: lms.Item, _: Search) -> ItemFiles:
 )
 def find_materials(search: Search) -> list[lms.Item]:
     """A read `in_full` has the text. Only staff see withdrawn materials, and by id those of other terms."""
+    items = []
+    rows = search.rows(_matching, Material.number)
+    placements = Placements([ids.MATERIAL.id(row.number) for row in rows], search)
+    for row in rows:
+        item = material_item(row)
+        if search.in_full:
+            item.material.text = current_text(row.number)
+            item.material.headings.extend(headings_of(stored_passages(row.number)))
+        placements.add_all(item.id, item.material.placement, item.material.file)
+        if search.keys is not None and search.principal.is_staff:
+            item.material.earlier_files.extend(_earlier_files(row))
+        items.append(item)
+    return items
+
+
+def _matching(search: Search) -> ModelSelect[Material]:
     query = Material.select(Material, StoredFile, User).join(StoredFile).switch(Material).join(User)
     if search.principal.left_term:
         # What the next class gets later stays readable for those who have had it.
@@ -162,19 +178,7 @@ def find_materials(search: Search) -> list[lms.Item]:
         meant = passages_meant(search.meaning, without=unquotable_materials(search.now_ms))
         about = _about(search.filter.words) | Material.number.in_([each.material for each in meant])
         query = query.where(about)
-    items = []
-    rows = list(search.page(query, Material.number))
-    placements = Placements([ids.MATERIAL.id(row.number) for row in rows], search)
-    for row in rows:
-        item = material_item(row)
-        if search.in_full:
-            item.material.text = current_text(row.number)
-            item.material.headings.extend(headings_of(stored_passages(row.number)))
-        placements.add_all(item.id, item.material.placement, item.material.file)
-        if search.keys is not None and search.principal.is_staff:
-            item.material.earlier_files.extend(_earlier_files(row))
-        items.append(item)
-    return items
+    return query
 
 
 @event_items(lms.EVENT_KIND_MATERIAL_WITHDRAWN, of=lms.KIND_MATERIAL)

@@ -9,6 +9,7 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import timedelta
+from functools import cache
 from itertools import islice
 from typing import NamedTuple
 
@@ -49,7 +50,7 @@ from storage.state.models.grading import GradeVersion
 from storage.state.models.people import User
 from storage.state.models.quizzes import QuizAnswer
 from storage.state.models.submissions import Submission, SubmissionFile, SubmissionReceipt
-from storage.state.sets import among, grouped, tuples, values
+from storage.state.sets import among, grouped, tuples
 
 SAME_FILES_MAX = 20
 
@@ -66,6 +67,12 @@ _newest = CompiledSelect(
     )
     .order_by(Submission.attempt.desc())
     .limit(1)
+)
+_times_since = CompiledSelect(
+    Submission.select(Submission.submitted_ms)
+    .where((Submission.student == PARAMETER) & (Submission.submitted_ms > PARAMETER))
+    .where(Submission.team_submission.is_null())
+    .order_by(Submission.submitted_ms)
 )
 _later = Submission.alias()
 _receipts = CompiledSelect(SubmissionReceipt.select().where(SubmissionReceipt.submission.in_(LIST_PARAMETER)))
@@ -107,12 +114,7 @@ def submission_digest(text: str, files: Iterable[lms.File]) -> str:
 
 def submission_times(student: str, since_ms: int) -> list[int]:
     """When the student has handed in after `since_ms`, the oldest first."""
-    recent = Submission.select(Submission.submitted_ms).where(
-        (Submission.student == student)
-        & (Submission.submitted_ms > since_ms)
-        & Submission.team_submission.is_null()
-    )
-    return values(recent.order_by(Submission.submitted_ms))
+    return [time_ms for (time_ms,) in _times_since.tuples(student, since_ms)]
 
 
 def has_unlimited_attempts(assignment_id: str) -> bool:
@@ -366,23 +368,27 @@ def _files_of_item(item: lms.Item, search: Search) -> ItemFiles:
     ],
 )
 def find_submissions(search: Search) -> list[lms.Item]:
-    query = _matching(search)
-    if words := search.filter.words:
-        is_found = among(Submission.student, usernames_fitting(words, _students(search)))
-        if search.window is not None and search.window.one_per_team:  # with the rest of the team
-            is_found = PIECE.in_(Submission.select(PIECE).where(is_found))
-        query = query.where(is_found)
     if search.window is None:
-        rows, member_ids = list(search.page(query, Submission.number)), None
+        rows, member_ids = search.rows(_found, Submission.number), None
     else:
-        rows, member_ids = _window_rows(query, search, search.window)
-    items = _items(rows, search)
+        rows, member_ids = _window_rows(_found(search), search, search.window)
+    items = _items(rows, search) if rows else []
     if member_ids is not None:
         for item in items:
             team = [member for member in item.submission.team if member.submission_id in member_ids]
             del item.submission.team[:]
             item.submission.team.extend(team)
     return items
+
+
+def _found(search: Search) -> ModelSelect[Submission]:
+    query = _matching(search)
+    if words := search.filter.words:
+        is_found = among(Submission.student, usernames_fitting(words, _students(search)))
+        if search.window is not None and search.window.one_per_team:  # with the rest of the team
+            is_found = PIECE.in_(Submission.select(PIECE).where(is_found))
+        query = query.where(is_found)
+    return query
 
 
 def submissions_with_keys(search: Search) -> list[lms.Item]:
@@ -444,7 +450,7 @@ def _items(rows: Sequence[Submission], search: Search) -> list[lms.Item]:
     """Lateness depends on the current due date."""
     numbers = [row.number for row in rows]
     files = files_of(SubmissionFile.submission, numbers)
-    graded = set(values(_graded(search.own).where(GradeVersion.submission.in_(numbers))))
+    graded = {number for (number,) in _graded_among(search.own).tuples(numbers)}
     receipts = {receipt.submission_id: receipt for receipt in _receipts.rows(numbers)}
     extensions = Extensions({row.assignment_id for row in rows})
     same, teams = same_files(rows, search.own), members_of(rows)
@@ -526,6 +532,11 @@ def _graded(released_only: bool) -> ModelSelect[GradeVersion]:
     """Selects the numbers of graded submissions."""
     query = GradeVersion.select(GradeVersion.submission).distinct()
     return query.where(GradeVersion.released_ms.is_null(False)) if released_only else query
+
+
+@cache
+def _graded_among(released_only: bool) -> CompiledSelect[GradeVersion]:
+    return CompiledSelect(_graded(released_only).where(GradeVersion.submission.in_(LIST_PARAMETER)))
 
 
 def same_files(submissions: Sequence[Submission], own: bool) -> Mapping[int, list[int]]:

@@ -23,7 +23,13 @@ from bot.client import Admission, LmsClient, LmsError
 from bot.client.connection import exhausted
 from bot.standby import keeper, shared_drafts
 from bot.standby.draft_keeper import DraftKeeper
+from lms_cluster.api.limits import Deadline
 from lms_cluster.classroom.chats.recipients import Recipient, recipients
+from lms_cluster.node.replication import Proposer
+from protos.command_pb2 import Command
+from protos.limits import DRAFT_FILE_BYTES_MAX
+from protos.lms_pb2 import PostResponse, SavedDrafts
+from protos.shared.text_caches import clear_text_caches
 from tests.bot.web.client import PATIENCE_SECONDS, Json, Page, Refused, buttons_of, text_of
 from tests.bot.web.room import Room, announce, handed_in, set_assignment
 from tests.bot.web.serving import Served, serving
@@ -285,6 +291,20 @@ async def move(page: Page, served: Served) -> None:
     await page.load()
 
 
+@pytest.fixture
+def files_sent(monkeypatch: pytest.MonkeyPatch) -> list[bytes]:
+    """The last chunk of each file that enters the log. It has to be a test's first fixture."""
+    sent, propose = [], Proposer.propose
+
+    async def noting(proposer: Proposer, command: Command, deadline: Deadline) -> PostResponse:
+        if chunk := command.put_file.last_chunk or command.save_drafts.new_file:
+            sent.append(chunk)
+        return await propose(proposer, command, deadline)
+
+    monkeypatch.setattr(Proposer, "propose", noting)
+    return sent
+
+
 async def say_without_copy(page: Page, text: str, **fields: object) -> None:
     with pytest.MonkeyPatch.context() as outage:
         outage.setattr(LmsClient, "save_drafts", AsyncMock(side_effect=exhausted(maybe_saved=False)))
@@ -292,7 +312,7 @@ async def say_without_copy(page: Page, text: str, **fields: object) -> None:
 
 
 async def test_what_a_crashed_process_had_not_saved_joins_the_draft_when_the_browser_returns(
-    room: Room, other: Served, writer: Page
+    files_sent: list[bytes], room: Room, other: Served, writer: Page
 ) -> None:
     await say_without_copy(writer, TWO)
     await move(writer, other)
@@ -302,7 +322,7 @@ async def test_what_a_crashed_process_had_not_saved_joins_the_draft_when_the_bro
     await move(writer, room.served)
     await writer.press("Hand in")
     assert await handed_in(room.classroom.client) == [(f"{TWO}\n\n{THREE}", [b"By induction."])]
-    assert room.classroom.kinds["put_file"] == 1
+    assert files_sent == [b"By induction."]
 
 
 @pytest.mark.parametrize("is_saved", [True, False])
@@ -371,7 +391,22 @@ async def test_a_part_costs_one_write_and_its_file_is_sent_once(room: Room, writ
     await linus.say(f"/submit Essay {ONE}", files=[await linus.upload("b.txt", b"By cases.")])
     await linus.press("Hand in")
     writes = {kind: count for kind, count in (kinds - before).items() if kind != "save_chats"}
-    assert writes == {"put_chunk": 1, "put_file": 1, "save_drafts": 1, "submit": 1}
+    assert writes == {"save_drafts": 1, "submit": 1}
+
+
+async def test_the_copy_that_was_seen_last_does_not_prove_that_a_draft_is_saved(
+    room: Room, writer: Page
+) -> None:
+    adapter = room.served.adapter
+    (chat,) = (each for each, session in adapter.store.sessions() if session.username == "ada")
+    elsewhere = room.classroom.client.as_user(await sign_in(room.classroom.client, "ada"))
+    await elsewhere.save_drafts(SavedDrafts(version=(await elsewhere.saved_drafts()).version + 1))
+    assert await adapter.drafts.save(chat, adapter.store.load(chat))
+    saved = await elsewhere.saved_drafts()
+    assert ONE in saved.document
+    assert await elsewhere.own_file(saved.files[0]) == b"By induction."
+    clear_text_caches()
+    assert elsewhere.recent_drafts() is None
 
 
 async def test_a_saved_draft_opens_no_file_of_somebody_else_or_of_the_server(
@@ -391,15 +426,17 @@ async def test_a_saved_draft_opens_no_file_of_somebody_else_or_of_the_server(
     assert "Draft for" not in text_of(await (await room.open("linus")).say("/submissions"))
 
 
+@pytest.mark.parametrize("first_chunk", [b"", b"x" * DRAFT_FILE_BYTES_MAX], ids=["small", "large"])
 async def test_a_copy_that_has_failed_is_repeated_without_a_second_upload(
-    room: Room, other: Served, writer: Page
+    files_sent: list[bytes], room: Room, other: Served, writer: Page, first_chunk: bytes
 ) -> None:
-    await say_without_copy(writer, TWO, files=[await writer.upload("b.txt", b"By cases.")])
+    content = first_chunk + b"By cases."
+    await say_without_copy(writer, TWO, files=[await writer.upload("b.txt", content)])
     await save(room.served)
     await move(writer, other)
     await writer.press("Hand in")
-    assert await handed_in(room.classroom.client) == [(f"{ONE}\n\n{TWO}", [b"By induction.", b"By cases."])]
-    assert room.classroom.kinds["put_file"] == 2
+    assert await handed_in(room.classroom.client) == [(f"{ONE}\n\n{TWO}", [b"By induction.", content])]
+    assert files_sent == [b"By induction.", b"By cases."]
 
 
 @pytest.mark.parametrize("has_version", [True, False], ids=["now", "0.5.0"])
@@ -464,7 +501,13 @@ async def test_an_old_try_again_drops_no_later_part(
     ],
 )
 async def test_after_a_press_in_time_the_parts_that_came_in_time_are_not_late(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, press: str, actions: str, parts: list[str], is_late: bool
+    files_sent: list[bytes],
+    tmp_path: Path,
+    monkeypatch: pytest.MonkeyPatch,
+    press: str,
+    actions: str,
+    parts: list[str],
+    is_late: bool,
 ) -> None:
     monkeypatch.setattr(keeper, "WAIT_SECONDS_MAX", PATIENCE_SECONDS)
     monkeypatch.setattr(shared_drafts, "WAIT_SECONDS", PATIENCE_SECONDS)
@@ -499,7 +542,7 @@ async def test_after_a_press_in_time_the_parts_that_came_in_time_are_not_late(
                 assert not is_late or "LATE" in text_of(card)
         await ada.press("Hand in")
         work = [(each.text, each.late) for each in await grace.submissions()]
-        assert (work, classroom.kinds["put_file"]) == ([("\n\n".join(parts), is_late)], 1)
+        assert (work, files_sent) == ([("\n\n".join(parts), is_late)], [b"By induction."])
 
 
 @pytest.mark.parametrize(("changed", "photos"), [("draft", 2), ("draft", 3), ("effects", 3)])

@@ -21,6 +21,7 @@ from protos.lms_pb2 import (
     NewReading,
     NewSubmission,
 )
+from storage.state.blobs import read_file
 from tests.lms_cluster.course import HASH, MINUTE_MS, Course, at
 
 FAR = at(1_900_000_000_000)
@@ -80,6 +81,19 @@ def test_a_file_must_be_whole(course: Course) -> None:
     assert course.refused("ann", put_file=incomplete).reason == "FILE_INCOMPLETE"
     wrong_size = PutFile(sha256="a" * 64, size=5, chunk_sha256=[here])
     assert course.refused("ann", put_file=wrong_size).reason == "FILE_SIZE_WRONG"
+
+
+def test_the_last_chunk_can_come_with_its_file(course: Course) -> None:
+    course.accepted("", put_chunk=PutChunk(data=b"first "))
+    first = [hashlib.sha256(b"first ").digest()]
+    file = PutFile(sha256="a" * 64, size=6, chunk_sha256=first, last_chunk=b"last")
+    assert course.refused("ann", put_file=file).reason == "FILE_SIZE_WRONG"
+    file.size = 10
+    course.accepted("ann", put_file=file)
+    with course.classroom.reading():
+        assert list(read_file("a" * 64)) == [b"first ", b"last"]
+    too_long = PutFile(sha256="b" * 64, size=256 * 1024 + 1, last_chunk=b"x" * (256 * 1024 + 1))
+    assert set(fields(course.refused("ann", put_file=too_long))) == {"chunk"}
 
 
 def test_a_file_has_at_most_twenty_megabytes(course: Course) -> None:

@@ -3,19 +3,23 @@
 from __future__ import annotations
 
 import asyncio
+import time
 from pathlib import Path
 from typing import cast
+from unittest.mock import AsyncMock
+from zoneinfo import ZoneInfo
 
 import pytest
 
 from lms_cluster.api.limits import Deadline
 from lms_cluster.errors import LmsError, lms_error
 from lms_cluster.node.health import DISK_ALMOST_FULL, Alarms, DiskMonitor
-from lms_cluster.node.replication import Proposer
+from lms_cluster.node.replication import Proposer, Reader
 from protos.command_pb2 import Command, Outcome
-from protos.lms_pb2 import PostResponse
+from protos.lms_pb2 import ROLE_STUDENT, PostResponse
 from raft import NotProposed, OutcomeUnknown
 from raft.runtime.raft_node import Applied, RaftNode
+from tests.lms_cluster.course import Course, token
 
 ACCEPTED = Outcome(accepted=PostResponse(index=7, term=2))
 
@@ -102,3 +106,22 @@ async def test_a_leader_without_room_says_so_at_once() -> None:
 @pytest.mark.parametrize("reason", ["stopping", "disk_stalled"])
 async def test_a_node_that_can_do_nothing_sends_its_callers_elsewhere_at_once(reason: str) -> None:
     assert (await refused(NotProposed(reason), seconds=60)).reason == "NO_QUORUM"
+
+
+async def test_an_author_is_refused_only_after_a_barrier(tmp_path: Path) -> None:
+    course, raft_node = Course(tmp_path / "classroom.db"), AsyncMock()
+    reader = Reader(raft_node, course.classroom, time.time, ZoneInfo("UTC"))
+    try:
+        assert (await reader.author(token("ann"), "save_drafts", Deadline.after(5))).username == "ann"
+        assert not raft_node.read_index.await_count
+        raft_node.read_index.side_effect = lambda seconds: course.add("newcomer", ROLE_STUDENT)
+        assert (await reader.author(token("newcomer"), "put_file", Deadline.after(5))).username == "newcomer"
+        raft_node.read_index.side_effect = None
+        for name, reason in (("nobody", "SESSION_ENDED"), ("grace", "WRONG_ROLE")):
+            with pytest.raises(LmsError) as caught:
+                await reader.author(token(name), "save_drafts", Deadline.after(5))
+            assert caught.value.reason == reason
+        assert raft_node.read_index.await_count == 3
+    finally:
+        reader.close()
+        course.classroom.close()
