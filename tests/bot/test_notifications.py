@@ -173,7 +173,7 @@ OF_TUTOR = Answer(
             ),
             "🔔 The course total of 1 student is higher now Earlier releases dropped the grades with the "
             "lowest percentage. Now the grades are dropped without which the total is highest. The students "
-            "are not notified. Ada: 63.75% → 76% [Gradebook]",
+            "are not notified. • Ada · 63.75% → 76% [Gradebook]",
         ),
         (
             lms_pb2.EVENT_KIND_GRADES_OUTDATED,
