@@ -35,7 +35,7 @@ async def running_cluster(node_count: int = 3) -> AsyncIterator[tuple[LocalClust
     """A cluster in a temporary folder with the demo course's users, and the session token of an
     instructor."""
     with tempfile.TemporaryDirectory() as folder:
-        cluster = _with_metrics(LocalCluster.create(Path(folder), node_count, submissions_per_hour=1_000_000))
+        cluster = with_metrics(LocalCluster.create(Path(folder), node_count, submissions_per_hour=1_000_000))
         try:
             cluster.start(with_tutor=False)
             accounts = load_accounts(cluster.folder)
@@ -54,7 +54,7 @@ def connect(cluster: LocalCluster, *node_ids: str) -> LmsClient:
     return LmsClient({node_id: cluster.address(node_id) for node_id in node_ids or cluster.nodes})
 
 
-def _with_metrics(cluster: LocalCluster) -> LocalCluster:
+def with_metrics(cluster: LocalCluster) -> LocalCluster:
     """Gives each node an address for its metrics."""
     file = cluster.folder / CLUSTER_FILE
     text = file.read_text(encoding="utf-8")
@@ -76,12 +76,16 @@ def work_done(cluster: LocalCluster, leader: str) -> dict[str, float]:
     return totals
 
 
-def _work_of(cluster: LocalCluster, node_id: str) -> dict[str, float]:
+def metrics_of(cluster: LocalCluster, node_id: str) -> dict[str, float]:
     with urlopen(
         f"http://{cluster.config.node(node_id).metrics}/metrics", timeout=METRICS_SECONDS
     ) as response:
         families = text_string_to_metric_families(response.read().decode())
-    samples = {sample.name: sample.value for family in families for sample in family.samples}
+    return {sample.name: sample.value for family in families for sample in family.samples}
+
+
+def _work_of(cluster: LocalCluster, node_id: str) -> dict[str, float]:
+    samples = metrics_of(cluster, node_id)
     pid = cluster.node(node_id).pid()
     return {
         "cpu_ms": 1000 * cpu_seconds(pid),

@@ -13,7 +13,7 @@ from pathlib import Path
 from random import Random
 from typing import Protocol
 
-from bench.cluster import connect, cpu_seconds
+from bench.cluster import connect, cpu_seconds, metrics_of, with_metrics
 from bench.lecture.students import Student
 from bench.tutor import wait_for_models
 from bot.client import LmsClient, RosterRow, Session
@@ -28,6 +28,7 @@ FIRST_NUMBER = 1_000
 SIGN_INS_AT_ONCE = 32
 QUIET_SECONDS = 1.5
 QUIET_SECONDS_MAX = 120.0
+READS = "raft_reads_total"
 _SYLLABLES = ("ba", "de", "fi", "go", "ku", "la", "me", "ni", "po", "ru")
 
 
@@ -42,6 +43,8 @@ class Work:
     too_fast: int = 0
     """Calls that were answered with 429."""
     cpu_seconds: dict[str, float] = field(default_factory=dict)
+    reads: float = 0.0
+    """Linearizable reads of all nodes. They include previews, and event streams that begin."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -94,6 +97,7 @@ class Hall:
     """They do the same as the others, but one by one."""
     random: Random
     _killed_cpu_seconds: float = 0.0
+    _killed_reads: float = 0.0
 
     @property
     def everybody(self) -> list[Student]:
@@ -121,19 +125,25 @@ class Hall:
                     return
 
     def kill(self, node_id: str) -> None:
+        self._killed_reads += metrics_of(self.cluster, node_id)[READS]
         self._killed_cpu_seconds += cpu_seconds(self.cluster.node(node_id).pid())
         self.cluster.node(node_id).kill()
 
     @contextmanager
     def counting(self) -> Iterator[Work]:
         """The result is complete after the block."""
-        work, cpu = Work(), self._cpu_seconds()
+        work, reads, cpu = Work(), self._reads(), self._cpu_seconds()
         calls, messages, too_fast = self.service.calls(), self._messages(), self.service.too_fast()
         yield work
         work.calls = self.service.calls() - calls
         work.messages = self._messages() - messages
         work.too_fast = self.service.too_fast() - too_fast
         work.cpu_seconds = {name: seconds - cpu[name] for name, seconds in self._cpu_seconds().items()}
+        work.reads = self._reads() - reads
+
+    def _reads(self) -> float:
+        running = (node_id for node_id, node in self.cluster.nodes.items() if node.pid())
+        return self._killed_reads + sum(metrics_of(self.cluster, node_id)[READS] for node_id in running)
 
     def _messages(self) -> int:
         return sum(len(each.shown) for each in (self.instructor, *self.everybody))
@@ -159,7 +169,7 @@ async def open_hall(
     folder: Path, service: Service, size: int, seed: int, *, signed_in: bool, with_tutor: bool
 ) -> AsyncIterator[Hall]:
     """The students are on the roster, and `signed_in` unless they are to come through the invitation."""
-    cluster = open_or_create(folder)
+    cluster = with_metrics(open_or_create(folder))
     client = connect(cluster)
     try:
         cluster.start(with_tutor=with_tutor)

@@ -7,17 +7,18 @@ import mimetypes
 import uuid
 from collections import Counter
 from collections.abc import AsyncIterator, Callable, Iterable
-from contextlib import asynccontextmanager
+from contextlib import asynccontextmanager, suppress
 from dataclasses import dataclass, field
 from http import HTTPStatus
+from random import Random
 from typing import Any
 
 import aiohttp
 
+from bench.lecture.overview import Json, Overview
+
 RETRY_SECONDS = 1.0
 OUTBOX_MAX = 100
-
-Json = dict[str, Any]
 
 
 class Refused(Exception):
@@ -32,7 +33,7 @@ class Traffic:
     too_fast: int = 0
     """Requests that the server asked to repeat later."""
     changes: int = 0
-    """Sent messages, and received events."""
+    """Sent messages, received events, and requests for the overview."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,7 +61,7 @@ class _Unsent:
 
 
 class Page:
-    def __init__(self, traffic: Traffic) -> None:
+    def __init__(self, traffic: Traffic, random: Random) -> None:
         self.on_shown: Callable[[PageMessage], None] = lambda message: None
         self._traffic = traffic
         self._outbox: asyncio.Queue[_Unsent] = asyncio.Queue(OUTBOX_MAX)
@@ -68,6 +69,7 @@ class Page:
         self._pressed: set[int] = set()
         self._texts: dict[int, str] = {}
         self._snapshot: Json = {}
+        self._overview = Overview(self._read_overview, random)
         self._is_current = asyncio.Event()
         """Cleared while the snapshot is read again, because a message needs its `owner`."""
 
@@ -107,7 +109,7 @@ class Page:
                 async with self._http.get(file, raise_for_status=True) as response:
                     await response.read()
             await self._read_snapshot()
-            tasks = [asyncio.create_task(self._receive()), asyncio.create_task(self._send_all())]
+            tasks = [*map(asyncio.create_task, (self._receive(), self._send_all(), self._overview.follow()))]
             try:
                 yield
             finally:
@@ -119,7 +121,17 @@ class Page:
         self._is_current.clear()
         self._snapshot = await self._request("GET", "api/chat")
         self._show(self._snapshot["messages"])
+        self._overview.note(self._snapshot)
         self._is_current.set()
+
+    async def _read_overview(self, path: str) -> Json | None:
+        self._traffic.requests["overview"] += 1
+        self._traffic.changes += 1
+        with suppress(aiohttp.ClientError):
+            async with self._http.get(path, raise_for_status=True) as response:
+                screen: Json = await response.json()
+                return screen
+        return None
 
     async def _receive(self) -> None:
         while True:
@@ -130,7 +142,10 @@ class Page:
                 elif "pause" in events:
                     await asyncio.sleep(events["pause"])
                 else:
-                    self._snapshot["cursor"] = events["cursor"]
+                    self._snapshot |= {
+                        name: events[name] for name in ("cursor", "overview") if name in events
+                    }
+                    self._overview.note(self._snapshot)
                     self._show(events["messages"])
             except Refused as refused:
                 self.on_shown(PageMessage(0, str(refused)))

@@ -115,6 +115,7 @@ def show(result: Result, *, is_rate_limited: bool) -> None:
         f"  messages for each student: {work.messages / students:.2f}, needed {result.needed / students:.2f}"
     )
     print(f"  calls for each student: {calls}; refused as too fast: {work.too_fast} in all")
+    print(f"  reads of the nodes for each student: {work.reads / students:.2f}")
     print(f"  CPU ms for each student: {cpu}")
     for line in (*result.notes, *(f"FAULT: {fault}" for fault in result.faults)):
         print(f"  {line}", flush=True)

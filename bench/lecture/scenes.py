@@ -201,8 +201,14 @@ async def announcement(hall: Hall) -> Result:
     if not hall.service.is_rate_limited:
         result.aim("seconds until all had it", max(waits["get the announcement"]), ANNOUNCEMENT_SECONDS_MAX)
         notified = _receiving("get it", hall.everybody, SECOND_ANNOUNCEMENT)
-        waits = await _confirmed(hall, f"/announce {SECOND_ANNOUNCEMENT}", SECOND_ANNOUNCEMENT, notified, {})
+        with hall.counting() as calm:
+            waits = await _confirmed(hall, f"/announce {SECOND_ANNOUNCEMENT}", SECOND_ANNOUNCEMENT, notified)
+            await hall.quiet()
         result.aim("the same while nobody writes", max(waits["get it"]), ANNOUNCEMENT_SECONDS_MAX)
+        result.notes.append(
+            f"for that one, {len(notified)} pages asked for {calm.calls['overview']} overviews, "
+            f"and the nodes got {calm.reads:.0f} reads"
+        )
     return result
 
 

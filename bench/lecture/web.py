@@ -14,6 +14,7 @@ from collections.abc import AsyncIterator, Sequence
 from contextlib import AsyncExitStack, asynccontextmanager
 from functools import partial
 from pathlib import Path
+from random import Random
 from urllib.parse import urljoin
 
 import aiohttp
@@ -46,7 +47,7 @@ class Web:
         self._first_load: dict[str, int] = {}
 
     def student(self, number: int, username: str, name: str) -> Student:
-        page = Page(self._traffic)
+        page = Page(self._traffic, Random(number))
         student = Student(page, number, username, name)
         page.on_shown, self._pages[student] = student.show, page
         return student
