@@ -62,6 +62,7 @@ class Service(Protocol):
 
     name: str
     is_rate_limited: bool
+    shows_quiz_as_page: bool
     messages_per_second: float
     """The scenes allow time for this rate."""
     typed_share: float

@@ -11,6 +11,7 @@ from contextlib import asynccontextmanager, suppress
 from dataclasses import dataclass, field
 from http import HTTPStatus
 from random import Random
+from string import ascii_lowercase
 from typing import Any
 
 import aiohttp
@@ -19,6 +20,8 @@ from bench.lecture.overview import Json, Overview
 
 RETRY_SECONDS = 1.0
 OUTBOX_MAX = 100
+SAVED_MARK = "Saved"
+"""What a field of a quiz shows instead of a reply."""
 
 
 class Refused(Exception):
@@ -42,6 +45,8 @@ class PageMessage:
     text: str
     buttons: dict[str, str] = field(default_factory=dict)
     """The data of each label."""
+    questions: list[str] = field(default_factory=list)
+    """If it is a quiz: the call of each field."""
 
     @property
     def labels(self) -> list[str]:
@@ -95,7 +100,10 @@ class Page:
             self._outbox.put_nowait(_Unsent({"press": message.buttons[label], "pressedOn": message.id}))
 
     def vote(self, message: PageMessage, option: int) -> None:
-        self.tap(message, message.labels[option])
+        """Chooses a radio button of a quiz's first question."""
+        call = message.questions[0].replace(":", " ")
+        line = f"/{call} field=one replaces=0 {ascii_lowercase[option]}"
+        self._outbox.put_nowait(_Unsent({"line": line, "pressedOn": message.id}))
 
     # --- the protocol ---
 
@@ -159,7 +167,9 @@ class Page:
             if not each["own"] and self._texts.get(each["id"]) != text:
                 self._texts[each["id"]] = text
                 buttons = {button["label"]: button["data"] for row in each["buttons"] for button in row}
-                self.on_shown(PageMessage(each["id"], text, buttons))
+                quizzes = [block for block in each.get("blocks", ()) if block["kind"] == "QuizPage"]
+                calls = [question["call"] for quiz in quizzes for question in quiz["questions"]]
+                self.on_shown(PageMessage(each["id"], text, buttons, calls))
 
     async def _send_all(self) -> None:
         while True:
@@ -167,10 +177,12 @@ class Page:
             self._traffic.changes += 1
             try:
                 await self._is_current.wait()
-                body = {"id": str(uuid.uuid4()), "owner": self._snapshot["owner"], **unsent.body}
+                body = {"id": str(uuid.uuid4()), "owner": self._snapshot["owner"], "blocks": True}
+                body |= unsent.body
                 if unsent.uploads:
                     body["files"] = await asyncio.gather(*map(self._upload, unsent.uploads))
-                await self._request("POST", "api/messages", json=body)
+                if result := (await self._request("POST", "api/messages", json=body)).get("result"):
+                    self.on_shown(PageMessage(0, result["refusal"] or SAVED_MARK))
             except Refused as refused:
                 self.on_shown(PageMessage(0, str(refused)))
             self._pressed.discard(unsent.body.get("pressedOn", 0))

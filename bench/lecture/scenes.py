@@ -11,6 +11,7 @@ from functools import partial
 
 from bench.lecture.deadlines import deadline, rush
 from bench.lecture.hall import Hall, request_id
+from bench.lecture.page import SAVED_MARK
 from bench.lecture.report import Result, rows_of, steps_in
 from bench.lecture.students import Scripts, Step, Student, Waits, one_by_one, together
 from bot.client import AssignmentRules, Query, QuizQuestion
@@ -100,16 +101,17 @@ async def quiz(hall: Hall) -> Result:
     rules = AssignmentRules(cutoff=closes, attempts_max=1)
     created = await hall.lms.add_quiz(request_id(), "Elections", "", closes, rules, QUESTIONS)
     await together(_receiving("", hall.everybody, "New quiz"))
-    await together(
-        {each: [Step("", 0, partial(each.press, "Start"), "Question 1")] for each in hall.everybody}
-    )
+    is_page = hall.service.shows_quiz_as_page
+    first, after = ("1. Who elects", SAVED_MARK) if is_page else ("Question 1", "Question 2")
+    await together({each: [Step("", 0, partial(each.press, "Start"), first)] for each in hall.everybody})
     choices = {each: hall.random.randrange(len(QUESTIONS[0].choices)) for each in hall.everybody}
 
     def script(student: Student) -> list[Step]:
         # Telegram's apps allow one vote. Some type the letter instead.
         vote = partial(student.app.vote, student.reply, choices[student])
-        act = partial(student.app.say, "abc"[choices[student]]) if hall.random.random() < 0.1 else vote
-        return [Step("answer the question", hall.arrival(10, 2, 2), act, "Question 2")]
+        types = hall.random.random() < 0.1 and not is_page
+        act = partial(student.app.say, "abc"[choices[student]]) if types else vote
+        return [Step("answer the question", hall.arrival(10, 2, 2), act, after)]
 
     await hall.quiet()
     alone = await one_by_one({each: script(each) for each in hall.lone})
@@ -122,9 +124,7 @@ async def quiz(hall: Hall) -> Result:
     stored = Counter(dict(enumerate((await hall.lms.quiz(created.item.id)).results[0].chosen)))
     result.check("answers stored", stored.total(), len(choices))
     result.check("stored as chosen", (stored & Counter(choices.values())).total(), len(choices))
-    result.check(
-        "got the next question once", sum(each.count("Question 2") == 1 for each in scripts), len(scripts)
-    )
+    result.check("got one reply to the answer", sum(each.count(after) == 1 for each in scripts), len(scripts))
     return result
 
 

@@ -28,6 +28,7 @@ from tests.bot.telegram.server import TOKEN, BotApiServer
 class Telegram:
     name = "Telegram"
     is_rate_limited = True
+    shows_quiz_as_page = False
     messages_per_second: float = EVERYWHERE_MAX
     typed_share = 0.35
 

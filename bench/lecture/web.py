@@ -38,6 +38,7 @@ _REFERENCE = re.compile(
 class Web:
     name = "pages"
     is_rate_limited = False
+    shows_quiz_as_page = True
     messages_per_second = 250.0
     typed_share = 0.0
 
