@@ -5,8 +5,11 @@ from __future__ import annotations
 import pytest
 
 from bot.commands.sync.cards import summary_card
+from bot.commands.sync.review import review_of
+from bot.core.messages import Reply
 from bot.course_folder.lines import Section
 from bot.course_folder.report import targets_of
+from bot.course_folder.steps import Plan
 from documents.archives import Archive
 from tests.bot.course_folder.syncing import planned, synced
 from tests.bot.course_folder.test_contents import START, read
@@ -56,6 +59,11 @@ file = "tasks/week03.md"
 """
 
 
+def card_of(plan: Plan) -> Reply:
+    targets = targets_of(plan)
+    return summary_card(review_of(plan, targets, ()), targets, "UTC")
+
+
 def files_by_title(files, calendar) -> dict[str, list[str]]:
     found = {}
     for task in read(files, calendar).assignments:
@@ -88,7 +96,7 @@ async def test_the_card_has_a_course_file_that_works_unchanged(chat, calendar, f
     grace = await chat("grace")
     plan = await planned(grace, files, asks=True)
     assert not [step.key for step in plan.changes if "test_" in step.key]
-    (draft,) = summary_card(plan, targets_of(plan)).files
+    (draft,) = card_of(plan).files
     files = files | {draft.name: draft.content}
     assert files_by_title(files, calendar) == expected
     assert not (await planned(grace, files, asks=True)).contents.draft
@@ -108,7 +116,7 @@ async def test_the_summary_names_first_all_that_decides_points(chat) -> None:
     files |= {f"week1/task{each}.md": f"# Task {each}\n\nSolve {each}." for each in "abc"}
     files |= {f"week1/notes{number}.md": f"# Notes {number}" for number in range(30)}
     plan = await planned(await chat("grace"), files, asks=True)
-    before_notes = summary_card(plan, targets_of(plan)).text.plain.partition("week1/notes")[0]
+    before_notes = card_of(plan).text.plain.partition("week1/notes")[0]
     assert [before_notes.count(each) for each in ("Assignment “", "Quiz “", "Tests of “")] == [3, 1, 3]
 
 
@@ -159,7 +167,7 @@ async def test_numbered_notes_can_open_by_week_beside_assignments(chat) -> None:
     files = BY_KIND | {"course.toml": START + ENTRY, "02 - Loops/notes.md": "# Loops"}
     for answers, is_offered in (([], False), (["publish 1"], True), (["weekly 1"], False)):
         plan = await planned(grace, files, *answers, asks=True)
-        labels = [each.label for row in summary_card(plan, targets_of(plan)).buttons for each in row]
+        labels = [each.label for row in card_of(plan).buttons for each in row]
         assert ("Open by week" in labels) == is_offered
 
 
@@ -176,4 +184,4 @@ async def test_a_second_sync_attaches_no_file_of_another_week_with_the_same_name
 async def test_the_tests_that_a_draft_names_are_held_back_in_a_numbered_folder(chat) -> None:
     files = {"01_loops/task.md": "# Loop\n\nWrite one.", "01_loops/test_loop.py": "def test_a(): assert f()"}
     plan = await planned(await chat("grace"), files, asks=True)
-    assert "test_loop.py: It may have the tests" in summary_card(plan, targets_of(plan)).text.plain
+    assert "test_loop.py: It may have the tests" in card_of(plan).text.plain
