@@ -553,6 +553,8 @@ async def _continue(
     if assignment.past_due and text_answers.is_in_time(quiz):
         remarks = [*remarks, _("The due date has passed. A further answer makes the whole quiz late.")]
     if _shows_page(chat, quiz):
+        if not assignment.past_due and (assignment.closes or assignment.due) > assignment.due:
+            remarks = [*remarks, _("A change after the due date makes the whole quiz late.")]
         for place in [each for each in unanswered if quiz.questions[each].essay][:1]:
             await undecided_texts.note_shown(chat, assignment, quiz, place)
         return quiz_page.page_card(
@@ -560,7 +562,7 @@ async def _continue(
         )
     following = next((each for each in unanswered if after is None or each > after), None)
     if (asked := following if chosen is None else chosen) is None:
-        return review.review_card(assignment, quiz, remarks)
+        return review.review_card(assignment, quiz, [*remarks, *_which_counts(assignment, quiz)])
     if not (quiz.answers or quiz.drafts) and chosen is None:
         remarks = [*remarks, *_introduction(chat, assignment, quiz)]
     if quiz.questions[asked].takes_text and asked not in answered:
