@@ -21,7 +21,7 @@ from bot.commands.materials.replacement import REPLACES, uploaded_material
 from bot.commands.materials.scheduled import at_arg, scheduled_card
 from bot.commands.routing import menu_button
 from bot.core import phrases
-from bot.core.blocks import Listing, facts, in_panel
+from bot.core.blocks import Attached, Listing, facts, in_panel
 from bot.core.command import (
     GROUP,
     MAY_PUBLISH,
@@ -151,7 +151,7 @@ async def _open(chat: Chat, material_id: str, earlier: int | None) -> Reply:
     read = button(_("Read the text"), "materials", f"text={chat.page_read(material.id)}", material.id)
     return card(
         phrases.item_label(material.id, material.title),
-        *_details(chat, material, names_file=False),
+        *_details(chat, material, is_attached=True),
         *removed,
         in_panel(*shown.lines),
         buttons=[
@@ -230,15 +230,16 @@ async def _page(
     return replace(reply, buttons=tuple(filter(None, rows)), has_pages=True)
 
 
-def _details(chat: Chat, material: Material, *, names_file: bool = True) -> list[Content]:
-    """A reply to which the file is attached need not name it."""
-    file = material.file if names_file else None
+def _details(chat: Chat, material: Material, *, is_attached: bool = False) -> list[Content]:
+    """`is_attached`: the file comes with the reply."""
+    file = [phrases.file_line(material.file.name, material.file.size)] if material.file else []
     details: list[Content] = [
         facts(
             (_("Topic"), material.topic),
-            (_("File"), phrases.file_line(file.name, file.size) if file else None),
+            (_("File"), None if is_attached else "".join(file)),
             (_("Published"), chat.calendar.absolute(material.published_at)),
-        )
+        ),
+        Attached(file if is_attached else []),
     ]
     details += [_("Withdrawn: only instructors still see it.")] if material.withdrawn else []
     if not material.passages:

@@ -303,7 +303,7 @@ async def test_a_cutoff_that_has_passed_is_told_of_as_past(chat: Chats, clock: C
     assignment = await assign(chat, clock() + DAY, cutoff=clock() + 2 * DAY)
     ada = await chat("ada")
     assert (
-        "is accepted until Thu 5 Nov 2026 13:00 CET (in 2 days)"
+        "Late work: accepted until Thu 5 Nov 2026 13:00 CET (in 2 days)"
         in (await ada.run("assignments", assignment=assignment)).text.plain
     )
     clock.pass_by(3 * DAY)

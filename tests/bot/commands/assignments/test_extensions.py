@@ -57,7 +57,7 @@ async def test_after_the_cut_off_there_is_no_attempt_without_a_date(
     assert plain_titles(caught.value.violations["due"]) == "Clocks closed on Thu 5 Nov 2026 13:00 CET."
     due = clock() + timedelta(days=1)
     card = await grace.card("allowattempt", assignment="A1", student="ada", due=due)
-    assert "Due: in 24 hours" in card.text.plain
+    assert "Due in 24 hours" in card.text.plain
     await grace.run("allowattempt", assignment="A1", student="ada", due=due)
     reply = await (await chat("ada")).run("submit", assignment="A1", text="Tocks.")
     assert "Handed in Clocks, attempt 2" in reply.text.plain

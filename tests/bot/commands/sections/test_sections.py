@@ -67,7 +67,7 @@ async def test_another_attempt_keeps_the_due_date_of_the_section(chat: Chats, cl
     await linus.lms.submit("the-wrong-file", "A1", "Wrong.", ())
     clock.pass_by(timedelta(days=2))
     shown = (await grace.card("allowattempt", assignment="A1", student="linus")).text.plain
-    assert "Due: in 2 days" in shown
+    assert "Due in 2 days" in shown
 
 
 async def test_the_correction_of_an_announcement_names_its_section(chat: Chats) -> None:

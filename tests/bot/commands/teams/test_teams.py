@@ -49,7 +49,7 @@ async def hand_in(chat: Chat, assignment: str) -> str:
 @pytest.mark.parametrize("typed", ["ada linus, edsger", "Ada + Linus; Edsger", "linus ada\nEdsger"])
 async def test_teams_are_typed_by_name_or_user_name(chat: Chats, clock: Clock, typed: str) -> None:
     shown = await set_teams(chat, await assign(chat, clock), typed)
-    assert "Ada and Linus\nEdsger" in shown
+    assert "• Ada and Linus\n• Edsger" in shown
 
 
 async def test_the_students_without_a_team_are_named(chat: Chats, clock: Clock) -> None:
