@@ -152,12 +152,14 @@ class DraftKeeper:
                 for file in own
                 if file.size and file.handle not in copy.digests and self._store.files.has(file.handle)
             ]
-            digests, small_file = await self._upload(client, missing)
-            wanted = draft_copy.written(self._commands, replace(new, digests={**new.digests, **digests}))
-            if wanted != draft_copy.written(self._commands, copy):
-                wanted.version += 1
-                wanted.new_file = small_file
-                saved = await client.save_drafts(wanted)
+            async with self._uploading(client, missing) as (digests, small_file):
+                wanted = draft_copy.written(self._commands, replace(new, digests={**new.digests, **digests}))
+                saved = None
+                if wanted != draft_copy.written(self._commands, copy):
+                    wanted.version += 1
+                    wanted.new_file = small_file
+                    saved = await client.save_drafts(wanted)
+            if saved is not None:
                 copy, is_current = self._copy_in(saved, state), True
                 if saved.document != wanted.document:
                     self._uploaded.update(digests)
@@ -173,10 +175,13 @@ class DraftKeeper:
         self.note(chat)
         return False
 
-    async def _upload(self, client: LmsClient, files: Sequence[FileRef]) -> tuple[dict[str, str], bytes]:
+    @asynccontextmanager
+    async def _uploading(
+        self, client: LmsClient, files: Sequence[FileRef]
+    ) -> AsyncIterator[tuple[dict[str, str], bytes]]:
         """The files go first, so that the copy names none that the cluster lacks. The last one can be part of
-        its write, if it is small. Returns the digests by handle, and the content that is still to be sent."""
-        digests, small_file = {}, b""
+        its write, if it is small. Yields the digests by handle, and what the block has to send."""
+        digests = {}
         for file in files:
             if digest := self._uploaded.get(file.handle):
                 digests[file.handle] = digest
@@ -184,8 +189,9 @@ class DraftKeeper:
             async with client.room_for(file.size):
                 content = await asyncio.to_thread(self._store.files.read, file.handle)
                 if file is files[-1] and 0 < len(content) <= DRAFT_FILE_BYTES_MAX:
-                    digests[file.handle], small_file = sha256(content).hexdigest(), content
-                else:
-                    uploaded = await client.upload(file.name, file.media_type, content)
-                    digests[file.handle] = self._uploaded[file.handle] = uploaded.sha256
-        return digests, small_file
+                    yield {**digests, file.handle: sha256(content).hexdigest()}, content
+                    return
+                uploaded = await client.upload(file.name, file.media_type, content)
+                digests[file.handle] = self._uploaded[file.handle] = uploaded.sha256
+                del content
+        yield digests, b""
