@@ -93,7 +93,7 @@ async def test_the_pictures_of_a_page_stay_below_its_text(grace: Person, ada: Pe
     await grace.hears("Made 1 change")
     await enter(ada, "ada")
     ada.say("Week 1")
-    ada.tap(await ada.hears("Week 1\nTrees"), "Trees")
+    ada.tap(await ada.hears("Week 1\n• Trees"), "Trees")
     ada.tap(await ada.hears("Page 1 of 2"), "Next ▶")
     await ada.hears("Page 2 of 2")
     first, picture, _second = ada.messages()[-3:]
