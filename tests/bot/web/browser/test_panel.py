@@ -31,6 +31,7 @@ async def test_a_student_reads_a_material_from_the_quoted_passage(site: Site) ->
     await tab.send(f"/materials {notes}")
     await expect(tab.panel.locator("math")).to_have_count(3)
     await expect(tab.panel.get_by_role("img", name="A plot")).to_have_js_property("naturalWidth", 240)
+    await tab.button("Show the text here").click()
     await expect(tab.history.get_by_role("link", name="the paper")).to_have_attribute(
         "href", "https://example.org/paper"
     )
@@ -47,7 +48,10 @@ async def test_a_student_reads_a_material_from_the_quoted_passage(site: Site) ->
 
     site.classroom.set_tutor(real_tutor)  # the stand-in does not read what the student has opened
     task = await course.assign("Describe your code. The report should be two pages long.", {"sort.py": SORT})
-    await tab.say(f"/assignments {task}", "two pages")
+    await tab.send(f"/assignments {task}")
+    await expect(tab.panel).to_contain_text("two pages")
+    await tab.button("Show the text here").click()
+    await tab.shows("two pages")
     await tab.send("/ask tutor How long should the report be?")
     await expect(tab.replies("two pages")).to_have_count(2)
     await tab.send("/source")
@@ -214,7 +218,7 @@ async def test_the_chat_does_not_repeat_a_long_text_beside_the_panel(site: Site)
     tab = await site.open("grace")
     for command, name, words in (
         (f"/materials {material}", "long.md", "lecture"),
-        (f"/gradenext {task}", "long.py", "number"),
+        (f"/gradenext {task}", "Get the files", "number"),
     ):
         reply = await tab.say(command, name)
         await expect(tab.panel).to_contain_text(words)
