@@ -160,7 +160,7 @@ async def test_a_student_gets_through_a_week_without_a_slash(pipe: Pipe, classro
     week = {
         "sign in as ada": "What is your password?",
         PEOPLE["ada"].password: "Welcome, Ada",
-        "whats due": "1 assignment is due",
+        "whats due": "2 assignments are due\n• Counting votes · due",
         "open week 1": "Leader election",
         "how is a leader elected": "majority",
         "why?": "",
