@@ -9,6 +9,8 @@ from collections.abc import Sequence
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
+from playwright.async_api import expect
+
 from tests.bot.web.browser import tabs
 from tests.bot.web.browser.tabs import DESKTOP, PHONE, Tab, chromium, opened
 from tests.bot.web.serving import serving
@@ -30,7 +32,7 @@ SCREENS = {
         "feedback": ['/grades "Lost replies"'],
         "materials": ["/materials"],
         "material": ["/materials M5"],
-        "tutor": ["/ask What is a quorum?"],
+        "tutor": ["How does a leader win an election?"],
         "announcements": ["/announcements"],
         "quiz": ['/quiz "Replication quiz"'],
         "settings": ["/settings"],
@@ -45,19 +47,19 @@ SCREENS = {
         "regrades": ["/regrades"],
         "gradebook": ["/gradebook"],
         "statistics": ['/stats "Lost replies"'],
-        "people": ["/users"],
+        "progress": ["/progress"],
         "form": ["new homework Essay due friday"],
         "change": [":press Cancel", "/changeassignment A1"],
         "folder": [":press Cancel", "/sync", ":file birds.zip"],
     },
-    "admin": {"overview": [], "status": ["/status"]},
+    "admin": {"overview": [], "people": ["/users"], "status": ["/status"]},
 }
 """By user, the steps to each screen. They go on from the screen before."""
 
 
 async def take(tab: Tab, step: str) -> None:
-    if tab.page.viewport_size != DESKTOP["viewport"] and await tab.panel.count():
-        await tab.page.go_back()
+    if await tab.panel.count():
+        await tab.page.keyboard.press("Escape")
     kind, _space, rest = step.partition(" ")
     if kind == ":file":
         await tab.attach(rest, (FILES / rest).read_bytes())
@@ -78,6 +80,7 @@ async def save_screens(device: str, names: Sequence[str], folder: Path) -> None:
                     for step in steps:
                         await take(tab, step)
                     if not names or name in names:
+                        await expect(tab.history.locator(".working")).to_have_count(0)
                         await asyncio.sleep(SETTLE_SECONDS)
                         try:
                             await tab.check_screen(f"{device}-{username}-{name}")

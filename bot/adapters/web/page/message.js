@@ -20,8 +20,8 @@ import { html, useMemo, useState } from "./ui.js";
 const QUOTE_CHARACTERS = 120;
 
 /**
- * The buttons that no block shows. Those that have a row each, because Telegram cuts labels off, share one
- * that wraps.
+ * The buttons that no block shows. Telegram needs many rows, because it cuts labels off. Here they wrap, and
+ * only the next step and a pair of pages begin a row.
  * @param {Message} message
  */
 function looseButtons({ buttons, blocks }) {
@@ -32,10 +32,16 @@ function looseButtons({ buttons, blocks }) {
   /** @type {Message["buttons"]} */
   const joined = [];
   for (const [n, row] of rows.entries()) {
-    if (row.length === 1 && rows[n - 1]?.length === 1) joined.at(-1)?.push(...row);
-    else joined.push(row);
+    const begins = n === 0 || row[0].weight === "primary" || isPager(row) || isPager(rows[n - 1]);
+    if (begins) joined.push(row);
+    else joined.at(-1)?.push(...row);
   }
   return joined;
+}
+
+/** @param {Message["buttons"][0]} row */
+function isPager(row) {
+  return row.every(({ label }) => /^◀|▶$/.test(label));
 }
 
 /** @param {{replyTo: Message["replyTo"]}} props */
@@ -117,7 +123,7 @@ export function SentMessage({ message, pressed, onOpen }) {
     const button = (each) =>
       html`<${ReplyButton} key=${each.data + each.label} button=${each} controls=${controls} />`;
     return html`
-      <div class="message ${own ? "own" : "bot"} ${message.kind}" data-id=${id}>
+      <div class="message ${own ? "own" : "bot"} ${message.kind} ${repeatsPanel && isWhole ? "is-long" : ""}" data-id=${id}>
         <div class="body">
           <${Sender} own=${own} />
           <${Quote} replyTo=${message.replyTo} />
