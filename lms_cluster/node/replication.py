@@ -52,6 +52,8 @@ PROPOSE_SECONDS = 10.0
 """For commands for which no client waits."""
 THREADS = 2
 CATCH_UP_SECONDS = 0.3
+IN_TOUCH_SECONDS = 3.0
+"""For so long after a barrier, a node trusts the sessions that it knows."""
 
 T = TypeVar("T")
 
@@ -217,14 +219,17 @@ class Reader:
         self._clock = clock
         self.time_zone = time_zone
         self._threads = ThreadPoolExecutor(THREADS, thread_name_prefix="reader")
+        self._in_touch = Deadline.after(0)
 
     async def barrier(self, deadline: Deadline) -> None:
         """Returns when every write that was acknowledged before the call is applied here. Raises LmsError
         NO_QUORUM."""
+        in_touch = Deadline.after(IN_TOUCH_SECONDS)
         try:
             await self._raft_node.read_index(deadline.remaining())
         except ReadUnavailable as error:
             raise lms_error("NO_QUORUM") from error
+        self._in_touch = in_touch
 
     async def catch_up(self) -> None:
         """Waits briefly for the acknowledged writes, for reads that must also work without a quorum."""
@@ -257,16 +262,18 @@ class Reader:
         return self.read_now(lambda: principal_of(token_sha256))
 
     async def author(self, token_sha256: bytes, command: str, deadline: Deadline) -> Principal:
-        """The owner of the token, who may send this command. Apply checks both again, so only a refusal needs
-        a barrier. Raises LmsError SESSION_ENDED, WRONG_ROLE and NO_QUORUM."""
+        """The owner of the token, who may send this command. Apply checks both again, so a recent barrier is
+        enough, except for a refusal. Without any, retries during an outage would use up the author's hourly
+        limits. Raises LmsError SESSION_ENDED, WRONG_ROLE and NO_QUORUM."""
 
         def checked() -> Principal:
             author = principal_of(token_sha256)
             COMMANDS[command].require_role(author)
             return author
 
-        with suppress(LmsError):
-            return self.read_now(checked)
+        if self._in_touch.remaining():
+            with suppress(LmsError):
+                return self.read_now(checked)
         await self.barrier(deadline)
         return self.read_now(checked)
 

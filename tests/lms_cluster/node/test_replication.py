@@ -13,11 +13,12 @@ import pytest
 
 from lms_cluster.api.limits import Deadline
 from lms_cluster.errors import LmsError, lms_error
+from lms_cluster.node import replication
 from lms_cluster.node.health import DISK_ALMOST_FULL, Alarms, DiskMonitor
 from lms_cluster.node.replication import Proposer, Reader
 from protos.command_pb2 import Command, Outcome
 from protos.lms_pb2 import ROLE_STUDENT, PostResponse
-from raft import NotProposed, OutcomeUnknown
+from raft import NotProposed, OutcomeUnknown, ReadUnavailable
 from raft.runtime.raft_node import Applied, RaftNode
 from tests.lms_cluster.course import Course, token
 
@@ -108,10 +109,15 @@ async def test_a_node_that_can_do_nothing_sends_its_callers_elsewhere_at_once(re
     assert (await refused(NotProposed(reason), seconds=60)).reason == "NO_QUORUM"
 
 
-async def test_an_author_is_refused_only_after_a_barrier(tmp_path: Path) -> None:
+async def test_an_author_is_refused_only_after_a_barrier(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(replication, "IN_TOUCH_SECONDS", 3600.0)
     course, raft_node = Course(tmp_path / "classroom.db"), AsyncMock()
     reader = Reader(raft_node, course.classroom, time.time, ZoneInfo("UTC"))
     try:
+        await reader.barrier(Deadline.after(5))
+        raft_node.read_index.reset_mock()
         assert (await reader.author(token("ann"), "save_drafts", Deadline.after(5))).username == "ann"
         assert not raft_node.read_index.await_count
         raft_node.read_index.side_effect = lambda seconds: course.add("newcomer", ROLE_STUDENT)
@@ -122,6 +128,23 @@ async def test_an_author_is_refused_only_after_a_barrier(tmp_path: Path) -> None
                 await reader.author(token(name), "save_drafts", Deadline.after(5))
             assert caught.value.reason == reason
         assert raft_node.read_index.await_count == 3
+    finally:
+        reader.close()
+        course.classroom.close()
+
+
+async def test_a_node_that_has_lost_its_majority_admits_no_author(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(replication, "IN_TOUCH_SECONDS", 0.0)
+    course, raft_node = Course(tmp_path / "classroom.db"), AsyncMock()
+    reader = Reader(raft_node, course.classroom, time.time, ZoneInfo("UTC"))
+    try:
+        await reader.barrier(Deadline.after(5))
+        raft_node.read_index.side_effect = ReadUnavailable("no leader")
+        with pytest.raises(LmsError) as caught:
+            await reader.author(token("ann"), "put_file", Deadline.after(5))
+        assert caught.value.reason == "NO_QUORUM"
     finally:
         reader.close()
         course.classroom.close()
