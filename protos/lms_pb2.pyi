@@ -5701,6 +5701,7 @@ class NewQuizAnswer(_message.Message):
     """The revision of the question that the student saw: see QuizAnswer.revision. The answer replaces the earlier one and its drafts,
     and does not finish the attempt. With `draft`, the earlier answer becomes a draft before this one. Fails with ABORTED if the
     question has got a different answer since. In a practice quiz, only an essay can be replaced.
+    A text that was made before the close and arrives too late is held, as a draft is.
     """
     clear: _builtins.bool
     """With `replaces`, instead of an answer: leaves the question without one."""

@@ -1023,6 +1023,7 @@ class SavedDrafts:
     version: int = 0
     document: str = ""
     files: tuple[str, ...] = ()
+    new_file: bytes = b""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

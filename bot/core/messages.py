@@ -142,6 +142,8 @@ class Incoming:
     """It was written before the last reply appeared, as the lines of a script are."""
     draws_blocks: bool = False
     """The sender is a page that shows the fields of blocks."""
+    entered_at: float = 0.0
+    """Of a field that saves by itself: when the user last changed it."""
     view: View | None = None
     """None in a chat with one screen, whose lines answer whatever is open."""
     chosen_prompt: str | None = None

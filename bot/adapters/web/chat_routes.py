@@ -49,6 +49,8 @@ POLL_SECONDS = 25.0
 ANSWER_SECONDS = 20.0
 GIVEN_UP_SECONDS = 30.0
 """After this time, a proxy or a page may have taken its request to another process."""
+FIELD_WAIT_SECONDS = 15.0
+"""For so long, a page is believed that the content of a field has waited to be sent."""
 PAUSE_SECONDS = 5
 PRESS_CHARACTERS_MAX = 200
 VIEW_REQUESTS_MAX = 16
@@ -74,6 +76,8 @@ class ChatRoutes:
         self._wrong_for_user = Rate(limits.WRONG_PASSWORDS_FOR_USER_MAX, adapter.clock)
         self._to_repeat = RecentValues[tuple[int, float]](adapter.clock)
         """By chat: the hash and the time of a message that the page has to repeat."""
+        self._unsaved_since = RecentValues[float](adapter.clock)
+        """By chat: when the nodes first gave no answer to one of its fields."""
 
     def add_to(self, routes: web.RouteTableDef) -> None:
         routes.get("/api/chat", allow_head=False)(self._snapshot)
@@ -206,6 +210,8 @@ class ChatRoutes:
                     if task.cancelled():
                         raise limits.too_busy()
                     result = task.result()
+                    if result and result.get("repeats"):
+                        self._unsaved_since[chat] = self._unsaved_since.get(chat, sent_at)
                     fields = {"result": result} if "line" in body else {}
                     break
         except TimeoutError:
@@ -220,12 +226,17 @@ class ChatRoutes:
         """Raises Refusal after this process has hung: the user may have gone on elsewhere, and an old draft
         must not replace their newer work. The page repeats the message, which keeps its time."""
         now, age = self._adapter.clock(), self._adapter.arrivals.age_seconds()
-        content, earlier = hash(json.dumps(body)), self._to_repeat.pop(chat, None)
+        content, earlier = hash(json.dumps({**body, "waitedMs": 0})), self._to_repeat.pop(chat, None)
         sent_at = earlier[1] if earlier and earlier[0] == content else now - age
         if age > GIVEN_UP_SECONDS:
             self._to_repeat[chat] = (content, sent_at)
             raise limits.too_busy()
         return sent_at
+
+    def _entered_at(self, chat: str, body: Json, sent_at: float) -> float:
+        """A field waits while the user types, behind other fields, and for nodes that do not answer."""
+        believed = sent_at - min(sent_at, self._unsaved_since.get(chat, sent_at)) + FIELD_WAIT_SECONDS
+        return sent_at - max(0, min(field_of(body, "waitedMs", 0), 1000 * believed)) / 1000
 
     def _refuse_copy(self, request: web.Request, state: ChatState, request_id: str) -> None:
         """Another tab of the same browser has the new cookie when it tries again."""
@@ -252,7 +263,8 @@ class ChatRoutes:
                 incoming = adapter.with_own_parts(incoming, state, view.before or ())
         elif line := field_of(body, "line", ""):
             files = self._uploads(field_of(body, "files", list[object]()), state.username)
-            incoming = self._from_fields(replace(incoming, files=files), line, _message_id(body, "pressedOn"))
+            incoming = replace(incoming, files=files, entered_at=self._entered_at(chat, body, sent_at))
+            incoming = self._from_fields(incoming, line, _message_id(body, "pressedOn"))
         elif query := field_of(body, "provider", ""):
             incoming = provider_routes.returned(request, incoming, query)
         else:

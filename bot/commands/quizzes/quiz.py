@@ -244,6 +244,10 @@ async def _take_step(chat: Chat, assignment: Assignment, quiz: Quiz, values: Val
     if attempt != quiz.attempt or place >= len(quiz.questions) or not quiz.can_change:
         return await _continue(chat, assignment, quiz)
     quiz = _new_attempt(quiz) if quiz.finished and not is_closed else quiz
+    if step == review.HAND_IN and shown not in ([], [assignment.version]) and not is_closed:
+        changed = [_("Not handed in: the quiz has changed meanwhile. Check it, and hand in again.")]
+        reply = await _continue(chat, assignment, quiz, changed, after=len(quiz.questions))
+        return replace(reply, refused=True)
     try:
         if step == review.HAND_IN:
             seen = quiz.revisions if tag == review.revisions_tag(quiz.revisions) else values["revisions"]
@@ -272,9 +276,8 @@ async def _take_step(chat: Chat, assignment: Assignment, quiz: Quiz, values: Val
             chat, assignment, quiz, why, again=attempt == quiz.attempt, after=len(quiz.questions)
         )
         return replace(reply, refused=True)
-    if step == review.SHOW:
-        return await _continue(chat, assignment, quiz, chosen=place)
-    return await _continue(chat, assignment, quiz, after=len(quiz.questions))
+    chosen = place if step == review.SHOW else None
+    return await _continue(chat, assignment, quiz, chosen=chosen, after=len(quiz.questions))
 
 
 async def _hand_in(chat: Chat, assignment: Assignment, quiz: Quiz, revisions: Sequence[int]) -> Reply:

@@ -18,7 +18,8 @@ from bot.client import Assignment, LmsError, Quiz, QuizAnswer, QuizQuestion
 from bot.commands.quizzes.marks import answer_remark
 from bot.commands.quizzes.text_answers import answer_call, present_answers
 from bot.core.blocks import Facts
-from bot.core.command import BadValue
+from bot.core.command import MADE_AT, BadValue
+from bot.core.context import using
 from bot.core.i18n import AnyText, _, decimal
 from bot.core.known_passwords import MASK
 from bot.core.messages import Button, Reply
@@ -187,7 +188,8 @@ async def use_field(
     try:
         if field == READ:
             return await _stored(chat, quiz_id, asked)
-        return await _save(chat, quiz_id, asked, Kind(field), replaces, words, checks=checks)
+        with using(MADE_AT, chat.incoming.entered_at or MADE_AT.get()):
+            return await _save(chat, quiz_id, asked, Kind(field), replaces, words, checks=checks)
     except BadValue as bad:
         return _refusal(str(bad), Saved())
     except LmsError as error:
@@ -240,6 +242,9 @@ async def _save(
         if error.reason != "ANSWER_CHANGED":
             raise
         return _refusal(error.message, Saved(await _stored_answer(chat, quiz_id, place)))
+    if receipt.item is not None:
+        held = _("It arrived after the close. Your instructors have this text, and decide whether it counts.")
+        return _refusal(held, Saved(is_outdated=True))
     answer = Answer(revision=0 if is_empty else receipt.index)
     result = Saved(await _stored_answer(chat, quiz_id, place) if checks else answer)
     if MASK in words and MASK not in chat.incoming.text:

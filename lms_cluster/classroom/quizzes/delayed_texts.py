@@ -46,6 +46,15 @@ def timely_ms(
     return made_ms if made_ms and not dates.is_closed(made_ms) else None
 
 
+def _before_change(data: lms.NewQuizAnswer, place: int, rows: list[QuizAnswer]) -> list[QuizAnswer]:
+    """What the held work keeps of the attempt. The stored rows stay as they are."""
+    if not data.draft:
+        return [row for row in rows if row.question != place or (row.text == data.text and not row.is_draft)]
+    for row in rows:
+        row.is_draft = row.is_draft or row.question == place
+    return rows
+
+
 def hold_text(
     assignment: Assignment,
     quiz: lms.NewQuiz,
@@ -75,6 +84,8 @@ def hold_text(
     complete = [each for each in waiting if each.sent_ms >= last_ms]
     source = max((each.number for each in complete or since_then), default=None)
     rows = [row for row in answers.order_by(QuizAnswer.number) if row.submission_id == source]
+    if data.HasField("replaces") and (quiz.questions[place].essay or not quiz.practice):
+        rows = _before_change(data, place, rows)
     require_unanswered(assignment, place, rows)
     sent_ms = max([made_ms, *(row.claimed_ms for row in rows)])
     copies = [(row.question, row.answer, row.text, row.is_draft, *latest_times([row])) for row in rows]

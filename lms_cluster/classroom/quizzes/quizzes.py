@@ -113,7 +113,8 @@ def answer_quiz(data: lms.NewQuizAnswer, context: ApplyContext) -> lms.PostRespo
     (rows, undecided), dates = unfinished_rows(assignment, student), due_dates(assignment, student)
     times = times_of_answer(assignment, dates, rows, context)
     made_ms = timely_ms(assignment, dates, data, context) if dates.is_closed(times.answered_ms) else None
-    if data.draft and not data.remove_draft and made_ms and 0 < data.attempt <= attempt:
+    is_text = data.draft or (data.HasField("replaces") and bool(data.text) and not data.clear)
+    if is_text and not data.remove_draft and made_ms and 0 < data.attempt <= attempt:
         require_open(assignment, dates, data.attempt, made_ms)
         held = hold_text(assignment, quiz, data, _place_of_draft(assignment, quiz, data), made_ms, context)
         delete_answers(undecided_for(data, undecided))

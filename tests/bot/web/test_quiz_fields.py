@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import json
 import secrets
+import time
 
 import pytest
 
 from bot.client import LmsError
 from bot.client.quizzes import QuizCalls
+from bot.core.command import MADE_AT
 from bot.core.parser import quote
 from protos import limits
 from tests.bot.web.client import Json, Page, text_of
@@ -36,11 +38,11 @@ async def opened(room, questions: str = QUESTIONS, options: str = "") -> tuple[P
     return ada, await ada.say("/quiz Raft", blocks=True)
 
 
-async def send(page: Page, message: Json, place: int, rest: str) -> Json:
+async def send(page: Page, message: Json, place: int, rest: str, **more: object) -> Json:
     (block,) = (each for each in message["blocks"] if each["kind"] == "QuizPage")
     line = f"/{block['questions'][place]['call'].replace(':', ' ')} {rest}"
     body = {"id": secrets.token_hex(8), "owner": page.chat["owner"], "line": line, "pressedOn": message["id"]}
-    result: Json = (await page.request("POST", "api/messages", json=body))["result"]
+    result: Json = (await page.request("POST", "api/messages", json=body | more))["result"]
     return result
 
 
@@ -83,6 +85,37 @@ async def test_an_answer_is_not_called_saved_without_a_majority(room, monkeypatc
         result = await send(ada, page, 0, "field=one a")
     assert (result["repeats"], result["answer"]) == (True, None)
     assert result["refusal"]
+
+
+async def test_an_answer_is_dated_back_by_the_wait_that_the_server_can_believe(room, monkeypatch) -> None:
+    ada, page = await opened(room)
+    made: list[float] = []
+
+    async def refuse(*_arguments: object, **_options: object) -> None:
+        made.append(MADE_AT.get())
+        raise LmsError("UNAVAILABLE", "NO_QUORUM", "No majority.")
+
+    monkeypatch.setattr(QuizCalls, "answer_quiz", refuse)
+    for waited_ms in (10_000, 3_600_000, 3_600_000):
+        await send(ada, page, 3, "field=essay Why", waitedMs=waited_ms)
+        room.ahead_seconds += 5
+    assert made[0] <= time.time() - 10
+    # While the nodes do not answer, the limit stays where it was.
+    assert made[1:] == pytest.approx([made[0] - 5] * 2, abs=1)
+
+
+async def test_a_quiz_that_has_changed_is_not_handed_in_unseen(room) -> None:
+    ada, page = await opened(room)
+    revision = (await send(ada, page, 0, "field=one a"))["answer"]["revision"]
+    grace = await room.open("grace")
+    await grace.say("/changeassignment Raft attempts=2")
+    await grace.press("Confirm")
+    await send(ada, page, 0, f'step=handin revisions="{revision} 0 0 0"', blocks=True)
+    await ada.load()
+    assert "Not handed in: the quiz has changed" in text_of(ada.last)
+    await send(ada, ada.last, 0, f'step=handin revisions="{revision} 0 0 0"', blocks=True)
+    await ada.load()
+    assert "Receipt" in text_of(ada.last)
 
 
 @pytest.mark.slow

@@ -191,6 +191,7 @@ function Field({ entry, isLocked, quiz, message }) {
         words: changed,
         replaces: answer.revision,
         status: isFinal ? "held" : typing ? "delayed" : "queued",
+        changedMs: Date.now(),
         isText: kind === "essay",
       };
       addSave({ ...next, ...more }, isClosing ? CLOSING_MILLISECONDS : typing);

@@ -15,6 +15,7 @@ import { _ } from "./texts.js";
  * @property {string} words the content of the field
  * @property {number} replaces
  * @property {"held" | "delayed" | "queued" | "refused"} status a held one waits for the user
+ * @property {number} [changedMs] when the user last changed the field
  * @property {boolean} [isText] the user would miss its words
  * @property {boolean} [isRead] it only asks for what is stored
  * @property {string} [id] of its request, once the server may have that
@@ -122,8 +123,9 @@ async function deliver(save) {
   for (let failures = 0; saves.state.items.includes(save); ) {
     save.id ??= randomId();
     try {
+      const waitedMs = save.changedMs ? Date.now() - save.changedMs : 0;
       const { status, body } = await exchange("api/messages", {
-        body: { id: save.id, owner, line, pressedOn },
+        body: { id: save.id, owner, line, pressedOn, waitedMs },
       });
       if (status === 202) continue;
       if (body.reset) await refresh();

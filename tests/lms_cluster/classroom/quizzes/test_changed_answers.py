@@ -19,6 +19,7 @@ from protos.lms_pb2 import (
     NewQuizHandIn,
     QuizQuestion,
 )
+from tests.lms_cluster.classroom.quizzes.test_quiz_drafts import accept, held, send, work
 from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import ESSAY, PAIRS, like, quiz
 from tests.lms_cluster.classroom.quizzes.test_quizzes import (
     CLOSES,
@@ -181,6 +182,26 @@ def test_an_essay_counts_as_typed_with_what_was_added_in_the_chat(course: Course
     work = course.one("ann", KIND_SUBMISSION, "S1").submission
     assert "\n  Two majorities\n\n\noverlap.\n" in work.text
     assert not work.graded
+
+
+@pytest.mark.parametrize(("draft", "text"), [(False, "Two majorities"), (True, "One\n\nTwo majorities")])
+def test_a_change_of_a_text_that_is_delayed_past_the_close_is_held(
+    course: Course, draft: bool, text: str
+) -> None:
+    course.accepted("grace", create_assignment=quiz(ESSAY, LEADER))
+    save(course, 0, text="One")
+    save(course, 1, choices=[0])
+    change = {"draft": draft, "replaces": revisions(course)[0]}
+    close(course)
+    assert send(course, 0, "Too late", **change).HasField("refused")
+    if not draft:
+        assert send(course, 0, "One", CLOSES, **change).HasField("refused")
+    assert not held(course)
+    assert send(course, 0, "Two majorities", CLOSES, **change).accepted.HasField("item")
+    assert "Two majorities" not in work(course).text
+    accepted = work(course, accept(course))
+    assert f"{ESSAY.text}\n{text}\n" in accepted.text
+    assert accepted.essay_attempt.automatic == 100
 
 
 def test_a_practice_quiz_keeps_an_answer_whose_key_was_shown(course: Course) -> None:
