@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import replace
 from datetime import datetime, timedelta
 
 from bot.arguments.days import since_arg
 from bot.chat import Chat
 from bot.client import Announcement, Answer, Assignment, Grade, Part, Query
 from bot.commands.announcements import router
-from bot.commands.assignments.assignment_lines import assignment_row, own_work
+from bot.commands.assignments.assignment_lines import assignment_row, overdue_row, own_work
 from bot.commands.assignments.staff_tasks import staff_tasks, task_list
 from bot.commands.materials.overview import material_row
 from bot.commands.routing import menu_button
@@ -132,7 +131,7 @@ async def _assignments(chat: Chat, found: Sequence[Assignment], since: datetime)
         opened = each.rules.opens or each.created_at
         is_offered = (each.extra_credit or each.rules.on_paper) and not each.submissions
         if chat.role is Role.STUDENT and each.is_missing:
-            missed.append(replace(row, badge=None) if each.is_open else row)
+            missed.append(overdue_row(chat, each, own))
         elif (
             chat.role is Role.STUDENT
             and (each.is_owed or is_offered)

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 
 from bot.arguments.days import Days, day_of
 from bot.chat import Chat
 from bot.client import Assignment
-from bot.commands.assignments.assignment_lines import OwnWork, assignment_row, own_work
+from bot.commands.assignments.assignment_lines import OwnWork, assignment_row, overdue_row, own_work
 from bot.commands.assignments.staff_tasks import staff_tasks, task_list
 from bot.commands.routing import menu_button
 from bot.core import phrases
@@ -125,9 +125,7 @@ def _agenda_card(chat: Chat, headline: str, agenda: _Agenda) -> Reply:
         (_("Overdue, but still accepted"), agenda.overdue),
         (_("Due next"), agenda.following),
     ):
-        rows = [assignment_row(chat, each, agenda.own) for each in listed[:PAGE_ITEMS]]
-        if listed is agenda.overdue:  # the heading says it
-            rows = [replace(row, badge=None) for row in rows]
-        details.append(Listing(rows, heading))
+        row = overdue_row if listed is agenda.overdue else assignment_row
+        details.append(Listing([row(chat, each, agenda.own) for each in listed[:PAGE_ITEMS]], heading))
         details += phrases.and_more(len(listed) - PAGE_ITEMS)
     return card(headline, *details, buttons=[menu_button("assignments")])

@@ -58,6 +58,12 @@ def assignment_row(chat: Chat, assignment: Assignment, own: OwnWork) -> Row:
     return replace(row, when=chat.calendar.when(assignment.due, word), badge=badge, details=details)
 
 
+def overdue_row(chat: Chat, assignment: Assignment, own: OwnWork) -> Row:
+    """For a list whose heading says "Overdue"."""
+    row = assignment_row(chat, assignment, own)
+    return replace(row, badge=None) if assignment.is_open and assignment.id not in own.grades else row
+
+
 def state_of(chat: Chat, assignment: Assignment, own: OwnWork) -> tuple[Badge | None, list[str]]:
     """The state of the reader's own work, or of the class, and what else applies to them."""
     if assignment.rules.on_paper:
@@ -65,7 +71,12 @@ def state_of(chat: Chat, assignment: Assignment, own: OwnWork) -> tuple[Badge | 
     if chat.role is Role.GROUP:
         return None if assignment.is_open else Badge(_("Closed")), []
     if chat.role is not Role.STUDENT:
-        return Badge(_("{count} handed in", count=assignment.submissions)), []
+        handed_in, graded = _("{count} handed in", count=assignment.submissions), _more_graded(assignment)
+        return (
+            (Badge(graded), [handed_in] if assignment.submissions else [])
+            if graded
+            else (Badge(handed_in), [])
+        )
     badge, details = _own_state(assignment, own)
     if assignment.is_open and assignment.attempts_left is not None:
         details.append(ngettext("{count} attempt left", "{count} attempts left", assignment.attempts_left))
@@ -82,10 +93,20 @@ def state_fact(chat: Chat, assignment: Assignment, own: OwnWork) -> FactPair:
     if chat.role is Role.INSTRUCTOR and assignment.rules.on_paper:
         return _("Graded"), str(assignment.graded)
     if chat.role not in {Role.STUDENT, Role.GROUP}:
-        return _("Handed in"), None if assignment.rules.on_paper else str(assignment.submissions)
+        counts = "; ".join(filter(None, (str(assignment.submissions), _more_graded(assignment))))
+        return _("Handed in"), None if assignment.rules.on_paper else counts
     badge, details = state_of(chat, replace(assignment, extended_due=None), own)
     label = _("Your work") if chat.role is Role.STUDENT else _("State")
     return label, join((bold(badge.words), *details), ", ") if badge else None
+
+
+def _more_graded(assignment: Assignment) -> str:
+    """Empty unless some have a grade without a submission, as for work that was shown in class."""
+    return _("{count} graded", count=assignment.graded) if assignment.graded > assignment.submissions else ""
+
+
+def _grade_badge(grade: Grade) -> Badge:
+    return Badge(grade_points(grade), Tone.GOOD if grade.score_hundredths else Tone.NEUTRAL)
 
 
 def _own_state(assignment: Assignment, own: OwnWork) -> tuple[Badge, list[str]]:
@@ -93,9 +114,9 @@ def _own_state(assignment: Assignment, own: OwnWork) -> tuple[Badge, list[str]]:
     has_draft = assignment.id in own.drafts
     details = [_("you have a draft")] if has_draft else []
     if grade is not None and newest is not None and newest.graded and assignment.rules.best_attempt:
-        return Badge(grade_points(grade), Tone.GOOD), [_("best attempt"), *details]
+        return _grade_badge(grade), [_("best attempt"), *details]
     if grade is not None and (newest is None or grade.id == newest.id):
-        return Badge(grade_points(grade), Tone.GOOD), details
+        return _grade_badge(grade), details
     if grade is not None:
         details.append(_("an earlier attempt graded {points}", points=grade_points(grade)))
     if assignment.submissions:
@@ -116,7 +137,7 @@ def _without_work(assignment: Assignment, *, has_draft: bool) -> Badge:
 
 def _state_on_paper(chat: Chat, assignment: Assignment, own: OwnWork) -> Badge | None:
     if grade := own.grades.get(assignment.id):
-        return Badge(grade_points(grade), Tone.GOOD)
+        return _grade_badge(grade)
     return Badge(_("{count} graded", count=assignment.graded)) if chat.role is Role.INSTRUCTOR else None
 
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 import logging
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, replace
-from itertools import groupby
 
 from bot import arguments
 from bot.arguments.sections import SECTION, by_section
@@ -370,7 +369,6 @@ async def pending(chat: Chat, values: Values) -> Reply:
         *of,
         *searched(words),
         one_per_team=True,
-        by_family_name=True,
     )
     unreleased = await _count_drafts(chat, wanted)
     releases = [await _release_button(chat, each, count) for each, count in unreleased]
@@ -381,10 +379,7 @@ async def pending(chat: Chat, values: Values) -> Reply:
     reply = shown.card(
         to_grade if shown.total else nobody_matches(words) if words else _("Nothing to grade."),
         *shown.name_search(words, *of),
-        *(
-            Listing([_waiting_row(chat, each) for each in work], phrases.item_label(assignment_id))
-            for assignment_id, work in groupby(shown.items, lambda each: each.assignment_id)
-        ),
+        *_by_assignment(chat, shown.items),
         buttons=[
             *([menu_button("gradenext", *of).primary] if shown.total or shares else []),
             *sent_buttons,
@@ -394,6 +389,14 @@ async def pending(chat: Chat, values: Values) -> Reply:
     # Added afterwards, so that the buttons for a release stay last.
     drafts = [_drafts_row(*each, release) for each, release in zip(unreleased, releases, strict=True)]
     return replace(reply, text=lines(reply.text, *shares, *sent, Listing(drafts, _("Not released yet"))))
+
+
+def _by_assignment(chat: Chat, waiting: Sequence[Submission]) -> list[Listing]:
+    """The assignment with the oldest work comes first."""
+    rows: dict[str, list[Row]] = {}
+    for each in waiting:
+        rows.setdefault(each.assignment_id, []).append(_waiting_row(chat, each))
+    return [Listing(each, phrases.item_label(assignment_id)) for assignment_id, each in rows.items()]
 
 
 def _waiting_row(chat: Chat, work: Submission) -> Row:

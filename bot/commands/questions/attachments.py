@@ -5,11 +5,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from bot.chat import Chat
-from bot.client import File
+from bot.client import File, Query
 from bot.core import phrases
+from bot.core.blocks import Attached
 from bot.core.command import Choice, OptionalFiles, Values
 from bot.core.i18n import N_, _
 from bot.core.messages import FileRef
+from bot.core.richtext import Content
 
 ONLY_TEXT = N_("Only text was sent. To add a photo or a file, send it as a reply to this message.")
 FILES = OptionalFiles(
@@ -24,6 +26,12 @@ async def without_text(chat: Chat, values: Values) -> list[Choice]:
 
 def file_lines(files: Sequence[File | FileRef]) -> list[str]:
     return [phrases.file_line(file.name, file.size) for file in files]
+
+
+def files_in_thread(query: Query, files: Sequence[File]) -> Sequence[Content]:
+    """The files of one message. A page draws all at the end, so it names them only to say whose they are."""
+    names = file_lines(files)
+    return [Attached(names)] if names and len(names) == len(query.all_files) else names
 
 
 def anonymous_file_lines(files: Sequence[FileRef]) -> list[str]:

@@ -59,16 +59,16 @@ async def inbox(chat: Chat, values: Values) -> Reply:
     if not page.total:
         nothing = _("No questions are waiting for an answer.")
         return card(nothing, GAPS_HINT, buttons=[menu_button("questions")])
-    for query in page.items:
-        item = (_personal_card if query.is_personal else _inbox_card)(chat, query)
-        await chat.send(replace(item, on_reply=f"answer:{query.id}"))
-    return card(
-        ngettext("{count} unanswered question", "{count} unanswered questions", page.total),
-        *page.place,
-        _("Reply to one of these messages to answer it."),
-        GAPS_HINT,
-        pager=page.pager,
-    )
+    count = ngettext("{count} unanswered question", "{count} unanswered questions", page.total)
+    items = [_item(chat, query) for query in page.items]
+    if chat.has_history:
+        replies = [card(count, GAPS_HINT), *items, *(card(each, pager=page.pager) for each in page.place)]
+    else:
+        hint = _("Reply to one of these messages to answer it.")
+        replies = [*items, card(count, *page.place, hint, GAPS_HINT, pager=page.pager)]
+    for reply in replies[:-1]:
+        await chat.send(reply)
+    return replies[-1]
 
 
 async def preview_answer(chat: Chat, values: Values) -> Reply | None:
@@ -275,14 +275,21 @@ async def _visibility(chat: Chat, query: Query) -> list[AnyText]:
     return [_IN_FAQ if known.answer.by_tutor else _("The FAQ still shows the instructor's answer.")]
 
 
+def _item(chat: Chat, query: Query) -> Reply:
+    shown = (_personal_card if query.is_personal else _inbox_card)(chat, query)
+    return replace(shown, on_reply=f"answer:{query.id}")
+
+
 def _inbox_card(chat: Chat, query: Query) -> Reply:
+    """The console presses buttons by their labels, so there they name the question."""
+    answer = _("Answer") if chat.has_history else _("Answer {query}", query=query.label)
     return card(
         f"{query.pseudonym}, {chat.calendar.relative(_waiting_since(query))}",
         quote(phrases.excerpt(query.text, INBOX_EXCERPT_CHARACTERS)),
         *file_lines(query.files),
         *_reasons(query),
         buttons=[
-            button(_("Answer {query}", query=query.label), "answer", query.id).primary,
+            button(answer, "answer", query.id).primary,
             *(
                 [button(_("Send the tutor's answer"), "answer", query.id, DRAFT)]
                 if tutor_draft(query)

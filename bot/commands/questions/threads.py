@@ -9,7 +9,7 @@ from bot.client import FollowUp, Query, QueryState, Rating, Recipient
 from bot.commands.questions import personal_threads
 from bot.commands.questions.answers import answer_text, earlier_turns, source_buttons, tutor_draft
 from bot.commands.questions.ask import PRIVATE, answer_buttons
-from bot.commands.questions.attachments import file_lines
+from bot.commands.questions.attachments import files_in_thread
 from bot.commands.routing import menu_button
 from bot.core.i18n import N_, AnyText, _
 from bot.core.messages import Button, Reply, Role
@@ -35,7 +35,7 @@ def question_thread(chat: Chat, query: Query, withdrawn: set[str]) -> Reply:
         _thread_headline(query, chat.calendar.absolute(query.asked_at)),
         *earlier_turns(query),
         quote(query.text),
-        *file_lines(query.files),
+        *files_in_thread(query, query.files),
         *_messages(chat, query),
         *([] if query.answers else [_("Not answered yet.")]),
         *_remarks(query),
@@ -62,7 +62,7 @@ def personal_thread(chat: Chat, query: Query) -> Reply:
             buttons.append(button(_("Resolve"), "resolve", query.id))
     shown = card(
         f"{personal_threads.headline(query)}, {chat.calendar.absolute(query.asked_at)}",
-        *personal_threads.message_lines(query, chat.calendar),
+        *personal_threads.message_lines(query, chat.calendar, in_thread=True),
         *_messages(chat, query),
         *([_("Not decided yet.")] if waits else [] if query.answers or request else [_("Not answered yet.")]),
         italic(personal_threads.readers(asks_for_time=request is not None)),
@@ -76,19 +76,20 @@ def _messages(chat: Chat, query: Query) -> list[Text]:
     """Answers and follow-ups in their order."""
     found: list[Text] = []
     for place, answer in enumerate((*query.answers, None)):
-        found += [_followed_up(chat, each) for each in query.follow_ups if each.after_answers == place]
+        found += [_followed_up(chat, query, each) for each in query.follow_ups if each.after_answers == place]
         if answer is not None:
-            found.append(lines(answer_text(answer, chat.calendar), *file_lines(answer.files)))
+            found.append(lines(answer_text(answer, chat.calendar), *files_in_thread(query, answer.files)))
     return found
 
 
-def _followed_up(chat: Chat, follow_up: FollowUp) -> Text:
+def _followed_up(chat: Chat, query: Query, follow_up: FollowUp) -> Text:
+    files = files_in_thread(query, follow_up.files)
     if not follow_up.text:
-        return lines(italic(_("Forwarded to the instructors.")), *file_lines(follow_up.files))
+        return lines(italic(_("Forwarded to the instructors.")), *files)
     return lines(
         italic(_("Follow-up, {when}:", when=chat.calendar.absolute(follow_up.asked_at))),
         quote(follow_up.text),
-        *file_lines(follow_up.files),
+        *files,
     )
 
 

@@ -9,7 +9,7 @@ from datetime import timedelta
 from bot.arguments import assignment_rules, number_of
 from bot.arguments.days import on_day
 from bot.chat import Chat
-from bot.client import Assignment, Submission
+from bot.client import Assignment, Grade, Submission
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.assignments.assignments import find_assignment
@@ -17,13 +17,13 @@ from bot.commands.assignments.first_lines import due_line
 from bot.commands.assignments.submission_drafts import describe_drafts
 from bot.commands.routing import menu_button
 from bot.core import phrases
-from bot.core.blocks import Badge, Listing, Row, Tone
+from bot.core.blocks import Badge, Listing, Row, Tone, facts
 from bot.core.dates import elapsed
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Reply
 from bot.replies import PAGE_ITEMS, button, card
 from bot.replies.drafts import assignment_of, contents
-from bot.replies.grade_lines import open_work_button
+from bot.replies.grade_lines import grade_points, open_work_button
 
 ARRIVED, TIME = "arrived", "time"
 """Only answers about ARRIVED begin with "Yes" or "No", which would be wrong after "was it late"."""
@@ -46,6 +46,8 @@ class _Work:
     """What it contains; empty if there is none."""
     answered: int
     """The number of answers in an unfinished attempt at a quiz."""
+    settled_by: Grade | None
+    """Points or an excuse instead of a submission, as for work that was shown in class."""
 
     @property
     def is_begun(self) -> bool:
@@ -83,9 +85,11 @@ async def arrival_of(chat: Chat, about: str, assignment: Assignment, student: st
     held = [line for each in waiting for line in sent_earlier.details(each, chat.calendar)]
     held_buttons = [open_work_button(each, for_staff=True) for each in waiting]
     if not arrived:
+        grade = (await _settling_grades(chat, assignment.id, student)).get(assignment.id)
         headline = _("{student} has not handed in {assignment}.", student=name, assignment=assignment.label)
         return card(
             _yes_or_no(about, False, headline),
+            facts((_("Current grade"), grade_points(grade) if grade else None)),
             *held,
             buttons=[*held_buttons, menu_button("submissions", assignment.id)],
         )
@@ -108,12 +112,19 @@ async def _held(chat: Chat, assignment_id: str, student: str = "") -> list[Submi
     return [each for each in found.items if each.held]
 
 
+async def _settling_grades(chat: Chat, assignment_id: str, student: str = "") -> dict[str, Grade]:
+    """Those without a submission, by assignment. With 0 points the work is still missing."""
+    grades = await chat.lms.grades(assignment_id, student)
+    return {each.assignment_id: each for each in grades if each.recorded and (each.earned or each.excused)}
+
+
 async def _works(chat: Chat, assignments: Sequence[Assignment], assignment_id: str = "") -> list[_Work]:
     attempts = await chat.lms.submissions(assignment_id)
     # Sorted by time: the newest attempt overwrites the others.
     arrived = {each.assignment_id: each for each in attempts if not (each.recorded or each.held)}
     held = {each.assignment_id: each for each in await _held(chat, assignment_id)}
     drafts = {assignment_of(each): contents(each) for each in chat.drafts}
+    settled = await _settling_grades(chat, assignment_id)
     answered = {}
     quizzes = [each for each in assignments if each.questions]
     open_quizzes = [each for each in quizzes if each.can_hand_in]
@@ -122,7 +133,12 @@ async def _works(chat: Chat, assignments: Sequence[Assignment], assignment_id: s
         answered[each.id] = 0 if quiz.finished else len(quiz.answers)
     return [
         _Work(
-            each, arrived.get(each.id), held.get(each.id), drafts.get(each.id, ""), answered.get(each.id, 0)
+            each,
+            arrived.get(each.id),
+            held.get(each.id),
+            drafts.get(each.id, ""),
+            answered.get(each.id, 0),
+            None if each.id in arrived else settled.get(each.id),
         )
         for each in assignments
     ]
@@ -151,7 +167,7 @@ def _missing(chat: Chat, works: Sequence[_Work]) -> list[_Work]:
     missing = (
         each
         for each in works
-        if not (each.arrived or each.assignment.submissions) and each.assignment.is_open
+        if not (each.arrived or each.settled_by or each.assignment.submissions) and each.assignment.is_open
     )
     return sorted(missing, key=lambda each: abs(elapsed(each.assignment.due, now)))
 
@@ -179,12 +195,14 @@ def _answer(chat: Chat, about: str, work: _Work, others: Sequence[_Work]) -> Rep
         details.append(_("Your draft has: {content}", content=work.draft))
     if work.held:
         details += sent_earlier.details(work.held, chat.calendar)
-    elif work.is_begun or not arrived:
+    elif work.is_begun or not (arrived or work.settled_by):
         refusal = assignment_rules.refusal(work.assignment, chat.calendar)
         details.append(refusal or due_line(work.assignment, chat.calendar))
-    has_arrived = bool(arrived) and not (work.is_begun or work.held)
+    headline, is_unfinished = _sentence(chat, about, work), bool(work.is_begun or work.held)
+    if is_unfinished or not work.settled_by:
+        headline = _yes_or_no(about, bool(arrived) and not is_unfinished, headline)
     return card(
-        _yes_or_no(about, has_arrived, _sentence(chat, about, work)),
+        headline,
         *details,
         *(_sentence(chat, about, each) for each in others),
         buttons=[*_next_steps(work), menu_button("submissions")],
@@ -201,7 +219,7 @@ def _overview(chat: Chat, works: Sequence[_Work]) -> Reply:
             "Handed in {done} of {count} assignment",
             "Handed in {done} of {count} assignments",
             len(works),
-            done=sum(each.arrived is not None for each in works),
+            done=sum(bool(each.arrived or each.settled_by) for each in works),
         ),
         Listing([_row(chat, each) for each in nearest]),
         *phrases.and_more(len(works) - PAGE_ITEMS),
@@ -220,6 +238,8 @@ def _row(chat: Chat, work: _Work) -> Row:
     if work.held:
         waits = _("it waits for an instructor")
         return replace(row, details=[waits], badge=Badge(_("Does not count yet"), Tone.WARNING))
+    if work.settled_by:
+        return replace(row, badge=Badge(grade_points(work.settled_by), Tone.GOOD))
     if arrived is None:
         return row
     badge = Badge(_("Handed in late"), Tone.WARNING) if arrived.late else Badge(_("Handed in"), Tone.GOOD)
@@ -246,7 +266,17 @@ def _sentence(chat: Chat, about: str, work: _Work) -> str:
             assignment=work.assignment.label,
             when=_when(chat, about, work.arrived),
         )
-    return _("{assignment} has not arrived.", assignment=work.assignment.label)
+    return _without_submission(work.assignment.label, work.settled_by)
+
+
+def _without_submission(title: str, grade: Grade | None) -> str:
+    if grade is None:
+        return _("{assignment} has not arrived.", assignment=title)
+    if grade.excused:
+        return _("You are excused from {assignment}.", assignment=title)
+    return _(
+        "{assignment} was graded without a submission: {points}", assignment=title, points=grade_points(grade)
+    )
 
 
 def _when(chat: Chat, about: str, submission: Submission) -> str:
@@ -263,6 +293,8 @@ def _yes_or_no(about: str, is_yes: bool, sentence: str) -> str:
 def _next_steps(work: _Work) -> list[Button]:
     assignment = work.assignment
     steps = [open_work_button(each, for_staff=False) for each in (work.held, work.arrived) if each]
+    if work.settled_by:
+        steps.append(button(assignment.label, "grades", assignment.id))
     if not assignment.can_hand_in or (steps and not work.is_begun):
         return steps
     if assignment.questions:

@@ -54,7 +54,7 @@ async def list_behind(chat: Chat, values: Values) -> Reply:
     options = [f"{name}={values[name]}" for name in ("below", "quiet") if values[name] is not None]
     words = values["search"]
     found = in_name_order(students, lambda each: (each.student_name, each.student), words)
-    shown = paginate(found, values["page"], "behind", *options, *searched(words))
+    shown = paginate(sorted(found, key=_urgency), values["page"], "behind", *options, *searched(words))
     return shown.card(
         ngettext(
             "{count} student may be falling behind", "{count} students may be falling behind", len(students)
@@ -64,6 +64,12 @@ async def list_behind(chat: Chat, values: Values) -> Reply:
         *([] if found else [nobody_matches(words)]),
         rule,
     )
+
+
+def _urgency(behind: Behind) -> tuple[int, int, int]:
+    """A sort key that puts the students with the most reasons first."""
+    reasons = bool(behind.missing) + behind.low + behind.quiet
+    return -reasons, -len(behind.missing), behind.percent_hundredths or 0
 
 
 def _row(chat: Chat, behind: Behind) -> Row:

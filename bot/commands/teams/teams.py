@@ -95,9 +95,17 @@ async def list_teams(chat: Chat, values: Values) -> Reply:
     of = [wanted] if wanted else []
     if words:
         found = [team for team in await chat.lms.teams(wanted) if _has_member(team, words)]
+        found.sort(
+            key=lambda team: (
+                arguments.number_of(team.assignment_id),
+                [*map(_by_name, _joined_by_name(team))],
+            )
+        )
         shown = paginate(found, values["page"], "teams", *of, *searched(words))
     else:
-        shown = await read_page(partial(chat.lms.teams_part, wanted), values["page"], "teams", *of)
+        shown = await read_page(
+            partial(chat.lms.teams_part, wanted), values["page"], "teams", *of, by_family_name=True
+        )
     without = []
     if instructor and wanted and shown.total and not words:
         first = Part(0, NAMES_SHOWN, by_family_name=True)
@@ -117,6 +125,14 @@ async def list_teams(chat: Chat, values: Values) -> Reply:
         *without,
         buttons=[*([menu_button("setteams", *of)] if instructor else []), menu_button("assignments")],
     )
+
+
+def _by_name(member: TeamMember) -> tuple[str, str, str]:
+    return by_family_name(member.display_name, member.username)
+
+
+def _joined_by_name(team: Team) -> list[TeamMember]:
+    return sorted(team.joined, key=_by_name)
 
 
 def _has_member(team: Team, words: str) -> bool:
@@ -364,7 +380,7 @@ def _team_row(chat: Chat, team: Team, *, of_assignment: bool) -> Row:
     invited = [member for member in team.members if member.invited]
     actions = [] if chat.role is Role.INSTRUCTOR else team_buttons(team)
     return Row(
-        member_names(team.joined),
+        member_names(_joined_by_name(team)),
         [
             "" if of_assignment else phrases.item_label(team.assignment_id, team.assignment_title),
             _("invited: {names}", names=member_names(invited)) if invited else "",

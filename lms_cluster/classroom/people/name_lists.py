@@ -18,6 +18,10 @@ def in_name_order(people: ModelSelect[User]) -> list[str]:
     return sorted(names, key=lambda username: by_family_name(names[username], username))
 
 
+def places_by_name(people: ModelSelect[User]) -> dict[str, int]:
+    return {username: place for place, username in enumerate(in_name_order(people))}
+
+
 def window_by_name(people: ModelSelect[User], search: Search, window: lms.Window) -> list[User]:
     """Reads the names of all, and then only the rows of the window."""
     usernames = in_name_order(people)

@@ -28,7 +28,7 @@ from lms_cluster.classroom.files import all_attached, files_of
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import COLLECTIONS, ItemFiles, collection
 from lms_cluster.classroom.people.accounts import class_list
-from lms_cluster.classroom.people.name_lists import in_name_order, usernames_fitting
+from lms_cluster.classroom.people.name_lists import places_by_name, usernames_fitting
 from lms_cluster.classroom.permissions import STAFF, STUDENT
 from lms_cluster.classroom.quiz_content.essays import essay_attempts
 from lms_cluster.classroom.quiz_content.quiz_questions import quizzes_of
@@ -425,9 +425,9 @@ def _students(search: Search) -> ModelSelect[User]:
 
 def _by_family_name(numbers: ModelSelect[Submission], search: Search) -> list[tuple[int, int]]:
     """The two columns of `numbers`, by assignment and student, and then the newest attempt first."""
-    places = {username: place for place, username in enumerate(in_name_order(_students(search)))}
+    places = places_by_name(_students(search))
     rows = tuples(numbers.select_extend(Submission.assignment, Submission.student))
-    rows.sort(key=lambda row: (row[2], places[row[3]], -row[1]))
+    rows.sort(key=lambda row: (row[2], places.get(row[3], len(places)), -row[1]))
     return [(piece, number) for piece, number, _assignment, _student in rows]
 
 

@@ -12,7 +12,7 @@ from functools import lru_cache
 from types import MappingProxyType
 from zoneinfo import ZoneInfo
 
-from peewee import fn
+from peewee import ModelSelect, fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import (
@@ -24,7 +24,8 @@ from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.effect import Effect
 from lms_cluster.classroom.names import shown_names
 from lms_cluster.classroom.operations import collection, command
-from lms_cluster.classroom.people.accounts import enrolled_among, is_in_class
+from lms_cluster.classroom.people.accounts import class_list, enrolled_among, is_in_class
+from lms_cluster.classroom.people.name_lists import places_by_name
 from lms_cluster.classroom.permissions import INSTRUCTOR, STAFF, STUDENT
 from lms_cluster.classroom.rules_versions import (
     AMBIGUOUS_PARTNER_VERSION,
@@ -416,7 +417,10 @@ def find_teams(search: Search) -> list[lms.Item]:
     if search.filter.sections and not search.own:
         query = query.where(Team.number.in_(search.in_sections(members, TeamMember.student)))
     query = search.of_assignment(query, Team.assignment)
-    teams = list(search.page(query, Team.number))
+    if search.window is not None and search.window.by_family_name:
+        teams = _window_by_name(query, search, search.window)
+    else:
+        teams = list(search.page(query, Team.number))
     items = _team_items(teams)
     for team, item in zip(teams, items, strict=True):
         invited = [member.username for member in item.team.members if member.invited]
@@ -429,6 +433,23 @@ def find_teams(search: Search) -> list[lms.Item]:
             item.team.effects_digest = 0 if leaves else joins.digest
     _name_separate_work(items, only=search.principal.username if search.own else None)
     return items
+
+
+def _window_by_name(query: ModelSelect[Team], search: Search, window: lms.Window) -> list[Team]:
+    """By assignment, and then by the first family name of those who have joined."""
+    query = search.matching(query, Team.number)
+    joined = TeamMember.select(TeamMember.team, TeamMember.student).where(
+        TeamMember.joined & TeamMember.team.in_(query.select(Team.number))
+    )
+    places = places_by_name(User.select().where(User.username.in_(class_list(search.past_term))))
+    first: dict[int, int] = defaultdict(lambda: len(places))
+    for number, student in tuples(joined):
+        first[number] = min(first[number], places.get(student, len(places)))
+    found = tuples(query.select(Team.assignment, Team.number))
+    search.totals.append(len(found))
+    order = sorted((assignment, first[number], number) for assignment, number in found)
+    shown = [number for *_, number in order[window.skip : window.skip + search.limit]]
+    return sorted(query.where(Team.number.in_(shown)), key=lambda team: shown.index(team.number))
 
 
 def effects_of_joining(team: Team, student: str) -> list[Effect]:

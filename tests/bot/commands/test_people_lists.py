@@ -11,6 +11,7 @@ from bot.adapters.web import drawing
 from bot.client import LmsClient, RosterRow
 from bot.core import parser
 from bot.core.blocks import InPanel, Listing, Search
+from bot.core.command import PREPARED
 from bot.core.errors import UNKNOWN_FIELD, LmsError
 from bot.core.messages import Reply, Weight
 from bot.core.richtext import Style, Text
@@ -72,7 +73,8 @@ async def test_lists_of_people_are_ordered_by_family_name_and_searched(grace: Ch
         "sections": {"section": "B"},
     }
     for command, values in lists.items():
-        assert people_in((await grace.run(command, **values)).text) == IN_ORDER, command
+        expected = [*NAMES.values()] if command == "pending" else IN_ORDER  # the oldest work first
+        assert people_in((await grace.run(command, **values)).text) == expected, command
         nobody = await grace.run(command, **values, search="nobody")
         assert "Nobody in this list matches “nobody”." in nobody.text.plain, command
         assert people_in((await search(grace, nobody, "linus elan")).text) == [NAMES["linus"]], command
@@ -80,6 +82,40 @@ async def test_lists_of_people_are_ordered_by_family_name_and_searched(grace: Ch
     assert (people_in(gradebook.text), gradebook.files) == (IN_ORDER, ())
     assert people_in((await grace.run("gradebook", search="dijk")).text) == [NAMES["edsger"]]
     assert people_in((await (await chat("root")).run("users", who="student")).text) == IN_ORDER
+
+
+async def test_those_who_are_most_behind_come_first(grace: Chat, chat: Chats) -> None:
+    await (await chat("edsger")).lms.submit("the-second-work", "A2", "Entries.", ())
+    assert people_in((await grace.run("behind", quiet=3)).text)[:2] == IN_ORDER[1:]
+
+
+async def test_teams_are_ordered_by_family_name(grace: Chat, chat: Chats) -> None:
+    rows = [
+        RosterRow(username=name.lower(), display_name=f"Kim {name}", role="student")
+        for name in ("Young", "Xu", "Abel", "Wu")
+    ]
+    await (await chat("root")).lms.import_roster("more-students", rows, dry_run=False)
+    shown = await grace.preview("setteams")({"assignment": "A2", "teams": "young xu, wu abel", "file": ()})
+    await grace.run("setteams", assignment="A2", **{PREPARED: shown.prepared})
+    for values in ({}, {"assignment": "A2"}, {"search": "kim"}):
+        text = (await grace.run("teams", **values)).text
+        titles = [row.title for part in text.parts if isinstance(part, Listing) for row in part.rows]
+        assert titles == ["Kim Abel and Kim Wu", "Kim Xu and Kim Young"]
+
+
+async def test_work_with_points_but_no_submission_is_not_missing(grace: Chat, chat: Chats) -> None:
+    for student, points in (("ada", 8), ("linus", 0)):
+        await grace.lms.put_grade(f"the-grade-of-{student}", f"A2 {student}", points, "", 0, release=True)
+    ada, linus = await chat("ada"), await chat("linus")
+    answer = await ada.run("submissions", assignment="A2", about="arrived")
+    assert answer.text.plain == "Logs was graded without a submission: 8 / 10"
+    assert "Logs" not in (await ada.run("submissions", about="arrived", latest="homework")).text.plain
+    assert "Handed in 2 of 2" in (await ada.run("submissions", about="arrived")).text.plain
+    assert "has not arrived" in (await linus.run("submissions", assignment="A2", about="arrived")).text.plain
+    assert " · 0 / 10" in (await linus.run("news")).text.plain.partition("New grades")[0]
+    listed = (await grace.run("assignments")).text.plain
+    assert "2 graded" in listed
+    assert "0 handed in" not in listed
 
 
 async def test_nodes_of_an_earlier_release_keep_their_order(
@@ -93,7 +129,7 @@ async def test_nodes_of_an_earlier_release_keep_their_order(
         return await get(lms, request, try_seconds)
 
     monkeypatch.setattr(LmsClient, "_get", earlier)
-    assert people_in((await grace.run("pending")).text) == [*NAMES.values()]
+    assert people_in((await grace.run("progress")).text) == [*NAMES.values()]
 
 
 async def test_grading_has_one_next_step_and_formulas_in_feedback_are_typeset(

@@ -10,6 +10,7 @@ from zipfile import ZipFile
 
 import pytest
 
+from bot.adapters.web import drawing
 from bot.commands.questions import ask
 from bot.core.messages import FileRef, FileUnavailable
 from bot.replies import code_check
@@ -52,6 +53,8 @@ async def test_files_reach_the_other_side_and_the_export_but_not_the_faq(course:
     thread = await staff.say("/questions Q4")
     assert "And page two." in thread
     assert "amara" not in thread.lower()
+    assert "file-1.jpg" in thread
+    assert "file-1.jpg" not in str(drawing.blocks(staff.replies[-1].text) or thread), "a page draws the file"
     assert received(staff) == {"file-1.jpg": b"content of amara.jpg", "file-2": b"content of Amara Diallo"}
     assert "The FAQ never has them" in await staff.say("/answer Q4 faq=yes Like this.", "marked.jpg")
     await staff.press("Confirm")

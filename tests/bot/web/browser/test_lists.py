@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 from playwright.async_api import expect
 
@@ -43,7 +45,9 @@ async def test_formulas_in_a_question_are_typeset_unless_they_define_commands(si
     ada = await site.other("ada")
     await ada.say(r"/ask instructor Is $\def\a{b}\a$ or $x^2$ worth $5 and $6? $$\frac{1}{2}$$ See `$y$`.")
     grace = await site.open("grace", **PHONE)
-    await grace.say("/inbox", "1 unanswered question")
+    await grace.say("/inbox", "Open the question")
+    await expect(grace.history).to_contain_text(re.compile("1 unanswered question.*worth", re.DOTALL))
+    await expect(grace.history.get_by_role("button", name="Answer", exact=True)).to_be_visible()
     question = grace.history.locator("blockquote").last
     await expect(question.locator("math")).to_have_count(2)
     await expect(question).to_contain_text(r"Is $\def\a{b}\a$ or")
