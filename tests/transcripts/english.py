@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from functools import cache
 from string import Formatter
 
@@ -21,9 +21,10 @@ class English:
     def __init__(self, language: str) -> None:
         self._language = language
 
-    def said_in(self, reply: Reply) -> list[str]:
-        """The lines and labels of the reply that are English sentences of the code."""
-        return [part for part in _parts(reply) if _is_english(part, self._language)]
+    def said_in(self, reply: Reply, questions: Collection[str] = ()) -> list[str]:
+        """The lines and labels of the reply that are English sentences of the code. Users' `questions` may
+        be the titles of rows."""
+        return [part for part in _parts(reply, questions) if _is_english(part, self._language)]
 
 
 @cache
@@ -41,14 +42,15 @@ def _shapes(language: str) -> list[tuple[str, str]]:
     ]
 
 
-def _parts(reply: Reply) -> Iterator[str]:
+def _parts(reply: Reply, questions: Collection[str]) -> Iterator[str]:
     """But for what is quoted, which others wrote in whatever language."""
-    ours = "".join(span.text for span in reply.text.spans if span.style is not Style.QUOTE)
+    spans = (span for span in reply.text.spans if span.style is not Style.QUOTE)
+    ours = "".join("…" if span.text in questions else span.text for span in spans)
     ours = re.sub(r"„[^“]*“", "„…“", ours)
     for line in (each.strip().removeprefix(ARGUMENT) for each in ours.splitlines()):
         yield line
         # A bell, a name or an id may stand before a sentence, and a list may hold several.
-        yield from (part.strip() for part in re.split(r"^🔔|: |; |, |\(|\)", line) if part.strip())
+        yield from (part.strip() for part in re.split(r"^[🔔•]| · |: |; |, |\(|\)", line) if part.strip())
     for row in reply.buttons:
         yield from (re.sub(r"„[^“]*“", "„…“", button.label) for button in row)
 

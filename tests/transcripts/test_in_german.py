@@ -49,6 +49,7 @@ class GermanPlace(ScriptAdapter):
         self._language = "de-DE" if knows else ""
         self._english = English("de")
         self._speak_english = english
+        self._questions = {step.text for step in steps if isinstance(step, Say) and step.text.endswith("?")}
         self.said_in_english: list[str] = []
 
     def _with_content(self, incoming: Incoming, said: Action) -> Incoming:
@@ -57,7 +58,8 @@ class GermanPlace(ScriptAdapter):
 
     async def send(self, chat: str, reply: Reply) -> tuple[str, ...]:
         if chat not in self._speak_english:
-            self.said_in_english += [each for each in self._english.said_in(reply) if each not in MATERIALS]
+            found = self._english.said_in(reply, self._questions)
+            self.said_in_english += [each for each in found if each not in MATERIALS]
         return await super().send(chat, reply)
 
 

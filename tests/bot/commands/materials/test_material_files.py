@@ -39,5 +39,5 @@ async def test_the_files_of_an_archive_that_were_not_read_are_named(chat: Chats)
 async def test_source_code_is_shown_as_written_and_found_by_the_words_of_a_name(chat: Chats) -> None:
     grace, source = await chat("grace"), "class Sorting {\n    int findMax(int[] a) { return *a; }\n}"
     await grace.run("upload", notify=False, file=(grace.attach("Sorting.java", source.encode()),))
-    assert "\nSorting.java (" in (await grace.run("materials", which="find max")).text.plain
+    assert "\n• Sorting.java · " in (await grace.run("materials", which="find max")).text.plain
     assert Span(source, Style.CODE) in (await grace.run("materials", which="M1")).text.spans

@@ -161,6 +161,7 @@ async def test_the_preview_of_a_quiz_has_its_questions_without_answers(chat: Cha
     preview = await grace.run("assignments", assignment="A1", preview=True)
     clock.pass_by(timedelta(hours=2))
     for view in (preview, await ada.run("quiz", assignment="A1")):
-        assert view.text.plain.endswith("Question 1 of 1\nHow fast? (1 point)\na) fast\nb) slow")
+        assert "Question 1 of 1\n" in view.text.plain
+        assert view.text.plain.endswith("\nHow fast? (1 point)\na) fast\nb) slow")
     for file in (None, 1):
         assert "sheet.tex, 10 bytes" in (await ada.run("assignments", assignment="A1", file=file)).text.plain
