@@ -158,6 +158,10 @@ class Dialog:
     """The intent of the plain message that began it. Such a command saves nothing without a card."""
     unused: tuple[str, ...] = ()
     """The parts of the user's plain messages that are in no argument. The card shows them."""
+    form: str = ""
+    """The tag that the dialog had when it first showed a form."""
+    rejected: dict[str, list[str]] = field(default_factory=dict)
+    """The invalid word of a form's field and the reason, by argument, until it has a value."""
 
     @property
     def is_offer(self) -> bool:

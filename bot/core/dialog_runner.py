@@ -181,6 +181,7 @@ class DialogRunner:
                 return
             arg = steps.earliest(command, arg, steps.next_missing(command, dialog, self._secrets))
             arg = await self._questions.incomplete(command, dialog, arg) or arg
+            arg, error = (arg, error) if arg or error else self.forms.next_rejected(command, dialog)
             if arg is not None:
                 await self._ask(command, dialog, arg, error, given)
             elif refusal or (_has_card(command, dialog) and not dialog.confirmed):
@@ -411,7 +412,7 @@ class DialogRunner:
         self, command: Command, card: Reply, dialog: Dialog, error: AnyText, confirm_label: LazyText | None
     ) -> None:
         confirm = Button(str(confirm_label or _("Confirm")), f"confirm:{steps.tag(dialog)}")
-        confirm = confirm.dangerous if command.is_dangerous else confirm.primary
+        confirm = confirm.dangerous if command.is_dangerous or card.is_dangerous else confirm.primary
         answers = (
             with_digest(with_version(confirm, dialog), dialog.effects or 0),
             with_version(Button(_("Cancel"), f"cancel:{steps.tag(dialog)}"), dialog),
@@ -442,7 +443,7 @@ class DialogRunner:
             self._store(dialog)
             if not await self._conversation.copy_drafts():
                 reply = replace(reply, brief=None).with_line(str(_NOT_COPIED))
-        self._store(await self._show(dialog, reply))
+        self._store(await self._show(self.forms.noted_in(dialog, reply), reply))
 
     async def _show(self, dialog: Dialog, reply: Reply) -> Dialog:
         """A draft has one message. Returns the dialog with the id of its card."""

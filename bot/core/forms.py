@@ -74,7 +74,9 @@ class Field:
 class Form(Block):
     command: str
     tag: str
-    """That of the dialog."""
+    """The same in all forms of a dialog. A page keeps the user's edits under it."""
+    cancel: str
+    """The data of the button that cancels the dialog."""
     stage: Stage
     title: str
     fields: Sequence[Field]
@@ -118,6 +120,31 @@ class Forms:
         """The dialog does not keep an invalid word, but its field does. The first reason counts."""
         if arg and why and not arg.secret:
             self._rejected.setdefault(arg.name, _Rejected(word, str(why)))
+
+    def noted_in(self, dialog: Dialog, reply: Reply) -> Dialog:
+        """The chat does not show what a form has sent, so the dialog keeps the invalid words of that."""
+        if not has_form(reply):
+            return dialog
+        rejected = {
+            name: [each.word, each.why]
+            for name, each in self._rejections(dialog).items()
+            if each.word and name not in dialog.words
+            if self._conversation.incoming.from_form or name in dialog.rejected
+        }
+        return replace(dialog, form=_tag(dialog), rejected=rejected)
+
+    def next_rejected(self, command: Command, dialog: Dialog) -> tuple[Arg | None, str]:
+        """A field whose word is still invalid, with the reason. The command must not go on without it."""
+        for arg in command.args:
+            if rejected := _still_rejected(dialog).get(arg.name):
+                self.reject(arg, rejected.word, rejected.why)
+                return arg, rejected.why
+        return None, ""
+
+    def _rejections(self, dialog: Dialog) -> dict[str, _Rejected]:
+        earlier = _still_rejected(dialog)
+        new = {name: each for name, each in self._rejected.items() if each.word or name not in earlier}
+        return earlier | new
 
     async def for_question(
         self, command: Command, dialog: Dialog, reply: Reply, prompt: AnyText, error: AnyText
@@ -178,7 +205,8 @@ class Forms:
         others = (arg for arg in command.args if not (arg in args or arg.replaced_by or arg.replaces_message))
         return Form(
             command=command.name,
-            tag=steps.tag(dialog),
+            tag=_tag(dialog),
+            cancel=f"cancel:{steps.tag(dialog)}",
             stage=stage,
             title=capitalize(command.summary),
             fields=fields,
@@ -199,7 +227,7 @@ class Forms:
     ) -> Field:
         stored = present.words.get(arg.name, "") if present else ""
         given = {**(present.given if present else {}), **dialog.words}
-        rejected, unclear = self._rejected.get(arg.name), steps.name_question(dialog, arg)
+        rejected, unclear = self._rejections(dialog).get(arg.name), steps.name_question(dialog, arg)
         value = given.get(arg.name, stored) if rejected is None or rejected.word is None else rejected.word
         if arg.known and not value:
             with suppress(LmsError):
@@ -250,6 +278,14 @@ class Forms:
 
 def has_form(reply: Reply) -> bool:
     return any(isinstance(part, Form) for part in reply.text.parts)
+
+
+def _still_rejected(dialog: Dialog) -> dict[str, _Rejected]:
+    return {name: _Rejected(*each) for name, each in dialog.rejected.items() if name not in dialog.words}
+
+
+def _tag(dialog: Dialog) -> str:
+    return dialog.form or steps.tag(dialog)
 
 
 def _above(reply: Reply, form: Form | None) -> Reply:

@@ -347,6 +347,8 @@ class Reply:
     document: Document | None = None
     result: object = None
     """A dataclass for the fields that have sent the command. Their page gets it instead of a message."""
+    is_dangerous: bool = False
+    """Of a card whose command deletes something only with these values. See Command.is_dangerous."""
     transient: bool = False
     """No history may store it, or the message that it answers."""
     reader: str | None = field(default=None, compare=False)
@@ -354,6 +356,10 @@ class Reply:
 
     def with_line(self, line: str) -> Reply:
         return replace(self, text=lines(self.text, line), brief=self.brief and lines(self.brief, line))
+
+    @property
+    def dangerous(self) -> Reply:
+        return replace(self, is_dangerous=True)
 
     def keeping_buttons(self, is_kept: Callable[[Button], bool]) -> Reply:
         return self.changing_buttons(lambda button: button if is_kept(button) else None)

@@ -250,7 +250,8 @@ class WebAdapter:
         left, now_open = before.dialog, after.dialog
         if left is None or (now_open and now_open.card == left.card):
             return
-        if (now_open and tag(now_open) == tag(left)) or (turn.has_saved and self.clock() < left.expires_at):
+        is_saved = turn.has_saved and self.clock() < left.expires_at
+        if now_open.form == left.form if now_open else is_saved:
             self._change(chat, left.card, forms.removed)
 
     def _may_be_secret(self, state: ChatState, text: str) -> bool:
@@ -293,8 +294,11 @@ class WebAdapter:
         message = replace(message, id=self.timelines.new_id(), opened_by=turn.opens if turn else "")
         self.timelines.add(chat, message, transient=reply.transient)
         if turn is not None:
-            turn.has_saved |= reply.saved
-            if turn.form and (forms.is_in(message) or not (reply.refused or reply.transient)):
+            # A reply that waits for the next message has ended the open dialog without saving it.
+            turn.has_saved |= reply.saved and not reply.next_message
+            # A remark, such as that another dialog has expired, can be followed by a refusal.
+            goes_on = reply.saved or reply.buttons or reply.secret_next
+            if turn.form and (forms.is_in(message) or (goes_on and not (reply.refused or reply.transient))):
                 await self.delete(chat, turn.form)
         return (str(message.id),)
 

@@ -275,6 +275,7 @@ async def preview_withdrawal(chat: Chat, values: Values) -> Reply:
     _ASSIGNMENT,
     confirm=preview_withdrawal,
     confirm_label=N_("Withdraw"),
+    is_dangerous=True,
 )
 async def withdraw_assignment(chat: Chat, values: Values) -> Reply:
     receipt = await chat.lms.withdraw_assignment(chat.request_id, values["assignment"])

@@ -115,7 +115,7 @@ async def preview_tests(chat: Chat, values: Values) -> Reply | None:
     return card(
         _("Remove the tests of {assignment}?", assignment=overview.title(tests)),
         _("Their reports are deleted. Grades stay."),
-    )
+    ).dangerous
 
 
 @router.command(

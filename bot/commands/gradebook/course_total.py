@@ -176,7 +176,7 @@ async def preview_weights(chat: Chat, values: Values) -> Card | None:
     if values["groups"] is None:
         return None
     if values["groups"].lower() in arguments.NONE_WORDS:
-        reply = card(_("Remove the course total?"), _("The students are notified."))
+        reply = card(_("Remove the course total?"), _("The students are notified.")).dangerous
         return Card(reply, weights_change([]))
     assignments = await chat.lms.assignments(counts=False)
     existing = {each.id for each in assignments if not each.withdrawn}

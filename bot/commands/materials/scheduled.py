@@ -69,9 +69,9 @@ async def preview_scheduled(chat: Chat, values: Values) -> Reply | None:
     if values["item"] is None or values["change"] not in {NOW, CANCEL}:
         return None
     label = _label(await chat.lms.scheduled_item(values["item"]))
-    return card(
-        _("Publish {item} now?", item=label) if values["change"] == NOW else _("Delete {item}?", item=label)
-    )
+    if values["change"] == NOW:
+        return card(_("Publish {item} now?", item=label))
+    return card(_("Delete {item}?", item=label)).dangerous
 
 
 @router.command(

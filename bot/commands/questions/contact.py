@@ -20,7 +20,7 @@ async def preview_contact(chat: Chat, values: Values) -> Reply | None:
     if values["text"] is None:
         return None
     if values["text"] == arguments.NONE:
-        return card(_("Remove the contact for students in distress?"), _WITHOUT)
+        return card(_("Remove the contact for students in distress?"), _WITHOUT).dangerous
     return card(_("Give this contact to students in distress?"), quote(values["text"]), _PUBLIC)
 
 

@@ -59,11 +59,11 @@ async def preview(chat: Chat, values: Values) -> Reply | None:
         return await _preview_extra(chat, values)
     changed = (await _set_budget(chat, values)).item
     budget = changed.rules.late_days
-    return card(
-        _("Give every student free late days?") if budget.days else _("Remove the free late days?"),
-        *([*budget_lines(budget), *await _without_penalty(chat)] if budget.days else []),
-        *([_("The students are notified.")] if changed.effects.notified else []),
-    )
+    notified = [_("The students are notified.")] if changed.effects.notified else []
+    if not budget.days:
+        return card(_("Remove the free late days?"), *notified).dangerous
+    question = _("Give every student free late days?")
+    return card(question, *budget_lines(budget), *await _without_penalty(chat), *notified)
 
 
 async def _present(chat: Chat, values: Values) -> Present | None:

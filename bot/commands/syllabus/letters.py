@@ -25,7 +25,7 @@ async def preview(chat: Chat, values: Values) -> Reply | None:
         return None
     scale = (await _set_scale(chat, values)).item.rules.letters
     if not scale.letters:
-        return card(_("Remove the letter grades?"), _("The students are notified."))
+        return card(_("Remove the letter grades?"), _("The students are notified.")).dangerous
     return card(
         _("Use these letter grades?"),
         *scale_lines(scale),

@@ -129,6 +129,45 @@ async def test_all_errors_come_back_at_their_fields_with_the_words_and_files(roo
     assert [block["kind"] for block in grace.messages[card["id"]]["blocks"]].count("Form") == 0
 
 
+async def test_typed_answers_lose_no_invalid_word_and_leave_one_form(room) -> None:
+    grace = await room.open("grace")
+    words = {"title": "Essay", "points": "many", "due": DUE, "late": "lots", "instructions": "Write."}
+    await submit(grace, await grace.say("/newassignment"), **words, opens=LATER)
+    assert column(await grace.say("few"), "value").items() >= (words | {"points": "few"}).items()
+    asked = await grace.say("20")
+    assert column(asked, "value").items() >= (words | {"points": "20"}).items()
+    assert column(asked, "error").keys() == {"late"}
+    assert "What is the late penalty?" in text_of(asked)
+    assert column(await grace.say("10%/day"), "error").keys() == {"opens"}
+    card = await grace.say("2037-10-01")
+    assert "10% of the points" in text_of(card)
+    assert form_of(card)["tag"] == form_of(asked)["tag"]
+    await grace.press("Confirm")
+    assert not any(block["kind"] == "Form" for each in grace.messages.values() for block in each["blocks"])
+
+
+async def test_a_form_stays_if_its_refusal_follows_a_remark(room, monkeypatch) -> None:
+    grace = await room.open("grace")
+    monkeypatch.setattr(dialog, "LIFETIME_SECONDS", -60.0)
+    asked = await grace.say("/announce")
+    await grace.say("/newassignment")
+    await grace.post(line="/extend A1 ada fri 18:00 and more", pressedOn=asked["id"])
+    await grace.poll()
+    assert "/newassignment expired" in grace.texts[-2]
+    assert grace.last["kind"] == "refusal"
+    assert form_of(grace.messages[asked["id"]])
+
+
+async def test_a_card_that_deletes_has_a_dangerous_button(room) -> None:
+    grace = await with_assignment(room)
+    for line, weight in (
+        ("/weights none", "dangerous"),
+        ("/withdrawassignment A1", "dangerous"),
+        ("/letters standard", "primary"),
+    ):
+        assert buttons_of(await grace.say(line))[0]["weight"] == weight, line
+
+
 async def test_a_change_keeps_what_a_colleague_has_changed_meanwhile(room) -> None:
     grace, alan = await with_assignment(room), await room.open("alan")
     choice = await grace.say("/changeassignment")

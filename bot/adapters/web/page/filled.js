@@ -28,10 +28,11 @@ export function discardFilled(isObsolete) {
   if (forms.some(isObsolete)) filled.set({ forms: forms.filter((form) => !isObsolete(form)) });
 }
 
-// A form that was sent or saved leaves the chat.
+// A form that was sent or saved leaves the chat. So does one whose session has ended, but `unsent` keeps that.
 chat.subscribe((before) => {
-  const { messages, owner } = chat.state;
-  if (messages === before.messages || owner !== before.owner || filled.state.forms.length === 0) return;
+  const { messages, owner, user } = chat.state;
+  const isSameUser = owner === before.owner && user === before.user;
+  if (messages === before.messages || !isSameUser || filled.state.forms.length === 0) return;
   /** @param {typeof messages} shown */
   const tagsIn = (shown) => shown.flatMap(({ blocks }) => blocks ?? []).map(({ tag }) => tag);
   const [earlier, now] = [tagsIn(before.messages), tagsIn(messages)];

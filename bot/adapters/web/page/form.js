@@ -28,7 +28,11 @@ export function Form({ block, controls }) {
   const isReply = useMemo(() => controls.id > sent.id && outbox.state.actions === sent.actions, []);
   const [takesFocus, setTakesFocus] = useState(isReply);
   const opener = useRef(/** @type {HTMLElement | null} */ (null));
-  const isOpen = stage === "asking" || entered.isOpen;
+  // A typed answer can lead to a card that lacks the edits. Confirming it would lose them.
+  const hasEdits =
+    entered.files.length + entered.removed.length > 0 ||
+    fields.some((each) => valueIn(each, entered) !== each.value);
+  const isOpen = stage === "asking" || entered.isOpen || (stage === "checking" && hasEdits);
 
   function open() {
     setTakesFocus(true);
@@ -36,7 +40,7 @@ export function Form({ block, controls }) {
   }
   function close() {
     discardFilled((each) => each.tag === tag);
-    if (stage === "asking") controls.press(`cancel:${tag}`);
+    if (stage === "asking") controls.press(block.cancel);
     else requestAnimationFrame(() => opener.current?.focus());
   }
   useEffect(() => {

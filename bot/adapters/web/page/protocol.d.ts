@@ -61,6 +61,7 @@ export interface Field {
 export interface FormBlock {
   command: string;
   tag: string;
+  cancel: string;
   stage: "asking" | "checking" | "showing" | "ended";
   title: string;
   fields: Field[];

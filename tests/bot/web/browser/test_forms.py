@@ -6,10 +6,13 @@ import pytest
 from playwright.async_api import expect
 
 from tests.bot.web.browser.tabs import PHONE
+from tests.bot.web.browser.test_sessions import kept_by
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 TEXT = 'Say "why" \\ not.\nx=1 points=3'
+FILLED = """import(new URL("filled.js", document.querySelector("script[src]").src))
+    .then(({ filled }) => JSON.stringify(filled.state))"""
 
 
 async def test_an_assignment_is_created_and_changed_with_its_forms(site) -> None:
@@ -61,3 +64,23 @@ async def test_an_assignment_is_created_and_changed_with_its_forms(site) -> None
     await expect(form).to_have_count(0)
     await grace.button("Open the form again").click()
     await grace.press("Continue", "Late penalty: 10%/day → none")
+
+
+async def test_edits_outlive_a_typed_answer_and_an_ended_session_for_their_author_only(site) -> None:
+    tab = await site.open("grace")
+    tab.failures_allowed = "401|409"
+    form, titles = tab.page.locator("form.form"), tab.page.locator(".titles")
+    await tab.say("/newassignment Essay 5 2037-11-03", "Create an assignment")
+    await form.get_by_label("Title").fill("Unannounced test")
+    await tab.send("done")
+    await expect(tab.page.locator("form.checking").get_by_label("Title")).to_have_value("Unannounced test")
+    await expect(tab.button("Confirm")).to_have_count(0)
+
+    for username in ("linus", "grace"):
+        ((_chat, session),) = site.served.adapter.store.sessions()
+        await site.client.as_user(session.token).logout()
+        await expect(titles).to_contain_text("Not signed in")
+        await tab.sign_in(username)
+        if username == "linus":
+            assert "Unannounced" not in await kept_by(tab) + await tab.page.evaluate(FILLED)
+    await expect(form.get_by_label("Title")).to_have_value("Unannounced test")
