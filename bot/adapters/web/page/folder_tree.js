@@ -4,10 +4,12 @@ import { Listing } from "./blocks.js";
 import { chat, subjectOf } from "./chat.js";
 import { entriesOf, isChecked, isTicked, NO_TICKS, tickLines, withFile, withFolder } from "./folder_ticks.js";
 import { icon } from "./icons.js";
+import { editedCards } from "./outbox.js";
 import { openPanel, side } from "./side.js";
 import { Spans } from "./spans.js";
+import { Store, useStore } from "./store.js";
 import { _ } from "./texts.js";
-import { html, useEffect, useMemo, useRef, useState } from "./ui.js";
+import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from "./ui.js";
 import { loadStyles } from "./viewer/styles.js";
 
 await Promise.all(
@@ -45,6 +47,9 @@ const POINTS_MAX = 1000;
 const PARTS = "parts";
 const TONES = { new: "new", changed: "new", published: "good", held: "warning", private: "" };
 
+/** They outlast their message, because the bot may show the same card again. `tree` is what they are about. */
+const unapplied = new Store({ tree: "", ticks: NO_TICKS, start: "" });
+
 const stateNames = () => ({
   held: _("Held"),
   new: _("New"),
@@ -56,8 +61,9 @@ const stateNames = () => ({
 /** @param {{block: Tree, controls: Controls}} props */
 export function FolderTree({ block, controls }) {
   const { files, root } = useMemo(() => entriesOf(block.files), [block.files]);
-  const [edits, setEdits] = useState({ version: "", ticks: NO_TICKS, start: "" });
-  const { ticks, start } = edits.version === block.version ? edits : { ticks: NO_TICKS, start: "" };
+  const tree = useMemo(() => JSON.stringify([block.version, block.files]), [block.version, block.files]);
+  const edits = useStore(unapplied);
+  const { ticks, start } = edits.tree === tree ? edits : { ticks: NO_TICKS, start: "" };
   const [filter, setFilter] = useState("");
   const [words, setWords] = useState("");
   const frame = useRef(/** @type {HTMLElement | null} */ (null));
@@ -69,7 +75,7 @@ export function FolderTree({ block, controls }) {
   const pending = count > 0 ? [...tickLines(ticks), ...(hasNewStart ? [`start ${start}`] : [])] : [];
 
   /** @param {Partial<typeof edits>} changes */
-  const edit = (changes) => isBusy || setEdits({ version: block.version, ticks, start, ...changes });
+  const edit = (changes) => isBusy || unapplied.set({ tree, ticks, start, ...changes });
   /** @param {string[]} lines */
   const amend = (lines) =>
     controls.press(`${block.replaces[0].data.split(":", 2).join(":")}:${lines.join("\n")}`);
@@ -78,6 +84,7 @@ export function FolderTree({ block, controls }) {
     frame.current?.focus({ preventScroll: true }); // the pressed button goes away
     amend([...lines, ...pending]);
   }
+  useUnapplied(isOpen && count > 0, controls.id);
   const expectFile = usePreview(block, controls.id);
   /** @type {Actions} */
   const actions = {
@@ -154,6 +161,25 @@ export function FolderTree({ block, controls }) {
     </div>
     ${notes}
     ${block.hints.map((hint) => html`<p class="text quiet-text tree-hint" key=${hint}>${hint}</p>`)}`;
+}
+
+/**
+ * Keeps a typed line or a reload from dropping the ticks: a file that was unticked would be published.
+ * @param {boolean} isEdited
+ * @param {number} id of the message
+ */
+function useUnapplied(isEdited, id) {
+  useLayoutEffect(() => {
+    if (!isEdited) return;
+    /** @param {Event} event */
+    const warn = (event) => event.preventDefault();
+    editedCards.add(id);
+    addEventListener("beforeunload", warn);
+    return () => {
+      editedCards.delete(id);
+      removeEventListener("beforeunload", warn);
+    };
+  }, [isEdited, id]);
 }
 
 /**

@@ -38,6 +38,9 @@ const WITH_CREDENTIALS = /^\s*\/((login\s+\S+|password|start)\s+\S|(login|adduse
 /** `actions` counts what the user has sent or pressed. */
 export const outbox = new Store({ items: /** @type {Item[]} */ ([]), actions: 0 });
 
+/** The cards with choices that the bot does not have yet. A typed "yes" would confirm them without these. */
+export const editedCards = new Set();
+
 let isSending = false;
 
 /** @param {string} text */
@@ -58,6 +61,8 @@ export function sendDraft() {
     });
     return draft.set({ problem });
   }
+  if (editedCards.size > 0 && !text.trim().startsWith("/"))
+    return draft.set({ problem: _("Apply or reset your choices first.") });
   const hidden = mayHoldCredentials(text);
   const seen = chat.state.messages.at(-1)?.id;
   const view = endView(draft.state.view ?? beginView());

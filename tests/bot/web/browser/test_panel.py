@@ -93,6 +93,11 @@ async def test_a_folder_is_reviewed_as_a_tree_and_its_files_open_as_students_get
     await box("lectures/2/notes.md").press("Space")
     await expect(box("lectures/")).to_be_checked(indeterminate=True)
     await expect(card.get_by_role("button", name="Confirm")).to_have_count(0)
+    message = tab.page.get_by_label("Message", exact=True)
+    await message.fill("yes")
+    await message.press("Enter")
+    await expect(tab.page.get_by_text("Apply or reset your choices first.")).to_be_visible()
+    await message.fill("")
     for name, place, words in [("notes.md", 0, "Herons"), ("notes.md", 1, "Egrets"), ("c.pdf", 0, "Swifts")]:
         await card.locator(".tree-name", has_text=name).nth(place).click()
         await expect(tab.panel).to_contain_text(words)
