@@ -16,10 +16,8 @@ from bot.client import Assignment, FileDecision, Origin
 from bot.core.dates import Calendar
 from bot.course_folder.answers import Answer, Verb
 from bot.course_folder.folder import Folder, FolderFile
-from bot.course_folder.origins import digest
+from bot.course_folder.origins import CHOSEN_PREFIX, digest
 from protos.limits import FILE_BYTES_MAX
-
-_ID_PREFIX = "chosen:"
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,7 +30,7 @@ class ChosenTask:
 
 
 def is_chosen_task(origin: Origin) -> bool:
-    return origin.entry_id.startswith(_ID_PREFIX)
+    return origin.entry_id.startswith(CHOSEN_PREFIX)
 
 
 def chosen_tasks(
@@ -49,11 +47,16 @@ def chosen_tasks(
     for file, origin, old in sorted(found, key=lambda each: not each[0] or str(each[0].path) != each[1].path):
         if file:
             tasks[file.path] = ChosenTask(file, origin.entry_id, old.points, old.everybodys_due, old)
+    lost = {old.id: (origin, old) for file, origin, old in found if file is None}
+    same = {path: item_id for verb, path, item_id in answers if verb == Verb.SAME}
     for verb, path, settings in answers:
         if verb == Verb.ASSIGN and (file := folder.files.get(PurePosixPath(path))):
             points, _space, when = settings.partition(" ")
             due = calendar.parse_any(when)
-            new = ChosenTask(file, _ID_PREFIX + digest((path, file.sha256)), int(points), due)
+            new = ChosenTask(file, CHOSEN_PREFIX + digest((path, file.sha256)), int(points), due)
+            if same.get(path) in lost:
+                origin, old = lost.pop(same[path])
+                new = replace(new, entry_id=origin.entry_id, existing=old)
             tasks[file.path] = replace(tasks.get(file.path, new), points=new.points, due=due)
     return list(tasks.values())
 

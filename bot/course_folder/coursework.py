@@ -17,7 +17,7 @@ from bot.core.i18n import _
 from bot.course_folder.first_pages import first_pages
 from bot.course_folder.folder import FolderFile
 from bot.course_folder.gaps import REQUEST, Gaps, gaps_in
-from bot.course_folder.held_back import answer_in, any_of, is_private, words_of
+from bot.course_folder.held_back import answer_in, any_of, contains, is_private, words_of
 from bot.course_folder.kinds import Kind, is_for_data, kind_of
 from documents.archives import Archive, ArchiveError
 from documents.formats import Format, format_of
@@ -65,10 +65,12 @@ _IMPORT = re.compile(
 _WITHOUT_IMPORTS = frozenset({".java", ".cs", ".kt", ".scala", ".swift", ".m", ".ml", ".v", ".sv", ".vhd"})
 """Programs in these languages use another file by its bare name."""
 _SAVES = re.compile(
-    rb"(?i)(?:write|save|to_|export|dump|sink|open|system|source|output|download)[\w.]{0,30}+\(|\bfile ?="
+    rb"(?i)(?:write|save|to_|export|dump|sink|open|system|source|output|download)[\w.]{0,30}+ ?\(|\bfile ?="
     rb"|```\{(?![rR]\b|python\b)"
 )
 """A call in R or Python that may write a file, or a chunk in another language."""
+_OFF_SLIDES = re.compile(r"^exclude: ?true\b|(?:<!--|^\?\?\?$|^Notes?:)\s*+\S.*", re.MULTILINE)
+"""A slide that is not shown, a comment or notes. Students get them with the source of the slides."""
 _FOR_GRADING = any_of("grade|graders?|grading|marking")
 _NAME = re.compile(r"[\w+-]++(?>(?:\.[\w+-]++)*)")
 _TEXTS = frozenset({Kind.PDF, Kind.DOCUMENT, Kind.NOTEBOOK, Kind.CODE, Kind.SOURCE})
@@ -91,11 +93,17 @@ def not_understood(
     files: Sequence[FolderFile],
     shown_in: Mapping[PurePosixPath, PurePosixPath],
     suspected: Collection[PurePosixPath],
+    declared: Collection[FolderFile] = (),
 ) -> dict[PurePosixPath, str]:
     """A sentence for each file that is coursework and needs a yes. `shown_in` has the text that shows a
-    figure or an include. The `suspected` files are no evidence for others. Call it in a thread."""
-    work = [file for file in files if is_for_coursework(file.path.parent) or _is_named_as_work(file.path)]
-    return _Coursework(work, shown_in).doubts(suspected)
+    figure or an include. The `suspected` files are no evidence for others. The `declared` tasks are checked
+    in any folder, but only for signs of a solution. Call it in a thread."""
+    work = [file for file in files if file in declared or is_coursework(file.path)]
+    return _Coursework(work, shown_in, declared=declared).doubts(suspected)
+
+
+def is_coursework(path: PurePosixPath) -> bool:
+    return is_for_coursework(path.parent) or _is_named_as_work(path)
 
 
 def is_named_as_graded(path: PurePosixPath) -> bool:
@@ -124,8 +132,10 @@ def _names_in(text: str) -> set[str]:
 
 
 class _File:
-    def __init__(self, source: FolderFile, text: str) -> None:
+    def __init__(self, source: FolderFile, text: str, is_declared: bool) -> None:
         self.source, self.path, self.text = source, source.path, text
+        self.is_declared = is_declared
+        """Whether the instructor's word counts that it is a task."""
         self.kind = kind_of(self.path, ())
         self.name = words_of(self.path.stem)
         self.gaps = gaps_in(source)
@@ -181,10 +191,14 @@ class _File:
 
 class _Coursework:
     def __init__(
-        self, files: Sequence[FolderFile], shown_in: Mapping[PurePosixPath, PurePosixPath], depth: int = 0
+        self,
+        files: Sequence[FolderFile],
+        shown_in: Mapping[PurePosixPath, PurePosixPath],
+        depth: int = 0,
+        declared: Collection[FolderFile] = (),
     ) -> None:
         texts = first_pages([file for file in files if kind_of(file.path, ()) in _TEXTS], whole=True)
-        self._files = [_File(file, texts.get(file.path, "")) for file in files]
+        self._files = [_File(file, texts.get(file.path, ""), file in declared) for file in files]
         self._shown_in = shown_in
         self._depth = depth
 
@@ -212,6 +226,8 @@ class _Coursework:
             return ""
         if file.kind is Kind.DATA and not (self._may_be_result(file) or _has_formulas(file)):
             return ""
+        if file.kind is Kind.DATA and (program := self._program_that_saves(file)):
+            return _("{program} saves it, so it may be part of a solution.", program=str(program.path))
         if file.kind not in _TEXTS:
             return _("No task names it, so it may be part of a solution.")
         return "" if file.path.name.casefold() in _BUILD_FILES else _in_text(file)
@@ -220,6 +236,11 @@ class _Coursework:
         """Whether a program beside it may have produced the data."""
         programs = [each for each in self._files if each.gaps and data.path.is_relative_to(each.path.parent)]
         return any(each.may_save for each in programs) or (bool(programs) and self._is_made_by_students(data))
+
+    def _program_that_saves(self, data: _File) -> _File | None:
+        beside = (each for each in self._files if each.path.parent == data.path.parent)
+        name = data.path.name.casefold()
+        return next((each for each in beside if each.kind is Kind.CODE and name in each.handed_in), None)
 
     def _is_made_by_students(self, file: _File) -> bool:
         """Whether any text near it asks students to hand it in or to write it, whoever else needs it."""
@@ -283,12 +304,23 @@ def _in_text(file: _File) -> str:
     if file.kind is Kind.CODE and file.gaps:
         return ""
     words = len(re.findall(r"[^\W\d]{3,}", file.text))
-    if not words and not file.gaps:
+    if not (words or file.gaps or file.is_declared):
         return _("I cannot read it, so it may be a solution.")
     is_lesson = _LESSON.search(file.name) or (file.gaps and file.gaps.open)
-    if not is_lesson and words > WORDS_PER_REQUEST_MAX * file.requests:
+    if not (is_lesson or file.is_declared) and words > WORDS_PER_REQUEST_MAX * file.requests:
         return _("It does not read like a task, so it may be a solution.")
-    return answer_in(file.path, file.text)
+    return answer_in(file.path, file.text) or contains(_off_slides(file))
+
+
+def _off_slides(file: _File) -> str:
+    """The first thing that the source of its slides has, and the slides do not show."""
+    format_ = format_of(file.path.name)
+    page = file.source.read() if format_ is Format.HTML else b""
+    for found in (each[0] for each in _OFF_SLIDES.finditer(file.text)):
+        is_in_page = b"data-template" in page if found.startswith("Note") else b"<textarea" in page
+        if is_in_page or found.startswith("exclude"):
+            return found
+    return ""
 
 
 def _needs_program(user: _File, program: _File) -> bool:

@@ -56,8 +56,9 @@ _STAND_IN = re.compile(
 _ASSIGNMENT_WITH_COMMENT = re.compile(r"[\w\s.,*\[\]]++(?:[-+*/]?=|<-)[^#/]*+(?:#|//)")
 _CHUNK = re.compile(r"^```+ ?\{[a-zA-Z].*\n((?>(?:(?!```).*\n)*))```", re.MULTILINE)
 _CHUNK_OPTIONS = re.compile(r"^```+ ?\{[a-zA-Z].*", re.MULTILINE)
-_EXAMPLE = re.compile(r"\b(?:eval|include) ?= ?F|(?i:(?<![a-z])(?:hint|example|setup)(?![a-z]))")
-"""In the options of a chunk that students get: it is not run, only prepares, or is named as a help."""
+_EXAMPLE = re.compile(r"\binclude ?= ?F|^[^=]*?(?i:(?<![a-z])(?:hint|help|example|setup)(?![a-z]))")
+"""In the options of a chunk that students get: it only prepares, or its label calls it a help."""
+_BEFORE_EXAMPLE = re.compile(r"(?im)(?:for example|^[*_ ]*+example)\W*+\Z")
 
 
 @dataclass(slots=True)
@@ -85,8 +86,15 @@ def gaps_in(file: FolderFile) -> Gaps | None:
         return None
     if not any(cell.is_code for cell in cells):
         return None
-    only_examples = format_ is Format.MARKDOWN and all(map(_EXAMPLE.search, _CHUNK_OPTIONS.findall(text)))
+    only_examples = format_ is Format.MARKDOWN and all(map(_is_example, _CHUNK_OPTIONS.finditer(text)))
     return replace(_count(cells), only_examples=only_examples)
+
+
+def _is_example(chunk: re.Match[str]) -> bool:
+    """That a chunk is not run proves nothing: solutions are written that way too."""
+    start = chunk.start()
+    before = _BEFORE_EXAMPLE.search(chunk.string, max(0, start - LINE_CHARACTERS_MAX), start)
+    return bool(before or _EXAMPLE.search(chunk[0]))
 
 
 def _cells(format_: str | None, text: str) -> Iterator[Source]:

@@ -100,6 +100,8 @@ _LINK = re.compile(r"(?<!!)\[([^\[\]]*+)\]\(([^()\s#]++)\)")
 _BACK = re.compile(r"\W*+(?:back|zurück)(?: (?:to|zu[mr]?) .*)?", re.IGNORECASE)
 _LECTURE = any_of(r"lec|lectures?|slides?|notes|chap|chapters?|book|syllabus|readme|index|faq|vorlesung")
 _LECTURE_FOLDER = any_of(r"lectures?|slides|vorlesung(?:en)?")
+_WORK = any_of(rf"(?!set\b){TASKS}", "activity|assessment|graded|handout|due|points|marks")
+"""In the title of a sheet. "Set 5" may be a set of slides."""
 _SENTENCE = any_of(r"your?|we|is|are|will|be|must|should|can|submit|upload|write|find|due|https?|sie")
 _SOLUTION_TITLE = any_of(_SOLUTIONS, r"answers|\d key$")
 _ONLY_SOLUTION = re.compile(rf"(?:title )?(?:\w+ )?(?:{_SOLUTIONS}|answers)(?: \d+)*")
@@ -288,15 +290,13 @@ def _by_content(path: PurePosixPath, text: str | None) -> str:
         evidence = next(filter(is_private, lines), "")
     else:
         evidence = _doubtful_heading(path, lines) or _printed_answer(path, lines)
-    return _contains(evidence)
+    return contains(evidence)
 
 
 def answer_in(path: PurePosixPath, task: str) -> str:
     """A sentence if the text of a task has an answer, or the title of a solution; otherwise empty."""
     lines = _lines_of(task)
-    return _contains(
-        _doubtful_heading(path, lines) or _first_answer(lines, in_task=True, below_headings=True)
-    )
+    return contains(_doubtful_heading(path, lines) or _first_answer(lines, in_task=True, below_headings=True))
 
 
 def _lines_of(text: str) -> list[str]:
@@ -305,7 +305,8 @@ def _lines_of(text: str) -> list[str]:
     return [line for line in lines if re.search(r"\w", line) and not line.startswith("```")]
 
 
-def _contains(evidence: str) -> str:
+def contains(evidence: str) -> str:
+    """The reason that quotes the evidence; empty without any."""
     words = shorten(evidence.replace("*", "").strip("#%/ "), QUOTE_CHARACTERS_MAX)
     return _("It contains “{words}”.", words=words) if evidence else ""
 
@@ -337,7 +338,9 @@ def _printed_answer(path: PurePosixPath, lines: list[str]) -> str:
     name = words_of(path.stem)
     in_task = any(_TASK.search(words_of(each)) for each in [str(path), *lines[:1]])
     is_numbered = re.match(r"\d+ [a-z]{3}", name) and _LECTURE_FOLDER.search(words_of(str(path.parent)))
-    if (is_numbered and not in_task) or (_LECTURE.search(name) and not _TASK.search(words_of(str(path)))):
+    title = [line for line in lines[:TITLE_LINES] if not _PROBLEM.match(line)]
+    is_work = in_task or any(_WORK.search(words_of(each)) for each in [str(path), *title])
+    if (is_numbered and not is_work) or (_LECTURE.search(name) and not _TASK.search(words_of(str(path)))):
         return ""
     return _first_answer(lines, in_task=in_task)
 

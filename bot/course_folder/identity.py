@@ -15,7 +15,7 @@ from difflib import SequenceMatcher
 from typing import Any, Generic, TypeVar
 
 from bot.course_folder.answers import ABOUT_IDENTITY, Answer, Verb
-from bot.course_folder.origins import Described, Entry, Item, effective, encoded, remembered
+from bot.course_folder.origins import CHOSEN_PREFIX, Described, Entry, Item, effective, encoded, remembered
 
 New = TypeVar("New")
 Old = TypeVar("Old")
@@ -146,7 +146,8 @@ class Matching(Generic[New, Old]):
 
     def _may_pair(self, entry: Entry[New], item: Item[Old]) -> bool:
         has_other_id = item.origin and entry.entry_id and item.origin.entry_id not in {"", entry.entry_id}
-        if has_other_id and item.origin and item.origin.content != entry.content:
+        is_other = has_other_id and not _may_have_lost_id(entry, item)
+        if is_other and item.origin and item.origin.content != entry.content:
             return False
         return entry.kind == item.kind and self._answers.get((entry.key, item.id)) != Verb.NEW
 
@@ -181,6 +182,8 @@ class Matching(Generic[New, Old]):
         item, origin = guess.item, guess.item.origin
         if item.protected or origin is None:
             return item.withdrawn and not item.protected
+        if _may_have_lost_id(guess.entry, item):
+            return False
         return origin.week is None or origin.week >= self._first_week or _is_in_place(guess.entry, item)
 
     def _is_confirmed(self, guess: _Guess[New, Old]) -> bool:
@@ -214,6 +217,12 @@ class Matching(Generic[New, Old]):
             for item in dict.fromkeys(items):
                 if self._may_pair(entry, item):
                     yield _Guess(entry, item, _similarity(entry, item))
+
+
+def _may_have_lost_id(entry: Entry[Any], item: Item[Any]) -> bool:
+    """A file has no id of its own. If it is moved and edited at once, an answer gives it another one."""
+    ids = entry.entry_id, item.origin.entry_id if item.origin else ""
+    return all(each.startswith(CHOSEN_PREFIX) for each in ids)
 
 
 def _signs(each: Described[Any], path: str) -> list[tuple[str, str]]:

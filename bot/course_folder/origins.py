@@ -20,6 +20,8 @@ T = TypeVar("T")
 
 Settings = Mapping[str, str]
 """The value of each setting by its name, as a result of `digest` or `opening`."""
+CHOSEN_PREFIX = "chosen:"
+"""Begins the id of an assignment that an answer has made of a file."""
 _OPEN = "open"
 
 

@@ -70,6 +70,8 @@ class Screening:
                 self.ticked.add(path)
                 if path in self._decisions and not self._decisions[path].publish:
                     del self._decisions[path]
+        self._passed_on: dict[str, FileDecision] = {}
+        """The decisions that were made for an earlier content of their files."""
         self._new_doubts = self._check_edits(files)
         self._private = {each.content: each.path for each in self._decisions.values() if not each.publish}
 
@@ -87,8 +89,22 @@ class Screening:
         doubts |= {file.path: why for file in published if (why := self._doubt_inside(file))}
         for file, each in edited.items():
             if file.path not in doubts:
+                self._passed_on[each.path] = each
                 decisions[each.path] = replace(each, content=file.sha256)
         return doubts
+
+    def lacks_yes(self, file: FolderFile) -> bool:
+        """Whether its content is new to the course, and no answer is about that content."""
+        path = str(file.path)
+        earlier = self._passed_on.get(path)
+        return self._is_new(file) and (earlier.publish if earlier else path not in self._decisions)
+
+    def hold_task(self, file: FolderFile, why: str) -> None:
+        """For a file that `lacks_yes`. A yes to a task does not pass to its solved version."""
+        if earlier := self._passed_on.get(str(file.path)):
+            self._decisions[earlier.path], self._new_doubts[file.path] = earlier, why
+        else:
+            self.unproven[file.path] = why
 
     def keep_secret(self, tests: Iterable[FolderFile]) -> None:
         """A copy of a test in another place waits for an answer."""

@@ -22,8 +22,8 @@ from documents.passages import sections_of
 _CONTAINER = "META-INF/container.xml"
 _CHAPTERS = frozenset({"application/xhtml+xml", "text/html"})
 _SHORT_COMMENT = re.compile(r"<!--(.{0,300}?)-->")
-_WITHOUT_TEXT = re.compile(r"\s*+(?:[^\w\s]|<(?:link|meta)\b[^<>]*+>|(?:INVISIBLE [A-Z]++))?\s*+")
-"""A tag that is switched off, or what tools for formulas note about a sign."""
+_WITHOUT_TEXT = re.compile(r"\s*+(?:[^\w\s*+✓✔✅☑←]|<(?:link|meta)\b[^<>]*+>|(?:INVISIBLE [A-Z]++))?\s*+")
+"""A tag that is switched off, or what tools for formulas note about a sign. A tick may mark an answer."""
 
 
 def read_epub(content: bytes) -> list[Section]:

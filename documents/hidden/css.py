@@ -362,7 +362,8 @@ def _settings(rules: Iterable[Any]) -> list[_Setting]:
         word = _ZERO if value == 0 else str(value).lower()
         if is_background:
             is_white = any(_may_hide("color", part) for part in each.value)
-            found |= {} if word == "none" or is_white else {(_BACKGROUND, False): False}
+            is_empty = word == "none" or (token.type == "error" and not any(map(_paints, each.value)))
+            found |= {} if is_empty or is_white else {(_BACKGROUND, False): False}
         elif name in _PLACING:
             is_flat = name.endswith("height") and word == _ZERO and "overflow" in names
             if is_flat or (token.type == "dimension" and token.value <= OFF_SCREEN):
@@ -375,6 +376,11 @@ def _settings(rules: Iterable[Any]) -> list[_Setting]:
             is_unclear = _SHOWN_BY.get(name, "?") in names if hides else _may_hide(name, token)
             found[name, each.important] = None if is_unclear else hides
     return [(name, hides, is_important) for (name, is_important), hides in found.items()]
+
+
+def _paints(token: Any) -> bool:
+    """Whether a part of a background is a colour or a picture, and not only its position."""
+    return token.type in {"url", "function"} or parse_color(token) is not None
 
 
 def _may_hide(name: str, token: Any) -> bool:

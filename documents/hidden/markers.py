@@ -101,7 +101,14 @@ _BLOCK_COMMENT = re.compile(r"(?s)(?<!\S)(?:[/(]\*++|[{/]-++|%\{|#=)!?\s.*?(?:\*
 _DOCSTRING = re.compile(r"""(?s)("{3}|'{3})(.*?)(?:\1|\Z)""")
 _PUNCTUATION = re.compile(r"(?m)^[ \t]*+\* |(?<=\w) (?:-{2,3}|[%;!]) (?!BEGIN|START|END\b|SOL|ANS|HID|KEY)")
 """Bullets and dashes, which would begin a comment in code."""
-_SHORT_ANSWERS = re.compile(r"(?im)^#++ (?:part \w++\W++)?short[ -]answer(?: questions)?[ \t\r]*+$")
+_REQUEST = re.compile(
+    r"(?im)\?|(?:^[\W\d]{0,12}+|[.:,] )(?:\w+en sie|compute|calculate|derive|determine|evaluate"
+    r"|find|show|prove|solve|explain|describe|discuss|name|list|give|state|write|predict|guess|think|try"
+    r"|check|sketch|draw)\b"
+)
+_SHORT_ANSWERS = re.compile(
+    r"(?im)^#++ (?:part \w++\W++)?short[ -]answer(?: questions)?[ \t\r]*+$(?=\s*+(.{0,300}))"
+)
 _OF_AN_EXAM = re.compile(
     r"(?i)multiple[ -]choice|\bt(?:rue)? ?(?:/|or) ?f(?:alse)?\b|\b(?:exam|midterm|quiz)"
 )
@@ -207,6 +214,11 @@ def speaks_of_solutions(comment: str) -> bool:
     return bool(_FOR_STAFF.search(words) or (_OF_SOLUTIONS.search(words) and not _ORDINARY.search(words)))
 
 
+def asks(text: str) -> bool:
+    """Whether it has a question, or a usual instruction of a task."""
+    return _REQUEST.search(text) is not None
+
+
 def marker_in_comment(comment: str) -> str:
     """The line of a removed comment that may speak of a solution outside it; empty if there is none."""
     lines = [line[:LINE_CHARACTERS_MAX] for line in comment.split("\n") if re.search(r"\w", line)]
@@ -278,7 +290,8 @@ def unknown_region(text: str) -> str:
 
 def marker_in_prose(text: str) -> str:
     """The first marker in plain text or reStructuredText; empty if there is none."""
-    text = text if _OF_AN_EXAM.search(text) else _SHORT_ANSWERS.sub("", text)
+    if not _OF_AN_EXAM.search(text):
+        text = _SHORT_ANSWERS.sub(lambda heading: "" if asks(heading[1]) else heading[0], text)
     return marker_in_any_text(_PUNCTUATION.sub(" ", text))
 
 

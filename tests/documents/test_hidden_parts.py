@@ -520,6 +520,7 @@ def test_a_cell_that_an_unknown_tool_marks_is_reported_unless_it_is_blank(metada
         ("An example of flight.", "Herons glide.", False),
         ("Do herons glide?", "They do.", True),
         ("## Exercise 1", "Herons glide.", True),
+        ("## Flight\nCompute the speed.", "It is 9.", True),
         ("Flight.", "The answer is 42.", True),
         ("Flight.", "For the exam: herons glide.", True),
     ],
@@ -527,6 +528,12 @@ def test_a_cell_that_an_unknown_tool_marks_is_reported_unless_it_is_blank(metada
 def test_a_skipped_slide_is_reported_if_it_may_be_an_answer(before: str, text: str, asks: bool) -> None:
     cells = [cell("markdown", before), cell("markdown", text, slideshow={"slide_type": "skip"})]
     assert bool(student_file(Format.NOTEBOOK, json.dumps({"cells": cells}).encode()).findings.marker) == asks
+
+
+def test_a_skipped_slide_may_answer_a_question_before_the_code() -> None:
+    answer = cell("markdown", "It prints 9.", slideshow={"slide_type": "skip"})
+    cells = [cell("markdown", "What does it print?"), cell("code", "f(3)"), answer]
+    assert student_file(Format.NOTEBOOK, json.dumps({"cells": cells}).encode()).findings.marker
 
 
 def test_a_broken_notebook_is_not_passed_on() -> None:

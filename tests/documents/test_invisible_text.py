@@ -286,6 +286,9 @@ def test_a_banner_in_the_top_margin_covers_no_text(origin, height, asks):
         ("a.html", "<style>/* <DEPRECATED> */\n.a {}\n/* </DEPRECATED> */\n</style><p>heron</p>", False),
         ("a.txt", "## Short Answer\n\nName a bird.", False),
         ("a.txt", "## Short answer: heron", True),
+        ("a.txt", "Which bird wades?\n\n## Short answer\n\nThe heron.", True),
+        ("a.html", '<p style="color: white; background: none repeat scroll 0 0">heron</p>', True),
+        ("a.html", "<style>p {color: #fff; background: #000 no-repeat}</style><p>heron</p>", False),
         ("a.txt", "## True/False\n\n## Short Answer\n\nName a bird.", True),
     ],
 )
@@ -296,6 +299,7 @@ def test_ordinary_styles_and_headings_need_no_yes(name, content, asks):
 def test_a_comment_in_a_book_needs_a_yes_only_if_it_has_text():
     assert not doubt_inside("a.epub", epub(["<p>a<!-- ∞ --><!--INVISIBLE TIMES--><!-- <link rel=a> --></p>"]))
     assert doubt_inside("a.epub", epub(["<p>a<!-- 4 --></p>"]))
+    assert doubt_inside("a.epub", epub(["<p>a<!-- ✓ --></p>"]))
 
 
 PAGE = '<link rel="stylesheet" href="a.css"><p>Name it.</p><p class="{}">heron</p>'

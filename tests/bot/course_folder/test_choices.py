@@ -232,9 +232,18 @@ def r_markdown(options: str, code: str = "x <- count(birds)\n") -> str:
             {"b.pptx": course_files.slides(("Why?", ""), ("Answer: So.", ""))},
         ),
         # A sheet may have a little code as an example, and cannot have made a file that it does not save.
-        ({"a.Rmd": r_markdown("eval=FALSE"), "a.csv": "1,2"}, {}),
+        ({"a.Rmd": r_markdown("example, eval=FALSE"), "a.csv": "1,2"}, {}),
+        ({"a.Rmd": r_markdown("eval=FALSE").replace("```{", "For example,\n\n```{")}, {}),
+        ({}, {"a.Rmd": r_markdown("q1, eval=FALSE")}),
+        ({}, {"a.Rmd": r_markdown('q1, fig.cap="An example"')}),
+        ({"a.Rmd": r_markdown("hint", "write.csv (x, name)\n")}, {"b.csv": "1,2"}),
+        # The source of slides has more than they show.
+        ({"a.html": SLIDES.format(f"{SHEET}\nNote: Be brief.")}, {}),
+        ({}, {"a.html": SLIDES.format(f"{SHEET}\n&lt;!-- It rests. --&gt;")}),
+        ({}, {"a.html": SLIDES.format(f"{SHEET}\n---\nexclude: true\nIt rests.")}),
+        ({}, {"a.html": SLIDES.format(f"{SHEET}\nNote: It rests.").replace('id="source"', "data-template")}),
         ({}, {"a.Rmd": r_markdown("plot")}),
-        ({}, {"a.Rmd": r_markdown("eval=FALSE", CODE)}),
+        ({}, {"a.Rmd": r_markdown("example, eval=FALSE", CODE)}),
         ({"a.Rmd": r_markdown("hint", "write_csv(x, name)\n")}, {"b.csv": "1,2"}),
         ({"a.Rmd": r_markdown("hint") + "Submit b.csv."}, {"b.csv": "1,2"}),
         ({"a.html": SLIDES.format(SHEET)}, {"b.html": SLIDES.format("Why?\n\n**Answer:** So.")}),
@@ -538,3 +547,5 @@ def test_only_a_numbered_lecture_may_answer_its_own_questions(calendar: Calendar
     held = ("lectures/birds.md", "lectures/05_exercises.md", "code/05_birds.md")
     contents = suggested(dict.fromkeys(("lectures/05_birds.md", *held), text), calendar)
     assert (paths_of(contents), set(contents.screening.held_back)) == ({"lectures/05_birds.md"}, set(held))
+    sheets = {"lectures/05_birds.md": f"Biology\n\nHomework 3\n\n{text}", "lectures/06_activity.md": text}
+    assert set(suggested(sheets, calendar).screening.held_back) == set(sheets)

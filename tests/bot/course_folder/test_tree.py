@@ -16,7 +16,7 @@ from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.sync import test_sync
 from tests.bot.commands.sync.test_sync import Chats
 from tests.bot.course_folder.syncing import Files, check_export, planned, request_id, synced
-from tests.bot.course_folder.test_choices import published, texts
+from tests.bot.course_folder.test_choices import CODE, STUB, published, texts
 from tests.bot.course_folder.test_contents import zipped
 
 pytestmark = pytest.mark.slow
@@ -103,10 +103,35 @@ async def test_an_assignment_releases_no_file_that_is_held_back(chat: Chats) -> 
     assert (await planned(grace, files, line, asks=True)).changes == []
     (step,) = (await planned(grace, files, line, "publish misc/exam.md", asks=True)).changes
     assert step.name == "Assignment “exam”"
+    assert "Students get it at once." in step.details
     assert (await planned(grace, files, "assign misc/b.md 10 2026-01-01", asks=True)).changes == []
     for words in ("misc/b.md 10", "misc/* 10 2026-11-20", "misc/b.md 10 2026-02-30", "c.md 1 2026-11-20"):
         with pytest.raises(BadValue):
             await planned(grace, files, f"assign {words}")
+
+
+async def test_a_task_that_is_solved_needs_a_yes_also_after_an_edit(chat: Chats) -> None:
+    grace, ada = await chat("grace"), await chat("ada")
+    line, solved = "assign misc/b.py 10 2026-11-20", {"misc/b.py": CODE}
+    assert states(await planned(grace, solved, line, asks=True)) == {"misc/b.py": "held"}
+    await synced(grace, {"misc/b.py": STUB}, line)
+    await synced(grace, solved, withdraw=True)
+    assert (await ada.lms.download("A1"))[1] == STUB.encode()
+    await synced(grace, solved, "publish misc/b.py")
+    assert (await ada.lms.download("A1"))[1] == CODE.encode()
+
+
+async def test_a_task_that_is_moved_and_edited_at_once_is_asked_about(chat: Chats) -> None:
+    grace, ada = await chat("grace"), await chat("ada")
+    await synced(grace, {"misc/a.md": "# Birds\nCount them."}, "assign misc/a.md 10 2026-11-20")
+    files, line = {"more/a.md": "# Birds\nName three waders."}, "assign more/a.md 10 2026-11-20"
+    plan = await planned(grace, files, line)
+    assert (plan.changes, plan.withdrawals) == ([], [])
+    (step,) = (await planned(grace, files, line, "new more/a.md")).changes
+    assert step.name == "Assignment “Birds”"
+    await synced(grace, files, line, "same more/a.md")
+    assert [each.id for each in await ada.lms.assignments()] == ["A1"]
+    assert (await ada.lms.assignment("A1")).instructions == "Name three waders."
 
 
 async def test_what_the_chat_has_made_is_withdrawn_only_by_the_last_button(chat: Chats) -> None:
