@@ -33,6 +33,9 @@ SCENES = {
     "upload": Scene("grace: doubtful.doc /upload replaces=M1 notify=no", NEW_FILE, "newer.md"),
     "withdrawmaterial": Scene("grace: /withdrawmaterial M1", NEW_FILE, "newer.md"),
     "announce, own section": Scene("tess: /announce Hello.", "alan: /sections Hall move=tess", "Hall"),
+    "announce, outstanding": Scene(
+        "tess: /announce outstanding=A7 Do you need help?", "alan: /sections Hall move=tess", "Everybody"
+    ),
     "edit": Scene("grace: /edit N1 10:15 -> 11:15", "alan: /edit N1 lecture -> lab | [Confirm]", "The lab"),
     "edit, answer": Scene("grace: /edit Q3 204 -> 205", "alan: /publish Q3 | [Confirm]", "in the FAQ"),
     "answergap": Scene("grace: /answergap Q2 Yes. | [Keep]", "alan: /answer Q2 Never."),

@@ -75,9 +75,14 @@ def _announced_text(story: Story, version: Publication) -> str:
     return f"The quorum exam is at 10:15 in room {story.mark(is_staff, version.shows_announcement)}."
 
 
-@move(2)
+@move(3)
 def announce(story: Story) -> None:
     version, new = _announcement(story)
+    if running(story) and story.chance():
+        task = story.pick(running(story))
+        done = {work.student for work in story.work if work.task is task and work.is_handed_in}
+        asked = (each for each in story.students if version.section in ("", each.section))
+        new["without_work"], version.recipients = task.id, frozenset(asked) - done
     _publish(story.announcements, story.send("announce", **new).item.id, version)
 
 

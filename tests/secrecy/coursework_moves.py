@@ -120,7 +120,7 @@ def change_team_membership(story: Story) -> None:
 
 @move(3)
 def submit(story: Story) -> None:
-    work = Work(_open_task(story), story.pick(story.students))
+    work = Work(_open_task(story), story.pick(story.students), is_handed_in=True)
     text = story.mark(is_staff, work.is_of, is_erased=work.is_erased)
     file = story.file(work.student, is_staff, work.is_of, is_erased=work.is_erased)
     work.id = story.send("submit", work.student, assignment_id=work.task.id, text=text, files=[file]).item.id

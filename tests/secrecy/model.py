@@ -104,6 +104,7 @@ class Work:
     task: Task
     student: Person
     id: str = ""
+    is_handed_in: bool = False
     grades: int = 0
     released: set[int] = field(default_factory=set)
     """Versions of its grade, from 1."""
@@ -127,6 +128,8 @@ class Publication:
     sha256: str = ""
     page: dict[str, str] = field(default_factory=dict)
     section: str = ""
+    recipients: frozenset[Person] | None = None
+    """Of a message to those who had not handed in."""
     edits: int = 0
 
     def shows_title(self, reader: Person) -> bool:
@@ -141,7 +144,10 @@ class Publication:
         """The audit log shows administrators what was corrected."""
         if is_administrator(reader):
             return bool(self.id)
-        return self.is_current and learns_in(reader, self.term) and self.section in ("", reader.section)
+        is_meant = (
+            self.section in ("", reader.section) if self.recipients is None else reader in self.recipients
+        )
+        return self.is_current and learns_in(reader, self.term) and is_meant
 
 
 @dataclass(eq=False)

@@ -200,13 +200,14 @@ async def _preview_for_outstanding(chat: Chat, values: Values) -> Reply:
 )
 @by_section("announce")
 async def announce(chat: Chat, values: Values) -> Reply:
+    without_work = values["outstanding"] or ""
     if values["at"]:
-        content = NewAnnouncement(text=values["text"], sections=tuple(SECTIONS.get()))
+        content = NewAnnouncement(
+            text=values["text"], sections=tuple(SECTIONS.get()), without_work=without_work
+        )
         return scheduled_card(
             chat, await chat.lms.schedule_announcement(chat.request_id, values["at"], content)
         )
-    receipt = await chat.lms.announce(
-        chat.request_id, values["text"], SECTIONS.get(), values["outstanding"] or ""
-    )
+    receipt = await chat.lms.announce(chat.request_id, values["text"], SECTIONS.get(), without_work)
     title = _("Sent announcement {item}", item=phrases.item_label(receipt.item.id, receipt.item.text))
     return saved_card(receipt, title, buttons=[_edit_button(receipt.item), menu_button("inbox")])
