@@ -446,7 +446,8 @@ class Arg:
     unasked: bool = False
     """Optional files that the bot does not ask for."""
     asked_for: Callable[[Mapping[str, str]], AnyText] | None = None
-    """For `unasked` files: the question if the other arguments, as typed, need files. Otherwise empty."""
+    """The question for files, from the other arguments as typed. If it is empty, `unasked` files are not
+    needed, and others get the `prompt`."""
     canonical: Callable[[Any], str] | None = None
     """The form to store while the dialog is open. Values such as "+7d" change their meaning over time."""
     choices: Choices | None = None

@@ -300,7 +300,7 @@ def next_missing(command: Command, dialog: Dialog, secrets: Mapping[str, str]) -
     wanted = files is not None and (
         files.required
         or dialog.files
-        or (files.asked_for and files.asked_for(dialog.words))
+        or (files.unasked and files.asked_for and files.asked_for(dialog.words))
         or not (files.unasked or has_text(command, dialog))
     )
     if command.collects:

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Sequence
 
 from bot.core.i18n import N_, AnyText, _, decimal, ngettext
 from bot.core.references import LABEL_CHARACTERS_MAX, has_references, reference
+from documents.formulas import FORMULA
 
 BEGINNING_CHARACTERS_MAX = 44
 _WITHOUT_TITLES = frozenset("QNJ")
@@ -119,7 +120,15 @@ def shorten(label: str, characters_max: int = LABEL_CHARACTERS_MAX) -> str:
 
 def excerpt(words: str, characters_max: int) -> str:
     words = words.strip()
-    return words if len(words) <= characters_max else words[:characters_max].rstrip() + " …"
+    return words if len(words) <= characters_max else cut(words, characters_max).rstrip() + " …"
+
+
+def cut(words: str, characters_max: int) -> str:
+    """The first characters. They end before a formula that does not fit, unless the text begins with it."""
+    for found in FORMULA.finditer(words) if "$" in words[:characters_max] else ():
+        if found.end() > characters_max:
+            return words[: min(found.start() or characters_max, characters_max)]
+    return words[:characters_max]
 
 
 def plain_points(hundredths: int) -> str:

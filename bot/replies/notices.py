@@ -8,7 +8,7 @@ from typing import TypeVar
 
 from bot.client import Event, TextEdit
 from bot.core.messages import Button
-from bot.core.phrases import open_item
+from bot.core.phrases import cut, open_item
 from bot.core.richtext import Text, quote
 
 T = TypeVar("T")
@@ -41,4 +41,6 @@ def open_item_button(command: str, item: str, title: str = "") -> Button:
 
 
 def excerpt_of(words: str) -> Text:
-    return quote(words if len(words) <= EXCERPT_CHARACTERS_MAX else words[: EXCERPT_CHARACTERS_MAX - 1] + "…")
+    return quote(
+        words if len(words) <= EXCERPT_CHARACTERS_MAX else cut(words, EXCERPT_CHARACTERS_MAX - 1) + "…"
+    )

@@ -19,7 +19,7 @@ from bot.core.command import STAFF, STUDENTS, Values
 from bot.core.dates import elapsed
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply, Role
-from bot.core.richtext import Content, Text, plain
+from bot.core.richtext import Content, Text, quote
 from bot.replies import button, card
 from bot.replies.grade_lines import grade_points
 
@@ -102,7 +102,7 @@ def _by_instructors(query: Query) -> list[Answer]:
 
 
 def _beginning(text: str, characters: int) -> Text | None:
-    return plain(phrases.excerpt(" ".join(text.split()), characters)) if text.strip() else None
+    return quote(phrases.excerpt(" ".join(text.split()), characters)) if text.strip() else None
 
 
 async def _announcements(chat: Chat, since: datetime) -> list[Row]:

@@ -23,6 +23,8 @@ from bot.replies import button
 
 FRESH = timedelta(seconds=30)
 """No event tells of the work of other graders, so a page that is looked at asks this often."""
+SOON = timedelta(days=3)
+"""Earlier than this, hardly anybody has handed in."""
 COMING_SHOWN = 2
 NAMES_SHOWN = 3
 
@@ -63,13 +65,13 @@ def _place(command: str, tasks: Sequence[Task]) -> Place:
 
 
 def _nearest(chat: Chat, assignments: Sequence[Assignment]) -> list[Assignment]:
-    """The last deadline if it was this week, and the next ones."""
+    """The last deadline if it was this week, and the next ones if they are soon."""
     now = chat.calendar.now()
     required = (
         each
         for each in sorted(assignments, key=lambda each: each.due)
         if not (each.withdrawn or each.opens_later or each.extra_credit or each.rules.on_paper)
-        if each.maximum and elapsed(each.due, now) <= LATELY
+        if each.maximum and -SOON <= elapsed(each.due, now) <= LATELY
     )
     by_state: dict[bool, list[Assignment]] = {True: [], False: []}
     for each in required:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import hashlib
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta
 
@@ -243,6 +243,14 @@ async def _check_not_title(chat: Chat, words: str) -> None:
             )
 
 
+def _work_question(words: Mapping[str, str]) -> str:
+    """Names the assignment, so that a tap on the wrong row is noticed before the work is sent."""
+    if "assignment" not in words:
+        return ""
+    assignment = phrases.item_label(ASSIGNMENT.parse(words["assignment"]))
+    return _("Send your work for {assignment}: photos, files or text.", assignment=assignment)
+
+
 async def _open_choices(chat: Chat, values: Values) -> list[Choice]:
     """The assignments that accept work from this student, by due date."""
     accepting = [
@@ -266,7 +274,7 @@ async def _open_choices(chat: Chat, values: Values) -> list[Choice]:
         rest=True,
         check=_check_not_title,
     ),
-    OptionalFiles("files", N_("Send your work: photos, files or text.")),
+    OptionalFiles("files", N_("Send your work: photos, files or text."), asked_for=_work_question),
     confirm=preview_submission,
     confirm_label=N_("Hand in"),
     collects=True,

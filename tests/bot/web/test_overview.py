@@ -2,8 +2,12 @@
 
 from __future__ import annotations
 
+import re
+from pathlib import Path
+
 import pytest
 
+from bot.adapters.web import drawing
 from bot.client.connection import Calls
 from protos import lms_pb2
 from tests.bot.web.client import Json, Page, Refused, buttons_of, text_of
@@ -102,12 +106,15 @@ async def test_staff_see_what_waits_and_who_has_not_handed_in(room) -> None:
     screen = await overview(grace)
     assert "Nothing waits for you." in text_of(screen)
     assert "invite" in [each["data"] for each in buttons_of(screen)]
-    await set_assignment(grace)
+    await grace.say("/newassignment Essay 10 +2d Write about it.")
+    await grace.press("Confirm")
+    await set_assignment(grace, "Thesis")
     await hand_in(ada)
     screen = await showing(grace, screen, "1 submission to grade")
     assert counts(screen) == {"pending": 1, "inbox": 0, "gradebook": 0}
     assert "Linus" in text_of(screen)
     assert "Ada" not in text_of(screen)
+    assert "Thesis" not in text_of(screen), "it is not due soon"
     assert 0 < screen["seconds"] <= 30, "other graders cause no event"
     await grace.say("/grade S1 8")
     screen = await showing(grace, screen, "1 draft grade to release · Essay")
@@ -134,6 +141,29 @@ async def test_an_assistant_sees_their_section_and_only_what_they_may_do(room) -
     offered = {each["data"] for each in buttons_of(screen)}
     assert "announce:outstanding=A1" in offered
     assert offered.isdisjoint({"newassignment", "upload", "release:A1"})
+
+
+async def test_no_address_ends_an_open_dialog(room) -> None:
+    """Anybody can write a link."""
+    listed = (Path(drawing.__file__).parent / "page/navigation.js").read_text()
+    commands = dict(re.findall(r'^    ([a-z]+): "([A-Z]?)",$', listed, re.MULTILINE))
+    assert "assignments" in commands
+    grace = await room.open("grace")
+    await grace.say("/announce A long text.")
+    for command, letter in commands.items():
+        for press in (command, f"{command}:{letter}9") if letter else (command,):
+            await grace.post(press=press)
+    await grace.poll()
+    await grace.say("yes")  # shows the card again
+    assert "Sent announcement" in text_of(await grace.press("Confirm"))
+
+
+async def test_an_excerpt_has_only_whole_formulas_which_are_typeset(room) -> None:
+    grace, ada = await room.open("grace"), await room.open("ada")
+    start, words = r"Use $t_n = \min(a, b)$", " and so on" * 11
+    await announce(grace, rf"{start}{words} $\alpha + \beta$.")
+    listing = next(each for each in (await overview(ada))["blocks"] if each["kind"] == "Listing")
+    assert listing["rows"][0]["body"][0]["pieces"] == ["Use ", start[4:], f"{words} …"]
 
 
 async def test_the_same_place_again_replaces_its_reply(room) -> None:

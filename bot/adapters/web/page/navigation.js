@@ -12,7 +12,7 @@ export const CHAT = "chat";
 
 /**
  * The commands that an address can name, each with the letter of its items. Anybody can write a link, so
- * they must only read.
+ * they must only read, and leave an open dialog alone.
  */
 const READING = new Map(
   Object.entries({
@@ -23,7 +23,6 @@ const READING = new Map(
     grades: "A",
     inbox: "",
     materials: "M",
-    outstanding: "A",
     pending: "A",
     questions: "Q",
     regrades: "R",

@@ -20,8 +20,8 @@ const PAUSE = { factor: 10, secondsMin: 1, secondsMax: 10 };
 const LATE_SECONDS = 20;
 const DEADLINE_SPREAD_SECONDS = 10;
 const RETRY_SECONDS = 5;
-/** Some changes have no event. A user who returns after this time gets everything read again. */
-const FRESH_SECONDS = 300;
+/** Some changes have no event, so a visible overview reads everything again. Each page has its own interval. */
+const FRESH_SECONDS = 300 - 60 * Math.random();
 const WAIT_SECONDS_MAX = 3600;
 const COUNT_MAX = 99;
 
@@ -53,7 +53,6 @@ export function showsOverview() {
 export function followOverview() {
   let timer = 0;
   let isReading = false;
-  let wasInView = false;
   /** The chat's version of the overview at the last request. */
   let askedFor = -1;
   const times = { earliest: 0, late: 0, expires: Infinity, fresh: 0 };
@@ -62,21 +61,20 @@ export function followOverview() {
     const { user, overview: version } = chat.state;
     const { screen } = overview.state;
     const isInView = showsOverview() && !document.hidden;
-    if (isInView && !wasInView && now() > times.fresh + FRESH_SECONDS) times.fresh = 0;
-    wasInView = isInView;
+    const staleAt = isInView ? times.fresh + FRESH_SECONDS : Infinity;
     clearTimeout(timer);
     if (!user || document.hidden || isReading) return;
     const hasChanged = !screen || !times.fresh || (version !== screen.version && version !== askedFor);
     if (hasChanged) times.late ||= now() + LATE_SECONDS * (0.5 + Math.random() / 2);
     const isUrgent = !screen || isInView || navigation.state.address !== CHAT;
-    const at = Math.min(times.expires, hasChanged ? (isUrgent ? 0 : times.late) : Infinity);
+    const at = Math.min(times.expires, staleAt, hasChanged ? (isUrgent ? 0 : times.late) : Infinity);
     const seconds = Math.min(Math.max(at, times.earliest) - now(), WAIT_SECONDS_MAX);
     timer = setTimeout(read, Math.max(0, seconds) * 1000);
   }
 
   async function read() {
     const { generation, owner } = chat.state;
-    const isFresh = !times.fresh;
+    const isFresh = !times.fresh || (showsOverview() && now() >= times.fresh + FRESH_SECONDS);
     const began = now();
     isReading = true;
     askedFor = chat.state.overview;
@@ -86,7 +84,7 @@ export function followOverview() {
       if (screen.owner !== owner) throw new RequestError("", 409); // another tab has signed in
       times.expires = now() + (screen.seconds ?? Infinity) + Math.random() * DEADLINE_SPREAD_SECONDS;
       const pause = Math.min(Math.max(PAUSE.factor * (now() - began), PAUSE.secondsMin), PAUSE.secondsMax);
-      Object.assign(times, { earliest: now() + pause, late: 0, fresh: times.fresh || now() });
+      Object.assign(times, { earliest: now() + pause, late: 0, fresh: isFresh ? now() : times.fresh });
       overview.set({ screen, failure: "" });
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
