@@ -164,6 +164,18 @@ class Attached(Block):
         return lines(*self.names)
 
 
+@dataclass(frozen=True, slots=True)
+class Rearranged(Block):
+    """The same content in two layouts, where that of a page would make poor text."""
+
+    elsewhere: Text
+    in_page: Text
+
+    @property
+    def text(self) -> Text:
+        return self.elsewhere
+
+
 FactPair = tuple[AnyText, Content | None]
 
 
@@ -171,6 +183,10 @@ def facts(*pairs: FactPair) -> Facts:
     """Labels and their values. A pair without a value is left out."""
     values = ((str(label), join((value,))) for label, value in pairs if value is not None)
     return Facts([Fact(label, value) for label, value in values if value.plain])
+
+
+def rearranged(*parts: Content, in_page: Sequence[Content]) -> Rearranged:
+    return Rearranged(lines(*parts), lines(*in_page))
 
 
 def in_panel(*parts: Content) -> InPanel:

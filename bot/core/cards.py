@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from secrets import token_hex
 from typing import Any
 
 from bot.core import dialog as steps
 from bot.core import phrases
+from bot.core.blocks import Table, rearranged
 from bot.core.chat_state import Dialog
 from bot.core.command import PREPARED, Card, Command, NoCard
 from bot.core.context import using
@@ -24,14 +25,15 @@ from bot.core.effects import (
     shown_effects,
 )
 from bot.core.errors import LmsError
-from bot.core.i18n import AnyText, LazyText, _
+from bot.core.i18n import AnyText, LazyText, _, decimal
 from bot.core.messages import FileUnavailable, Reply
 from bot.core.rehearsal import ReadOnlyChat, rehearse
-from bot.core.richtext import bold, lines, plain
+from bot.core.richtext import Content, bold, lines, plain
 from bot.core.score_changes import describe_score_changes
 
 EFFECTS_SHOWN = 10
 _LATE = frozenset({"HANDS_IN_LATE", "HANDS_IN_AFTER_CUTOFF"})
+_GRADE = "RELEASES_GRADE"
 _SCORES = frozenset({"CHANGES_SCORE", "ENDS_ZERO"})
 """These effects are listed from Preview.scores, which also has the scores before."""
 
@@ -151,9 +153,21 @@ class Cards:
             card = Reply(plain(_("{command} also changes scores. Continue?", command=f"/{command.name}")))
         elif card is None:
             card = Reply(bold(_("Continue with {command}?", command=f"/{command.name}")))
-        added = [*self._sentences(listed[:EFFECTS_SHOWN]), *phrases.and_more(len(listed) - EFFECTS_SHOWN)]
+        added = [*self._listed(listed[:EFFECTS_SHOWN]), *phrases.and_more(len(listed) - EFFECTS_SHOWN)]
         added += describe_score_changes(preview.scores)
         return replace(card, text=lines(card.text, *added)) if added else card
+
+    def _listed(self, effects: Sequence[Effect]) -> Sequence[Content]:
+        """A page shows the grades that students get as a table."""
+        grades = [each.values for each in effects if each.reason == _GRADE]
+        if not grades:
+            return self._sentences(effects)
+        rows = [
+            (each["student"], f"{decimal(each['points'])} / {decimal(each['points_max'])}") for each in grades
+        ]
+        others = self._sentences(each for each in effects if each.reason != _GRADE)
+        table = Table((_("Student"), _("Score")), rows)
+        return [rearranged(*self._sentences(effects), in_page=[table, *others])]
 
     def _sentences(self, effects: Iterable[Effect]) -> list[str]:
         return [each.text.with_times(self._conversation.calendar.absolute) for each in effects]

@@ -25,6 +25,7 @@ T = TypeVar("T")
 
 class Style(Enum):
     PLAIN = "plain"
+    """With a detail, it is the mark of a `formatted_quote`. The detail is the number of spans after it."""
     BOLD = "bold"
     ITALIC = "italic"
     CODE = "code"
@@ -147,6 +148,11 @@ def table(columns: str, rows: Sequence[Sequence[str]]) -> Text:
 def quote(text: AnyText) -> Text:
     """What somebody has written. A page typesets its formulas, and trusts none of them."""
     return Text((Span(str(text), Style.QUOTE),))
+
+
+def formatted_quote(text: Text) -> Text:
+    """`text` begins with white space. Services other than a page show ">" before it."""
+    return Text((Span(">", detail=str(len(text.spans))), *text.spans))
 
 
 def spoiler(text: AnyText) -> Text:

@@ -23,7 +23,7 @@ def removed_from_file(name: str, content: bytes) -> str:
     except CannotCheck:
         return _("Students cannot download it: it is broken or too large to check for solutions")
     parts = [_counted(part, removed[part]) for part in Part if removed[part]]
-    return _("Students do not get: {parts}", parts=", ".join(parts)) if parts else ""
+    return _("Removed from the students' copy: {parts}", parts=", ".join(parts)) if parts else ""
 
 
 def removed_from_text(instructions: str) -> str:

@@ -11,10 +11,11 @@ from pathlib import PurePosixPath
 from bot.chat import Chat
 from bot.client import Submission
 from bot.core import phrases
+from bot.core.blocks import rearranged
 from bot.core.command import BadFiles
 from bot.core.i18n import _
 from bot.core.messages import Document, OutgoingFile
-from bot.core.richtext import Text, bold, code, quote, without_control_characters
+from bot.core.richtext import Text, bold, code, lines, quote, without_control_characters
 from bot.files.archives import ReceivedArchive
 from bot.replies import attached_files
 from documents.formats.notebook.cells import source_text
@@ -53,7 +54,8 @@ class Preview:
             self.files.append(OutgoingFile(name, "text/plain", text.encode()))
 
     def add_file(self, file: OutgoingFile) -> None:
-        self.lines.append(bold(phrases.file_line(file.name, len(file.content))))
+        name = bold(phrases.file_line(file.name, len(file.content)))
+        self.lines.append(name)
         if file.name.lower().endswith(".zip"):
             self._unpack(file)
             self.files.append(file)
@@ -61,6 +63,8 @@ class Preview:
             self.files.append(file)
         elif not _PICTURE.match(file.content):
             self.shown.append(file)
+        if self.lines[-1] is name and file not in self.shown:  # a page draws the file with its name
+            self.lines[-1] = lines(rearranged(name, in_page=[]))
 
     def _show(self, file: OutgoingFile) -> bool:
         """Returns whether all of it is shown."""

@@ -11,7 +11,7 @@ from bot.core import phrases
 from bot.core.blocks import Listing, Row
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button
-from bot.core.richtext import Style, Text, code, join, lines, plain, with_formulas
+from bot.core.richtext import Style, Text, code, formatted_quote, join, lines, plain, with_formulas
 from bot.quiz_formats.markdown import formatted
 from bot.quiz_formats.matching import how_to_match, pairs_of
 from bot.quiz_formats.quiz_text import points_note, right_number, with_unit
@@ -182,7 +182,10 @@ def right_answer(question: QuizQuestion) -> Text:
 
 
 def explanation_lines(question: QuizQuestion) -> list[Text]:
-    return [in_a_row(">", formatted(question.explanation, with_bold=True))] if question.explanation else []
+    if not question.explanation:
+        return []
+    _mark, *spans = in_a_row(">", formatted(question.explanation, with_bold=True)).spans
+    return [formatted_quote(Text(tuple(spans)))]
 
 
 def describe(questions: Iterable[QuizQuestion], before: Sequence[QuizQuestion] = ()) -> Listing:

@@ -82,13 +82,15 @@ async def read_gradebook(chat: Chat) -> Gradebook:
 
 
 def grades_table(book: Gradebook) -> tuple[list[list[str]], list[str]]:
-    """The header and a row for each student, and the notes on them."""
-    titles = [f"{each.title} ({phrases.format_points(each.maximum)})" for each in book.assignments]
-    rows = [[_("Student"), *titles, _("Total")]]
+    """The header and a row for each student, and the notes on them. The columns that have scores come
+    first: the total, then the assignments by due date."""
+    assignments = sorted(book.assignments, key=lambda each: each.due)
+    titles = [f"{each.title} ({phrases.format_points(each.maximum)})" for each in assignments]
+    rows = [[_("Student"), _("Total"), *titles]]
     for student in users_in_order(book.students):
-        grades = [book.grades.get((student.username, each.id)) for each in book.assignments]
+        grades = [book.grades.get((student.username, each.id)) for each in assignments]
         name = f"{student.display_name} ({student.username})"
-        rows.append([name, *map(score_with_draft_mark, grades), total_text(book, student.username)])
+        rows.append([name, total_text(book, student.username), *map(score_with_draft_mark, grades)])
     return rows, drafts_included(sum(not grade.released for grade in book.grades.values()))
 
 

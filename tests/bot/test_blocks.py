@@ -9,7 +9,7 @@ import pytest
 
 from bot.adapters.web import drawing
 from bot.core import phrases, references
-from bot.core.blocks import Badge, Listing, Row, Search, Table, Tone, facts, in_panel
+from bot.core.blocks import Badge, Listing, Row, Search, Table, Tone, facts, in_panel, rearranged
 from bot.core.dates import Calendar
 from bot.core.richtext import Style, quote
 from bot.replies import button, card
@@ -81,3 +81,10 @@ def test_a_page_gets_the_formulas_of_a_quote_but_no_prices_or_code(words: str, f
     (span,) = drawing.spans(quote(words))
     pieces = span.get("pieces", [words])
     assert (span["text"], "".join(pieces), pieces[1::2]) == (words, words, formulas)
+
+
+def test_a_page_gets_only_its_own_layout_and_no_empty_part_of_the_panel() -> None:
+    scores = rearranged("Ada gets 8.", in_page=[Table(("Student", "Score"), [("Ada", "8")])])
+    text = card("Release?", scores, in_panel(rearranged("essay.pdf", in_page=[]))).text
+    assert text.plain == "Release?\nAda gets 8.\nessay.pdf"
+    assert [each["kind"] for each in drawing.blocks(text)] == ["Text", "Table"]

@@ -8,7 +8,7 @@ from enum import Enum
 from itertools import groupby
 from typing import Any
 
-from bot.core.blocks import Attached, InPanel
+from bot.core.blocks import Attached, InPanel, Rearranged
 from bot.core.messages import Button, Reply, Weight
 from bot.core.richtext import Block, Span, Style, Text
 from bot.history import Json
@@ -59,7 +59,7 @@ def _blocks(text: Text) -> list[Json]:
     for is_span, group in groupby(text.parts, lambda part: isinstance(part, Span)):
         parts = list(group)
         if not is_span:
-            found += [{"kind": type(each).__name__, **_fields(each)} for each in parts if _is_drawn(each)]
+            found += [drawn for each in parts for drawn in _drawn(each)]
             continue
         # A block begins and ends its lines itself.
         shown = [at for at, each in enumerate(parts) if each not in (_BREAK, Span(""))]
@@ -68,8 +68,12 @@ def _blocks(text: Text) -> list[Json]:
     return found
 
 
-def _is_drawn(block: object) -> bool:
-    return not isinstance(block, Attached) and block != InPanel(Text())
+def _drawn(block: object) -> list[Json]:
+    if isinstance(block, Rearranged):
+        return _blocks(block.in_page)
+    drawn = {"kind": type(block).__name__, **_fields(block)}
+    is_empty = isinstance(block, InPanel) and not (drawn["blocks"] or block.opener)
+    return [] if is_empty or isinstance(block, Attached) else [drawn]
 
 
 def _fields(value: Any) -> Json:

@@ -4,16 +4,20 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
+from datetime import timedelta
 
 from bot.chat import Chat
 from bot.client import Assignment, Grade, Submission
 from bot.core.blocks import Badge, FactPair, Row, Tone
+from bot.core.dates import elapsed
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Role
 from bot.core.richtext import bold, join
 from bot.replies import button
 from bot.replies.drafts import assignment_of
 from bot.replies.grade_lines import grade_points
+
+DUE_SOON = timedelta(days=3)
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,6 +58,8 @@ def assignment_row(chat: Chat, assignment: Assignment, own: OwnWork) -> Row:
     if opens is not None:
         return replace(row, when=chat.calendar.when(opens, _("opens")))
     badge, details = state_of(chat, assignment, own)
+    if badge == Badge(_("To do")) and elapsed(chat.calendar.now(), assignment.due) <= DUE_SOON:
+        badge = Badge(_("Due soon"), Tone.WARNING)
     word = _("on paper,") if assignment.rules.on_paper else _("due")
     return replace(row, when=chat.calendar.when(assignment.due, word), badge=badge, details=details)
 

@@ -24,13 +24,13 @@ from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices, find_assignment
 from bot.commands.routing import menu_button
 from bot.core import phrases
-from bot.core.blocks import facts
+from bot.core.blocks import facts, rearranged
 from bot.core.command import MAY_ASSIGN, PREPARED, Arg, BadValue, Card, Option, OptionalFiles, Values
 from bot.core.dates import Calendar, date_arg
 from bot.core.errors import BadArguments, unless_failed
 from bot.core.i18n import N_, AnyText, _
 from bot.core.messages import FileRef, Reply
-from bot.core.richtext import Content, Text, quote
+from bot.core.richtext import Content, Text, lines, quote
 from bot.files.doubtful_parts import doubts_about_new
 from bot.files.hidden_parts import removed_from_assignment
 from bot.replies import card, saved_card, upload_files
@@ -215,8 +215,7 @@ def _publication_card(
         task = [] if files or questions or content.rules.on_paper else [_("No instructions.")]
     return card(
         _("Publish the assignment “{title}”?", title=content.title),
-        *_described(chat, content, questions),
-        *(phrases.file_line(file.name, file.size) for file in files),
+        _described(chat, content, files, questions),
         *task,
         *doubts,
     )
@@ -227,23 +226,25 @@ async def _published(chat: Chat, receipt: Receipt[Assignment]) -> Reply:
     return saved_card(
         receipt,
         phrases.published(assignment.id, assignment.title),
-        *_described(chat, assignment),
-        *(phrases.file_line(file.name, file.size) for file in assignment.rules.files),
+        _described(chat, assignment, assignment.rules.files),
         *await removed_from_assignment(chat, assignment),
         *await new_in_no_group(chat),
         buttons=[open_button(assignment), menu_button("assignments")],
     )
 
 
-def _described(chat: Chat, content: AssignmentContent | Assignment, questions: int = 0) -> list[Content]:
+def _described(
+    chat: Chat, content: AssignmentContent | Assignment, files: Sequence[File | FileRef], questions: int = 0
+) -> Content:
     opens = assignment_rules.opens_later(content.rules, chat.calendar.now())
-    return [
-        facts(
-            *assignment_rules.main_facts(content.maximum, content.due, content.rules, chat.calendar),
-            *assignment_rules.rule_facts(content.rules, content.due, chat.calendar, questions),
-        ),
-        *([_("Students are notified when it opens.")] if opens else []),
+    pairs = [
+        *assignment_rules.main_facts(content.maximum, content.due, content.rules, chat.calendar),
+        *assignment_rules.rule_facts(content.rules, content.due, chat.calendar, questions),
     ]
+    notes = [_("Students are notified when it opens.")] if opens else []
+    names = [phrases.file_line(file.name, file.size) for file in files]
+    with_files = facts(*pairs, (_("Files"), lines(*names)))
+    return rearranged(facts(*pairs), *notes, *names, in_page=[with_files, *notes])
 
 
 def _late_opening(chat: Chat, opens: datetime | None, due: datetime) -> dict[str, str]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from typing import Any
 
 from bot.arguments.sections import chosen_sections, only_sections
@@ -49,9 +49,8 @@ async def staff_tasks(
         releases = [_release(each, await drafts_of(chat, each)) for each in given]
     questions = await _count(lms.waiting_queries(_FIRST))
     to_grade = ngettext("{count} submission to grade", "{count} submissions to grade", ungraded)
-    in_a_row = replace(menu_button("gradenext"), label=_("Start grading"))
     tasks = [
-        Task(ungraded, to_grade, menu_button("pending"), actions=[in_a_row]),
+        Task(ungraded, to_grade, menu_button("pending"), actions=[menu_button("gradenext")]),
         *releases,
         Task(
             questions,

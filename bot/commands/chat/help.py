@@ -12,7 +12,7 @@ from bot.commands.chat.session import first_steps
 from bot.commands.routing import menu_button
 from bot.commands.topics import TOPICS
 from bot.core import phrases
-from bot.core.blocks import Listing, Row, facts
+from bot.core.blocks import Listing, Row, facts, rearranged
 from bot.core.command import (
     ADMINISTRATORS,
     ASSISTANTS,
@@ -31,7 +31,7 @@ from bot.core.command import (
 )
 from bot.core.i18n import N_, _
 from bot.core.messages import PERMISSIONS, Reply, Role
-from bot.core.richtext import Text, code, link
+from bot.core.richtext import Content, Text, bold, code, link
 from bot.replies import button, card, in_rows
 from protos.shared.web_addresses import is_loopback
 
@@ -145,8 +145,12 @@ def _overview(chat: Chat, available: Mapping[str, Command], topic: str | None) -
         ]
     else:
         headline, shown = _("The most important commands"), list(ESSENTIALS[roles])
-    # The rows need no buttons: Telegram and the page make a command tappable.
+    # Telegram makes a command tappable, so only the rows of a page have buttons.
     rows = [Row(f"/{name}", [str(available[name].summary)]) for name in shown]
+    runs = [button(f"/{name}", name) for name in shown if chat.has_history]
+    page_rows = [
+        Row(phrases.capitalize(available[run.data].summary), [run.label], button=run) for run in runs
+    ]
     hint = _("For details, type /help and the name of a command.")
     if topic not in offered and roles & (STUDENTS | STAFF):
         hint += " " + (
@@ -157,12 +161,11 @@ def _overview(chat: Chat, available: Mapping[str, Command], topic: str | None) -
     others = [button(titles[key], "help", f"topic={key}") for key in offered if key != topic]
     if topic in offered:
         others.append(button(_("◀ Most important"), "help", "topic=-"))
-    return replace(
-        card(headline, Listing(rows), hint, *_manual_link(chat)),
-        buttons=in_rows(
-            others or [step for step in first_steps(roles) if step.data != "help"], _BUTTONS_IN_ROW
-        ),
-    )
+    notes: list[Content] = [hint, *_manual_link(chat)]
+    about_topics = [bold(_("More commands, by topic"))] if others else []
+    content = rearranged(Listing(rows), *notes, in_page=[Listing(page_rows), *notes, *about_topics])
+    steps = others or [step for step in first_steps(roles) if step.data != "help"]
+    return replace(card(headline, content), buttons=(*in_rows(steps, _BUTTONS_IN_ROW), *in_rows(runs)))
 
 
 def usage(command: Command) -> str:

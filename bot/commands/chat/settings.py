@@ -16,14 +16,13 @@ from bot.client import LmsError, Tutoring, TutorPolicy
 from bot.commands.chat import router
 from bot.commands.chat.session import ACCOUNT_SECONDS
 from bot.commands.routing import menu_button
-from bot.core.blocks import facts
+from bot.core.blocks import Facts, Listing, Row, facts, rearranged
 from bot.core.chat_state import Settings
 from bot.core.command import EVERYONE, SIGNED_IN, Arg, BadValue, Option, Present, Values
 from bot.core.i18n import LANGUAGES, N_, AnyText, LazyText, _, current_language, words_in_all_languages
 from bot.core.inputs import Input, Kind
 from bot.core.messages import Button, Reply, Role
 from bot.core.phrases import not_a_choice, shorten
-from bot.core.richtext import Content
 from bot.replies import button, card, saved_card
 from protos.errors import ERRORS
 from protos.shared.mail_addresses import is_mailable
@@ -312,7 +311,13 @@ async def change_settings(chat: Chat, values: Values) -> Reply:
     chat.change_settings(changed)
     headline = _("Settings of this chat") if changed == before else _("Changed the settings of this chat")
     mail_lines, mail_buttons = await _mail_setting(chat)
-    return card(headline, _facts(chat, changed), *mail_lines, buttons=[*_next_steps(changed), *mail_buttons])
+    shown, steps = _facts(chat, changed), _next_steps(changed)
+    rows = [
+        Row(fact.label, [fact.value.plain], actions=[step] if step else [])
+        for fact, step in zip(shown.facts, steps, strict=True)
+    ]
+    content = rearranged(shown, in_page=[Listing(rows)])
+    return card(headline, content, *mail_lines, buttons=[*filter(None, steps), *mail_buttons])
 
 
 async def _mail_setting(chat: Chat) -> tuple[list[str], list[Button]]:
@@ -335,7 +340,7 @@ async def _mail_setting(chat: Chat) -> tuple[list[str], list[Button]]:
     return [line, follows], [button(_("No e-mail"), "settings", "mail=off")]
 
 
-def _facts(chat: Chat, settings: Settings) -> Content:
+def _facts(chat: Chat, settings: Settings) -> Facts:
     zone, now = chat.calendar.zone.key, chat.calendar.absolute(chat.calendar.now())
     language = LANGUAGES[current_language()]
     muted = ", ".join(str(_TOPICS[topic]) for topic in settings.muted)
@@ -368,7 +373,8 @@ def _changed(settings: Settings, values: Values) -> Settings:
     return replace(settings, **given)
 
 
-def _next_steps(settings: Settings) -> Sequence[Button]:
+def _next_steps(settings: Settings) -> Sequence[Button | None]:
+    """One for each of `_facts`. The time zone has to be typed."""
     other = next(tag for tag in LANGUAGES if tag != current_language())
     switches = [
         (LANGUAGES[other], f"language={other}"),
@@ -383,7 +389,8 @@ def _next_steps(settings: Settings) -> Sequence[Button]:
         if settings.weekly
         else (_("Overview on Mondays"), "weekly=yes"),
     ]
-    return [button(label, "settings", option) for label, option in switches]
+    language, *others = (button(label, "settings", option) for label, option in switches)
+    return [language, None, *others]
 
 
 def _time_of_day(word: str) -> str:

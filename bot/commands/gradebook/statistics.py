@@ -59,11 +59,13 @@ async def show_statistics(chat: Chat, values: Values) -> Reply:
     assignment = await find_assignment(chat, values["assignment"])
     stats = await chat.lms.statistics(assignment.id)
     title = assignment.label
+    # Grades can also be recorded for an ordinary assignment that was done in class.
+    on_paper = not stats.submitted and (assignment.rules.on_paper or stats.graded > 0)
     counts = facts(
-        (_("Handed in"), _count_of(stats.submitted, stats.students)),
-        (_("Late"), str(stats.late)),
-        (_("Overdue"), str(stats.missing)),
-        (_("Graded"), str(stats.graded)),
+        (_("Handed in"), None if on_paper else _count_of(stats.submitted, stats.students)),
+        (_("Late"), None if on_paper else str(stats.late)),
+        (_("Overdue"), None if on_paper and not stats.missing else str(stats.missing)),
+        (_("Graded"), _count_of(stats.graded, stats.students) if on_paper else str(stats.graded)),
         (_("Released"), str(stats.released)),
         (_("Excused"), str(stats.excused) if stats.excused else None),
     )

@@ -84,7 +84,7 @@ def _digest(word: str) -> int:
     ),
     subject=GRADED_WORK,
     lists=("pending",),
-    label=N_("Grade in a row"),
+    label=N_("Start grading"),
 )
 async def grade_next(chat: Chat, values: Values) -> Reply:
     if not values["submission"]:

@@ -168,8 +168,7 @@ def how_to_grade(assignment: Assignment, submission: Submission) -> str:
     if 0 < len(by_hand) < len(rubric):
         points = ",".join(f"{line.criterion}:{line.points}" for line in by_hand)
     return _(
-        "Type a comment such as “-1 {criterion}Say why.”, or the points with your feedback: “{points} Well "
-        "done.” Comments become buttons.",
+        "Type a comment (“-1 {criterion}Say why.”) or points (“{points} Well done.”).",
         criterion=f"{by_hand[0].criterion}: " if len(rubric) > 1 else "",
         points=points or phrases.format_points(most),
     )

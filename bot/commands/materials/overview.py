@@ -13,7 +13,7 @@ from bot.client import Assignment, Material
 from bot.commands.assignments.assignment_lines import assignment_row, own_work
 from bot.commands.routing import menu_button
 from bot.core import phrases
-from bot.core.blocks import Badge, Listing, Row, Search
+from bot.core.blocks import Badge, Listing, Row, Search, Tone
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Reply
 from bot.course_folder.folder import natural_order
@@ -49,7 +49,13 @@ def course_list(chat: Chat, materials: Sequence[Material], page: int | None) -> 
     if len(materials) <= PAGE_ITEMS or sum(len(group.materials) > 1 for group in groups) <= 1:
         rows = [material_row(each) for group in groups for each in group.materials]
         return _list(_counted(materials), rows, page)
-    shown = paginate([_group_row(each) for each in groups], page, "materials", size=LONG_PAGE_ITEMS)
+    current = _current(groups, chat.calendar.now())
+    shown = paginate(
+        [_group_row(each, is_current=each in current) for each in groups],
+        page,
+        "materials",
+        size=LONG_PAGE_ITEMS,
+    )
     return shown.card(_counted(materials), search_field(), Listing(shown.items))
 
 
@@ -110,12 +116,13 @@ def _list(headline: str, rows: Sequence[Row], page: int | None, *words: str, siz
     )
 
 
-def _group_row(group: _Group) -> Row:
+def _group_row(group: _Group, *, is_current: bool) -> Row:
     if group.week is None and len(group.materials) == 1:
         return material_row(group.materials[0])
     word = f"beside={group.materials[0].id}" if group.week is None else f"week{group.week}"
     opens = button(phrases.shorten(group.name), "materials", word)
-    return Row(group.name, [_counted(group.materials)], button=opens)
+    badge = Badge(_("This week"), Tone.NEW) if is_current else None
+    return Row(group.name, [_counted(group.materials)], badge=badge, button=opens)
 
 
 def _counted(materials: Sequence[Material]) -> str:
@@ -134,7 +141,8 @@ def _groups(materials: Sequence[Material], now: datetime) -> list[_Group]:
     return [*current, *general, *(each for each in weeks if each not in current), *topics]
 
 
-def _current(weeks: Sequence[_Group], now: datetime) -> list[_Group]:
+def _current(groups: Sequence[_Group], now: datetime) -> list[_Group]:
+    weeks = sorted((each for each in groups if each.week is not None), key=lambda each: each.week or 0)
     if any(each.start for each in weeks):
         return [each for each in weeks if each.start and each.start <= now][-1:]
     return [each for each in weeks if not all(material.withdrawn for material in each.materials)][-1:]
@@ -142,10 +150,7 @@ def _current(weeks: Sequence[_Group], now: datetime) -> list[_Group]:
 
 def current_week(materials: Sequence[Material], now: datetime) -> tuple[str, list[Material]]:
     """Its name and its materials. Both are empty if the course has no weeks, or none has begun."""
-    weeks = sorted(
-        (each for each in _groups(materials, now) if each.week is not None), key=lambda each: each.week or 0
-    )
-    return next(((each.name, each.materials) for each in _current(weeks, now)), ("", []))
+    return next(((each.name, each.materials) for each in _current(_groups(materials, now), now)), ("", []))
 
 
 def _ordered(materials: Sequence[Material]) -> list[Material]:

@@ -91,10 +91,10 @@ def _marked_row(place: int, question: QuizQuestion, answer: QuizAnswer | None) -
     if (right := right_answer(question)).plain and not (answer and answer.right):
         body.append(in_a_row(_("Right answer:"), right))
     title = _("Question {number}", number=place + 1)
-    return Row(title, badge=_mark(question, answer), body=lines(*body, *explanation_lines(question)))
+    return Row(title, badge=mark_of(question, answer), body=lines(*body, *explanation_lines(question)))
 
 
-def _mark(question: QuizQuestion, answer: QuizAnswer | None) -> Badge | None:
+def mark_of(question: QuizQuestion, answer: QuizAnswer | None) -> Badge | None:
     if answer is None:
         return Badge(_("No answer"), Tone.WARNING)
     if answer.right is None:

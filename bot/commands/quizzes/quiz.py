@@ -35,7 +35,7 @@ from bot.core.command import (
     Values,
 )
 from bot.core.dates import elapsed
-from bot.core.i18n import N_, AnyText, _, ngettext, words_in_all_languages
+from bot.core.i18n import N_, AnyText, _, words_in_all_languages
 from bot.core.known_passwords import MASK
 from bot.core.messages import Button, Poll, Reply, Role
 from bot.core.richtext import Text, bold, join, lines, units
@@ -575,10 +575,9 @@ async def _continue(
 
 def _about(chat: Chat, assignment: Assignment, quiz: Quiz) -> Facts:
     closes, attempts = assignment.closes or assignment.due, assignment.rules.attempts_max
-    count = ngettext("{count} question", "{count} questions", len(quiz.questions))
-    points = ngettext("{count} point", "{count} points", sum(each.maximum for each in quiz.questions) / 100)
     return facts(
-        (_("Graded"), f"{count}, {points}"),
+        (_("Questions"), str(len(quiz.questions))),
+        (_("Points"), phrases.format_points(sum(each.maximum for each in quiz.questions))),
         (_("Attempt"), _("{number} of {count}", number=quiz.attempt, count=attempts) if attempts else None),
         (_("Due"), chat.calendar.absolute(assignment.due) if closes > assignment.due else None),
         (_("Closes"), chat.calendar.absolute(closes)),

@@ -15,9 +15,9 @@ from string import ascii_lowercase
 from bot.arguments import assignment_rules
 from bot.chat import Chat
 from bot.client import Assignment, LmsError, Quiz, QuizAnswer, QuizQuestion
-from bot.commands.quizzes.marks import answer_remark
+from bot.commands.quizzes.marks import answer_remark, mark_of
 from bot.commands.quizzes.text_answers import answer_call, present_answers
-from bot.core.blocks import Facts
+from bot.core.blocks import Facts, Tone
 from bot.core.command import MADE_AT, BadValue
 from bot.core.context import using
 from bot.core.i18n import AnyText, _, decimal
@@ -81,7 +81,10 @@ class Answer:
     """As the field sends it."""
     revision: int = 0
     feedback: Text | None = None
-    """Only for an answer that can no longer be changed."""
+    """Only for an answer that can no longer be changed. The same holds for the next two."""
+    tone: Tone | None = None
+    solution: Sequence[int] = ()
+    """The places of the right choices."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -170,10 +173,17 @@ def _answers(quiz: Quiz) -> list[Answer]:
     found = [Answer()] * len(quiz.questions)
     revisions = quiz.revisions
     for place, answer in () if quiz.finished else present_answers(quiz).items():
+        stored = Answer(_words_of(answer), revisions[place])
         is_final = quiz.is_final(place) and answer in quiz.answers
-        feedback = answer_remark(quiz, answer) if is_final else None
-        found[place] = Answer(_words_of(answer), revisions[place], feedback)
+        found[place] = _with_feedback(stored, quiz, answer) if is_final else stored
     return found
+
+
+def _with_feedback(stored: Answer, quiz: Quiz, answer: QuizAnswer) -> Answer:
+    question = quiz.questions[answer.question]
+    checked = replace(stored, feedback=answer_remark(quiz, answer))
+    mark = mark_of(question, answer) if quiz.right_answers else None
+    return replace(checked, tone=mark.tone, solution=question.right) if mark else checked
 
 
 def _words_of(answer: QuizAnswer) -> str:

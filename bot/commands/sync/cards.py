@@ -36,6 +36,8 @@ class FolderTree(Block):
     files: Sequence[tuple[str, str, str, int, int, bool, str]]
     """The first fields of each TreeFile."""
     notes: Sequence[Listing]
+    folded: Sequence[str]
+    """The headings of the notes that are closed at first."""
     hints: Sequence[str]
     start: str
     """The first day of week 1, if an answer can set it."""
@@ -96,6 +98,7 @@ def summary_card(review: Review, targets: Sequence[Target], zone: str, viewed: V
         review.headline,
         [file[:7] for file in review.files],
         _listings(review.notes, note, NOTES_MAX),
+        [*dict.fromkeys(line.heading for line in review.notes if line.is_outside)],
         [*review.hints, *about_file],
         review.start,
         zone,

@@ -30,6 +30,8 @@ class Listed(NamedTuple):
     name: str
     details: Sequence[str]
     key: str = ""
+    is_outside: bool = False
+    """An item of the course that the folder does not have. Confirming the card leaves it as it is."""
 
 
 class Offer(NamedTuple):
@@ -143,7 +145,9 @@ def _listed(lines: Sequence[Line], paths: Iterable[str]) -> list[Listed]:
             common = ", ".join(ending for ending, _count in endings.most_common(5) if ending)
             rows.append(Listed(title, f"{folder}/", [count, common]))
         else:
+            is_outside = section in {Section.WITHDRAW, Section.UNSYNCED}
             rows += [
-                Listed(title, plain_titles(x.name), [*map(plain_titles, x.details)], x.key) for x in members
+                Listed(title, plain_titles(x.name), [*map(plain_titles, x.details)], x.key, is_outside)
+                for x in members
             ]
     return rows

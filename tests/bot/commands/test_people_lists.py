@@ -138,7 +138,7 @@ async def test_grading_has_one_next_step_and_formulas_in_feedback_are_typeset(
     def primary(reply: Reply) -> list[str]:
         return [each.label for row in reply.buttons for each in row if each.weight is Weight.PRIMARY]
 
-    assert primary(await grace.run("pending")) == ["Grade in a row"]
+    assert primary(await grace.run("pending")) == ["Start grading"]
     points = await grace.run("gradenext", submission="S1", text="-1 Why is $x^2$ even?")
     assert primary(points) == ["Save 9 / 10"]
     assert [span.text for span in points.text.spans if span.style is Style.FORMULA] == ["$x^2$"]

@@ -266,7 +266,7 @@ async def test_the_list_names_what_the_nodes_will_refuse_and_what_students_do_no
     }
     shown = await synced(await chat("grace"), files, "publish scan.pdf")
     assert "Not possible (3)" in shown
-    assert shown.count("Students do not get") == 2
+    assert shown.count("Removed from the students' copy") == 2
 
 
 async def test_a_step_that_is_refused_stops_no_other(chat: Chats) -> None:

@@ -70,6 +70,7 @@ async def test_a_practice_page_shows_a_key_only_with_its_final_answer(room) -> N
     assert "idden" not in json.dumps(page)
     checked = (await send(ada, page, 0, "field=one step=show a"))["answer"]
     assert "".join(each["text"] for each in checked["feedback"]) == "Wrong: one. Right: two\n> Hidden reason."
+    assert (checked["tone"], checked["solution"]) == ("bad", [1])
     assert (await send(ada, page, 0, f"field=one replaces={checked['revision']} b"))["refusal"]
     assert "hiddenword" not in json.dumps(await send(ada, page, 0, "field=read"))
 

@@ -25,6 +25,7 @@ await Promise.all(
  * @property {string} headline
  * @property {FileFields[]} files
  * @property {{rows: Row[], heading: string}[]} notes
+ * @property {string[]} folded
  * @property {string[]} hints
  * @property {string} start
  * @property {string} zone
@@ -99,7 +100,14 @@ export function FolderTree({ block, controls }) {
     isSmall: root.files.length <= OPEN_FILES_MAX,
   };
   const inNotes = { ...controls, press: (/** @type {string} */ data) => apply(data.split(":")[2]) };
-  const notes = block.notes.map((each) => html`<${Listing} block=${each} controls=${inNotes} />`);
+  const notes = block.notes.map((each) =>
+    block.folded.includes(each.heading)
+      ? html`<details class="tree-folded">
+          <summary>${icon("next")}${each.heading}</summary>
+          <${Listing} block=${{ ...each, heading: "" }} controls=${inNotes} />
+        </details>`
+      : html`<${Listing} block=${each} controls=${inNotes} />`,
+  );
   const headline = html`<div class="text" key=${block.headline}>
     <${Spans} spans=${[{ text: block.headline, style: "bold", detail: "" }]} />
   </div>`;
@@ -145,12 +153,12 @@ export function FolderTree({ block, controls }) {
         </label>`
       }
       <div class="tree-pending">
-        <span role="status">${count > 0 && _("Choices not applied yet: {count}", { count })}</span>
+        <span role="status">${count > 0 && _("Choices not in the preview yet: {count}", { count })}</span>
         ${
           count > 0 &&
           html`
             <button type="button" class="button primary" aria-disabled=${isBusy} onClick=${() => apply()}>
-              ${_("Apply choices")}
+              ${_("Update preview")}
             </button>
             <button type="button" class="button" onClick=${() => {
               frame.current?.focus({ preventScroll: true });

@@ -85,7 +85,7 @@ function changedWords({ fields }, entered) {
 
 /** @param {{block: FormBlock, controls: Controls, entered: Filled, takesFocus: boolean, onClose: () => void}} props */
 function OpenForm({ block, controls, entered, takesFocus, onClose }) {
-  const { command, stage, fields, last, prompt } = block;
+  const { command, stage, fields, last } = block;
   const form = useRef(/** @type {HTMLFormElement | null} */ (null));
   const [problems, setProblems] = useState(/** @type {Record<string, string>} */ ({}));
   const isSending = useStore(outbox).items.some((item) => item.line && item.pressedOn === controls.id);
@@ -172,6 +172,5 @@ function OpenForm({ block, controls, entered, takesFocus, onClose }) {
           ${stage === "checking" ? _("Discard the changes") : _("Cancel")}
         </button>
       </div>
-      ${stage === "asking" && html`<p class="field-hint">${_("Or answer in the chat: {question}", { question: prompt })}</p>`}
     </form>`;
 }

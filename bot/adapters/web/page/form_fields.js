@@ -4,7 +4,7 @@ import { request } from "./api.js";
 import { withinLimits } from "./draft.js";
 import { UploadingFile } from "./files.js";
 import { icon } from "./icons.js";
-import { _ } from "./texts.js";
+import { _, locale } from "./texts.js";
 import { html, useEffect, useRef, useState } from "./ui.js";
 import { Upload } from "./uploads.js";
 
@@ -170,7 +170,18 @@ function DateAndTime(props) {
         html`<input class="input" type="time" value=${time} aria-label=${_("{field}: time", { field: field.label })}
           ...${props.aria} onInput=${(/** @type {Typed} */ { target }) => change(day, target.value)} />`
       }
-    </div>`;
+    </div>
+    ${day && html`<p class="field-hint" key=${day}>${dayInWords(day)}</p>`}`;
+}
+
+/**
+ * A picker can show 7 January as 01/07.
+ * @param {string} day as 2027-01-07
+ */
+function dayInWords(day) {
+  const date = new Date(`${day}T12:00`);
+  if (Number.isNaN(date.getTime())) return "";
+  return date.toLocaleDateString(locale(), { weekday: "short", day: "numeric", month: "short" });
 }
 
 /**

@@ -18,7 +18,13 @@ import { loadStyles } from "./viewer/styles.js";
 /** @import { Save } from "./saves.js" */
 
 /**
- * @typedef {{words: string, revision: number, feedback?: Span[] | null, note?: string}} Answer as it is stored
+ * @typedef {object} Answer as it is stored
+ * @property {string} words
+ * @property {number} revision
+ * @property {Span[] | null} [feedback]
+ * @property {"good" | "warning" | "bad" | null} [tone]
+ * @property {number[]} [solution]
+ * @property {string} [note]
  *
  * @typedef {object} Quiz
  * @property {string} quiz
@@ -224,7 +230,7 @@ function Field({ entry, isLocked, quiz, message }) {
         </legend>
         ${question.hint && html`<p id="${id}-hint" class="field-hint">${question.hint}</p>`}
         <${INPUTS[kind]} question=${question} id=${id} words=${words} isLocked=${isLocked || isChecked}
-          isInvalid=${isRefused} onChange=${change} onLeave=${() => sendNow(saveOf(field), "delayed")} />
+          solution=${answer.solution} isInvalid=${isRefused} onChange=${change} onLeave=${() => sendNow(saveOf(field), "delayed")} />
         <div class="quiz-state">
           <div id="${id}-mark" role="status"><${Mark} entry=${entry} reason=${reason} /></div>
           ${actions}
@@ -249,7 +255,12 @@ function Mark({ entry: { save, answer }, reason }) {
   if (save?.status === "held")
     return html`<p key="held" class="field-hint">${_("Not saved until you check it")}</p>`;
   if (save) return html`<p key="saving" class="field-hint">${icon("clock")}${_("Saving…")}</p>`;
-  if (answer.feedback) return html`<div class="text"><${Spans} spans=${answer.feedback} /></div>`;
+  if (answer.feedback) {
+    return html`<div class="quiz-feedback ${answer.tone ?? ""}">
+      ${answer.tone && icon(answer.tone === "good" ? "check" : "close")}
+      <div class="text"><${Spans} spans=${answer.feedback} /></div>
+    </div>`;
+  }
   return (
     answer.words.trim() &&
     html`<p key="saved" class="field-hint quiz-saved">${icon("check")}${_("Saved")} ${answer.note}</p>`
@@ -298,8 +309,7 @@ function HandIn({ entries, controls, isUnderWay }) {
     named.length > 0 &&
     html`<p class="quiz-numbers">${label} ${named.map(
       ({ id, number }) => html`
-        <button type="button" class="button" aria-label=${_("Question {number}", { number })}
-          onClick=${() => focusOn(id)}>${number}</button>`,
+        <button type="button" class="button" onClick=${() => focusOn(id)}>${_("Question {number}", { number })}</button>`,
     )}</p>`;
   let sentence = _("After that you cannot change your answers.");
   if (unsaved.length > 0) sentence = _("You can hand in when all answers are saved.");
@@ -309,9 +319,9 @@ function HandIn({ entries, controls, isUnderWay }) {
   return html`
     <div ref=${element} class="quiz-ask" role="group" tabindex="-1" aria-label=${_("Hand in the quiz?")}>
       <strong>${_("Hand in the quiz?")}</strong>
-      ${numbers(_("No answer:"), unanswered)}
+      ${numbers(_("Not answered:"), unanswered)}
       ${numbers(
-        _("Pairs missing:"),
+        _("Incomplete:"),
         entries.filter(({ question, words }) => hasOpenItems(question, words)),
       )}
       ${numbers(_("Not saved:"), unsaved)}

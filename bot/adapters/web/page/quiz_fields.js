@@ -1,6 +1,7 @@
 // The inputs of each kind of question. Their content is the words of a command: see quiz_page.py.
 
 import { plainText } from "./chat.js";
+import { icon } from "./icons.js";
 import { Spans } from "./spans.js";
 import { _ } from "./texts.js";
 import { html } from "./ui.js";
@@ -24,6 +25,7 @@ import { html } from "./ui.js";
  * @property {Question} question
  * @property {string} id of the question's element; its parts add to it
  * @property {string} words
+ * @property {number[]} [solution] the right choices, once the answer is checked
  * @property {boolean} isLocked
  * @property {boolean} isInvalid
  * @property {(words: string) => void} onChange
@@ -62,8 +64,12 @@ export function hasOpenItems({ kind }, words) {
 }
 
 /** @param {Props} props */
-function Choices({ question: { kind, choices }, id, words, isLocked, onChange }) {
+function Choices({ question: { kind, choices }, id, words, solution = [], isLocked, onChange }) {
   const chosen = words.split(" ").filter(Boolean);
+  const tones = choices.map((_choice, at) => {
+    if (solution.includes(at)) return "good";
+    return solution.length > 0 && chosen.includes(letter(at)) ? "bad" : "";
+  });
   /** @param {string} own */
   function choose(own) {
     const several = chosen.includes(own) ? chosen.filter((each) => each !== own) : [...chosen, own].sort();
@@ -71,10 +77,11 @@ function Choices({ question: { kind, choices }, id, words, isLocked, onChange })
   }
   return choices.map(
     (choice, at) => html`
-      <label class="choice">
+      <label class="choice ${tones[at]}">
         <input type=${kind === "one" ? "radio" : "checkbox"} name=${id} checked=${chosen.includes(letter(at))}
           aria-label=${nameOf(choice)} disabled=${isLocked} onChange=${() => choose(letter(at))} />
         <${Spans} spans=${choice} />
+        ${tones[at] && icon(tones[at] === "good" ? "check" : "close")}
       </label>`,
   );
 }

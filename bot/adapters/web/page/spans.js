@@ -29,6 +29,13 @@ export function Spans({ spans, onCommand }) {
     const repeatsLink = before?.style === "link" && before.detail === span.detail;
     return repeatsLink && text === ` (${span.detail})` ? null : inline({ ...span, text }, scope, onCommand);
   });
+  for (const [at, { style, detail }] of spans.entries()) {
+    if (style !== "plain" || !detail) continue;
+    // A quote with formatting: its mark, white space, and its spans.
+    const end = at + 1 + Number(detail);
+    shown[at] = html`<blockquote>${shown.slice(at + 2, end)}</blockquote>`;
+    shown.fill(null, at + 1, end);
+  }
   return html`<div class="spans" dir=${direction}>${shown}</div>`;
 }
 
@@ -73,12 +80,23 @@ function Quote({ span: { text, pieces = [text] } }) {
   return html`<blockquote dir="auto">${shown}</blockquote>`;
 }
 
+/**
+ * The block characters of a histogram become a bar.
+ * @param {string} cell
+ */
+function withBar(cell) {
+  const [, blocks, count] = /^(█+) (\d+)$/.exec(cell) ?? [];
+  return blocks
+    ? html`<span class="chart-bar" style=${{ width: `${blocks.length / 2}rem` }} />${count}`
+    : cell;
+}
+
 /** @param {string[][]} rows */
 export function table([head, ...rows]) {
   return html`<${Scroller} class="table-box" label=${_("Table")}>
     <table>
       <thead><tr>${head.map((cell) => (cell ? html`<th scope="col">${cell}</th>` : html`<td />`))}</tr></thead>
-      <tbody>${rows.map((row) => html`<tr>${row.map((cell) => html`<td>${cell}</td>`)}</tr>`)}</tbody>
+      <tbody>${rows.map((row) => html`<tr>${row.map((cell) => html`<td>${withBar(cell)}</td>`)}</tr>`)}</tbody>
     </table>
   <//>`;
 }

@@ -34,7 +34,7 @@ async def test_a_material_reaches_students_as_the_preview_showed_it(chat: Chats,
     file = (grace.attach("sheet.tex", SHEET),)
     for at in (clock() + timedelta(days=1), None):
         reply = await grace.run("upload", file=file, notify=False, at=at)
-        assert "Students do not get: 1 solution" in reply.text.plain
+        assert "Removed from the students' copy: 1 solution" in reply.text.plain
     views = [
         await grace.run("scheduled", item="P1", preview=True),
         await grace.run("materials", which="M1", preview=True),
@@ -57,7 +57,10 @@ async def test_an_assignment_is_filtered_but_not_the_work_for_it(chat: Chats, cl
         "assignment", "Speed", "Why?<!-- zebra -->", 5, clock() + timedelta(days=2), rules
     )
     own = await grace.run("assignments", assignment="A1")
-    assert "Students do not get: 1 comment\nStudents do not get: 1 solution (sheet.tex)" in own.text.plain
+    assert (
+        "Removed from the students' copy: 1 comment\nRemoved from the students' copy: 1 solution (sheet.tex)"
+        in own.text.plain
+    )
     assert ("zebra" in own.text.plain, "Student view" in labels(own)) == (True, True)
     preview = await grace.run("assignments", assignment="A1", preview=True)
     assert not (await ada.run("assignments", assignment="A1", preview=True)).files

@@ -106,7 +106,7 @@ async def test_a_folder_is_reviewed_as_a_tree_and_its_files_open_as_students_get
     await box("misc/").click()
     await expect(box(markup)).to_be_checked()
     await tab.screenshot("panel-sync")
-    await tab.press("Apply choices", "Make 5 changes?")
+    await tab.press("Update preview", "Make 5 changes?")
     await expect(card).to_contain_text("Its name suggests a solution.")
     await box("misc/").click()
     await box("misc/").click()

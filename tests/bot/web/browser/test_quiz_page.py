@@ -88,7 +88,7 @@ async def test_answers_are_saved_changed_and_handed_in_as_shown(site) -> None:
     await number.get_by_role("button", name="Use the saved answer").click()
     await expect(number.get_by_role("textbox")).to_have_value("60")
     asking = page.get_by_role("group", name="Hand in the quiz?")
-    await expect(asking).to_contain_text("No answer: 5Pairs missing: 3")
+    await expect(asking).to_contain_text("Not answered: Question 5Incomplete: Question 3")
     await asking.scroll_into_view_if_needed()
     await ada.check_screen("quiz-hand-in-phone")
     await ada.press("Hand in now", "Not handed in")

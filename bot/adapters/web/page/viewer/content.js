@@ -26,6 +26,7 @@ export function PartView({ part, onInsert, onPress }) {
   /** @type {Content | null} */
   const content = response.asked.member === place.member ? response.data : null;
   const root = content?.view.root;
+  const isGradebook = part.source.item === "gradebook";
   const name = place.member === undefined ? part.name : path;
   useLayoutEffect(() => (root && body.current ? scrollToQuote(body.current, root) : undefined), [root]);
 
@@ -64,7 +65,7 @@ export function PartView({ part, onInsert, onPress }) {
       case "code":
         return html`<${Lines} code=${root} onPoint=${onInsert && point} />`;
       case "table":
-        return html`<div class="table-box sheet">${table(root, null)}</div>`;
+        return html`<div class="table-box sheet ${isGradebook ? "gradebook" : ""}">${table(root, null)}</div>`;
       case "archive":
         return members(root, openMember);
       case "report":
@@ -84,7 +85,7 @@ export function PartView({ part, onInsert, onPress }) {
       </div>`,
     root?.kind === "page" &&
       html`<${Pager} page=${response.isLoading ? (place.page ?? root.number) : root.number} pages=${root.pages} onPage=${onPage} />`,
-    root?.kind === "table" && part.source.item === "gradebook" && html`<${RowFilter} within=${body} />`,
+    root?.kind === "table" && isGradebook && html`<${RowFilter} within=${body} />`,
     isPicture && html`<${Zoom} zoom=${zoom} onZoom=${setZoom} />`,
     onInsert &&
       root?.kind === "code" &&
