@@ -108,7 +108,7 @@ async def test_help_menus_and_completion_offer_the_same(
 
 def _listed(reply: Reply) -> list[tuple[str, str]]:
     """The commands in a page of the help, with their summaries."""
-    lines = [line.partition("  ") for line in reply.text.plain.splitlines()[1:-1]]
+    lines = [line.removeprefix("• ").partition(" · ") for line in reply.text.plain.splitlines()[1:-1]]
     return [(name, summary) for name, _space, summary in lines]
 
 
