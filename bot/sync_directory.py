@@ -197,6 +197,10 @@ def _chosen_steps(plan: Plan, arguments: argparse.Namespace) -> list[Step]:
     if not (arguments.yes or arguments.dry_run):
         return [*plan.changes, *(step for each in _WITHDRAWING for step in _if_agreed(plan, each))]
     harmless = [each for each in plan.changes if each.section is not Section.HIDE]
+    if arguments.withdraw and plan.withdrawals:
+        count, from_chat = len(plan.withdrawals), len(plan.withdrawals_in(Section.UNSYNCED))
+        of_these = f", including {from_chat} made in the chat" if from_chat else ""
+        _show([f"With --withdraw, all that is not in the folder is withdrawn: {count}{of_these}."])
     if arguments.withdraw or len(harmless) == len(steps):
         return steps
     _show(["With --yes, nothing is withdrawn or hidden without --withdraw."])

@@ -23,7 +23,7 @@ _HEADINGS = {
     Section.KEPT: N_("Kept as decided in the chat ({count}):"),
     Section.LEFT_OUT: N_("Left out ({count}):"),
     Section.WITHDRAW: N_("In the course, but not in the folder ({count}):"),
-    Section.UNSYNCED: N_("Made in the chat; these stay ({count}):"),
+    Section.UNSYNCED: N_("Made in the chat, and not in the folder ({count}):"),
     Section.CHOSEN: N_("Chosen earlier ({count}):"),
     Section.OTHER: N_("Other files that students get ({count}):"),
 }

@@ -227,7 +227,7 @@ async def test_the_command_line_uses_the_course_s_time_zone_and_asks_for_its_fla
         assert "without --withdraw" in shown
         assert "Nothing to change." not in shown
     assert not (await grace.lms.material("M1")).withdrawn
-    await run("c", "--yes", "--withdraw")
+    assert "is not in the folder is withdrawn: 1." in (await run("c", "--yes", "--withdraw"))[1]
     assert (await grace.lms.material("M1")).withdrawn
 
     await grace.lms.add_material(
@@ -241,6 +241,15 @@ async def test_the_command_line_uses_the_course_s_time_zone_and_asks_for_its_fla
         await run("c", "--yes", "--answer", "same 1")
     assert (await run("c", "--yes", "--answer", "same d.md"))[0] == 0
     assert (await grace.lms.download("M2"))[1] == b"New."
+
+    await grace.lms.add_material(
+        "also-in-the-chat",
+        NewMaterial(title="e", file=await grace.lms.upload("e.md", "text/plain", b"Mine.")),
+    )
+    _, shown = await run("c", "--yes", "--withdraw")
+    assert "is withdrawn: 1, including 1 made in the chat." in shown
+    assert "stay" not in shown
+    assert (await grace.lms.material("M3")).withdrawn
 
 
 async def test_a_changed_score_is_listed_once_before_and_once_after(
