@@ -17,7 +17,7 @@ from bot.core.i18n import _
 from bot.course_folder.first_pages import first_pages
 from bot.course_folder.folder import FolderFile
 from bot.course_folder.gaps import REQUEST, Gaps, gaps_in
-from bot.course_folder.held_back import answer_in, any_of, contains, is_private, words_of
+from bot.course_folder.held_back import answer_in, any_of, is_private, words_of
 from bot.course_folder.kinds import Kind, is_for_data, kind_of
 from documents.archives import Archive, ArchiveError
 from documents.formats import Format, format_of
@@ -69,8 +69,6 @@ _SAVES = re.compile(
     rb"|```\{(?![rR]\b|python\b)"
 )
 """A call in R or Python that may write a file, or a chunk in another language."""
-_OFF_SLIDES = re.compile(r"^exclude: ?true\b|(?:<!--|^\?\?\?$|^Notes?:)\s*+\S.*", re.MULTILINE)
-"""A slide that is not shown, a comment or notes. Students get them with the source of the slides."""
 _FOR_GRADING = any_of("grade|graders?|grading|marking")
 _NAME = re.compile(r"[\w+-]++(?>(?:\.[\w+-]++)*)")
 _TEXTS = frozenset({Kind.PDF, Kind.DOCUMENT, Kind.NOTEBOOK, Kind.CODE, Kind.SOURCE})
@@ -309,18 +307,7 @@ def _in_text(file: _File) -> str:
     is_lesson = _LESSON.search(file.name) or (file.gaps and file.gaps.open)
     if not (is_lesson or file.is_declared) and words > WORDS_PER_REQUEST_MAX * file.requests:
         return _("It does not read like a task, so it may be a solution.")
-    return answer_in(file.path, file.text) or contains(_off_slides(file))
-
-
-def _off_slides(file: _File) -> str:
-    """The first thing that the source of its slides has, and the slides do not show."""
-    format_ = format_of(file.path.name)
-    page = file.source.read() if format_ is Format.HTML else b""
-    for found in (each[0] for each in _OFF_SLIDES.finditer(file.text)):
-        is_in_page = b"data-template" in page if found.startswith("Note") else b"<textarea" in page
-        if is_in_page or found.startswith("exclude"):
-            return found
-    return ""
+    return answer_in(file.path, file.text)
 
 
 def _needs_program(user: _File, program: _File) -> bool:

@@ -290,13 +290,15 @@ def _by_content(path: PurePosixPath, text: str | None) -> str:
         evidence = next(filter(is_private, lines), "")
     else:
         evidence = _doubtful_heading(path, lines) or _printed_answer(path, lines)
-    return contains(evidence)
+    return _contains(evidence)
 
 
 def answer_in(path: PurePosixPath, task: str) -> str:
     """A sentence if the text of a task has an answer, or the title of a solution; otherwise empty."""
     lines = _lines_of(task)
-    return contains(_doubtful_heading(path, lines) or _first_answer(lines, in_task=True, below_headings=True))
+    return _contains(
+        _doubtful_heading(path, lines) or _first_answer(lines, in_task=True, below_headings=True)
+    )
 
 
 def _lines_of(text: str) -> list[str]:
@@ -305,7 +307,7 @@ def _lines_of(text: str) -> list[str]:
     return [line for line in lines if re.search(r"\w", line) and not line.startswith("```")]
 
 
-def contains(evidence: str) -> str:
+def _contains(evidence: str) -> str:
     """The reason that quotes the evidence; empty without any."""
     words = shorten(evidence.replace("*", "").strip("#%/ "), QUOTE_CHARACTERS_MAX)
     return _("It contains “{words}”.", words=words) if evidence else ""

@@ -6,7 +6,7 @@ import re
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import cached_property
-from html import escape
+from html import escape, unescape
 
 from documents.hidden.code import (
     ANSWER_STUB,
@@ -38,6 +38,7 @@ _IN_MARKDOWN = (
     # Unlike CommonMark, knitr allows backticks in the options of a chunk.
     r"(?P<marks>`{3,}+(?=[^`\n]*+$| *+\{.*\}[ \t]*+$)|~{3,}+)(?P<info>.*)\n)",
     r"(?P<div>^[ \t]*+(?P<colons>:{3,}+)[ \t]*+(?P<classes>\S.*)\n)",
+    r"(?P<excluded>(?i:^exclude: *+true\b.*|<!--\s*+exclude: *+true\s*+-->))",
     rf"(?P<marked>{REGION_START})",
     r"(?P<unused_link>^\[(?://|comment|_)?\]: *+(?:#|<>) ++[(\"'].*)",
     r"(?P<mdx>\{/\*(?:(?!\*/|\{/\*)[\s\S])*\*/\})",
@@ -62,6 +63,11 @@ _MYST = re.compile(
     re.MULTILINE,
 )
 _REMARK = re.compile(r"xaringan|remark\.create|^(?:class: .*\b(?:middle|center|inverse)|layout: true)", re.M)
+_REVEAL = re.compile(r"\sdata-(?:markdown|template)\b")
+_OFF_REVEAL = re.compile(r"(?im)^[ \t]*+notes?:.*|&lt;!--.*|data-separator-notes")
+"""Notes and comments that stay in the Markdown of reveal.js. Each page has its own borders of slides."""
+_HIDDEN_IN_REVEAL = re.compile(r"data-visibility=(?:[\"']|&quot;)?hidden")
+_ESCAPED = re.compile(r"(?i)&(?:lt|gt|quot|#0*+(?:34|39|60|62)|#x0*+(?:22|27|3c|3e));")
 _R_CONDITION = re.compile(r"\b(?:if|ifelse|if_else|switch|case_when) *+\(")
 _DIRECTIVE = re.compile(r"\s*\{ *+([\w:-]+)[ ,]*+([\w.-]*+(?! *=))?")
 """The name of a MyST directive, or the language and label of a chunk."""
@@ -101,9 +107,11 @@ _SPACED_JINJA = re.compile(r"\{#[^{}]{0,2000}[\s-]#\}")
 _WITHOUT_HEADINGS = r"(?s:^[ \t]*+(?P<marks>`{3,}+|~{3,}+).*?(?:^[ \t]*+(?P=marks)|\Z)|<!--.*?(?:-->|\Z))"
 
 
-def filter_markdown(text: str, findings: Findings, sheets: Sequence[str] = ()) -> str:
-    """`sheets` are the style sheets from outside the text."""
-    markup = _Markup(text, findings, sheets)
+def filter_markdown(
+    text: str, findings: Findings, sheets: Sequence[str] = (), *, is_remark: bool = False
+) -> str:
+    """`sheets` are the style sheets from outside the text. `is_remark`: its page shows it with remark."""
+    markup = _Markup(text, findings, sheets, in_remark=is_remark)
     shown = markup.filtered(_MARKDOWN)
     if any(map(markup.hidden_by, re.findall(r"\{:[^{}\n]*+\}", shown))):
         shown = filter_kramdown(re.sub(r"\r\n?", "\n", shown), findings, markup.hidden_by)
@@ -117,6 +125,8 @@ def filter_html(text: str, findings: Findings, sheets: Sequence[str] = ()) -> st
     """`sheets` are the style sheets from outside the text."""
     shown = _Markup(text, findings, sheets).filtered(_HTML)
     findings.add_marker(marker_in_markup(shown))
+    if _REVEAL.search(shown) and (found := _HIDDEN_IN_REVEAL.search(text) or _OFF_REVEAL.search(shown)):
+        findings.add_marker(found[0])
     return shown
 
 
@@ -128,10 +138,13 @@ def without_examples(markdown: str) -> str:
 class _Markup(Scanner):
     """Has a method for each kind of token. Examples of markup in code stay."""
 
-    def __init__(self, text: str, findings: Findings, sheets: Sequence[str], depth: int = 0) -> None:
+    def __init__(
+        self, text: str, findings: Findings, sheets: Sequence[str], depth: int = 0, *, in_remark: bool = False
+    ) -> None:
         super().__init__(text, findings)
         self._sheets = sheets
         self._depth = depth
+        self._in_remark = in_remark
         self._settings = found[0] if (found := _SETTINGS.match(text)) else ""
         settings = options_of(self._settings)
         self._defaults = {name: settings[name] for name in settings.keys() & {"echo", "include", "eval"}}
@@ -162,6 +175,7 @@ class _Markup(Scanner):
             "percent": self._percent,
             "kramdown": lambda token: self.cut(token.start(), self.find(r"\{:/\w*\}")[1], Part.COMMENT),
             "notes": self._speaker_notes,
+            "excluded": self._excluded_slide,
             "span": self._span,
             "inline_r": self._inline_r,
             "literal": lambda _token: None,
@@ -213,9 +227,45 @@ class _Markup(Scanner):
         if self._is_remark:
             self.cut(token.start(), self.find(r"^---?[ \t]*+$|</textarea>")[0], Part.BLOCK)
 
+    def _excluded_slide(self, token: re.Match[str]) -> None:
+        """The setting stays, so that remark shows no empty slide."""
+        if token.start() < len(self._settings) and not self._in_remark:
+            return
+        if not self._is_remark:
+            self.findings.add_marker(token[0])
+            return
+        end = self.closing(f"(?P<otherwise>^---?$)|{_WITHOUT_HEADINGS}")[0]
+        if (slide := self.text[token.end() : end]).strip():
+            self._defaults |= chunk_defaults(slide)  # knitr runs its chunks
+            self.cut(token.start(), end, Part.BLOCK, "exclude: true\n")
+
     @cached_property
     def _is_remark(self) -> bool:
-        return bool(_REMARK.search(self.text))
+        return self._in_remark or bool(_REMARK.search(self.text))
+
+    @cached_property
+    def _is_reveal(self) -> bool:
+        return bool(_REVEAL.search(self.text))
+
+    @cached_property
+    def _last_text_area_end(self) -> int:
+        return max((each.start() for each in re.finditer("(?i)</textarea", self.text)), default=-1)
+
+    def _slides(self, token: re.Match[str]) -> None:
+        """Filters a text area with the Markdown of slides, in which tags and comments may be escaped."""
+        if self.position > self._last_text_area_end:
+            self.findings.add_marker(token[0])
+            return
+        end = self.find("(?i)</textarea")[0]
+        source = self.text[self.position : end]
+        markdown = _ESCAPED.sub(lambda sign: unescape(sign[0]), source)
+        sheets = list(dict.fromkeys([*self.all_sheets, *sheets_in(without_examples(markdown))]))
+        shown = filter_markdown(markdown, self.findings, sheets, is_remark=not self._is_reveal)
+        if shown == markdown:
+            shown = source
+        elif markdown != source:
+            shown = shown.replace("<", "&lt;")
+        self.cut(token.start(), end, None, token[0] + shown)
 
     def _percent(self, token: re.Match[str]) -> None:
         """Outside MyST, a line that begins with % is a comment only if a sentence in a new paragraph
@@ -342,7 +392,13 @@ class _Markup(Scanner):
                 return
             if hidden and hidden.is_content:
                 self.findings.add_marker(token[0])
-        self.position = token.end("name")  # its attributes can have conditions
+        if name == "textarea" and not self._is_markdown and self._holds_slides(token):
+            self._slides(token)
+        else:
+            self.position = token.end("name")  # its attributes can have conditions
+
+    def _holds_slides(self, area: re.Match[str]) -> bool:
+        return self._is_remark or self._is_reveal or _attributes(area["attributes"]).get("id") == "source"
 
     def _end(self, token: re.Match[str], hidden: Hidden | None) -> int:
         name = token["name"].lower()

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import html
 import io
 import json
 import random
@@ -434,6 +435,39 @@ def test_what_is_not_understood_is_reported(format_: Format) -> None:
     assert [text for text in UNCLEAR.get(format_, ()) if not reported(text)[0]] == []
     assert [text for text in MARKED[format_] if not reported(text)[1]] == []
     assert [text for text in UNMARKED.get(format_, ()) if any(reported(text))] == []
+
+
+@pytest.mark.parametrize(
+    "slides",
+    [
+        "shown <!-- **zebra** --> <b>shown</b>\n```html\n<!-- shown -->\n```",
+        "shown\n???\nzebra\n---\nshown",
+        "shown\n---\nname: a\nexclude: true\nzebra\n```\n---\n```\nzebra\n---\nshown",
+        "shown\n---\n<!-- exclude: true -->\nzebra",
+        "exclude: true\n```{r}\nopts_chunk$set(echo = FALSE)\n```\n---\nshown\n```{r}\nzebra()\n```",
+        '<span style="display: none">zebra</span> shown',
+    ],
+)
+def test_slides_in_a_page_lose_what_their_markdown_loses(slides: str) -> None:
+    check(Format.MARKDOWN, f"class: middle\n{slides}\n")
+    for source in (slides, html.escape(slides)):
+        page = check(Format.HTML, f'<textarea id="source">\n{source}\n</textarea><p>shown<!-- zebra --></p>')
+        assert page.endswith("</textarea><p>shown</p>")
+
+
+def test_what_stays_in_the_source_of_slides_needs_a_yes() -> None:
+    def asks(slides: str) -> bool:
+        page = f"<section data-markdown>{slides}</section>"
+        return bool(student_file(Format.HTML, page.encode()).findings.marker)
+
+    area = "<textarea data-template>\n{}\n</textarea>"
+    assert not asks(area.format("Why? &lt;!-- 42 --&gt;"))
+    check(Format.HTML, area.format("shown &lt;!-- zebra --&gt;"))
+    assert asks(area.format("Why?\nNote: 42"))
+    assert asks(area.format('<!-- .slide: data-visibility="hidden" -->\n42'))
+    assert asks("Why? &lt;!-- 42 --&gt;")
+    assert student_file(Format.HTML, b'<textarea id="source">&lt;!-- 42 --&gt;').findings.marker
+    assert student_file(Format.MARKDOWN, b"Why?\n\n---\nexclude: true\n42").findings.marker
 
 
 def test_a_hidden_element_without_an_end_needs_a_yes() -> None:

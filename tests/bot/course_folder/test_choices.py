@@ -237,10 +237,10 @@ def r_markdown(options: str, code: str = "x <- count(birds)\n") -> str:
         ({}, {"a.Rmd": r_markdown("q1, eval=FALSE")}),
         ({}, {"a.Rmd": r_markdown('q1, fig.cap="An example"')}),
         ({"a.Rmd": r_markdown("hint", "write.csv (x, name)\n")}, {"b.csv": "1,2"}),
-        # The source of slides has more than they show.
+        # The source of slides has more than they show. Students get it without comments and excluded slides.
         ({"a.html": SLIDES.format(f"{SHEET}\nNote: Be brief.")}, {}),
-        ({}, {"a.html": SLIDES.format(f"{SHEET}\n&lt;!-- It rests. --&gt;")}),
-        ({}, {"a.html": SLIDES.format(f"{SHEET}\n---\nexclude: true\nIt rests.")}),
+        ({"a.html": SLIDES.format(f"{SHEET}\n&lt;!-- It rests. --&gt;")}, {}),
+        ({"a.html": SLIDES.format(f"{SHEET}\n---\nexclude: true\nIt rests.")}, {}),
         ({}, {"a.html": SLIDES.format(f"{SHEET}\nNote: It rests.").replace('id="source"', "data-template")}),
         ({}, {"a.Rmd": r_markdown("plot")}),
         ({}, {"a.Rmd": r_markdown("example, eval=FALSE", CODE)}),
