@@ -299,6 +299,7 @@ class DialogRunner:
     async def _check(self, command: Command, dialog: Dialog, arg: Arg) -> str:
         """Why the classroom or another argument rules out the value of `arg`; empty if it is valid."""
         try:
+            self.forms.check_zone(dialog, arg)
             if arg.check_with_others is not None:
                 arg.check_with_others(steps.values(command, dialog, self._secrets))
             if arg.check is not None:

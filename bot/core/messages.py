@@ -121,6 +121,8 @@ class Incoming:
     fields have written it, as those of a search or a form do."""
     from_form: bool = False
     """The form of the message `pressed_on` has written the text. It has all values and files."""
+    form_zone: str = ""
+    """The time zone that this form names at its dates."""
     message: str = ""
     """The message's id, for deleting it."""
     reply_to: str = ""

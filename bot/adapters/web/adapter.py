@@ -75,6 +75,8 @@ class _Turn:
     """What the fields get instead of a message."""
     is_transient: bool = False
     has_saved: bool = False
+    waits: bool = False
+    """A reply waits for the next message. That ends the open dialog without saving it."""
     edited: set[str] = field(default_factory=set)
     form: str = ""
     """The message whose form was sent. The reply takes its place."""
@@ -203,7 +205,8 @@ class WebAdapter:
         )
         source = self._find(chat, incoming.pressed_on) if incoming.text else None
         if source and forms.is_in(source):
-            incoming, turn.form = replace(incoming, from_form=True), incoming.pressed_on
+            incoming = replace(incoming, from_form=True, form_zone=forms.zone_of(source))
+            turn.form = incoming.pressed_on
         turn.is_from_fields = bool(incoming.text and incoming.pressed_on)
         is_typed = incoming.message and not (incoming.pressed_on or hides_replies)
         if is_typed and not self._may_be_secret(state, incoming.text):
@@ -250,7 +253,7 @@ class WebAdapter:
         left, now_open = before.dialog, after.dialog
         if left is None or (now_open and now_open.card == left.card):
             return
-        is_saved = turn.has_saved and self.clock() < left.expires_at
+        is_saved = turn.has_saved and not turn.waits and self.clock() < left.expires_at
         if now_open.form == left.form if now_open else is_saved:
             self._change(chat, left.card, forms.removed)
 
@@ -294,8 +297,7 @@ class WebAdapter:
         message = replace(message, id=self.timelines.new_id(), opened_by=turn.opens if turn else "")
         self.timelines.add(chat, message, transient=reply.transient)
         if turn is not None:
-            # A reply that waits for the next message has ended the open dialog without saving it.
-            turn.has_saved |= reply.saved and not reply.next_message
+            turn.has_saved |= reply.saved
             # A remark, such as that another dialog has expired, can be followed by a refusal.
             goes_on = reply.saved or reply.buttons or reply.secret_next
             if turn.form and (forms.is_in(message) or (goes_on and not (reply.refused or reply.transient))):
@@ -377,8 +379,9 @@ class WebAdapter:
 
     async def _message(self, chat: str, reply: Reply) -> Message:
         """The reply as a message without an id. Raises Refused if its files cannot be kept."""
-        if reply.transient and (turn := _turn.get()):
-            turn.is_transient = True
+        if turn := _turn.get():
+            turn.is_transient |= reply.transient
+            turn.waits |= bool(reply.next_message)
         reader = self.browsers.reader(
             chat, self.store.username(chat) if reply.reader is None else reply.reader
         )

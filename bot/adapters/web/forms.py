@@ -14,6 +14,10 @@ def is_in(message: Message) -> bool:
     return any(map(_is_form, message.blocks))
 
 
+def zone_of(message: Message) -> str:
+    return str(next(filter(_is_form, message.blocks))["zone"])
+
+
 def ended(message: Message) -> Message:
     """The form keeps its values, so that an expired dialog loses nothing."""
     blocks = [

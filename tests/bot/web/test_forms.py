@@ -158,6 +158,30 @@ async def test_a_form_stays_if_its_refusal_follows_a_remark(room, monkeypatch) -
     assert form_of(grace.messages[asked["id"]])
 
 
+async def test_a_form_stays_if_another_command_saves_and_then_waits_for_a_message(room) -> None:
+    grace = await with_assignment(room)
+    for username in ("ada", "linus"):
+        student = await room.open(username)
+        await student.say("/submit A1 It is 4.")
+        await student.press("Hand in")
+    piece = await grace.say("/gradenext")
+    asked = await grace.say("/announce")
+    await grace.say("8 Good.", replyTo=piece["id"])
+    assert "saved" in [each["kind"] for each in grace.messages.values() if each["id"] > asked["id"]]
+    assert form_of(grace.messages[asked["id"]])["stage"] == "ended"
+
+
+async def test_a_date_comes_back_if_its_form_names_an_earlier_time_zone(room) -> None:
+    grace = await room.open("grace")
+    asked = await grace.say("/announce")
+    await grace.say("/settings zone=Asia/Tokyo")
+    asked = await submit(grace, asked, text="Hello.", at=DUE)
+    assert column(asked, "error") == {"at": "Your time zone is now Asia/Tokyo. Please check this time."}
+    assert column(asked, "value") == {"text": "Hello.", "at": DUE}
+    assert form_of(asked)["zone"] == "Asia/Tokyo"
+    assert "3 Nov 2037 18:00 JST" in text_of(await submit(grace, asked, text="Hello.", at=DUE))
+
+
 async def test_a_card_that_deletes_has_a_dangerous_button(room) -> None:
     grace = await with_assignment(room)
     for line, weight in (

@@ -1,13 +1,15 @@
 // What the user has entered into forms and not sent yet. `unsent` keeps it over a reload.
 
-import { chat } from "./chat.js";
 import { Store } from "./store.js";
+
+/** @import { FormBlock } from "./protocol.js" */
 
 /**
  * @typedef {object} Filled
  * @property {string} tag of the form's dialog. The next question of that dialog continues with these values
  * @property {boolean} isOpen the user has opened a form that is folded
- * @property {Record<string, {before: string, value: string}>} edits by argument
+ * @property {boolean} [isSent] since its last edit
+ * @property {Record<string, {label: string, before: string, value: string}>} edits by argument
  * @property {import("./uploads.js").Upload[]} files added ones
  * @property {string[]} removed the ids of the dialog's files that are no longer wanted
  */
@@ -28,13 +30,21 @@ export function discardFilled(isObsolete) {
   if (forms.some(isObsolete)) filled.set({ forms: forms.filter((form) => !isObsolete(form)) });
 }
 
-// A form that was sent or saved leaves the chat. So does one whose session has ended, but `unsent` keeps that.
-chat.subscribe((before) => {
-  const { messages, owner, user } = chat.state;
-  const isSameUser = owner === before.owner && user === before.user;
-  if (messages === before.messages || !isSameUser || filled.state.forms.length === 0) return;
-  /** @param {typeof messages} shown */
-  const tagsIn = (shown) => shown.flatMap(({ blocks }) => blocks ?? []).map(({ tag }) => tag);
-  const [earlier, now] = [tagsIn(before.messages), tagsIn(messages)];
-  discardFilled(({ tag }) => earlier.includes(tag) && !now.includes(tag));
-});
+/** @param {import("./protocol.js").Message[]} messages */
+export function formsIn(messages) {
+  const forms = messages.flatMap(({ blocks }) => blocks ?? []).filter(({ kind }) => kind === "Form");
+  return /** @type {FormBlock[]} */ (/** @type {unknown} */ (forms));
+}
+
+/**
+ * The edits as a message, for when their form is gone.
+ * @param {Filled} form
+ * @param {FormBlock} [block] as it was last shown. A typed answer in it is newer than the edit
+ */
+export function asMessage({ edits, files }, block) {
+  const lines = Object.entries(edits).flatMap(([name, { label, before, value }]) => {
+    const isAnswered = block?.fields.some((field) => field.name === name && field.value !== before);
+    return isAnswered || value === before || !value.trim() ? [] : [`${label}: ${value}`];
+  });
+  return { text: lines.join("\n"), files, replyTo: null };
+}

@@ -3,11 +3,11 @@
 import { discardFilled, filled, keepFilled } from "./filled.js";
 import { FormField, unfinishedDates } from "./form_fields.js";
 import { icon } from "./icons.js";
-import { commandLine, outbox } from "./outbox.js";
+import { commandLine, editedForms, outbox } from "./outbox.js";
 import { Spans } from "./spans.js";
 import { useStore } from "./store.js";
 import { _ } from "./texts.js";
-import { html, useEffect, useMemo, useRef, useState } from "./ui.js";
+import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from "./ui.js";
 import { Upload } from "./uploads.js";
 import { loadStyles } from "./viewer/styles.js";
 
@@ -29,10 +29,7 @@ export function Form({ block, controls }) {
   const [takesFocus, setTakesFocus] = useState(isReply);
   const opener = useRef(/** @type {HTMLElement | null} */ (null));
   // A typed answer can lead to a card that lacks the edits. Confirming it would lose them.
-  const hasEdits =
-    entered.files.length + entered.removed.length > 0 ||
-    fields.some((each) => valueIn(each, entered) !== each.value);
-  const isOpen = stage === "asking" || entered.isOpen || (stage === "checking" && hasEdits);
+  const isOpen = stage === "asking" || entered.isOpen || (stage === "checking" && hasEdits(block, entered));
 
   function open() {
     setTakesFocus(true);
@@ -71,6 +68,15 @@ function valueIn({ name, value }, { edits }) {
 }
 
 /**
+ * @param {FormBlock} block
+ * @param {Filled} entered
+ */
+function hasEdits({ fields }, entered) {
+  const hasOtherFiles = entered.files.length + entered.removed.length > 0;
+  return hasOtherFiles || fields.some((each) => valueIn(each, entered) !== each.value);
+}
+
+/**
  * The values that differ from the stored ones, so that a colleague's change of the others stays.
  * @param {FormBlock} block
  * @param {Filled} entered
@@ -96,6 +102,12 @@ function OpenForm({ block, controls, entered, takesFocus, onClose }) {
   const [showsRare, setShowsRare] = useState(rare.some(isEdited));
   const id = `form-${controls.id}`;
   const error = problems[""] ?? block.error;
+
+  const isAtRisk = ["asking", "checking"].includes(stage) && !isSending && hasEdits(block, entered);
+  useLayoutEffect(() => {
+    if (isAtRisk) editedForms.add(id);
+    return () => void editedForms.delete(id);
+  }, [isAtRisk, id]);
 
   useEffect(() => {
     if (!takesFocus && Object.keys(problems).length === 0) return;
@@ -123,7 +135,7 @@ function OpenForm({ block, controls, entered, takesFocus, onClose }) {
       return setProblems({ "": _("You have changed nothing.") });
     event.submitter?.focus(); // the fields are about to be disabled
     const inOrder = [...block.kept, ...words].sort(([a], [b]) => Number(a === last) - Number(b === last));
-    keepFilled([{ ...entered, isOpen: true }]); // a refusal can end the dialog
+    keepFilled([{ ...entered, isOpen: true, isSent: true }]); // a refusal can end the dialog
     controls.send(commandLine([command, ...inOrder]), files);
     sent = { id: controls.id, actions: outbox.state.actions };
   }
@@ -132,18 +144,19 @@ function OpenForm({ block, controls, entered, takesFocus, onClose }) {
   function setFiles(wanted) {
     const removed = attached.filter((file) => !wanted.includes(file)).map(({ state }) => state.id);
     const added = wanted.filter((file) => !attached.includes(file));
-    keepFilled([{ ...entered, removed, files: added }]);
+    keepFilled([{ ...entered, removed, files: added, isSent: false }]);
     for (const file of added) void file.settled.then(() => filled.set({})); // saves its id
   }
 
   /** @param {Field} field */
   function row(field) {
-    const { name } = field;
+    const { name, label } = field;
     const isAnswered = field.kind === "files" ? entered.files.length > 0 : isEdited(field);
     /** @param {string} value */
     function onChange(value) {
       const now = filled.state.forms.find(({ tag }) => tag === block.tag) ?? entered;
-      keepFilled([{ ...now, edits: { ...now.edits, [name]: { before: field.value, value } } }]);
+      const edits = { ...now.edits, [name]: { label, before: field.value, value } };
+      keepFilled([{ ...now, edits, isSent: false }]);
     }
     return html`
       <${FormField} key=${name} id="${id}-${name}" value=${valueIn(field, entered)} onChange=${onChange}

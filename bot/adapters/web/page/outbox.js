@@ -41,6 +41,9 @@ export const outbox = new Store({ items: /** @type {Item[]} */ ([]), actions: 0 
 /** The cards with choices that the bot does not have yet. A typed "yes" would confirm them without these. */
 export const editedCards = new Set();
 
+/** The forms of the open dialog that have unsent edits. A typed answer would go on without these. */
+export const editedForms = new Set();
+
 let isSending = false;
 
 /** @param {string} text */
@@ -61,8 +64,11 @@ export function sendDraft() {
     });
     return draft.set({ problem });
   }
-  if (editedCards.size > 0 && !text.trim().startsWith("/"))
-    return draft.set({ problem: _("Apply or reset your choices first.") });
+  if (!text.trim().startsWith("/")) {
+    if (editedCards.size > 0) return draft.set({ problem: _("Apply or reset your choices first.") });
+    const question = _("Your changes in the form are not sent yet. Send this message without them?");
+    if (editedForms.size > 0 && !confirm(question)) return;
+  }
   const hidden = mayHoldCredentials(text);
   const seen = chat.state.messages.at(-1)?.id;
   const view = endView(draft.state.view ?? beginView());

@@ -6,7 +6,7 @@ import { chat } from "./chat.js";
 import { deleteCopies, leftCopies, saveCopy, setAside, TAB } from "./closed_tabs.js";
 import { discardDraft, draft, EMPTY, isEmpty } from "./draft.js";
 import { decryptJson } from "./encryption.js";
-import { discardFilled, filled, keepFilled } from "./filled.js";
+import { asMessage, discardFilled, filled, formsIn, keepFilled } from "./filled.js";
 import { isSignOut, mayHoldCredentials, outbox, replaceItems } from "./outbox.js";
 import { replaceSaves, resumeSaves, saves } from "./saves.js";
 import { _ } from "./texts.js";
@@ -36,6 +36,7 @@ let reloaded = "";
 let interrupted = null;
 
 export function keepUnsent() {
+  chat.subscribe(noteGoneForms);
   chat.subscribe((before) => {
     const { loaded, user, owner, secret, storageKey } = chat.state;
     if (loaded && !before.loaded) {
@@ -91,6 +92,36 @@ export function keepUnsent() {
       isWaiting || isSaving || (!isSaved && (!isEmpty(draft.state) || filled.state.forms.length > 0));
     if (isAtRisk || files.some(({ state }) => !state.id && !state.error)) event.preventDefault();
   });
+}
+
+/**
+ * A form that was sent or saved leaves the chat. Those of an ended session are set aside instead.
+ * @param {typeof chat.state} before
+ */
+function noteGoneForms(before) {
+  const { messages, owner, user } = chat.state;
+  const isSameUser = owner === before.owner && user === before.user;
+  if (messages === before.messages || !isSameUser || filled.state.forms.length === 0) return;
+  const earlier = formsIn(before.messages);
+  for (const form of filled.state.forms) {
+    const block = earlier.findLast(({ tag }) => tag === form.tag);
+    if (block) giveBackIfGone(form, block);
+  }
+}
+
+/**
+ * Edits that no form shows any longer go into the message box.
+ * @param {import("./filled.js").Filled} form
+ * @param {import("./protocol.js").FormBlock} [block]
+ */
+function giveBackIfGone(form, block) {
+  if (formsIn(chat.state.messages).some(({ tag }) => tag === form.tag)) return;
+  const content = asMessage(form, block);
+  if (!form.isSent && !isEmpty(content)) {
+    resume(content);
+    draft.set({ problem: _("The form is closed. What you had not sent is in the message box.") });
+  }
+  discardFilled(({ tag }) => tag === form.tag);
 }
 
 /** Removes and returns what the user has typed since their last action, ahead of the password field. */
@@ -244,9 +275,13 @@ async function settleCopies() {
     const unsent = await decryptJson({ storageKey, sessionKey }, encrypted).catch(() => null);
     // Meanwhile the user can have changed, or another tab can have taken the copy.
     if (!unsent || !isCurrent({ owner }) || !localStorage.getItem(name)) continue;
-    keepFilled((unsent.forms ?? []).map(withUploads));
+    /** @type {import("./filled.js").Filled[]} */
+    const forms = unsent.forms ?? [];
+    const isSameSession = isCurrent(unsent); // else a form that was on its way has not arrived
+    keepFilled(forms.map((form) => ({ ...withUploads(form), isSent: form.isSent && isSameSession })));
     if (tab === TAB) resume(unsent.draft);
     else takeOver(unsent, savedAt, name === reloaded);
+    if (!(isSameSession && chat.state.more)) for (const form of filled.state.forms) giveBackIfGone(form);
     deleteCopies((copy) => copy.name === name);
   }
 }

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 from playwright.async_api import expect
 
@@ -53,6 +55,7 @@ async def test_an_assignment_is_created_and_changed_with_its_forms(site) -> None
     await expect(grace.replies("Publish the assignment")).to_have_count(1)
     await grace.press("Confirm", "Published Essay 1")
     await expect(grace.button("Edit")).to_have_count(0)
+    await expect(grace.box).to_have_value("")
 
     await grace.say("/changeassignment Essay 1", "Change a published assignment")
     await expect(form.get_by_label("Instructions")).to_have_value(TEXT)
@@ -72,6 +75,10 @@ async def test_edits_outlive_a_typed_answer_and_an_ended_session_for_their_autho
     form, titles = tab.page.locator("form.form"), tab.page.locator(".titles")
     await tab.say("/newassignment Essay 5 2037-11-03", "Create an assignment")
     await form.get_by_label("Title").fill("Unannounced test")
+    tab.page.once("dialog", lambda question: question.dismiss())
+    await tab.send("done")
+    await expect(tab.box).to_have_value("done")
+    tab.page.once("dialog", lambda question: question.accept())
     await tab.send("done")
     await expect(tab.page.locator("form.checking").get_by_label("Title")).to_have_value("Unannounced test")
     await expect(tab.button("Confirm")).to_have_count(0)
@@ -84,3 +91,17 @@ async def test_edits_outlive_a_typed_answer_and_an_ended_session_for_their_autho
         if username == "linus":
             assert "Unannounced" not in await kept_by(tab) + await tab.page.evaluate(FILLED)
     await expect(form.get_by_label("Title")).to_have_value("Unannounced test")
+
+    await tab.page.context.clear_cookies()
+    await tab.send("/whoami")
+    await expect(titles).to_contain_text("Not signed in")
+    await tab.sign_in("grace")
+    await expect(tab.box).to_have_value(re.compile("Title: Unannounced test"))
+
+    await tab.say("/upload notify=no", "Choose a file")
+    await form.get_by_label("Title").fill("Week 1")
+    picker = tab.page.locator(".composer input[type=file][multiple]")
+    await picker.set_input_files({"name": "notes.md", "mimeType": "text/markdown", "buffer": b"# Notes"})
+    tab.page.once("dialog", lambda question: question.accept())
+    await tab.send("")
+    await expect(tab.box).to_have_value("Title: Week 1")
