@@ -1,9 +1,9 @@
 """`python -m tests.pictures [roles|tutor]` makes the pictures in docs/.
 
-`roles` are phone.png and grading.png. `tutor` are browser.png, and chat.png and live-view.png from
-`messages.txt`.
+`roles` are overview.png, phone.png and grading.png. `tutor` are browser.png, and chat.png and
+live-view.png from `messages.txt`.
 
-It plays the messages with the demo course on three nodes, with the tutor and its models, and with the
+`tutor` plays the messages with the demo course on three nodes, with the tutor and its models, and with the
 Telegram bot on the Bot API server of the tests. It needs Chromium, and uses the fonts Roboto and Noto Color
 Emoji if they are installed.
 """
@@ -51,16 +51,9 @@ SETTLE_SECONDS = 5.0
 """Until the bot has set its reactions, or the live view has shown the last write."""
 
 
-async def make_role_pictures(cluster: LocalCluster, folder: Path) -> None:
-    client, accounts = connect(cluster), load_accounts(cluster.folder)
-    try:
-        await load_course(cluster, client, accounts)
-        passwords = {username: account.password for username, account in accounts.items()}
-        async with serving(client, folder / "web") as served:
-            async for name, screenshot in role_pictures(served.url, passwords):
-                save(screenshot, DOCS / name)
-    finally:
-        await client.close()
+async def make_role_pictures(folder: Path) -> None:
+    async for name, screenshot in role_pictures(folder):
+        save(screenshot, DOCS / name)
 
 
 async def make_tutor_pictures(cluster: LocalCluster, folder: Path) -> None:
@@ -94,7 +87,6 @@ async def use_web_chat(page: Page, url: str, password: str) -> None:
     tab = Tab(page, url)
     await page.goto(url)
     await tab.sign_in("amara", password)
-    await tab.shows("Welcome, Amara")
     await tab.say("did my homework arrive", "arrived today")
     await tab.say("how does Raft make split votes rare", "split votes")
     await asyncio.sleep(SETTLE_SECONDS)
@@ -165,18 +157,19 @@ def save(screenshot: bytes, path: Path) -> None:
 
 
 def main() -> None:
-    makers = {"roles": make_role_pictures, "tutor": make_tutor_pictures}
     parser = argparse.ArgumentParser(prog="python -m tests.pictures", description=__doc__)
-    parser.add_argument("only", nargs="?", choices=makers, help="by default, all pictures")
+    parser.add_argument("only", nargs="?", choices=["roles", "tutor"], help="by default, all pictures")
     only = parser.parse_args().only
     if not BROWSER:
         raise SystemExit(MISSING)
-    for kind in [only] if only else makers:
-        with TemporaryDirectory(prefix="pictures-") as name:
+    with TemporaryDirectory(prefix="pictures-") as name:
+        if only != "tutor":
+            asyncio.run(make_role_pictures(Path(name)))
+        if only != "roles":
             cluster = open_or_create(Path(name) / "cluster")
             try:
                 cluster.start(with_tutor=False)
-                asyncio.run(makers[kind](cluster, Path(name)))
+                asyncio.run(make_tutor_pictures(cluster, Path(name)))
             except TranscriptFailed as failure:
                 raise SystemExit(str(failure)) from None
             finally:

@@ -16,6 +16,7 @@ _ALLOWED = {
     "a receipt": re.compile(r"\bS\d+-\d+-\d+-[0-9a-f]+"),
     "the name of a file": re.compile(r"\b[A-Z]\d+[\w-]*\.[a-z]{2,4}\b"),
     "what a user wrote": re.compile(r"“[^”]*”|„[^“]*“"),
+    "a user's question as the title of a row": re.compile(r"^• [^·]*\?(?= · )"),
     "an item that does not exist": re.compile(r"[Tt]here is no [a-z ]+ [A-Z]\d+\b|[A-Z]\d+ gibt es nicht"),
     "a command to type": re.compile(r"/[a-z]+( \w+=)? ?[A-Z]\d+\b"),
     "the form of an id, after a mistyped one": re.compile(

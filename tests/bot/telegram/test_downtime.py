@@ -233,7 +233,10 @@ async def test_work_that_was_sent_before_the_cut_off_is_held_for_an_instructor(
         await grace.hears("1 submission was sent earlier")
         grace.say("/submissions")
         grace.tap(await grace.hears("1 submission was sent earlier"), "Sent earlier")
-        grace.tap(await grace.hears("Ada's Essay, sent in time"), "Accept Ada's Essay as in time")
+        grace.tap(
+            await grace.hears("Ada's Essay · Tue 3 Nov 12:01 UTC · sent in time"),
+            "Accept Ada's Essay as in time",
+        )
         await grace.hears("Accepted Ada's Essay")
     assert len(await submissions(client)) == 1
 
