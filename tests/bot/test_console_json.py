@@ -64,9 +64,9 @@ async def test_a_reply_has_all_that_a_person_would_see(terminal: Terminal) -> No
         "text": "Statistics\n18 of 20",
         "spans": [{"text": "Statistics", "style": "bold"}, {"text": "\n18 of 20", "style": "plain"}],
         "buttons": [
-            {"number": 1, "row": 1, "label": "Open S1", "data": "submissions:S1"},
-            {"number": 2, "row": 1, "label": "Grade", "data": "grade:S1"},
-            {"number": 3, "row": 2, "label": "Back", "data": "pending"},
+            {"number": 1, "row": 1, "label": "Open S1", "data": "submissions:S1", "weight": "plain"},
+            {"number": 2, "row": 1, "label": "Grade", "data": "grade:S1", "weight": "plain"},
+            {"number": 3, "row": 2, "label": "Back", "data": "pending", "weight": "plain"},
         ],
         "files": [
             {

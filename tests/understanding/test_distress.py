@@ -171,7 +171,7 @@ async def test_a_request_with_weak_signs_is_answered_with_one_line_of_help(cours
         assert last_line.startswith((ONE_LINE, GERMAN_LINE))
         assert HELPLINES in last_line
     assert course.asked == [FAINT, WEAK]
-    assert "Clocks on paper, 16 / 20" in await amara.say(WEAK)
+    assert "Clocks on paper · 1 Nov · 16 / 20" in await amara.say(WEAK)
     assert HELPLINES not in await amara.say("what is a quorum?")
 
 

@@ -66,7 +66,7 @@ async def test_a_linked_group_gets_the_news_and_asks_the_tutor_in_its_topics(
     reader.thread = news.thread
     reader.say("Who has notes?")
     question = reader.say(f"@homeroom_bot, when is {assignment} due?")
-    answer = await reader.hears("Due: in 7 days")
+    answer = await reader.hears("Elections is due on")
     assert "Points: 20" in answer.text
     assert answer.thread == news.thread
     sent = [each for each in server.called("sendMessage") if "reply_parameters" in each]
