@@ -144,7 +144,7 @@ async def _in_the_chat(chat: Chat, page: int | None, words: str) -> Reply:
             button(_("CSV file, one row per grade"), "gradebook", LONG),
         ],
         pager=shown.pager,
-        files=() if chat.has_history else await _picture(headline, book, shown.items),
+        files=() if chat.incoming.draws_blocks else await _picture(headline, book, shown.items),
         document=document,
     )
 

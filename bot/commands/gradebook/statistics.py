@@ -105,7 +105,7 @@ async def show_statistics(chat: Chat, values: Values) -> Reply:
         *failed,
         buttons=buttons,
         files=()
-        if chat.has_history
+        if chat.incoming.draws_blocks
         else await histogram(
             f"{assignment.id}-scores.png",
             _("Statistics of {assignment}", assignment=assignment.title),
@@ -244,7 +244,7 @@ def _shares(progress: Progress) -> list[tuple[str, float]]:
 
 
 async def _student_chart(chat: Chat, title: str, progress: Progress) -> tuple[OutgoingFile, ...]:
-    if chat.has_history:  # A page draws the same numbers itself.
+    if chat.incoming.draws_blocks:  # A page draws the same numbers itself.
         return ()
     read, handed_in, score = _shares(progress)
     graded = _share(progress.assignments_graded, progress.assignments)
@@ -256,7 +256,7 @@ async def _student_chart(chat: Chat, title: str, progress: Progress) -> tuple[Ou
 
 
 async def _chart(chat: Chat, title: str, students: Sequence[Progress]) -> tuple[OutgoingFile, ...]:
-    if chat.has_history or not students:
+    if chat.incoming.draws_blocks or not students:
         return ()
     rows = [Bar(student.student_name, _shares(student)) for student in students]
     return await bars(CHART_NAME, title, rows, [_("Read"), _("Handed in"), _("Points")])

@@ -61,7 +61,7 @@ async def inbox(chat: Chat, values: Values) -> Reply:
         return card(nothing, GAPS_HINT, buttons=[menu_button("questions")])
     count = ngettext("{count} unanswered question", "{count} unanswered questions", page.total)
     items = [_item(chat, query) for query in page.items]
-    if chat.has_history:
+    if chat.incoming.draws_blocks:
         replies = [card(count, GAPS_HINT), *items, *(card(each, pager=page.pager) for each in page.place)]
     else:
         hint = _("Reply to one of these messages to answer it.")
@@ -282,7 +282,7 @@ def _item(chat: Chat, query: Query) -> Reply:
 
 def _inbox_card(chat: Chat, query: Query) -> Reply:
     """The console presses buttons by their labels, so there they name the question."""
-    answer = _("Answer") if chat.has_history else _("Answer {query}", query=query.label)
+    answer = _("Answer") if chat.incoming.draws_blocks else _("Answer {query}", query=query.label)
     return card(
         f"{query.pseudonym}, {chat.calendar.relative(_waiting_since(query))}",
         quote(phrases.excerpt(query.text, INBOX_EXCERPT_CHARACTERS)),

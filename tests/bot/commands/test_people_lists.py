@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable
+from dataclasses import replace
 from datetime import timedelta
 
 import pytest
@@ -63,7 +64,7 @@ async def search(chat: Chat, reply: Reply, words: str) -> Reply:
 
 @pytest.mark.slow
 async def test_lists_of_people_are_ordered_by_family_name_and_searched(grace: Chat, chat: Chats) -> None:
-    grace.has_history = True
+    grace.incoming = replace(grace.incoming, draws_blocks=True)
     lists = {
         "pending": {"assignment": "A1"},
         "progress": {},

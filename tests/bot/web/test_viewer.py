@@ -430,7 +430,10 @@ async def test_the_page_shares_a_text_with_the_bot_only_if_it_means_the_same() -
     """They have one translation. The bot's "Close" is "Abschließen", which is wrong for a document."""
     source = "".join(path.read_text("utf-8") for path in PAGE.parents[2].rglob("*.py"))
     shared = {text for text in page_texts() if " " not in text and f'_("{text}")' in source}
-    assert shared == {"Assistants", "Cancel", "Files", "Help", "Open", "Send", "Students"}
+    actions = {"Cancel", "Change", "Clear", "Help", "Open", "Send"}
+    states = {"Changed", "Failed", "New", "Passed", "Published", "Skipped"}
+    labels = {"Assignment", "Assistants", "Course", "Due", "Files", "Formula", "Points", "Students", "Time"}
+    assert shared == actions | states | labels
 
 
 async def test_a_source_opens_at_the_quoted_passage(room: Room) -> None:
