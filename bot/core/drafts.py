@@ -298,7 +298,7 @@ def removal_buttons(command: Command, dialog: Dialog) -> tuple[Button, ...]:
 
 
 def _removal(name: str, data: str) -> Button:
-    return Button(label(_("Remove {name}", name=name)), data)
+    return Button(label(_("Remove {name}", name=name)), data).dangerous
 
 
 def _joined(command: Command, earlier: Dialog, later: Dialog) -> tuple[Dialog, str]:

@@ -444,7 +444,7 @@ async def test_a_question_does_not_wait_behind_hundreds_of_submissions(
     together = [
         int(found[1])
         for text in told
-        if (found := re.match(r"🔔 (\d+) new submissions\nElections: Linus", text))
+        if (found := re.match(r"🔔 (\d+) new submissions\n• Elections · Linus", text))
     ]
     one_by_one = sum(text.startswith("🔔 Linus handed in") for text in told)
     assert sum(together) + one_by_one == 250
