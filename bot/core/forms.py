@@ -123,8 +123,10 @@ class Forms:
 
     def check_zone(self, dialog: Dialog, arg: Arg) -> None:
         """Raises BadValue for a date of a form that was shown before the chat got another time zone."""
-        named, zone = self._conversation.incoming.form_zone, self._conversation.calendar.zone.key
-        if named not in {"", zone} and arg.kind is Kind.DATE and dialog.words.get(arg.name) != arg.none_word:
+        if not (named := self._conversation.incoming.form_zone):
+            return
+        zone = self._conversation.calendar.zone.key
+        if named != zone and arg.kind is Kind.DATE and dialog.words.get(arg.name) != arg.none_word:
             raise BadValue(_("Your time zone is now {name}. Please check this time.", name=zone))
 
     def noted_in(self, dialog: Dialog, reply: Reply) -> Dialog:

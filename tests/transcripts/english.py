@@ -11,8 +11,8 @@ from bot.core.messages import Reply
 from bot.core.richtext import Style
 from tests.bot.catalog import catalog, forms
 
-ARGUMENT = "file: "
-"""Precedes an error in a file. Names of arguments are not translated, but the catalogue has this word."""
+ARGUMENT = re.compile(r"^(file|opens): |^• (assignment|text) · ")
+"""Before an error, and in the help. Names of arguments are not translated, but the catalogue has these."""
 
 
 class English:
@@ -47,7 +47,7 @@ def _parts(reply: Reply, questions: Collection[str]) -> Iterator[str]:
     spans = (span for span in reply.text.spans if span.style is not Style.QUOTE)
     ours = "".join("…" if span.text in questions else span.text for span in spans)
     ours = re.sub(r"„[^“]*“", "„…“", ours)
-    for line in (each.strip().removeprefix(ARGUMENT) for each in ours.splitlines()):
+    for line in (ARGUMENT.sub("", each.strip()) for each in ours.splitlines()):
         yield line
         # A bell, a name or an id may stand before a sentence, and a list may hold several.
         yield from (part.strip() for part in re.split(r"^[🔔•]| · |: |; |, |\(|\)", line) if part.strip())
