@@ -51,6 +51,8 @@ GIVEN_UP_SECONDS = 30.0
 """After this time, a proxy or a page may have taken its request to another process."""
 FIELD_WAIT_SECONDS = 15.0
 """For so long, a page is believed that the content of a field has waited to be sent."""
+RETRY_SECONDS = 15.0
+"""Within this time, a page repeats a field that the nodes did not answer."""
 PAUSE_SECONDS = 5
 PRESS_CHARACTERS_MAX = 200
 VIEW_REQUESTS_MAX = 16
@@ -76,8 +78,8 @@ class ChatRoutes:
         self._wrong_for_user = Rate(limits.WRONG_PASSWORDS_FOR_USER_MAX, adapter.clock)
         self._to_repeat = RecentValues[tuple[int, float]](adapter.clock)
         """By chat: the hash and the time of a message that the page has to repeat."""
-        self._unsaved_since = RecentValues[float](adapter.clock)
-        """By chat: when the nodes first gave no answer to one of its fields."""
+        self._outages = RecentValues[tuple[float, float]](adapter.clock)
+        """By chat: from when until when the nodes last gave no answer to its fields."""
 
     def add_to(self, routes: web.RouteTableDef) -> None:
         routes.get("/api/chat", allow_head=False)(self._snapshot)
@@ -211,7 +213,7 @@ class ChatRoutes:
                         raise limits.too_busy()
                     result = task.result()
                     if result and result.get("repeats"):
-                        self._unsaved_since[chat] = self._unsaved_since.get(chat, sent_at)
+                        self._outages[chat] = (self._unsaved_since(chat, sent_at), self._adapter.clock())
                     fields = {"result": result} if "line" in body else {}
                     break
         except TimeoutError:
@@ -235,8 +237,13 @@ class ChatRoutes:
 
     def _entered_at(self, chat: str, body: Json, sent_at: float) -> float:
         """A field waits while the user types, behind other fields, and for nodes that do not answer."""
-        believed = sent_at - min(sent_at, self._unsaved_since.get(chat, sent_at)) + FIELD_WAIT_SECONDS
+        believed = sent_at - self._unsaved_since(chat, sent_at) + FIELD_WAIT_SECONDS
         return sent_at - max(0, min(field_of(body, "waitedMs", 0), 1000 * believed)) / 1000
+
+    def _unsaved_since(self, chat: str, sent_at: float) -> float:
+        """An outage that is over gives later answers no time."""
+        began, ended = self._outages.get(chat, (sent_at, sent_at))
+        return min(began, sent_at) if sent_at <= ended + RETRY_SECONDS else sent_at
 
     def _refuse_copy(self, request: web.Request, state: ChatState, request_id: str) -> None:
         """Another tab of the same browser has the new cookie when it tries again."""

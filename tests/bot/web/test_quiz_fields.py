@@ -103,6 +103,9 @@ async def test_an_answer_is_dated_back_by_the_wait_that_the_server_can_believe(r
     assert made[0] <= time.time() - 10
     # While the nodes do not answer, the limit stays where it was.
     assert made[1:] == pytest.approx([made[0] - 5] * 2, abs=1)
+    room.ahead_seconds += 60
+    await send(ada, page, 3, "field=essay Why", waitedMs=3_600_000)
+    assert made[-1] >= made[0] + 65, "an earlier outage gives no time"
 
 
 async def test_a_quiz_that_has_changed_is_not_handed_in_unseen(room) -> None:
