@@ -90,7 +90,8 @@ def grades_table(book: Gradebook) -> tuple[list[list[str]], list[str]]:
     for student in users_in_order(book.students):
         grades = [book.grades.get((student.username, each.id)) for each in assignments]
         name = f"{student.display_name} ({student.username})"
-        rows.append([name, total_text(book, student.username), *map(score_with_draft_mark, grades)])
+        mark = "*" if any(grade and not grade.released for grade in grades) else ""
+        rows.append([name, total_text(book, student.username) + mark, *map(score_with_draft_mark, grades)])
     return rows, drafts_included(sum(not grade.released for grade in book.grades.values()))
 
 

@@ -22,11 +22,10 @@ from bot.commands.grading.team_grades import recipients_in, team_grades
 from bot.commands.routing import menu_button
 from bot.commands.submissions.submissions import grade_of
 from bot.core import phrases
-from bot.core.blocks import Badge, Listing, Row, Tone, facts, rearranged
+from bot.core.blocks import facts
 from bot.core.command import MAY_RELEASE, Arg, BadValue, Choice, Values
-from bot.core.i18n import N_, _, ngettext
+from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import Reply
-from bot.core.richtext import Content
 from bot.replies import card, previewed, saved_card
 from bot.replies.grade_lines import grade_details, grade_points
 
@@ -63,17 +62,11 @@ async def preview_release(chat: Chat, values: Values) -> Reply | None:
             assignment=assignment.label,
         ),
         _("The students are notified and see their points and feedback."),
-        *([_not_graded(ungraded)] if ungraded else []),
+        *unless_zero(
+            "{count} submission is not graded yet.", "{count} submissions are not graded yet.", ungraded
+        ),
         *warnings,
     )
-
-
-def _not_graded(count: int) -> Content:
-    sentence = ngettext(
-        "{count} submission is not graded yet.", "{count} submissions are not graded yet.", count
-    )
-    warning = Badge(_("{count} not graded", count=count), Tone.WARNING)
-    return rearranged(sentence, in_page=[Listing([Row(_("Other submissions"), badge=warning)])])
 
 
 async def _assignment_choices(chat: Chat, values: Values) -> list[Choice]:

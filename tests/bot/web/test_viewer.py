@@ -543,7 +543,7 @@ async def test_the_gradebook_is_a_table_only_for_staff(room: Room) -> None:
     assert [row[0] for row in rows] == ["Student", "Ada (ada)", "Edsger (edsger)", "Linus (linus)"]
     assert [(row[1], row[rows[0].index("Sorting (20)")]) for row in rows[:2]] == [
         ("Total", "Sorting (20)"),
-        ("17 / 20", "17*"),
+        ("17 / 20*", "17*"),
     ]
     assert "draft" in response["notes"][0]
     with pytest.raises(Refused, match="403"):

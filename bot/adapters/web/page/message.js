@@ -28,7 +28,8 @@ function looseButtons({ buttons, blocks }) {
   const shown = new Set(buttonsIn(blocks).map(({ data }) => data));
   const rows = buttons
     .map((row) => row.filter(({ data }) => !shown.has(data)))
-    .filter((row) => row.length > 0);
+    .filter((row) => row.length > 0)
+    .sort((a, b) => Number(isPager(b)) - Number(isPager(a))); // next to "Page 1 of 2"
   /** @type {Message["buttons"]} */
   const joined = [];
   for (const [n, row] of rows.entries()) {
