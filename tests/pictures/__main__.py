@@ -21,7 +21,7 @@ from tempfile import TemporaryDirectory
 from threading import Thread
 
 from PIL import Image
-from playwright.async_api import Page, async_playwright
+from playwright.async_api import Page, async_playwright, expect
 
 from bench.browser import BROWSER, MISSING, launch_options
 from bench.cluster import connect
@@ -40,7 +40,7 @@ from lms_cluster.watch.server import WatchServer
 from tests.bot.telegram.chatting import Chatting
 from tests.bot.telegram.running import running
 from tests.bot.telegram.stage import TelegramStage
-from tests.bot.web.browser.tabs import Tab
+from tests.bot.web.browser.tabs import SECONDS_MAX, Tab
 from tests.bot.web.serving import serving
 from tests.docs.pages import DOCS
 from tests.pictures.chat import RecordingServer, chat_page
@@ -84,6 +84,7 @@ async def make_tutor_pictures(cluster: LocalCluster, folder: Path) -> None:
 
 
 async def use_web_chat(page: Page, url: str, password: str) -> None:
+    expect.set_options(timeout=SECONDS_MAX * 1000)
     tab = Tab(page, url)
     await page.goto(url)
     await tab.sign_in("amara", password)

@@ -128,7 +128,12 @@ function arrive(isOwn) {
   const data = address.replace("/", ":");
   let at = isOwn && address ? messages.findLastIndex(({ openedBy }) => openedBy === data) : -1;
   while (at > 0 && messages[at - 1].openedBy === data) at -= 1;
-  navigation.set({ isCovered: false, arrival: { reply: messages[at] } });
+  // The chat's own place is where the user left it for a list, such as a quiz or a form.
+  const left = messages.findLast(
+    ({ openedBy, kind }) => kind !== "notification" && !addressOf(openedBy ?? ""),
+  );
+  const reply = address === CHAT && left !== messages.at(-1) ? left : messages[at];
+  navigation.set({ isCovered: false, arrival: { reply } });
   if (!user) return;
   rewriteAddress();
   if (at >= 0 || secret || !addressOf(data)) return;

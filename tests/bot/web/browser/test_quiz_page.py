@@ -75,6 +75,12 @@ async def test_answers_are_saved_changed_and_handed_in_as_shown(site) -> None:
     await expect(essay.get_by_role("textbox")).to_have_value(ESSAY)
     await expect(one.get_by_role("radio").last).to_be_checked()
 
+    # Back returns from a list to the quiz.
+    await ada.place("Grades").click()
+    await expect(await ada.shows("no grades")).to_be_in_viewport()
+    await ada.page.go_back()
+    await expect(one).to_be_in_viewport()
+
     # Another device changes answers, which this page neither overwrites nor hands in unseen.
     other = await site.other("ada")
     await other.say("/quiz Raft")
