@@ -50,9 +50,9 @@ _LATER = re.compile(r"(\d+) (hour|day)s? later")
 _RANDOM = re.compile(
     r"(?<=/start join-)\w{10}|(?<=/join )\w{10}\b|"
     r"(?<=/start )[A-Za-z0-9_-]{16,}|(?<=\d-)[0-9a-f]{16}\b"
-    r"|[\d.,]+ [MG]B(?= of disk free)|/\S+(?=/backups/)"
+    r"|(?<=Free disk: )[\d.,]+ [MG]B|/\S+(?=/backups/)"
 )
-_ENTRY = re.compile(r"(?<=\bentry )\d+|(?<=committed up to )\d+")
+_ENTRY = re.compile(r"(?<=\bentry )\d+|(?<=Applied: )\d+|(?<=Committed: )\d+|(?<=Last entry: )\d+")
 
 
 def transcript_of(page: Path) -> Path:

@@ -336,7 +336,7 @@ async def test_one_command_reconnects_the_class_and_no_namesake(
     assert "/reconnect" in await arrive(ada | {"sub": "new ada"})
     assert "has a new id: 1" in text_of(await root.say("/status"))
     shown = text_of(await root.say("/reconnect"))
-    assert ("Reconnect 2 university accounts?" in shown, "Root (root)" in shown) == (True, True)
+    assert ("Reconnect 2 university accounts?" in shown, "• Root · root" in shown) == (True, True)
     assert "/reconnect" in await arrive(ada | {"sub": "new ada"})
     assert "2 people can sign in again" in text_of(await root.press("Confirm"))
     assert "has a new id" not in text_of(await root.say("/status"))
