@@ -3,6 +3,7 @@ the links to it and its first pages."""
 
 from __future__ import annotations
 
+import json
 import posixpath
 import re
 import unicodedata
@@ -18,6 +19,7 @@ from bot.course_folder.first_pages import MARKUP_BYTES_MAX, first_pages
 from bot.course_folder.folder import FolderFile
 from documents.errors import CannotCheck
 from documents.formats import Format, format_of
+from documents.hidden.conditions import SOLUTION
 from documents.student_copy import student_file
 
 TITLE_LINES = 6
@@ -40,6 +42,8 @@ _SOLUTIONS = (
     r"|corriges?|gabarito|uitwerking(?:en)?|answer ?keys?|(?:model|sample) ?answers?"
     r"|(?:mark|marking) ?(?:scheme|guide)s?|erwartungshorizont"
 )
+_SOLUTION_WORDS = rf"(?:{SOLUTION}|{_SOLUTIONS}|lsg)"
+"""The words for it in names and headings: those of markers, and their compounds."""
 _EXAMS = (
     r"(?:final|midterm|mock|practice|sample|past|old|makeup)?(?:exams?|examen|examination|mid ?terms?)"
     r"|\w*klausur(?:en)?|prue?fung(?:en)?|tentamen|resit|quiz(?:zes)?"
@@ -51,8 +55,8 @@ _TERM = (
 _WORD = re.compile(r"HW|PS(?!et|ET)|[A-Z]+(?![a-z])|[A-Z]?[a-z]+|\d+")
 _TASK = any_of(TASKS, r"^[aq] \d+")
 _SOLUTION = any_of(
-    _SOLUTIONS,
-    r"solution\w+|\w*solns?|sols?|slns?|lsg|\w*answers|answer|ans|antworten|respuestas|solved",
+    _SOLUTION_WORDS,
+    r"solution\w+|\w*solns?|sols?|slns?|\w*answers|ans|solved",
     rf"{TASKS}(?:sols?|ans|answer|keys?|solved)|(?:sols?|key){TASKS}",
     rf"(?:{TASKS}|grading|^[aq])(?: \w+)? keys?(?: \d+)?$|^(?:\d+ )?keys?(?: {TASKS})?(?: \d+)?$",
 )
@@ -123,13 +127,31 @@ _NO_ANSWER = re.compile(
     r"#|[\W_]*$|\W*(?:\w|\d+)[.)] |.*\b(?:your|here|todo|hier)\b|\W*(?:problem|exercise|question|part)\b",
     re.I,
 )
-_EXERCISE = re.compile(r"\b(?:exercise|challenge|aufgabe)", re.IGNORECASE)
+_EXERCISE = re.compile(
+    r"\b(?:exerc[ií][sc]|challenge|(?:haus)?aufgabe|(?:ü|ue)bung|ejercicio|esercizi|opgave|oefening|oppgave"
+    r"|zadani[ae]|упражнени|задач|练习|习题|演習)",
+    re.IGNORECASE,
+)
+_EXERCISE_LINE = re.compile(rf"[\W\d_]*+(?:begin\W)?(?:{_EXERCISE.pattern})|{_PROBLEM.pattern}", re.I)
+_EXERCISES = rf"(?:(?:{_EXERCISE.pattern})\w*|{TASKS})"
+_NUMBERS = r"(?: (?:\d+[a-z]?|[a-z]|[ivx]+))*"
+_SOLUTION_HEADING = re.compile(
+    rf"(?:(?:\d+|[a-z]|[ivx]+|appendix|annexe|anhang|suggested|model|sample|worked|{_EXERCISES}) ){{0,5}}"
+    rf"{_SOLUTION_WORDS}(?:(?: \w{{1,5}}){{0,2}} {_EXERCISES})?{_NUMBERS}"
+)
+"""Such as "Corrigés", "Lösung 2" or "Answers to the exercises", in lower case and without punctuation."""
+_PLACEHOLDER = re.compile(r"\W*+(?:(?:\w+ )?your (?:answer|solution|code)(?: goes)? here|todo)?[\W_]*+", re.I)
 _SOLUTION_LABEL = r"(?:Solution|Lösung)\b(?! [a-z])"
 _BEFORE_SOLVED_CELL = re.compile(rf'(?i:{_EXERCISE.pattern})|"[#* ]*+{_SOLUTION_LABEL}')
 """A word for an exercise, or a line of a notebook that announces a solution."""
 _FOLDED_CELL = re.compile(r'"source_hidden": ?true')
-_HEADING = re.compile(r'^[ >"]*+#{1,6} (.*)|<h[1-6]\b[^<>]*+>([^<]*+)', re.MULTILINE)
-"""A heading in Markdown, in a line of a notebook, or in HTML."""
+_HEADING = re.compile(
+    r"^[ >]*+#{1,6} (.*)|<h[1-6]\b[^<>]*+>(?:<[^<>/]*+>)*+([^<]*+)"
+    r"|\\(?:chapter|(?:sub)*section)\*?\{([^{}]*+)",
+    re.MULTILINE,
+)
+"""A heading in Markdown, HTML or LaTeX."""
+_WITH_HEADINGS = frozenset({Format.MARKDOWN, Format.NOTEBOOK, Format.HTML, Format.LATEX})
 
 
 def reasons_to_hold_back(
@@ -140,7 +162,7 @@ def reasons_to_hold_back(
     Call it in a thread.
     """
     siblings = {_sibling_key(path): path for path in paths}
-    reasons = {file: _by_path(file.path) or _by_sibling(file.path, siblings) for file in files}
+    reasons = {file: reason_in_path(file.path) or _by_sibling(file.path, siblings) for file in files}
     found = {file.path: reason for file, reason in reasons.items() if reason}
     return found | reasons_in_content(file for file in reasons if file.path not in found)
 
@@ -160,7 +182,7 @@ def is_solution(path: str) -> bool:
 
 def is_private(path: str) -> bool:
     """Whether the names in the path suggest that students must not get it by accident."""
-    return bool(_by_path(PurePosixPath(path)))
+    return bool(reason_in_path(PurePosixPath(path)))
 
 
 def words_of(text: str) -> str:
@@ -178,7 +200,8 @@ def _names_solution(words: str) -> bool:
     return bool(_SOLUTION.search(_NO_SOLUTION.sub("other", words)))
 
 
-def _by_path(path: PurePosixPath) -> str:
+def reason_in_path(path: PurePosixPath) -> str:
+    """A sentence if its name or its folder is doubtful; otherwise empty."""
     name = words_of(_stem(path.name))
     is_document = format_of(path.name) not in {None, Format.CODE, Format.CSV, Format.TEXT}
     may_be_exam = not _ABOUT_EXAMS.search(name)
@@ -258,25 +281,48 @@ def _by_quiz_answers(file: FolderFile) -> str:
 def _by_solved_exercise(file: FolderFile) -> str:
     """A lesson can have solutions on any page, which its author shows or only folds."""
     format_ = format_of(file.path.name)
-    if format_ not in {Format.MARKDOWN, Format.NOTEBOOK, Format.HTML} or file.size > MARKUP_BYTES_MAX:
+    if format_ not in _WITH_HEADINGS or file.size > MARKUP_BYTES_MAX:
         return ""
     with suppress(CannotCheck):  # students cannot download such a file
         # Filtering is slow, and few files need it.
-        if _solves_exercise(file.read()) and _solves_exercise(student_file(format_, file.read()).content):
-            return _("An exercise in it seems to be followed by its solution.")
+        if _solved_exercise(file.path, file.read()):
+            return _solved_exercise(file.path, student_file(format_, file.read()).content)
     return ""
 
 
-def _solves_exercise(content: bytes) -> bool:
-    text = content.decode(errors="replace")
-    exercise = _BEFORE_SOLVED_CELL.search(text)
-    if exercise and _FOLDED_CELL.search(text, exercise.end()):
-        return True
-    headings = ("".join(each) for each in _HEADING.findall(text))
-    return any(
+def _solved_exercise(path: PurePosixPath, content: bytes) -> str:
+    source = content.decode(errors="replace")
+    text = _text_of_cells(source) if format_of(path.name) is Format.NOTEBOOK else source
+    found = list(_HEADING.finditer(text))
+    headings = ["".join(each.groups("")) for each in found]
+    if any(map(_EXERCISE.search, headings)) or any(map(_EXERCISE_LINE.match, text.splitlines())):
+        ends = [*(each.start() for each in found), len(text)][1:]
+        for heading, match, end in zip(headings, found, ends, strict=True):
+            if _heads_solutions(heading, text[match.end() : end]):
+                words = shorten(heading.strip("#*_ \r\n"), QUOTE_CHARACTERS_MAX)
+                return _("It has exercises, and its section “{words}” may solve them.", words=words)
+    exercise = _BEFORE_SOLVED_CELL.search(source)
+    if (exercise and _FOLDED_CELL.search(source, exercise.end())) or any(
         _EXERCISE.search(heading) and re.match(_SOLUTION_LABEL, following)
         for heading, following in pairwise(headings)
-    )
+    ):
+        return _("An exercise in it seems to be followed by its solution.")
+    return ""
+
+
+def _text_of_cells(notebook: str) -> str:
+    try:
+        return "\n".join("".join(cell.get("source", "")) for cell in json.loads(notebook)["cells"])
+    except (ValueError, LookupError, TypeError, AttributeError, RecursionError):
+        return re.sub(r'(?m)^ *+"', "", notebook)
+
+
+def _heads_solutions(heading: str, section: str) -> bool:
+    """Whether the heading says only "solution", and is not above a mere request for the student's own."""
+    plain = unicodedata.normalize("NFC", re.sub(r"\{#[^{}]*+\}|<[^<>]*+>", "", heading[:300])).lower()
+    if not _SOLUTION_HEADING.fullmatch(" ".join(re.findall(r"[^\W_]+", plain))):
+        return False
+    return not (re.search(r"\w", section) and _PLACEHOLDER.fullmatch(section))
 
 
 def _by_content(path: PurePosixPath, text: str | None) -> str:

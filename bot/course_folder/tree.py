@@ -13,6 +13,7 @@ from bot.core.phrases import shorten
 from bot.core.references import plain_titles
 from bot.course_folder.answers import CHOOSE, Answer, Target, Verb, named_by
 from bot.course_folder.folder import natural_order
+from bot.course_folder.held_back import reason_in_path
 from bot.course_folder.kinds import SIDE_KINDS, Kind, kind_of
 from bot.course_folder.lines import Line, Section
 from bot.course_folder.steps import Plan
@@ -60,6 +61,8 @@ class TreeFile(NamedTuple):
     group_publishes: bool
     is_decided: bool
     """Whether an answer about this very file applies."""
+    is_unchecked: bool = False
+    """Held for its path alone. Nobody has seen what is inside, so its first tick only has it screened."""
 
     @property
     def is_ticked(self) -> bool:
@@ -97,6 +100,10 @@ def tree_of(plan: Plan, targets: Sequence[Target]) -> list[TreeFile]:
         state, detail = state_of(name)
         is_shown = path in embedder.shown_in and path not in embedder.material_paths
         is_part = (is_shown or path in screening.parts) and state is not State.HELD
+        number = 0 if name in waiting else numbers.get(name, 0)
+        is_unchosen = state is State.PRIVATE and number and not (is_part or screening.is_decided(name))
+        if doubt := reason_in_path(path) if is_unchosen else "":
+            state, detail = State.HELD, f"{doubt} {_('Tick it to have its content checked.')}"
         is_ordinary = group and group.kind not in SIDE_KINDS and not screening.is_decided(name)
         may_be_task = kind_of(path, ()) in _MAY_BE_TASKS and not (
             is_part or path in embedder.assignment_paths
@@ -106,13 +113,14 @@ def tree_of(plan: Plan, targets: Sequence[Target]) -> list[TreeFile]:
                 name,
                 state.value,
                 detail,
-                0 if name in waiting else numbers.get(name, 0),
+                number,
                 _reach(path) if is_ordinary and state is not State.HELD else OWN_TICK,
                 is_part,
                 tasks.get(name, "possible" if may_be_task else ""),
                 group.key if group else "",
                 group is not None and choices.choice(group).publishes,
                 screening.is_decided(name),
+                bool(doubt),
             )
         )
     return list(_with_unticked_folders(files))
@@ -187,7 +195,8 @@ def with_ticks(
     for file, is_on in wanted.items():
         follows_group = file.group in groups and not file.is_decided
         if file.state == State.HELD:
-            new.append(Answer(Verb.PUBLISH if is_on else Verb.PRIVATE, file.path))
+            yes = CHOOSE if file.is_unchecked else Verb.PUBLISH
+            new.append(Answer(yes if is_on else Verb.PRIVATE, file.path))
         elif is_on != (groups[file.group] if follows_group else file.is_ticked):
             new.append(Answer(CHOOSE if is_on else Verb.PRIVATE, file.path))
     repeated = set(new)

@@ -148,7 +148,8 @@ def list_card(review: Review, targets: Sequence[Target], page: int) -> Reply:
 
 def _left_out(review: Review) -> OutgoingFile:
     """Names the files that the list only counts."""
-    private = (f"{each.path}: {each.detail}\n" for each in review.files if each.state == State.PRIVATE)
+    counted = (each for each in review.files if each.state == State.PRIVATE or each.is_unchecked)
+    private = (f"{each.path}: {each.detail}\n" for each in counted)
     return OutgoingFile("left-out.txt", "text/plain", "".join(private).encode())
 
 

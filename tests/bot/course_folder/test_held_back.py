@@ -136,3 +136,23 @@ def test_a_page_can_name_files_as_solutions() -> None:
 def test_a_pdf_that_takes_too_long_is_held_back(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(first_pages, "SECONDS_MAX", 0)
     assert reasons({"a.pdf": b"%PDF-slow"}) == {"a.pdf": "Its first page could not be checked."}
+
+
+@pytest.mark.slow
+def test_a_section_of_solutions_counts_anywhere_in_a_file_with_exercises() -> None:
+    lesson = "# Gradients\n\n" + "Some text.\n\n" * 30
+    sheet = lesson + "### Exercice\n\nDérivez.\n\n## Le modèle\n\nUne droite.\n\n"
+    headings = ["Corrigés", "Lösungen zu den Aufgaben", "5. Soluciones", "Answers to the exercises", "Ответы"]
+    files = {f"{place}.md": f"{sheet}## {each}\n\n2x" for place, each in enumerate(headings)}
+    cell = {"cell_type": "markdown", "metadata": {}, "source": f"{sheet}## Corrigés\n### Gradient\n2x"}
+    files["a.ipynb"] = json.dumps({"nbformat": 4, "metadata": {}, "cells": [cell]})
+    files["b.tex"] = "\\section{Exercices}\nDérivez.\n\\section*{Corrigé 1}\n2x"
+    harmless = {
+        "c.md": f"{lesson}## Solutions\n\nSalt dissolves in water.",
+        "d.md": f"{sheet}## Solutions of linear equations\n\nThere is one.",
+        "e.md": f"{sheet}## Answer\n\n*Your answer here*",
+    }
+    assert reasons(files | harmless) == {
+        path: f"It has exercises, and its section “{heading}” may solve them."
+        for path, heading in zip(files, [*headings, "Corrigés", "Corrigé 1"], strict=True)
+    }

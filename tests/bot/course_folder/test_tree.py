@@ -40,7 +40,7 @@ async def ticked(chat: Chat, files: Files, *rounds: str) -> Plan:
 async def test_only_its_own_tick_releases_a_file_that_is_held_back(chat: Chats) -> None:
     grace, ada = await chat("grace"), await chat("ada")
     files = texts("notes/a.md misc/b.md misc/b-solution.md misc/c.cfg misc/old/d.md more/e.md more/exam.md")
-    # Nobody has seen a reason for the exam yet, so its first tick only has it screened.
+    # Nobody has seen what is inside the exam yet, so its first tick only has it screened.
     plan = await ticked(
         grace, files, "tick misc/\ntick more/exam.md", "tick misc/\nuntick notes/\ntick notes/"
     )
@@ -59,6 +59,19 @@ async def test_only_its_own_tick_releases_a_file_that_is_held_back(chat: Chats) 
         "private",
     ]
     assert (await planned(grace, files | texts("more/i.md"), asks=True)).changes == []
+
+
+async def test_an_unchosen_file_shows_the_reason_that_follows_from_its_path(chat: Chats) -> None:
+    grace, ada = await chat("grace"), await chat("ada")
+    files = texts("notes/a.md Corrigés/b.md")
+    plan = await planned(grace, files, asks=True)
+    held = tree_of(plan, targets_of(plan))[0]
+    assert (held.path, held.state) == ("Corrigés/b.md", "held")
+    assert held.detail.startswith("It is in the folder “Corrigés”.")
+    await ticked(grace, files, "tick Corrigés/", "tick Corrigés/b.md")
+    assert await published(ada) == {"a.md"}
+    await ticked(grace, files, "tick Corrigés/b.md", "tick Corrigés/b.md")
+    assert await published(ada) == {"a.md", "b.md"}
 
 
 async def test_a_tick_changes_neither_another_week_nor_a_file_that_is_kept_private(chat: Chats) -> None:
