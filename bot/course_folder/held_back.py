@@ -146,7 +146,7 @@ _BEFORE_SOLVED_CELL = re.compile(rf'(?i:{_EXERCISE.pattern})|"[#* ]*+{_SOLUTION_
 """A word for an exercise, or a line of a notebook that announces a solution."""
 _FOLDED_CELL = re.compile(r'"source_hidden": ?true')
 _HEADING = re.compile(
-    r"^[ >]*+#{1,6} (.*)|<h[1-6]\b[^<>]*+>(?:<[^<>/]*+>)*+([^<]*+)"
+    r"^[ >]*+#{1,6} (.*)|<h[1-6]\b[^<>]*+>(?>(?:<[^<>/]*+>)*)([^<]*+)"
     r"|\\(?:chapter|(?:sub)*section)\*?\{([^{}]*+)",
     re.MULTILINE,
 )

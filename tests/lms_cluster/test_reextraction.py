@@ -204,7 +204,7 @@ def test_instructors_get_one_list_and_quotes_of_hidden_parts_become_outdated(cou
     notice = notification(_event(event), Calendar(time_of_day, ZoneInfo("UTC")))
     assert notice is not None
     assert "2 materials have comments" in notice.text.plain
-    assert notice.text.plain.endswith("\nSyllabus\nSyllabus")
+    assert notice.text.plain.endswith("\n• Syllabus\n• Syllabus")
     assert course.events("ann", f"{index + 1}.0") == []
     assert course.one("ann", lms.KIND_QUERY, query).query.answers[0].outdated
 
