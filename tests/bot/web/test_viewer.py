@@ -541,10 +541,9 @@ async def test_the_gradebook_is_a_table_only_for_staff(room: Room) -> None:
     response = await content(room.grace, **document)
     rows = [[*map(words, row["children"])] for row in every(response["view"], "row")]
     assert [row[0] for row in rows] == ["Student", "Ada (ada)", "Edsger (edsger)", "Linus (linus)"]
-    assert [(row[1], row[rows[0].index("Sorting (20)")]) for row in rows[:2]] == [
-        ("Total", "Sorting (20)"),
-        ("17 / 20*", "17*"),
-    ]
+    # Earlier tests have left assignments with the same title.
+    newest = max(at for at, title in enumerate(rows[0]) if title == "Sorting (20)")
+    assert (rows[0][1], rows[1][1], rows[1][newest]) == ("Total", "17 / 20*", "17*")
     assert "draft" in response["notes"][0]
     with pytest.raises(Refused, match="403"):
         await content(room.linus, **document)
