@@ -55,6 +55,9 @@ PIECE_SECONDS = 0.15
 """A reply that is being written is sent at most so often."""
 QUIET_SECONDS = 2.0
 STOP_SECONDS = 8.0
+RUSH_MESSAGES = 4
+"""While the core handles more at once, work that can wait does."""
+RUSH_CHECK_SECONDS = 1.0
 PICTURE_TYPES = frozenset({"image/png", "image/jpeg", "image/gif", "image/webp"})
 
 _PLAIN_CALL = re.compile(r"[a-z]+(:[A-Z][0-9]{1,9})?")
@@ -157,6 +160,13 @@ class WebAdapter:
     def running(self, chat: str) -> asyncio.Task[Json | None] | None:
         """The task that handles a message of the chat now."""
         return self._running.get(chat)
+
+    async def after_rush(self, seconds_max: float) -> None:
+        """Returns when few messages are being handled, or after `seconds_max`."""
+        with suppress(TimeoutError):
+            async with asyncio.timeout(seconds_max):
+                while len(self._running) > RUSH_MESSAGES:  # noqa: ASYNC110 -- an event would wake all at once
+                    await asyncio.sleep(RUSH_CHECK_SECONDS)
 
     def asked_secret(self, state: ChatState) -> str:
         """ "current" or "new" if the bot waits for a password; otherwise empty."""

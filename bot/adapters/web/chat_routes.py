@@ -164,6 +164,8 @@ class ChatRoutes:
 
     async def _overview(self, request: web.Request) -> web.Response:
         """Without a read, the chat's event stream is what notices the end of the session."""
+        if "fresh" not in request.query and self._adapter.overviews.has(browser_of(request).chat):
+            await self._adapter.after_rush(POLL_SECONDS)
         chat = signed_in(request)
         try:
             overview = await self._adapter.overviews.read(chat, is_fresh="fresh" in request.query)

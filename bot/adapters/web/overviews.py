@@ -71,6 +71,9 @@ class Overviews:
             "seconds": None if left is None else max(SECONDS_MIN, left),
         }
 
+    def has(self, chat: str) -> bool:
+        return chat in self._entries
+
     def version(self, chat: str) -> int:
         """Changes with the chat's overview. 0 while none is kept."""
         if (entry := self._entries.get(chat)) is None:

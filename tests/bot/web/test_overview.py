@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import re
 from pathlib import Path
 
@@ -51,6 +52,20 @@ def reads(monkeypatch) -> list[tuple[str, str]]:
 
     monkeypatch.setattr(Calls, "_get", counting)
     return found
+
+
+@pytest.mark.slow
+async def test_an_update_waits_for_a_rush_of_messages_and_a_reload_does_not(room, monkeypatch) -> None:
+    ada = await room.open("ada")
+    monkeypatch.setattr("bot.adapters.web.adapter.RUSH_CHECK_SECONDS", 0.01)
+    monkeypatch.setattr("bot.adapters.web.adapter.RUSH_MESSAGES", -1)
+    first = await overview(ada)
+    update = asyncio.create_task(overview(ada))
+    for _reload in range(3):
+        await ada.request("GET", "api/overview?fresh=1")
+    assert not update.done()
+    monkeypatch.setattr("bot.adapters.web.adapter.RUSH_MESSAGES", 4)
+    assert text_of(await update) == text_of(first)
 
 
 @pytest.mark.slow
