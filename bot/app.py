@@ -101,6 +101,7 @@ async def run_adapter(
     passwords: Mapping[str, str] | None = None,
     with_engine: Callable[[Engine], None] = lambda engine: None,
     keeper: RecordKeeper | None = None,
+    after_another: bool = False,
 ) -> None:
     """Run the adapter until it ends. Raises what `adapter.run` raises.
 
@@ -108,9 +109,10 @@ async def run_adapter(
     once signed in would never see theirs. `absences` are those of a service that loses presses of buttons.
     `with_alerts` notifies administrators of problems of the cluster.
     `passwords` are those with which chats were signed in before. `with_engine` is called first.
-    `keeper` saves the chats in the cluster.
+    `keeper` saves the chats in the cluster. `after_another`: another bot has served them until now.
     """
     engine = Engine(adapter, classroom.registry, store, clock)
+    engine.moved_at = clock() if after_another else 0.0
     with_engine(engine)
     notifier = Notifier(classroom.client, adapter, store, classroom.shown_answers, classroom.calendar, engine)
     for chat, password in (passwords or {}).items():
@@ -310,6 +312,7 @@ async def run_telegram(config: Config, state: Path, settings: TelegramSettings) 
                         absences=adapter.absences.report,
                         with_engine=drafts.attach,
                         keeper=RecordKeeper(client, store, chats.describe),
+                        after_another=grant.after_another,
                     )
 
             async def serve() -> None:

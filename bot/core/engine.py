@@ -43,6 +43,7 @@ from bot.core.known_passwords import KnownPasswords
 from bot.core.last_message import LastMessage, RecentValues, message_to_go_on_with
 from bot.core.lost_presses import ask_again
 from bot.core.messages import Adapter, ChatGone, Incoming, Reply
+from bot.core.moves import of_visitor
 from bot.core.progress import show_progress, works_once
 from bot.core.richtext import plain
 
@@ -81,6 +82,8 @@ class Engine:
         self.save_in_cluster: Callable[[str, ChatState], Awaitable[bool]] | None = None
         """Called before a reply confirms a new session or setting. Returns False if it has failed."""
         self.draft_copies: DraftCopies | None = None
+        self.moved_at = 0.0
+        """When this bot took over the chats of another one."""
         self._queues: dict[str, _Queue] = {}
         self._answering: dict[str, ChatConversation] = {}
         self._secrets: dict[str, dict[str, str]] = {}
@@ -127,6 +130,7 @@ class Engine:
             or is_on_card(before.dialog, incoming.message)
         ):
             return
+        before = of_visitor(before, incoming, self.moved_at)
         before = replace(before, language=incoming.language or before.language)
         self._last_messages.expire()
         last = self._last_messages.pop(chat, None)

@@ -9,7 +9,7 @@ from bot.core.chat_state import ChatState
 from bot.core.conversation import ChatConversation
 from bot.core.i18n import N_, _
 from bot.core.last_message import GO_ON, Held
-from bot.core.messages import Button, Reply
+from bot.core.messages import Button, Incoming, Reply
 from bot.core.richtext import plain
 
 NOTICE_SECONDS = 3600.0
@@ -29,6 +29,14 @@ def notice() -> str:
 def after_move(state: ChatState, now: float) -> ChatState:
     """An open question of this state is not the one that the user has seen last."""
     return replace(state, dialog=None, waiting=None, open_question=(), moved_at=now)
+
+
+def of_visitor(state: ChatState, incoming: Incoming, moved_at: float) -> ChatState:
+    """A visitor's chat has no record in the cluster, so the other bot may have asked for a password."""
+    is_plain = incoming.private and incoming.text and not incoming.text.startswith("/")
+    if state.access or state.active_at >= moved_at or not is_plain:
+        return state
+    return replace(after_move(state, moved_at), secrets_until=moved_at + steps.LIFETIME_SECONDS)
 
 
 async def holds(conversation: ChatConversation, now: float, *, may_be_answer: bool) -> bool:

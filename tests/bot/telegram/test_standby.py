@@ -168,6 +168,19 @@ async def test_a_password_that_another_bot_has_asked_for_is_deleted(
         await server.until(lambda: len(server.deleted) > deleted)
 
 
+async def test_the_password_of_a_sign_in_that_another_bot_has_begun_is_deleted(
+    bot: Bots, server: BotApiServer, ada: Person
+) -> None:
+    async with bot("first"):
+        ada.say("/login ada")
+        await ada.hears("password")
+    ada.say("what is due today")
+    async with bot("second"):
+        await ada.hears("no longer waiting for a password")
+        await server.until(lambda: len(server.deleted) == 1)
+        await enter(ada, "ada")
+
+
 async def test_a_draft_that_was_handed_in_with_another_bot_does_not_come_back(
     bot: Bots, client: LmsClient, ada: Person, grace: Person, monkeypatch: pytest.MonkeyPatch
 ) -> None:
