@@ -583,10 +583,20 @@ class DialogRunner:
                 await self._report_unauthenticated(command, dialog, error)
             case _ if error.needs_upgrade:
                 await self.refuse(_upgrade_first(command))
+            case _ if error.reason == "TEXT_IS_PASSWORD":
+                self.offers = []
+                self._conversation.forget_offers(lambda offer: True)
+                await self._conversation.delete_incoming()
+                await self.refuse(error.message)
             case "PERMISSION_DENIED" if not self._conversation.roles & command.roles:
                 await self.refuse(wrong_role(command, self._conversation.roles))
             case "INVALID_ARGUMENT" if error.violations:
                 await self._report_fields(command, dialog, error)
+            case _:
+                await self._report_by_code(command, dialog, error)
+
+    async def _report_by_code(self, command: Command, dialog: Dialog, error: LmsError) -> None:
+        match error.code:
             case "RESOURCE_EXHAUSTED":
                 await self.refuse(_try_again(error))
             case "UNAVAILABLE":

@@ -13,9 +13,9 @@ from lms_cluster.classroom.operations import POSTS
 from lms_cluster.classroom.people.accounts import credentials_of, is_connected
 from lms_cluster.classroom.people.authentications import require_recent_sign_in
 from lms_cluster.classroom.people.sign_in_links import LINK_MS, links_in_force, users_without_access
-from lms_cluster.classroom.permissions import Principal
+from lms_cluster.classroom.permissions import Principal, principal_of
 from lms_cluster.classroom.rules_versions import PROOF_VERSION
-from lms_cluster.errors import invalid_field
+from lms_cluster.errors import invalid_field, lms_error
 from lms_cluster.node.replication import Proposer, Reader
 from protos import lms_pb2 as lms
 from protos.command_pb2 import (
@@ -27,7 +27,7 @@ from protos.command_pb2 import (
     ResetPassword,
     SetPassword,
 )
-from protos.limits import LINK_CODES_MAX
+from protos.limits import LINK_CODES_MAX, PASSWORD_CHARACTERS_MIN
 from storage.state.history import applied_index
 from storage.state.idempotency import find_outcome
 
@@ -73,6 +73,16 @@ class AccountWrites:
         if codes:
             self._add_codes(response, codes)
         return response
+
+    async def refuse_own_password(self, text: str, token_sha256: bytes) -> None:
+        """A chat takes what it does not understand for a question, and only the nodes can always tell a
+        password from one. Raises LmsError TEXT_IS_PASSWORD."""
+        if len(text) < PASSWORD_CHARACTERS_MIN:
+            return
+        username = self.reader.read_now(partial(principal_of, token_sha256)).username
+        known = self.reader.read_now(partial(credentials_of, username))
+        if known and known.password_hash and await self.check.is_own(username, known, text):
+            raise lms_error("TEXT_IS_PASSWORD")
 
     async def _new_user(self, new: lms.NewUser) -> AddUser:
         user = AddUser(username=new.username, display_name=new.display_name, role=new.role)

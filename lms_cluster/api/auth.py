@@ -8,6 +8,7 @@ import hmac
 import secrets
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from dataclasses import dataclass
 from hashlib import sha256
 from typing import TypeVar
@@ -153,6 +154,7 @@ class PasswordCheck:
         self._passwords = passwords
         self._by_caller = LoginLimiter()
         self._by_address = LoginLimiter(wrong_max=WRONG_PER_ADDRESS_MAX)
+        self._by_author = LoginLimiter(wrong_max=WRONG_PER_ADDRESS_MAX)
 
     async def matches(self, username: str, user: Credentials | None, password: str, caller: Caller) -> bool:
         """`user` is None for an unknown one. Raises LmsError LOCKED and TOO_MANY_LOGINS."""
@@ -166,6 +168,19 @@ class PasswordCheck:
             self._by_caller.wrong(attempt)
             self._by_address.wrong(among_all)
             return False
+
+    async def is_own(self, username: str, user: Credentials, text: str) -> bool:
+        """Whether a text of this user is their password, perhaps with the capital that a phone adds.
+
+        Whoever holds the session could test guesses, so a flood of texts is not compared. That locks no
+        sign-in, and refuses no text."""
+        with suppress(LmsError):
+            async with self._by_author.attempt(username) as attempt:
+                for spelling in {text, text[:1].lower() + text[1:]}:
+                    if await self._passwords.verify(user, spelling):
+                        return True
+                self._by_author.wrong(attempt)
+        return False
 
 
 async def require_permission(

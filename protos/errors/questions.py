@@ -21,6 +21,7 @@ ERRORS = {
     "TUTOR_OFF": (Code.FAILED_PRECONDITION, "The tutor is off in this course; ask an instructor."),
     "TUTOR_DISABLED": (Code.FAILED_PRECONDITION, "The tutor is off in this course."),
     "TUTOR_HINTS_ONLY": (Code.FAILED_PRECONDITION, "The tutor may only say where the answer stands."),
+    "TEXT_IS_PASSWORD": (Code.FAILED_PRECONDITION, "That is your password, so it was not saved."),
     "TOO_MANY_QUESTIONS": (Code.RESOURCE_EXHAUSTED, "Too many questions"),
     "TOO_MANY_FOLLOW_UPS": (
         Code.FAILED_PRECONDITION,

@@ -342,6 +342,24 @@ async def test_a_group_is_answered_only_if_it_names_the_bot_and_shows_nothing_pr
     assert (course.saved, course.asked) == ([], ["what is a quorum"])
 
 
+@pytest.mark.parametrize("password", ["what is a quorum", "apa itu session timeout", "why do leaders fail?"])
+async def test_a_password_that_reads_like_a_question_is_not_stored_after_a_restart(
+    course: Course, password: str
+) -> None:
+    amara = await course.sign_in("amara")
+    for line in ("/password", password_of("amara"), password, password):
+        await amara.say(line)
+    course.restart()
+    course.asked.clear()
+    for typed in (password, password.capitalize(), f"/ask tutor {password}"):
+        deleted = len(course.place.deleted)
+        assert await amara.say(typed) == "That is your password, so it was not saved."
+        assert len(course.place.deleted) == deleted + 1
+        assert password not in repr(course.store.load("amara")).lower()
+    await amara.say("what is a heartbeat")
+    assert course.asked == ["what is a heartbeat"]
+
+
 async def test_a_question_in_any_language_reaches_the_tutor_and_a_password_does_not(course: Course) -> None:
     amara = await course.sign_in("amara")
     course.restart()  # The bot has to guess what a password is.
