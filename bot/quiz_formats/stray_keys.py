@@ -103,6 +103,8 @@ def _stray_key(question: QuizQuestion) -> str:
     text, answers = _lines(question.text), [_lines(each) for each in (*question.choices, *question.items)]
     below = [line for lines in answers for line in lines[1:]]
     keys = [line for line in (*text, *below) if looks_like_key(line) or _names_right_choice(line, question)]
+    # An instructor's copy of a form has the right boxes ticked.
+    keys += [line for lines in (text, *answers) for line in lines if re.search("[☒☑]", line)]
     # "A is correct" is an ordinary choice, and a label that all choices have gives nothing away.
     for finds in (_LABELLED.match, _WITH_LETTER.search, _MARKED_CHOICE.search):
         marked = [lines[0] for lines in answers if finds(lines[0])]

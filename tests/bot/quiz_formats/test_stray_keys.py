@@ -263,6 +263,13 @@ def test_bullets_do_not_make_every_choice_right(answers: str) -> None:
     assert "Every choice starts with *" in quiz.left_out[0]
 
 
+@pytest.mark.parametrize("lines", ["- ☐ Swift\n* ☒ Heron", "- Swift ☒\n* Heron ☑", "☐ Swift ☒ Heron\n= 2"])
+def test_a_ticked_box_is_a_key(lines: str) -> None:
+    quiz = read_questions(f"Who wades?\n{lines}\n\nWho sings?\n- Stork\n* Lark")
+    assert [each.text for each in quiz.questions] == ["Who sings?"]
+    assert "looks like an answer" in quiz.left_out[0]
+
+
 def test_in_a_file_without_a_wrong_choice_stars_are_bullets() -> None:
     with pytest.raises(BadValue, match="Every choice starts with"):
         read_questions("Who wades?\n* Swift\n* **Heron**\n\nWho sings?\n* **Lark**\n* Stork")
