@@ -44,6 +44,7 @@ _IN_MARKDOWN = (
     r"(?P<mdx>\{/\*(?:(?!\*/|\{/\*)[\s\S])*\*/\})",
     r"(?P<jinja>(?<![$\\{])\{#(?=[\s-]|[^{}]++(?<=#)\}))",  # not the attribute {#id}
     r"""(?P<slide>^(?P<level>#{1,6}+) (?=[^\n]*\{[^{}\n]*\bvisibility=["']?hidden\b))""",
+    r"(?P<heading>^#{1,6} (?=[^\n]*(?<![\])])(?P<heading_classes>\{(?=[.#])[^{}\n]*\})[ #]*$))",
     r"(?P<percent>^%.*(?:\n%.*)*)",
     r"(?P<kramdown>\{::comment\})",
     r"(?P<span>(?:\[(?:[^\[\]]|\[[^\[\]]*+\])*\]"
@@ -103,6 +104,8 @@ _FROM_MARKDOWN = "".join(
 _DIVS = r"^[ \t]*+:{3,}+[ \t]*+(?:(?P<close>$)|(?P<open>.+))"
 _BEFORE_ARGUMENT = re.compile(r"(?:\\[a-z]++|[^%#]\}|[\^_]|<code>)\Z")
 """A formula can have \\text{# of heads}."""
+_OBSIDIAN_COMMENT = re.compile(r"(?s)(?<!%)%%(?!%).+?%%")
+"""Other tools show it, so it is a doubt."""
 _SPACED_JINJA = re.compile(r"\{#[^{}]{0,2000}[\s-]#\}")
 _WITHOUT_HEADINGS = r"(?s:^[ \t]*+(?P<marks>`{3,}+|~{3,}+).*?(?:^[ \t]*+(?P=marks)|\Z)|<!--.*?(?:-->|\Z))"
 
@@ -117,6 +120,8 @@ def filter_markdown(
         shown = filter_kramdown(re.sub(r"\r\n?", "\n", shown), findings, markup.hidden_by)
     if any(hidden_elements(_FROM_MARKDOWN, markup.all_sheets, findings).values()):
         findings.add_marker("<style>")
+    if "%%" in shown and (comment := _OBSIDIAN_COMMENT.search(_CODE.sub(" ", shown))):
+        findings.add_marker(" ".join(comment[0].split()))
     findings.add_marker(marker_in_markup(shown) or unknown_region("\ntext\n".join(markup.comments)))
     return shown
 
@@ -172,6 +177,7 @@ class _Markup(Scanner):
             "unused_link": lambda token: self.cut(*token.span(), Part.COMMENT),
             "jinja": self._jinja_comment,
             "slide": self._hidden_slide,
+            "heading": self._heading,
             "percent": self._percent,
             "kramdown": lambda token: self.cut(token.start(), self.find(r"\{:/\w*\}")[1], Part.COMMENT),
             "notes": self._speaker_notes,
@@ -204,6 +210,11 @@ class _Markup(Scanner):
             self.findings.add_marker(found[0] if (found := _SPACED_JINJA.match(self.text, start)) else "")
         else:
             self.cut(start, self.find(r"(?<!\\)#\}")[1], Part.COMMENT)
+
+    def _heading(self, token: re.Match[str]) -> None:
+        """A class that hides is a doubt here: some tools apply it to the heading, others to its section."""
+        if "." in token["heading_classes"] and self.hidden_by(token["heading_classes"]):
+            self.findings.add_marker(self.line_at(token.start()))
 
     def _hidden_slide(self, token: re.Match[str]) -> None:
         heading = (

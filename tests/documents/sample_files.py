@@ -198,7 +198,18 @@ SAMPLES = {
     ),
     "tex": (
         joined(),
-        ["SEEN", "SEEN % GONE", r"\iffalse GONE \else SEEN \fi", r"\begin{solution} GONE \end{solution}"],
+        [
+            "SEEN",
+            "SEEN % GONE",
+            r"\iffalse GONE \else SEEN \fi",
+            r"\begin{solution} GONE \end{solution}",
+            *(
+                rf"\if{test} GONE \else SEEN \fi"
+                for test in ("0", " 0\n", " 0% a\n", "01", "x ab", "num 0>1")
+            ),
+            *(rf"\if{test} SEEN \else GONE \fi" for test in ("00", "num1=1", "num 9 < 10")),
+            r"\ifthenelse{1=0}{GONE}{} SEEN",
+        ],
     ),
     "rst": (
         joined(),

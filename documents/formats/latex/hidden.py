@@ -57,6 +57,9 @@ _BRANCHES = (
 )
 _SWITCH_TEST = re.compile(r"\s*\{\s*(?:(?:\\(?:not|NOT)\s*)?\\boolean\s*\{(\w+)\}|(\w+))\s*\}")
 _COMPARISON = re.compile(r"\s*+\\(\w+)\s*=\s*(\d+)|\s*+\{\\equal\{\\(\w+)\}\{(\w+)\}\}")
+_CHARACTERS = re.compile(r"\s*(\w)(?:(\w)|(?=[^\\#]))")
+_NUMBERS = re.compile(r"\s*(\{)?(-?\d{1,9})\s*([<=>])\s*(-?\d{1,9})(?(1)\}|(?!\d))")
+_BEFORE_COMMAND = re.compile(r"\s*\d\\")
 _UNDEFINED = re.compile(r"\s*+\\([A-Za-z@]++)\s*+\\@?undefined\b")
 _OPERANDS = re.compile(r"(?:[\s\d=<>]{0,20}+\\[A-Za-z@]++(?:\{\w++\})?){1,2}|\s*+\w++\\endcsname")
 _COMPARING = frozenset({"", "x", "num", "dim", "odd", "case", "csname"})
@@ -379,12 +382,17 @@ class _Document(Scanner):
         return name in self._values or value_for_students(name)
 
     def _comparison(self) -> tuple[str, bool | None]:
-        """Reads a comparison of a command with a value. Returns the command and the result."""
+        """Reads a comparison of a command or number with a value. Returns the command and the result."""
+        if numbers := self.read(_NUMBERS):
+            left, right = int(numbers[2]), int(numbers[4])
+            return "", {"<": left < right, "=": left == right, ">": left > right}[numbers[3]]
         found = self.read(_COMPARISON)
         if not found:
             return "", None
         name, value = filter(None, found.groups())
         if not is_sensitive(name):
+            if self._values.get(name, value) != value:  # off, unless code changes the value
+                self.findings.add_marker(self.line_at(self.position))
             return name, None
         if name in self._values:
             self._check_setting(name, _TRUTH.get(self._values[name]))
@@ -394,16 +402,17 @@ class _Document(Scanner):
 
     def _test(self, name: str) -> tuple[str, bool | None]:
         r"""Reads what follows \if`name`. Returns what the condition tests, and its value."""
-        if not name and self.text.startswith("0\n", self.position):
-            self.position += len("0")
-            return "", False
+        if name in {"", "x"} and (characters := self.read(_CHARACTERS)):
+            return "", characters[1] == characters[2]
+        if not name and _BEFORE_COMMAND.match(self.text, self.position):
+            self.findings.add_marker(self.line_at(self.position))
         if name == "defined":
             name = self._name()
             return name, self._is_defined(name)
         if name == "x" and (undefined := self.read(_UNDEFINED)):
             is_defined = self._is_defined(undefined[1])
             return undefined[1], None if is_defined is None else not is_defined
-        if name == "num" and _COMPARISON.match(self.text, self.position):
+        if name == "num" and any(each.match(self.text, self.position) for each in (_NUMBERS, _COMPARISON)):
             return self._comparison()
         if name in _COMPARING:
             operands = _OPERANDS.match(self.text, self.position)

@@ -41,6 +41,8 @@ _FRAME = re.compile(
 )
 _OVERLAY = re.compile(r"(\\[A-Za-z]+)<(?:[\d ,+.()|:@-]|handout|beamer|presentation|article|alert)+>")
 """A command with Beamer's overlay, which says on which steps of a slide it is seen."""
+_CONSTANT_TEST = re.compile(r"\\if(?:\s*\d\d?|num\s*\d+\s*[<=>]\s*\d+)")
+"""The library would print its numbers."""
 _TABLE = re.compile(r"\\begin\{(tabular[xy*]?|longtable)\}.*?(?:\\end\{\1\}|\Z)", re.DOTALL)
 _CELL_END = re.compile(r"(?<!\\)&")
 _PLAIN = re.compile(r"(?>(?:[^\s\\%{}\[\]()<>$&~#_^`'!?*-]++(?: |\n(?!\s))?)+)")
@@ -107,7 +109,7 @@ def read_latex(content: bytes) -> list[Section]:
     text = _STRAY_DOLLAR.sub(lambda found: found[1] or r"\$", text)
     text = _FRAME.sub(lambda frame: f"\\frametitle{{{frame[1]}}}" if frame[1] else "\n\n", text)
     text = _TABLE.sub(lambda table: _CELL_END.sub("|", table[0]), _OVERLAY.sub(r"\1", text))
-    plain = _as_text(text)
+    plain = _as_text(_CONSTANT_TEST.sub("{}", text))
     plain = re.sub(f"{_CODE}(\\d+){_CODE}", lambda mark: listings[int(mark[1])], plain)
     first, *others = plain.split(HEADING_START)
     parts = [("", first), *(tuple(other.split(HEADING_END, 1)) for other in others)]

@@ -28,6 +28,7 @@ _OTTER_ANSWER = re.compile(r"\s*(?:\*\*|<strong>)SOLUTION:?(?:\*\*|</strong>)")
 _OTTER_EXPORT = re.compile(r"<!-- ((?:BEGIN|END) QUESTION) -->")
 """Students need these comments to export their answers."""
 _PROTECTED_EXPORT = re.compile("\0((?:BEGIN|END) QUESTION)\0")
+_MARK_SCHEME = re.compile("(?i)BEGIN MARK SCHEME")
 _UNSOLVED = re.compile(r"\s*+(?:raise NotImplementedError|fail\(\)|(?:stop|error)\(.No Answer)")
 """The statement by which nbgrader's stub fails."""
 _FRAME = re.compile(r"\s*+(?:$|#|//|@|(?:def|class|import|from) |pass$|\.\.\.$)")
@@ -118,14 +119,25 @@ def _shown_source(
         shown = _PROTECTED_EXPORT.sub(r"<!-- \1 -->", shown)
     findings.shows_all |= inner.shows_all
     grading = (cell.get("metadata") or {}).get("nbgrader") or {}
-    is_answered = grading.get("solution") and not (_is_stub(source) or _is_released(cell, source, grading))
+    is_answered = _is_answered(cell, source, grading)
     is_solution = in_solution or is_answered or _OTTER_ANSWER.match(source)
-    if is_solution and source.strip() and not inner.removed[Part.SOLUTION]:
+    # A mark scheme is removed like a solution, but does not say where the answer is.
+    has_markers = inner.removed[Part.SOLUTION] > len(_MARK_SCHEME.findall(source))
+    if is_solution and source.strip() and not has_markers:
         stub = next((line for line in source.split("\n") if CODE_STUB in line or ANSWER_STUB in line), "")
         findings.count(Part.UNCLEAR if stub else Part.SOLUTION, stub)
         return f"# {CODE_STUB}" if is_code else ANSWER_STUB
     findings.add(inner)
+    if shown != source and _is_answered(cell, shown, grading):
+        # The task around the gap must stay when the copy is filtered again, as the chat does.
+        grading["checksum"] = _checksum(cell, shown, grading)
     return shown
+
+
+def _is_answered(cell: Cell, source: str, grading: dict[str, Any]) -> bool:
+    if not grading.get("solution") or _is_stub(source):
+        return False
+    return bool(grading.get("checksum") != _checksum(cell, source, grading))
 
 
 def _is_stub(source: str) -> bool:
@@ -142,13 +154,13 @@ def _is_stub(source: str) -> bool:
     )
 
 
-def _is_released(cell: Cell, source: str, grading: dict[str, Any]) -> bool:
-    """Whether the cell still has the checksum that nbgrader gave it in the students' version."""
+def _checksum(cell: Cell, source: str, grading: dict[str, Any]) -> str:
+    """Returns the checksum that nbgrader gives a solution cell in the students' version."""
     is_graded = bool(grading.get("grade"))
     fields = [source, cell["cell_type"], is_graded, True, False, grading.get("grade_id")]
     fields += [float(grading.get("points") or 0)] if is_graded else []
     content = "".join(map(str, fields)).encode(errors="replace")
-    return bool(grading.get("checksum") == hashlib.md5(content, usedforsecurity=False).hexdigest())
+    return hashlib.md5(content, usedforsecurity=False).hexdigest()
 
 
 def _is_spare_slide(cell: Cell, before: list[Cell]) -> bool:
