@@ -163,3 +163,9 @@ def _divided(lines: list[str]) -> Iterator[list[str]]:
         words += count
         has_entry = has_entry or is_entry
     yield part
+
+
+def struck_text(text: str) -> str:
+    """Marks text that is crossed out as Markdown does. Without a mark it would read as valid."""
+    words = text.strip()
+    return text.replace(words, f"~~{words}~~", 1) if words else text

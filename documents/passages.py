@@ -7,7 +7,15 @@ from dataclasses import dataclass, field
 
 from documents.formulas.latex import formula_as_text
 from documents.formulas.markup import index_text
-from documents.layout import CELL_BORDER, HEADER, carries_fact, heading_path, is_labelled_fact, unwrapped
+from documents.layout import (
+    CELL_BORDER,
+    HEADER,
+    carries_fact,
+    heading_path,
+    is_labelled_fact,
+    struck_text,
+    unwrapped,
+)
 from documents.model import BLOCKS, Block, Element, Node, Section, numbered_sections, text_of, within
 from documents.text import code
 from protos.shared.scripts import word_count
@@ -68,6 +76,10 @@ class _Writer:
                 self._add("\n\n")
             elif (text := self._text(node)) is not None:
                 self._add(text)
+            elif node.kind == "struck" and not any(within(node, *BLOCKS)):
+                inner = _Writer()
+                inner.write(node.children)
+                self._add(struck_text("".join(inner.parts[0].pieces)))
             elif node.kind == "item":
                 self._add("\n")
                 self._marker = f"{node.values['marker']} "

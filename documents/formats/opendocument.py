@@ -54,6 +54,9 @@ _HTML = {
     f"{_TABLE}table-row": "tr",
     f"{_TABLE}table-cell": "td",
     f"{_DRAW}image": "object",
+    f"{_DRAW}control": "object",
+    "{urn:openoffice:names:experimental:ooo-ms-interop:xmlns:field:1.0}fieldmark": "object",
+    "s": "s",
     "ol": "ol",
     "b": "b",
     "sup": "sup",
@@ -78,7 +81,8 @@ _SIGNS = {
     Unseen.COMMENTS: rb"<office(?:ooo)?:annotation\b",
     Unseen.CHANGES: rb"<(?:text:changed-region|table:(?:cell-content-change|deletion))\b",
     Unseen.SHEETS: rb'table:display="false"',
-    Unseen.ROWS: rb'table:visibility="(?:collapse|filter)"',
+    Unseen.ROWS: rb'table:visibility="(?:collapse|filter)"'
+    rb"|<table:covered-table-cell[^<>]{0,500}(?<!/)>(?:\s*<text:[^<>]*>){1,4}[^<\s]",
     Unseen.OBJECTS: rb'draw(?:ooo)?:display="none"',
 }
 _HIDING = {
@@ -238,13 +242,15 @@ def _remove_hidden(markup: etree._Element, styles: _Styles, is_hidden: bool = Fa
 
 
 def _mark_styles(root: etree._Element, styles: Sequence[etree._Element]) -> None:
-    """Gives raised, lowered and bold texts and numbered lists the names of HTML."""
+    """Gives raised, lowered, struck and bold texts and numbered lists the names of HTML."""
     names = {}
     for style in (style for part in styles for style in part.iter(f"{_STYLE}style")):
         for properties in style.iterfind(f"{_STYLE}text-properties"):
             position = properties.get(f"{_STYLE}text-position", "0%").split()[0]
             if properties.get(f"{_FORMAT}font-weight") == "bold":
                 names[style.get(f"{_STYLE}name")] = "b"
+            if properties.get(f"{_STYLE}text-line-through-style", "none") != "none":
+                names[style.get(f"{_STYLE}name")] = "s"
             if position.strip("0%"):
                 names[style.get(f"{_STYLE}name")] = "sub" if position.startswith(("sub", "-")) else "sup"
     for span in root.iter(f"{_TEXT}span"):
@@ -259,8 +265,8 @@ def _mark_styles(root: etree._Element, styles: Sequence[etree._Element]) -> None
         if items.get(f"{_TEXT}style-name") in numbered:
             items.tag = "ol"
     for paragraph in list(root.iter(f"{_TEXT}p")):
-        if names.get(paragraph.get(f"{_TEXT}style-name")) == "b" and not len(paragraph):
-            etree.SubElement(paragraph, "b").text, paragraph.text = paragraph.text, None
+        if (name := names.get(paragraph.get(f"{_TEXT}style-name"))) in {"b", "s"} and not len(paragraph):
+            etree.SubElement(paragraph, name).text, paragraph.text = paragraph.text, None
 
 
 def read_slides(content: bytes) -> list[Section]:

@@ -12,6 +12,7 @@ from documents.formats import Format, Reader
 from documents.formulas.markup import index_text
 from documents.hidden.colours import BLACK, POINTS_MIN, WHITE, looks_alike
 from documents.hidden.findings import Unseen
+from documents.layout import struck_text
 from documents.model import Section
 from documents.office import signs_in
 from documents.text import decode, plain_sections
@@ -42,6 +43,10 @@ _RESET_BY = {
 """The settings that decide whether text is seen, each with the word that ends it."""
 _RESETS = frozenset(_RESET_BY.values())
 _RTF_INDEX = re.compile(r"(\\(super|sub)(?![a-z])(?:\s*\\[a-z]++-?\d*+){0,50} )([^\\{}\r\n]++)")
+_RTF_STRUCK = re.compile(
+    r"(\\striked?1?(?![a-z\d])(?:\s*\\(?!strike|plain|u-?\d)[a-z]+-?\d*){0,50}(?![a-z\d-]) ?)"
+    r"((?:[^\\{}]|\\'..|\\u-?\d+)+)"
+)
 _SHAPE = re.compile(r"\\shp(?![a-z])|\\\*\\shpinst")
 _TEXT_WORDS = {None, "u", *specialchars} - {"par"}
 _HEXADECIMAL = re.compile(r"[0-9a-fA-F\s]{1000,}+")
@@ -65,6 +70,7 @@ def read_rtf(content: bytes) -> list[Section]:
     """Raises ExtractionError."""
     shown = _only(_rtf_source(content), lambda settings: not (settings.get("v") or settings.get("deleted")))
     source = _RTF_INDEX.sub(_rtf_index, "".join(shown))
+    source = _RTF_STRUCK.sub(lambda struck: struck[1] + struck_text(struck[2]), source)
     text = rtf_to_text(_RTF_NOTE.sub(r"{ (\1)}", source), errors="replace")
     return plain_sections(text.splitlines())
 

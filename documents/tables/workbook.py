@@ -35,6 +35,7 @@ _COLUMN, _ROW, _VALUE = f"{_MAIN}col", f"{_MAIN}row", f"{_MAIN}v"
 _STYLES = "xl/styles.xml"
 _RETURN = "_x000D_"
 """How Excel stores the carriage return of a pasted line."""
+_MERGED = re.compile(rb"""mergeCell\s+ref=["']([A-Z]{1,3})(\d{1,7}):([A-Z]{1,3})(\d{1,7})["']\s*/?>""")
 _FORMAT_LITERAL = re.compile(r'"[^"]*"|[\\_*].')
 _HIDES_NUMBERS = re.compile(r'[" ;]*|(?:[" ]*;){3}.*')
 _HIDES_TEXTS = re.compile(r'(?:[^;]*+;){3}[" ]*')
@@ -64,6 +65,15 @@ class Workbook:
     sheets: list[Sheet]
     """Without the hidden ones."""
     hidden: frozenset[Unseen]
+
+
+@dataclass(slots=True)
+class _Merge:
+    """A range of cells that shows only the text of its first cell."""
+
+    lines: range
+    places: range
+    text: str = ""
 
 
 def is_workbook(content: bytes) -> bool:
@@ -139,6 +149,7 @@ class _Reader:
         from openpyxl.xml.functions import iterparse  # noqa: PLC0415
 
         line, hidden_columns = 0, set[int]()
+        waiting, merges = self._merges(path), list[_Merge]()
         for _event, element in iterparse(self._book.archive.open(path)):
             if element.tag == _COLUMN and self._is_hidden(element, "width"):
                 places = range(int(element.get("min")) - 1, min(int(element.get("max")), SHEET_COLUMNS))
@@ -148,9 +159,36 @@ class _Reader:
                 above, line = line, int(float(element.get("r", line + 1)))
                 row = self._row(line, element, hidden_columns)
                 element.clear()
+                while waiting and waiting[-1].lines.start <= line:
+                    merges.append(waiting.pop())
+                if merges := [each for each in merges if line in each.lines]:
+                    row = self._merged(row, merges)
                 self._count(abs(line - above) + len(row.cells), sum(map(len, row.cells)))
                 if any(row.cells):
                     yield row
+
+    def _merges(self, path: str) -> list[_Merge]:
+        """Returns the lowest one first. A sheet lists them after its rows, so they are searched for."""
+        found = []
+        for merge in _MERGED.finditer(self._book.archive.read(path)):
+            left, right = (self._column_number(each.decode()) for each in merge.group(1, 3))
+            found.append(_Merge(range(int(merge[2]), int(merge[4]) + 1), range(left - 1, right)))
+        return sorted(found, key=lambda each: -each.lines.start)
+
+    def _merged(self, row: Row, merges: list[_Merge]) -> Row:
+        """Drops what merged cells cover, and repeats their text in each row that has content of its own."""
+        texts, repeated = dict(enumerate(row.cells)), {}
+        for merge in merges:
+            first = merge.places.start
+            covered = range(first, min(merge.places.stop, len(row.cells)))
+            self._count(len(covered) or 1)
+            if row.line == merge.lines.start:
+                merge.text, covered = "" if first in row.hidden else texts.get(first, ""), covered[1:]
+            elif merge.text:
+                repeated[first] = merge.text
+            if {texts.pop(place, "") for place in covered} - {"", merge.text}:
+                self._hidden.add(Unseen.ROWS)
+        return replace(row, cells=_in_order(texts | repeated if any(texts.values()) else {}))
 
     def _count(self, cells: int, characters: int = 0) -> None:
         self._cells += cells
@@ -183,8 +221,7 @@ class _Reader:
             elif text and format_.is_faint:
                 self._hidden.add(Unseen.TEXT)
             texts[place] = text
-        cells = tuple(texts.get(place, "") for place in range(max(texts, default=-1) + 1))
-        return Row(line, cells, frozenset(hidden), frozenset(uncalculated))
+        return Row(line, _in_order(texts), frozenset(hidden), frozenset(uncalculated))
 
     def _text(self, cell: Any, format_: _Format) -> str:
         kind, stored = cell.get("t", "n"), str(cell.findtext(_VALUE, "")).strip()
@@ -198,6 +235,10 @@ class _Reader:
         if stored and kind == "n":
             return format_.date(stored, self._book.wb.epoch) if format_.is_date else format_.number(stored)
         return stored.removesuffix("T00:00:00") if kind == "d" else stored
+
+
+def _in_order(texts: dict[int, str]) -> tuple[str, ...]:
+    return tuple(texts.get(place, "") for place in range(max(texts, default=-1) + 1))
 
 
 def _formula_without_result(cell: Any) -> str:

@@ -11,7 +11,7 @@ from documents.formats.powerpoint.deck import PLACEHOLDER, TRUE, Deck, Part
 from documents.formats.powerpoint.invisible import invisible_texts
 from documents.formulas.markup import formula_text, index_text
 from documents.hidden.findings import Unseen
-from documents.layout import CELL_BORDER, HEADER
+from documents.layout import CELL_BORDER, HEADER, struck_text
 from documents.model import Section
 from documents.office import HIDDEN_SHAPE, name_of, parts_named, signs_in
 
@@ -47,7 +47,7 @@ def _placeholder(shape: etree._Element, name: str, default: str = "") -> str | N
 
 
 def _write_as_text(slide: etree._Element) -> None:
-    """Replaces formulas by runs of text, and marks raised and lowered runs."""
+    """Replaces formulas by runs of text, and marks raised, lowered and struck runs."""
     for formula in list(slide.iter("{*}oMath")):
         text = formula_text(formula)
         formula.clear()
@@ -58,6 +58,9 @@ def _write_as_text(slide: etree._Element) -> None:
             before = run.getprevious()
             base = "" if before is None else "".join(before.itertext())
             words.text = index_text(words.text, base, is_raised=not baseline.startswith("-"))
+    for words in slide.iterfind(".//{*}r/{*}rPr[@strike]/../{*}t"):
+        if words.getparent().find("{*}rPr").get("strike") != "noStrike":
+            words.text = struck_text(words.text or "")
 
 
 def _line(paragraph: etree._Element) -> str:

@@ -35,6 +35,7 @@ COLUMNS_MAX = 63
 _STRICT = re.compile(rb"http://purl\.oclc\.org/ooxml/(wordprocessingml|officeDocument)/(main|math)")
 _CHARACTERS = {"tab": "\t", "ptab": "\t", "br": "\n", "cr": "\n", "noBreakHyphen": "-"}
 _NO_TEXT = frozenset({"drawing", "pict", "object", "contentPart", "altChunk"})
+_FORM_FIELDS = frozenset({"checkBox", "ddList"})
 _STYLES = {
     "struck": ("strike", "dstrike"),
     "underlined": ("u",),
@@ -42,7 +43,7 @@ _STYLES = {
     "bold": ("b",),
 }
 _POSITIONS = {"superscript": "above", "subscript": "below"}
-_JOINED = frozenset({"above", "below", "code"})
+_JOINED = frozenset({"above", "below", "struck", "code"})
 _SYMBOLS = {
     "Symbol": dict(
         enumerate(
@@ -190,6 +191,8 @@ class _Document:
             yield " " if markup.get(f"{WORD}type") in {"page", "column"} else _CHARACTERS[name]
         elif name == "textpath":  # WordArt
             yield without_control_characters(markup.get("string", ""))
+        elif name in _FORM_FIELDS:
+            yield _chosen(markup)
         elif name == "sym":
             code = int(markup.get(f"{WORD}char", "0"), 16) & 0xFF
             yield _SYMBOLS.get(markup.get(f"{WORD}font"), {}).get(code) or element("missing")
@@ -250,10 +253,20 @@ class _Document:
         return table
 
 
+def _chosen(field: etree._Element) -> str:
+    """Returns the state of a check box or a drop-down list, which Word does not store as text."""
+    settings = settings_of(field, ".")
+    state = settings.get("checked", settings.get("result", settings.get("default", "")))
+    if name_of(field) == "checkBox":
+        return "☐" if state.lower() in OFF else "☒"
+    entries = dict(enumerate(each.get(f"{WORD}val", "") for each in field.iter(f"{WORD}listEntry")))
+    return without_control_characters(entries.get(number_in(state), ""))
+
+
 def _is_content(markup: etree._Element) -> bool:
     name = name_of(markup)
     has_text = name != "instrText" and bool((markup.text or "").strip())
-    return has_text or name in {*_NO_TEXT, "footnoteReference", "endnoteReference", "sym"}
+    return has_text or name in {*_NO_TEXT, *_FORM_FIELDS, "footnoteReference", "endnoteReference", "sym"}
 
 
 def _own(parent: etree._Element, name: str) -> Iterator[etree._Element]:

@@ -1,0 +1,118 @@
+"""Files that store something else than their author's program displays."""
+
+from __future__ import annotations
+
+import io
+import json
+
+import openpyxl
+import pptx
+import pytest
+
+from documents.archives import Archive
+from documents.doubts import doubts_in
+from documents.extraction import extracted
+from documents.formats import Format, format_of
+from documents.formats.opendocument import read_document
+from documents.formats.word import read_word
+from documents.model import plain_text, within
+from documents.student_copy import student_file
+from documents.tables.workbook import read_workbook
+from tests.documents.sample_files import open_document, word
+from tests.lms_cluster.course_files import repacked
+
+
+@pytest.mark.parametrize(
+    ("name", "text", "is_asked"),
+    [
+        *(("a.md", f"# {end}\n42", True) for end in ("{.notes}", "A {#a .hidden}", "A{.content-hidden}")),
+        ("a.md", "<style>.b {display: none}</style>\n\n## A {.b}\n42", True),
+        ("a.md", "# A {.smaller}\n\n# B [c]{.hidden}\n\n```\n# {.notes}\n```", False),
+        ("a.md", "How many? %%42%%", True),
+        ("a.md", "How many?\n\n%%\n42%\n\nof all\n%%", True),
+        ("a.md", "`a %% b` or `%%time`\n\n```{r}\na %% b %% c\n```", False),
+        ("a.tex", r"\if0\textbf{42}\fi", True),
+        ("a.tex", r"\def\full{0} \ifnum\full=1 42 \fi", True),
+        ("a.tex", r"\def\full{1} \ifnum\full=1 42 \fi", False),
+    ],
+)
+def test_a_part_that_some_tools_hide_needs_a_yes(name, text, is_asked):
+    assert bool(doubts_in(name, text.encode())) == is_asked
+
+
+@pytest.mark.parametrize(("kind", "sign"), [("markdown", "==="), ("code", "###")])
+@pytest.mark.parametrize("answer", ["zebra", "heron\n@ BEGIN SOLUTION\nzebra\n@ END SOLUTION"])
+def test_an_answer_beside_a_mark_scheme_is_removed_and_its_task_survives_a_second_filter(kind, sign, answer):
+    source = f"{answer}\n@ BEGIN MARK SCHEME\nzebra\n@ END MARK SCHEME".replace("@", sign)
+    cell = {"cell_type": kind, "source": source, "metadata": {"nbgrader": {"solution": True}}}
+    copy = student_file(Format.NOTEBOOK, json.dumps({"cells": [cell]}).encode()).content
+    assert b"zebra" not in copy and (b"heron" in copy) == ("heron" in answer)
+    assert student_file(Format.NOTEBOOK, copy).content == copy
+
+
+@pytest.mark.parametrize(
+    ("kind", "state", "text"),
+    [
+        ("checkBox", "", "☐"),
+        ("checkBox", '<default w:val="0"/><checked/>', "☒"),
+        ("checkBox", '<default w:val="1"/>', "☒"),
+        ("checkBox", '<default w:val="1"/><checked w:val="0"/>', "☐"),
+        ("ddList", "", "Rome"),
+        ("ddList", '<result w:val="1"/>', "Paris"),
+        ("ddList", '<result w:val="7"/>', ""),
+    ],
+)
+def test_a_form_field_of_word_shows_what_was_chosen(kind, state, text):
+    field = f'<{kind}>{state}<listEntry w:val="Rome"/><listEntry w:val="Paris"/></{kind}>'
+    content = word([f"<p><r><fldChar><ffData>{field}</ffData></fldChar></r></p>"])
+    assert plain_text(read_word(content)).strip() == text
+
+
+def test_a_form_field_of_open_document_is_marked_as_missing():
+    assert any(within(read_document(open_document(["<text:p><draw:control/></text:p>"]))[0], "missing"))
+
+
+def test_the_numbers_of_a_condition_are_no_text():
+    sections = extracted(Format.LATEX, rb"a \if 0 b\fi{} \ifnum 1=0 c\fi{} d").sections
+    assert plain_text(sections).split() == ["a", "d"]
+
+
+def test_struck_words_are_marked_in_the_text():
+    deck = pptx.Presentation()
+    line = deck.slides.add_slide(deck.slide_layouts[1]).placeholders[1].text_frame.paragraphs[0]
+    for text, strike in (("not ", "sngStrike"), ("prime", "noStrike")):
+        run = line.add_run()
+        run.text = text
+        run.font._element.set("strike", strike)
+    deck.save(slides := io.BytesIO())
+    style = '<style:style style:name="S"><style:text-properties style:text-line-through-style="solid"/>'
+    span = '<text:p><text:span text:style-name="S">not </text:span>prime</text:p>'
+    runs = "".join(f"<r><rPr><strike/></rPr><t>{each}</t></r>" for each in ("n", "ot "))
+    for name, content in {
+        "a.docx": word([f"<p>{runs}<r><t>prime</t></r></p>"]),
+        "a.odt": open_document([style, "</style:style>", span]),
+        "a.pptx": slides.getvalue(),
+        "a.rtf": rb"{\rtf1 \strike\fs24 n\'6ft \strike0 prime}",
+        "a.html": b"<p><del>not </del>prime",
+        "a.md": b"~~not~~ prime",
+    }.items():
+        assert "~~not~~ prime" in plain_text(extracted(format_of(name), content).sections), name
+
+
+@pytest.mark.parametrize("covered", [None, 18, 3])
+def test_a_merged_cell_counts_for_each_of_its_rows_and_what_it_covers_for_none(covered):
+    book, path = openpyxl.Workbook(), "xl/worksheets/sheet1.xml"
+    for row in (["ada", 18, covered], ["linus", covered], [None, covered], ["noor", 5]):
+        book.active.append(row)
+    book.save(saved := io.BytesIO())
+    merges = b'</sheetData><mergeCells><mergeCell ref="B1:C3"/></mergeCells>'
+    sheet = Archive(saved.getvalue(), 100_000).read_part(path).replace(b"</sheetData>", merges)
+    read = read_workbook(repacked(saved.getvalue(), path, sheet))
+    assert [row.cells for row in read.sheets[0].rows] == [("ada", "18"), ("linus", "18"), ("noor", "5")]
+    assert bool(read.hidden) == (covered == 3)
+
+
+@pytest.mark.parametrize("text", ["", "42"])
+def test_text_under_a_merged_cell_of_open_document_needs_a_yes(text):
+    cell = f'<table:covered-table-cell xmlns:table="t"><text:p>{text}</text:p></table:covered-table-cell>'
+    assert bool(doubts_in("a.ods", open_document([cell]))) == bool(text)
