@@ -17,6 +17,7 @@ _NUMBERS: Final = {3: ">i", 4: ">f", 5: ">q", 6: ">d"}
 _REFERENCE_BYTES: Final = {7: 2, 8: 2, 9: 4, 10: 4, 11: 4, 12: 4, 15: 3, 16: 2, 17: 4, 18: 4, 19: 2, 20: 2}
 _IS_ANNOTATION: Final = 0x2000
 _BYTES_MAX: Final = 20_000_000
+_CHARACTERS_MAX: Final = 100_000
 
 
 def packed_declarations(code: str, jars: Collection[bytes]) -> Iterator[str]:
@@ -57,6 +58,7 @@ class _ClassFile:
 
     def __init__(self, content: bytes) -> None:
         self._file = io.BytesIO(content[8:])
+        self._characters = 0
         self._pool, count = [""], self._number()
         while len(self._pool) < count:
             if (tag := self._number(1)) == 1:
@@ -72,7 +74,7 @@ class _ClassFile:
         parents = [base, *(self._number() for _ in range(self._number()))]
         if not flags & _IS_ANNOTATION:
             mark = "@Visibility" * any(map(_MARK.fullmatch, self._pool))
-            named = (_class_name(f"{self._pool[int(self._pool[each])]}.class") for each in parents if each)
+            named = (_class_name(f"{self._text(int(self._pool[each]))}.class") for each in parents if each)
             return " ".join(f"{mark} class {name} extends {parent} {{}}" for parent in named)
         members = [self._member() for _kind in ("fields", "methods") for _ in range(self._number())]
         return f"{self._attributes()} @interface {name} {{ {' '.join(members)} }}"
@@ -110,7 +112,14 @@ class _ClassFile:
         return self._constant()
 
     def _constant(self) -> str:
-        return self._pool[self._number()]
+        return self._text(self._number())
+
+    def _text(self, index: int) -> str:
+        """A small file can refer to a long constant often enough to fill the memory."""
+        self._characters += len(self._pool[index])
+        if self._characters > _CHARACTERS_MAX:
+            raise ValueError("The declaration is too long.")
+        return self._pool[index]
 
     def _number(self, size: int = 2) -> int:
         if len(content := self._file.read(size)) < size:

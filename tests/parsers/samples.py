@@ -204,3 +204,13 @@ PYTEST_EVENTS = """["collected", "a.py::sum", "", ""]
 ["started", "a.py::sum", "", ""]
 ["failed", "a.py::sum", "assert 1 == 2", "trace"]
 """
+
+CLASS_FILE = (
+    "\xca\xfe\xba\xbe\0\0\0\x3d\0\x08"
+    "\1\0\4Mark\7\0\1\1\0\5value\1\0\x11AnnotationDefault"
+    "\1\0\x19RuntimeVisibleAnnotations\1\0\x08LWeight;\3\0\0\0\2"
+    "\x26\0\0\2\0\2\0\0\0\0"
+    "\0\1\4\1\0\3\0\3\0\1\0\4\0\0\0\6[\0\1s\0\1"
+    "\0\1\0\5\0\0\0\x0b\0\1\0\6\0\1\0\3I\0\7"
+)
+"""These are the bytes of an annotation Mark that has a default and is annotated with @Weight(2)."""

@@ -38,6 +38,7 @@ from bot.tables.roster_files import read_roster
 from documents.archives import ArchiveError
 from documents.errors import CannotCheck, ExtractionError
 from documents.exercises.github import CLASSROOM_FILE
+from documents.exercises.java_annotations import indirect_marks
 from documents.exercises.java_marks import JavaMarks
 from documents.exercises.placing import place
 from documents.exercises.proposal import propose
@@ -147,6 +148,14 @@ def _as_sources(content: bytes) -> None:
 
 def _as_java(content: bytes) -> None:
     JavaMarks(b"class A { @GradedTest(visibility = X) void a() { a(); } %s; }" % content).without({"x"}, ())
+
+
+def _as_class_file(content: bytes) -> None:
+    list(
+        indirect_marks(
+            {"ATest.java": b"class ATest { @Mark void a() {} }"}, [zipped({"Mark.class": content})]
+        )
+    )
 
 
 def _as_workflow(content: bytes) -> None:
@@ -272,6 +281,9 @@ PARSERS = (
     ),
     Parser("exercise-sources", _as_sources, ['import a.b\nfrom c import (d)\n@Test junit new E("f.c");']),
     Parser("exercise-java", _as_java, ['int[] a = {1}, b; class B { @Test(x = "}") void f() { g(a); } }']),
+    Parser(
+        "exercise-class", _as_class_file, [samples.CLASS_FILE], lambda text: text.encode("latin-1", "replace")
+    ),
     Parser("folder-paths", _read_folder, [samples.PATHS], _as_paths),
     _folder_with("course.toml", samples.COURSE_FILE),
     _folder_with("week01/homework.md", samples.MARKDOWN),
