@@ -15,9 +15,10 @@ from typing import Final
 from documents.exercises.cases import Case, file_cases
 from documents.exercises.github import classroom_cases
 from documents.exercises.roles import copies_of
-from documents.exercises.trees import Files, text_of, unix_text
+from documents.exercises.trees import CODE, Files, text_of, unix_text
 from lms_cluster.runner.causes import early_end
-from lms_cluster.runner.junit import RESULTS
+from lms_cluster.runner.junit import RESULTS, WORK
+from lms_cluster.runner.kinds import exits
 from lms_cluster.runner.kinds.builds import failed_build
 from lms_cluster.runner.kinds.workspace import Workspace
 from lms_cluster.runner.reports import BrokenTests, case, cut, require_few_enough
@@ -26,6 +27,29 @@ from protos.limits import SCORE_UNIT
 from protos.shared import differences
 
 _INPUTS: Final = "/autograder/inputs"
+_ORIGINALS: Final = "/autograder/originals"
+_ORIGINAL_BYTES_MAX: Final = 1_000_000
+_RESTORE: Final = f"""
+shopt -s globstar dotglob nullglob
+declare -A kept originals
+built=({WORK}/**)
+for path in "${{built[@]}}"; do
+  kept[$path]=1
+  [[ -f {_ORIGINALS}$path && ! $path -nt {_ORIGINALS}$path ]] && originals[$path]={_ORIGINALS}$path
+done
+restore() {{
+  present=({WORK}/**) added=()
+  if [[ "${{present[*]}}" != "${{built[*]}}" ]]; then
+    for path in "${{present[@]}}"; do [[ ${{kept[$path]}} ]] || added+=("$path"); done
+    rm -rf "${{added[@]}}"
+  fi
+  for path in "${{!originals[@]}}"; do
+    [[ -e $path && ! $path -nt ${{originals[$path]}} ]] || install -D "${{originals[$path]}}" "$path"
+  done
+}}"""
+"""This script defines how to undo a test's changes to the folder. A copy of the folder would read every file,
+and hide which ones the tests use."""
+_TIMEOUT: Final = re.compile(r"\btimeout (?:-[ks] \S+ |-\S+ ){0,5}([\d.]{1,9})s? ")
 _TIMED_OUT: Final = 124
 _SIGNALS: Final = range(129, 160)
 _LINE_CHARACTERS_MAX: Final = 200
@@ -43,7 +67,12 @@ def run_files(space: Workspace) -> lms.TestReport:
 
 def run_classroom(space: Workspace) -> lms.TestReport:
     """Raises BrokenTests, Stopped."""
-    return _run(space, classroom_cases(space.provided), "", "")
+    cases = classroom_cases(space.provided)
+    report = _run(space, cases, "", "")
+    results = zip(cases, report.tests, strict=False)
+    if by_status := [each for each, test in results if each.expected is None and test.score]:
+        exits.require_finished(space, lambda control: _run(control, by_status, "", ""))
+    return report
 
 
 def _run(space: Workspace, cases: Sequence[Case], build: str, start: str) -> lms.TestReport:
@@ -51,7 +80,16 @@ def _run(space: Workspace, cases: Sequence[Case], build: str, start: str) -> lms
     answers = {path for each in cases for path in each.answer_files}
     answers |= copies_of(answers, space.provided).difference(*(each.input_files for each in cases))
     files = {path: content for path, content in space.files.items() if path not in answers}
-    script = [f"eval {shlex.quote(build)} || exit"]
+    secret = {path for each in cases for path in each.input_files}
+    # Tests with their own commands can build on each other, as in OSTEP and GitHub Classroom.
+    are_separate = not any(each.command or each.before or each.after for each in cases)
+    originals = {
+        f"{_ORIGINALS}{WORK}/{path}": content
+        for path, content in files.items()
+        if are_separate and len(content) <= _ORIGINAL_BYTES_MAX
+        if not (path in secret or path.endswith(CODE))
+    }
+    script = [f"eval {shlex.quote(build)} || exit", _RESTORE]
     for number, each in enumerate(cases):
         result = f"{RESULTS}/{number}"
         limit = f"timeout -k 1 {each.seconds:g} " if each.seconds else ""
@@ -62,11 +100,10 @@ def _run(space: Workspace, cases: Sequence[Case], build: str, start: str) -> lms
         script.append(
             f"{before} &>{result}.err && {command} <{_INPUTS}/{number} >{result}.out 2>{result}.err"
         )
-        script.append(f"echo $? >{result}.status; {after}")
+        script.append(f"echo $? >{result}.status; {'restore' if are_separate else after}")
     inputs = {f"{_INPUTS}/{number}": each.stdin for number, each in enumerate(cases)}
-    results = space.shell("\n".join(script), files | inputs).results
+    results = space.shell("\n".join(script), files | inputs | originals).results
     if not results:
-        secret = {path for each in cases for path in each.input_files}
         return _failed_build(space, build, {path: files[path] for path in files.keys() - secret})
     tests = []
     for number, each in enumerate(cases):
@@ -89,8 +126,8 @@ def _judged(test: Case, output: bytes, errors: bytes, status: int, space: Worksp
     faults = [_output_fault(test, output, space)]
     if test.errors is not None:
         faults.append(_difference(test.errors, errors, test.comparison, differences.ERROR_LINE))
-    if test.seconds and status == _TIMED_OUT:
-        faults = [differences.TIMEOUT.format(number=f"{test.seconds:g}")]
+    if status == _TIMED_OUT != test.status:
+        faults = [_timeout(test, space)]
     elif status in _SIGNALS and status != test.status:
         faults.insert(0, early_end(status).text)
     elif test.status not in (None, status):
@@ -112,6 +149,14 @@ def _judged(test: Case, output: bytes, errors: bytes, status: int, space: Worksp
     result.max_score = round(test.weight * SCORE_UNIT)
     result.score = result.score and result.max_score
     return result
+
+
+def _timeout(test: Case, space: Workspace) -> str:
+    """The limit is that of the step, or in the command, or in a script that the command starts."""
+    typed = _TIMEOUT.search(test.command or space.settings.exercise.command)
+    if typed or test.seconds:
+        return differences.TIMEOUT.format(number=typed[1] if typed else f"{test.seconds:g}")
+    return differences.STATUS.format(number=_TIMED_OUT, text=test.status or 0)
 
 
 def _output_fault(test: Case, output: bytes, space: Workspace) -> str:

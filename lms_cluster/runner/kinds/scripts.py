@@ -15,7 +15,7 @@ from typing import Final
 from documents.exercises.roles import is_test
 from documents.exercises.trees import SOURCES, Files
 from lms_cluster.runner import doubts, junit
-from lms_cluster.runner.kinds import verdicts
+from lms_cluster.runner.kinds import exits, verdicts
 from lms_cluster.runner.kinds.builds import failed_build
 from lms_cluster.runner.kinds.verdicts import Verdicts
 from lms_cluster.runner.kinds.workspace import Stopped, Workspace
@@ -31,6 +31,8 @@ _REMEDY: Final = "Let it end with a line such as 'Score: 7/10', or grade the wor
 def run_script(space: Workspace) -> lms.TestReport:
     """Raises BrokenTests, Stopped."""
     printed, status = _run(space)
+    if not status:
+        exits.require_finished(space, _run)
     sources = (content for path, content in space.provided.items() if path.endswith(SOURCES))
     declared = sum(_unity_tests(each) for each in sources if b"UNITY" in each)
     tests, counts = verdicts.protocol_tests(printed)
@@ -139,10 +141,17 @@ def _number_of_tests(space: Workspace, starter: Verdicts | None) -> int:
 
 def _require_success(found: Verdicts, space: Workspace) -> None:
     """Raises BrokenTests unless the exit status 0 is known to mean that all tests have passed."""
-    if not found.speaks_of_failure and (found.ends_with_success or not (found.unclear or found.tests)):
+    if not found.speaks_of_failure and found.ends_with_success:
         return
     solution = _control(space, space.solution)
-    if solution and not solution.status and _words(solution) == _words(found):
+    if solution and not solution.status:
+        if solution.ends_with_success > found.ends_with_success or len(solution.tests) > len(found.tests):
+            raise BrokenTests(
+                f"The command exits with status 0, but lacks results of the solution. {_REMEDY}"
+            )
+        if _words(solution) == _words(found):
+            return
+    if not (found.speaks_of_failure or found.unclear or found.tests):
         return
     doubts.require_programs("\n".join(found.unclear), space)
     if found.speaks_of_failure:

@@ -74,6 +74,12 @@ def test_a_script_gives_points_only_for_output_that_is_understood(
     assert (score(result) if result.is_whole else None) == points
 
 
+@pytest.mark.parametrize(("solved", "printed"), [("All tests passed", " "), ("a: OK\nb: OK", "a: OK")])
+def test_the_solution_shows_that_a_script_has_ended_early(solved: str, printed: str) -> None:
+    tree = {"test.sh": "cat hw.py", "solution/hw.py": solved}
+    assert "lacks results" in report(tree, {"hw.py": printed}).failure_detail
+
+
 def test_the_solution_shows_what_unknown_words_mean() -> None:
     tree = {"test.sh": "cat hw.py", "solution/hw.py": "Certo"}
     assert score(report(tree, {"hw.py": "Certo"})) == (1, 1)
@@ -275,3 +281,48 @@ def test_an_ordinary_run_needs_no_control_run(
     monkeypatch.setattr(Sandbox, "run", lambda *given, **named: started.append(1) or run(*given, **named))
     result = report(tree | {"hw.py": WRONG, "solution/hw.py": RIGHT}, {"hw.py": WRONG})
     assert (score(result), len(started)) == ((1, 2), sandboxes)
+
+
+PYTHON_PROGRAM = {"test.py": "from hw import f\nassert f(1) == 1\nprint('a: PASS')\nassert f(2) == 2"}
+C_PROGRAM = {
+    "test.c": "int f(int); int main() { return f(1) != 1; }",
+    "Makefile": "test:\n\tgcc test.c hw.c\n\t./a.out",
+}
+STEP = {".github/classroom/autograding.json": '{"tests": [{"name": "a", "run": "make test", "points": 1}]}'}
+
+
+@pytest.mark.parametrize(
+    ("tree", "name", "work", "is_held"),
+    [
+        (PYTHON_PROGRAM, "hw.py", "exit()", True),
+        (PYTHON_PROGRAM, "hw.py", "import os\nos._exit(0)", True),
+        (PYTHON_PROGRAM, "hw.py", "raise SystemExit", True),
+        (PYTHON_PROGRAM, "hw.py", "import sys\ndef f(n): return 1 if n == 1 else sys.exit(n - 2)", True),
+        (PYTHON_PROGRAM, "hw.py", "def f(n): return n\nif __name__ == '__main__': exit(0)", False),
+        ({"test.sh": "python3 hw.py"}, "hw.py", "exit(0)", False),
+        (C_PROGRAM, "hw.c", "void exit(int); int f(int n) { exit(0); }", True),
+        (C_PROGRAM | STEP, "hw.c", "void exit(int); int f(int n) { exit(0); }", True),
+        (C_PROGRAM, "hw.c", "void exit(int); int f(int n) { if (!n) exit(0); return n; }", False),
+    ],
+)
+def test_work_that_exits_the_tests_has_not_passed(tree: dict, name: str, work: str, is_held: bool) -> None:
+    result = report(tree | {name: ""}, {name: work}, hand_in=name)
+    assert "exits the test program" in result.failure_detail if is_held else score(result) == (1, 1)
+
+
+@pytest.mark.parametrize(
+    ("work", "further", "points"),
+    [
+        ("read n; [ $n = 1 ] && echo a >'[ new'; cat '[ new'", {}, (1, 2)),
+        ("mkdir .new && echo a >>.new/log; cat .new/log", {}, (2, 2)),
+        ("cat data/given.csv; echo b >data/given.csv", {"data/given.csv": "a"}, (2, 2)),
+        ("cat data/given.csv; rm -r data", {"data/given.csv": "a"}, (2, 2)),
+        ("echo a | tee saved", {"2.run": "cat saved"}, (2, 2)),
+        ("read n; echo a; [ $n = 1 ] || timeout 0.01 sleep infinity", {}, (1, 2)),
+    ],
+)
+def test_neither_a_file_of_an_earlier_test_nor_a_timeout_gives_points(
+    work: str, further: dict, points: tuple
+) -> None:
+    tree = {"1.in": "1\n", "1.out": "a\n", "2.in": "2\n", "2.out": "a\n"} | further
+    assert score(report(tree, {"hw.sh": work}, hand_in="hw.sh", command="bash hw.sh")) == points
