@@ -110,13 +110,15 @@ class _Review:
         self._asks = asks
         self._plan_for = partial(plan_for, folder, lms, calendar, asks=asks, progress=Progress(_tell))
         self._targets: list[Target] = []
-        self._scores: list[str] = []
+        self._effects: list[str] = []
 
     async def update(self, answers: Sequence[Answer] = ()) -> None:
         with collecting_previews() as previews:
             self.plan = await self._plan_for(answers)
         self._targets = targets_of(self.plan, self._targets)
-        self._scores = describe_score_changes(Preview.sum_of(previews).scores)
+        preview = Preview.sum_of(previews)
+        self._effects = [str(each.text) for each in preview.effects if each.listed]
+        self._effects += describe_score_changes(preview.scores)
 
     async def answer(self, line: str) -> None:
         """Raises BadValue."""
@@ -126,11 +128,11 @@ class _Review:
         summary = summarize(self.plan, self._targets, as_options=not self._asks)
         everything = describe(all_lines(self.plan), self._targets if self._asks else ())
         if in_full:
-            _show([*everything, *self._scores])
+            _show([*everything, *self._effects])
             return
         is_cut = not set(describe(self.plan.lines(), self._targets if self._asks else ())) <= set(summary)
         more = f"{LIST}: show every file" if self._asks else "--list: show every file"
-        _show([*summary, *([more] if is_cut else []), *self._scores])
+        _show([*summary, *([more] if is_cut else []), *self._effects])
 
     async def is_confirmed(self) -> bool:
         """Takes answers until the user says yes or no."""

@@ -4,7 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
+SHOWS_SOLUTION = "SHOWS_SOLUTION"
+
 LISTED: Mapping[str, str] = {
+    SHOWS_SOLUTION: (
+        "“{text}” may be the solution of “{title}”. These students would get it while they can still hand "
+        "in for points ({count}): {students}"
+    ),
     "RELEASES_GRADE": "{student} gets {points} / {points_max}.",
     "RELEASES_EXCUSE": "{student} is excused.",
     "LEAVES_OUT_MARKS": (

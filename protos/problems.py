@@ -34,6 +34,7 @@ MAIL: Final = "mail"
 MAIL_CONTENT: Final = "mail_content"
 MAIL_GIVEN_UP: Final = "mail_given_up"
 MAIL_UNDELIVERED: Final = "mail_undelivered"
+SOLUTION_WAITS: Final = "solution_waits"
 
 
 class Kind(NamedTuple):
@@ -55,6 +56,7 @@ KINDS: Final[Mapping[str, Kind]] = {
     MAIL_CONTENT: Kind(False, 600),
     MAIL_GIVEN_UP: Kind(False, 30),
     MAIL_UNDELIVERED: Kind(False, 600),
+    SOLUTION_WAITS: Kind(False, 30),
     "unsynced": Kind(False, 600),
     "clock_wrong": Kind(False, 30),
     "diverged": Kind(True, 0),

@@ -48,6 +48,10 @@ TEXTS: Mapping[str, str] = {
     "NO_NODE_ANSWERS": "no node answers, so nothing can be read or saved",
     "NO_ANSWER": "does not answer",
     "RELEASE_TOO_OLD": "runs an older release than the cluster, so it gets no data: upgrade it",
+    "SOLUTION_WAITS": (
+        "a scheduled solution is on hold, and instructors are not notified until all nodes are upgraded: "
+        "ask them to open /scheduled"
+    ),
     "NOT_REPLICATING": "does not answer the leader",
     "NO_BACKUP": "no backup was made since {date}: run lmsctl backup, or send /backup",
     "DISK_LOW": "less than {size} MiB of the disk are free: make room before the node refuses writes",

@@ -549,7 +549,7 @@ class Calls:
             preview = _preview_in(await self._preview(request, try_seconds))
             digest = digest_of(preview.digests & consent.effects)
         newer = lms_pb2.PostRequest(effects_digest=digest, refused_request_id=consent.refused_request)
-        newer.check_held_work = older.keep_scores
+        newer.check_held_work = newer.check_solutions = older.keep_scores
         return await self._send(request, [older, newer], try_seconds)
 
     async def _preview(self, request: lms_pb2.PostRequest, try_seconds: float | None) -> lms_pb2.PostResponse:

@@ -1156,6 +1156,7 @@ class Scheduled:
     material_id: str = ""
     stopped: bool = False
     awaited_id: str = ""
+    agreed_dates: tuple[int, ...] = ()
     delayed_until: datetime | None = None
     text: str = ""
     headings: tuple[Heading, ...] = ()

@@ -62,3 +62,5 @@ class Step(Line):
     """Makes the change. Its argument is a request id."""
     effects: frozenset[int] = field(default=frozenset(), kw_only=True)
     """The digests of the effects that it had when it was planned."""
+    runs_last: bool = field(default=False, kw_only=True)
+    """It may publish a solution now, so the nodes must first know the assignments and dates of this sync."""

@@ -105,7 +105,7 @@ async def carry_out(
     with using(CONSENT, None):
         await plan.lms.record_sync(plan.new_origins, plan.records())
     refusals = []
-    for place, step in enumerate(steps):
+    for place, step in enumerate(sorted(steps, key=lambda each: each.runs_last)):
         try:
             with using(CONSENT, Consent(effects=step.effects) if as_shown else None):
                 await step.run(hashlib.sha256(f"{request_id} {place} {step.key}".encode()).hexdigest())

@@ -18,6 +18,7 @@ from bot.course_folder.embedding import Embedded
 from bot.course_folder.first_pages import first_pages
 from bot.course_folder.folder import FolderFile
 from bot.course_folder.folder_materials import FolderMaterial
+from bot.course_folder.held_back import is_solution
 from bot.course_folder.lines import Section, Step
 from bot.course_folder.origins import Entry, Item, Settings, digest, opening
 from bot.course_folder.plan_schedule import cancellation, cancelled_items, describe_move
@@ -143,7 +144,8 @@ async def _create(plan: Plan, entry: Entry[FolderMaterial], about_file: list[str
 
     details = [*([plan.calendar.absolute(later)] if later else []), *about_file, *embedded.details()]
     section = Section.SCHEDULE if later else Section.PUBLISH
-    await plan.add(Step(section, entry.key, details, entry.key, [Verb.PRIVATE], run=run))
+    runs_last = not later and _may_be_solution(content)
+    await plan.add(Step(section, entry.key, details, entry.key, [Verb.PRIVATE], run=run, runs_last=runs_last))
 
 
 async def _change(
@@ -185,7 +187,25 @@ async def _change(
     details += embedded.details(before)
     details += overwritten(_LABELS[name] for name in differences.from_both)
     section = Section.HIDE if old.at is None and later else Section.CHANGE
-    await plan.add(Step(section, entry.key, details, entry.key, [Verb.PRIVATE, Verb.NEW], item.id, run=run))
+    runs_last = not later and _may_be_solution(content)
+    await plan.add(
+        Step(
+            section,
+            entry.key,
+            details,
+            entry.key,
+            [Verb.PRIVATE, Verb.NEW],
+            item.id,
+            run=run,
+            runs_last=runs_last,
+        )
+    )
+
+
+def _may_be_solution(content: NewMaterial) -> bool:
+    return (
+        is_solution(content.title.replace(".", " ")) or is_solution(content.file.name) or content.unquotable
+    )
 
 
 def _merged(old: NewMaterial, new: NewMaterial, changed: Sequence[str]) -> NewMaterial:

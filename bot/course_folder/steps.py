@@ -24,6 +24,7 @@ from bot.course_folder.identity import Matching, New, Old
 from bot.course_folder.lines import Line, Section, Step
 from bot.course_folder.origins import Differences, Entry, Item, compare
 from bot.course_folder.screening import Screening
+from protos.effects import SHOWS_SOLUTION
 
 _REFUSALS = frozenset(
     {"INVALID_ARGUMENT", "FAILED_PRECONDITION", "ABORTED", "NOT_FOUND", "PERMISSION_DENIED"}
@@ -91,7 +92,8 @@ class Plan:
         else:
             self.changes.append(step)
             # The step's line says what it replaces.
-            report(replace(found, effects=tuple(replace(each, listed=False) for each in found.effects)))
+            effects = (replace(each, listed=each.reason == SHOWS_SOLUTION) for each in found.effects)
+            report(replace(found, effects=tuple(effects)))
         return True
 
     def refusal(self, error: LmsError) -> str:

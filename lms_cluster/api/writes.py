@@ -20,6 +20,7 @@ from lms_cluster.api.auth import require_permission
 from lms_cluster.api.autograder_archives import stored_archive
 from lms_cluster.api.extractor import Extractor, ExtractorBusy
 from lms_cluster.api.limits import Deadline
+from lms_cluster.api.solution_consent import PUBLISHING_POSTS, early_solution
 from lms_cluster.classroom.operations import POSTS
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.rules_versions import EXERCISES_VERSION, STANDING_VERSION
@@ -62,7 +63,25 @@ class Writes:
         self, request: lms.PostRequest, token_sha256: bytes, deadline: Deadline
     ) -> lms.PostResponse:
         """Returns when the command is durable on a majority and applied here. Raises LmsError."""
-        kind = _checked_kind(request)
+        kind, command = _checked_kind(request), self.proposer.command_for(request, token_sha256)
+        solution = None
+        if kind in PUBLISHING_POSTS:
+            await self.reader.barrier(deadline)
+            solution = await self.reader.read(
+                partial(early_solution, request, token_sha256, self.reader.now_ms())
+            )
+        if solution and not (request.preview or request.preview_effects):
+            others = await self.previews.effects(self._bare_command(kind, request, token_sha256), deadline)
+            solution.require_yes(request, command, others.preview.digest, self.proposer.rules_version())
+        response = await self._post(kind, request, command, deadline)
+        if solution and request.preview_effects:
+            solution.add_to(response.preview)
+        return response
+
+    async def _post(
+        self, kind: str, request: lms.PostRequest, command: Command, deadline: Deadline
+    ) -> lms.PostResponse:
+        token_sha256 = command.token_sha256
         is_dry_run = getattr(getattr(request, kind), "dry_run", False)
         if request.preview_effects and not (is_dry_run or (request.preview and self._has_preview(kind))):
             return await self.previews.effects(self._bare_command(kind, request, token_sha256), deadline)
@@ -70,7 +89,6 @@ class Writes:
             raise invalid_field("preview", "NO_PREVIEW")
         if kind in ACCOUNT_POSTS:
             return await self.accounts.post(kind, request, token_sha256, deadline)
-        command = self.proposer.command_for(request, token_sha256)
         if kind in _WITH_TEXT:
             return await self._post_material(request, command, deadline)
         if kind in _WITH_TESTS:

@@ -44,6 +44,8 @@ class ApplyContext:
     """The version of the rules, from the command."""
     made_ms: int = 0
     """When the user made the request, as the client says; 0 if unknown."""
+    agreed_dates: tuple[int, ...] = ()
+    """The digests of the due dates despite which the author schedules a solution."""
     pressed_ms: int = 0
     """The time of the same request that was refused because its effects had changed; 0 if there is none."""
     is_last_press: bool = False

@@ -374,6 +374,7 @@ class Services:
         proposer = Proposer(raft_node, disk, clocks, config.time_zone, rules)
         mailer = Mailer(self.reader, proposer, config.mail)
         self._provider = ProviderSignIn(proposer, self.reader, config.sign_in, clock)
+        reminders = ReminderScheduler(self.reader, proposer, clock)
         self.problems = NodeProblems(
             raft_node,
             alarms,
@@ -385,6 +386,7 @@ class Services:
             rules,
             mailer.problems,
             self._provider.problems,
+            reminders.problems,
         )
         check = PasswordCheck(passwords)
         self._passwords = passwords
@@ -394,7 +396,6 @@ class Services:
         self._dispatch = TutorDispatcher(self.reader, proposer, tutor, search)
         short_answers = ShortAnswerWriter(self.reader, proposer, tutor)
         delays = DelayReporter(self.reader, proposer, tutor, clock)
-        reminders = ReminderScheduler(self.reader, proposer, clock)
         accounts = AccountWrites(proposer, self.reader, passwords, check, has_provider=bool(config.sign_in))
         self._previews = Previews(proposer, self.reader, classroom)
         self._writes = Writes(

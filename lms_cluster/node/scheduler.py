@@ -8,19 +8,18 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import partial
 
 import structlog
 
-from lms_cluster.classroom.course.early_solutions import awaited_assignment
 from lms_cluster.classroom.course.reminders import assignments_to_announce, due_reminders
-from lms_cluster.classroom.course.schedule import due_for_publication
+from lms_cluster.classroom.course.schedule import awaited_by, due_for_publication
 from lms_cluster.classroom.gradebook.total_corrections import totals_need_review
 from lms_cluster.classroom.invitations.approvals import expired_requests
 from lms_cluster.classroom.operations import COMMANDS
 from lms_cluster.classroom.quizzes.quiz_grades import quizzes_to_close
-from lms_cluster.errors import LmsError
+from lms_cluster.errors import LmsError, translatable
 from lms_cluster.node.replication import Proposer, Reader
 from protos.command_pb2 import (
     AnnounceOpening,
@@ -32,6 +31,8 @@ from protos.command_pb2 import (
     ReviewTotals,
 )
 from protos.limits import ANSWER_DELAY_MAX_MS
+from protos.lms_pb2 import Problem
+from protos.problems import SOLUTION_WAITS, problem
 
 POLL_SECONDS = 5.0
 
@@ -44,19 +45,30 @@ class ReminderScheduler:
     proposer: Proposer
     clock: Callable[[], float]
     """Returns Unix time in seconds."""
+    _has_silent_hold: bool = field(default=False, init=False)
+
+    def problems(self) -> list[Problem]:
+        """Nodes up to 0.5.0 cannot apply a hold with its notification, so administrators get an alert."""
+        return [problem(SOLUTION_WAITS, "", translatable("SOLUTION_WAITS"))] if self._has_silent_hold else []
 
     async def run(self) -> None:
         while True:
             if self.proposer.leads:
                 now_ms = int(self.clock() * 1000)
-                for command in await self.reader.read(partial(scheduled_commands, now_ms)):
+                due = await self.reader.read(partial(scheduled_commands, now_ms))
+                holds = (each for each in due if each.publish_scheduled.awaited_id)
+                self._has_silent_hold = not all(map(self._all_nodes_know, holds))
+                for command in filter(self._all_nodes_know, due):
                     await self._propose(command)
             await asyncio.sleep(POLL_SECONDS)
 
+    def _all_nodes_know(self, command: Command) -> bool:
+        return self.proposer.rules_version() >= COMMANDS[str(command.WhichOneof("data"))].rules_needed(
+            command
+        )
+
     async def _propose(self, scheduled: Command) -> None:
         kind = str(scheduled.WhichOneof("data"))
-        if self.proposer.rules_version() < COMMANDS[kind].rules_needed(scheduled):
-            return
         log = _log.bind(kind=kind, assignment_id=getattr(getattr(scheduled, kind), "assignment_id", ""))
         try:
             await self.proposer.propose_own(scheduled)
@@ -82,9 +94,7 @@ def scheduled_commands(now_ms: int) -> list[Command]:
     closings = [Command(close_quiz=CloseQuiz(assignment_id=id_)) for id_ in closed]
     reviews = [Command(review_totals=ReviewTotals())] if totals_need_review() else []
     publications = [
-        Command(
-            publish_scheduled=PublishScheduled(scheduled_id=id_, awaited_id=awaited_assignment(id_, now_ms))
-        )
+        Command(publish_scheduled=PublishScheduled(scheduled_id=id_, awaited_id=awaited_by(id_, now_ms)))
         for id_ in due_for_publication(now_ms)
     ]
     expiries = [Command(expire_join_requests=ExpireJoinRequests())] if expired_requests(now_ms) else []

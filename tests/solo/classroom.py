@@ -212,6 +212,9 @@ class SoloClassroom:
         """Send the tutor away, or let it return and answer what waited."""
         self._tutor.become(tutor)
 
+    def problems(self) -> list[str]:
+        return [each.kind for each in self._services.problems.current()]
+
     def run_scheduled(self) -> None:
         """Applies what is due, without waiting for the scheduler's next round."""
         with self.reading():

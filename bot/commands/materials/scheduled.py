@@ -174,8 +174,7 @@ def _when(chat: Chat, item: Scheduled) -> list[str]:
     if item.delayed_until:
         details += [
             _("That is later than you chose, so that work for the due date just before it can arrive."),
-            _("It does not wait for extensions, sections with a later date, or late work."),
-            _("Only a material that is named like a solution is put on hold while somebody has more time."),
+            _("Only a material that is named like a solution also waits for extensions and late work."),
         ]
     return details
 
@@ -183,7 +182,7 @@ def _when(chat: Chat, item: Scheduled) -> list[str]:
 def _why_stopped(item: Scheduled) -> str:
     if item.awaited_id:
         return _(
-            "It is on hold, because it may be a solution, and somebody had more time for {assignment}. "
+            "It is on hold, because it may be a solution, and somebody could still hand in {assignment}. "
             "Publish it now, or give it a new date.",
             assignment=phrases.item_label(item.awaited_id),
         )

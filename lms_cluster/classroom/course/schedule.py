@@ -20,6 +20,7 @@ from lms_cluster.classroom.course.announcements import (
     notify_readers,
     require_own_sections,
 )
+from lms_cluster.classroom.course.early_solutions import awaited_assignment
 from lms_cluster.classroom.course.sync_records import move_origin
 from lms_cluster.classroom.materials.material_changes import hide, published_material, put_version
 from lms_cluster.classroom.materials.materials import add_material, checked_file, extraction_of, headings_of
@@ -72,7 +73,7 @@ def _requested(data: ScheduleMaterial) -> lms.NewScheduledMaterial:
     since=9,
 )
 def schedule_material(data: ScheduleMaterial, context: ApplyContext) -> lms.PostResponse:
-    content = lms.Scheduled(material=data.version.material)
+    content = lms.Scheduled(material=data.version.material, agreed_dates=context.agreed_dates)
     content.material.file.CopyFrom(checked_file(data.version, context))
     row = _new_or_replaced(data, "material", context)
     if data.material_id and row.material_id is None:
@@ -155,7 +156,7 @@ def change_schedule(data: lms.NewScheduleChange, context: ApplyContext) -> lms.P
     if row.at_ms is not None and context.version >= RIGHTS_VERSION:
         _require_right(context.author, content_of(row))
         row.stopped = False
-        _set_awaited(row, "")
+        _set_awaited(row, "", context.agreed_dates)
         if not _author_may_publish(row):
             row.author = User.get_by_id(context.author.username)
     item = _changed_item(row, shown_name(row.author), context)
@@ -208,10 +209,16 @@ def due_for_publication(now_ms: int) -> list[str]:
     if not rows or quizzes_awaiting_answers(now_ms):
         return []
     periods = arrival_periods()
-    return [ids.SCHEDULED.id(number) for number, at_ms in rows if _publication_ms(at_ms, periods) <= now_ms]
+    return [ids.SCHEDULED.id(number) for number, at_ms in rows if publication_ms(at_ms, periods) <= now_ms]
 
 
-def _publication_ms(at_ms: int, periods: Sequence[tuple[int, int]]) -> int:
+def awaited_by(scheduled_id: str, now_ms: int) -> str:
+    """Returns the `awaited_assignment` of an item that is due."""
+    row = _waiting(scheduled_id)
+    return awaited_assignment(content_of(row), row.at_ms or 0, now_ms)
+
+
+def publication_ms(at_ms: int, periods: Sequence[tuple[int, int]]) -> int:
     """An item for the minutes after a deadline waits for the work that is on its way, because that work would
     not count from before the publication. `periods`: from `arrival_periods`."""
     for deadline_ms, last_ms in periods:
@@ -253,9 +260,10 @@ def publish_scheduled(data: PublishScheduled, context: ApplyContext) -> lms.Post
     return context.accepted()
 
 
-def _set_awaited(row: Scheduled, assignment_id: str) -> None:
+def _set_awaited(row: Scheduled, assignment_id: str, agreed_dates: tuple[int, ...] = ()) -> None:
     content = content_of(row)
-    if content.awaited_id != assignment_id:
+    if (content.awaited_id, tuple(content.agreed_dates)) != (assignment_id, agreed_dates):
+        content.agreed_dates[:] = agreed_dates
         content.awaited_id = assignment_id
         row.content = content.SerializeToString(deterministic=True)
         row.save()
@@ -322,7 +330,12 @@ def find_scheduled(search: Search) -> list[lms.Item]:
     items, periods = [], arrival_periods()
     for row in search.page(query, Scheduled.number):
         item = _item(row, shown_name(row.author), periods)
-        item.scheduled.stopped = row.stopped or not _author_may_publish(row)
+        if not row.stopped and publication_ms(row.at_ms or 0, periods) <= search.now_ms:
+            # During an upgrade, the hold cannot be stored.
+            item.scheduled.awaited_id = awaited_by(item.id, search.now_ms)
+        item.scheduled.stopped = (
+            row.stopped or bool(item.scheduled.awaited_id) or not _author_may_publish(row)
+        )
         if search.in_full and item.scheduled.HasField("material"):
             sections = _stored_text(row).sections
             item.scheduled.text = "\n\n".join(section.text for section in sections)
@@ -348,8 +361,8 @@ def _item(row: Scheduled, author_name: str, periods: Sequence[tuple[int, int]]) 
     data.author = author_name
     if row.at_ms is not None:
         data.at.CopyFrom(timestamp(row.at_ms))
-        if (publication_ms := _publication_ms(row.at_ms, periods)) > row.at_ms:
-            data.delayed_until.CopyFrom(timestamp(publication_ms))
+        if (delayed_ms := publication_ms(row.at_ms, periods)) > row.at_ms:
+            data.delayed_until.CopyFrom(timestamp(delayed_ms))
     if row.material_id is not None:
         data.material_id = ids.MATERIAL.id(row.material_id)
     return lms.Item(id=ids.SCHEDULED.id(row.number), scheduled=data)

@@ -273,3 +273,70 @@ def test_a_solution_is_put_on_hold_while_somebody_has_more_time(
         assert not course.accepted("grace", change_schedule=now).item.scheduled.awaited_id
         an_hour_later(course)
     assert course.ids("ann", lms.KIND_MATERIAL) == ["M1"]
+
+
+def is_held_after(course: Course, title: str, hours: int) -> bool:
+    solution = material(course)
+    solution.version.material.title = title
+    solution.at.CopyFrom(at(course.now_ms + hours * HOUR_MS))
+    course.accepted("grace", schedule_material=solution)
+    course.now_ms += hours * HOUR_MS
+    with course.classroom.reading():
+        return any(each.publish_scheduled.awaited_id for each in scheduled_commands(course.now_ms))
+
+
+@pytest.mark.parametrize(
+    ("cutoff_hours", "percent", "late_days", "hours", "is_held"),
+    [
+        (48, 0, 0, 30, True),
+        (48, 0, 0, 49, False),
+        (48, 50, 0, 30, False),
+        (48, 50, 1, 30, True),
+        (900, 0, 0, 800, True),
+        (0, 0, 0, 2, False),
+        (0, 10, 0, 2, False),
+        (0, 10, 2, 30, True),
+        (0, 10, 2, 50, False),
+    ],
+)
+def test_a_solution_waits_for_late_work_that_has_an_end_and_earns_points(
+    course: Course, cutoff_hours: int, percent: int, late_days: int, hours: int, is_held: bool
+) -> None:
+    new = lms.NewAssignment(title="Homework 1", points=5, due=at(course.now_ms + HOUR_MS))
+    if cutoff_hours:
+        new.cutoff.CopyFrom(at(course.now_ms + cutoff_hours * HOUR_MS))
+    if percent:
+        new.late.percent, new.late.interval_seconds = percent, 86_400
+    if late_days:
+        course.accepted("grace", set_course_rules={"late_days": {"days": late_days}})
+    course.accepted("grace", create_assignment=new)
+    assert is_held_after(course, "Homework 1 solutions", hours) is is_held
+
+
+@pytest.mark.parametrize(
+    ("title", "is_moved", "is_held"),
+    [
+        ("HW01 solutions", False, False),
+        ("HW01 solutions", True, False),
+        ("HW02 solutions", False, True),
+        ("Homework 2 solutions (part 1)", False, True),
+        ("Homework 1 and 2 solutions", False, True),
+        ("Homework solutions", False, False),
+        ("Logs: answer key", False, True),
+        ("Sheet 2 solutions", False, True),
+        ("Tutorial 7 solutions", True, False),
+        ("Solutions", False, False),
+        ("Solutions", True, True),
+        ("Lecture 2: Keys and logs", False, False),
+    ],
+)
+def test_a_solution_waits_only_for_an_assignment_that_it_may_solve(
+    course: Course, title: str, is_moved: bool, is_held: bool
+) -> None:
+    soon, later = at(course.now_ms + HOUR_MS), at(course.now_ms + 100 * HOUR_MS)
+    course.accepted("grace", create_assignment={"title": "Homework 1", "points": 5, "due": soon})
+    second = {"title": "Homework 2: Logs", "points": 5, "due": later}
+    course.accepted("grace", create_assignment=second | {"due": soon if is_moved else later})
+    if is_moved:
+        course.accepted("grace", change_assignment={"assignment_id": "A2", "assignment": second})
+    assert is_held_after(course, title, 2) is is_held

@@ -1,0 +1,95 @@
+"""Makes an early solution an effect of the post that publishes or schedules it.
+
+Apply does not know this effect. So the accepting node adds it to previews, compares it, and takes it out of
+the command's digest again.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Final
+
+from lms_cluster.api.account_writes import has_stored_outcome
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.course.early_solutions import OpenWork, open_work
+from lms_cluster.classroom.course.schedule import content_of, publication_ms
+from lms_cluster.classroom.effect import Effect, preview_message
+from lms_cluster.classroom.permissions import principal_of
+from lms_cluster.classroom.rules_versions import EFFECTS_VERSION
+from lms_cluster.classroom.submissions.counted_time import arrival_periods
+from lms_cluster.classroom.times import instant_ms
+from lms_cluster.errors import lms_error
+from protos import lms_pb2 as lms
+from protos.command_pb2 import Command
+from protos.effects import SHOWS_SOLUTION, digest_of
+from storage.state.models.schedule import Scheduled
+
+PUBLISHING_POSTS: Final = ("material", "material_version", "scheduled_material", "schedule_change")
+STUDENTS_NAMED: Final = 10
+
+
+@dataclass(frozen=True, slots=True)
+class EarlySolution:
+    preview: lms.Preview
+    dates: list[int]
+    is_at_once: bool
+    is_retry: bool
+
+    def add_to(self, preview: lms.Preview) -> None:
+        preview.effects.extend(self.preview.effects)
+        preview.digest = digest_of([preview.digest, self.preview.digest])
+
+    def require_yes(self, request: lms.PostRequest, command: Command, others: int, version: int) -> None:
+        """Puts the yes into the command. `others` is the digest of its other effects. A client that cannot
+        ask is not refused, and what it schedules is put on hold later. Raises LmsError EFFECTS_CHANGED."""
+        can_ask = request.HasField("effects_digest") or request.check_solutions
+        is_agreed = request.effects_digest == digest_of([others, self.preview.digest])
+        if can_ask and not (is_agreed or self.is_retry):
+            raise lms_error("EFFECTS_CHANGED")
+        for each in (request, command):
+            if each.HasField("effects_digest"):
+                each.effects_digest = others
+        ends_hold = self.is_at_once and request.HasField("schedule_change")
+        if (is_agreed or ends_hold) and version >= EFFECTS_VERSION:
+            command.agreed_dates.extend(self.dates)
+
+
+def early_solution(request: lms.PostRequest, token_sha256: bytes, now_ms: int) -> EarlySolution | None:
+    """Reads what one of the PUBLISHING_POSTS would give away. Raises LmsError without a session."""
+    author = principal_of(token_sha256)
+    material, at_ms = _publication(request)
+    if material is None or at_ms is None or not author.is_staff:
+        return None
+    if not (work := open_work(material, max(now_ms, at_ms and publication_ms(at_ms, arrival_periods())))):
+        return None
+    return EarlySolution(
+        preview_message([_effect(material, each) for each in work]),
+        [digest for each in work for digest in each.digests()],
+        is_at_once=at_ms <= now_ms,
+        is_retry=has_stored_outcome(author.username, request.request_id),
+    )
+
+
+def _publication(request: lms.PostRequest) -> tuple[lms.NewMaterial | None, int | None]:
+    """Returns the material, and when students get it. 0 means at once."""
+    if request.HasField("material"):
+        return request.material, 0
+    if request.HasField("material_version"):
+        return request.material_version.material, 0
+    if request.HasField("scheduled_material"):
+        return request.scheduled_material.material, instant_ms(request.scheduled_material.at)
+    change = request.schedule_change
+    row = Scheduled.get_or_none(number=ids.SCHEDULED.number(change.scheduled_id))
+    return content_of(row).material if row and change.HasField("at") else None, instant_ms(change.at)
+
+
+def _effect(material: lms.NewMaterial, work: OpenWork) -> Effect:
+    students = sorted(work.dates, key=lambda name: (-work.dates[name].due_ms, name))
+    return Effect(
+        SHOWS_SOLUTION,
+        work.digests(),
+        text=material.title,
+        title=work.assignment.title,
+        count=len(students),
+        students=students[:STUDENTS_NAMED] + ["…"] * (len(students) > STUDENTS_NAMED),
+    )

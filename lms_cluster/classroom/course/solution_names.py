@@ -1,0 +1,79 @@
+"""Tells by its names whether a material is a solution, and which assignments it may solve."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from pathlib import PurePosixPath
+from typing import Final
+
+from documents.hidden.conditions import SOLUTION
+from documents.solution_sections import KEYS
+from lms_cluster.classroom.deadlines.opening import has_opened
+from protos import lms_pb2 as lms
+from storage.state.models.assignments import Assignment, AssignmentVersion
+
+_WORD: Final = rf"(?:{KEYS}|{SOLUTION}|sols?|lsg|keys?)"
+_NAMED: Final = re.compile(rf"(?<![a-z]){_WORD}(?![a-z])")
+_OF_A_TASK: Final = re.compile(rf"(?:^|\d ){_WORD}$|^(?:{SOLUTION})\b.*\d$|\b(?:{KEYS})\b")
+_FILLERS: Final = frozenset({"the", "to", "of", "for", "with", "zu", "zum", "zur", "mit", "sample", "model"})
+_SHORT_FORMS: Final = {"hw": "homework", "ps": "problem set", "pset": "problem set", "ex": "exercise"}
+_NUMBER_OF_TASK: Final = re.compile(r"(?<!week )(?<!woche )\b\d{1,2}\b")
+
+
+def solved_assignments(material: lms.NewMaterial, time_ms: int) -> list[Assignment]:
+    """Neither an exam that the tutor must not quote solves any, nor a lecture on numerical solutions."""
+    names = [_words(material.title), _words(PurePosixPath(material.file.name).stem)]
+    if not any(map(_NAMED.search, names)):
+        return []
+    current = Assignment.select().where(Assignment.withdrawn_ms.is_null(), Assignment.past_term == 0)
+    assignments = list(current.order_by(Assignment.due_ms, Assignment.number))
+    named = [each for each in assignments if any(_refers_to(name, _words(each.title)) for name in names)]
+    if len(named) > 1 and not re.search(r"\d", names[0]):
+        # "Homework solutions" does not mean every homework of the term.
+        named = _guessed(names[1], named, time_ms) or named
+    if material.unquotable or any(map(_OF_A_TASK.search, names)):
+        return named or _guessed(names[0], assignments, time_ms)
+    # "Buffer solutions" is the subject of "Lab 3: Buffer solutions".
+    return [each for each in named if not _NAMED.search(_words(each.title))]
+
+
+def _words(name: str) -> str:
+    """Turns "HW01_Solutions" into "homework 1 solutions"."""
+    words = re.findall(r"[^\W\d_]+|\d+", re.sub(r"(?<=[a-z])(?=[A-Z][a-z])", " ", name[:300]).lower())
+    return " ".join(_SHORT_FORMS.get(word, word.lstrip("0") or "0") for word in words)
+
+
+def _refers_to(name: str, title: str) -> bool:
+    """Whether one contains the other, or the name has the title's beginning up to its number."""
+    subject, task = (
+        " ".join(word for word in _NAMED.sub("", each).split() if word not in _FILLERS)
+        for each in (name, title)
+    )
+    numbered = re.match(r"(\D+)(\d+)", task)
+    # One file can solve "homework 1 and 2".
+    label = rf"{numbered[1]}(?:\d+ (?:[au]nd )?)*{numbered[2]}" if numbered else task
+    return bool(subject and task) and (
+        f" {subject} " in f" {task} " or bool(re.search(f" {label} ", f" {subject} "))
+    )
+
+
+def _guessed(name: str, assignments: Sequence[Assignment], time_ms: int) -> list[Assignment]:
+    """A solution that names no assignment may belong to one with its number, to the one with the nearest due
+    date, or to any that was to be due by now. It does not belong to one with another number."""
+    opened = [each for each in assignments if has_opened(each, time_ms)]
+    nearest = min((abs(each.due_ms - time_ms) for each in opened), default=0)
+    own = _NUMBER_OF_TASK.search(name)
+
+    def may_be_solved(assignment: Assignment) -> bool:
+        if own and (other := _NUMBER_OF_TASK.search(_words(assignment.title))):
+            return own[0] == other[0]
+        return abs(assignment.due_ms - time_ms) == nearest or _earliest_due_ms(assignment) <= time_ms
+
+    return list(filter(may_be_solved, opened))
+
+
+def _earliest_due_ms(assignment: Assignment) -> int:
+    versions = AssignmentVersion.select().where(AssignmentVersion.assignment == assignment.number)
+    earlier = [lms.NewAssignment.FromString(bytes(each.content)).due.ToMilliseconds() for each in versions]
+    return min([int(assignment.due_ms), *earlier])

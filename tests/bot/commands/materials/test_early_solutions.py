@@ -1,0 +1,139 @@
+"""No way of publishing gives students a solution while they can hand in, unless its author has agreed."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable
+from datetime import timedelta
+from functools import partial
+
+import pytest
+
+from bot.client import NewMaterial
+from bot.core.context import using
+from bot.core.effects import CONSENT, Consent, EffectsChanged, Preview, collecting_previews
+from bot.course_folder.plan import carry_out
+from lms_cluster.node.replication import Proposer
+from protos.problems import SOLUTION_WAITS
+from tests.bot.commands.chatting import Chat
+from tests.bot.commands.conftest import Clock
+from tests.bot.course_folder.syncing import planned, request_id
+from tests.raft.runtime.cluster import eventually
+from tests.solo.classroom import SoloClassroom
+
+TITLE = "Homework 1 solutions"
+Write = Callable[[str], Awaitable[object]]
+
+
+@pytest.fixture
+async def grace(chat: Callable[[str], Awaitable[Chat]], clock: Clock) -> Chat:
+    grace = await chat("grace")
+    await grace.run("newassignment", title="Homework 1", points=5, due=clock() + timedelta(2))
+    return grace
+
+
+@pytest.fixture
+def upgrading(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(Proposer, "rules_version", lambda _: 11)
+    monkeypatch.setattr("lms_cluster.node.scheduler.POLL_SECONDS", 0.05)
+
+
+async def material(grace: Chat, title: str = TITLE) -> NewMaterial:
+    return NewMaterial(title=title, file=await grace.lms.upload("a.txt", "text/plain", title.encode()))
+
+
+async def titles(grace: Chat) -> list[str]:
+    return [each.title for each in await grace.lms.materials()]
+
+
+async def asked(write: Write, digest: int | None = None) -> Preview:
+    with using(CONSENT, Consent(digest, keeps_scores=True)), pytest.raises(EffectsChanged) as refused:
+        await write(request_id())
+    return refused.value.preview
+
+
+async def agree(write: Write, shown: Preview, id_: str = "") -> None:
+    with using(CONSENT, Consent(shown.digest)):
+        await write(id_ or request_id())
+
+
+@pytest.mark.parametrize("way", ["upload", "replace", "schedule", "move"])
+async def test_every_write_names_those_who_can_hand_in_and_needs_a_yes(
+    grace: Chat, clock: Clock, classroom: SoloClassroom, way: str
+) -> None:
+    lms, new, soon = grace.lms, await material(grace), clock() + timedelta(hours=1)
+    await lms.add_material(request_id(), await material(grace, "Notes"))
+    with using(CONSENT, Consent(keeps_scores=True)):
+        await lms.schedule_material(request_id(), clock() + timedelta(2), new)
+    write: Write = {
+        "upload": lambda id_: lms.add_material(id_, new),
+        "replace": lambda id_: lms.replace_material(id_, "M1", new),
+        "schedule": lambda id_: lms.schedule_material(id_, soon, new),
+        "move": lambda id_: lms.change_schedule(id_, "P1", soon),
+    }[way]
+    shown = await asked(write)
+    assert "Ada" in str(shown.effects[-1].text)
+    await asked(write, digest=0)
+    assert TITLE not in await titles(grace)
+    await agree(write, shown, id_ := request_id())
+    clock.time += timedelta(hours=2)
+    classroom.run_scheduled()
+    await agree(write, Preview(), id_)  # a retry gets the stored outcome
+    assert (await titles(grace)).count(TITLE) == 1
+
+
+async def test_a_yes_does_not_cover_a_later_extension(
+    grace: Chat, clock: Clock, classroom: SoloClassroom
+) -> None:
+    write = partial(grace.lms.schedule_material, at=clock() + timedelta(1), content=await material(grace))
+    await agree(write, await asked(write))
+    await grace.lms.extend(request_id(), "A1", "ada", clock() + timedelta(5))
+    clock.time += timedelta(hours=25)
+    classroom.run_scheduled()
+    assert await titles(grace) == []
+
+
+async def test_during_an_upgrade_a_hold_is_shown_and_reported_and_can_be_ended(
+    upgrading: None, grace: Chat, clock: Clock, classroom: SoloClassroom
+) -> None:
+    await grace.lms.schedule_material(request_id(), clock() + timedelta(1), await material(grace))
+    clock.time += timedelta(hours=25)
+    assert (await grace.lms.scheduled_item("P1")).awaited_id == "A1"
+    await eventually(lambda: SOLUTION_WAITS in classroom.problems())
+    write = partial(grace.lms.change_schedule, scheduled_id="P1", at=clock().replace(year=2000))
+    await agree(write, await asked(write))
+    await eventually(lambda: classroom.kinds["publish_scheduled"] == 1)
+    assert await titles(grace) == [TITLE]
+
+
+async def test_a_client_that_cannot_ask_publishes_at_once_but_agrees_to_nothing_later(
+    grace: Chat, clock: Clock, classroom: SoloClassroom
+) -> None:
+    await grace.lms.add_material(request_id(), new := await material(grace))
+    await grace.lms.schedule_material(request_id(), clock() + timedelta(1), new)
+    clock.time += timedelta(hours=25)
+    classroom.run_scheduled()
+    assert await titles(grace) == [TITLE]
+    await grace.lms.change_schedule(request_id(), "P1", clock())
+    classroom.run_scheduled()
+    assert await titles(grace) == [TITLE, TITLE]
+
+
+async def test_a_sync_names_them_also_if_it_creates_the_assignment(grace: Chat) -> None:
+    files = {
+        "course.toml": 'start = 2026-11-02\n[[material]]\nfile = "hw2-solutions.md"\n'
+        'opens = "2026-11-02 08:00"\n'
+        '[[assignment]]\nfile = "hw2.md"\npoints = 5\ndue = "2026-12-01 18:00"\n',
+        "hw2.md": "# Homework 2\n\nHow fast is the train?",
+        "hw2-solutions.md": "# Homework 2 solutions\n\nForty.",
+    }
+    plan = await planned(grace, files)
+    (refusal,) = await carry_out(plan, plan.changes, request_id())
+    assert refusal.startswith("hw2-solutions.md")
+    assert await titles(grace) == []
+    with collecting_previews() as previews:
+        plan = await planned(grace, files)
+    (effect,) = Preview.sum_of(previews).effects
+    assert effect.listed
+    assert "Ada" in str(effect.text)
+    assert await carry_out(plan, plan.changes, request_id()) == []
+    assert len(await titles(grace)) == 1
