@@ -17,6 +17,10 @@ LISTED: Mapping[str, str] = {
         "Somebody has begun to grade the work of {student}. Their comments are not in this grade. "
         "They stay with the work in /gradenext."
     ),
+    "LEAVES_OUT_CHANGES": (
+        "The grade of {student} has unsaved changes, which are not released. "
+        "To save them, open the submission and choose “Change the grade”."
+    ),
     "IGNORES_HELD_WORK": (
         "{student} has work under “Sent earlier” in /pending that nobody has accepted. "
         "This grade is not for that work."

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Awaitable
+
 from bot import arguments
 from bot.arguments.sections import SECTION, by_section
 from bot.chat import Chat
@@ -25,6 +27,7 @@ from bot.commands.submissions.submissions import grade_of
 from bot.core import phrases
 from bot.core.blocks import facts
 from bot.core.command import MAY_RELEASE, Arg, BadValue, Choice, Values
+from bot.core.effects import collecting_previews
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import Reply
 from bot.replies import card, previewed, saved_card
@@ -43,16 +46,21 @@ _VERSION = VersionArgument(
 @by_section("release")
 async def preview_release(chat: Chat, values: Values) -> Reply | None:
     """Asks for confirmation, except for a single grade or if the user has given the number of grades and
-    no test run is missing."""
+    no test run is missing. It always asks if a grade has unsaved changes."""
     item: str = values["item"]
     if item.startswith("S"):
-        return None
+        is_unsaved = await _leaves_out_changes(chat.lms.previewing.release_grade(chat.request_id, item))
+        return card(_("Release the grade as it was last saved?")) if is_unsaved else None
     assignment = await find_assignment(chat, item)
     preview = await previewed(chat.lms.previewing.release(chat.request_id, assignment.id))
     # Nodes of earlier releases have no previews.
     count = preview.item if preview else await drafts_of(chat, assignment)
     warnings = await missing_test_runs(chat, assignment)
-    if not count or (count == values["count"] and not warnings):
+    is_expected = count == values["count"] and not warnings
+    if not count or (
+        is_expected
+        and not await _leaves_out_changes(chat.lms.previewing.release(chat.request_id, assignment.id))
+    ):
         return None
     _next, ungraded = await next_ungraded(chat, item)
     return card(
@@ -69,6 +77,12 @@ async def preview_release(chat: Chat, values: Values) -> Reply | None:
         *partly_graded(assignment.partly_graded),
         *warnings,
     )
+
+
+async def _leaves_out_changes(release: Awaitable[object]) -> bool:
+    with collecting_previews() as previews:
+        await previewed(release)
+    return any(each.effect("LEAVES_OUT_CHANGES") for each in previews)
 
 
 async def _assignment_choices(chat: Chat, values: Values) -> list[Choice]:

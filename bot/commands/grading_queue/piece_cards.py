@@ -252,7 +252,7 @@ def describe(comment: Comment) -> str:
 
 def progress(piece: Piece) -> str:
     if piece.version:
-        return _("It is graded. A change is a draft until it is released.")
+        return _("It is graded. A change counts once it is saved and released.")
     if piece.left or not piece.left_of_others:
         return ngettext("{count} left for you.", "{count} left for you.", piece.left)
     return ngettext(

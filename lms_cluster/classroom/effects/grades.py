@@ -14,8 +14,9 @@ from lms_cluster.classroom.gradebook.staged_import import staged_rows
 from lms_cluster.classroom.grading.grades import drafts_of_assignment, drafts_of_team, existing_submission
 from lms_cluster.classroom.grading.piece_regrades import effects_of_release
 from lms_cluster.classroom.grading.pieces import piece_to_save
-from lms_cluster.classroom.grading.working_copies import students_with_marks
+from lms_cluster.classroom.grading.working_copies import students_with_marks, with_unsaved_changes
 from lms_cluster.classroom.points import points_text
+from lms_cluster.classroom.rules_versions import MARKS_VERSION
 from lms_cluster.classroom.standing.grade_versions import LINE_SCORE
 from lms_cluster.classroom.standing.markings import markings
 from lms_cluster.classroom.standing.recalculation import ScoreChange
@@ -102,7 +103,7 @@ def _saving(data: lms.NewPieceGrade, context: ApplyContext) -> Iterator[Effect]:
 @effects_of("release")
 def _releasing(data: lms.NewRelease, context: ApplyContext) -> Iterator[Effect]:
     """A request with a version names its grade, unless the maximum has changed since. Its effects are the
-    teammates' grades that differ from it."""
+    teammates' grades that differ from it, and changes that nobody has saved."""
     named = 0
     if data.submission_id:
         submission = existing_submission(data.submission_id)
@@ -113,6 +114,9 @@ def _releasing(data: lms.NewRelease, context: ApplyContext) -> Iterator[Effect]:
         assignment = existing_assignment(data.assignment_id)
         numbers = [number for number, *_ in drafts_of_assignment(assignment, data.sections, context)]
     grades = newest_grades(among(Submission.number, numbers))
+    if context.version >= MARKS_VERSION:
+        for number in sorted(with_unsaved_changes(grades)):
+            yield Effect("LEAVES_OUT_CHANGES", student=grades[number].student)
     scores = parts_by_version(grades, RubricScore.place, LINE_SCORE)
     files = parts_by_version(grades, FeedbackFile.place, FeedbackFile.file)
     parts = {key: scores[key, each.version] + files[key, each.version] for key, each in grades.items()}

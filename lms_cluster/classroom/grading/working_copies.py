@@ -104,6 +104,15 @@ def students_with_marks(work: Collection[tuple[int, str]]) -> list[str]:
     return sorted({student for _, assignment, student in rows if (assignment, student) in work})
 
 
+def with_unsaved_changes(graded: Collection[int]) -> set[int]:
+    """Returns those of the submissions for which graders have entered something that their grade lacks."""
+    return {
+        number
+        for number, copy in load_copies(graded).items()
+        if Sheet.of(copy.current) != Sheet.of(copy.saved if copy.HasField("grade_adjustment") else ())
+    }
+
+
 def earlier_feedback(submission: Submission, parts: Collection[str]) -> str:
     """Returns what graders had written for an attempt that this one has replaced before it got a grade."""
     if submission.attempt < 2 or submission.assignment.best_attempt:

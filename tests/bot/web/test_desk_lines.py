@@ -208,3 +208,23 @@ async def test_grading_goes_on_while_the_nodes_apply_the_rules_before_marks(
     await grace.say("5")
     await grace.press("Overwrite")
     assert await points(room.classroom.client) == {"ada": 7, "linus": 5}
+
+
+@pytest.mark.parametrize(
+    ("change", "release"),
+    [({"remove": "C1"}, "A1"), ({"adjust": "-1"}, "A1 count=1"), ({"feedback": "Good."}, "S1")],
+)
+async def test_a_release_asks_before_it_leaves_out_unsaved_changes(
+    room: Room, desk: Desk, change: dict[str, str], release: str
+) -> None:
+    await desk.send(comment="No proof.", points="-2")
+    await desk.send(desk.saving)
+    await desk.send(desk.state["previous"])
+    await desk.send(**change)
+    alan = await room.open("alan")
+    assert "Ada has unsaved changes" in text_of(await alan.say(f"/release {release}"))
+    assert "Released" in text_of(await alan.press("Release"))
+    await desk.send(desk.saving)
+    card = text_of(await alan.say("/release A1"))
+    assert "Release 1 grade" in card
+    assert "unsaved" not in card

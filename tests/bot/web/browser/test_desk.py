@@ -147,6 +147,9 @@ async def test_a_phone_grades_by_part_without_names_and_answers_a_regrade_reques
     await expect(tab.page.locator(".desk")).not_to_contain_text("ada", ignore_case=True)
     await tab.button("proof 12 / 12").click()
     await expect(tab.button("Save 12 / 12")).to_be_enabled()
+    await tab.page.keyboard.type("c-2 clarity: Messy.\n")
+    await expect(tab.page.locator(".field-error")).to_contain_text("would count for proof")
+    await tab.button("Discard").click()
     await keys(tab, "c-4 No base case.\n", 8)
     await tab.check_screen("desk-phone")
     await expect(tab.button("Save 8 / 12")).to_be_in_viewport(ratio=1)
@@ -240,3 +243,24 @@ async def test_a_part_opens_at_the_page_last_read_and_only_in_the_tab_that_asked
         await tab.screenshot(f"desk-part-{work}")
         await tab.page.keyboard.press("Enter")
     await expect(tab.page.locator(".desk-end")).to_be_visible()
+
+
+async def test_neither_another_device_nor_a_new_attempt_loses_a_graders_words(site: Site) -> None:
+    course = await pile(site)
+    tab, laptop = await at_desk(site), await site.other("grace")
+    feedback = tab.page.get_by_role("textbox", name="Feedback")
+    await laptop.say("/gradenext submission=S1 feedback=Laptop.")
+    for typed, stored in ("Office.", "Laptop.\nOffice."), ("Both.", "Both."), ("", ""):
+        await feedback.fill(typed)
+        await feedback.press("Escape")
+        await keys(tab, "", 20)
+        await expect(feedback).to_have_value(stored)
+
+    await tab.page.keyboard.type("c-3 Half a thought")
+    await tab.page.keyboard.press("Escape")
+    await feedback.fill("Well argued.")
+    await course.hand_in("ada", "A1", {"new.py": SORT})
+    await feedback.press("Escape")
+    unsaved = tab.page.locator(".desk-end .desk-unfinished p")
+    await expect(unsaved).to_have_text(["-3 Half a thought", "Well argued."])
+    await tab.check_screen("desk-unsaved")

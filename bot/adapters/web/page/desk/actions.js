@@ -197,6 +197,36 @@ export function writeComment(entry, comment) {
   );
 }
 
+/** @param {string} text */
+const bare = (text) => text.replace(/\s/g, "").toLowerCase();
+
+/**
+ * @param {FieldName} name
+ * @param {string} words
+ * @param {string} stored what the field shows while nothing is typed
+ */
+export function typeInField(name, words, stored) {
+  const old = typedAt(keyOf(name));
+  const replaces = [...(old?.replaces ?? []), ...(!old || isUnderWay(old) ? [stored] : [])];
+  keepTyped({ key: keyOf(name), words, replaces });
+}
+
+/**
+ * Reads the piece first, and keeps feedback that was written elsewhere and that this field has never shown.
+ * @param {Typed} entry
+ */
+function sendFeedback(entry) {
+  const words = entry.words.trim();
+  /** @param {DeskWork} work */
+  function line({ call, ownFeedback }) {
+    const isSeen = [words, ...(entry.replaces ?? [])].map(bare).includes(bare(ownFeedback));
+    const feedback = isSeen ? words : `${ownFeedback}\n${words}`.trim();
+    return lineOf(call, feedback ? { feedback } : { clear: "feedback" });
+  }
+  change({});
+  take({ line, typed: entry, expected: (work) => ({ ...work, ownFeedback: words }) });
+}
+
 /**
  * Sends what was typed into a field. Returns false if that is not understood.
  * @param {FieldName} name
@@ -206,10 +236,7 @@ export function sendField(name) {
   if (!entry || isUnderWay(entry) || name === "answer") return true;
   const words = entry.words.trim();
   if (name === "feedback") {
-    change(words ? { feedback: words } : { clear: "feedback" }, {
-      typed: entry,
-      expected: (work) => ({ ...work, ownFeedback: words }),
-    });
+    sendFeedback(entry);
     return true;
   }
   const isTotal = name === "total" && words !== "";
@@ -240,7 +267,6 @@ export function sendFields() {
  * @param {DeskWork} work
  */
 function summary({ submission, maximum, adjustment, ownFeedback, comments }) {
-  const bare = (/** @type {string} */ text) => text.replace(/\s/g, "").toLowerCase();
   const chosen = comments
     .filter(({ isChosen }) => isChosen)
     .map(({ words, points, criterion }) => `${points} ${criterion} ${bare(words)}`);

@@ -17,11 +17,12 @@ import {
   save,
   sendField,
   toggle,
+  typeInField,
   unfinishedComments,
 } from "./actions.js";
 import { shownChange, shownPoints, shownScore } from "./points.js";
 import { isLeaving, sitting } from "./steps.js";
-import { dropTyped, keepTyped, typedAt } from "./typed.js";
+import { dropTyped, typedAt } from "./typed.js";
 
 /** @import { FieldName } from "./actions.js" */
 /** @import { Desk, DeskRegrade, DeskWork } from "./block.js" */
@@ -166,7 +167,7 @@ function Field({ name, label, shortcut, stored }) {
       <${isNumber ? "input" : "textarea"} key=${key} ref=${field} id="desk-${name}" class="input" dir="auto" autocomplete="off"
         inputmode=${name === "total" ? "decimal" : undefined} placeholder=${name === "adjustment" ? "±0" : undefined}
         aria-keyshortcuts=${shortcut} readOnly=${!isReady()} value=${typedAt(key)?.words ?? stored}
-        onInput=${() => keepTyped({ key, words: field.current?.value ?? "" })} onKeyDown=${onKeyDown}
+        onInput=${() => typeInField(name, field.current?.value ?? "", stored)} onKeyDown=${onKeyDown}
         onFocus=${() => isNumber && field.current?.select()}
         onBlur=${() => key === keyOf(name) && document.hasFocus() && !document.querySelector("dialog[open]") && sendField(name)} />
     </label>`;

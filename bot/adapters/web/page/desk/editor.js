@@ -126,6 +126,17 @@ export function Editor({ desk, comments }) {
     if (Number.isNaN(points)) return refuse("points", _("Type -2 for a deduction, or +1 for a bonus."));
     if (points < 0 && criteria.length > 0 && !criterion && !keepsPrice)
       return refuse("criterion", _("Which criterion?"));
+    const inWords = desk.work?.parts.find(({ name }) =>
+      words.toLowerCase().startsWith(`${name.toLowerCase()}:`),
+    );
+    if (criterion && inWords && inWords.name !== criterion)
+      return refuse(
+        "words",
+        _("The comment names {other}, but its points would count for {criterion}.", {
+          other: inWords.name,
+          criterion,
+        }),
+      );
     if (shared) {
       const price = keepsPrice ? "" : `${criterion} ${signed(points)}`.trim();
       return changeForAll({ text: words === shared.words ? "" : words, points: price });

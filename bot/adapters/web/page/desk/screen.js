@@ -33,7 +33,7 @@ import { entrance } from "./entrance.js";
 import { ignoreHeldEnter, KeyTable, onKey } from "./keys.js";
 import { shownScore } from "./points.js";
 import { expectedWork, followVisits, pieceOf, sitting } from "./steps.js";
-import { typed, typedAt } from "./typed.js";
+import { dropTyped, typed, typedAt } from "./typed.js";
 
 /** @import { Button } from "../protocol.js" */
 /** @import { Desk, DeskWork } from "./block.js" */
@@ -260,6 +260,19 @@ function chatButton({ label, data }, look) {
   return html`<button type="button" class=${look} onClick=${onClick}>${label}</button>`;
 }
 
+/** The words that only this browser has. Their work may never open again, such as after a new attempt. */
+function UnsavedWords() {
+  return typed.state.entries.map((each) => {
+    const [, number] = each.key.match(/^S(\d+)\//) ?? [];
+    if (!number || !each.words.trim()) return null;
+    return html`<div class="desk-unfinished" key=${each.key}>
+      <strong>${_("This text for submission {number} is not saved. Copy it if you still need it.", { number })}</strong>
+      <p class="typed" dir="auto">${`${each.points ?? ""} ${each.words}`.trim()}</p>
+      <button type="button" class="action" onClick=${() => dropTyped(each)}>${_("Discard")}</button>
+    </div>`;
+  });
+}
+
 /**
  * The desk without work: while it opens, after Stop, and at the end of the pile.
  * @param {{desk: Desk | null}} props
@@ -271,6 +284,7 @@ function End({ desk }) {
     <main class="card desk-end" tabindex="-1" aria-label=${desk?.title}>
       <${Outcome} />
       ${desk && html`<h2>${desk.title}</h2><${Spans} spans=${desk.notes} />`}
+      <${UnsavedWords} />
       <div class="buttons">
         ${desk?.buttons.map((each) => chatButton(each, `button ${each.weight ?? ""}`))}
         ${desk?.previous && html`<button type="button" class="button" aria-keyshortcuts="B" onClick=${() => goTo(desk.previous)}>${_("Previous submission")}${keyCap("B")}</button>`}

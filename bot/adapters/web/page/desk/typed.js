@@ -7,6 +7,7 @@ import { Store } from "../store.js";
  * @typedef {object} Typed
  * @property {string} key
  * @property {string} words
+ * @property {string[]} [replaces] the stored texts that the grader has had in this field
  * @property {string} [points]
  * @property {string} [criterion]
  * @property {boolean} [onlyHere]
