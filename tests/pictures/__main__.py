@@ -1,6 +1,6 @@
 """`python -m tests.pictures [roles|tutor]` makes the pictures in docs/.
 
-`roles` are overview.png, phone.png and grading.png. `tutor` are browser.png, and chat.png and
+`roles` are the screens of students and instructors. `tutor` are browser.png, and chat.png and
 live-view.png from `messages.txt`.
 
 `tutor` plays the messages with the demo course on three nodes, with the tutor and its models, and with the
