@@ -10,7 +10,7 @@ from urllib.parse import unquote, urlsplit
 import pytest
 from markdown_it import MarkdownIt
 
-from tests.docs.pages import PAGES, ROOT, headings, with_contents
+from tests.docs.pages import DOCS, PAGES, ROOT, headings, with_contents
 
 _NOT_OURS = {"materials", "written_courses", "files", "build"}
 """Folders with course materials, or with copies of the source."""
@@ -66,6 +66,20 @@ def test_the_pages_that_the_code_names_exist() -> None:
     named = {name for path in sources for name in re.findall(r"docs/[\w/-]+\.md", path.read_text("utf-8"))}
     assert named
     assert [name for name in named if not (ROOT / name).exists()] == []
+
+
+def test_each_picture_is_shown_on_a_page_and_named_by_the_script_that_takes_it() -> None:
+    texts = {page: page.read_text("utf-8") for page in [ROOT / "README.md", *PAGES]}
+    shown = {
+        (page.parent / link).resolve()
+        for page, text in texts.items()
+        if ".png" in text
+        for link in links(text)
+        if link.endswith(".png")
+    }
+    script = "".join(path.read_text("utf-8") for path in (ROOT / "tests/pictures").glob("*.py"))
+    taken = {DOCS / name for name in re.findall(r'(?:yield|DOCS /) "([\w-]+\.png)"', script)}
+    assert shown == taken == {path for path in DOCS.rglob("[!.]*.*") if path.suffix != ".md"}
 
 
 def test_the_lists_of_contents_are_current() -> None:

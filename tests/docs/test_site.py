@@ -115,6 +115,11 @@ async def test_a_phone_follows_help_to_the_manual_and_searches_it(
         assert page.url == manual + command_pages(DOCS)["submit"]["students"]
         assert await page.evaluate("document.documentElement.scrollWidth") == PHONE["viewport"]["width"]
 
+        await page.goto(f"{manual}instructors/assignments.html")
+        assert await page.locator("article img").first.evaluate("(picture) => picture.naturalWidth") > 0
+        assert await page.evaluate("document.documentElement.scrollWidth") == PHONE["viewport"]["width"]
+        await tab.screenshot("manual-picture")
+
         await page.context.clear_cookies()
         await page.locator("label.md-header__button[for=__search]").click()
         await page.get_by_role("combobox").fill("how do I restore a xylophone backup?")  # an unknown word
