@@ -19,6 +19,7 @@ from documents.hidden.markers import marker_in_any_text, marker_in_prose
 from documents.model import Block
 from documents.neighbours import Files, hidden_by_neighbours
 from documents.office import UNPACKED_BYTES_MAX
+from documents.quiz_keys import answered_question
 from documents.solution_sections import heading_of_solutions
 from documents.student_copy import (
     ARCHIVE_DEPTH_MAX,
@@ -68,6 +69,8 @@ class Doubt:
     """Where the quote is, such as "page 2", if the format has such places."""
     after: str = ""
     """The line before the quote."""
+    is_question: bool = False
+    """The quote of SOLUTIONS is a question of a quiz instead of a heading."""
 
 
 def doubts_in(name: str, content: bytes) -> list[Doubt]:
@@ -119,6 +122,8 @@ def _about_solutions(name: str, reader: Reader | None, shown: bytes) -> Iterator
     if (at := heading_of_solutions(name, lines)) is not None:
         after = next((each.text for each in reversed(lines[:at]) if re.search(r"[^\W_]", each.text)), "")
         yield Doubt(Cause.SOLUTIONS, lines[at].text, place=lines[at].place, after=after)
+    elif reader and (question := answered_question(reader.format, shown)):
+        yield Doubt(Cause.SOLUTIONS, question, is_question=True)
 
 
 def _whole_document(reader: Reader | None, content: bytes) -> Sequence[Block | str]:

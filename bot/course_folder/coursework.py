@@ -25,6 +25,8 @@ from documents.student_copy import UNPACKED_BYTES_MAX
 from documents.tables.workbook import has_formulas
 
 WORDS_PER_REQUEST_MAX = 200
+SHEET_WORDS_PER_REQUEST_MAX = 50
+"""This is stricter, because a longer version of a lecture is no solution."""
 OUTPUTS_PER_GAP_MAX = 3
 LINES_PER_GAP_MAX = 60
 REQUESTS_PER_EXAMPLE_LINE_MIN = 5
@@ -107,9 +109,20 @@ def solved_tasks(files: Sequence[FolderFile]) -> dict[PurePosixPath, str]:
     return _Coursework(tasks, {}).solved()
 
 
-def solves_one_of(file: FolderFile, tasks: Sequence[FolderFile]) -> str:
-    """Returns a sentence if the file repeats one of the tasks with text added. Call it in a thread."""
-    copies = _Coursework([file, *tasks], {}).longer_copies()
+def solves_one_of(file: FolderFile, tasks: Sequence[FolderFile], materials: Sequence[FolderFile]) -> str:
+    """Returns a sentence if the file repeats one of the tasks with text added, or one of the materials that
+    is named or reads like a task. Call it in a thread."""
+    texts = first_pages(materials)
+
+    def is_sheet(path: PurePosixPath) -> bool:
+        text = texts.get(path, "")
+        return is_coursework(path) or len(text.split()) < SHEET_WORDS_PER_REQUEST_MAX * len(
+            REQUEST.findall(text)
+        )
+
+    copies = _Coursework(
+        [file, *tasks, *(each for each in materials if is_sheet(each.path))], {}
+    ).longer_copies()
     return next((why for each, why in copies if each.source is file), "")
 
 

@@ -14,7 +14,14 @@ from bot.client import Assignment
 from bot.core.messages import FileRef
 from bot.course_folder.coursework import TEXTS, is_coursework, solved_tasks, solves_one_of
 from bot.course_folder.folder import FolderFile
-from bot.course_folder.held_back import Meant, is_solution, meant_by, reason_in_path, reasons_in_content
+from bot.course_folder.held_back import (
+    Meant,
+    is_solution,
+    meant_by,
+    reason_in_path,
+    reasons_in_content,
+    words_of,
+)
 from bot.course_folder.kinds import Kind, kind_of
 from bot.files.doubtful_parts import doubt_inside, explained, hidden_by_other_files
 from documents.doubts import Cause, Doubt, doubts_in
@@ -24,6 +31,8 @@ from documents.student_copy import student_file
 
 TASKS_MAX = 10
 """An upload is compared with so many files of assignments."""
+MATERIALS_MAX = 5
+SHEET_BYTES_MAX = 2 * 1024 * 1024
 
 
 async def doubts_about_material(chat: Chat, title: str, file: FileRef) -> list[str]:
@@ -32,8 +41,11 @@ async def doubts_about_material(chat: Chat, title: str, file: FileRef) -> list[s
     is_work = any(is_coursework(PurePosixPath(each)) for each in (title, file.name))
     lines = await asyncio.to_thread(_about_files, files, meant, are_tasks=is_work and meant < Meant.SOLUTIONS)
     sent = _in_memory(*files[0])
-    tasks = await _open_tasks(chat, kind_of(sent.path, ())) if meant < Meant.SOLUTIONS else []
-    if tasks and (why := await asyncio.to_thread(solves_one_of, sent, tasks)):
+    if meant is Meant.SOLUTIONS or (kind := kind_of(sent.path, ())) not in TEXTS:
+        return lines
+    tasks = await _open_tasks(chat, kind)
+    materials = await _similar_materials(chat, kind, f"{title} {file.name}")
+    if (tasks or materials) and (why := await asyncio.to_thread(solves_one_of, sent, tasks, materials)):
         lines.append(f"{file.name}: {why}")
     return lines
 
@@ -41,7 +53,7 @@ async def doubts_about_material(chat: Chat, title: str, file: FileRef) -> list[s
 async def _open_tasks(chat: Chat, kind: Kind) -> list[FolderFile]:
     """Returns the files of this kind that open assignments hand out, from the nearest due dates outwards.
     Answers without a label show only beside the blank sheet."""
-    assignments = await chat.lms.assignments(counts=False) if kind in TEXTS else []
+    assignments = await chat.lms.assignments(counts=False)
     by_date = sorted(assignments, key=lambda each: each.due)
     coming = [each for each in by_date if not each.past_due]
     past = [each for each in reversed(by_date) if each.past_due]
@@ -54,6 +66,22 @@ async def _open_tasks(chat: Chat, kind: Kind) -> list[FolderFile]:
     return [
         _in_memory(f"{each.id}/{file.name}", (await chat.lms.download(each.id, file.sha256))[1])
         for each, file in found[:TASKS_MAX]
+    ]
+
+
+async def _similar_materials(chat: Chat, kind: Kind, name: str) -> list[FolderFile]:
+    """Returns the materials of this kind that share most words with the name, and else the newest."""
+    words = set(words_of(name).split())
+    found = [
+        (each, each.file)
+        for each in reversed(await chat.lms.materials())
+        if each.file and not each.withdrawn and each.file.size <= SHEET_BYTES_MAX
+        if kind_of(PurePosixPath(each.file.name), ()) is kind
+    ]
+    found.sort(key=lambda pair: -len(words.intersection(words_of(f"{pair[0].title} {pair[1].name}").split())))
+    return [
+        _in_memory(f"{each.id}/{file.name}", (await chat.lms.download(each.id, file.sha256))[1])
+        for each, file in found[:MATERIALS_MAX]
     ]
 
 

@@ -48,6 +48,8 @@ def hidden_by_other_files(files: Files) -> dict[str, str]:
 
 
 def _about_solutions(doubt: Doubt, words: str) -> str:
+    if doubt.is_question:
+        return _("It seems to show the right answer to “{words}”.", words=words)
     kind, _blank, number = doubt.place.partition(" ")
     if kind == "page":
         return _("Its section “{words}” on page {number} may have solutions.", words=words, number=number)
