@@ -61,6 +61,7 @@ class Options(TypedDict, total=False):
     amend: Amend
     confirms: LazyText
     confirm_label: LazyText
+    submit_label: LazyText
     is_dangerous: bool
     for_sender: bool
     collects: bool

@@ -576,6 +576,8 @@ class Command:
     """A sentence for the help that says when the command asks for confirmation."""
     confirm_label: LazyText | None = None
     """The label of the button that confirms. Default: "Confirm"."""
+    submit_label: LazyText | None = None
+    """The label of its form's button. Default: "Continue" before a card, and otherwise "Save"."""
     is_dangerous: bool = False
     """It deletes or withdraws something, which that button shows."""
     for_sender: bool = False

@@ -218,7 +218,8 @@ class Forms:
         is_explained = self._rejected and self._rejected.keys() <= {arg.name for arg in args}
         others = (arg for arg in command.args if not (arg in args or arg.replaced_by or arg.replaces_message))
         sent = dialog.words.keys() - (present.implied if present else ())
-        has_card = command.always_confirms or (command.confirm and command.present and required)
+        has_card = command.always_confirms or (command.confirm and command.present)
+        submit = _("Continue") if has_card or asks_secret(command) else _("Save")
         return Form(
             command=command.name,
             tag=_tag(dialog),
@@ -229,7 +230,7 @@ class Forms:
             kept=[(arg.name, dialog.words[arg.name]) for arg in others if arg.name in sent],
             last=next((arg.name for arg in command.args if arg.rest), ""),
             zone=self._conversation.calendar.zone.key,
-            submit=_("Continue") if has_card or asks_secret(command) else _("Save"),
+            submit=str(command.submit_label or submit),
             is_change=present is not None,
             error="" if is_explained else str(error),
             question=Text(),

@@ -298,6 +298,7 @@ async def preview_upload(chat: Chat, values: Values) -> Reply | None:
     confirm=preview_upload,
     confirms=N_("Asks first if the file has notes, comments or parts that may be solutions."),
     confirm_label=N_("Publish anyway"),
+    submit_label=N_("Publish"),
     label=N_("Upload a material"),
 )
 async def upload(chat: Chat, values: Values) -> Reply:

@@ -6,6 +6,7 @@ import pytest
 
 from bot.core import dialog
 from bot.core.command import FIELDS_MIN
+from bot.core.forms import asks_secret
 from bot.core.parser import quote
 from bot.generate import full_registry
 from tests.bot.web.client import Json, Page, buttons_of, text_of
@@ -102,6 +103,16 @@ async def with_assignment(room) -> Page:
     await grace.say('/newassignment Sums 10 "2037-11-01 12:00" attempts=1 Add.')
     await grace.press("Confirm")
     return grace
+
+
+async def test_only_a_form_that_changes_settings_has_the_button_save(room) -> None:
+    for command in full_registry().commands.values():
+        if command.has_form and not (command.present or command.always_confirms or asks_secret(command)):
+            assert command.submit_label, command.name
+    grace = await room.open("grace")
+    for line, label in {"/upload": "Publish", "/latedays": "Continue", "/tutor": "Save"}.items():
+        await grace.say(line)
+        assert form_of(grace.last)["submit"] == label
 
 
 def test_a_command_with_many_arguments_has_a_form_or_a_reason() -> None:

@@ -169,3 +169,16 @@ async def test_a_file_replaces_the_questions_of_a_form_only_when_their_field_is_
     await questions.fill("")
     await grace.history.locator("form input[type=file]").set_input_files(file)
     await grace.press("Continue", "filed")
+
+
+async def test_the_upload_form_asks_before_it_publishes_an_early_solution(site) -> None:
+    grace = await site.open("grace", **PHONE)
+    await grace.say('/newassignment "Sheet 8" 10 "2037-11-01 12:00" Add.', "Publish the assignment")
+    await grace.press("Confirm", "Published Sheet 8")
+    await grace.say('/upload "Sheet 8 solutions" notify=no', "Publish a material")
+    async with grace.page.expect_response("**/api/uploads?*"):
+        file = {"name": "sums.txt", "mimeType": "text/plain", "buffer": b"Forty."}
+        await grace.page.locator("form.form input[type=file]").set_input_files(file)
+    await grace.press("Publish", "may be the solution of “Sheet 8”")
+    await grace.screenshot("form-early-solution-phone")
+    await grace.press("Confirm", "Published Sheet 8 solutions")
