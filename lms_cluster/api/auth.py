@@ -12,6 +12,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from hashlib import sha256
 from typing import TypeVar
+from unicodedata import normalize
 
 import structlog
 from argon2 import PasswordHasher
@@ -103,7 +104,7 @@ class Passwords:
         low, high = PASSWORD_CHARACTERS_MIN, PASSWORD_CHARACTERS_MAX
         if not low <= len(password) <= high:
             raise invalid_field(field, "LENGTH_OUT_OF_RANGE", min=low, max=high, sent=len(password))
-        return await self._in_thread(lambda: self._hasher.hash(password))
+        return await self._in_thread(lambda: self._hasher.hash(normalize("NFC", password)))
 
     async def verify(self, user: Credentials | None, password: str) -> bool:
         """Takes as long for an unknown user, and for one without a password, as for a wrong password. Raises
@@ -118,10 +119,11 @@ class Passwords:
         self._threads.shutdown(wait=False, cancel_futures=True)
 
     def _matches(self, password_hash: str, password: str) -> bool:
-        try:
-            return self._hasher.verify(password_hash, password)
-        except (VerificationError, InvalidHashError):
-            return False
+        """Keyboards encode accents differently. Releases up to 0.5.0 hashed a password as it was typed."""
+        for form in dict.fromkeys((normalize("NFC", password), password)):
+            with suppress(VerificationError, InvalidHashError):
+                return self._hasher.verify(password_hash, form)
+        return False
 
     async def _in_thread(self, work: Callable[[], T]) -> T:
         with self._admission.admitted():

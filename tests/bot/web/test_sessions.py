@@ -332,3 +332,13 @@ async def test_signing_out_without_a_password_asks_first(room: Room) -> None:
     assert page.chat["user"] == "ada"
     await page.press("Sign out")
     assert page.chat["user"] == ""
+
+
+async def test_a_password_works_however_the_keyboard_encodes_its_accents(room: Room) -> None:
+    client, composed, decomposed = room.classroom.client, "a long caf\u00e9 42", "a long cafe\u0301 42"
+    # This hashes it as it is typed, like 0.5.0.
+    room.classroom.seat("zoe", "Zoe", "student", f"old {decomposed}")
+    zoe = client.as_user((await client.login("zoe", f"old {decomposed}")).token)
+    await zoe.set_password("a new password", f"old {decomposed}", decomposed)
+    for typed in (composed, decomposed):
+        assert (await client.login("zoe", typed)).user.username == "zoe"
