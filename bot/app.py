@@ -117,10 +117,12 @@ async def run_adapter(
     notifier = Notifier(classroom.client, adapter, store, classroom.shown_answers, classroom.calendar, engine)
     for chat, password in (passwords or {}).items():
         engine.passwords.add(chat, password)
-    approvals = Approvals(classroom.client, store, engine, classroom.ways)
+    with_history = erased if adapter.capabilities.has_history else None
+    approvals = Approvals(classroom.client, store, engine, classroom.ways, with_history)
     active: set[str] = set()
 
     async def handle(incoming: Incoming) -> None:
+        await _before_sign_in(with_history, store, incoming)
         await approvals.check(incoming.chat)
         if active_only:
             active.add(incoming.chat)
@@ -131,14 +133,19 @@ async def run_adapter(
     work: list[Awaitable[None]] = []
     if not active_only:
         notifier.start()
-        work.append(DraftReminders(client, store, engine, calendar).run())
-        work.append(WeeklyOverview(client, engine, store, calendar).run())
+        work += (
+            DraftReminders(client, store, engine, calendar).run(),
+            WeeklyOverview(client, engine, store, calendar).run(),
+        )
     work.append(approvals.run(chats))
     if with_alerts:
         work.append(Alerts(client, engine, store, calendar, chats).run())
     if absences is not None:
-        ask = partial(after_absence, adapter=adapter.name, store=store, engine=engine, calendar=calendar)
-        work.append(absences(ask))
+        work.append(
+            absences(
+                partial(after_absence, adapter=adapter.name, store=store, engine=engine, calendar=calendar)
+            )
+        )
     if erased is not None:
         erased.turn, erased.on_erasure = engine.turn, notifier.restart
         work.append(erased.run())
@@ -164,6 +171,17 @@ async def run_adapter(
         await asyncio.wait({running})
         if keeper is not None:
             await keeper.save_briefly()
+
+
+async def _before_sign_in(erased: ErasedPeople | None, store: BotStore, incoming: Incoming) -> None:
+    """Catches up on erasures if the message may sign somebody in. Otherwise the new owner of a user name
+    could get the history of the erased one."""
+    if erased is None:
+        return
+    state = store.load(incoming.chat)
+    words = f"{state.dialog.command if state.dialog else ''} {incoming.text}".lower()
+    if state.session is None or "login" in words or "start" in words:
+        await erased.check_briefly()
 
 
 async def forget_erased(classroom: Classroom, store: BotStore, state: Path) -> ErasedPeople:
@@ -298,7 +316,7 @@ async def run_telegram(config: Config, state: Path, settings: TelegramSettings) 
                     inbox,
                     webhook if settings.webhook_url else None,
                     settings.file_bytes_max,
-                    config.ways.telegram_bot,
+                    partial(_report_name, lease, config.ways.telegram_bot),
                 )
                 copies = DraftKeeper(client, store, classroom.registry.commands)
                 drafts = SharedDrafts(client, store, classroom.registry, adapter, copies, time.time)
@@ -322,6 +340,18 @@ async def run_telegram(config: Config, state: Path, settings: TelegramSettings) 
                     await lease.run(partial(act, erased, lease), meanwhile=erased.run)
 
             await across_restores(client, store, serve)
+
+
+def _report_name(lease: Lease, configured: str, name: str) -> None:
+    lease.report_name(name)
+    if configured and configured.lower() != name.lower():
+        # It goes on, because a course can have a second bot.
+        logging.getLogger(__name__).error(
+            "This bot is @%s, but telegram_bot in cluster.toml is @%s. Unless you also run that bot, "
+            "“Link Telegram” does not work: correct the name, and restart the web chat.",
+            name,
+            configured,
+        )
 
 
 async def run_web(config: Config, state: Path, settings: WebSettings) -> None:

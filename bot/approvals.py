@@ -20,6 +20,7 @@ from bot.core.engine import Engine
 from bot.core.i18n import _
 from bot.core.messages import ChatGone, Reply
 from bot.core.sign_in_ways import PASSWORDS_AND_LINKS, SignInWays
+from bot.erased_people import ErasedPeople
 from bot.notifications import as_message
 from bot.store import BotStore, StoreFailed
 
@@ -30,12 +31,19 @@ POLL_SECONDS = 1.0
 
 class Approvals:
     def __init__(
-        self, client: LmsClient, store: BotStore, engine: Engine, ways: SignInWays = PASSWORDS_AND_LINKS
+        self,
+        client: LmsClient,
+        store: BotStore,
+        engine: Engine,
+        ways: SignInWays = PASSWORDS_AND_LINKS,
+        erased: ErasedPeople | None = None,
     ) -> None:
         self._ways = ways
         self._client = client
         self._store = store
         self._engine = engine
+        self._erased = erased
+        """Is checked before a sign-in, if that would give the chat the history of the user name."""
         self._concluding: set[str] = set()
 
     async def run(self, only: Container[str] | None = None) -> None:
@@ -76,6 +84,8 @@ class Approvals:
     async def _conclude(self, chat: str, token: str, status: JoinStatus) -> None:
         """After an error, the next round tries again."""
         try:
+            if self._erased:
+                await self._erased.check_briefly()
             async with self._engine.turn(chat):
                 if self._store.load(chat).join_token == token:
                     await self._end_waiting(chat, token, status)

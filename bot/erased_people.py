@@ -27,7 +27,7 @@ log = logging.getLogger(__name__)
 
 POLL_SECONDS = 10.0
 CHECK_SECONDS_MAX = 5.0
-"""When the bot starts or ends."""
+"""When the bot starts or ends, and before a sign-in."""
 LATE_SECONDS = 60.0
 """A message that is written so long after an erasure can still name the person."""
 _USERNAME = re.compile(r"[\w.-]*\w")
@@ -49,6 +49,7 @@ class ErasedPeople:
         self._client = client
         self._store = store
         self._history = history
+        self._forgetting = asyncio.Lock()
 
     async def run(self) -> None:
         """Until it is cancelled."""
@@ -62,11 +63,12 @@ class ErasedPeople:
     async def _check(self) -> None:
         try:
             erased_ms = await self._client.last_erasure_ms()
-            if erased_ms > min(self._known_ms, self._store.last_erasure_ms()):
-                self.on_erasure()
-                await self._forget(erased_ms)
-                self._store.finish_erasure(erased_ms)
-                self._known_ms = erased_ms
+            async with self._forgetting:
+                if erased_ms > min(self._known_ms, self._store.last_erasure_ms()):
+                    self.on_erasure()
+                    await self._forget(erased_ms)
+                    self._store.finish_erasure(erased_ms)
+                    self._known_ms = erased_ms
         except (LmsError, OSError, sqlite3.OperationalError) as error:
             log.warning("erased people are not forgotten yet: %s", error)
 

@@ -628,10 +628,12 @@ class HoldLease(_message.Message):
     HOLDER_FIELD_NUMBER: _builtins.int
     PLACE_FIELD_NUMBER: _builtins.int
     EXPIRED_CHALLENGE_FIELD_NUMBER: _builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
     key_sha256: _builtins.bytes
     holder: _builtins.bytes
     place: _builtins.bytes
     expired_challenge: _builtins.int
+    name: _builtins.str
     def __init__(
         self,
         *,
@@ -639,10 +641,11 @@ class HoldLease(_message.Message):
         holder: _builtins.bytes = ...,
         place: _builtins.bytes = ...,
         expired_challenge: _builtins.int = ...,
+        name: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["expired_challenge", b"expired_challenge", "holder", b"holder", "key_sha256", b"key_sha256", "place", b"place"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["expired_challenge", b"expired_challenge", "holder", b"holder", "key_sha256", b"key_sha256", "name", b"name", "place", b"place"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -1687,7 +1687,7 @@ class User(_message.Message):
     unsubscribed: _builtins.bool
     """Only in KIND_ACCOUNT: has turned off notifications by e-mail."""
     email_unproved: _builtins.bool
-    """In KIND_ACCOUNT, and for administrators: the address is from a backup or may be a namesake's, so it gets no mail."""
+    """In KIND_ACCOUNT, and for administrators: the address is from a backup or may be somebody else's, so it gets no mail."""
     @_builtins.property
     def former_usernames(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Earlier usernames, which nobody else can get."""
@@ -7797,12 +7797,17 @@ class NewOwnLink(_message.Message):
 
     DESCRIPTOR: _descriptor.Descriptor
 
+    BOT_NAME_FIELD_NUMBER: _builtins.int
+    bot_name: _builtins.str
+    """The user name of the Telegram bot to which the caller wants to send the code. Optional."""
     def __init__(
         self,
+        *,
+        bot_name: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["bot_name", b"bot_name"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -9070,11 +9075,14 @@ class LinkCode(_message.Message):
     USERNAME_FIELD_NUMBER: _builtins.int
     CODE_FIELD_NUMBER: _builtins.int
     EXPIRES_FIELD_NUMBER: _builtins.int
+    IS_BOT_KNOWN_FIELD_NUMBER: _builtins.int
     username: _builtins.str
     code: _builtins.str
     """43 characters of A-Z, a-z, 0-9, hyphen and underscore.
     Returned once: empty in the response to a retry.
     """
+    is_bot_known: _builtins.bool
+    """For NewOwnLink: a bot has reported its bot_name with HoldLease. Otherwise that name may be a stranger's."""
     @_builtins.property
     def expires(self) -> _timestamp_pb2.Timestamp: ...
     def __init__(
@@ -9083,10 +9091,11 @@ class LinkCode(_message.Message):
         username: _builtins.str = ...,
         code: _builtins.str = ...,
         expires: _timestamp_pb2.Timestamp | None = ...,
+        is_bot_known: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["expires", b"expires"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["code", b"code", "expires", b"expires", "username", b"username"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["code", b"code", "expires", b"expires", "is_bot_known", b"is_bot_known", "username", b"username"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -9987,6 +9996,7 @@ class HoldLeaseRequest(_message.Message):
     HOLDER_FIELD_NUMBER: _builtins.int
     PLACE_FIELD_NUMBER: _builtins.int
     EXPIRED_CHALLENGE_FIELD_NUMBER: _builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
     key: _builtins.bytes
     """32 bytes that only these bots can derive."""
     holder: _builtins.bytes
@@ -9995,6 +10005,8 @@ class HoldLeaseRequest(_message.Message):
     """Equal for processes that cannot run at the same time. Such a process takes over at once."""
     expired_challenge: _builtins.int
     """A challenge for which the caller has waited long enough. If it is still open, the caller takes over."""
+    name: _builtins.str
+    """The holder's user name, as Telegram reports it. If it is empty, the stored one stays."""
     def __init__(
         self,
         *,
@@ -10002,10 +10014,11 @@ class HoldLeaseRequest(_message.Message):
         holder: _builtins.bytes = ...,
         place: _builtins.bytes = ...,
         expired_challenge: _builtins.int = ...,
+        name: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["expired_challenge", b"expired_challenge", "holder", b"holder", "key", b"key", "place", b"place"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["expired_challenge", b"expired_challenge", "holder", b"holder", "key", b"key", "name", b"name", "place", b"place"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from copy import copy
 from dataclasses import dataclass
 
 import grpc
@@ -10,7 +11,7 @@ import grpc
 from bot.client.connection import Calls, Unreachable, exhausted, lms_error
 from bot.client.derived import User
 from bot.client.types import from_message
-from bot.core.errors import ignoring
+from bot.core.errors import UNKNOWN_FIELD, ignoring
 from protos import lms_pb2
 from protos.shared.chat_settings import Settings
 from protos.shared.settings_messages import settings_of
@@ -102,6 +103,10 @@ class ChatCalls(Calls):
                 pass
             except grpc.aio.AioRpcError as failure:
                 error = lms_error(failure)
+                if error.reason == UNKNOWN_FIELD and request.name:  # a node of 0.5.0
+                    unnamed = copy(request)
+                    unnamed.ClearField("name")
+                    return await self.hold_lease(unnamed)
             self._nodes.avoid(node_id)
         raise error
 

@@ -27,7 +27,7 @@ from bot.client.derived import Session, User
 from bot.client.terms import current_term
 from bot.client.types import ImportCounts, Part, Receipt, Window, from_message, to_message, to_timestamp
 from bot.client.values import Audit, LinkCode, RosterRow
-from bot.core.errors import LmsError
+from bot.core.errors import UNKNOWN_FIELD, LmsError, ignoring
 from protos import lms_pb2
 
 if TYPE_CHECKING:
@@ -212,9 +212,11 @@ class UserCalls(Calls):
         the caller, and creates a new sign-in link."""
         return await self._one_link(request_id, lms_pb2.NewPasswordReplacement())
 
-    async def own_link(self, request_id: str) -> Receipt[LinkCode]:
+    async def own_link(self, request_id: str, bot_name: str = "") -> Receipt[LinkCode]:
         """A sign-in link for another chat of the caller, who signs in with the OpenID provider."""
-        return await self._one_link(request_id, lms_pb2.NewOwnLink())
+        with ignoring(UNKNOWN_FIELD):
+            return await self._one_link(request_id, lms_pb2.NewOwnLink(bot_name=bot_name))
+        return await self._one_link(request_id, lms_pb2.NewOwnLink())  # a node of 0.5.0
 
     async def link_group(self, request_id: str, title: str) -> str:
         """Links a group chat to the course. Returns the token of the group's own session, which only reads

@@ -8,7 +8,6 @@ from enum import Enum
 from typing import TYPE_CHECKING
 
 from bot.core.i18n import LazyText
-from bot.core.score_changes import ScoreChanges
 
 if TYPE_CHECKING:
     from bot.client.derived import (
@@ -740,6 +739,7 @@ class LinkCode:
     username: str = ""
     code: str = ""
     expires: datetime
+    is_bot_known: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -23,8 +23,9 @@ class SignInWays:
         """Whether people can request a sign-in link by e-mail."""
         return self.mail and self.passwords
 
-    def telegram_link(self, code: str) -> str:
-        return f"{TELEGRAM_URL}{self.telegram_bot}?start={code}"
+    def telegram_link(self, code: str, *, is_bot_known: bool) -> str:
+        """Empty unless the nodes know the bot: a mistyped name would send the code to a stranger."""
+        return f"{TELEGRAM_URL}{self.telegram_bot}?start={code}" if is_bot_known else ""
 
 
 PASSWORDS_AND_LINKS = SignInWays()

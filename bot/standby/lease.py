@@ -99,6 +99,10 @@ class Lease:
         for task in done:
             task.result()
 
+    def report_name(self, name: str) -> None:
+        """The next renewal tells the nodes the bot's user name."""
+        self._request.name = name
+
     def note_store_is_current(self) -> None:
         self._last_holder = self._request.holder
         self._store.save_lease(self._last_holder, self._knows_another)

@@ -8,6 +8,7 @@ from functools import partial
 
 from lms_cluster.api.auth import Caller, PasswordCheck, Passwords, digest, new_token, require_permission
 from lms_cluster.api.limits import Deadline
+from lms_cluster.classroom.chats.leases import is_bot_known
 from lms_cluster.classroom.mail.links import signs_in_by_mail
 from lms_cluster.classroom.operations import POSTS
 from lms_cluster.classroom.people.accounts import credentials_of, is_connected
@@ -72,6 +73,9 @@ class AccountWrites:
         response = await self.proposer.propose(command, deadline)
         if codes:
             self._add_codes(response, codes)
+        if bot_name := request.own_link.bot_name:
+            for link in response.link_codes:
+                link.is_bot_known = self.reader.read_now(partial(is_bot_known, bot_name))
         return response
 
     async def refuse_own_password(self, text: str, token_sha256: bytes) -> None:

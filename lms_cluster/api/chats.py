@@ -18,6 +18,7 @@ from lms_cluster.classroom.chats.leases import lease_changes, lease_state, store
 from lms_cluster.classroom.chats.records import changed_rows, chats_with_key, ended_chats
 from lms_cluster.classroom.operations import COMMANDS
 from lms_cluster.classroom.permissions import principal_of
+from lms_cluster.classroom.rules_versions import BOT_NAME_VERSION
 from lms_cluster.errors import invalid_field
 from lms_cluster.node.replication import Proposer, Reader
 from protos import lms_pb2 as lms
@@ -116,6 +117,7 @@ class Chats:
             holder=_checked("holder", request.holder),
             place=_checked("place", request.place),
             expired_challenge=request.expired_challenge,
+            name=request.name if self._proposer.rules_version() >= BOT_NAME_VERSION else "",
         )
         await self._reader.barrier(deadline)
         lease = self._reader.read_now(partial(stored_lease, data))

@@ -105,6 +105,11 @@ EXERCISES_VERSION: Final = 12
 PROOF_VERSION: Final = 12
 """Neither a claim nor a roster's username gives somebody an account that is in use. A sign-out requires
 a new authentication at the provider. People without a password can link another device."""
+ENDED_LINKS_VERSION: Final = 12
+"""A new password or address ends the account's links. Whoever loses an account loses the links that they
+made. After a reset, or if the provider has taken it back, an address opens no account."""
+BOT_NAME_VERSION: Final = 12
+"""A lease has the user name of its Telegram bot."""
 MAIL_CAUSES_VERSION: Final = 12
 """The record of a refused mail says what the server has refused."""
 QUIZ_DRAFTS_VERSION: Final = 12

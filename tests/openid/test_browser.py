@@ -18,6 +18,7 @@ from bot.core.sign_in_ways import SignInWays
 from lms_cluster.config import SignInConfig
 from lms_cluster.dev_cluster.process import free_ports
 from lms_cluster.openid.check import provider_problems
+from protos.lms_pb2 import HoldLeaseRequest
 from tests.bot.web.browser.tabs import PHONE, Tab, chromium, opened, require
 from tests.bot.web.client import Page, Refused
 from tests.bot.web.serving import serving
@@ -75,6 +76,8 @@ async def test_a_student_signs_in_and_links_telegram_and_the_next_person_is_aske
     campus: Campus,
 ) -> None:
     url = campus.config.redirect_uri
+    key = bytes(32)
+    await campus.client.hold_lease(HoldLeaseRequest(key=key, holder=key, place=key, name="class_bot"))
     async with opened(campus.browser, url) as tab:
         await campus.at_provider(tab, SIGN_IN, "ada")
         await tab.shows("Signed in as ada, student")

@@ -92,11 +92,11 @@ class TelegramAdapter:
         inbox: Inbox,
         receiver: Receiver | None = None,
         file_bytes_max: int = DOWNLOAD_BYTES_MAX,
-        linked_name: str = "",
+        on_name: Callable[[str], None] = lambda name: None,
     ) -> None:
         """Polls for updates by default. `file_bytes_max` is the server's limit for files from users.
-        `linked_name` is the bot to which the course's sign-in links lead, if there are such links."""
-        self._linked_name = linked_name
+        `on_name` is called with the bot's user name, as Telegram reports it."""
+        self._on_name = on_name
         self.capabilities = Capabilities(
             deletes=True, download_bytes_max=file_bytes_max, edits=True, follows_links=True
         )
@@ -172,14 +172,7 @@ class TelegramAdapter:
             missing = [] if self._bot.username else ["username"]
         if missing:
             raise CannotStart(f"The Bot API server's answer to getMe lacks {', '.join(missing)}.")
-        if self._linked_name and self._linked_name.lower() != self._bot.username.lower():
-            # A course can have a second bot, and stopping this one would not stop the web chat's links.
-            log.error(
-                "This bot is @%s, but the web chat's sign-in links lead to @%s, whose owner can use them. "
-                "Unless that bot is yours, correct telegram_bot in cluster.toml, and restart the web chat.",
-                self._bot.username,
-                self._linked_name,
-            )
+        self._on_name(self._bot.username)
 
     async def _listen(self) -> None:
         self._inbox.open(self._bot, self._application.update_queue)

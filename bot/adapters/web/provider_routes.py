@@ -81,5 +81,9 @@ async def _link_telegram(request: web.Request) -> web.Response:
     chat = signed_in(request)
     if not chat.ways.telegram_bot:
         raise web.HTTPNotFound
-    link = (await chat.lms.own_link(secrets.token_hex(16))).item
-    raise web.HTTPSeeOther(chat.ways.telegram_link(link.code))
+    link = (await chat.lms.own_link(secrets.token_hex(16), chat.ways.telegram_bot)).item
+    if address := chat.ways.telegram_link(link.code, is_bot_known=link.is_bot_known):
+        raise web.HTTPSeeOther(address)
+    # A tab shows this, so it is not JSON.
+    why = _("I cannot find this course's Telegram bot. Please ask an administrator to check telegram_bot.")
+    return web.Response(status=409, text=why)

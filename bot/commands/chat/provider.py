@@ -70,11 +70,12 @@ def how_to_sign_in(chat: Chat) -> list[Text | str]:
 
 
 async def own_link(chat: Chat) -> Reply:
-    link = (await chat.lms.own_link(chat.request_id)).item
+    link = (await chat.lms.own_link(chat.request_id, chat.ways.telegram_bot)).item
     if not link.code:
         raise BadValue(_("The link cannot be shown again. Type /whoami link for a new one."))
-    addresses = [chat.ways.telegram_link(link.code)] if chat.ways.telegram_bot else []
-    if addresses and (own := chat.sign_in_links(link.code)[0]).startswith(TELEGRAM_URL):
+    in_telegram = chat.ways.telegram_link(link.code, is_bot_known=link.is_bot_known)
+    addresses = [in_telegram] if in_telegram else []
+    if chat.ways.telegram_bot and (own := chat.sign_in_links(link.code)[0]).startswith(TELEGRAM_URL):
         addresses = [own]  # a Telegram bot knows its name, and the configured one may be mistyped
     in_browser = [address] if (address := browser_link(chat, link.code)) else []
     reply = card(

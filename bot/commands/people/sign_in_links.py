@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import replace
 
 from bot import arguments
@@ -25,6 +25,7 @@ from protos.limits import LINK_CODES_MAX
 
 _WHO_PROMPT = N_("For whom? Names with commas, or newcomers for everyone who cannot sign in yet.")
 ENDS_ACCESS = N_("Opening a link ends the account's other sessions and removes its password.")
+_PAUSES_MAIL = N_("If they have signed in before, they get no e-mail until you send /mailinvite NAME.")
 _LINKS_FILE = "sign-in-links.csv"
 _LINK_COLUMNS = ("username", "name", "link", "expires", "email", "browser_link")
 NEWCOMERS = "newcomers"
@@ -95,11 +96,18 @@ async def make_links(chat: Chat, values: Values) -> Reply:
             receipt,
             _("A sign-in link for {username}", username=link.username),
             *shown.lines,
-            *([] if link.username == chat.username else [ENDS_ACCESS]),
+            *([] if link.username == chat.username else [ENDS_ACCESS, *_ended_links(users.values())]),
             buttons=[button(_("Create a new link"), "linkcode", link.username)],
             files=shown.qr_codes,
         )
     return _links_card(chat, receipt, users, for_newcomers=who == (NEWCOMERS,))
+
+
+def _ended_links(users: Collection[User]) -> list[str]:
+    """Only administrators hand out links."""
+    if any(user.administers or user.role == "administrator" for user in users):
+        return [_("The sign-in links that they have handed out stop working.")]
+    return []
 
 
 async def _unused_links(chat: Chat) -> Reply:
@@ -145,7 +153,7 @@ def _links_card(
             _("Keep them private: anyone who opens a link is signed in as its user."),
         ]
     if new and not for_newcomers:
-        details.append(str(ENDS_ACCESS))
+        details += [str(ENDS_ACCESS), *_ended_links(users.values())]
     if old:
         details.append(_not_shown_again(old))
     if any(link.username in users and users[link.username].email_unproved for link in new):
@@ -192,6 +200,8 @@ async def preview_reset(chat: Chat, values: Values) -> Reply:
             "the user."
         ),
         *([_("Their university account is disconnected.")] if user.connected else []),
+        *([_PAUSES_MAIL] if chat.ways.mail and user.email else []),
+        *_ended_links([user]),
     )
 
 

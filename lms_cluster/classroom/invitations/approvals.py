@@ -185,7 +185,7 @@ def _approve(approvals: Sequence[lms.JoinApproval], context: ApplyContext) -> li
         admitted.append((waiting.pop(row.number), username))
     usernames = [username for _, username in admitted]
     _require_right_to_accounts([name for name in usernames if name not in new.names], context)
-    revoke_access(revoked)
+    revoke_access(revoked, context.version)
     User.update(arrived=True, disabled=False, left_term=0).where(among(User.username, usernames)).execute()
     new.store(context)
     # If several requests take over one account, only the last gets it. `signed_out` has its position.

@@ -7,10 +7,12 @@ from lms_cluster.classroom.invitations.invitation import count_waiting, is_turne
 from lms_cluster.classroom.invitations.join_requests import add_request
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import is_person, open_session
+from lms_cluster.classroom.people.mailboxes import doubt_addresses
 from lms_cluster.classroom.people.namesakes import is_named_after_foreign_address
 from lms_cluster.classroom.people.provider_accounts import (
     IDENTITY_FIELDS,
     connect,
+    former_owners_of_addresses,
     matching_user,
     proved_connection,
     update_connection,
@@ -18,7 +20,7 @@ from lms_cluster.classroom.people.provider_accounts import (
 )
 from lms_cluster.classroom.people.sign_in_links import confirm_mailbox, revoke_access
 from lms_cluster.classroom.permissions import CLUSTER
-from lms_cluster.classroom.rules_versions import PROOF_VERSION
+from lms_cluster.classroom.rules_versions import ENDED_LINKS_VERSION, PROOF_VERSION
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import ProviderIdentity, SignInByProvider
@@ -44,13 +46,15 @@ def sign_in_by_provider(data: SignInByProvider, context: ApplyContext) -> lms.Po
         (JoinRequest.token_sha256 == data.request.token_sha256)
         | (JoinRequest.subject_sha256 == identity.subject_sha256)
     ).execute()
+    if context.version >= ENDED_LINKS_VERSION:
+        doubt_addresses(former_owners_of_addresses(identity, user))
     if user is None:
         add_request(data.request, Invitation.get_or_none() or _without_code(), context, identity)
         return response
     if proved_connection(identity, context.now_ms) is None:
         has_session = Session.select().where(Session.user == user.username).exists()
         response.changed = int(has_session or bool(user.password_hash))
-        revoke_access([user.username])
+        revoke_access([user.username], context.version)
         connect([(user.username, identity.issuer, identity.subject_sha256)])
         if context.version < PROOF_VERSION or not is_named_after_foreign_address(user, identity):
             confirm_mailbox(user.username)

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from lms_cluster.classroom.mail.outbox import add_mailboxes
 from lms_cluster.classroom.people.arrivals import may_have_arrived
 from lms_cluster.classroom.people.identities import plain_number
-from lms_cluster.classroom.rules_versions import MAIL_VERSION, PROOF_VERSION
+from lms_cluster.classroom.people.mailboxes import add_mailboxes
+from lms_cluster.classroom.rules_versions import ENDED_LINKS_VERSION, MAIL_VERSION, PROOF_VERSION
 from protos import lms_pb2 as lms
 from protos.shared import fixed_unicode
 from protos.shared.mail_addresses import is_mailable
@@ -54,14 +54,19 @@ def note_new_addresses(changes: Sequence[tuple[User, lms.RosterRow]], version: i
         unproved = matched_by_name(changes)
         add_mailboxes(unproved)
         Mailbox.update(is_unproved=True).where(among(Mailbox.user, unproved)).execute()
-    usernames = [
-        user.username
+    changed = [
+        user
         for user, row in changes
         if row.email and fixed_unicode.lower(row.email) != fixed_unicode.lower(user.email)
     ]
-    if version < MAIL_VERSION or not usernames:
+    if version < MAIL_VERSION or not changed:
         return
-    LinkCode.delete().where(among(LinkCode.user, usernames), LinkCode.mail != 0).execute()
+    usernames = [user.username for user in changed]
+    was_sent = LinkCode.mail != 0
+    if version >= ENDED_LINKS_VERSION:
+        # Administrators also send links themselves, as with a mail merge.
+        was_sent |= among(LinkCode.user, [user.username for user in changed if user.email])
+    LinkCode.delete().where(among(LinkCode.user, usernames), was_sent).execute()
     OwedMail.delete().where(among(OwedMail.user, usernames)).execute()
     renewed = {"is_confirmed": False, "unsubscribe_code": "", "links_asked": 0, "mailed_index": 0}
     Mailbox.update(**renewed).where(among(Mailbox.user, usernames)).execute()

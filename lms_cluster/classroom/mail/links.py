@@ -16,14 +16,13 @@ from lms_cluster.classroom.mail.addresses import (
 from lms_cluster.classroom.mail.outbox import (
     MINUTE_MS,
     MailKind,
-    add_mailboxes,
     mailed_since,
     owe,
     require_mail,
 )
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import people_among, user_items
-from lms_cluster.classroom.people.mailboxes import is_address_doubtful, with_doubtful_address
+from lms_cluster.classroom.people.mailboxes import add_mailboxes, is_address_doubtful, with_doubtful_address
 from lms_cluster.classroom.people.passwords import enabled_users
 from lms_cluster.classroom.people.sign_in_links import LINK_MS, cannot_sign_in, with_valid_link
 from lms_cluster.classroom.permissions import ADMINISTRATOR, CLUSTER, roles_of

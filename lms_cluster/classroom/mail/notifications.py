@@ -11,11 +11,11 @@ from peewee import Expression
 
 from lms_cluster.classroom.chats.recipients import Recipient, recipients
 from lms_cluster.classroom.context import ApplyContext
-from lms_cluster.classroom.mail.outbox import MailKind, add_mailboxes, mailed_since, owe
+from lms_cluster.classroom.mail.outbox import MailKind, mailed_since, owe
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.people.accounts import existing_user
 from lms_cluster.classroom.people.arrivals import has_arrived
-from lms_cluster.classroom.people.mailboxes import with_doubtful_address
+from lms_cluster.classroom.people.mailboxes import add_mailboxes, with_doubtful_address
 from lms_cluster.classroom.permissions import CLUSTER, EVERYONE, Principal, current_rights
 from lms_cluster.classroom.queries import event_items_of, events_for_reader
 from lms_cluster.classroom.times import REMIND_AHEAD_MS, instant_ms

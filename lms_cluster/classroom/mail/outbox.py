@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Collection, Sequence
+from collections.abc import Sequence
 from enum import StrEnum
 from typing import Final
 
@@ -17,9 +17,9 @@ from lms_cluster.errors import lms_error
 from lms_cluster.mail_causes import SHARED_CAUSES, Cause
 from protos import lms_pb2 as lms
 from protos.command_pb2 import RecordMail, SwitchMail
-from storage.state.models.mail import Mailbox, Mailing, OwedMail
+from storage.state.models.mail import Mailing, OwedMail
 from storage.state.models.people import LinkCode, User
-from storage.state.sets import among, grouped, insert_rows, records, tuples, values
+from storage.state.sets import among, grouped, insert_rows, records, tuples
 
 MINUTE_MS: Final = 60_000
 HOUR_MS: Final = 60 * MINUTE_MS
@@ -63,11 +63,6 @@ def switch_mail(data: SwitchMail, context: ApplyContext) -> lms.PostResponse:
         Mailing.update(since_index=context.index if data.on else 0).execute()
         OwedMail.delete().execute()
     return context.accepted()
-
-
-def add_mailboxes(usernames: Collection[str]) -> None:
-    known = set(values(Mailbox.select(Mailbox.user).where(among(Mailbox.user, usernames))))
-    insert_rows([Mailbox.user], [(each,) for each in usernames if each not in known])
 
 
 def owe(kind: MailKind, columns: Sequence[Field], rows: Sequence[Sequence[object]], now_ms: int) -> None:

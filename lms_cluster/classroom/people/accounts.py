@@ -29,6 +29,7 @@ from lms_cluster.classroom.permissions import (
 from lms_cluster.classroom.rules_versions import (
     ARRIVALS_VERSION,
     ASSISTANTS_VERSION,
+    ENDED_LINKS_VERSION,
     IDENTITIES_VERSION,
     PROOF_VERSION,
 )
@@ -185,12 +186,15 @@ def end_session(data: EndSession, context: ApplyContext) -> lms.PostResponse:
 
 
 def sign_out_elsewhere(context: ApplyContext, *, disconnects: bool) -> None:
-    """Ends the author's other sessions, and the ways into the account that these could have added."""
+    """Ends the author's other sessions and links, and the ways in that those sessions could have added."""
     username = context.author.username
     if disconnects:
         ProviderAccount.delete().where(ProviderAccount.user == username, ProviderAccount.by_session).execute()
     end_sessions(username, except_for=context.token_sha256)
-    LinkCode.delete().where(LinkCode.user == username, LinkCode.author == username).execute()
+    links = LinkCode.user == username
+    if context.version < ENDED_LINKS_VERSION:
+        links &= LinkCode.author == username
+    LinkCode.delete().where(links).execute()
     if context.version >= PROOF_VERSION:
         note_sign_out(username, context.now_ms)
 

@@ -16,6 +16,12 @@ def vouches_for_address(identity: ProviderIdentity, user: User) -> bool:
     return address in identity.addresses or (name == identity.username and _is_within(host, domain))
 
 
+def has_other_address_in_domain(identity: ProviderIdentity, user: User) -> bool:
+    domain = fixed_unicode.lower(user.email).partition("@")[2]
+    is_in_domain = any(address.endswith(f"@{domain}") for address in identity.addresses)
+    return is_in_domain and not vouches_for_address(identity, user)
+
+
 def is_named_after_foreign_address(user: User, identity: ProviderIdentity) -> bool:
     is_named = fixed_unicode.lower(user.email).startswith(f"{identity.username}@")
     return is_named and not vouches_for_address(identity, user)

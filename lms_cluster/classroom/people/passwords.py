@@ -13,8 +13,10 @@ from lms_cluster.classroom.people.accounts import (
     user_item,
     without_password,
 )
+from lms_cluster.classroom.people.mailboxes import doubt_addresses
 from lms_cluster.classroom.people.sign_in_links import revoke_access, store_links, users_without_access
 from lms_cluster.classroom.permissions import ADMINISTRATOR, CLUSTER, EVERYONE, roles_of
+from lms_cluster.classroom.rules_versions import ENDED_LINKS_VERSION
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
@@ -58,6 +60,9 @@ def reset_password(data: ResetPassword, context: ApplyContext) -> lms.PostRespon
     user = existing_user(data.code.username)
     if user.username == context.author.username:
         raise lms_error("OWN_PASSWORD_RESET")
+    if context.version >= ENDED_LINKS_VERSION and user.email and user.arrived:
+        # Whoever had the account may read its address, and could request a link.
+        doubt_addresses([user.username])
     return _reset_password(user, data, context)
 
 
@@ -95,7 +100,7 @@ def _reset_password(user: User, data: ResetPassword, context: ApplyContext) -> l
     """Raises LmsError ACCOUNT_DISABLED."""
     if user.disabled:
         raise lms_error("ACCOUNT_DISABLED")
-    revoke_access([user.username])
+    revoke_access([user.username], context.version)
     user.password_hash = ""
     links = store_links([data.code], data.lifetime_ms, context)
     return context.accepted(user_item(user), link_codes=links)

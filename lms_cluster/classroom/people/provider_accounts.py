@@ -20,7 +20,11 @@ from lms_cluster.classroom.people.authentications import (
 )
 from lms_cluster.classroom.people.identities import plain_number
 from lms_cluster.classroom.people.mailboxes import is_address_doubtful
-from lms_cluster.classroom.people.namesakes import may_be_namesake, vouches_for_address
+from lms_cluster.classroom.people.namesakes import (
+    has_other_address_in_domain,
+    may_be_namesake,
+    vouches_for_address,
+)
 from lms_cluster.classroom.people.reconnection import earlier_connection, is_reconnecting
 from lms_cluster.classroom.people.sign_in_links import is_settled_connection, store_links
 from lms_cluster.classroom.permissions import ADMINISTRATOR, EVERYONE, STAFF, roles_of
@@ -32,7 +36,7 @@ from storage.state.events import Audience
 from storage.state.models.invitations import JoinRequest
 from storage.state.models.mail import Mailbox
 from storage.state.models.people import ProviderAccount, Session, User
-from storage.state.sets import among, insert_rows
+from storage.state.sets import among, insert_rows, values
 
 IDENTITY_FIELDS: Final = {
     f"ProviderIdentity.{name}": PROOF_VERSION
@@ -151,6 +155,24 @@ def connect(
     ProviderAccount.delete().where(ProviderAccount.subject_sha256.in_([row[2] for row in rows])).execute()
     columns = ProviderAccount.user, ProviderAccount.issuer, ProviderAccount.subject_sha256
     insert_rows((*columns, ProviderAccount.by_session, ProviderAccount.signed_out_ms), rows)
+
+
+def former_owners_of_addresses(identity: ProviderIdentity, user: User | None) -> list[str]:
+    """Returns the connected users whose address in the roster may no longer be theirs. The provider has
+    verified it for somebody else, or `user`, who signs in, now has another one in the same domain."""
+    known = ProviderAccount.get_or_none(ProviderAccount.subject_sha256 == identity.subject_sha256)
+    if not identity.addresses or (known and known.profile_sha256 == identity.profile_sha256):
+        return []
+    connected = ProviderAccount.select(ProviderAccount.user).where(is_settled_connection())
+    others = User.select(User.username).where(
+        User.email.collate("NOCASE").in_(list(identity.addresses)),
+        User.username.in_(connected),
+        User.username != (user.username if user else ""),
+    )
+    usernames: list[str] = values(others.order_by(User.username))
+    if user and known and known.profile_sha256 and has_other_address_in_domain(identity, user):
+        usernames.append(user.username)
+    return usernames
 
 
 def update_connection(username: str, identity: ProviderIdentity) -> None:

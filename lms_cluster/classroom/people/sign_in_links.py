@@ -7,7 +7,7 @@ from collections.abc import Collection, Sequence
 from peewee import Expression, ModelSelect, fn
 
 from lms_cluster.classroom.context import ApplyContext
-from lms_cluster.classroom.rules_versions import PROOF_VERSION, RIGHTS_VERSION
+from lms_cluster.classroom.rules_versions import ENDED_LINKS_VERSION, PROOF_VERSION, RIGHTS_VERSION
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
@@ -64,9 +64,13 @@ def with_valid_link(now_ms: int) -> ModelSelect[LinkCode]:
     )
 
 
-def revoke_access(usernames: Collection[str]) -> None:
+def revoke_access(usernames: Collection[str], version: int) -> None:
     """Ends every way into these accounts: sessions, passwords, links and the account at the provider. Call it
-    before an account is given to somebody who has not proved that they already own it."""
+    before an account is given to somebody who has not proved that they already own it.
+
+    The earlier holder may have made links to other accounts, so those end too."""
+    if version >= ENDED_LINKS_VERSION:
+        LinkCode.delete().where(among(LinkCode.author, usernames), LinkCode.mail == 0).execute()
     ProviderAccount.delete().where(among(ProviderAccount.user, usernames)).execute()
     User.update(password_hash="").where(among(User.username, usernames)).execute()
     Session.delete().where(among(Session.user, usernames)).execute()
@@ -108,7 +112,7 @@ def redeem_link(code_sha256: bytes, token_sha256: bytes, context: ApplyContext) 
         raise lms_error("LINK_EXPIRED")
     LinkCode.delete().where(LinkCode.code_sha256 == code_sha256).execute()
     if context.version >= RIGHTS_VERSION and link.author_id != link.user_id:
-        revoke_access([link.user_id])
+        revoke_access([link.user_id], context.version)
     if link.token_sha256 and context.version >= PROOF_VERSION:
         context.notify(lms.EVENT_KIND_DEVICE_ADDED, link.user_id, Audience.PERSON, link.user_id)
     if link.mail:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from peewee import BigIntegerField, BlobField, BooleanField, ForeignKeyField, IntegerField, TextField
 
-from storage.state.columns import PastTimeField
+from storage.state.columns import PastTimeField, since
 from storage.state.connection import BaseModel
 from storage.state.models.people import User
 from storage.state.personal import Fate, OnRestore, Owned, impersonal, secret
@@ -58,6 +58,8 @@ class Lease(BaseModel):
     """The log index of the open challenge; 0 if there is none."""
     standby_ms = PastTimeField()
     """When a holder last ended a challenge; 0 if none has."""
+    name = since(11, impersonal(TextField(default="")))
+    """The bot's user name in Telegram; empty until a holder has reported it."""
 
     class Meta:
         since = 10

@@ -40,7 +40,8 @@ class Mailbox(BaseModel):
     is_confirmed = BooleanField(default=False)
     """The account's owner got it through this address, or through a claim of the OpenID provider."""
     is_unproved = since(11, BooleanField(default=False))
-    """A row of a roster has matched the account in use by names alone, so the address may be a namesake's."""
+    """The address may be somebody else's: a row of a roster has matched the account in use by names alone,
+    an administrator has reset the password, or the provider has taken the address back."""
     is_restored = since(11, BooleanField(default=False))
     """A restore may have undone a correction of the address. False after an import, or an invitation by
     name."""

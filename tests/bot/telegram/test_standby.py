@@ -30,6 +30,7 @@ from bot.standby.keeper import RecordKeeper
 from bot.standby.restoring import SealedChats
 from bot.standby.seals import Seal
 from bot.store import BotStore, Notified
+from lms_cluster.api import request_checks
 from protos.limits import CHATS_AT_ONCE
 from protos.lms_pb2 import HoldLeaseRequest, HoldLeaseResponse
 from tests.bot.telegram.people import Person
@@ -150,7 +151,25 @@ async def test_a_bot_with_another_name_than_the_configured_one_says_so_and_links
         ada.say("/whoami link")
         await ada.hears("https://t.me/homeroom_bot?start=")
     assert not heard(ada, "homerom_bot")
-    assert "is @homeroom_bot, but the web chat's sign-in links lead to @homerom_bot" in caplog.text
+    assert "is @homeroom_bot, but telegram_bot in cluster.toml is @homerom_bot" in caplog.text
+
+
+async def test_the_web_chat_links_only_to_a_bot_that_has_reported_its_name(
+    bot: Bots, classroom: SoloClassroom, tmp_path: Path
+) -> None:
+    reported = asyncio.Event()
+    classroom.after_each(lambda command: command.hold_lease.name and reported.set())
+    async with bot("first"), asyncio.timeout(PATIENCE_SECONDS):
+        await reported.wait()
+    classroom.connect("ada")
+    for name, links in (("homerom_bot", False), ("Homeroom_Bot", True)):
+        ways = SignInWays("Example University", telegram_bot=name)
+        async with serving(classroom.client, tmp_path / name, ways=ways) as served, Page(served.url) as page:
+            await page.sign_in("ada")
+            assert (name in text_of(await page.say("/whoami link"))) == links
+            headers = {"Sec-Fetch-Site": "same-origin"}
+            response, _body = await page.send("GET", "api/telegram", headers, allow_redirects=False)
+            assert response.status == (303 if links else 409)
 
 
 async def test_a_password_that_another_bot_has_asked_for_is_deleted(
@@ -428,3 +447,19 @@ async def test_the_chats_of_an_earlier_release_reach_the_cluster_and_their_posit
         assert {
             (store.load(chat).settings.weekly, store.notified(chat, "ada").cursor) for chat in store.chats()
         } == {(True, "9.1")}
+
+
+async def test_nodes_that_know_no_names_of_bots_still_give_leases_and_links(
+    classroom: SoloClassroom, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def as_in_0_5_0(message: object, *_names: str):
+        if "class_bot" in str(message):
+            yield request_checks.violation("field 5", "UNKNOWN_FIELD", message="request")
+
+    monkeypatch.setattr(request_checks, "_violations", as_in_0_5_0)
+    client, key = classroom.client, bytes(32)
+    request = HoldLeaseRequest(key=key, holder=key, place=key, name="class_bot")
+    assert (await client.hold_lease(request)).is_held
+    classroom.connect("ada")
+    link = (await client.as_user(await sign_in(client, "ada")).own_link(uuid4().hex, "class_bot")).item
+    assert (request.name, bool(link.code), link.is_bot_known) == ("class_bot", True, False)

@@ -331,3 +331,16 @@ async def test_a_text_answers_no_question_that_its_page_had_not_shown(room: Room
         await ada.say("1", seen=first)
     await ada.say("/whoami", seen=first)
     assert "2 / 2" in text_of(await ada.say("2", seen=ada.last["id"]))
+
+
+async def test_the_next_owner_of_an_erased_user_name_gets_no_history(room: Room) -> None:
+    await room.restart(follows_erasures=True)
+    root, ada = await room.open("root"), await room.open("ada")
+    await ada.say("/ask instructor My private trouble")
+    await ada.say("/logout")
+    await root.say("/erase ada")
+    await root.press("Erase")
+    room.classroom.seat("ada", "Ada New", "student", "another long secret")
+    newcomer = await room.open()
+    assert "Ada New" in text_of(await newcomer.sign_in("ada", "another long secret"))
+    assert "trouble" not in str(newcomer.texts)

@@ -18,7 +18,7 @@ from lms_cluster.mail.drafts import draft_of
 from lms_cluster.mail.unseen import UnseenEvents
 from protos import lms_pb2 as lms
 from storage.state.models.mail import OwedMail
-from tests.lms_cluster.course import MINUTE_MS, PEOPLE, Course, at, token
+from tests.lms_cluster.course import HASH, MINUTE_MS, PEOPLE, Course, at, token
 from tests.mail_server import HOST, SENDER, WEB_URL, Received
 
 CONFIG = MailConfig(f"{HOST}:1", SENDER, "Raft", WEB_URL)
@@ -519,3 +519,75 @@ def test_a_request_leaves_an_administrator_s_link_valid(office: Office) -> None:
     office.request("ann@example.org")
     assert office.send()
     assert [office.open(code) for code in ("on paper", *office.codes)] == ["ann", "LINK_USED"]
+
+
+# --- ways in that must end ---
+
+
+def hand_out(office: Office, username: str, how: str = "link", author: str = "root") -> str:
+    """Returns the code of a link that an administrator passes on."""
+    code = f"handed out {len(office.course.log)}"
+    digest = {"username": username, "code_sha256": token(code)}
+    if how == "reset":
+        office.course.accepted(author, reset_password={"code": digest, "lifetime_ms": HOUR_MS})
+    else:
+        office.course.accepted(author, create_link_codes={"codes": [digest], "lifetime_ms": HOUR_MS})
+    return code
+
+
+def test_a_corrected_address_ends_a_link_of_a_mail_merge_and_a_first_address_does_not(office: Office) -> None:
+    codes = [hand_out(office, username) for username in ("ann", "bob")]
+    office.addresses(ann="right@example.org", bob="bob@example.org")
+    assert [office.open(code) for code in codes] == ["LINK_USED", "bob"]
+
+
+def test_a_new_password_ends_links_of_every_author(office: Office) -> None:
+    code = hand_out(office, "ann")
+    office.request("ann@example.org")
+    office.send()
+    office.course.accepted("ann", set_password={"password_hash": HASH})
+    assert [office.open(each) for each in (code, *office.codes)] == ["LINK_USED"] * 2
+
+
+def test_after_a_reset_nobody_returns_by_mail_without_an_invitation(office: Office) -> None:
+    office.request("ann@example.org")
+    office.send()
+    assert office.open(office.codes[-1]) == office.open(hand_out(office, "ann", "reset")) == "ann"
+    office.course.now_ms += HOUR_MS
+    office.request("ann@example.org")
+    assert not office.send()
+    office.course.accepted("root", mail_invitations={"usernames": ["ann"]})
+    office.send()
+    assert office.open(office.codes[-1]) == "ann"
+    office.request("ann@example.org")
+    assert office.send()
+
+
+@pytest.mark.parametrize("how", ["link", "reset"])
+def test_whoever_loses_an_account_loses_the_links_that_they_made(office: Office, how: str) -> None:
+    office.course.add("boss", lms.ROLE_ADMINISTRATOR)
+    code = hand_out(office, "ann", author="boss")
+    assert office.open(hand_out(office, "boss", how)) == "boss"
+    assert office.open(code) == "LINK_USED"
+
+
+@pytest.mark.parametrize(
+    ("subject", "address", "gets_link"),
+    [
+        ("one", "cleo@example.org", True),
+        ("one", "cleo@private.example", True),
+        ("one", "new@example.org", False),
+        ("another", "cleo@example.org", False),
+    ],
+)
+def test_an_address_that_the_provider_has_taken_back_opens_no_account(
+    office: Office, subject: str, address: str, gets_link: bool
+) -> None:
+    office.addresses(cleo="Cleo@example.org")
+    for number, (who, email) in enumerate([("one", "cleo@example.org"), (subject, address)]):
+        claims = {"email": email, "addresses": [email], "profile_sha256": token(f"profile {number}")}
+        identity = {**IDENTITY, **claims, "subject_sha256": token(who)}
+        request = {"token_sha256": token(f"browser {number}")}
+        office.course.accepted("", sign_in_by_provider={"identity": identity, "request": request})
+    office.request("cleo@example.org")
+    assert ("cleo" in office.send()) == gets_link
