@@ -94,6 +94,10 @@ class DraftCopies(Protocol):
         """Gives the chat all drafts of its user."""
         ...
 
+    async def begun_elsewhere(self, state: ChatState) -> Sequence[Dialog]:
+        """Returns the user's drafts that the chat lacks, as many as leave room for a new one."""
+        ...
+
     async def download(self, state: ChatState, file: FileRef) -> bytes | None:
         """A file that another bot has received; None if that has not saved it. Raises LmsError."""
         ...

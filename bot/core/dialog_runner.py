@@ -172,6 +172,7 @@ class DialogRunner:
                 dialog = replace(dialog, doubtful=doubtful)
                 await self._ask_first(dialog, unknown_options.question(command, dialog), error)
                 return
+            await self._drafts.add_from_other_chats(dialog)
             dialog, left_out = self._drafts.continue_earlier(command, dialog, self._now)
             error = error or left_out
             self._conversation.running = dialog

@@ -76,6 +76,14 @@ class Drafts:
     def _set(self, drafts: tuple[Dialog, ...]) -> None:
         self._conversation.state = with_drafts(self._state, drafts)
 
+    async def add_from_other_chats(self, dialog: Dialog) -> None:
+        """Before a new draft begins, the chat gets those of the user's other devices. Otherwise each device
+        would hand in only its own half of the work."""
+        copies = self._conversation.draft_copies
+        if copies and dialog.origin and not dialog.confirmed and dialog not in self:
+            found = await copies.begun_elsewhere(self._state)
+            self._set((*self._state.drafts, *(each for each in found if each.origin != dialog.origin)))
+
     def to_ask_about(self, command: Command, dialog: Dialog) -> Dialog | None:
         """Another draft for the same item, which only the user may join with this one."""
         if not (dialog.files or dialog.texts) or (dialog.confirmed and dialog.first_sent):

@@ -88,6 +88,27 @@ class SharedDrafts:
         elif state.own_drafts:
             await self._pull(chat, is_arrival=False, is_patient=is_patient)
 
+    async def begun_elsewhere(self, state: ChatState) -> Sequence[Dialog]:
+        if state.session is None or state.session.role is not Role.STUDENT:
+            return ()
+        try:
+            async with asyncio.timeout(WAIT_SECONDS):
+                copy = merged(self.registry.commands, await self._find_on_arrival(state), state)
+                others = _unknown(copy, state, DRAFTS_MAX - 1)
+                return [*filter(None, [await self._unless_handed_in(state, each, copy) for each in others])]
+        except (LmsError, TimeoutError):
+            return ()
+
+    async def _find_on_arrival(self, state: ChatState) -> DraftCopy:
+        """Another chat of the user may have ended a draft, and not have saved that yet."""
+        saved = await self.keeper.find(state)
+        if not _unknown(saved, state, DRAFTS_MAX):
+            return saved
+        for chat, session in self.store.sessions():
+            if session.username == state.username and session.token != state.token:
+                await self.keeper.save_noted(chat)
+        return await self.keeper.find(state)
+
     async def _pull(self, chat: str, *, is_arrival: bool, is_patient: bool = False) -> DraftCopy | None:
         """Only on arrival does the chat get drafts that it has not known."""
         state = self.store.load(chat)
@@ -97,11 +118,10 @@ class SharedDrafts:
             self._unread.add(chat)
         try:
             async with asyncio.timeout(None if is_patient else WAIT_SECONDS):
-                saved = await self.keeper.find(state)
+                saved = await (self._find_on_arrival if is_arrival else self.keeper.find)(state)
                 copy = merged(self.registry.commands, saved, state)
-                known = {each.origin for each in state.drafts}
-                others = [each.origin for each in reversed(copy.drafts) if each.origin not in known]
-                known.update(others[: max(0, DRAFTS_MAX - len(known))] if is_arrival else ())
+                others = _unknown(copy, state, DRAFTS_MAX) if is_arrival else []
+                known = {each.origin for each in (*state.drafts, *others)}
                 drafts = [each for each in copy.drafts if each.origin in known]
                 checked = [
                     await self._unless_handed_in(state, each, copy) if is_arrival else each for each in drafts
@@ -173,6 +193,13 @@ class SharedDrafts:
         elif draft.card:  # Telegram deletes no old message
             self.adapter.remove_buttons(chat, draft.card, DIALOG_BUTTONS)
         self.adapter.mark(chat, [file.message for file in draft.files if file.message], Mark.NONE)
+
+
+def _unknown(copy: DraftCopy, state: ChatState, total_max: int) -> list[Dialog]:
+    """Returns the newest drafts that the chat lacks and has room for."""
+    known = {each.origin for each in state.drafts}
+    others = [each for each in copy.drafts if each.origin not in known]
+    return others[max(0, len(known) + len(others) - total_max) :]
 
 
 def _content(draft: Dialog | None) -> object:

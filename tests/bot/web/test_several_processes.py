@@ -381,6 +381,29 @@ async def test_a_draft_follows_its_author_to_another_browser_and_is_handed_in_on
     assert await handed_in(room.classroom.client) == [(f"{ONE}\n\n{TWO}", [b"By induction."])]
 
 
+@pytest.mark.parametrize("is_asked_first", [False, True])
+async def test_two_devices_that_were_signed_in_before_the_draft_hand_in_all_of_it(
+    room: Room, other: Served, is_asked_first: bool
+) -> None:
+    await set_assignment(await room.open("grace"))
+    laptop, phone = await room.open("ada"), await room.open("ada")
+    await move(phone, other)
+    await phone.say("/submit Essay" if is_asked_first else "/whoami")
+    await laptop.say(f"/submit Essay {ONE}", files=[await laptop.upload("proof.txt", b"By induction.")])
+    assert ONE in text_of(await phone.say(TWO if is_asked_first else "/submit Essay"))
+    await (phone.press("Add to the draft") if is_asked_first else phone.say(TWO))
+    assert TWO in text_of(await laptop.press("Hand in"))
+    await phone.press("Hand in")
+    assert await handed_in(room.classroom.client) == [(f"{ONE}\n\n{TWO}", [b"By induction."])]
+
+
+async def test_a_draft_that_was_just_cancelled_does_not_return_on_another_device(
+    room: Room, writer: Page
+) -> None:
+    await writer.press("Cancel")
+    assert ONE not in text_of(await (await room.open("ada")).say("/submit Essay"))
+
+
 async def test_after_a_sign_out_only_the_author_gets_the_draft_from_another_process(
     room: Room, other: Served, writer: Page
 ) -> None:
