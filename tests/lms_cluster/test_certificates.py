@@ -124,6 +124,22 @@ async def test_the_authority_is_found_after_that_of_another_cluster(folder: Path
         assert await health_pb2_grpc.HealthStub(channel).Check(QUESTION, timeout=30)
 
 
+async def test_a_new_authority_shuts_out_a_stolen_key(folder: Path, tmp_path: Path) -> None:
+    tls = issue(folder)
+    stolen = shutil.copytree(tls, tmp_path / "stolen")
+    (tls / "ca.crt").unlink()
+    (tmp_path / "cluster-ca.key").unlink()
+    (stolen / "ca.crt").write_bytes(
+        (stolen / "ca.crt").read_bytes() + (issue(folder) / "ca.crt").read_bytes()
+    )
+    async with serving(Certificate(tls, "n1")) as (address, _):
+        async with open_channel(address, Certificate(tls, CLIENT)) as channel:
+            assert await health_pb2_grpc.HealthStub(channel).Check(QUESTION, timeout=30)
+        async with open_channel(address, Certificate(stolen, CLIENT)) as channel:
+            with pytest.raises(grpc.aio.AioRpcError, match="UNAVAILABLE"):
+                await health_pb2_grpc.HealthStub(channel).Check(QUESTION, timeout=30)
+
+
 async def test_a_renewal_interrupts_no_call_and_old_certificates_stay_accepted(
     folder: Path, tmp_path: Path
 ) -> None:
