@@ -12,8 +12,9 @@ from pathlib import PurePosixPath
 
 from documents import worker
 from documents.archives import Archive
+from documents.embedded import embedded_data
 from documents.errors import CannotCheck, ExtractionError
-from documents.formats import Format, Reader, format_of, reader_of, readers
+from documents.formats import ZIP_SIGNATURE, Format, Reader, format_of, reader_of, readers
 from documents.hidden.findings import QUOTE_CHARACTERS_MAX, Findings, Unseen
 from documents.hidden.markers import marker_in_any_text, marker_in_prose
 from documents.model import Block
@@ -167,7 +168,8 @@ class _Inspection:
             return
         reader = _reader_of_unseen(name) or (reader_of(format_) if format_ else None)
         if reader and reader.unseen:
-            yield from _about_unseen(list(reader.unseen(content)))
+            embedded = embedded_data(content) if content.startswith(ZIP_SIGNATURE) else set()
+            yield from _about_unseen([*reader.unseen(content), *embedded])
         elif can_hide_parts(format_):
             copy = student_file(format_, content)
             content, findings = copy.content, copy.findings

@@ -21,6 +21,8 @@ _UNSEEN = {
     Unseen.SHEETS: N_("hidden sheets"),
     Unseen.ROWS: N_("hidden rows or columns"),
     Unseen.OBJECTS: N_("hidden objects"),
+    Unseen.EMBEDDED: N_("embedded files, or all the data behind a chart or table"),
+    Unseen.CROPPED: N_("the parts of pictures that were cropped away"),
     Unseen.COVERED: N_("any text behind a filled shape"),
     Unseen.STYLED: N_("text in a style for solutions"),
 }

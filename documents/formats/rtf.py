@@ -26,6 +26,7 @@ _SIGNS = {
     Unseen.COMMENTS: rb"\\annotation\b",
     Unseen.CHANGES: rb"\\(?:deleted|revised)\b",
     Unseen.TEXT: rb"\\v(?![a-z0])",
+    Unseen.EMBEDDED: rb"\\objclass (?:Excel|Word\.Doc|PowerPoint|Acro|Package)",
     # A box or picture around which the text does not flow, unless it is behind the text, or clear.
     Unseen.COVERED: rb"(?s)\\shpwr3(?!(?:(?!\\shpinst).){0,5000}?(?:fblwtxt1|fFilled\}\{\\sv 0))"
     rb".{0,200}?shapeType\}\{\\sv (?:1|75|202)\}",
@@ -47,6 +48,7 @@ _RTF_STRUCK = re.compile(
     r"(\\striked?1?(?![a-z\d])(?:\s*\\(?!strike|plain|u-?\d)[a-z]+-?\d*){0,50}(?![a-z\d-]) ?)"
     r"((?:[^\\{}]|\\'..|\\u-?\d+)+)"
 )
+_FORM_FIELD = re.compile(rf"\{{\\field\b{_RTF_TEXT}\}}")
 _SHAPE = re.compile(r"\\shp(?![a-z])|\\\*\\shpinst")
 _TEXT_WORDS = {None, "u", *specialchars} - {"par"}
 _HEXADECIMAL = re.compile(r"[0-9a-fA-F\s]{1000,}+")
@@ -66,9 +68,19 @@ def _rtf_index(index: re.Match[str]) -> str:
     return index[1] + index_text(index[3], before, is_raised=index[2] == "super")
 
 
+def _chosen(field: re.Match[str]) -> str:
+    """Replaces a check box or a drop-down list by its state, which is not stored as text."""
+    settings = dict(re.findall(r"\\ff(type|res|defres)(\d{1,3})", field[0]))
+    # Word writes 25 if the field still has its default.
+    state = int(settings.get("defres" if settings.get("res", "25") == "25" else "res", 0))
+    states = {"1": ["☐", "☒"], "2": re.findall(r"\\ffl ([^{}]*)", field[0])}.get(settings.get("type", ""), [])
+    return f"{{{states[state]}}}" if state < len(states) else field[0]
+
+
 def read_rtf(content: bytes) -> list[Section]:
     """Raises ExtractionError."""
-    shown = _only(_rtf_source(content), lambda settings: not (settings.get("v") or settings.get("deleted")))
+    source = _FORM_FIELD.sub(_chosen, _rtf_source(content))
+    shown = _only(source, lambda settings: not (settings.get("v") or settings.get("deleted")))
     source = _RTF_INDEX.sub(_rtf_index, "".join(shown))
     source = _RTF_STRUCK.sub(lambda struck: struck[1] + struck_text(struck[2]), source)
     text = rtf_to_text(_RTF_NOTE.sub(r"{ (\1)}", source), errors="replace")

@@ -30,6 +30,9 @@ class Unseen(Enum):
     SHEETS = auto()
     ROWS = auto()
     OBJECTS = auto()
+    EMBEDDED = auto()
+    """Another file, or data of which a chart or a pivot table shows only a part."""
+    CROPPED = auto()
     COVERED = auto()
     """A shape floats in front of the text. Where that is, only a word processor knows."""
     STYLED = auto()

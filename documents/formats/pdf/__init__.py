@@ -17,6 +17,7 @@ _PDF_OBJECTS = re.compile(rb"/ObjStm\b[^>]{0,300}+>>\s*+stream\r?\n")
 _SIGNS = {
     Unseen.COMMENTS: rb"/Subtype\s*+/(?:Text|Popup)\b",
     Unseen.OBJECTS: rb"/OFF\s*+\[\s*+\d|/BaseState\s*+/OFF",  # layers that are switched off
+    Unseen.EMBEDDED: rb"/EF(?:\s*<<|\s+\d+\s+\d+\s+R)",
 }
 OBJECT_BYTES_MAX = 50 * 1024 * 1024
 
