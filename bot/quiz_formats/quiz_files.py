@@ -67,7 +67,10 @@ def read_quiz_file(name: str, content: bytes, places: range = ALL, title: str = 
     """`places`: which questions of the file, from 1. A heading with the quiz's `title` is not named as left
     out. Raises BadValue."""
     if is_workbook(content) or name.lower().endswith((".csv", ".tsv")):
-        return _quiz_of(read_table(csv_files.read_rows(content)[0]), places, title)
+        rows = csv_files.read_rows(content)[0]
+        if is_workbook(content):
+            _refuse_unsettled([cell for row in rows for cell in row.cells if re.search("~~[^~]+~~", cell)])
+        return _quiz_of(read_table(rows), places, title)
     if content.startswith(b"PK\x03\x04"):
         return _read_archive(name, content, places, title)
     _require_size(name, len(content), XML_BYTES_MAX)
@@ -168,14 +171,27 @@ def _read_archive(name: str, content: bytes, places: range, title: str) -> ReadQ
 
 def _read_word(name: str, content: bytes, places: range, title: str) -> ReadQuiz:
     try:
-        text, loses_underlining = worker.run(partial(word_text, content))
+        text, loses_underlining, unsettled = worker.run(partial(word_text, content))
     except ExtractionError:
         raise BadFiles(
             _("I cannot read this Word file: it is damaged or too large. Please save it again.")
         ) from None
+    _refuse_unsettled(unsettled)
     quiz = read_questions(text, places, name, title)
     lost = _("Whole lines and answers lose their underlining, because it could give the answer away.")
     return replace(quiz, remarks=(*quiz.remarks, lost)) if loses_underlining else quiz
+
+
+def _refuse_unsettled(lines: Sequence[str]) -> None:
+    """Crossed-out words and the entry of a drop-down list can give the answer away, or change it."""
+    if lines:
+        raise BadValue(
+            _(
+                "“{line}” has crossed-out words or a drop-down list. Delete all such parts of the file, or "
+                "replace them with plain text.",
+                line=phrases.shorten(lines[0]),
+            )
+        )
 
 
 def _in_export(files: Mapping[str, bytes]) -> Reading:

@@ -11,7 +11,7 @@ from string import ascii_lowercase
 from bot.quiz_formats.imported import GAP, PICTURE
 from documents.extraction import read_for_students
 from documents.formats import Format
-from documents.model import BLOCKS, Block, Element, Node, within
+from documents.model import BLOCKS, Block, Element, Node, text_of, within
 
 _LABEL = re.compile(
     r"\s*(?:=|(?:correct )?(?:answer|ans|antwort|lösung) ?:).*|[-*\s]*(?:\[.\]|\(?\w{1,3}[.)]|\w+:)?",
@@ -20,10 +20,16 @@ _LABEL = re.compile(
 """The start of a line that says what the line is, or all of a line with the answer."""
 
 
-def word_text(content: bytes) -> tuple[str, bool]:
-    """The text, and whether some underlining was dropped. A job for a worker. Raises ExtractionError."""
+def word_text(content: bytes) -> tuple[str, bool, list[str]]:
+    """Returns the text, whether some underlining was dropped, and the paragraphs with crossed-out words or a
+    drop-down list. A job for a worker. Raises ExtractionError."""
     paragraphs = list(_paragraphs(read_for_students(Format.WORD, content)))
-    return "\n".join(_lines(paragraphs)), any(_paragraph_text(each)[1] for each in paragraphs)
+    unsettled = [
+        text_of(each)
+        for each in paragraphs
+        if "".join(map(text_of, within(each, "struck", "chosen"))).strip()
+    ]
+    return "\n".join(_lines(paragraphs)), any(_paragraph_text(each)[1] for each in paragraphs), unsettled
 
 
 def _paragraphs(blocks: Iterable[Block | str]) -> Iterator[Element]:

@@ -22,9 +22,10 @@ _LETTER = re.compile("[À-țΆ-ӿא-يḀ-ỿ一-힣]")
 _LOST_LETTER = re.compile(r"Ã[\xa0-\xbf]|â€|\ufffd|\w\?\?+\w|(?<!\S)\?++[^\W\d]")
 _AS_TEXT = re.compile(r"""'([0-9]+)'?|="([\w-]+)\"""")
 _WHOLE = re.compile(r"([0-9]+|[1-9][0-9]{0,2}(?:[,'’][0-9]{3})+)(?:[.,]00?)?|([0-9]{4,})[.,]0+")
-_DOUBTFUL_ID = re.compile(r"[1-9]\d{0,2}(?:[.\s]\d{3})+(?:,0+)?|[1-9]\d{14}0+|nan|NaN")
+_DOUBTFUL_ID = re.compile(r"[1-9]\d{0,2}(?:[.\s]\d{3})+(?:,0+)?|[1-9]\d{14}0+|nan|NaN|.*~~.*")
 """Some countries write their ids in groups. Excel keeps 15 digits, and pandas writes nan for no value."""
-_DOUBTFUL_NAME = re.compile(r"TRUE|FALSE|WAHR|FALSCH|VRAI|FAUX|VERDADERO|FALSO|[-=]?\d.*")
+_DOUBTFUL_NAME = re.compile(r"TRUE|FALSE|WAHR|FALSCH|VRAI|FAUX|VERDADERO|FALSO|[-=]?\d.*|.*~~.*")
+"""Struck words of a workbook are between ~~."""
 
 
 def repaired_id(cell: str) -> str:

@@ -1,7 +1,7 @@
 """Excel workbooks (xlsx): their cells as text, and what is hidden.
 
-openpyxl reads the list of sheets and the shared texts. The rows are read here, because its read-only
-mode says neither what is hidden nor which formulas lack a result. It is imported late: it loads slowly.
+openpyxl reads the list of sheets. The rows and texts are read here, because its read-only mode says
+neither what is hidden or struck nor which formulas lack a result. It is imported late: it loads slowly.
 """
 
 from __future__ import annotations
@@ -15,7 +15,9 @@ from itertools import islice
 from typing import Any
 
 from documents.archives import Archive, ArchiveError, Fault, has_member
+from documents.formulas.markup import index_text
 from documents.hidden.findings import Unseen
+from documents.layout import struck_text
 from documents.tables import Row
 
 DIGITS_MAX = 15
@@ -36,6 +38,7 @@ _STYLES = "xl/styles.xml"
 _RETURN = "_x000D_"
 """How Excel stores the carriage return of a pasted line."""
 _MERGED = re.compile(rb"""mergeCell\s+ref=["']([A-Z]{1,3})(\d{1,7}):([A-Z]{1,3})(\d{1,7})["']\s*/?>""")
+_NOT_CALCULATED = re.compile(rb"""<(?:\w+:)?calcPr\b[^<>]*fullCalcOnLoad=["'](?:1|true)""")
 _FORMAT_LITERAL = re.compile(r'"[^"]*"|[\\_*].')
 _HIDES_NUMBERS = re.compile(r'[" ;]*|(?:[" ]*;){3}.*')
 _HIDES_TEXTS = re.compile(r'(?:[^;]*+;){3}[" ]*')
@@ -126,10 +129,23 @@ class _Reader:
         self._cells = self._characters = 0
         self._book = ExcelReader(archive.copy_for_library(self._note_hidden), keep_links=False)
         self._book.read_manifest()
-        self._book.read_strings()
         self._book.read_workbook()
-        self._texts: list[str] = [text.replace(_RETURN, "").strip() for text in self._book.shared_strings]
+        self._texts = list(self._shared_texts())
+        self._is_calculated = not _NOT_CALCULATED.search(
+            archive.read_part(self._book.parser.workbook_part_name)
+        )
         self._formats = _formats(archive.read_part(_STYLES)) if _STYLES in archive else {}
+
+    def _shared_texts(self) -> Iterator[tuple[str, str]]:
+        """Yields each text as an ordinary cell shows it, and as a struck one does."""
+        from openpyxl.xml.constants import SHARED_STRINGS  # noqa: PLC0415
+        from openpyxl.xml.functions import iterparse  # noqa: PLC0415
+
+        if part := self._book.package.find(SHARED_STRINGS):
+            for _event, element in iterparse(self._book.archive.open(part.PartName[1:])):
+                if element.tag == f"{_MAIN}si":
+                    yield _rich_text(element, is_struck=False), _rich_text(element, is_struck=True)
+                    element.clear()
 
     def _note_hidden(self, path: str, part: bytes) -> bytes:
         if not path.startswith("xl/worksheets/sheet"):
@@ -213,7 +229,10 @@ class _Reader:
             # Some programs name a style that they do not save.
             format_ = self._formats.get(cell.get("s", "0"), _GENERAL)
             text = self._text(cell, format_)
-            if not text and (text := _formula_without_result(cell)):
+            # XlsxWriter saves 0 as the result of every formula.
+            lacks_value = not text or (not self._is_calculated and cell.findtext(_VALUE) == "0")
+            if lacks_value and (formula := _formula_without_result(cell)):
+                text = formula
                 uncalculated.add(text)
             if text and (is_hidden or place in hidden_columns or format_.hides(cell.get("t", "n"))):
                 self._hidden.add(Unseen.ROWS)
@@ -226,15 +245,36 @@ class _Reader:
     def _text(self, cell: Any, format_: _Format) -> str:
         kind, stored = cell.get("t", "n"), str(cell.findtext(_VALUE, "")).strip()
         if kind == "inlineStr":
-            runs = [*cell.findall(f"{_MAIN}is"), *cell.findall(f"{_MAIN}is/{_MAIN}r")]
-            return "".join(run.findtext(f"{_MAIN}t", "") for run in runs).replace(_RETURN, "").strip()
+            return "".join(
+                _rich_text(each, is_struck=format_.is_struck) for each in cell.findall(f"{_MAIN}is")
+            )
         if stored and kind == "s":
-            return self._texts[int(stored)]
+            return self._texts[int(stored)][format_.is_struck]
+        value = self._value(kind, stored, format_)
+        return struck_text(value) if format_.is_struck else value
+
+    def _value(self, kind: str, stored: str, format_: _Format) -> str:
         if stored and kind == "b":
             return "FALSE" if stored == "0" else "TRUE"
         if stored and kind == "n":
             return format_.date(stored, self._book.wb.epoch) if format_.is_date else format_.number(stored)
         return stored.removesuffix("T00:00:00") if kind == "d" else stored
+
+
+def _rich_text(text: Any, *, is_struck: bool) -> str:
+    """Marks what is struck, raised or lowered. A run without a font has that of its cell."""
+    pieces = [""]
+    for run in (text, *text.findall(f"{_MAIN}r")):
+        words, font = run.findtext(f"{_MAIN}t", "").replace(_RETURN, ""), run.find(f"{_MAIN}rPr")
+        position = None if font is None else font.find(f"{_MAIN}vertAlign")
+        if words.strip() and position is not None and position.get("val") != "baseline":
+            words = index_text(words, pieces[-1], is_raised=position.get("val") == "superscript")
+        pieces.append(struck_text(words) if (is_struck if font is None else _strikes(font)) else words)
+    return "".join(pieces).replace("_x005F_", "_").strip()
+
+
+def _strikes(font: Any) -> bool:
+    return any(each.get("val") not in {"0", "false"} for each in font.findall(f"{_MAIN}strike"))
 
 
 def _in_order(texts: dict[int, str]) -> tuple[str, ...]:
@@ -256,6 +296,7 @@ class _Format:
     is_date: bool = False
     is_duration: bool = False
     is_percent: bool = False
+    is_struck: bool = False
     is_faint: bool = False
     """The text has the colour of its cell. The style of a table may still show it."""
 
@@ -304,10 +345,12 @@ def _formats(styles: bytes) -> dict[str, _Format]:
         for id_, code in codes.items()
     }
     inks = _colours(root.findall("{*}fonts/*"), "{*}color", "000000")
+    struck = {str(number) for number, font in enumerate(root.findall("{*}fonts/*")) if _strikes(font)}
     papers = _colours(root.findall("{*}fills/*"), "*[@patternType='solid']/{*}fgColor", "FFFFFF")
     return {
         str(number): replace(
             formats.get(int(each.get("numFmtId", 0)), _GENERAL),
+            is_struck=each.get("fontId") in struck,
             is_faint=inks.get(each.get("fontId")) == papers.get(each.get("fillId"), "FFFFFF"),
         )
         for number, each in enumerate(root.findall(f"{_MAIN}cellXfs/{_MAIN}xf"))

@@ -8,6 +8,9 @@ import json
 import openpyxl
 import pptx
 import pytest
+import xlsxwriter
+from openpyxl.cell.rich_text import CellRichText, TextBlock
+from openpyxl.cell.text import InlineFont
 
 from documents.archives import Archive
 from documents.doubts import doubts_in
@@ -19,6 +22,7 @@ from documents.model import plain_text, within
 from documents.student_copy import student_file
 from documents.tables.workbook import read_workbook
 from tests.documents.sample_files import open_document, word
+from tests.documents.test_embedded import workbook
 from tests.lms_cluster.course_files import repacked
 
 
@@ -94,6 +98,8 @@ def test_struck_words_are_marked_in_the_text():
         "a.pptx": slides.getvalue(),
         "a.rtf": rb"{\rtf1 \strike\fs24 n\'6ft \strike0 prime}",
         "a.html": b"<p><del>not </del>prime",
+        "a.tex": rb"\sout{not} prime",
+        "a.xlsx": workbook([[CellRichText(TextBlock(InlineFont(strike=True), "not "), "prime")]]),
         "a.md": b"~~not~~ prime",
     }.items():
         assert "~~not~~ prime" in plain_text(extracted(format_of(name), content).sections), name
@@ -116,3 +122,33 @@ def test_a_merged_cell_counts_for_each_of_its_rows_and_what_it_covers_for_none(c
 def test_text_under_a_merged_cell_of_open_document_needs_a_yes(text):
     cell = f'<table:covered-table-cell xmlns:table="t"><text:p>{text}</text:p></table:covered-table-cell>'
     assert bool(doubts_in("a.ods", open_document([cell]))) == bool(text)
+
+
+@pytest.mark.parametrize("has_inline_texts", [False, True])
+def test_a_cell_is_not_read_as_a_number_that_it_does_not_show(has_inline_texts):
+    with xlsxwriter.Workbook(saved := io.BytesIO(), {"constant_memory": has_inline_texts}) as book:
+        sheet = book.add_worksheet()
+        struck, raised = book.add_format({"font_strikeout": True}), book.add_format({"font_script": 1})
+        sheet.write_rich_string("A1", "1", raised, "2")
+        sheet.write_rich_string("B1", struck, "1", "5")
+        sheet.write_rich_string("C1", "1", book.add_format(), "5", struck)
+        sheet.write_row("D1", [7, "ada"], struck)
+        sheet.write_row("F1", ["ada", 0, "=9+9"])
+        sheet.write_formula("I1", "=9+9", value=18)
+    (row,) = read_workbook(saved.getvalue()).sheets[0].rows
+    assert row.cells == ("1²", "~~1~~5", "~~1~~5", "~~7~~", "~~ada~~", "ada", "0", "=9+9", "18")
+
+
+@pytest.mark.parametrize(
+    ("state", "text"),
+    [(r"1\ffres1", "☒"), (r"1\ffres25\ffdefres0", "☐"), (r"2\ffres1{\*\ffl Rome}{\*\ffl Paris}", "Paris")],
+)
+def test_a_form_field_of_rtf_shows_what_was_chosen(state, text):
+    source = r"{\rtf1 It is {\field{\*\fldinst {\*\formfield{\fftype" + state + r"}}}{\fldrslt}}}"
+    assert plain_text(extracted(Format.RTF, source.encode()).sections).strip() == f"It is {text}"
+
+
+@pytest.mark.parametrize("context", ["setup", "output", "interactive"])
+def test_students_get_only_the_interactive_cells_of_webr(context):
+    source = f"```{{webr-r}}\n#| context: {context}\nzebra\n```\n".encode()
+    assert (b"zebra" in student_file(format_of("a.qmd"), source).content) == (context == "interactive")

@@ -20,10 +20,14 @@ from pylatexenc.macrospec import EnvironmentSpec, MacroSpec
 
 from documents.formulas.latex import formula_as_text, operand
 from documents.formulas.markup import is_ordinal
+from documents.layout import struck_text
 from documents.model import DRAWING
 
 HEADINGS = ("part", "chapter", "section", "subsection", "subsubsection", "paragraph")
+STRUCK = ("sout", "xout", "cancel", "bcancel", "xcancel")
+"""Without `st`, which many authors define as "such that"."""
 SHOWN = {
+    **dict.fromkeys(STRUCK, "{"),
     **dict.fromkeys(HEADINGS, "*[{"),
     **dict.fromkeys(("mbox", "hbox", "fbox", "texttt", "textsf", "textmd", "textup"), "{"),
     "frametitle": "[{",
@@ -155,6 +159,7 @@ def text_context() -> Any:
         macros=[
             *(MacroTextSpec(name, _last_argument) for name in SHOWN),
             *(MacroTextSpec(name, _heading) for name in (*HEADINGS, "frametitle")),
+            *(MacroTextSpec(name, _struck) for name in STRUCK),
             *(MacroTextSpec(name, "") for name in UNSEEN),
             *(MacroTextSpec(name, "…") for name in REFERENCES),
             *(MacroTextSpec(name, _quantity) for name in QUANTITIES),
@@ -188,6 +193,10 @@ def _last_argument(node: Any, l2tobj: Any) -> str:
 
 def _heading(node: Any, l2tobj: Any) -> str:
     return f"{HEADING_START}{_last_argument(node, l2tobj)}{HEADING_END}"
+
+
+def _struck(node: Any, l2tobj: Any) -> str:
+    return struck_text(_last_argument(node, l2tobj))
 
 
 def _formula(node: Any) -> str:

@@ -73,6 +73,9 @@ _COVERING = etree.XPath(
 )
 """Filled boxes and pictures around which the text does not flow, except banners within the top margin. The
 second form is the older one."""
+_IN_DROP_DOWN = etree.XPath(
+    "ancestor::w:sdt/w:sdtPr[w:dropDownList or w:comboBox]", namespaces={"w": WORD[1:-1]}
+)
 _EMU_PER_TWIP = 635
 _SIGNS = {
     Unseen.COMMENTS: rb"<\w++:comment(?:Reference)?\b",
@@ -192,7 +195,7 @@ class _Document:
         elif name == "textpath":  # WordArt
             yield without_control_characters(markup.get("string", ""))
         elif name in _FORM_FIELDS:
-            yield _chosen(markup)
+            yield element("chosen", _chosen(markup)) if name == "ddList" else _chosen(markup)
         elif name == "sym":
             code = int(markup.get(f"{WORD}char", "0"), 16) & 0xFF
             yield _SYMBOLS.get(markup.get(f"{WORD}font"), {}).get(code) or element("missing")
@@ -207,6 +210,8 @@ class _Document:
     def _run(self, run: etree._Element) -> list[Node]:
         """The text with those styles that change its meaning."""
         nodes, settings = self._content(run), self._settings.get(run, {})
+        if _IN_DROP_DOWN(run):
+            nodes = [element("chosen", *nodes)]
         if "link" in settings.get("rStyle", "").lower():
             settings = settings | {"u": ""}
         kinds = [
