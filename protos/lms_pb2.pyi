@@ -3032,6 +3032,7 @@ class Grade(_message.Message):
     MISSED_FIELD_NUMBER: _builtins.int
     WAIVED_FIELD_NUMBER: _builtins.int
     PREVIOUS_SCORE_FIELD_NUMBER: _builtins.int
+    OTHER_GRADERS_FIELD_NUMBER: _builtins.int
     submission_id: _builtins.str
     assignment_id: _builtins.str
     assignment_title: _builtins.str
@@ -3100,6 +3101,10 @@ class Grade(_message.Message):
     def marks(self) -> _containers.RepeatedCompositeFieldContainer[Global___Mark]:
         """With the words and points that they had in this version. `feedback` has them as text too."""
 
+    @_builtins.property
+    def other_graders(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """If several people have graded its parts: their names, without `grader`."""
+
     def __init__(
         self,
         *,
@@ -3136,10 +3141,11 @@ class Grade(_message.Message):
         missed: _builtins.int = ...,
         waived: _builtins.int = ...,
         previous_score: _builtins.int | None = ...,
+        other_graders: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_previous_score", b"_previous_score", "essay_attempt", b"essay_attempt", "graded_at", b"graded_at", "previous_score", b"previous_score", "released_at", b"released_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_previous_score", b"_previous_score", "adjustment", b"adjustment", "assignment_id", b"assignment_id", "assignment_title", b"assignment_title", "by_tests", b"by_tests", "deducted_hundredths", b"deducted_hundredths", "ended", b"ended", "essay_attempt", b"essay_attempt", "excused", b"excused", "feedback", b"feedback", "files", b"files", "graded_at", b"graded_at", "grader", b"grader", "hundredths", b"hundredths", "hundredths_max", b"hundredths_max", "late_days", b"late_days", "late_percent", b"late_percent", "marks", b"marks", "missed", b"missed", "outdone", b"outdone", "own_feedback", b"own_feedback", "points", b"points", "points_max", b"points_max", "previous_score", b"previous_score", "recorded", b"recorded", "released", b"released", "released_at", b"released_at", "rubric", b"rubric", "student", b"student", "student_name", b"student_name", "submission_id", b"submission_id", "version", b"version", "waived", b"waived", "withdrawn", b"withdrawn"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_previous_score", b"_previous_score", "adjustment", b"adjustment", "assignment_id", b"assignment_id", "assignment_title", b"assignment_title", "by_tests", b"by_tests", "deducted_hundredths", b"deducted_hundredths", "ended", b"ended", "essay_attempt", b"essay_attempt", "excused", b"excused", "feedback", b"feedback", "files", b"files", "graded_at", b"graded_at", "grader", b"grader", "hundredths", b"hundredths", "hundredths_max", b"hundredths_max", "late_days", b"late_days", "late_percent", b"late_percent", "marks", b"marks", "missed", b"missed", "other_graders", b"other_graders", "outdone", b"outdone", "own_feedback", b"own_feedback", "points", b"points", "points_max", b"points_max", "previous_score", b"previous_score", "recorded", b"recorded", "released", b"released", "released_at", b"released_at", "rubric", b"rubric", "student", b"student", "student_name", b"student_name", "submission_id", b"submission_id", "version", b"version", "waived", b"waived", "withdrawn", b"withdrawn"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__previous_score: _TypeAlias = _typing.Literal["previous_score"]  # noqa: Y015
     _WhichOneofArgType__previous_score: _TypeAlias = _typing.Literal["_previous_score", b"_previous_score"]  # noqa: Y015

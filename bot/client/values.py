@@ -8,6 +8,7 @@ from enum import Enum
 from typing import TYPE_CHECKING
 
 from bot.core.i18n import LazyText
+from bot.core.score_changes import ScoreChanges
 
 if TYPE_CHECKING:
     from bot.client.derived import (
@@ -583,6 +584,7 @@ class GradeFields:
     missed: int = 0
     waived: int = 0
     previous_score: int | None = None
+    other_graders: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -20,7 +20,7 @@ from bot.core.i18n import _
 from bot.core.phrases import excerpt, format_points
 from bot.files.previews import by_path, own_work_in, text_in
 from bot.replies.commented_work import DRAFT, sum_rows
-from bot.replies.mark_lines import comment_line, place_texts
+from bot.replies.mark_lines import comment_line, net_points, place_texts
 from documents.formats import Format, format_of
 from documents.formats.notebook import notebook_cells
 from documents.formats.notebook.cells import sources_of
@@ -52,7 +52,8 @@ class Pin(NamedTuple):
 class Document:
     def __init__(self, job: Job) -> None:
         self._job = job
-        self._paper = Paper(job.grade.assignment_title, job.language)
+        points = [net_points(mark.comment) for mark in job.grade.marks]
+        self._paper = Paper(job.grade.assignment_title, job.language, points)
         self._incomplete: dict[str, None] = {}
         self._began = time.process_time()
 

@@ -30,13 +30,16 @@ INDENT, GAP, PIN_RADIUS = 30.0, 6.0, 8.5
 NOTE_SIDE = 18.0
 WHOLE = 10_000
 """In a MarkPlace, this is the width and the height of a page."""
-BLACK, GREY, RULE, PIN, HIGHLIGHT = "#000000", "#535f6d", "#d9dfe6", "#b3380a", "#fff2bf"
+BLACK, GREY, RULE, HIGHLIGHT = "#000000", "#535f6d", "#d9dfe6", "#fff2bf"
+RED, GREEN = "#b3380a", "#17703a"
 
 rl_config.useA85 = False  # it would make pictures a quarter larger, and is slow
 
 
 class Paper:
-    def __init__(self, title: str, language: str) -> None:
+    def __init__(self, title: str, language: str, points: Sequence[int]) -> None:
+        """`points` are those of the comments, in the order of their numbers."""
+        self._colours = [RED if each < 0 else GREEN if each else GREY for each in points]
         self._canvas = Canvas(None, (WIDTH, HEIGHT), invariant=True, initialFontName=PLAIN, lang=language)
         self._canvas.setTitle(title)
         self._top = HEIGHT - MARGIN
@@ -113,8 +116,8 @@ class Paper:
         taken: list[tuple[float, float]] = []
         for number, _text, place in pins:
             x, y = MARGIN + width * place.x / WHOLE, top - height * place.y / WHOLE
-            canvas.setStrokeColor(PIN)
-            canvas.setFillColor(PIN)
+            canvas.setStrokeColor(self._colours[number - 1])
+            canvas.setFillColor(self._colours[number - 1])
             if place.width or place.height:
                 canvas.rect(x, y, width * place.width / WHOLE, -height * place.height / WHOLE)
             else:
@@ -139,7 +142,7 @@ class Paper:
         self._canvas.rect(left, self._top, width, height)
 
     def _pin(self, number: int, x: float, y: float) -> None:
-        self._canvas.setFillColor(PIN)
+        self._canvas.setFillColor(self._colours[number - 1])
         self._canvas.circle(x, y, PIN_RADIUS, stroke=0, fill=1)
         self._canvas.setFillColor("#ffffff")
         self._canvas.setFont(BOLD, SMALL_SIZE)

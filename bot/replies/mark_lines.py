@@ -20,6 +20,10 @@ def amounts(comment: Comment) -> list[tuple[str, int]]:
     return [*deducted, *((each.criterion, each.amount) for each in comment.bonuses)]
 
 
+def net_points(comment: Comment) -> int:
+    return sum(amount for _criterion, amount in amounts(comment))
+
+
 def price(comment: Comment) -> str:
     """Returns a text such as "proof −2, style −1". It is empty for a comment without points."""
     return ", ".join(f"{criterion} {signed(amount)}".strip() for criterion, amount in amounts(comment))
@@ -32,7 +36,7 @@ def comment_line(comment: Comment) -> str:
 
 def comment_label(comment: Comment) -> str:
     """Returns a label for a button. The points come first, because it is shortened."""
-    total = sum(amount for _criterion, amount in amounts(comment))
+    total = net_points(comment)
     return phrases.shorten(f"{signed(total)} {comment.text}" if total else comment.text)
 
 

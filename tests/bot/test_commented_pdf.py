@@ -44,7 +44,7 @@ def test_a_point_is_on_its_spot_with_any_rotation_and_crop() -> None:
     assert len(pages) == len(spots)
     for number, page in enumerate(pages, 1):
         picture = page.render(draw_annots=False).to_pil().convert("RGB")
-        assert picture.getpixel(middle_of(GREEN, picture)) == pytest.approx((179, 56, 10), abs=30)
+        assert picture.getpixel(middle_of(GREEN, picture)) == pytest.approx((83, 95, 109), abs=30)
         assert page.get_textpage().get_text_bounded().endswith(f"{number} Here.")
 
 

@@ -178,7 +178,10 @@ async def _one_grade(chat: Chat, grade: Grade) -> Reply:
         *([_("The best attempt counts")] if assignment.rules.best_attempt else []),
         *grade_details(grade, assignment.rules.rubric, with_files=False, mark_button=mark_button),
         facts(
-            (_("Graded by"), _("the tests") if is_from_tests(grade) else grade.grader),
+            (
+                _("Graded by"),
+                _("the tests") if is_from_tests(grade) else ", ".join([*grade.other_graders, grade.grader]),
+            ),
             (_("Graded on"), chat.calendar.absolute(grade.graded_at)),
         ),
         buttons=[

@@ -60,7 +60,8 @@ from storage.state.models.grade_marks import GradeMark
 from storage.state.models.grading import FeedbackFile, GradeVersion, RubricScore
 from storage.state.models.people import User
 from storage.state.models.submissions import Submission
-from storage.state.sets import among, tuples, update_rows, values
+from storage.state.models.working_copies import GradedPart
+from storage.state.sets import among, grouped, tuples, update_rows, values
 
 _newest = CompiledSelect(
     GradeVersion.select(GradeVersion, User)
@@ -100,6 +101,17 @@ def _details_of(grades: Sequence[GradeVersion]) -> Mapping[int, lms.Grade]:
     return details
 
 
+def _add_other_graders(grades: Sequence[GradeVersion], details: Mapping[int, lms.Grade]) -> None:
+    parts = GradedPart.select(GradedPart.submission, GradedPart.first_grader)
+    parts = parts.where(among(GradedPart.submission, details), GradedPart.in_grade)
+    graders = grouped(sorted({(number, name) for number, name in tuples(parts) if name}))
+    if shared := {number: own for number, own in graders.items() if len(own) > 1}:
+        names = shown_names(each for own in shared.values() for each in own)
+        for row in grades:
+            others = (names[each] for each in shared.get(row.submission_id, ()) if each != row.grader_id)
+            details[row.submission_id].other_graders.extend(others)
+
+
 @collection(
     lms.KIND_GRADE,
     ids=ids.SUBMISSION,
@@ -117,6 +129,7 @@ def find_grades(search: Search) -> list[lms.Item]:
     if not rows:
         return []
     details = _details_of(rows)
+    _add_other_graders(rows, details)
     # Not joined: many grades have the same assignment and grader.
     numbers = sorted({row.submission.assignment_id for row in rows})
     assignments = {each.number: each for each in Assignment.select().where(Assignment.number.in_(numbers))}

@@ -44,8 +44,18 @@ def save_piece(data: lms.NewPieceGrade, piece: OpenPiece, context: ApplyContext)
             items.append(grade_with_marks(new, piece.marks_for_grade(sheet), context).item)
     delete_rows([GradedPart.submission], [(number,) for number in piece.members])
     adjustment = sheet.points(piece.start).adjustment
+    first = {name: row.first_grader_id for name, row in piece.graded_parts.items()}
     rows = [
-        (number, name, grader, piece.start.parts[name], sheet.adjustments.get(name, 0), adjustment, is_whole)
+        (
+            number,
+            name,
+            grader,
+            piece.start.parts[name],
+            sheet.adjustments.get(name, 0),
+            adjustment,
+            is_whole,
+            first.get(name) if piece.grade else grader,
+        )
         for number in piece.members
         for name, grader in graders.items()
     ]

@@ -39,6 +39,9 @@ class GradedPart(BaseModel):
     """If the grade has another one, somebody has set its points since, and the share no longer applies."""
     in_grade = BooleanField()
     """False until the last part is saved."""
+    first_grader = ForeignKeyField(User, column_name="first_grader", null=True, backref="+")
+    """Who has graded the part for the first grade. Students read this, so no later draft changes it."""
+    first_grader_id: str | None
 
     class Meta:
         since = 11

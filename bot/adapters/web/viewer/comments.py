@@ -11,7 +11,7 @@ from bot.client import Grade
 from bot.core.errors import ignoring
 from bot.core.richtext import quote
 from bot.replies.commented_work import DRAFT, sum_rows
-from bot.replies.mark_lines import comment_line, place_text
+from bot.replies.mark_lines import comment_line, net_points, place_text
 
 
 async def comments_on(chat: Chat, submission_id: str) -> dict[str, Any] | None:
@@ -27,6 +27,7 @@ def _described(grade: Grade) -> dict[str, Any]:
             "id": mark.id,
             "label": str(number),
             "text": comment_line(mark.comment),
+            "points": net_points(mark.comment),
             "content": spans(quote(comment_line(mark.comment))),
             "places": [{**asdict(place), "words": place_text(place)} for place in mark.places],
         }

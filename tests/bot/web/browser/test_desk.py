@@ -201,6 +201,11 @@ async def test_marks_survive_a_digit_pressed_twice_a_refusal_before_them_and_a_r
     await keys(tab, "", 20)
     assert await points(site.client) == {}
 
+    await tab.desk_shows("S1")
+    for words, score, colour in ("Nice.", 20, "83, 95, 109"), ("+1 Elegant.", 21, "23, 112, 58"):
+        await keys(tab, f"m\n{words}\n", score)
+        await expect(tab.page.locator(".pinned .pin").last).to_have_css("background-color", f"rgb({colour})")
+
 
 async def test_no_points_are_left_behind_in_the_words_or_in_the_editor(site: Site) -> None:
     await pile(site)

@@ -265,3 +265,16 @@ def test_a_comment_without_points_keeps_its_parts_in_later_versions(course: Cour
     parts = {"Neat.": ["proof"], "Nice.": ["clarity", "proof"]}
     assert {each.comment.text: each.parts for each in first.marks} == parts
     assert {each.comment.text: each.parts for each in second.marks} == parts | {"Thanks.": []}
+
+
+def test_a_grade_names_the_graders_of_its_parts_and_not_that_of_a_draft(begun: Course) -> None:
+    def named() -> list[str]:
+        grade = begun.one("ann", lms.KIND_GRADE, "S1").grade
+        return [*grade.other_graders, grade.grader]
+
+    save(begun, "uma", edit(begun, "uma", part="clarity"))
+    begun.release("A1")
+    save(begun, "grace", edit(begun, "grace", part="proof", adjustment=-100))
+    assert named() == ["Tom", "Uma"]
+    begun.release("A1")
+    assert named() == ["Tom", "Uma", "Grace"]

@@ -149,6 +149,7 @@ function Piece({ desk, work, isFolded, onFold }) {
   const marks = chosen.map((each) => ({
     id: each.id,
     label: each.label,
+    points: each.points,
     text: textOf(each),
     places: each.places.map(({ place }) => ({
       ...place,
@@ -282,7 +283,7 @@ function End({ desk }) {
     return html`<main class="placeholder"><p role="status">${_("Loading…")}</p></main>`;
   return html`
     <main class="card desk-end" tabindex="-1" aria-label=${desk?.title}>
-      <${Outcome} />
+      ${sitting.state.problem !== desk?.title && html`<${Outcome} />`}
       ${desk && html`<h2>${desk.title}</h2><${Spans} spans=${desk.notes} />`}
       <${UnsavedWords} />
       <div class="buttons">

@@ -20,7 +20,7 @@ export function GradedWork({ item, parts, comments, atReport, atMark }) {
 /** @param {{item: string, comments: Comments, onShow: (shown: {id: string, at: number}) => void}} props */
 function CommentList({ item, comments: { marks, sum, feedback, note }, onShow }) {
   const rows = marks.map(
-    ({ id, label, content, places }) => html`<li>
+    ({ id, label, points, content, places }) => html`<li data-sign=${Math.sign(points)}>
       <span class="pin">${label}</span>
       <div>
         <${Spans} spans=${content} />

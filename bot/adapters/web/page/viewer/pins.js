@@ -19,7 +19,8 @@ export function pinOnPage({ place, mark, isCurrent, onPress }, turns) {
     "--width": percent(width),
     "--height": percent(height),
   };
-  return html`<div class="pinned ${isCurrent ? "current" : ""} ${width || height ? "" : "point"}" style=${style}>
+  return html`<div class="pinned ${isCurrent ? "current" : ""} ${width || height ? "" : "point"}" style=${style}
+    data-sign=${mark && Math.sign(mark.points)}>
     <div class="area ${mark ? "" : "pending"} ${isCurrent ? "target" : ""}" />
     ${
       mark &&
@@ -38,7 +39,7 @@ export function pinNotes(pins) {
   return [...byMark.values()].map(
     ({ mark, isCurrent, onPress }) =>
       mark &&
-      html`<button type="button" class="pin-note ${isCurrent ? "current" : ""}" onClick=${onPress}>
+      html`<button type="button" class="pin-note ${isCurrent ? "current" : ""}" data-sign=${Math.sign(mark.points)} onClick=${onPress}>
         <span class="pin">${mark.label}</span> <span dir="auto">${mark.text}</span>
       </button>`,
   );

@@ -109,6 +109,8 @@ export interface ShownMark {
   id: string;
   /** The number on its pins. */
   label: string;
+  /** Their sign gives its pins their colour. */
+  points: number;
   /** Its points and words. */
   text: string;
   places: Partial<Place>[];
