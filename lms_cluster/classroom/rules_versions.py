@@ -118,6 +118,8 @@ CHANGED_ANSWERS_VERSION: Final = 12
 """An answer to a quiz has a revision, and can be changed until the attempt is handed in."""
 HELD_BEST_VERSION: Final = 12
 """If the best attempt counts, a later one does not replace held work."""
+FIRST_CHAT_VERSION: Final = 12
+"""An instructor's first chat gets an earlier notification about outdated grades."""
 STORAGE_KEY_VERSION: Final = 12
 """A renamed user keeps the key for their unsent texts."""
 PARTNER_NAMES_VERSION: Final = 12

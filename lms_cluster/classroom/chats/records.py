@@ -6,18 +6,20 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import Any
 
-from peewee import Expression
+from peewee import Expression, fn
 
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import user_items
 from lms_cluster.classroom.permissions import CLUSTER
+from lms_cluster.classroom.rules_versions import FIRST_CHAT_VERSION
 from protos import lms_pb2 as lms
 from protos.command_pb2 import SaveChats, SavedChat
 from protos.limits import CHATS_AT_ONCE, CURSORS_AHEAD_MAX
-from storage.state.events import Cursor
+from storage.state.events import Audience, Cursor
 from storage.state.models.chats import Chat
 from storage.state.models.invitations import JoinRequest
+from storage.state.models.log import Event
 from storage.state.models.people import Session, User
 from storage.state.sets import among, delete_rows, insert_rows, next_number, records, tuples, values
 
@@ -34,11 +36,34 @@ def save_chats(data: SaveChats, context: ApplyContext) -> lms.PostResponse:
     for number, row in enumerate(new, start=next_number(Chat)):
         row["number"] = number
     if new:
+        if context.version >= FIRST_CHAT_VERSION:
+            _repeat_upgrade_notice(new, context)
         _delete_ended(new)
     delete_rows([Chat.number], [[row["number"]] for row in rows])
     columns = Chat._meta.sorted_fields
     insert_rows(columns, ([row[column.name] for column in columns] for row in rows))
     return context.accepted()
+
+
+def _repeat_upgrade_notice(new: Sequence[Row], context: ApplyContext) -> None:
+    """A first chat begins with the events after its sign-in, so an instructor would miss that grades differ
+    from the rules."""
+    first = (
+        Session.select(Session.user, fn.MIN(Session.started_ms))
+        .join(User)
+        .where(
+            Session.token_sha256.in_([row["token_sha256"] for row in new]),
+            User.role == lms.ROLE_INSTRUCTOR,
+            ~fn.EXISTS(Chat.select().where(Chat.user == Session.user)),
+        )
+    )
+    if not (instructors := tuples(first.group_by(Session.user).order_by(Session.user))):
+        return
+    kind = lms.EVENT_KIND_GRADES_OUTDATED
+    notices = Event.select().where(Event.kind == kind, Event.audience != Audience.PERSON)
+    for notice in notices.order_by(Event.log_index.desc()).limit(1):
+        missed = [name for name, started_ms in instructors if started_ms >= notice.time_ms]
+        context.notify_each(kind, [(notice.item_id, name) for name in missed])
 
 
 def changed_rows(chats: Sequence[SavedChat], index: int, now_ms: int) -> list[Row]:

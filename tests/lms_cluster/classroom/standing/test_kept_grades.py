@@ -8,7 +8,7 @@ from lms_cluster.classroom.rules_versions import THIRD_RULES_VERSION
 from lms_cluster.classroom.times import DAY_MS, HOUR_MS
 from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.standing.test_late_days import publish
-from tests.lms_cluster.course import Course, at
+from tests.lms_cluster.course import Course, at, token
 
 
 @pytest.fixture
@@ -65,3 +65,19 @@ def test_a_change_of_its_own_penalty_ends_the_exception_for_good(upgraded: Cours
         extension = lms.NewExtension(assignment_id="A1", student="ann", due=at(due_ms + days * DAY_MS))
         upgraded.accepted("grace", grant_extension=extension)
         assert deductions(upgraded) == expected
+
+
+def test_an_instructor_who_first_signs_in_after_the_upgrade_is_told_once(upgraded: Course) -> None:
+    upgraded.now_ms += HOUR_MS
+    upgraded.announcement()
+    for name, count in (("alan", 1), ("alan", 0), ("ann", 0), ("grace", 0)):
+        # Grace has been signed in since before the upgrade.
+        key = token(name if name == "grace" else f"{name} {count}")
+        cursor = (
+            f"{upgraded.accepted('', create_session={'username': name, 'token_sha256': key}).index + 1}.0"
+        )
+        record = {"service": "web", "cursor": cursor}
+        upgraded.accepted("", save_chats={"chats": [{"token_sha256": key, "record": record}]})
+        assert [each.kind for each in upgraded.events(name, cursor)] == [
+            lms.EVENT_KIND_GRADES_OUTDATED
+        ] * count
