@@ -25,6 +25,10 @@ LISTED: Mapping[str, str] = {
         "{student} has work under “Sent earlier” in /pending that nobody has accepted. "
         "This grade is not for that work."
     ),
+    "CHANGES_UNIT": (
+        "Question {number} gets another unit. The answers so far are not converted, so a converted number "
+        "makes them wrong."
+    ),
     "REPRICES_DRAFT": "{student}: {before} → {points} / {points_max}.",
     "REPRICES_RELEASED": "{student}: {before} → {points} / {points_max}, once you release it again.",
     "REWORDS_GRADES": (

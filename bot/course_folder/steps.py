@@ -26,6 +26,8 @@ from bot.course_folder.origins import Differences, Entry, Item, compare
 from bot.course_folder.screening import Screening
 from protos.effects import SHOWS_SOLUTION
 
+_WARNINGS = frozenset({"CHANGES_UNIT"})
+"""A step's own words do not describe these effects."""
 _REFUSALS = frozenset(
     {"INVALID_ARGUMENT", "FAILED_PRECONDITION", "ABORTED", "NOT_FOUND", "PERMISSION_DENIED"}
 )
@@ -86,7 +88,8 @@ class Plan:
         if not any(each.digests for each in previews):
             previews = await rehearse(lambda: step.run(secrets.token_hex(16))) or previews
         found = Preview.sum_of(previews)
-        step = replace(step, details=[*step.details, *(details or ())], effects=found.digests)
+        warnings = [str(each.text) for each in found.effects if each.reason in _WARNINGS]
+        step = replace(step, details=[*warnings, *step.details, *(details or ())], effects=found.digests)
         if step.section in {Section.WITHDRAW, Section.UNSYNCED}:
             self.withdrawals.append(step)
         else:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 import re
-from collections import Counter
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
@@ -199,22 +198,9 @@ async def preview_change(chat: Chat, values: Values) -> Card:
         *_effects(changed.item.effects),
         *read.left_out,
         *read.remarks,
-        *_about_units(quiz.questions, read.questions),
         describe(read.questions, before=quiz.questions),
     )
     return Card(reply, prepared)
-
-
-def _about_units(before: Sequence[QuizQuestion], after: Sequence[QuizQuestion]) -> list[str]:
-    """The list of changed scores lacks the unfinished attempts, whose numbers also have the old unit."""
-    replaced = Counter(each.unit for each in before if each.unit) - Counter(each.unit for each in after)
-    return [
-        _(
-            "Answers that were given in {unit} are not converted, so a converted number makes them wrong.",
-            unit=unit,
-        )
-        for unit in replaced
-    ]
 
 
 async def _quizzes(chat: Chat, values: Values) -> list[Choice]:

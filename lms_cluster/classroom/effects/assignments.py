@@ -19,6 +19,8 @@ from lms_cluster.classroom.effect import Effect
 from lms_cluster.classroom.effects.registry import effects_of, without_effects
 from lms_cluster.classroom.questions.personal_messages import undecided_request
 from lms_cluster.classroom.questions.visibility import readable_question
+from lms_cluster.classroom.quiz_content.quiz_order import answered_in_other_units
+from lms_cluster.classroom.quiz_content.quiz_questions import quizzes_of
 from lms_cluster.classroom.section_members import SectionNames
 from lms_cluster.classroom.submissions.submissions import attempt_count
 from lms_cluster.classroom.teams.team_submissions import joined_members, team_of
@@ -45,6 +47,9 @@ def last_change(assignment: Assignment) -> Iterator[Effect]:
 def _changing(data: lms.NewAssignmentChange, context: ApplyContext) -> Iterator[Effect]:
     assignment = existing_assignment(data.assignment_id)
     yield from last_change(assignment)
+    for quiz in quizzes_of([assignment.number]).values():
+        for place in answered_in_other_units(assignment, quiz, data.assignment.quiz, context.version):
+            yield Effect("CHANGES_UNIT", assignment.number, number=place + 1)
     due_ms = instant_ms(data.assignment.due) or 0
     if due_ms < assignment.due_ms:
         for student in sorted(

@@ -19,7 +19,7 @@ from lms_cluster.classroom.quiz_content.quiz_questions import (
     stored_choices,
 )
 from lms_cluster.classroom.rules_versions import LINE_BREAKS_VERSION, NAMED_QUESTION_VERSION
-from lms_cluster.errors import invalid_field
+from lms_cluster.errors import LmsError, invalid_field
 from protos import lms_pb2 as lms
 from storage.state.models.assignments import Assignment
 from storage.state.models.quizzes import QuizAnswer
@@ -76,6 +76,24 @@ def move_answers(
         moved.where(of_quiz & QuizAnswer.question.in_(list(places))).execute()
     ordered = sorted(zip(moves, before.questions, strict=True), key=lambda each: each[0].question)
     return lms.NewQuiz(questions=[_moved(question, move) for move, question in ordered])
+
+
+def answered_in_other_units(
+    assignment: Assignment, before: lms.NewQuiz, after: lms.NewQuiz, version: int
+) -> list[int]:
+    """Returns the new index of each question that has answers and gets another unit. Returns none if the
+    change is refused anyway."""
+    if not any(each.unit for each in (*before.questions, *after.questions)):
+        return []
+    given = QuizAnswer.select(QuizAnswer.question).where(QuizAnswer.assignment == assignment.number)
+    answered = [place for (place,) in tuples(given.distinct())]
+    try:
+        _require_same_forms(before.questions, after.questions, version)
+        moves = _moves(before.questions, after.questions, version) if answered else []
+    except LmsError:
+        return []
+    places = ((old, moves[old].question) for old in answered)
+    return sorted(new for old, new in places if before.questions[old].unit != after.questions[new].unit)
 
 
 def _moved(question: lms.QuizQuestion, move: _Move) -> lms.QuizQuestion:

@@ -401,3 +401,17 @@ async def test_a_remark_on_a_table_is_listed_with_its_quiz(chat: Chats) -> None:
         assert "1 as the first choice" in steps
         assert "No key?" in left_out
     assert "1 as the first choice" not in await synced(grace, files)
+
+
+async def test_a_sync_names_a_new_unit_of_an_answered_question(chat: Chats) -> None:
+    grace, ada = await chat("grace"), await chat("ada")
+    course = {"course.toml": f'{START}[[quiz]]\nfile = "check.txt"\nopens = "now"\ndue = "week 2 sun"\n'}
+    await synced(grace, course | {"check.txt": "How often?\n= 50 ms\n\nHow far?\n= 2 m"})
+    converted = course | {"check.txt": "How far?\n= 200 cm\n\nHow often?\n= 0.05 s"}
+    unaware = await planned(grace, converted, "same check.txt")
+    await ada.lms.answer_quiz(request_id(), "A1", 1, 0, number="50")
+    plan = await planned(grace, converted, "same check.txt")
+    (step,) = plan.changes
+    assert step.effects != unaware.changes[0].effects
+    shown = await synced(grace, converted, "same check.txt")
+    assert ("Question 2 gets another unit" in shown, "Question 1 gets" in shown) == (True, False)

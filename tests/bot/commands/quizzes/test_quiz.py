@@ -10,6 +10,7 @@ import pytest
 from bot.client import LmsClient, LmsError
 from bot.commands.quizzes.new_quiz import _checked_text
 from bot.core.command import PREPARED, BadFiles, BadValue, Card
+from bot.core.effects import Preview, collecting_previews
 from bot.core.errors import BadArgument
 from bot.core.messages import Reply
 from lms_cluster.node.replication import Proposer
@@ -133,9 +134,11 @@ async def test_a_new_unit_is_asked_about_and_can_be_confirmed(chat: Chats) -> No
     await answer(ada, 1, "60")
     for key in ("60 ms", "0.06 s", "0.06", "60 msec"):
         values = {"assignment": "A1", "questions": f"How often?\n= {key}", "only": None, "files": ()}
-        shown = await grace.preview("changequiz")(values)
+        with collecting_previews() as previews:
+            shown = await grace.preview("changequiz")(values)
         assert isinstance(shown, Card)
-        assert ("given in ms are not converted" in shown.reply.text.plain) == (key != "60 ms")
+        listed = [str(each.text) for each in Preview.sum_of(previews).effects if each.listed]
+        assert ("Question 1 gets another unit" in "".join(listed)) == (key != "60 ms")
     await grace.run("changequiz", **{PREPARED: shown.prepared})
     assert "Raft, 1 / 1" in (await ada.run("quiz", assignment="A1")).text.plain
 
