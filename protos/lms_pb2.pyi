@@ -572,6 +572,8 @@ class _EventKindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_EventKind.V
     """An administrator has changed the receiver's username or display name."""
     EVENT_KIND_SENT_TIME_ACCEPTED: _EventKind.ValueType  # 38
     """An instructor has accepted the time at which the receiver's work was sent."""
+    EVENT_KIND_SENT_TIME_DECLINED: _EventKind.ValueType  # 711
+    """An instructor has turned that time down."""
     EVENT_KIND_TOTALS_CORRECTED: _EventKind.ValueType  # 39
     """For instructors, once after an upgrade."""
     EVENT_KIND_GRADES_OUTDATED: _EventKind.ValueType  # 450
@@ -667,6 +669,8 @@ EVENT_KIND_USER_RENAMED: EventKind.ValueType  # 34
 """An administrator has changed the receiver's username or display name."""
 EVENT_KIND_SENT_TIME_ACCEPTED: EventKind.ValueType  # 38
 """An instructor has accepted the time at which the receiver's work was sent."""
+EVENT_KIND_SENT_TIME_DECLINED: EventKind.ValueType  # 711
+"""An instructor has turned that time down."""
 EVENT_KIND_TOTALS_CORRECTED: EventKind.ValueType  # 39
 """For instructors, once after an upgrade."""
 EVENT_KIND_GRADES_OUTDATED: EventKind.ValueType  # 450
@@ -2790,6 +2794,7 @@ class Submission(_message.Message):
     TEAM_FIELD_NUMBER: _builtins.int
     SENT_AT_FIELD_NUMBER: _builtins.int
     SENT_ACCEPTED_FIELD_NUMBER: _builtins.int
+    SENT_DECLINED_FIELD_NUMBER: _builtins.int
     IF_ACCEPTED_FIELD_NUMBER: _builtins.int
     HELD_FIELD_NUMBER: _builtins.int
     HELD_UNFINISHED_FIELD_NUMBER: _builtins.int
@@ -2817,6 +2822,8 @@ class Submission(_message.Message):
     """Not handed in here: an instructor has graded it as oral work, on paper or as missing. It is no attempt, and not in lists."""
     sent_accepted: _builtins.bool
     """An instructor has accepted `sent_at`. Unless the submission is held, `submitted_at` is now that time."""
+    sent_declined: _builtins.bool
+    """An instructor has turned `sent_at` down. It can still be accepted."""
     held: _builtins.bool
     """It arrived after the cut-off, or after its attempt at a quiz had ended; see `sent_at`. It is no attempt and cannot be graded. Only lists with
     Filter.sent_earlier have it. Accepting it creates an attempt with the same content and another id.
@@ -2863,7 +2870,7 @@ class Submission(_message.Message):
     def disclosed_at(self) -> _timestamp_pb2.Timestamp:
         """Only with `sent_at`: the last time between that and the arrival at which students got something that can contain a solution.
         That is a new or changed material, announcement or FAQ entry, a change of the assignment, or somebody's grade for it.
-        For a held text that arrived after the right answers of its quiz, it is the time of these, even if that is before `sent_at`.
+        For a held answer that arrived after the right answers of its quiz, it is the time of these, even if that is before `sent_at`.
         """
 
     @_builtins.property
@@ -2893,6 +2900,7 @@ class Submission(_message.Message):
         team: _abc.Iterable[Global___TeamMember] | None = ...,
         sent_at: _timestamp_pb2.Timestamp | None = ...,
         sent_accepted: _builtins.bool = ...,
+        sent_declined: _builtins.bool = ...,
         if_accepted: Global___Lateness | None = ...,
         held: _builtins.bool = ...,
         held_unfinished: _builtins.bool = ...,
@@ -2905,7 +2913,7 @@ class Submission(_message.Message):
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["arrived_at", b"arrived_at", "disclosed_at", b"disclosed_at", "essay_attempt", b"essay_attempt", "if_accepted", b"if_accepted", "sent_at", b"sent_at", "submitted_at", b"submitted_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["arrived_at", b"arrived_at", "assignment_id", b"assignment_id", "attempt", b"attempt", "claimed_by", b"claimed_by", "disclosed_at", b"disclosed_at", "essay_attempt", b"essay_attempt", "files", b"files", "graded", b"graded", "held", b"held", "held_unfinished", b"held_unfinished", "if_accepted", b"if_accepted", "index", b"index", "late", b"late", "late_days", b"late_days", "late_percent", b"late_percent", "own_claim", b"own_claim", "recorded", b"recorded", "same_files_as", b"same_files_as", "sent_accepted", b"sent_accepted", "sent_at", b"sent_at", "sha256", b"sha256", "student", b"student", "student_name", b"student_name", "submitted_at", b"submitted_at", "team", b"team", "term", b"term", "text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["arrived_at", b"arrived_at", "assignment_id", b"assignment_id", "attempt", b"attempt", "claimed_by", b"claimed_by", "disclosed_at", b"disclosed_at", "essay_attempt", b"essay_attempt", "files", b"files", "graded", b"graded", "held", b"held", "held_unfinished", b"held_unfinished", "if_accepted", b"if_accepted", "index", b"index", "late", b"late", "late_days", b"late_days", "late_percent", b"late_percent", "own_claim", b"own_claim", "recorded", b"recorded", "same_files_as", b"same_files_as", "sent_accepted", b"sent_accepted", "sent_at", b"sent_at", "sent_declined", b"sent_declined", "sha256", b"sha256", "student", b"student", "student_name", b"student_name", "submitted_at", b"submitted_at", "team", b"team", "term", b"term", "text", b"text"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -5718,15 +5726,19 @@ class NewSentTimeAcceptance(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 
     SUBMISSION_ID_FIELD_NUMBER: _builtins.int
+    DECLINE_FIELD_NUMBER: _builtins.int
     submission_id: _builtins.str
+    decline: _builtins.bool
+    """Turns the time down instead: see Submission.sent_declined. The response has the same submission."""
     def __init__(
         self,
         *,
         submission_id: _builtins.str = ...,
+        decline: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["submission_id", b"submission_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["decline", b"decline", "submission_id", b"submission_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -5948,14 +5960,14 @@ class NewQuizAnswer(_message.Message):
     """The revision of the question that the student saw: see QuizAnswer.revision. The answer replaces the earlier one and its drafts,
     and does not finish the attempt. With `draft`, the earlier answer becomes a draft before this one. Fails with ABORTED if the
     question has got a different answer since. In a practice quiz, only an essay can be replaced.
-    A text that was made before the close and arrives too late is held, as a draft is.
+    An answer that was made before the close and arrives too late is held, as a draft is.
     """
     clear: _builtins.bool
     """With `replaces`, instead of an answer: leaves the question without one."""
     keep_open: _builtins.bool
     """The answer does not finish the attempt, even if it is the last one. NewQuizHandIn or the close does."""
     was_offline: _builtins.bool
-    """With `typed_at`: the device could not learn that the quiz had closed. So a text that was changed after that is held too."""
+    """With `typed_at`: the device could not learn that the quiz had closed. So an answer that was changed after that is held too."""
     @_builtins.property
     def choices(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]: ...
     @_builtins.property
@@ -5965,7 +5977,7 @@ class NewQuizAnswer(_message.Message):
     @_builtins.property
     def typed_at(self) -> _timestamp_pb2.Timestamp:
         """With `replaces`: when the student's device says that the answer was last changed. Unlike PostRequest.made_at, it counts only if
-        an instructor accepts it. A text that was typed before the close, and arrives after the end of its attempt, is held.
+        an instructor accepts it. An answer that was typed before the close, and arrives after the end of its attempt, is held.
         """
 
     def __init__(
@@ -9174,7 +9186,7 @@ class Filter(_message.Message):
     state_of: _builtins.str
     """Only for staff: assignments with the dates, attempts and state of this student. `assignment_id` can select one."""
     sent_earlier: _builtins.bool
-    """Only submissions with Submission.if_accepted."""
+    """Only submissions with Submission.if_accepted and without Submission.sent_declined."""
     unused_link: _builtins.bool
     """Only for administrators: the users who have a valid sign-in link, but neither a password nor a session."""
     refused_mail: _builtins.bool

@@ -313,10 +313,12 @@ class CourseworkCalls(Calls):
         new = lms_pb2.NewSubmission(assignment_id=assignment_id, sent_at=to_timestamp(sent_at))
         return await self._effects(lms_pb2.PostRequest(submission=new))
 
-    async def accept_sent_time(self, request_id: str, submission_id: str) -> Receipt[Submission]:
+    async def accept_sent_time(
+        self, request_id: str, submission_id: str, *, decline: bool = False
+    ) -> Receipt[Submission]:
         """Accepts the time for the whole team. Returns the submission that counts, which has a new id if the
-        work was held."""
-        new = lms_pb2.NewSentTimeAcceptance(submission_id=submission_id)
+        work was held. With `decline`, it turns the time down instead."""
+        new = lms_pb2.NewSentTimeAcceptance(submission_id=submission_id, decline=decline)
         return await self._write(Submission, request_id, new)
 
 

@@ -1244,6 +1244,7 @@ class Submission:
     team: tuple[TeamMember, ...] = ()
     sent_at: datetime | None = None
     sent_accepted: bool = False
+    sent_declined: bool = False
     if_accepted: Lateness | None = None
     held: bool = False
     held_unfinished: bool = False

@@ -53,7 +53,7 @@ def advice(assignment: Assignment, calendar: Calendar, first: datetime | None, l
 
 def mark(submission: Submission) -> list[str]:
     """A short note for lists, if the work was sent earlier than it arrived."""
-    if submission.if_accepted is None:
+    if submission.if_accepted is None or submission.sent_declined:
         return [_("arrived later")] if submission.arrived_at else []
     return [_("sent earlier") if submission.if_accepted.late else _("sent in time")]
 
@@ -79,7 +79,9 @@ def details(submission: Submission, calendar: Calendar) -> list[str]:
 
 def _acceptance(submission: Submission, calendar: Calendar) -> list[str]:
     if submission.sent_at is None:
-        return []
+        return (
+            [_("If more of this attempt has arrived, it is under “Sent earlier”.")] if submission.held else []
+        )
     when, then = calendar.absolute(submission.sent_at), submission.if_accepted
     if submission.sent_accepted:
         return [_("An instructor has accepted the time at which it was sent.")]
@@ -91,15 +93,18 @@ def _acceptance(submission: Submission, calendar: Calendar) -> list[str]:
         sent = _("Sent on {when}: late penalty up to {percent}.", when=when, percent=percentage(then.percent))
     else:
         sent = _("Sent on {when}: after the due date.", when=when)
+    return [sent, _state(submission, calendar)]
+
+
+def _state(submission: Submission, calendar: Calendar) -> str:
+    if submission.sent_declined:
+        return _("An instructor has turned that time down.")
     if submission.held_unfinished:
-        return [
-            sent,
-            _("This attempt was not finished. It counts only if an instructor accepts it."),
-        ]
+        return _("This attempt was not finished. It counts only if an instructor accepts it.")
     if submission.held:
         arrived = calendar.absolute(submission.submitted_at)
-        return [sent, _("It arrived on {when}, and counts only if an instructor accepts it.", when=arrived)]
-    return [sent, _("That time counts if an instructor accepts it.")]
+        return _("It arrived on {when}, and counts only if an instructor accepts it.", when=arrived)
+    return _("That time counts if an instructor accepts it.")
 
 
 def accept_buttons(submission: Submission) -> list[Button]:
@@ -110,6 +115,14 @@ def accept_buttons(submission: Submission) -> list[Button]:
     else:
         label = _("Accept {submission} as in time", submission=submission_label(submission, for_staff=True))
     return [button(label, "submissions", f"accept={submission.id}")]
+
+
+def decision_buttons(submission: Submission) -> list[Button]:
+    if submission.held and submission.sent_at is None:
+        return [list_button()]
+    if submission.if_accepted is None or submission.sent_declined:
+        return accept_buttons(submission)
+    return [*accept_buttons(submission), button(_("Turn down"), "submissions", f"decline={submission.id}")]
 
 
 def list_button() -> Button:

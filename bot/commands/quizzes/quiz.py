@@ -11,7 +11,7 @@ from datetime import UTC, datetime, timedelta
 from bot import arguments
 from bot.arguments import assignment_rules
 from bot.chat import Chat
-from bot.client import Assignment, LmsError, OpenQuestion, Quiz, QuizQuestion
+from bot.client import Assignment, LmsError, OpenQuestion, Quiz, QuizQuestion, Receipt, Submission
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_quiz
 from bot.commands.quizzes import quiz_page, review, router, text_answers, undecided_texts
@@ -393,13 +393,16 @@ async def _keep_text(
         hint = _("I have not used this message. /quiz shows where you are, and /cancel leaves the quiz.")
         raise MayBeAnswer(f"{why_not or error.message}\n{hint}") from None
     if receipt.item is not None:
-        title = assignment.label
-        headline = _("{quiz} has closed, and your instructors have what you wrote", quiz=title)
-        reply = card(headline, *sent_earlier.details(receipt.item, chat.calendar))
+        reply = _held_card(chat, assignment, receipt.item)
         if sent_again:  # tomorrow's question for the tutor must not be added; a reply to the prompt still is
             reply = replace(reply, buttons=((undecided_texts.again_button(quiz),),), next_message="")
         return as_saved(reply, receipt)
     return as_saved(await _show_kept_text(chat, assignment, words, version), receipt)
+
+
+def _held_card(chat: Chat, assignment: Assignment, held: Submission) -> Reply:
+    headline = _("{quiz} has closed, and your instructors have what you wrote", quiz=assignment.label)
+    return card(headline, *sent_earlier.details(held, chat.calendar))
 
 
 async def _show_kept_text(chat: Chat, assignment: Assignment, words: str, version: int) -> Reply:
@@ -478,7 +481,7 @@ async def _answer(
         return replace(await _continue(chat, assignment, quiz, [changed], again=True), refused=True)
     try:
         receipt = await chat.lms.answer_quiz(
-            chat.request_id,
+            chat.request_id if replaces is None else f"{chat.request_id}-change",
             assignment.id,
             attempt,
             place,
@@ -496,6 +499,15 @@ async def _answer(
         if closed and text and text not in text_answers.possible_answers(quiz, place):
             with suppress(BadValue):  # it may have waited for the bot
                 return await _keep_text(chat, assignment, quiz, asked, text, replaces)
+        is_answered = attempt == quiz.attempt - quiz.finished and place in text_answers.present_answers(quiz)
+        if (
+            error.reason in {"CLOSED", "ATTEMPT_FINISHED"}
+            and not (text or is_answered)
+            and replaces is None
+            and quiz.can_change
+        ):
+            # The nodes hold only an answer that names a revision.
+            return await _answer(chat, assignment, quiz, asked, words, replaces=0)
         remarks = [error.message] if error.reason in _ANSWERED or not closed else []
         if error.reason == "QUESTION_ANSWERED" and quiz.can_change and not quiz.is_final(place):
             remarks = [
@@ -507,6 +519,14 @@ async def _answer(
         again = error.reason == "QUESTION_CHANGED"
         reply = await _continue(chat, assignment, quiz, remarks, again=again)
         return replace(reply, refused=True)
+    return await _after_answer(chat, assignment, place, receipt)
+
+
+async def _after_answer(
+    chat: Chat, assignment: Assignment, place: int, receipt: Receipt[Submission | None]
+) -> Reply:
+    if receipt.item is not None and receipt.item.held:
+        return as_saved(_held_card(chat, assignment, receipt.item), receipt)
     quiz = await chat.lms.quiz(assignment.id)
     answer = next((each for each in quiz.answers if each.question == place), None)
     stored = [] if answer is None else [answer_remark(quiz, answer)]

@@ -129,7 +129,7 @@ class Saved:
     is_too_late: bool = False
     """The attempt had ended. The refusal says what has become of the answer."""
     held_revision: int = 0
-    """If the text waits for an instructor: the revision that the field's next text replaces."""
+    """If the answer waits for an instructor: the revision that the field's next answer replaces."""
 
 
 def page_card(assignment: Assignment, quiz: Quiz, about: Facts, remarks: Sequence[Text | AnyText]) -> Reply:
@@ -284,12 +284,12 @@ async def _save(
         return _refusal(error.message, Saved(await _stored_answer(chat, quiz_id, place)))
     if receipt.item is not None:
         held = _(
-            "This text arrived after the attempt had ended. Your instructors have it, and decide whether it "
-            "counts."
+            "This answer arrived after the attempt had ended. Your instructors have it, and decide whether "
+            "it counts."
         )
         summary = _(
-            "Texts arrived after the attempt had ended. Your instructors have them, and decide whether they "
-            "count."
+            "Answers arrived after the attempt had ended. Your instructors have them, and decide whether "
+            "they count."
         )
         return await _too_late(chat, quiz_id, held, summary, receipt.index)
     answer = Answer(revision=0 if is_empty else receipt.index)

@@ -25,11 +25,12 @@ ASSIGNMENTS_MAX = 10
 
 
 @router.notification(Submission, lms.EVENT_KIND_SUBMISSION_RECEIVED)
-def received(event: Event, submission: Submission, calendar: Calendar) -> Notice | None:
-    if submission.held and submission.sent_at is None:
-        return None  # newer held work includes it, and has its own notification
+def received(event: Event, submission: Submission, calendar: Calendar) -> Notice:
     title = phrases.item_label(submission.assignment_id)
     headline = _("{student} handed in {assignment}", student=student_names_of(submission), assignment=title)
+    if submission.held and submission.sent_at is None:
+        # Newer held work includes it, and has no notification of its own.
+        return Notice(headline, _("Does not count yet"), sent_earlier.list_button())
     if submission.held_unfinished:
         details = _("Unfinished attempt")
     elif submission.held:
@@ -53,6 +54,16 @@ def sent_time_accepted(event: Event, submission: Submission, calendar: Calendar)
         assignment=phrases.item_label(submission.assignment_id),
     )
     details = calendar.absolute(submission.submitted_at)
+    return Notice(headline, details, open_work_button(submission, for_staff=False))
+
+
+@router.notification(Submission, lms.EVENT_KIND_SENT_TIME_DECLINED)
+def sent_time_declined(event: Event, submission: Submission, calendar: Calendar) -> Notice:
+    headline = _(
+        "An instructor has decided about your delayed work for {assignment}",
+        assignment=phrases.item_label(submission.assignment_id),
+    )
+    details = lines(*sent_earlier.details(submission, calendar))
     return Notice(headline, details, open_work_button(submission, for_staff=False))
 
 

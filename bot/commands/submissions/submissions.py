@@ -97,6 +97,11 @@ def _submission_id(word: str) -> str:
         parse=SUBMISSION_ID,
     ),
     Option(
+        "decline",
+        N_("For instructors: the submission whose time of sending you turn down."),
+        parse=SUBMISSION_ID,
+    ),
+    Option(
         "about",
         N_("What do you want to know? arrived, time, or tests."),
         parse=arguments.one_of(arrival.ARRIVED, arrival.TIME, runs.TESTS),
@@ -114,11 +119,11 @@ def _submission_id(word: str) -> str:
     lists=("submissions",),
     label=N_("Submissions"),
 )
-@by_section("submissions", unless=("submission", "student", "accept"))
+@by_section("submissions", unless=("submission", "student", "accept", "decline"))
 async def list_submissions(chat: Chat, values: Values) -> Reply:
     wanted, student = values["assignment"] or "", values["student"] or ""
-    if values["accept"]:
-        return await _accept(chat, values["accept"])
+    if values["accept"] or values["decline"]:
+        return await _decide(chat, values["accept"], values["decline"])
     if values["submission"] and (wanted or student):
         raise BadValue(too_many_words(wanted or student, EXAMPLE))
     if values["about"] == runs.TESTS:
@@ -246,15 +251,28 @@ async def _waiting(chat: Chat, page: int | None, assignment_id: str) -> Reply:
     return shown.card(sent_earlier.headline(shown.total), Listing(rows))
 
 
-async def _accept(chat: Chat, submission_id: str) -> Reply:
+async def _decide(chat: Chat, accept: str | None, decline: str | None) -> Reply:
     if chat.role is not Role.INSTRUCTOR:
         raise BadValue(_("Only instructors can accept the time at which work was sent."))
-    receipt = await chat.lms.accept_sent_time(chat.request_id, submission_id)
+    if accept and decline:
+        raise BadValue(too_many_words(f"decline={decline}", f"/submissions accept={accept}"))
+    receipt = await chat.lms.accept_sent_time(chat.request_id, accept or decline or "", decline=bool(decline))
+    if decline:
+        return saved_card(
+            receipt,
+            _("Turned down {submission}", submission=submission_label(receipt.item, for_staff=True)),
+            _("No grade changes, and the student is notified. You can still accept it."),
+            buttons=[open_work_button(receipt.item, for_staff=True), sent_earlier.list_button()],
+        )
     accepted = receipt.item
+    grade = await grade_of(chat, accepted.id) if accepted.id != accept else None
     return saved_card(
         receipt,
         _("Accepted {submission}", submission=submission_label(accepted, for_staff=True)),
-        facts((_("Handed in"), when_handed_in(accepted, chat.calendar))),
+        facts(
+            (_("Handed in"), when_handed_in(accepted, chat.calendar)),
+            (_("Grade"), _for_staff(grade) if grade else None),
+        ),
         buttons=[
             open_work_button(accepted, for_staff=True),
             sent_earlier.list_button(),
@@ -516,7 +534,7 @@ def _instructor_buttons(
     chat: Chat, submission: Submission, assignment: Assignment, grade: Grade | None
 ) -> list[Button]:
     if submission.held:
-        return [*sent_earlier.accept_buttons(submission), menu_button("pending")]
+        return [*sent_earlier.decision_buttons(submission), menu_button("pending")]
     extra = {each.student: each.attempts_max for each in assignment.extra_attempts}
     attempts_max = extra.get(submission.student, assignment.rules.attempts_max)
     has_desk = chat.incoming.draws_blocks
@@ -525,7 +543,7 @@ def _instructor_buttons(
     grade_it = grading_button(label, submission.id, grade, has_desk=has_desk)
     another = button(_("Allow another attempt"), "allowattempt", assignment.id, submission.student)
     return [
-        *sent_earlier.accept_buttons(submission),
+        *sent_earlier.decision_buttons(submission),
         grade_it if grade else grade_it.primary,
         *([menu_button("feedback", submission.id)] if grade else []),
         *(

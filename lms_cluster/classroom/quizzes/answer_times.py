@@ -82,7 +82,7 @@ def has_closed(assignment: Assignment, dates: Sequence[DueDates], now_ms: int) -
 
 
 def with_disclosure(assignment: Assignment, times: Times, context: ApplyContext) -> Times:
-    """Adds when the author of a held text got the right answers, or else something that can contain them."""
+    """Adds when the author of held work got the right answers, or else something that can contain them."""
     dates = Extensions([assignment.number]).of_class(assignment)
     if has_closed(assignment, dates, context.now_ms):
         cutoff_ms = max(each.cutoff_ms or 0 for each in dates)

@@ -14,7 +14,7 @@ from peewee import Expression, Field, fn
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.context import ApplyContext, without_index
-from lms_cluster.classroom.deadlines.due_dates import Extensions
+from lms_cluster.classroom.deadlines.due_dates import Extensions, due_dates
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import CLUSTER
 from lms_cluster.classroom.points import hundredths_of, points_text
@@ -31,7 +31,15 @@ from lms_cluster.classroom.quizzes.answer_times import (
     Times,
 )
 from lms_cluster.classroom.quizzes.drafts import add_empty_drafts, settle_drafts
-from lms_cluster.classroom.quizzes.held_texts import held_work, store_copies, waiting_texts, with_held_texts
+from lms_cluster.classroom.quizzes.held_answers import (
+    DELAYED_NOTE,
+    delayed_places,
+    held_work,
+    replace_versions,
+    store_copies,
+    waiting_answers,
+    with_held_answers,
+)
 from lms_cluster.classroom.quizzes.undecided_texts import note_undecided, take_undecided
 from lms_cluster.classroom.rules_versions import FAIR_POINTS_VERSION, QUIZ_DRAFTS_VERSION, STANDING_VERSION
 from lms_cluster.classroom.standing.penalties import Penalties
@@ -85,6 +93,8 @@ class Sheet(NamedTuple):
     """The questions whose answers the student has not confirmed."""
     is_handed_in: bool | None = None
     """See QuizAnswer.is_handed_in."""
+    delayed: tuple[int, ...] = ()
+    """The questions whose lines say that their answers have arrived too late."""
 
     def is_unfinished(self, quiz: lms.NewQuiz) -> bool:
         """Whether the close has ended the attempt."""
@@ -114,7 +124,10 @@ class _Marker:
 
     def text(self, sheet: Sheet) -> str:
         """Returns the text of the submission, with a line for each question."""
-        return "\n".join([self._line(at, sheet.answers.get(at), at in sheet.drafts) for at in self._places])
+        lines = [self._line(at, sheet.answers.get(at), at in sheet.drafts) for at in self._places]
+        for place in sheet.delayed:
+            lines[place] += f" {DELAYED_NOTE}"
+        return "\n".join(lines)
 
 
 def sheets_of(assignment: Assignment, condition: Expression, by: Field) -> dict[int | str, Sheet]:
@@ -175,25 +188,47 @@ def finish(
     for number, (sheet, _) in zip(numbers, attempts, strict=True):
         needs_staff = sheet.needs_staff(quiz)
         if needs_staff or sheet.times.sent_ms:
-            id_ = ids.SUBMISSION.id(number)
-            context.notify(lms.EVENT_KIND_SUBMISSION_RECEIVED, id_, Audience.INSTRUCTORS, sheet.student)
+            notify_staff(number, sheet.student, context)
         if needs_staff:
             continue
         scoring = _automatic_scoring(assignment, sheet, penalties, context, marker.total(sheet))
         grades.append(NewVersion(number, 1, scoring, released_ms=context.now_ms))
     _hand_in.run(assignment.number, json.dumps(students))
     write_versions(grades)
-    waiting = waiting_texts(assignment, students)
-    for number, (sheet, attempt) in zip(numbers, attempts, strict=True):
-        if texts := waiting[sheet.student]:
-            rows = list(
-                QuizAnswer.select().where(QuizAnswer.submission == number).order_by(QuizAnswer.number)
-            )
-            if (complete := with_held_texts(rows, attempt, texts)) is not rows:
-                disclosed_ms = max(held_work(each).disclosed_ms for each in texts)
-                times = Times(sheet.times.claimed_ms, context.now_ms, disclosed_ms=disclosed_ms)
-                _hold_copy(assignment, quiz, sheet.student, complete, times, context)
+    _join_held_answers(assignment, quiz, dict(zip(numbers, attempts, strict=True)), context)
     return numbers
+
+
+def notify_staff(submission: int, student: str, context: ApplyContext) -> None:
+    id_ = ids.SUBMISSION.id(submission)
+    context.notify(lms.EVENT_KIND_SUBMISSION_RECEIVED, id_, Audience.INSTRUCTORS, student)
+
+
+def _join_held_answers(
+    assignment: Assignment, quiz: lms.NewQuiz, ended: Mapping[int, tuple[Sheet, int]], context: ApplyContext
+) -> set[int]:
+    """Makes each attempt that has just ended wait as one submission with the answers that are held for it.
+    The keys of `ended` are submissions. Returns those that have such answers."""
+    waiting = waiting_answers(assignment, [sheet.student for sheet, _ in ended.values()])
+    joined = set()
+    for number, (sheet, attempt) in ended.items():
+        if not (delayed := [row for row in waiting[sheet.student] if row.held_for == attempt]):
+            continue
+        joined.add(number)
+        work, versions = Submission.get_by_id(number), [*dict.fromkeys(map(held_work, delayed))]
+        dates, sent_ms = due_dates(assignment, sheet.student), sheet.times.claimed_ms
+        unfinished = [work] if work.is_held else []
+        rows = list(QuizAnswer.select().where(QuizAnswer.submission == number).order_by(QuizAnswer.number))
+        if (complete := with_held_answers(rows, attempt, delayed)) is not rows:
+            times = Times(sent_ms, context.now_ms, disclosed_ms=max(each.disclosed_ms for each in versions))
+            _hold_copy(assignment, quiz, sheet.student, complete, times, context)
+            replace_versions(unfinished, dates, sent_ms)
+        for version in versions:
+            if version.sent_ms >= sent_ms:
+                replace_versions(unfinished, dates, version.sent_ms)
+            else:
+                replace_versions([version], dates, sent_ms)
+    return joined
 
 
 def _hold_copy(
@@ -205,7 +240,9 @@ def _hold_copy(
     context: ApplyContext,
 ) -> None:
     drafts = tuple(row.question for row in rows if row.is_draft)
-    sheet = Sheet(student, {row.question: row.given for row in rows}, times, drafts)
+    sheet = Sheet(
+        student, {row.question: row.given for row in rows}, times, drafts, delayed=delayed_places(rows)
+    )
     (number,) = hold(assignment, quiz, [sheet], context)
     store_copies(assignment, student, rows, number)
 
@@ -229,10 +266,30 @@ def hold(assignment: Assignment, quiz: lms.NewQuiz, sheets: Sequence[Sheet], con
         )
         for sheet in sheets
     ]
-    numbers = _add_with_receipts(work, context)
-    for id_, sheet in zip(map(ids.SUBMISSION.id, numbers), sheets, strict=True):
-        context.notify(lms.EVENT_KIND_SUBMISSION_RECEIVED, id_, Audience.INSTRUCTORS, sheet.student)
-    return numbers
+    return _add_with_receipts(work, context)
+
+
+def grade_accepted(attempt: Submission, context: ApplyContext) -> None:
+    """Grades work that was held, if it is an attempt at a quiz with no text to grade. The grade is a draft if
+    the student has an excuse or a better grade."""
+    assignment = attempt.assignment
+    for sheet in sheets_of(assignment, QuizAnswer.submission == attempt.number, QuizAnswer.student).values():
+        if sheet.needs_staff(quiz := quiz_of(assignment)):
+            return
+        dated = sheet._replace(times=Times(attempt.submitted_ms, attempt.received_ms))
+        penalties, earned = (
+            Penalties([assignment.number], [sheet.student]),
+            _Marker(assignment, quiz).total(sheet),
+        )
+        scoring = _automatic_scoring(assignment, dated, penalties, context, earned)
+        own = (Submission.assignment == assignment.number) & (Submission.student == sheet.student)
+        score = (
+            earned - penalties.of(assignment, sheet.student, attempt.submitted_ms, earned).deducted_hundredths
+        )
+        may_cost = any(each.excused or each.score > score for each in newest_grades(own).values())
+        write_versions(
+            [NewVersion(attempt.number, 1, scoring, released_ms=None if may_cost else context.now_ms)]
+        )
 
 
 def _add_with_receipts(work: Sequence[NewWork], context: ApplyContext) -> range:
@@ -427,6 +484,32 @@ def _fate_of_repeat(
     return _Fate.HELD if if_accepted > to_beat and not is_excused else _Fate.DISCARDED
 
 
+def _set_aside(
+    assignment: Assignment,
+    quiz: lms.NewQuiz,
+    attempts: Sequence[tuple[Sheet, int]],
+    discarded: set[str],
+    context: ApplyContext,
+) -> list[tuple[str, str]]:
+    """Holds unfinished attempts, and returns the id and the student of those that wait. Those of the students
+    in `discarded` are in no list, and are kept only for a delayed answer to join."""
+    if not attempts:
+        return []
+    numbers = hold(assignment, quiz, [sheet for sheet, _ in attempts], context)
+    ended = dict(zip(numbers, attempts, strict=True))
+    _hold.run(assignment.number, json.dumps([sheet.student for sheet, _ in attempts]))
+    waiting = {
+        number: sheet.student for number, (sheet, _) in ended.items() if sheet.student not in discarded
+    }
+    unlisted = [number for number in numbers if number not in waiting]
+    Submission.update(sent_ms=0).where(among(Submission.number, unlisted)).execute()
+    known = _join_held_answers(assignment, quiz, ended, context)
+    for number, student in waiting.items():
+        if number not in known:
+            notify_staff(number, student, context)
+    return [(ids.SUBMISSION.id(number), student) for number, student in waiting.items()]
+
+
 # Without `since`: there are quizzes only if all nodes know them.
 @command(
     "close_quiz",
@@ -463,24 +546,23 @@ def close_quiz(data: CloseQuiz, context: ApplyContext) -> lms.PostResponse:
         elif earlier is not None:
             before = grades.get(earlier.number), waiting.get(earlier.number)
             fate = _fate_of_repeat(assignment, sheet, marker.parts(sheet), before, penalties, context)
-        if fate is _Fate.HELD:
-            held.append(sheet)
-        elif fate is _Fate.DISCARDED:
+        attempt = sheet, 1 if earlier is None else earlier.attempt + 1
+        if fate is _Fate.COUNTS:
+            finished.append(attempt)
+        elif fate is _Fate.HELD or context.version >= QUIZ_DRAFTS_VERSION:
+            held.append(attempt)
+        if fate is _Fate.DISCARDED:
             discarded.append(student)
-        else:
-            finished.append((sheet, 1 if earlier is None else earlier.attempt + 1))
-    _discard.run(assignment.number, json.dumps(discarded))
+    if context.version < QUIZ_DRAFTS_VERSION:
+        _discard.run(assignment.number, json.dumps(discarded))
     numbers = finish(assignment, quiz, finished, context)
     graded: list[tuple[str, str]] = []
     handed_in: list[tuple[str, str]] = []
     for number, (sheet, _) in zip(numbers, finished, strict=True):
         events = handed_in if sheet.needs_staff(quiz) else graded
         events.append((ids.SUBMISSION.id(number), sheet.student))
-    if held:
-        held_ids = map(ids.SUBMISSION.id, hold(assignment, quiz, held, context))
-        _hold.run(assignment.number, json.dumps([sheet.student for sheet in held]))
-        owners = zip(held_ids, (sheet.student for sheet in held), strict=True)
-        handed_in += [(id_, student) for id_, student in owners if student not in not_begun]
+    owners = _set_aside(assignment, quiz, held, set(discarded), context)
+    handed_in += [(id_, student) for id_, student in owners if student not in not_begun]
     context.notify_each(lms.EVENT_KIND_GRADE_RELEASED, graded)
     context.notify_each(lms.EVENT_KIND_QUIZ_HANDED_IN, handed_in)
     return context.accepted()

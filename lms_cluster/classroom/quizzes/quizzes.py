@@ -51,7 +51,7 @@ from lms_cluster.classroom.quizzes.attempts import (
     require_replaceable,
     unfinished_rows,
 )
-from lms_cluster.classroom.quizzes.delayed_texts import hold_text, time_to_hold
+from lms_cluster.classroom.quizzes.delayed_answers import hold_answer, time_to_hold
 from lms_cluster.classroom.quizzes.drafts import (
     delete_answers,
     drafts_for,
@@ -118,7 +118,7 @@ def answer_quiz(data: lms.NewQuizAnswer, context: ApplyContext) -> lms.PostRespo
     times = times_of_answer(assignment, dates, rows, context, time_of_typing(assignment, data, context))
     if made_ms := time_to_hold(assignment, dates, data, attempt, times, context):
         require_open(assignment, dates, data.attempt, min(made_ms, dates.cutoff_ms or made_ms))
-        held = hold_text(assignment, quiz, data, _place_of_draft(assignment, quiz, data), made_ms, context)
+        held = hold_answer(assignment, quiz, data, _place_of(assignment, quiz, data), made_ms, context)
         delete_answers(undecided_for(data, undecided))
         (item,) = submissions_with_keys(Search(context.author, own=True, now_ms=context.now_ms, keys=(held,)))
         record_action(context, "submit", item.id)
@@ -196,12 +196,7 @@ def _replace_answer(
 ) -> None:
     """The same answer again is no conflict, and keeps its time. So a client can repeat a request whose
     outcome it has not learnt."""
-    if data.text:
-        place = _place_of_draft(assignment, quiz, data)
-    elif (place := data.question) >= len(quiz.questions):
-        raise invalid_field("question", "UNKNOWN_QUESTION", count=len(quiz.questions))
-    elif data.HasField("version"):
-        _require_as_shown(assignment, quiz, data)
+    place = _place_of(assignment, quiz, data)
     fields, question = Fields(), quiz.questions[place]
     answer = "" if data.clear else checked_answer(quiz, place, data, fields, context.version)
     fields.done()
@@ -268,6 +263,17 @@ def _change_drafts(
         is_handed_in=False if is_change else None,
         **times._asdict(),
     )
+
+
+def _place_of(assignment: Assignment, quiz: lms.NewQuiz, data: lms.NewQuizAnswer) -> int:
+    """Returns the index of the answer's question. Raises LmsError INVALID_FIELD, QUESTION_CHANGED."""
+    if data.draft or data.text:
+        return _place_of_draft(assignment, quiz, data)
+    if data.question >= len(quiz.questions):
+        raise invalid_field("question", "UNKNOWN_QUESTION", count=len(quiz.questions))
+    if data.HasField("version"):
+        _require_as_shown(assignment, quiz, data)
+    return data.question
 
 
 def _place_of_draft(assignment: Assignment, quiz: lms.NewQuiz, data: lms.NewQuizAnswer) -> int:

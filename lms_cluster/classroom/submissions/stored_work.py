@@ -39,6 +39,7 @@ class NewWork(NamedTuple):
     arrived_ms: int = 0
     received_ms: int = 0
     disclosed_ms: int = 0
+    is_declined: bool = False
 
 
 _FILE = SubmissionFile._meta.sorted_fields

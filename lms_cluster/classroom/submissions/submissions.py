@@ -365,6 +365,7 @@ def _files_of_item(item: lms.Item, search: Search) -> ItemFiles:
         lms.EVENT_KIND_SUBMISSION_RECEIVED,
         lms.EVENT_KIND_TEAM_SUBMITTED,
         lms.EVENT_KIND_SENT_TIME_ACCEPTED,
+        lms.EVENT_KIND_SENT_TIME_DECLINED,
         lms.EVENT_KIND_QUIZ_HANDED_IN,
     ],
 )
@@ -510,7 +511,7 @@ def _sent_earlier(query: ModelSelect[Submission]) -> list[int]:
     """The numbers of the submissions whose time of sending is worth accepting, unless they are replaced."""
     open_claim = (Submission.sent_ms > 0) & (Submission.arrived_ms == 0) & Assignment.withdrawn_ms.is_null()
     may_matter = (Submission.submitted_ms > Assignment.due_ms) | (without_index(Submission.attempt) < 0)
-    rows = list(query.where(open_claim & may_matter))
+    rows = list(query.where(open_claim & may_matter & ~Submission.is_declined))
     extensions = Extensions({row.assignment_id for row in rows})
     late_days = late_days_by_term({row.student_id for row in rows})
     numbers = []
@@ -544,6 +545,7 @@ def students_with_held_work(numbers: Sequence[int]) -> tuple[str, ...]:
             of_assignment,
             Submission.student.in_(Submission.select(Submission.student).where(named)),
             (Submission.attempt < 0) & (Submission.sent_ms > 0) & (Submission.arrived_ms == 0),
+            ~Submission.is_declined,
         )
     )
     if held and not held[0].assignment.best_attempt:
@@ -628,6 +630,7 @@ def submission_item(
         recorded=row.is_recorded,
         sent_at=timestamp(row.sent_ms) if row.sent_ms else None,
         sent_accepted=bool(row.arrived_ms),
+        sent_declined=row.is_declined,
         held=row.is_held,
         held_unfinished=row.is_held
         and row.received_ms < row.submitted_ms

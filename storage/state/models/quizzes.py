@@ -61,7 +61,7 @@ class QuizAnswer(BaseModel):
     is_handed_in = since(11, BooleanField(null=True))
     """Whether the student has finished the attempt. None if the last answer was to finish it."""
     held_for = since(11, IntegerField(default=0))
-    """The attempt for which this text has arrived too late, or 0."""
+    """The attempt for which this answer has arrived too late, or 0."""
 
     class Meta:
         since = 7

@@ -46,6 +46,8 @@ class Submission(BaseModel):
     """When the work reached the nodes, whatever the client says. 0 before rules 10."""
     disclosed_ms = since(9, PastTimeField(default=0))
     """If students got something that can contain a solution between `sent_ms` and the arrival: when."""
+    is_declined = since(11, BooleanField(default=False))
+    """An instructor has turned `sent_ms` down. The work no longer waits, but can still be accepted."""
 
     @property
     def is_held(self) -> bool:

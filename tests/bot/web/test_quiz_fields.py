@@ -146,7 +146,7 @@ async def test_an_answer_whose_response_was_lost_is_called_saved_after_the_hand_
     revisions = [str((await send(ada, page, *each))["answer"]["revision"]) for each in lines]
     await send(ada, page, 0, f"step=handin revisions={quote(' '.join(revisions))}", blocks=True)
     assert [(await send(ada, page, *each))["refusal"] for each in lines] == [""] * 4
-    assert "did not count" in (await send(ada, page, 0, "field=one b"))["refusal"]
+    assert "Your instructors have it" in (await send(ada, page, 0, "field=one b"))["refusal"]
     assert (await send(ada, page, 3, "field=essay How"))["refusal"].endswith("decide whether it counts.")
 
 

@@ -10,14 +10,11 @@ const TRANSIT_MS = 45_000;
 /**
  * The times of a change that is made now. `untilMs` is the next possible deadline. `changedMs` is by the device's
  * clock, and so early in its minute that a slow request does not make it late.
- * @param {number[]} deadlines
  */
-export function timesOfChange(deadlines) {
+export function timesOfChange() {
   const now = serverNow();
-  const ahead = deadlines.filter((each) => each > now);
-  // After a deadline, each minute may be the last of an extension that the page has not heard of.
-  if (ahead.length < deadlines.length) ahead.push(now - (now % MINUTE_MS) + MINUTE_MS);
-  const untilMs = Math.min(Number.MAX_SAFE_INTEGER, ...ahead);
+  // Each minute may be the last one, because a deadline can move while the page is offline.
+  const untilMs = now - (now % MINUTE_MS) + MINUTE_MS;
   return { untilMs, changedMs: Date.now() - Math.max(0, now + TRANSIT_MS - untilMs) };
 }
 

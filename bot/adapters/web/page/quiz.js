@@ -139,7 +139,11 @@ function useStored(block, message) {
 function saveKeptTexts(block, answers) {
   for (const [at, { words, revision }] of answers.entries()) {
     const save = saveOf(fieldOf(block, at));
-    if (save?.status === "refused" && save.tooLate === "kept" && save.words.startsWith(words))
+    if (
+      save?.status === "refused" &&
+      save.tooLate === "kept" &&
+      (save.isText ? save.words.startsWith(words) : !words)
+    )
       addSave({ ...save, status: "queued", reason: "", tooLate: undefined, replaces: revision });
   }
 }
@@ -231,7 +235,7 @@ function Field({ entry, isLocked, deadlines, message }) {
         words: changed,
         replaces: answer.revision,
         status: isFinal ? "held" : typing ? "delayed" : "queued",
-        ...timesOfChange(deadlines),
+        ...timesOfChange(),
         isText: kind === "essay" || kind === "line",
       };
       addSave({ ...next, ...more }, isClosing ? CLOSING_MILLISECONDS : typing);

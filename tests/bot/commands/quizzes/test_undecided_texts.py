@@ -455,3 +455,28 @@ async def test_staff_are_asked_before_a_grade_is_released_while_a_fuller_text_wa
     assert not (await lms(course, "grace").grade("S6")).released
     await course.press("grace", card.buttons[0][0])
     assert (await lms(course, "grace").grade("S6")).released
+
+
+@pytest.mark.parametrize(("key", "words"), [("= 4", "4"), ("- 3\n* 4", "/quiz A9 question=2/1 b")])
+async def test_a_choice_or_number_that_has_waited_for_the_bot_is_held(course, monkeypatch, key, words):
+    monkeypatch.setitem(FILES, "sums.txt", f"1 + 1?\n= 2\n\n2 + 2?\n{key}\n".encode())
+    await course.play('grace: sums.txt /newquiz Sums "2026-11-05 12:02" | [Confirm]')
+    sent_at = course.clock().timestamp() + 30
+    await course.play("ada: /quiz Sums | 2\nclock: 60")
+    close(course)
+    await course._send("ada", text=words, sent_at=sent_at)
+    assert "the right answers of the quiz" in await said(course, "grace: /submissions S7")
+    assert "Turned down" in await said(course, "grace: [Turn down]")
+    assert "No work waits" in await said(course, "grace: /submissions waiting=yes")
+    assert "Grade: 2 / 2" in await said(course, "grace: /submissions accept=S7")
+    assert "Sums, 2 / 2" in await said(course, "ada: /quiz Sums")
+
+
+async def test_an_answer_that_arrives_while_a_new_unit_is_confirmed_brings_the_card_back(course, monkeypatch):
+    for name, key in (("ms.txt", "50 ms"), ("s.txt", "0.05 s")):
+        monkeypatch.setitem(FILES, name, f"How often?\n= {key}\n\n2 + 2?\n= 4\n".encode())
+    await course.play('grace: ms.txt /newquiz Sums "2026-11-05 12:02" | [Confirm]')
+    assert "another unit" not in await said(course, "grace: s.txt /changequiz Sums")
+    await course.play("ada: /quiz Sums | 50")
+    assert "Question 1 gets another unit" in await said(course, "grace: [Confirm]")
+    assert (await lms(course, "grace").quiz("A9")).questions[0].unit == "ms"

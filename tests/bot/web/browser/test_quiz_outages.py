@@ -11,8 +11,7 @@ import pytest
 import pytest_asyncio
 from playwright.async_api import expect
 
-from bot import notifier
-from lms_cluster.classroom.quizzes import delayed_texts
+from lms_cluster.classroom.quizzes import delayed_answers
 from tests.bot.web.browser.conftest import Site
 from tests.bot.web.browser.tabs import PHONE, SECONDS_MAX, Tab
 from tests.bot.web.client import text_of
@@ -22,7 +21,7 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 QUESTIONS = b"Why?\n[essay]\n\nWho?\n= leader\n\nWhich?\n- one\n* two\n\nHow many?\n= 4711\n\nHow?\n[essay]"
 TEXTS = {0: "Two majorities overlap.", 1: "leader", 4: "By votes. " * 300}
-KEPT, LOST = "Your instructors have it", "This answer did not count"
+KEPT = "Your instructors have it"
 SERVER_AHEAD = """async () => {
   const { serverNow } = await import(new URL("chat.js", document.querySelector("script[type=module]").src));
   return serverNow() - Date.now();
@@ -90,7 +89,7 @@ async def other_tab(ada: Tab) -> Tab:
     return tab
 
 
-async def check_outcome(site, ada: Tab, *, awaits_notice: bool = False) -> str:
+async def check_outcome(site, ada: Tab) -> str:
     """Returns what the instructor reads."""
     staff = site.client.as_user(site.classroom.open_session("grace"))
     await expect(ada.replies("Your instructors have them")).to_have_count(1)
@@ -100,19 +99,19 @@ async def check_outcome(site, ada: Tab, *, awaits_notice: bool = False) -> str:
             if TEXTS[4] in (await staff.submission(held.id)).text:
                 break
             await asyncio.sleep(0.1)
-    for summary in ("Some answers arrived", "Your instructors have them"):
-        await expect(ada.replies(summary)).to_have_count(1)
+    await expect(ada.replies("Your instructors have them")).to_have_count(1)
+    await expect(ada.replies("Some answers arrived")).to_have_count(0)
     (counted,) = await staff.submissions("A1")
     counted, held = await staff.submission(counted.id), await staff.submission(held.id)
     assert "First thought" in counted.text
-    assert all(text in held.text and text not in counted.text for text in TEXTS.values())
-    assert not [each for each in ("First thought", "Half a", "4711", "3. two") if each in held.text]
+    assert all(text in held.text and text not in counted.text for text in (*TEXTS.values(), "4711", "3. two"))
+    assert not [each for each in ("First thought", "Half a") if each in held.text]
     grace = site.grace
-    if not awaits_notice:  # those of submissions are gathered for a while
-        await grace.say(f"/submissions {held.id}")
     async with asyncio.timeout(SECONDS_MAX):
-        while f"accept={held.id}" not in str(grace.messages):
+        while not any("Does not count yet" in each for each in grace.texts):
             await grace.poll()
+    await grace.say(f"/submissions {held.id}")
+    assert all(f"{each}={held.id}" in str(grace.messages) for each in ("accept", "decline"))
     shown = "\n".join(grace.texts)
     assert f"{held.submitted_at:%H:%M} UTC, and counts only if an instructor accepts it" in shown
     reply = await grace.say(f"/submissions accept={held.id}")
@@ -133,23 +132,20 @@ async def test_texts_of_a_tab_that_was_closed_offline_are_held(site) -> None:
     await expect(field(ada, 4).get_by_role("status")).to_contain_text(KEPT)
     await ada.page.reload()
     await expect(field(ada, 0).get_by_role("status")).to_contain_text(KEPT)
-    await expect(field(ada, 2).get_by_role("status")).to_contain_text(LOST)
+    await expect(field(ada, 2).get_by_role("status")).to_contain_text(KEPT)
     await field(ada, 1).scroll_into_view_if_needed()
     await ada.check_screen("quiz-too-late-phone")
 
 
 @pytest.mark.long
-async def test_texts_are_held_although_the_student_types_on_while_the_web_chat_is_down(
-    site, monkeypatch
-) -> None:
-    monkeypatch.setattr(notifier, "SUBMISSIONS_INTERVAL", timedelta())  # the fourth notice would wait so long
+async def test_texts_are_held_although_the_student_types_on_while_the_web_chat_is_down(site) -> None:
     ada = await begun(site)
     await site.stop()
     await close(site, ada)
     await answer_all(ada)
     await ada.box.focus()
     await site.start(clock=site.served.adapter.clock)
-    assert "Sent in time" not in await check_outcome(site, ada, awaits_notice=True)
+    assert "Sent in time" not in await check_outcome(site, ada)
 
 
 @pytest.mark.long
@@ -211,7 +207,7 @@ async def test_a_refused_text_goes_into_the_message_box_when_its_field_is_gone(s
 @pytest.mark.parametrize("characters", [pytest.param(19_000, marks=pytest.mark.long), 21_000])
 async def test_an_offline_text_that_is_too_long_outlives_reloads(site, monkeypatch, characters) -> None:
     """The nodes refuse the shorter text, and the page the longer one."""
-    monkeypatch.setattr(delayed_texts, "QUIZ_HELD_CHARACTERS_MAX", 10_000)
+    monkeypatch.setattr(delayed_answers, "QUIZ_HELD_CHARACTERS_MAX", 10_000)
     ada, text = await begun(site), "Too long. " * (characters // 10)
     await ada.page.context.set_offline(True)
     await field(ada, 4).get_by_role("textbox").fill(text)
@@ -312,3 +308,15 @@ async def test_extensions_count_although_the_page_has_not_heard_of_them(site) ->
     await ada.press("Hand in now", "Receipt")
     (counted,) = await outage.staff.submissions("A1")
     assert (counted.late, counted.text.count("@a @b @c @d @e")) == (False, 2)
+
+
+async def test_a_deadline_that_moves_earlier_gets_its_version_although_the_page_is_offline(site) -> None:
+    await (outage := Outage(site, await opened(site))).begin()
+    earlier = outage.late_from - timedelta(minutes=30)
+    await site.grace.say(f'/changeassignment A1 due "{earlier - timedelta(minutes=1):%Y-%m-%d %H:%M}"')
+    await site.grace.say("yes")
+    assert (await outage.staff.assignment("A1")).closes < earlier, site.grace.texts[-2:]
+    for minutes, word in ((-45, "@a"), (-40, "@b"), (-10, "@c")):
+        await outage.type_at(minutes, word)
+    await outage.end()
+    assert await outage.held() == [(False, "ab" * 2), (True, "abc" * 2)]

@@ -243,7 +243,7 @@ def test_a_correction_leaves_a_worse_attempt_that_was_handed_in_with_gaps(course
 def test_the_time_of_typing_counts_only_if_an_instructor_accepts_it(course: Course, delay_ms: int) -> None:
     course.accepted("grace", create_assignment=quiz(ROLE, LEADER))
     course.now_ms = CLOSES + delay_ms
-    assert save(course, 1, choices=[0], typed_at=at(CLOSES)).details.reason == "CLOSED"
+    assert save(course, 1, choices=[0], typed_at=at(course.now_ms)).details.reason == "CLOSED"
     assert save(course, 0, text="leader", typed_at=at(course.now_ms)).details.reason == "CLOSED"
     first, repeated = (save(course, 0, text="leader", typed_at=at(CLOSES)).accepted.item for _ in range(2))
     assert held(course) == [first.id] == [repeated.id]

@@ -1,4 +1,4 @@
-"""A text that reaches the nodes after its attempt has ended, for example because the bot was down or the
+"""An answer that reaches the nodes after its attempt has ended, for example because the bot was down or the
 browser offline. Its time is only the client's word, and the right answers may be public by now. So it is held
 with a copy of the attempt's other answers, until an instructor accepts it."""
 
@@ -9,7 +9,7 @@ from functools import partial
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import DueDates, due_dates
 from lms_cluster.classroom.quiz_content.essays import is_not_held
-from lms_cluster.classroom.quiz_content.quiz_questions import fix_marking_rules
+from lms_cluster.classroom.quiz_content.quiz_questions import checked_answer, fix_marking_rules
 from lms_cluster.classroom.quizzes.answer_times import (
     Times,
     possible_made_ms,
@@ -21,23 +21,31 @@ from lms_cluster.classroom.quizzes.drafts import (
     require_unanswered,
     settle_drafts,
 )
-from lms_cluster.classroom.quizzes.held_texts import (
+from lms_cluster.classroom.quizzes.held_answers import (
     AGAIN_NOTE,
     TYPED_NOTE,
+    delayed_places,
+    missed_deadlines,
+    replace_versions,
     store_copies,
-    waiting_texts,
-    with_held_texts,
+    waiting_answers,
+    with_held_answers,
 )
 from lms_cluster.classroom.quizzes.open_questions import question_at_close
-from lms_cluster.classroom.quizzes.quiz_grades import hold, sheets_of
+from lms_cluster.classroom.quizzes.quiz_grades import hold, notify_staff, sheets_of
 from lms_cluster.classroom.quizzes.undecided_texts import UNDECIDED_NOTE
+from lms_cluster.classroom.submissions.submissions import later_attempt
+from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.limits import QUIZ_DRAFT_SEPARATOR, QUIZ_DRAFTS_MAX, QUIZ_HELD_CHARACTERS_MAX
 from storage.state.models.assignments import Assignment
 from storage.state.models.quizzes import QuizAnswer
 from storage.state.models.submissions import Submission
-from storage.state.sets import among, next_number
+from storage.state.sets import next_number
+
+VERSIONS_MAX = 3
+"""An answer is held as it was at the due date, at the close, and in the end."""
 
 
 def time_to_hold(
@@ -48,9 +56,11 @@ def time_to_hold(
     times: Times,
     context: ApplyContext,
 ) -> int | None:
-    """Returns the time that an instructor can accept, if the request has a text that must be held."""
-    is_text = data.draft or (data.HasField("replaces") and bool(data.text) and not data.clear)
-    if not is_text or data.remove_draft or not 0 < data.attempt <= open_attempt:
+    """Returns the time that an instructor can accept, if the request has an answer that must be held. A
+    client that names no revision would take the held submission for its finished attempt."""
+    is_given = bool(data.text or data.choices or data.number) and not data.clear
+    is_answer = data.draft or (data.HasField("replaces") and is_given)
+    if not is_answer or data.remove_draft or not 0 < data.attempt <= open_attempt:
         return None
     is_closed = dates.is_closed(times.answered_ms)
     if not (typed_ms := time_of_typing(assignment, data, context)):
@@ -62,9 +72,9 @@ def time_to_hold(
 def _timely_ms(
     assignment: Assignment, dates: DueDates, data: lms.NewQuizAnswer, context: ApplyContext
 ) -> int | None:
-    """When the text was sent, if that may have been before the close. Of a text that is sent again, the nodes
-    know only when its question was shown."""
-    if data.sent_again:
+    """When the answer was sent, if that may have been before the close. Of a text that is sent again, the
+    nodes know only when its question was shown."""
+    if data.sent_again and (data.draft or data.text):
         shown = question_at_close(assignment, context.author.username)
         is_for_it = shown and (shown.attempt, shown.question) == (data.attempt, data.question)
         return shown.shown_ms if shown and is_for_it else None
@@ -72,10 +82,12 @@ def _timely_ms(
     return made_ms if made_ms and not dates.is_closed(made_ms) else None
 
 
-def _before_change(data: lms.NewQuizAnswer, place: int, rows: list[QuizAnswer]) -> list[QuizAnswer]:
+def _before_change(
+    data: lms.NewQuizAnswer, place: int, given: str, rows: list[QuizAnswer]
+) -> list[QuizAnswer]:
     """What the held work keeps of the attempt. The stored rows stay as they are."""
     if not data.draft:
-        return [row for row in rows if row.question != place or (row.text == data.text and not row.is_draft)]
+        return [row for row in rows if row.question != place or (row.given == given and not row.is_draft)]
     for row in rows:
         row.is_draft = row.is_draft or row.question == place
     return rows
@@ -91,22 +103,23 @@ def _unseen_text(quiz: lms.NewQuiz, data: lms.NewQuizAnswer, place: int, rows: l
     return "" if is_included else text
 
 
-def _missed(dates: DueDates, time_ms: int) -> int:
-    """Counts the deadlines before this time. Held work has one version for each count."""
-    return dates.is_late(time_ms) + dates.is_closed(time_ms)
-
-
 def _work_so_far(
-    assignment: Assignment, data: lms.NewQuizAnswer, place: int, made_ms: int, context: ApplyContext
+    assignment: Assignment,
+    quiz: lms.NewQuiz,
+    data: lms.NewQuizAnswer,
+    place: int,
+    made_ms: int,
+    context: ApplyContext,
 ) -> tuple[list[QuizAnswer], list[Submission]]:
-    """Returns the newest answers of the attempt that make a text of this time no later, and the held
+    """Returns the newest answers of the attempt that make an answer of this time no later, and the held
     submissions that can be replaced. Raises LmsError ANSWER_FULL."""
     student = context.author.username
-    missed = partial(_missed, due_dates(assignment, student))
+    missed = partial(missed_deadlines, due_dates(assignment, student))
     own = (Submission.assignment == assignment.number) & (Submission.student == student)
     work = list(Submission.select().where(own).order_by(Submission.number))
     held = [each for each in work if each.is_held]
-    if len(held) >= QUIZ_DRAFTS_MAX:
+    without_text = sum(not (each.essay or each.short_text) for each in quiz.questions)
+    if len(held) >= QUIZ_DRAFTS_MAX + VERSIONS_MAX * without_text:
         raise lms_error("ANSWER_FULL", question=place + 1)
     since_then = [each for each in work if each.attempt >= data.attempt]
     earlier = max((each.number for each in work if 0 < each.attempt < data.attempt), default=0)
@@ -118,6 +131,12 @@ def _work_so_far(
     )
     # After an extension, the student may have given answers that the waiting work lacks.
     given = [row for row in answers.where(is_not_held()) if row.submission_id or not since_then]
+    if not since_then and all(row.submission_id for row in given):
+        # The close may have ended the attempt without counting it.
+        since_then = [
+            each for each in held if each.number > earlier and each.received_ms < each.submitted_ms
+        ][-1:]
+        given += [row for each in since_then for row in answers.where(QuizAnswer.submission == each.number)]
     last_ms = max((row.claimed_ms for row in given), default=0)
     complete = [each for each in waiting if each.sent_ms >= last_ms]
     timely = [each for each in complete if missed(each.sent_ms) <= missed(max(made_ms, last_ms))]
@@ -125,17 +144,36 @@ def _work_so_far(
     source = sources[-1].number if sources else None
     rows = [row for row in answers.order_by(QuizAnswer.number) if row.submission_id == source]
     outdated = {each.number for each in waiting if each not in complete}
-    texts = [row for row in waiting_texts(assignment, [student])[student] if row.submission_id in outdated]
-    return with_held_texts(rows, data.attempt, texts), complete if assignment.best_attempt else waiting
+    delayed = [
+        row for row in waiting_answers(assignment, [student])[student] if row.submission_id in outdated
+    ]
+    return with_held_answers(rows, data.attempt, delayed), complete if assignment.best_attempt else waiting
 
 
-def _replace(waiting: list[Submission], dates: DueDates, sent_ms: int) -> None:
-    """Work from the other side of a deadline can still be accepted."""
-    replaced = [each.number for each in waiting if _missed(dates, each.sent_ms) == _missed(dates, sent_ms)]
-    Submission.update(sent_ms=0).where(among(Submission.number, replaced)).execute()
+def _end_of_earlier_attempts(assignment: Assignment, student: str, attempt: int) -> int:
+    """Work from before this time would count as replaced by one of these attempts."""
+    own = (Submission.assignment == assignment.number) & (Submission.student == student)
+    earlier = Submission.select().where(own, Submission.attempt > 0, Submission.attempt < attempt)
+    return max((each.sent_ms or each.submitted_ms for each in earlier), default=0)
 
 
-def hold_text(
+def _choice_or_number(quiz: lms.NewQuiz, data: lms.NewQuizAnswer, place: int, version: int) -> str:
+    """Returns the answer as it is stored, or nothing for a text. Raises LmsError INVALID_FIELD."""
+    if data.draft or data.text:
+        return ""
+    fields = Fields()
+    answer = checked_answer(quiz, place, data, fields, version)
+    fields.done()
+    return answer
+
+
+def _is_repeated(row: QuizAnswer, answer: str, text: str, is_typed: bool) -> bool:
+    if answer:
+        return bool(row.held_for) and row.answer == answer
+    return is_typed and row.text.endswith(TYPED_NOTE + QUIZ_DRAFT_SEPARATOR + text)
+
+
+def hold_answer(
     assignment: Assignment,
     quiz: lms.NewQuiz,
     data: lms.NewQuizAnswer,
@@ -144,29 +182,35 @@ def hold_text(
     context: ApplyContext,
 ) -> int:
     """Returns the number of the held submission. It includes an earlier one that still waits. A version
-    from after a later deadline gets the text too. Raises LmsError QUESTION_ANSWERED, ANSWER_FULL."""
+    from after a later deadline gets the answer too. Raises LmsError QUESTION_ANSWERED, ANSWER_FULL."""
     student, is_typed = context.author.username, bool(time_of_typing(assignment, data, context))
-    rows, waiting = _work_so_far(assignment, data, place, made_ms, context)
+    answer = _choice_or_number(quiz, data, place, context.version)
+    made_ms = max(made_ms, _end_of_earlier_attempts(assignment, student, data.attempt))
+    rows, waiting = _work_so_far(assignment, quiz, data, place, made_ms, context)
     times = Times(max([made_ms, *(row.claimed_ms for row in rows)]), context.now_ms)
+    for row in rows:
+        if row.question == place and row.submission_id and _is_repeated(row, answer, data.text, is_typed):
+            QuizAnswer.update(revision=context.index).where(QuizAnswer.number == row.number).execute()
+            return row.submission_id
     notes = [AGAIN_NOTE] if data.sent_again else []
     if is_typed:
         notes = [_unseen_text(quiz, data, place, rows), TYPED_NOTE]
-        for row in rows:
-            is_repeated = row.text.endswith(TYPED_NOTE + QUIZ_DRAFT_SEPARATOR + data.text)
-            if is_repeated and row.question == place and row.submission_id:
-                QuizAnswer.update(revision=context.index).where(QuizAnswer.number == row.number).execute()
-                return row.submission_id
     if data.HasField("replaces") and (quiz.questions[place].essay or not quiz.practice):
-        rows = _before_change(data, place, rows)
+        rows = _before_change(data, place, answer or data.text, rows)
     require_unanswered(assignment, place, rows)
     text = UNDECIDED_NOTE if data.undecided_sha256 else data.text
-    if not is_typed:  # it is too late to shorten a field, so staff decide about one that is too long
+    if not (is_typed or answer):  # it is too late to shorten a field, so staff decide about a long one
         text = fitting_text(quiz, place, text, rows)
-    text = QUIZ_DRAFT_SEPARATOR.join(filter(None, [*notes, text]))
+    text = "" if answer else QUIZ_DRAFT_SEPARATOR.join(filter(None, [*notes, text]))
     if len(text) + sum(len(row.text) for row in rows) > QUIZ_HELD_CHARACTERS_MAX:
         raise lms_error("ANSWER_FULL", question=place + 1)
     new = QuizAnswer(
-        question=place, answer="", text=text, is_draft=True, revision=context.index, **times._asdict()
+        question=place,
+        answer=answer,
+        text=text,
+        is_draft=not answer,
+        revision=context.index,
+        **times._asdict(),
     )
     if not data.undecided_sha256 or any(row.held_for for row in rows if row.question == place):
         new.held_for = data.attempt
@@ -175,14 +219,18 @@ def hold_text(
     store_copies(assignment, student, [*rows, new])
     # A field is one text with one time, so no part of it can be marked as late.
     is_message = ~QuizAnswer.text.contains(TYPED_NOTE)
-    settle_drafts(assignment, quiz, is_new & is_message if is_typed else is_new, marks=False)
+    settle_drafts(assignment, quiz, is_new & is_message if is_typed or answer else is_new, marks=False)
     sheet = sheets_of(assignment, is_new, QuizAnswer.student)[student]
-    sheet = sheet._replace(times=with_disclosure(assignment, sheet.times, context))
+    sheet = sheet._replace(
+        times=with_disclosure(assignment, sheet.times, context), delayed=delayed_places([*rows, new])
+    )
     (number,) = hold(assignment, quiz, [sheet], context)
     QuizAnswer.update(submission=number).where(is_new).execute()
+    if all(each.is_declined or later_attempt(each) for each in waiting):
+        notify_staff(number, student, context)
     dates, sent_ms = due_dates(assignment, student), sheet.times.claimed_ms
-    _replace(waiting, dates, sent_ms)
-    missed = _missed(dates, max(made_ms, sent_ms))
-    if later := [each.sent_ms for each in waiting if _missed(dates, each.sent_ms) > missed]:
-        hold_text(assignment, quiz, data, place, min(later), context)
+    replace_versions(waiting, dates, sent_ms)
+    missed = missed_deadlines(dates, max(made_ms, sent_ms))
+    if later := [each.sent_ms for each in waiting if missed_deadlines(dates, each.sent_ms) > missed]:
+        hold_answer(assignment, quiz, data, place, min(later), context)
     return number

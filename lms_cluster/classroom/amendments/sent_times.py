@@ -1,4 +1,4 @@
-"""An instructor accepts the time at which a client says that work was sent."""
+"""An instructor accepts or turns down the time at which a client says that work was sent."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ from lms_cluster.classroom.deadlines.due_dates import due_dates
 from lms_cluster.classroom.grading.grades import existing_submission
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import INSTRUCTOR
+from lms_cluster.classroom.quizzes.quiz_grades import grade_accepted
 from lms_cluster.classroom.standing.late_days import load_late_days
 from lms_cluster.classroom.submissions.submissions import (
     attempt_count,
@@ -36,38 +37,60 @@ from storage.state.sets import among
     action="accept the time at which work was sent",
     label="the time at which work was sent is accepted",
     since=9,
+    new_fields={"NewSentTimeAcceptance.decline": 12},
 )
 def accept_sent_time(data: lms.NewSentTimeAcceptance, context: ApplyContext) -> lms.PostResponse:
     """Accepts the time for all members of the team, except those who have handed in again since."""
     named = existing_submission(data.submission_id)
     require_not_withdrawn(named.assignment)
     if named.is_held and not named.arrived_ms:
-        _require_acceptable_answers(named, context)
+        _require_acceptable_answers(named, context, declines=data.decline)
     team = [row for row in with_same_work(named) if row.sent_ms and not row.arrived_ms]
     days = load_late_days(named.assignment.past_term, [row.student_id for row in team])
     if named not in team or all(
         if_accepted(row, due_dates(row.assignment, row.student_id), days) is None for row in team
     ):
         raise lms_error("NOT_SENT_EARLIER", submission=data.submission_id)
+    if data.decline:
+        _decline(team, context)
+        return _response((named.number,), context)
     if (later := later_attempt(named, context.version)) is not None:
         newest = ids.SUBMISSION.id(later.number)
         raise lms_error("EARLIER_ATTEMPT", submission=data.submission_id, newest=newest)
     accepted = _accept([row for row in team if later_attempt(row, context.version) is None])
     for row in accepted:
+        if named.is_held:
+            grade_accepted(row, context)
         id_ = ids.SUBMISSION.id(row.number)
         context.notify(lms.EVENT_KIND_SENT_TIME_ACCEPTED, id_, Audience.PERSON, row.student_id)
     own = tuple(row.number for row in accepted if row.student_id == named.student_id)
+    return _response(own, context)
+
+
+def _decline(team: Sequence[Submission], context: ApplyContext) -> None:
+    context.detail = "turned down"
+    waiting = [row for row in team if not row.is_declined]
+    Submission.update(is_declined=True).where(
+        among(Submission.number, [row.number for row in waiting])
+    ).execute()
+    events = [(ids.SUBMISSION.id(row.number), row.student_id) for row in waiting]
+    context.notify_each(lms.EVENT_KIND_SENT_TIME_DECLINED, events)
+
+
+def _response(own: tuple[int, ...], context: ApplyContext) -> lms.PostResponse:
     (item,) = submissions_with_keys(Search(context.author, own=False, now_ms=context.now_ms, keys=own))
     return context.accepted(item)
 
 
-def _require_acceptable_answers(held: Submission, context: ApplyContext) -> None:
+def _require_acceptable_answers(held: Submission, context: ApplyContext, *, declines: bool) -> None:
     """Checks held work if it is an attempt at a quiz. Raises LmsError HELD_WORK_REPLACED, QUIZ_STILL_OPEN."""
     if not QuizAnswer.select().where(QuizAnswer.submission == held.number).exists():
         return
     id_, quiz = ids.SUBMISSION.id(held.number), held.assignment
     if not held.sent_ms:
         raise lms_error("HELD_WORK_REPLACED", submission=id_)
+    if declines:
+        return
     used, dates = attempt_count(quiz, held.student_id), due_dates(quiz, held.student_id)
     answers = QuizAnswer.select().where(
         QuizAnswer.assignment == quiz.number, QuizAnswer.student == held.student_id
@@ -81,7 +104,7 @@ def _accept(team: Sequence[Submission]) -> list[Submission]:
     """Returns the submissions that count."""
     accepted: list[Submission] = []
     for row in team:
-        row.arrived_ms = row.submitted_ms
+        row.arrived_ms, row.is_declined = row.submitted_ms, False
         if row.is_held:
             accepted.append(attempt_from_held(row, next(iter(accepted), None)))
         else:
