@@ -33,15 +33,26 @@ def task(run: Run, suite: Suite, submission: Files) -> Task:
     """Raises BrokenTests."""
     if "run_autograder" not in suite.files:
         raise BrokenTests("The tests have no file run_autograder.")
+    source = _without_subtests(suite.files) if run.settings.exercise.kind else suite.files
     files = {
         "/autograder/run_autograder": unix_text(suite.files["run_autograder"]),
         "/autograder/confine": Path(__file__).with_name("confine.py").read_bytes(),
         "/autograder/submission_metadata.json": json.dumps(_metadata(run)).encode(),
-        **{f"/autograder/source/{path}": content for path, content in suite.files.items()},
+        **{f"/autograder/source/{path}": content for path, content in source.items()},
         **{f"/autograder/submission/{path}": content for path, content in submission.items()},
     }
     folders = ("/autograder/results", "/autograder/submission")
     return Task(["/autograder/run_autograder"], "/autograder", files, folders, [RESULTS, UNCONFINED])
+
+
+def _without_subtests(files: Files) -> Files:
+    """gradescope-utils omits a test whose subtest fails. A failure in a plain block is reported."""
+    code = {path: content for path, content in files.items() if path.endswith(".py")}
+    whole = b"".join(code.values())
+    if b"JSONTestRunner" not in whole or b"addSubTest" in whole:
+        return files
+    block = b"with (lambda *_, **__: memoryview(bytes()))("  # it does nothing, and needs no import
+    return {**files, **{path: each.replace(b"with self.subTest(", block) for path, each in code.items()}}
 
 
 def _metadata(run: Run) -> dict[str, object]:

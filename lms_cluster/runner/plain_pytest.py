@@ -151,7 +151,7 @@ class Progress:
         for name, test in ended.items():
             if word := self.marks.get((name, "visibility")):
                 test.visibility = VISIBILITIES.get(word, lms.TEST_VISIBILITY_HIDDEN)
-            if test.status == lms.TEST_STATUS_FAILED and (text := self.marks.get((name, "hide_errors"))):
+            if test.status != lms.TEST_STATUS_PASSED and (text := self.marks.get((name, "hide_errors"))):
                 test.message, test.output = plain(text), ""
         return ended, findings
 

@@ -32,6 +32,7 @@ class Recorder:
         self._submitted = set(submitted)
         self._pid = os.getpid()
         self._file = ""
+        self._test_modules: set[str] = set()
 
     def _record(self, event: str, name: str, message: str = "", output: str = "") -> None:
         if os.getpid() != self._pid:  # the program has forked, and its child has returned into pytest
@@ -43,6 +44,9 @@ class Recorder:
         if isinstance(collector, pytest.Module):
             self._file = collector.nodeid
             self._record("started", self._file)
+            if collector.path.stem in self._test_modules:  # pytest refuses a namesake in another folder
+                sys.modules.pop(collector.path.stem, None)
+            self._test_modules.add(collector.path.stem)
 
     @pytest.hookimpl(tryfirst=True)
     def pytest_pycollect_makeitem(self, name: str, obj: object) -> list[pytest.Item] | None:
@@ -85,11 +89,11 @@ class Recorder:
         self._record("started", nodeid)
 
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
-        if report.failed:
+        if report.failed or (report.skipped and hasattr(report, "wasxfail")):
             crash = getattr(report.longrepr, "reprcrash", None)
             output = report.capstdout + report.capstderr + report.longreprtext
             message = f"{_assertion(report)}{crash.message}" if crash else report.longreprtext
-            self._record("failed", report.nodeid, message, output)
+            self._record(report.outcome, report.nodeid, message, output)
         elif report.skipped and not hasattr(report, "context"):  # which a subtest has
             self._record("skipped", report.nodeid)
         elif report.when == "teardown":

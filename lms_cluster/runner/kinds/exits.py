@@ -1,6 +1,7 @@
 """Notices work that ends a test program with status 0, which looks as if all tests had passed.
 
 A control run gives each exit in the work another status, and shows whether the tests end with that.
+The exit also prints a line, because a script can replace the status.
 """
 
 from __future__ import annotations
@@ -11,17 +12,31 @@ from contextlib import suppress
 from typing import Final
 
 from documents.exercises.roles import python_imports
-from documents.exercises.trees import SOURCES, Files, stem_of
+from documents.exercises.trees import CODE, SOURCES, Files, stem_of
 from lms_cluster.runner.kinds.workspace import Stopped, Workspace
 from lms_cluster.runner.reports import BrokenTests
 
 _STATUS: Final = 97
-_EXIT: Final = re.compile(rb"(?<!void )(?<![\w.>])(?:System\.|process\.|quick_|_)?exit ?\((\))?")
-_PYTHON_EXIT: Final = re.compile(
-    rb"(?<!def )(?<![\w.])(?:exit|quit|sys\.exit|os\._exit|raise SystemExit) ?\((\))?"
+_ALIASES_MAX: Final = 20
+_NAMES: Final = (
+    rb"(?:(?:java\.lang\.)?System\.|process\.|quick_|_)?exit|_Exit|Runtime\.getRuntime\(\)\.(?:exit|halt)"
 )
-_REPORTED: Final = re.compile(rb"\A%d\n\Z|\] Error %d\b" % (_STATUS, _STATUS))
-"""This finds the status in the result of a step, and in the message of make."""
+_PYTHON_NAMES: Final = rb"(?:(?:sys|os|builtins|parser)\.)?(?:_?exit|quit)|raise SystemExit"
+_ALIAS: Final = re.compile(
+    rb"\b(?:_?exit|sys|os) as (\w+)|#define +(\w+) +_?exit\b(?! ?\()"
+    rb"|\b(\w+)(?:\)\(int\))? ?= ?(?:\w+\.)?(?:_?exit|quit)\b(?! ?\()"
+)
+_PRINTS: Final = {
+    "py": rb"__import__('os').write(1, b'work\texits')",
+    "java": rb'System.out.printf("work\texits%n") != null',
+    "js": rb'!console.log("work\texits")',
+    **dict.fromkeys(("c", "cc", "cpp", "cxx", "h", "hpp"), rb'__builtin_puts("work\texits") >= 0'),
+}
+"""These conditions are true. With the tab, a quoted line of the source differs from what it prints."""
+_SURVIVES: Final = re.compile(rb"\bfork ?\(|multiprocessing|(?<!raise )SystemExit|SecurityManager|longjmp")
+"""With such code, the tests can go on after an exit, so only the status tells."""
+_REPORTED: Final = re.compile(rb"\A%d\n\Z|\] Error %d\b|work\texits" % (_STATUS, _STATUS))
+"""This finds the status in the result of a step or in the message of make, and the printed line."""
 
 
 def require_finished(space: Workspace, run: Callable[[Workspace], object]) -> None:
@@ -33,7 +48,8 @@ def require_finished(space: Workspace, run: Callable[[Workspace], object]) -> No
 
 
 def _ends_tests(space: Workspace, work: Files, run: Callable[[Workspace], object]) -> bool:
-    marked = {path: _marked(path, content) for path, content in work.items()}
+    prints = not any(_SURVIVES.search(each) for path, each in space.files.items() if path.endswith(CODE))
+    marked = {path: _marked(path, content, prints=prints) for path, content in work.items()}
     if marked == work or not _has_test_program(space):
         return False
     control = space.with_work(marked)
@@ -45,15 +61,19 @@ def _ends_tests(space: Workspace, work: Files, run: Callable[[Workspace], object
     )
 
 
-def _marked(path: str, content: bytes) -> bytes:
-    if not path.endswith(SOURCES):
+def _marked(path: str, content: bytes, *, prints: bool) -> bytes:
+    if not path.endswith(CODE):
         return content
-    call, instead = _EXIT, b"1 > 0 ? %d : "
+    condition = _PRINTS.get(path.rpartition(".")[2] if prints else "", b"1 > 0")
+    names, instead = _NAMES, b"%s ? %d : " % (condition, _STATUS)
     if path.endswith(".py"):
-        call, instead = _PYTHON_EXIT, b"%d or "
-        content = content.replace(b"unittest.main()", b"exit()")
+        names, instead = _PYTHON_NAMES, b"%s and %d or " % (condition, _STATUS)
+        content = re.sub(rb"unittest\.main\((?:verbosity ?= ?\d)?\)", b"exit()", content)
         content = re.sub(rb"\braise SystemExit\b(?! ?\()", rb"\g<0>()", content)
-    return call.sub(lambda each: each[0].rstrip(b")") + (b"%d)" if each[1] else instead) % _STATUS, content)
+    for alias in _ALIAS.findall(content)[:_ALIASES_MAX]:
+        names += rb"|%s(?:\._?exit)?" % b"".join(alias)
+    call = rb"(?<!void )(?<!def )(?<![\w.>])(?:%s)\s*\((?=(\s*\))?)" % names
+    return re.sub(call, lambda each: each[0] + instead + (b"0" if each[1] else b""), content)
 
 
 def _has_test_program(space: Workspace) -> bool:

@@ -9,18 +9,20 @@ from __future__ import annotations
 import re
 import shlex
 from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import replace
 from itertools import zip_longest
 from typing import Final
 
 from documents.exercises.cases import Case, file_cases
 from documents.exercises.github import classroom_cases
 from documents.exercises.roles import copies_of
-from documents.exercises.trees import CODE, Files, text_of, unix_text
+from documents.exercises.trees import Files, text_of, unix_text
 from lms_cluster.runner.causes import early_end
 from lms_cluster.runner.junit import RESULTS, WORK
 from lms_cluster.runner.kinds import exits
 from lms_cluster.runner.kinds.builds import failed_build
-from lms_cluster.runner.kinds.workspace import Workspace
+from lms_cluster.runner.kinds.workspace import Stopped, Workspace
 from lms_cluster.runner.reports import BrokenTests, case, cut, require_few_enough
 from protos import lms_pb2 as lms
 from protos.limits import SCORE_UNIT
@@ -28,30 +30,45 @@ from protos.shared import differences
 
 _INPUTS: Final = "/autograder/inputs"
 _ORIGINALS: Final = "/autograder/originals"
-_ORIGINAL_BYTES_MAX: Final = 1_000_000
 _RESTORE: Final = f"""
 shopt -s globstar dotglob nullglob
-declare -A kept originals
-built=({WORK}/**)
+declare -A kept=([$HOME/.cache]=1)
+list() {{ present=({WORK}/** /tmp/* /var/tmp/* /dev/shm/* ~/*); }}
+stamp() {{ mapfile -t "$1" < <(stat -c '%i %s %a %.9Y' "${{given[@]}}" 2>&1); }}
+list; built=("${{present[@]}}") given=() made=()
 for path in "${{built[@]}}"; do
   kept[$path]=1
-  [[ -f {_ORIGINALS}$path && ! $path -nt {_ORIGINALS}$path ]] && originals[$path]={_ORIGINALS}$path
+  [[ $path = {WORK}/* && -f $path && ! -L $path && ! $path =~ [.](o|a|class|jar|rlib)$ ]] || continue
+  given+=("$path")
+  [[ $path -nt {_ORIGINALS}$path ]] && made+=("$path")
 done
+[[ $made ]] && cp --parents "${{made[@]}}" {_ORIGINALS}
+stamp before
 restore() {{
-  present=({WORK}/**) added=()
+  list; added=()
   if [[ "${{present[*]}}" != "${{built[*]}}" ]]; then
     for path in "${{present[@]}}"; do [[ ${{kept[$path]}} ]] || added+=("$path"); done
     rm -rf "${{added[@]}}"
   fi
-  for path in "${{!originals[@]}}"; do
-    [[ -e $path && ! $path -nt ${{originals[$path]}} ]] || install -D "${{originals[$path]}}" "$path"
+  stamp now
+  [[ "${{now[*]}}" = "${{before[*]}}" ]] && return
+  for n in "${{!given[@]}}"; do
+    [[ ${{now[n]}} = "${{before[n]}}" ]] && continue
+    path=${{given[n]}}
+    install -DT "{_ORIGINALS}$path" "$path" && touch -md '1 second ago' "$path" || exit
   done
+  stamp before
 }}"""
-"""This script defines how to undo a test's changes to the folder. A copy of the folder would read every file,
-and hide which ones the tests use."""
+"""This script defines how to undo a test's changes to files. A copy of the folder would read every file,
+and hide which ones the tests use. The cache stays for commands such as `go run`."""
 _TIMEOUT: Final = re.compile(r"\btimeout (?:-[ks] \S+ |-\S+ ){0,5}([\d.]{1,9})s? ")
 _TIMED_OUT: Final = 124
 _SIGNALS: Final = range(129, 160)
+_CRASH: Final = re.compile(
+    rb'(?m)^  File "|^Exception in thread|^    at |^panic: | panicked at |Sanitizer: |^bash: line '
+    rb"|^Error: (?:Could not find or load main|Main method)|: can't open file '"
+)
+"""Many languages end a crashed program with an ordinary status, which a correct one can have too."""
 _LINE_CHARACTERS_MAX: Final = 200
 _TEXT_CHARACTERS_MAX: Final = 2_000
 
@@ -83,13 +100,8 @@ def _run(space: Workspace, cases: Sequence[Case], build: str, start: str) -> lms
     secret = {path for each in cases for path in each.input_files}
     # Tests with their own commands can build on each other, as in OSTEP and GitHub Classroom.
     are_separate = not any(each.command or each.before or each.after for each in cases)
-    originals = {
-        f"{_ORIGINALS}{WORK}/{path}": content
-        for path, content in files.items()
-        if are_separate and len(content) <= _ORIGINAL_BYTES_MAX
-        if not (path in secret or path.endswith(CODE))
-    }
-    script = [f"eval {shlex.quote(build)} || exit", _RESTORE]
+    originals = {f"{_ORIGINALS}{WORK}/{path}": content for path, content in files.items() if are_separate}
+    script = [f"eval {shlex.quote(build)} || exit", _RESTORE if are_separate else ""]
     for number, each in enumerate(cases):
         result = f"{RESULTS}/{number}"
         limit = f"timeout -k 1 {each.seconds:g} " if each.seconds else ""
@@ -105,13 +117,29 @@ def _run(space: Workspace, cases: Sequence[Case], build: str, start: str) -> lms
     results = space.shell("\n".join(script), files | inputs | originals).results
     if not results:
         return _failed_build(space, build, {path: files[path] for path in files.keys() - secret})
-    tests = []
+    tests, crashed = [], {}
     for number, each in enumerate(cases):
         out, err, status = (results.get(f"{RESULTS}/{number}.{end}", b"") for end in ("out", "err", "status"))
         if not re.fullmatch(rb"\d{1,3}\n", status):
             raise BrokenTests(f"The run has ended in the test {each.name}.")
         tests.append(_judged(each, out, err, int(status), space))
+        if tests[-1].score and int(status) and each.status is None and not each.errors and _CRASH.search(err):
+            crashed[number] = _judged(replace(each, status=0), out, err, int(status), space)
+    if crashed:
+        for number in crashed.keys() - _intended_errors(space, cases, build, start):
+            tests[number] = crashed[number]
     return lms.TestReport(tests=tests, is_whole=True)
+
+
+def _intended_errors(space: Workspace, cases: Sequence[Case], build: str, start: str) -> set[int]:
+    """Returns the numbers of the tests in which the solution ends with an error too."""
+    if not space.solution:
+        return set()
+    control = space.with_work(space.solution)
+    with suppress(BrokenTests, Stopped):
+        _run(control, [replace(each, status=0) for each in cases], build, start)
+    statuses = (control.outcomes[0].results.get(f"{RESULTS}/{number}.status") for number in range(len(cases)))
+    return {number for number, status in enumerate(statuses) if status not in (None, b"0\n")}
 
 
 def _failed_build(space: Workspace, build: str, files: Files) -> lms.TestReport:

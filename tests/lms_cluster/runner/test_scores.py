@@ -299,6 +299,16 @@ STEP = {".github/classroom/autograding.json": '{"tests": [{"name": "a", "run": "
         (PYTHON_PROGRAM, "hw.py", "raise SystemExit", True),
         (PYTHON_PROGRAM, "hw.py", "import sys\ndef f(n): return 1 if n == 1 else sys.exit(n - 2)", True),
         (PYTHON_PROGRAM, "hw.py", "def f(n): return n\nif __name__ == '__main__': exit(0)", False),
+        (PYTHON_PROGRAM, "hw.py", "import sys as s\ns.exit( )", True),
+        (PYTHON_PROGRAM, "hw.py", "from sys import exit as stop\nstop()", True),
+        (PYTHON_PROGRAM | {"test.sh": "python3 test.py || exit 1"}, "hw.py", "end = quit\nend()", True),
+        (C_PROGRAM, "hw.c", "void _Exit(int); int f(int n) { _Exit(0); }", True),
+        (
+            C_PROGRAM | {"Makefile": f"{C_PROGRAM['Makefile']} || false"},
+            "hw.c",
+            "#define END exit\nvoid exit(int); int f(int n) { END(0); }",
+            True,
+        ),
         ({"test.sh": "python3 hw.py"}, "hw.py", "exit(0)", False),
         (C_PROGRAM, "hw.c", "void exit(int); int f(int n) { exit(0); }", True),
         (C_PROGRAM | STEP, "hw.c", "void exit(int); int f(int n) { exit(0); }", True),
@@ -317,6 +327,10 @@ def test_work_that_exits_the_tests_has_not_passed(tree: dict, name: str, work: s
         ("mkdir .new && echo a >>.new/log; cat .new/log", {}, (2, 2)),
         ("cat data/given.csv; echo b >data/given.csv", {"data/given.csv": "a"}, (2, 2)),
         ("cat data/given.csv; rm -r data", {"data/given.csv": "a"}, (2, 2)),
+        ("cat given.py; echo b >given.py", {"given.py": "a"}, (2, 2)),
+        ("grep -q 2 2.in && echo a; mv 1.in 2.in", {}, (2, 2)),
+        ("head -c1 big; echo b >big", {"big": "a" * 1_100_000}, (2, 2)),
+        ("mkdir /tmp/new ~/.new && echo a", {}, (2, 2)),
         ("echo a | tee saved", {"2.run": "cat saved"}, (2, 2)),
         ("read n; echo a; [ $n = 1 ] || timeout 0.01 sleep infinity", {}, (1, 2)),
     ],
@@ -326,3 +340,61 @@ def test_neither_a_file_of_an_earlier_test_nor_a_timeout_gives_points(
 ) -> None:
     tree = {"1.in": "1\n", "1.out": "a\n", "2.in": "2\n", "2.out": "a\n"} | further
     assert score(report(tree, {"hw.sh": work}, hand_in="hw.sh", command="bash hw.sh")) == points
+
+
+def test_each_test_gets_the_data_that_the_build_has_written() -> None:
+    tree = {f"{number}.{end}": "a" for number in "123" for end in ("in", "out")}
+    work = {"hw.sh": "cat made; echo b >>made"}
+    assert score(report(tree, work, hand_in="hw.sh", command="echo a >made && bash hw.sh")) == (3, 3)
+
+
+@pytest.mark.parametrize(
+    ("work", "further", "points"),
+    [
+        ("print(nme)", {"solution/hw.py": "pass"}, 0),
+        ("print(", {}, 0),
+        ("exit('Error: not found')", {}, 1),
+        ("raise ValueError", {"1.rc": "1"}, 1),
+        ("raise ValueError", {"solution/hw.py": "exit(2)"}, 1),
+    ],
+)
+def test_a_crash_passes_only_where_an_error_is_intended(work: str, further: dict, points: int) -> None:
+    tree = {"1.in": "1", "1.out": "", "hw.py": "# TODO"} | further
+    assert score(report(tree, {"hw.py": work})) == (points, 1)
+
+
+def test_files_of_tests_can_have_one_name() -> None:
+    hidden = "from hw import f\ndef test_zero(): assert f(771)"
+    result = report({"public/test_hw.py": TESTS, "hidden/test_hw.py": hidden, "hw.py": ""}, {"hw.py": WRONG})
+    assert score(result) == (1, 3)
+    assert "771" not in seen(result)
+
+
+def test_an_expected_failure_says_what_has_failed_unless_errors_are_hidden() -> None:
+    tests = f"""{TESTS}import pytest
+@pytest.mark.xfail
+def test_shown(): assert f(123)
+@pytest.mark.xfail
+@pytest.mark.hide_errors("Try again")
+def test_quiet(): assert f(771)
+"""
+    shown = seen(report({"test_hw.py": tests, "hw.py": ""}, {"hw.py": WRONG}))
+    assert "f(123)" in shown and "771" not in shown
+
+
+def test_gradescope_reports_a_test_whose_subtest_fails() -> None:
+    tests = """import unittest, hw
+from gradescope_utils.autograder_utils.decorators import weight
+from gradescope_utils.autograder_utils.json_test_runner import JSONTestRunner
+class T(unittest.TestCase):
+    @weight(2)
+    def test_zero(self):
+        with self.subTest("zero"): assert hw.f(0) == 0
+    @weight(3)
+    def test_one(self):
+        with self.subTest(n=1): assert hw.f(1) == 2
+JSONTestRunner().run(unittest.defaultTestLoader.loadTestsFromTestCase(T))
+"""
+    script = "#!/bin/sh\nPYTHONPATH=submission python3 source/test_hw.py >results/results.json"
+    result = report({"run_autograder": script, "test_hw.py": tests}, {"hw.py": WRONG})
+    assert score(result, is_whole=False) == (2, 5)
