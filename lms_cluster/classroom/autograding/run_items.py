@@ -41,7 +41,7 @@ def find_test_runs(search: Search) -> list[lms.Item]:
     autograders = {each.assignment_id: each for each in tested}
     names = shown_names(row.submission.student_id for row in rows)
     published = published_among(row.submission_id for row in rows) if search.own else set()
-    is_over = cache(lambda number: is_over_for_class(autograders[number].assignment, search.now_ms))
+    is_over = cache(is_over_for_class)
     items = []
     for row in rows:
         submission, autograder = row.submission, autograders[row.submission.assignment_id]
@@ -60,11 +60,12 @@ def find_test_runs(search: Search) -> list[lms.Item]:
         if not search.own:
             _describe_for_staff(run, row, autograder)
         elif row.finished_ms:
+            is_published = row.submission_id in published
             shown = shown_report(
                 lms.TestReport.FromString(row.report),
                 autograder.settings,
-                is_over=partial(is_over, autograder.assignment_id),
-                is_published=row.submission_id in published,
+                is_over=partial(is_over, autograder.assignment, search.now_ms, is_published=is_published),
+                is_published=is_published,
             )
             run.report.CopyFrom(shown)
         if search.keys is None and run.HasField("report"):

@@ -27,7 +27,7 @@ def shown_report(
     is_published: bool = False,
 ) -> lms.TestReport:
     """Builds a new report, so that a later field is hidden until it is named here. `is_over` tells whether
-    the due date has passed for everybody."""
+    tests for after the due date are shown."""
 
     def is_shown(own: lms.TestVisibility.ValueType) -> bool:
         visibility = own or report.visibility or settings.visibility or lms.TEST_VISIBILITY_VISIBLE
@@ -54,10 +54,12 @@ def end_ms(dates: DueDates) -> int:
     return last_ms(dates.cutoff_ms or dates.due_ms) + SUBMISSION_DELAY_MAX_MS + 1
 
 
-def is_over_for_class(assignment: Assignment, now_ms: int) -> bool:
-    """Students talk to each other, so a test that one of them sees is known to those with an extension."""
-    dates = Extensions([assignment.number]).of_class(assignment)
-    return max(map(end_ms, dates)) <= opening_clock_ms(assignment, now_ms)
+def is_over_for_class(assignment: Assignment, now_ms: int, *, is_published: bool) -> bool:
+    """Students talk to each other, so a test that one of them sees is known to those with an extension.
+    Without a cut-off, late work never ends by itself, so the grade must be released too."""
+    dates = list(Extensions([assignment.number]).of_class(assignment))
+    has_end = is_published or all(each.cutoff_ms for each in dates)
+    return has_end and max(map(end_ms, dates)) <= opening_clock_ms(assignment, now_ms)
 
 
 def published_among(submissions: Iterable[int]) -> set[int]:

@@ -57,6 +57,16 @@ def test_each_test_appears_when_its_visibility_allows_it(course: Course) -> None
     assert seen(lab) == "012"
 
 
+def test_without_a_cutoff_the_due_date_shows_no_test_before_the_release(course: Course) -> None:
+    lab = Lab(course)
+    lab.set_tests()
+    lab.finish(lab.hand_in("ann").submission_id, report())
+    course.now_ms = lab.due_ms + DAY_MS
+    assert seen(lab) == "0"
+    course.release("A1")
+    assert seen(lab) == "012"
+
+
 def test_a_student_reads_the_same_whatever_the_hidden_tests_give(course: Course) -> None:
     lab = Lab(course)
     lab.set_tests(tried=False)
