@@ -851,7 +851,9 @@ class _TestVisibilityEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_TestVi
     TEST_VISIBILITY_UNSPECIFIED: _TestVisibility.ValueType  # 0
     TEST_VISIBILITY_VISIBLE: _TestVisibility.ValueType  # 1
     TEST_VISIBILITY_AFTER_DUE_DATE: _TestVisibility.ValueType  # 2
-    """When the last cut-off in the class has passed, extensions included. Without a cut-off, the last due date."""
+    """When the last cut-off in the class has passed, extensions included. Without a cut-off, when the last due
+    date has passed and the grade of the submission is released.
+    """
     TEST_VISIBILITY_AFTER_PUBLISHED: _TestVisibility.ValueType  # 3
     """When the grade of the submission is released."""
     TEST_VISIBILITY_HIDDEN: _TestVisibility.ValueType  # 4
@@ -862,7 +864,9 @@ class TestVisibility(_TestVisibility, metaclass=_TestVisibilityEnumTypeWrapper):
 TEST_VISIBILITY_UNSPECIFIED: TestVisibility.ValueType  # 0
 TEST_VISIBILITY_VISIBLE: TestVisibility.ValueType  # 1
 TEST_VISIBILITY_AFTER_DUE_DATE: TestVisibility.ValueType  # 2
-"""When the last cut-off in the class has passed, extensions included. Without a cut-off, the last due date."""
+"""When the last cut-off in the class has passed, extensions included. Without a cut-off, when the last due
+date has passed and the grade of the submission is released.
+"""
 TEST_VISIBILITY_AFTER_PUBLISHED: TestVisibility.ValueType  # 3
 """When the grade of the submission is released."""
 TEST_VISIBILITY_HIDDEN: TestVisibility.ValueType  # 4

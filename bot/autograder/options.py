@@ -39,7 +39,9 @@ from protos.limits import (
 NONE = "none"
 NONE_WORDS = words_in_all_languages(N_("none")) | {NONE, "-"}
 VISIBILITIES = {
-    TestVisibility.AFTER_DUE_DATE: N_("visible after the due date"),
+    TestVisibility.AFTER_DUE_DATE: N_(
+        "visible after the cut-off, or without one after the due date and the release"
+    ),
     TestVisibility.AFTER_PUBLISHED: N_("visible after the release"),
     TestVisibility.HIDDEN: N_("hidden"),
 }
