@@ -175,6 +175,8 @@ class _Formula:
         if _FUNCTION.fullmatch(name) or name in {"operatorname", "operatorname*"}:
             word = self._argument() if name.startswith("operatorname") else name
             return f" {word}" + " " * (not self._follows(r"[(_^]"))
+        if name == "ensuremath":
+            return self._term(self._next())
         if name in _FRACTIONS:
             return _Fraction(fraction(self._argument(), self._argument()))
         if name == "sqrt":

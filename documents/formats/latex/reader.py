@@ -87,6 +87,12 @@ class _Converter(LatexNodes2Text):  # type: ignore[misc]
         text = formula_as_text("".join(each.latex_verbatim() for each in node.nodelist))
         return text if getattr(node, "displaytype", "") == "inline" else f"\n{text}\n"
 
+    def group_node_to_text(self, node: Any) -> str:
+        """Only formulas have powers, so such a group belongs to a command of the author's that sets one."""
+        if any("^" in getattr(each, "chars", "") for each in node.nodelist):
+            return formula_as_text("".join(each.latex_verbatim() for each in node.nodelist))
+        return str(super().group_node_to_text(node))
+
 
 def read_latex(content: bytes) -> list[Section]:
     """Raises ExtractionError."""
