@@ -159,7 +159,8 @@ def hidden_cell(code: str, options: Mapping[str, str], tags: Iterable[str] = ())
     if _HIDDEN_TEST.match(code) or ("BEGIN TEST CONFIG" in code and _HIDDEN_SETTING.search(code)):
         return Part.TEST
     is_hidden = tags & _REMOVING_TAGS or any(map(_HIDES_CODE.match, switches)) or _IGNORED.match(code)
-    is_hidden = is_hidden or options.get("context") in {"setup", "output"}  # in webR and Shiny
+    if options.get("context") in {"setup", "output"}:  # in webR and Shiny
+        is_hidden = True
     shows_only_a_file = "child" in options or (is_hidden and "include_graphics(" in code)
     if shows_only_a_file and not _shows_output(options):
         return Part.CELL

@@ -96,7 +96,7 @@ async def make_links(chat: Chat, values: Values) -> Reply:
             receipt,
             _("A sign-in link for {username}", username=link.username),
             *shown.lines,
-            *([] if link.username == chat.username else [ENDS_ACCESS, *_ended_links(users.values())]),
+            *([] if link.username == chat.username else [str(ENDS_ACCESS), *_ended_links(users.values())]),
             buttons=[button(_("Create a new link"), "linkcode", link.username)],
             files=shown.qr_codes,
         )
