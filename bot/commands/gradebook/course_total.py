@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Sequence
+from dataclasses import replace
 
 from bot import arguments
 from bot.arguments.letter_scales import exact_percent
 from bot.arguments.titles import with_ids
 from bot.chat import Chat
 from bot.client import (
+    Assignment,
     CourseTotal,
     GradeGroup,
     GradeWeights,
@@ -21,7 +23,7 @@ from bot.client import (
 from bot.commands.gradebook import router
 from bot.core import phrases
 from bot.core.blocks import Badge, Facts, Listing, Row, Table, facts
-from bot.core.command import MAY_ASSIGN, PREPARED, BadValue, Card, Values
+from bot.core.command import MAY_ASSIGN, PREPARED, BadValue, Card, Present, Values
 from bot.core.errors import asking_again, unless_outdated
 from bot.core.i18n import N_, _, unless_zero, words_in_all_languages
 from bot.core.messages import Reply
@@ -187,20 +189,42 @@ async def preview_weights(chat: Chat, values: Values) -> Card | None:
     return Card(reply, change)
 
 
+async def _present(chat: Chat, values: Values) -> Present:
+    weights, assignments = await find_weights(chat), await chat.lms.assignments(counts=False)
+    groups = weights.groups if weights else ()
+    return Present({"groups": "\n".join(_as_typed(group, assignments) for group in groups)})
+
+
+def _as_typed(group: GradeGroup, assignments: Sequence[Assignment]) -> str:
+    """An assignment has its id if its title would be read as something else."""
+    quoted = {each.id: f'"{each.title}"' for each in assignments if each.id in group.assignment_ids}
+    names = {key: title for key, title in quoted.items() if with_ids(f": {title}", assignments) == f": {key}"}
+    weight = "+" * group.extra_credit + phrases.plain_points(_weight(group))
+    drop = f" drop {group.drop_lowest}" if group.drop_lowest else ""
+    return f"{group.name} {weight}{drop}: " + " ".join(names.get(key, key) for key in group.assignment_ids)
+
+
 @router.command(
     "weights",
     N_("define the course total, or show its definition"),
     EXAMPLE,
     MAY_ASSIGN,
-    arguments.text_arg(
-        "groups",
-        N_(
-            "Which groups of assignments, with weights that add up to 100? "
-            "A weight such as +3 is extra credit. “none” removes the course total."
+    replace(
+        arguments.text_arg(
+            "groups",
+            N_(
+                "Which groups of assignments, with weights that add up to 100? "
+                "A weight such as +3 is extra credit. “none” removes the course total."
+            ),
+            QUESTION_CHARACTERS_MAX,
+            required=False,
+            label=N_("Groups of assignments"),
         ),
-        QUESTION_CHARACTERS_MAX,
-        required=False,
+        hint=N_('A line for each, with its weight and its titles: Homework 40 drop 1: "Clocks" "Logs"'),
+        none_word="none",
     ),
+    present=_present,
+    label=N_("Weights"),
     confirm=preview_weights,
     confirms=N_("Asks for confirmation before it changes the definition."),
 )

@@ -101,16 +101,15 @@ async def _outstanding(chat: Chat, assignment: Assignment) -> Row | None:
 
 def _course(chat: Chat) -> Listing:
     """The lists that the bar has no room for. An assistant loses the buttons that need a permission."""
-    adding = {
-        "assignments": menu_button("newassignment"),
-        "materials": menu_button("upload"),
-        "announcements": button(_("Write an announcement"), "announce"),
-    }
-    rows = [
-        Row(menu_button(name).label, button=menu_button(name), actions=[add]) for name, add in adding.items()
-    ]
     people = menu_button("users") if Role.ADMINISTRATOR in chat.roles else button(_("Students"), "progress")
-    return Listing([*rows, Row(people.label, button=people, actions=[menu_button("invite")])], _("Course"))
+    rows = (
+        (menu_button("assignments"), menu_button("newassignment"), menu_button("newquiz")),
+        (menu_button("materials"), menu_button("upload"), menu_button("sync")),
+        (menu_button("announcements"), button(_("Write an announcement"), "announce")),
+        (people, menu_button("invite"), menu_button("teams")),
+        (menu_button("letters"), menu_button("weights"), menu_button("latedays")),
+    )
+    return Listing([Row(first.label, button=first, actions=others) for first, *others in rows], _("Course"))
 
 
 def _first_steps() -> Listing:

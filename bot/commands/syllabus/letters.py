@@ -3,16 +3,17 @@
 from __future__ import annotations
 
 from collections import Counter
+from dataclasses import replace
 
 from bot import arguments
-from bot.arguments.letter_scales import EXAMPLE, parse_scale, scale_lines
+from bot.arguments.letter_scales import EXAMPLE, parse_scale, scale_lines, scale_text
 from bot.chat import Chat
 from bot.client import ChangedRules, LetterScale, Receipt
 from bot.commands.gradebook.course_total import find_weights
 from bot.commands.routing import menu_button
 from bot.commands.syllabus import router
 from bot.core.blocks import facts
-from bot.core.command import STAFF, STUDENTS, BadValue, Values
+from bot.core.command import INSTRUCTORS, STAFF, STUDENTS, BadValue, Present, Values
 from bot.core.errors import asking_again
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, Reply, Role
@@ -34,21 +35,39 @@ async def preview(chat: Chat, values: Values) -> Reply | None:
     )
 
 
+async def _present(chat: Chat, values: Values) -> Present | None:
+    if not chat.roles & INSTRUCTORS:
+        return None
+    scale = (await chat.lms.course_rules()).letters
+    return Present({"scale": scale_text(scale), "round": "yes" if scale.rounded else ""})
+
+
 @router.command(
     "letters",
     N_("show or define the letter grades"),
     f"/letters {EXAMPLE}",
     STUDENTS | STAFF,
-    arguments.yes_no_option("round", N_("Round the total to a whole percent first? Type yes or no.")),
-    arguments.text_arg(
-        "scale",
-        N_(
-            "Each letter with the lowest total that gets it. "
-            "“standard” is A 93, A- 90 and so on; “none” removes them."
-        ),
-        QUESTION_CHARACTERS_MAX,
-        required=False,
+    arguments.switch(
+        "round",
+        N_("Round the total to a whole percent first? Type yes or no."),
+        N_("Round the total to a whole percent"),
     ),
+    replace(
+        arguments.text_arg(
+            "scale",
+            N_(
+                "Each letter with the lowest total that gets it. "
+                "“standard” is A 93, A- 90 and so on; “none” removes them."
+            ),
+            QUESTION_CHARACTERS_MAX,
+            required=False,
+            label=N_("Letters"),
+        ),
+        hint=N_("Each with the lowest total that gets it, such as: A 90; B 80; C 70; D 60; F 0"),
+        none_word="none",
+    ),
+    present=_present,
+    label=N_("Letter grades"),
     confirm=preview,
     confirms=N_("Asks for confirmation before it changes the definition."),
 )
