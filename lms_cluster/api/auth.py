@@ -157,6 +157,8 @@ class PasswordCheck:
         self._by_caller = LoginLimiter()
         self._by_address = LoginLimiter(wrong_max=WRONG_PER_ADDRESS_MAX)
         self._by_author = LoginLimiter(wrong_max=WRONG_PER_ADDRESS_MAX)
+        self._texts = Admission(HASHES_WAITING_MAX // 2, "NODE_BUSY")
+        """The questions of a lecture leave room for sign-ins."""
 
     async def matches(self, username: str, user: Credentials | None, password: str, caller: Caller) -> bool:
         """`user` is None for an unknown one. Raises LmsError LOCKED and TOO_MANY_LOGINS."""
@@ -176,7 +178,7 @@ class PasswordCheck:
 
         Whoever holds the session could test guesses, so a flood of texts is not compared. That locks no
         sign-in, and refuses no text."""
-        with suppress(LmsError):
+        with suppress(LmsError), self._texts.admitted():
             async with self._by_author.attempt(username) as attempt:
                 for spelling in {text, text[:1].lower() + text[1:]}:
                     if await self._passwords.verify(user, spelling):

@@ -117,3 +117,12 @@ async def test_questions_are_no_way_to_guess_a_password_and_lock_nobody_out() ->
             assert not await check.is_own("ada", ada, f"a guess {number}")
         assert not await check.is_own("ada", ada, "purple walrus")
         assert await check.matches("ada", ada, "purple walrus", Caller("here"))
+
+
+async def test_the_questions_of_a_lecture_leave_room_for_a_sign_in() -> None:
+    ada = Credentials(QUICK.hash("purple walrus"), False, frozenset())
+    with closing(Passwords(QUICK)) as passwords:
+        check = PasswordCheck(passwords)
+        questions = [check.is_own(f"student{number}", ada, "what is a quorum") for number in range(100)]
+        results = await asyncio.gather(*questions, check.matches("ada", ada, "purple walrus", Caller("here")))
+        assert results == [False] * 100 + [True]
