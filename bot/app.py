@@ -117,12 +117,10 @@ async def run_adapter(
     notifier = Notifier(classroom.client, adapter, store, classroom.shown_answers, classroom.calendar, engine)
     for chat, password in (passwords or {}).items():
         engine.passwords.add(chat, password)
-    with_history = erased if adapter.capabilities.has_history else None
-    approvals = Approvals(classroom.client, store, engine, classroom.ways, with_history)
+    approvals = Approvals(classroom.client, store, engine, classroom.ways)
     active: set[str] = set()
 
     async def handle(incoming: Incoming) -> None:
-        await _before_sign_in(with_history, store, incoming)
         await approvals.check(incoming.chat)
         if active_only:
             active.add(incoming.chat)
@@ -156,7 +154,7 @@ async def run_adapter(
             work += recover_drafts(store, engine), report_sign_outs(store, engine)
         work.append(keeper.run())
     background = [asyncio.ensure_future(each) for each in work]
-    running = asyncio.create_task(adapter.run(handle))
+    running = asyncio.create_task(adapter.run(erased.guard(handle, engine, adapter) if erased else handle))
     try:
         await asyncio.shield(running)
         if erased is not None:
@@ -171,17 +169,6 @@ async def run_adapter(
         await asyncio.wait({running})
         if keeper is not None:
             await keeper.save_briefly()
-
-
-async def _before_sign_in(erased: ErasedPeople | None, store: BotStore, incoming: Incoming) -> None:
-    """Catches up on erasures if the message may sign somebody in. Otherwise the new owner of a user name
-    could get the history of the erased one."""
-    if erased is None:
-        return
-    state = store.load(incoming.chat)
-    words = f"{state.dialog.command if state.dialog else ''} {incoming.text}".lower()
-    if state.session is None or "login" in words or "start" in words:
-        await erased.check_briefly()
 
 
 async def forget_erased(classroom: Classroom, store: BotStore, state: Path) -> ErasedPeople:

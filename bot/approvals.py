@@ -20,7 +20,6 @@ from bot.core.engine import Engine
 from bot.core.i18n import _
 from bot.core.messages import ChatGone, Reply
 from bot.core.sign_in_ways import PASSWORDS_AND_LINKS, SignInWays
-from bot.erased_people import ErasedPeople
 from bot.notifications import as_message
 from bot.store import BotStore, StoreFailed
 
@@ -31,19 +30,12 @@ POLL_SECONDS = 1.0
 
 class Approvals:
     def __init__(
-        self,
-        client: LmsClient,
-        store: BotStore,
-        engine: Engine,
-        ways: SignInWays = PASSWORDS_AND_LINKS,
-        erased: ErasedPeople | None = None,
+        self, client: LmsClient, store: BotStore, engine: Engine, ways: SignInWays = PASSWORDS_AND_LINKS
     ) -> None:
         self._ways = ways
         self._client = client
         self._store = store
         self._engine = engine
-        self._erased = erased
-        """Is checked before a sign-in, if that would give the chat the history of the user name."""
         self._concluding: set[str] = set()
 
     async def run(self, only: Container[str] | None = None) -> None:
@@ -84,11 +76,11 @@ class Approvals:
     async def _conclude(self, chat: str, token: str, status: JoinStatus) -> None:
         """After an error, the next round tries again."""
         try:
-            if self._erased:
-                await self._erased.check_briefly()
             async with self._engine.turn(chat):
                 if self._store.load(chat).join_token == token:
                     await self._end_waiting(chat, token, status)
+        except LmsError as error:
+            log.warning("the request to join of chat %s has to wait: %s", chat, error)
         except Exception:
             log.exception("the request to join of chat %s", chat)
         finally:
@@ -110,6 +102,7 @@ class Approvals:
             if status.state is JoinState.REJECTED:
                 await self._send(chat, as_message(Notice(_("Your request was not approved"), str(REJECTED))))
             if (granted := status.session) is not None:
+                await self._engine.before_sign_in()
                 user = granted.user
                 session = Session.of(user, token, granted.first_cursor)
                 # An open dialog can only be one to sign in or to join.

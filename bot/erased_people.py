@@ -2,7 +2,7 @@
 
 The nodes know only when the last erasure was, not whose. So after each one, the bot checks which of the users
 in its state still exist. That needs the session of an instructor or an administrator; without one, it forgets
-everybody who is not signed in.
+everybody who is not signed in, unless it has a proof of their account.
 """
 
 from __future__ import annotations
@@ -12,14 +12,17 @@ import logging
 import re
 import sqlite3
 from collections.abc import Callable, Iterable, Mapping, Set
-from contextlib import AbstractAsyncContextManager, nullcontext
+from contextlib import AbstractAsyncContextManager, nullcontext, suppress
 from dataclasses import replace
+from hashlib import sha256
 from pathlib import Path
 
 from bot.client import LmsClient, LmsError, User
+from bot.client.connection import exhausted
 from bot.core.chat_state import ChatState, Dialog
+from bot.core.engine import Engine
 from bot.core.errors import ignoring
-from bot.core.messages import Role
+from bot.core.messages import Adapter, Handler, Incoming, Role
 from bot.core.waiting import wait_at_most
 from bot.store import BotStore
 
@@ -46,6 +49,8 @@ class ErasedPeople:
         """Drops what this process has in memory and would store or send later."""
         self._known_ms = store.last_erasure_ms()
         """The last erasure that this process has handled. Another one may share the store."""
+        self._confirmed_ms = 0
+        """The last erasure that a sign-in has found."""
         self._client = client
         self._store = store
         self._history = history
@@ -60,9 +65,43 @@ class ErasedPeople:
     async def check_briefly(self) -> None:
         await wait_at_most(CHECK_SECONDS_MAX, self._check())
 
+    def guard(self, handle: Handler, engine: Engine, adapter: Adapter) -> Handler:
+        """Protects the engine's sign-ins and drafts, and returns the handler for the adapter."""
+        has_history = adapter.capabilities.has_history
+        if has_history:
+            engine.before_sign_in = self._require_forgotten
+
+        async def guarded(incoming: Incoming) -> None:
+            if has_history and self._store.load(incoming.chat).session is None:
+                await self.check_briefly()  # so that a sign-in need not be refused
+            await handle(incoming)
+            if engine.draft_copies is None:
+                await self.keep_proof(incoming.chat)
+
+        return guarded
+
+    async def _require_forgotten(self) -> None:
+        """Call it before a chat gets the history of a user name, which may have been an erased person's.
+        Raises LmsError until the bot has handled every erasure. It waits for no chat's turn."""
+        self._confirmed_ms = await self._client.confirmed_erasure_ms()
+        if self._confirmed_ms > self._known_ms:
+            raise exhausted(maybe_saved=False)
+
+    async def keep_proof(self, chat: str) -> None:
+        """Lets drafts without a copy in the cluster outlast the erasure of somebody else."""
+        state = self._store.load(chat)
+        if not (state.session and state.own_drafts) or state.username in state.account_proofs:
+            return
+        with suppress(LmsError, TimeoutError):
+            async with self.turn(chat), asyncio.timeout(CHECK_SECONDS_MAX):
+                if key := await self._client.as_user(state.token).storage_key():
+                    latest = self._store.load(chat)
+                    proofs = {**latest.account_proofs, state.username: sha256(key).hexdigest()}
+                    self._store.save(chat, replace(latest, account_proofs=proofs))
+
     async def _check(self) -> None:
         try:
-            erased_ms = await self._client.last_erasure_ms()
+            erased_ms = max(await self._client.last_erasure_ms(), self._confirmed_ms)
             async with self._forgetting:
                 if erased_ms > min(self._known_ms, self._store.last_erasure_ms()):
                     self.on_erasure()
@@ -82,6 +121,12 @@ class ErasedPeople:
             found = await staff.users_among(known, all_terms=True)
             existing += [user for user in found if not _is_new_owner(user, last_uses)]
         gone = known - {name for user in existing for name in (user.username, *user.former_usernames)}
+        owners = {
+            proof: name for store, chat in chats for name, proof in store.load(chat).account_proofs.items()
+        }
+        remaining = await self._client.remaining_accounts(list(owners))
+        # An erased account and the next one can have the same user name.
+        gone -= set(owners.values()) - {name for proof, name in owners.items() if proof not in remaining}
         # Otherwise this may be a student's own machine, with the export that they have made.
         if staff is not None:
             for path in self._store.downloads_of(gone):
@@ -126,7 +171,7 @@ def _is_group(store: BotStore, chat: str) -> bool:
 def _usernames(store: BotStore, chat: str) -> set[str]:
     """The user names of everybody who has used the chat."""
     state = store.load(chat)
-    owners = [state.username, *(each.username for each in state.dialogs)]
+    owners = [state.username, *state.account_proofs, *(each.username for each in state.dialogs)]
     return {*owners, *store.usernames_in(chat)} - {""}
 
 
@@ -166,6 +211,7 @@ def _forget_in(store: BotStore, chat: str, gone: Set[str]) -> None:
         waiting=kept(state.waiting),
         drafts=tuple(filter(kept, state.drafts)),
         repeatable=tuple(filter(kept, state.repeatable)),
+        account_proofs={name: proof for name, proof in state.account_proofs.items() if name not in gone},
     )
     if remaining != state:
         store.save(chat, remaining)

@@ -89,6 +89,9 @@ class KeptFiles:
         self._database.execute("DELETE FROM kept_file WHERE key = ?", (key,))
         (self._folder / key).unlink(missing_ok=True)
 
+    def expire(self, file: FileRef) -> None:
+        self._database.execute("UPDATE kept_file SET kept_at = 0 WHERE key = ?", (file.handle,))
+
     def kept_before(self, seconds: float) -> set[str]:
         """The keys of the files from before this time since the epoch."""
         query = "SELECT key FROM kept_file WHERE adapter = ? AND kept_at < ?"

@@ -152,6 +152,7 @@ WEIGHTS_ROUNDING_MAX: Final = 10
 
 CHATS_AT_ONCE: Final = 200
 """The records that one call saves or finds."""
+ACCOUNT_PROOFS_MAX: Final = 1_000
 CHAT_KEY_BYTES: Final = 32
 CURSORS_AHEAD_MAX: Final = 50
 DRAFTS_BYTES_MAX: Final = 200_000

@@ -9932,20 +9932,26 @@ class FindChatsRequest(_message.Message):
     KEY_FIELD_NUMBER: _builtins.int
     PAGE_TOKEN_FIELD_NUMBER: _builtins.int
     ENDED_IN_FIELD_NUMBER: _builtins.int
+    ACCOUNT_PROOFS_FIELD_NUMBER: _builtins.int
     key: _builtins.bytes
     page_token: _builtins.str
     ended_in: _builtins.str
     """Instead of a key: a service. Finds the caller's chats there whose sessions have ended."""
+    @_builtins.property
+    def account_proofs(self) -> _containers.RepeatedScalarFieldContainer[_builtins.bytes]:
+        """With a key: SHA-256 digests of storage keys. Only a session of an account can learn its digest, so this reveals no user names."""
+
     def __init__(
         self,
         *,
         key: _builtins.bytes = ...,
         page_token: _builtins.str = ...,
         ended_in: _builtins.str = ...,
+        account_proofs: _abc.Iterable[_builtins.bytes] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["ended_in", b"ended_in", "key", b"key", "page_token", b"page_token"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["account_proofs", b"account_proofs", "ended_in", b"ended_in", "key", b"key", "page_token", b"page_token"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -9987,22 +9993,34 @@ class FindChatsResponse(_message.Message):
 
     CHATS_FIELD_NUMBER: _builtins.int
     NEXT_PAGE_TOKEN_FIELD_NUMBER: _builtins.int
+    ACCOUNT_PROOFS_FIELD_NUMBER: _builtins.int
+    LAST_ERASURE_MS_FIELD_NUMBER: _builtins.int
     next_page_token: _builtins.str
+    last_erasure_ms: _builtins.int
+    """With a key: the time of the last erasure. Unlike a node's status, it is never outdated. Absent up to 0.5.0."""
     @_builtins.property
     def chats(self) -> _containers.RepeatedCompositeFieldContainer[Global___FoundChat]:
         """The oldest first."""
+
+    @_builtins.property
+    def account_proofs(self) -> _containers.RepeatedScalarFieldContainer[_builtins.bytes]:
+        """Those of the request whose accounts are not erased."""
 
     def __init__(
         self,
         *,
         chats: _abc.Iterable[Global___FoundChat] | None = ...,
         next_page_token: _builtins.str = ...,
+        account_proofs: _abc.Iterable[_builtins.bytes] | None = ...,
+        last_erasure_ms: _builtins.int | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_last_erasure_ms", b"_last_erasure_ms", "last_erasure_ms", b"last_erasure_ms"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["chats", b"chats", "next_page_token", b"next_page_token"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_last_erasure_ms", b"_last_erasure_ms", "account_proofs", b"account_proofs", "chats", b"chats", "last_erasure_ms", b"last_erasure_ms", "next_page_token", b"next_page_token"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    def WhichOneof(self, oneof_group: _Never) -> None: ...
+    _WhichOneofReturnType__last_erasure_ms: _TypeAlias = _typing.Literal["last_erasure_ms"]  # noqa: Y015
+    _WhichOneofArgType__last_erasure_ms: _TypeAlias = _typing.Literal["_last_erasure_ms", b"_last_erasure_ms"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__last_erasure_ms) -> _WhichOneofReturnType__last_erasure_ms | None: ...
 
 Global___FindChatsResponse: _TypeAlias = FindChatsResponse  # noqa: Y015
 

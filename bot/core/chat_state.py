@@ -242,6 +242,8 @@ class ChatState:
     past_term: int = 0
     """The number of the past term that the user chose to see; 0 for the current one."""
     past_term_name: str = ""
+    account_proofs: dict[str, str] = field(default_factory=dict)
+    """By user name: the digest with which the bot can ask whether the author of a draft was erased."""
     pages_read: dict[str, int] = field(default_factory=dict)
     """The page that the user last saw, by material."""
     hides_names: bool = False

@@ -310,6 +310,16 @@ class Conversation(Protocol[Client_co]):
         """The command's own reply already uses the new settings."""
         ...
 
+    @property
+    def before_sign_in(self) -> Callable[[], Awaitable[None]]:
+        """Await it before asking for a session, so that a refusal uses up no link. Raises LmsError."""
+        ...
+
+    @property
+    def expire_file(self) -> Callable[[FileRef], None]:
+        """Has the bot's copy of an upload deleted once no dialog needs it."""
+        ...
+
     async def fetch(self, file: FileRef) -> bytes: ...
 
     def name_question(self, arg: Arg) -> NameQuestion | None:

@@ -175,6 +175,8 @@ class ChatConversation:
         """Changes each reply for the chat."""
         self.history_of: Callable[[Sequence[str]], list[dict[str, object]]] = lambda usernames: []
         """ChatStore.history_of."""
+        self.before_sign_in: Callable[[], Awaitable[None]] = lambda: asyncio.sleep(0)
+        self.expire_file: Callable[[FileRef], None] = lambda file: None
         self.draft_copies: DraftCopies | None = None
         self.before_reply: Callable[[], Awaitable[str]] | None = None
         """Returns a line for the reply, or nothing."""

@@ -42,7 +42,7 @@ from bot.core.i18n import _
 from bot.core.known_passwords import KnownPasswords
 from bot.core.last_message import LastMessage, RecentValues, message_to_go_on_with
 from bot.core.lost_presses import ask_again
-from bot.core.messages import Adapter, ChatGone, Incoming, Reply
+from bot.core.messages import Adapter, ChatGone, FileRef, Incoming, Reply
 from bot.core.moves import of_visitor
 from bot.core.progress import show_progress, works_once
 from bot.core.richtext import plain
@@ -82,6 +82,9 @@ class Engine:
         self.save_in_cluster: Callable[[str, ChatState], Awaitable[bool]] | None = None
         """Called before a reply confirms a new session or setting. Returns False if it has failed."""
         self.draft_copies: DraftCopies | None = None
+        self.before_sign_in: Callable[[], Awaitable[None]] = partial(asyncio.sleep, 0)
+        """Raises LmsError while no chat may get a session."""
+        self.expire_file: Callable[[FileRef], None] = lambda file: None
         self.moved_at = 0.0
         """When this bot took over the chats of another one."""
         self._queues: dict[str, _Queue] = {}
@@ -140,6 +143,7 @@ class Engine:
             self._registry, self._adapter, incoming, before, partial(self._chats.save, chat), self.passwords
         )
         conversation.draft_copies = self.draft_copies
+        conversation.before_sign_in, conversation.expire_file = self.before_sign_in, self.expire_file
         conversation.history_of = self._chats.history_of
         on_reply = self._chats.on_reply(chat, incoming.reply_to) if incoming.reply_to else ""
         next_message = self._chats.on_reply(chat, NEXT_MESSAGE)

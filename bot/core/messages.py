@@ -150,7 +150,7 @@ class Incoming:
     typed_at: float = 0.0
     """The same time as the page gives it. It counts only if an instructor accepts it."""
     was_offline: bool = False
-    """The page says that it could not save this field at first."""
+    """The page says that it could not send this field or sign-out at first."""
     view: View | None = None
     """None in a chat with one screen, whose lines answer whatever is open."""
     chosen_prompt: str | None = None

@@ -17,6 +17,7 @@ from lms_cluster.classroom.chats.drafts import account_label, saved_drafts
 from lms_cluster.classroom.chats.leases import lease_changes, lease_state, stored_lease
 from lms_cluster.classroom.chats.records import changed_rows, chats_with_key, ended_chats
 from lms_cluster.classroom.operations import COMMANDS
+from lms_cluster.classroom.people.erased_users import last_erasure, remaining_usernames
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.rules_versions import BOT_NAME_VERSION
 from lms_cluster.errors import invalid_field
@@ -79,7 +80,19 @@ class Chats:
             return await self._reader.read(
                 lambda: ended_chats(principal_of(token_sha256).username, request.ended_in, after)
             )
-        return await self._reader.read(partial(chats_with_key, _key_sha256(request.key), after))
+
+        def read() -> lms.FindChatsResponse:
+            response = chats_with_key(_key_sha256(request.key), after)
+            response.last_erasure_ms = last_erasure().time_ms
+            if wanted := set(request.account_proofs):
+                proofs = (sha256(self._storage_key(each)).digest() for each in remaining_usernames())
+                response.account_proofs.extend(sorted(wanted.intersection(proofs)))
+            return response
+
+        return await self._reader.read(read)
+
+    def _storage_key(self, username: str) -> bytes:
+        return bytes.fromhex(self._secret.sign(f"storage of {account_label(username)}"))
 
     async def save_drafts(
         self, request: lms.SaveDraftsRequest, token_sha256: bytes, deadline: Deadline
@@ -103,7 +116,7 @@ class Chats:
 
         def read() -> lms.GetDraftsResponse:
             username = principal_of(token_sha256).username
-            key = bytes.fromhex(self._secret.sign(f"storage of {account_label(username)}"))
+            key = self._storage_key(username)
             return lms.GetDraftsResponse(drafts=saved_drafts(username), storage_key=key)
 
         return self._reader.read_now(read)

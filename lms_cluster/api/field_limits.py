@@ -40,7 +40,7 @@ _CODES = (
 )
 _OF_CHATS = (
     *("service", "ended_in", "key", "sealed", "ahead", "holder", "place", "language", "app_language"),
-    "bot_name",
+    *("bot_name", "account_proofs"),
     *("time_zone", "muted", "quiet_from", "quiet_until", "digest_at"),
 )
 _OF_EXERCISES = ("student_files", "solution_files", "hidden_files", "readable_files", "test_files", "folders")
@@ -130,6 +130,7 @@ COUNTS: Mapping[str, int] = {
     **dict.fromkeys(_LONG_LISTS, CLASS),
     **dict.fromkeys(("origins", "decisions"), limits.SYNC_RECORDS_AT_ONCE),
     **dict.fromkeys(_OF_EXERCISES, limits.STUDENT_FILES_MAX),
+    "account_proofs": limits.ACCOUNT_PROOFS_MAX,
     "ahead": limits.CURSORS_AHEAD_MAX,
     "embedded": limits.EMBEDDED_FILES_MAX,
     "environments": limits.ENVIRONMENTS_MAX,

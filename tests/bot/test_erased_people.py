@@ -124,3 +124,21 @@ async def test_students_of_past_terms_keep_their_drafts(
     await ErasedPeople(client, store, tmp_path / "history").check_briefly()
     assert store.load("linus") == with_draft("linus", "Signed out")
     assert not store.load(HER).drafts
+
+
+async def test_without_an_instructor_a_proof_keeps_the_drafts_of_all_but_the_erased(
+    client: LmsClient, store: BotStore, tmp_path: Path
+) -> None:
+    erased = ErasedPeople(client, store, tmp_path / "history")
+    her = Session((await client.login(HER, "correct horse")).token, HER, Role.STUDENT)
+    for chat, session, text in (("one", her, "zqxtext"), ("two", await signed_in(client, "edsger"), "Mine")):
+        store.save(chat, replace(with_draft(session.username, text), session=session))
+        await erased.keep_proof(chat)
+        store.save(chat, replace(store.load(chat), session=None))
+    await use_and_erase(client, store, tmp_path)
+    await client.as_user(await sign_in(client, "root")).add_user(
+        "add-again", HER, "New", "student", "a new horse"
+    )
+    await erased.check_briefly()
+    assert markers_below(tmp_path) == {"export.zip": {"zqxexport"}}
+    assert store.load("two").drafts == with_draft("edsger", "Mine").drafts

@@ -130,7 +130,7 @@ class WebAdapter:
     def attach(self, engine: Engine) -> None:
         self.engine = self.records.engine = engine
         self.drafts.attach(engine)
-        engine.on_reader = self._follow
+        engine.on_reader, engine.expire_file = self._follow, self.store.files.expire
         engine.on_handled, engine.on_event = self._note_handled, self._note_event
 
     def _note_event(self, chat: str, event: Event) -> None:

@@ -262,8 +262,7 @@ class ChatRoutes:
         sent_at = incoming.sent_at
         typed_at = sent_at - max(0, min(field_of(body, "waitedMs", 0), 1000 * sent_at)) / 1000
         entered_at = max(typed_at, self._unsaved_since(incoming.chat, sent_at) - FIELD_WAIT_SECONDS)
-        was_offline = field_of(body, "wasOffline", False)
-        return replace(incoming, entered_at=entered_at, typed_at=typed_at, was_offline=was_offline)
+        return replace(incoming, entered_at=entered_at, typed_at=typed_at)
 
     def _unsaved_since(self, chat: str, sent_at: float) -> float:
         """An outage that is over gives later answers no time."""
@@ -288,7 +287,11 @@ class ChatRoutes:
         if field_of(body, "secret", False) and not adapter.asked_secret(state):
             raise Refusal(409, _("I was no longer waiting for a password, so I ignored that."))
         incoming = Incoming(adapter.name, chat, body["id"], language=language_of(request), sent_at=sent_at)
-        incoming = replace(incoming, draws_blocks=field_of(body, "blocks", False))
+        incoming = replace(
+            incoming,
+            draws_blocks=field_of(body, "blocks", False),
+            was_offline=field_of(body, "wasOffline", False),
+        )
         if press := field_of(body, "press", ""):
             incoming = replace(incoming, press=press, pressed_on=_message_id(body, "pressedOn"))
             if view := _view_in(body):

@@ -110,6 +110,7 @@ class Records:
         content = seal.open(found.sealed) if found else None
         if found is None or content is None or not self._is_in_use(found, content.issued_at):
             return None
+        await self.engine.before_sign_in()
         chat = content.chat
         async with self.engine.turn(chat):
             if browser := self.browsers.find(cookie):  # another request was faster

@@ -187,6 +187,7 @@ async def start(chat: Chat, values: Values) -> Reply:
     label=N_("Sign in"),
 )
 async def login(chat: Chat, values: Values) -> Reply:
+    await chat.before_sign_in()
     session = await chat.client.login(values["username"], values["password"], chat.incoming.chat)
     return await signed_in(chat, session)
 
@@ -203,6 +204,7 @@ def _ways_in(chat: Chat) -> list[Button]:
 async def _sign_in_by_link(chat: Chat, code: str) -> Reply:
     """Signs in with a one-time link. The code is not stored, so that no button can repeat this."""
     try:
+        await chat.before_sign_in()
         session = await chat.client.login_by_link(code)
     except LmsError as error:
         if error.reason in _OPEN_LINK_AGAIN:
@@ -231,6 +233,7 @@ async def _sign_in_by_provider(chat: Chat, secret: str) -> Reply:
     """After an unknown outcome, the token to join stays, and the check of approvals finds its session."""
     client = chat.lms if chat.signed_in else chat.client
     try:
+        await chat.before_sign_in()
         done = await client.finish_provider_sign_in(
             secret, chat.incoming.provider_response, chat.begin_joining()
         )
@@ -379,6 +382,8 @@ def _has_other_way(chat: Chat, user: User) -> bool:
 
 async def _warn_without_password(chat: Chat, values: Values) -> Reply | None:
     """In a browser, one tap in the header signs out, and people do that as a matter of course."""
+    if chat.incoming.was_offline:
+        return None  # The next person at the computer would get the question, and the account.
     with suppress(LmsError, TimeoutError):
         async with asyncio.timeout(ACCOUNT_SECONDS):
             user = await chat.lms.account() if chat.has_history and chat.signed_in else None

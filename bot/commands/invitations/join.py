@@ -54,6 +54,7 @@ def _introduction(words: str) -> str:
     label=N_("Join with a code"),
 )
 async def join(chat: Chat, values: Values) -> Reply:
+    await chat.before_sign_in()
     code, who = values["code"], values["who"]
     try:
         status = await chat.client.ask_to_join(code, who, chat.begin_joining(), chat.incoming.chat)

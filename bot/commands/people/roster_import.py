@@ -83,9 +83,7 @@ async def _column_choices(chat: Chat, values: Values) -> list[Choice]:
 async def _unknown_column(chat: Chat, values: Values) -> UnknownColumn | None:
     if not values["file"]:
         return None
-    return await asyncio.to_thread(
-        find_unknown_column, await chat.fetch(values["file"][0]), values["columns"] or {}
-    )
+    return await asyncio.to_thread(find_unknown_column, await _content(chat, values), values["columns"] or {})
 
 
 async def preview_roster(chat: Chat, values: Values) -> Card:
@@ -170,8 +168,14 @@ async def import_roster(chat: Chat, values: Values) -> Reply:
     )
 
 
+async def _content(chat: Chat, values: Values) -> bytes:
+    """A school's export can contain passwords, so the bot does not keep it."""
+    chat.expire_file(values["file"][0])
+    return await chat.fetch(values["file"][0])
+
+
 async def _roster(chat: Chat, values: Values) -> Roster:
-    return await asyncio.to_thread(read_roster, await chat.fetch(values["file"][0]), values["columns"] or {})
+    return await asyncio.to_thread(read_roster, await _content(chat, values), values["columns"] or {})
 
 
 async def _with_roles(chat: Chat, roster: Roster, renames: Renames) -> Roster:

@@ -7,7 +7,8 @@ from typing import Final, NamedTuple
 from peewee import ModelSelect
 
 from storage.state.connection import CompiledStatement
-from storage.state.models.people import ErasedUser
+from storage.state.models.people import ErasedUser, User
+from storage.state.sets import values
 
 ERASED: Final = "[erased]"
 """Replaces an erased text or name."""
@@ -29,3 +30,7 @@ def last_erasure() -> LastErasure:
 
 def erased_usernames() -> ModelSelect[ErasedUser]:
     return ErasedUser.select(ErasedUser.user)
+
+
+def remaining_usernames() -> list[str]:
+    return values(User.select(User.username).where(User.username.not_in(erased_usernames())))

@@ -344,3 +344,54 @@ async def test_the_next_owner_of_an_erased_user_name_gets_no_history(room: Room)
     newcomer = await room.open()
     assert "Ada New" in text_of(await newcomer.sign_in("ada", "another long secret"))
     assert "trouble" not in str(newcomer.texts)
+
+
+async def test_nobody_signs_in_until_an_erasure_is_handled(room: Room, monkeypatch) -> None:
+    async def outdated(_client) -> int:
+        return 0
+
+    async def full_disk(*_arguments) -> None:
+        raise OSError
+
+    monkeypatch.setattr(LmsClient, "last_erasure_ms", outdated)
+    await room.restart(follows_erasures=True)
+    root, ada = await room.open("root"), await room.open("ada")
+    await ada.say("/ask instructor My private trouble")
+    await ada.say("/logout")
+    with monkeypatch.context() as failing:
+        failing.setattr(ErasedPeople, "_forget", full_disk)
+        await root.say("/erase ada")
+        await root.press("Erase")
+        room.classroom.seat("ada", "Ada New", "student", PASSWORD)
+        link = next(word for word in text_of(await root.say("/linkcode ada")).split() if "#start" in word)
+        newcomer = await room.open()
+        for line in ("/login ada", PASSWORD, "/cancel", link):
+            await newcomer.say(line)
+            assert newcomer.chat["user"] == ""
+    assert "Ada New" in text_of(await newcomer.say(link))
+    assert "trouble" not in str(newcomer.texts)
+
+
+async def test_a_draft_outlasts_the_erasure_of_somebody_else_without_staff(room: Room) -> None:
+    root, grace, ada = [await room.open(name) for name in ("root", "grace", "ada")]
+    await set_assignment(grace)
+    await ada.say("/submit Essay", files=[await ada.upload("essay.txt", b"My words")])
+    await root.say("/erase linus")
+    await root.press("Erase")
+    for page in (root, grace, ada):
+        await page.say("/logout")
+    await room.restart(follows_erasures=True)
+    ada = await room.open("ada")
+    await ada.shows("essay.txt")
+    assert "Handed in" in text_of(await ada.press("Hand in"))
+
+
+async def test_a_roster_is_kept_only_while_its_card_is_open(room: Room) -> None:
+    root = await room.open("root")
+    for label, reply in (("Cancel", "Cancelled"), ("Confirm", "Imported 1")):
+        roster = await root.upload("class.csv", f"username,name,password\nzoe,Zoe,{PASSWORD}".encode())
+        await root.say("/importusers", files=[roster])
+        await room.pass_days(0)
+        assert reply in text_of(await root.press(label))
+        await room.pass_days(0)
+        assert room.stored_markers() == set()

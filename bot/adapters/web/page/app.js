@@ -27,13 +27,13 @@ function App() {
   useStore(navigation);
   /** Where the messages are, if the overview is shown. */
   const layout = showsOverview() ? (isWide ? "beside" : "behind") : "";
-  const [next] = useStore(outbox).items;
+  const { items } = useStore(outbox);
   useLayoutEffect(() => {
     if (loaded && !isTouch() && document.activeElement === document.body) input()?.focus();
   }, [loaded]);
   if (!loaded) return html`<main class="placeholder"><${Connection} /></main>`;
-  // Earlier messages that are still waiting stay visible: closing the tab would lose them.
-  if (user && next?.status === "waiting" && isSignOut(next)) return html`<${SigningOut} />`;
+  if (user && items.some(isSignOut) && items.some(({ status }) => status === "waiting"))
+    return html`<${SigningOut} />`;
   if (showsDesk()) return html`<${LoadedDesk} />`;
   const covered = subject !== null && !isWide;
   const offersAccounts = accounts.length > 0 && !user && !secret && !messages.some(({ own }) => own);

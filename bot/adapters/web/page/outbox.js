@@ -44,6 +44,12 @@ export const editedCards = new Set();
 /** The forms of the open dialog that have unsent edits. A typed answer would go on without these. */
 export const editedForms = new Set();
 
+/**
+ * Each tells whether a sign-out would delete something that the user has written.
+ * @type {Set<() => boolean>}
+ */
+export const unsentChecks = new Set();
+
 let isSending = false;
 
 /** @param {string} text */
@@ -189,10 +195,17 @@ function add(fields) {
     return false;
   }
   const id = randomId();
+  /** @type {Item} */
+  const item = { ...EMPTY, id, status: chat.state.failure ? "waiting" : "sending", ...fields };
+  const isResumed = fields.status === "waiting";
+  if (isSignOut(item) && !isResumed && [...unsentChecks].some((check) => check())) {
+    if (!confirm(_("Signing out deletes the text and files that you have not sent. Sign out anyway?")))
+      return false;
+  }
   noteRequest(id);
   draft.set({ problem: "" });
   outbox.set({ actions: actions + 1 });
-  replaceItems([...items, { ...EMPTY, id, status: chat.state.failure ? "waiting" : "sending", ...fields }]);
+  replaceItems([...items, item]);
   wake();
   return true;
 }
@@ -272,7 +285,9 @@ async function deliver(item) {
       if (!(error instanceof RequestError)) throw error;
       const isBrief = error.retryAfter > 0 && error.retryAfter <= SILENT_WAIT_SECONDS_MAX;
       if (error.isOutage || isBrief) {
-        if (error.isOutage) update(item, { status: "waiting" });
+        if (error.isOutage)
+          for (const each of [item, ...outbox.state.items.filter(isSignOut)])
+            update(each, { status: "waiting" });
         await backOff(failures++, error);
         continue;
       }
@@ -298,8 +313,9 @@ function post(item, owner) {
   const uploads = files.map((file) => file.state.id);
   if (line)
     return exchange("api/messages", { body: { id, owner, line, pressedOn, files: uploads, blocks: true } });
+  const wasOffline = isSignOut(item) && item.status === "waiting" ? true : undefined;
   const content = press
     ? { press, pressedOn, view }
     : { text, files: uploads, replyTo: replyTo?.id, seen, view, secret };
-  return exchange("api/messages", { body: { id, owner, ...content, blocks: true } });
+  return exchange("api/messages", { body: { id, owner, ...content, wasOffline, blocks: true } });
 }

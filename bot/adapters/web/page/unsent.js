@@ -3,12 +3,12 @@
 
 import { randomId } from "./api.js";
 import { chat } from "./chat.js";
-import { deleteCopies, leftCopies, saveCopy, setAside, TAB } from "./closed_tabs.js";
+import { copies, deleteCopies, leftCopies, saveCopy, setAside, TAB } from "./closed_tabs.js";
 import { keepTyped, typed, typedAt } from "./desk/typed.js";
 import { discardDraft, draft, EMPTY, isEmpty } from "./draft.js";
 import { decryptJson } from "./encryption.js";
 import { asMessage, discardFilled, filled, formsIn, keepFilled } from "./filled.js";
-import { isSignOut, mayHoldCredentials, outbox, replaceItems } from "./outbox.js";
+import { isSignOut, mayHoldCredentials, outbox, replaceItems, unsentChecks } from "./outbox.js";
 import { isUnderWay, replaceSaves, resumeSaves, saves, takeOrphans } from "./saves.js";
 import { _ } from "./texts.js";
 import { Upload } from "./uploads.js";
@@ -37,7 +37,28 @@ let reloaded = "";
  */
 let interrupted = null;
 
+/** Whether this tab or another one has something of the user that the server lacks. */
+function hasUnsentWork() {
+  const { text, files } = draft.state;
+  const isOnlyCommand = (/** @type {string} */ line) =>
+    /^\s*\/\w*\s*$/.test(line) || mayHoldCredentials(line);
+  const contents = [
+    { ...EMPTY, files, text: isOnlyCommand(text) ? "" : text },
+    ...outbox.state.items.filter(
+      (item) => item.files.length > 0 || !(item.hidden || isOnlyCommand(item.text)),
+    ),
+    ...filled.state.forms.filter(({ isSent }) => !isSent).map((form) => asMessage(form)),
+  ];
+  return (
+    !contents.every(isEmpty) ||
+    typed.state.entries.length > 0 ||
+    saves.state.items.some(isUnderWay) ||
+    copies().some(({ name, owner }) => name !== TAB && owner === chat.state.owner)
+  );
+}
+
 export function keepUnsent() {
+  unsentChecks.add(hasUnsentWork);
   chat.subscribe(noteGoneForms);
   chat.subscribe((before) => {
     const { loaded, user, owner, secret, storageKey } = chat.state;

@@ -29,6 +29,13 @@ async def kept_by(tab: Tab) -> str:
     )
 
 
+async def refuse_sign_out(tab: Tab) -> None:
+    tab.page.once("dialog", lambda question: question.dismiss())
+    async with tab.page.expect_event("dialog") as asked:
+        await tab.page.locator(".header").get_by_role("button", name="Sign out").click()
+    assert "not sent" in (await asked.value).message
+
+
 async def test_what_is_typed_around_a_sign_in_goes_to_its_place_and_a_sign_out_leaves_nothing(site) -> None:
     ada = await site.open()
     page, password = ada.page, PEOPLE["ada"].password
@@ -46,6 +53,8 @@ async def test_what_is_typed_around_a_sign_in_goes_to_its_place_and_a_sign_out_l
     await expect(ada.box).to_have_value("A private thought")
     assert "horse" not in await kept_by(ada)
 
+    await refuse_sign_out(ada)
+    await expect(ada.box).to_have_value("A private thought")
     await ada.attach("private.txt", b"private")
     await ada.say("A private thought", "private")
     await ada.own().get_by_role("button", name="Open private.txt").click()
@@ -62,6 +71,8 @@ async def test_what_is_typed_around_a_sign_in_goes_to_its_place_and_a_sign_out_l
     await other.page.wait_for_function("() => JSON.stringify({...localStorage}).includes('encrypted')")
     assert "private" not in await other.page.evaluate("JSON.stringify({...sessionStorage, ...localStorage})")
 
+    await refuse_sign_out(ada)
+    page.once("dialog", lambda question: question.accept())
     await page.locator(".header").get_by_role("button", name="Sign out").click()
     for tab in (ada, other):
         await expect(tab.page.locator(".titles")).to_contain_text("Not signed in")
@@ -74,11 +85,19 @@ async def test_what_is_typed_around_a_sign_in_goes_to_its_place_and_a_sign_out_l
 
 
 async def test_the_next_tab_completes_a_sign_out_that_had_no_connection(site) -> None:
-    ada = await site.open("ada", **PHONE)
+    """Without a password, a sign-out would ask first."""
+    root = site.client.as_user((await site.client.login("root", PEOPLE["root"].password)).token)
+    code = (await root.reset_password("reset-of-ada", "ada")).item.code
+    ada = await site.open(**PHONE)
+    await ada.shows("Welcome")
+    await ada.say(f"/start {code}", "no password yet")
     ada.failures_allowed, context = "ERR_", ada.page.context
     await ada.say("/whoami", "Download my data")
     await expect(ada.page.locator(".working")).to_have_count(0)
     await site.stop()  # with `set_offline`, a tab could still send while it closes
+    await ada.send("A message that waits")
+    await refuse_sign_out(ada)
+    ada.page.once("dialog", lambda question: question.accept())
     await ada.page.locator(".header").get_by_role("button", name="Sign out").click()
     await expect(ada.page.get_by_role("heading")).to_have_text(["Signing out…"])
     await ada.screenshot("signing-out")
@@ -334,6 +353,7 @@ async def test_old_messages_of_closed_tabs_wait_for_the_user_and_a_sign_out_dele
     await expect(tab.box).to_have_value(re.compile(r"^\w+ private thought$"))
     await tab.screenshot("closed-tabs")
     await tab.page.close()
+    idle.page.once("dialog", lambda question: question.accept())
     await idle.page.locator(".header").get_by_role("button", name="Sign out").click()
     await expect(idle.page.locator(".titles")).to_contain_text("Not signed in")
     await until_stored_files(idle, 0)
