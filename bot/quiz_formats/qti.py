@@ -126,7 +126,7 @@ def _key_of_response(item: Element, kind: str, *, is_opinion: bool) -> QuizQuest
         raise other_kind(kind.replace("_", " ") or "QTI")
     if responses[0].get("rcardinality") == "Ordered":
         raise other_kind("ordering")
-    choose_all = responses[0].get("rcardinality") == "Multiple"
+    choose_all = kind == "multiple_answers" or responses[0].get("rcardinality") == "Multiple"
     conditions = _rewarded(item, choose_all=choose_all)
     values = [
         (equal.text or "").strip()

@@ -482,3 +482,10 @@ def test_a_survey_of_canvas_has_no_right_answers() -> None:
 def test_a_box_a_gap_and_code_are_no_feedback() -> None:
     text = b"1. Who?\n+ [x] a\n+ [ ] b\n\nWho?\n[x] a\n[ ] b\n\n... leads?\n```\n1. a\n+ b\n```\n= a server"
     assert len(read_quiz_file("quiz.txt", text).questions) == 3
+
+
+def test_the_kind_of_a_question_in_qti_is_enough_to_require_all_right_choices() -> None:
+    kind = "<fieldlabel>question_type</fieldlabel><fieldentry>multiple_answers_question</fieldentry>"
+    question = item(ALL, "<varequal>c0</varequal><varequal>c2</varequal>", "")
+    question = question.replace("<presentation", f"<qtimetadatafield>{kind}</qtimetadatafield><presentation")
+    assert qti(question).questions[0].choose_all
