@@ -231,10 +231,29 @@ async def _for_question(chat: Chat, assignment: Assignment, quiz: Quiz, values: 
         return await _continue(chat, assignment, quiz, again=asked[1] == quiz.attempt)
     if values["ask"] or values.get(PREPARED) == text_answers.SAVE:
         return await _plain_message(chat, assignment, quiz, values)
+    if values["replaces"] and _would_make_late(chat, assignment, quiz, asked, values["answer"]):
+        save = chat.choices({text_answers.SAVE: _("Save, and make the quiz late")}, {})
+        return card(
+            _("Not saved yet"),
+            _("A change after the due date makes the whole quiz late."),
+            buttons=[*save, review.review_button(assignment, quiz)],
+        )
     takes_text = any(each.takes_text for each in quiz.questions[asked[0] : asked[0] + 1])
     # What looks like a password can be the right answer, so the student must be able to correct the text.
     store = _keep_text if takes_text and _was_masked(chat, values["answer"]) else _answer
     return await store(chat, assignment, quiz, asked, values["answer"], values["replaces"])
+
+
+def _would_make_late(
+    chat: Chat, assignment: Assignment, quiz: Quiz, asked: Sequence[int], words: str
+) -> bool:
+    """An answer that was sent in time must not wait for a button. Raises BadValue if the words are none."""
+    is_delayed = 0 < (chat.incoming.sent_at or 0) < assignment.late_from.timestamp()
+    if is_delayed or quiz.finished or not (assignment.past_due and assignment.can_hand_in):
+        return False
+    for question in quiz.questions[asked[0] : asked[0] + 1]:
+        _parsed(question, words)
+    return text_answers.is_in_time(quiz)
 
 
 async def _take_step(chat: Chat, assignment: Assignment, quiz: Quiz, values: Values) -> Reply:
@@ -573,11 +592,9 @@ async def _continue(
         return _offer(chat, assignment, quiz)
     answered = {each.question for each in quiz.answers}
     unanswered = [place for place in range(len(quiz.questions)) if place not in answered]
-    if assignment.past_due and text_answers.is_in_time(quiz):
+    if assignment.past_due and text_answers.is_in_time(quiz) and not _shows_page(chat, quiz):
         remarks = [*remarks, _("The due date has passed. A further answer makes the whole quiz late.")]
     if _shows_page(chat, quiz):
-        if not assignment.past_due and (assignment.closes or assignment.due) > assignment.due:
-            remarks = [*remarks, _("A change after the due date makes the whole quiz late.")]
         for place in [each for each in unanswered if quiz.questions[each].essay][:1]:
             await undecided_texts.note_shown(chat, assignment, quiz, place)
         return quiz_page.page_card(

@@ -87,6 +87,7 @@ class Answer:
     tone: Tone | None = None
     solution: Sequence[int] = ()
     """The places of the right choices."""
+    is_late: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -189,7 +190,7 @@ def _answers(quiz: Quiz) -> list[Answer]:
     found = [Answer()] * len(quiz.questions)
     revisions = quiz.revisions
     for place, answer in () if quiz.finished else present_answers(quiz).items():
-        stored = Answer(_words_of(answer), revisions[place])
+        stored = Answer(_words_of(answer), revisions[place], is_late=answer.late)
         is_final = quiz.is_final(place) and answer in quiz.answers
         found[place] = _with_feedback(stored, quiz, answer) if is_final else stored
     return found

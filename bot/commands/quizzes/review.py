@@ -28,6 +28,10 @@ def _step_button(label: str, assignment: Assignment, quiz: Quiz, place: int, ste
     return Button(label, f"{answer_call(assignment, place, quiz.attempt)}:step={step}")
 
 
+def review_button(assignment: Assignment, quiz: Quiz, place: int = 0) -> Button:
+    return _step_button(_("Review"), assignment, quiz, place, REVIEW)
+
+
 def is_last_answer(quiz: Quiz) -> bool:
     """Whether the answer to the next question hands the quiz in."""
     return not quiz.kept_open and len(quiz.answers) + 1 == len(quiz.questions)
@@ -48,7 +52,7 @@ def ways_from(
         step = f"{CLEAR}:replaces={quiz.revisions[place]}"
         others.append(_step_button(_("Clear"), assignment, quiz, place, step))
     if quiz.answers or is_chosen or is_last_answer(quiz):
-        others.append(_step_button(_("Review"), assignment, quiz, place, REVIEW))
+        others.append(review_button(assignment, quiz, place))
     return tuple(filter(None, (tuple(moves), tuple(others))))
 
 

@@ -26,6 +26,7 @@ import { loadStyles } from "./viewer/styles.js";
  * @property {"good" | "warning" | "bad" | null} [tone]
  * @property {number[]} [solution]
  * @property {string} [note]
+ * @property {boolean} [isLate]
  *
  * @typedef {object} Quiz
  * @property {string} quiz
@@ -122,13 +123,15 @@ function useStored(block, message) {
   }, []);
   // A new message may tell of an extension.
   const newest = useStore(chat).messages.at(-1)?.id;
+  const passed = usePassed(deadlines);
+  const isPastDue = passed === 1;
   useEffect(() => {
-    if (isClosed) read();
-  }, [newest]);
+    if (isClosed || isPastDue) read();
+  }, [newest, isPastDue]);
   useEffect(() => {
     if (!ended && !isLoading) saveKeptTexts(block, answers);
   }, [ended, isLoading]);
-  return { answers, ended, isClosed, deadlines, isLoading };
+  return { answers, ended, isClosed, deadlines, passed, isLoading };
 }
 
 /**
@@ -149,21 +152,30 @@ function saveKeptTexts(block, answers) {
 }
 
 /**
- * Without a connection, the page cannot know of an extension. So it warns, and locks nothing.
- * @param {{deadlines: number[], isOffline: boolean}} props
+ * One late change makes all answers late, so the fields wait for the student's consent.
+ * @param {Entry[]} entries
+ * @param {number} passedMs the due date if it has passed and late answers count, or 0
+ * @returns the question, while it is open
  */
-function PassedDeadline({ deadlines, isOffline }) {
-  const warning = [
-    "",
-    _("The due date has passed, unless you were given more time. A change now makes your quiz late."),
-    _("The quiz has closed, unless you were given more time. What you typed before is kept separately."),
-  ][usePassed(deadlines)];
-  return isOffline && warning && html`<p class="quiz-deadline" role="alert">${warning}</p>`;
+function useLateQuestion(entries, passedMs) {
+  const [agreedMs, setAgreed] = useState(0);
+  const isInTime = entries.some(({ words }) => words) && !entries.some(({ answer }) => answer.isLate);
+  useLayoutEffect(() => {
+    if (passedMs && !isInTime) setAgreed(passedMs);
+  }, [passedMs, isInTime]);
+  if (!passedMs || passedMs === agreedMs || !isInTime) return null;
+  return html`
+    <div class="quiz-deadline" role="alert">
+      ${_("The due date has passed, unless you were given more time. A change now makes your quiz late.")}
+      <div class="buttons">
+        <button type="button" class="button" onClick=${() => setAgreed(passedMs)}>${_("Change my answers anyway")}</button>
+      </div>
+    </div>`;
 }
 
 /** @param {{block: Quiz, controls: Controls}} props */
 function Attempt({ block, controls }) {
-  const { answers, ended, isClosed, deadlines, isLoading } = useStored(block, controls.id);
+  const { answers, ended, isClosed, deadlines, passed, isLoading } = useStored(block, controls.id);
   useStore(saves);
   const isHandingIn = useStore(outbox).items.some((item) => item.line && item.pressedOn === controls.id);
   const entries = block.questions.map((question, at) => {
@@ -174,7 +186,8 @@ function Attempt({ block, controls }) {
   });
   // What is not saved can always be copied.
   const shown = ended || isLoading ? entries.filter(({ save }) => save) : entries;
-  const isLocked = Boolean(ended) || isLoading || isHandingIn;
+  const lateQuestion = useLateQuestion(entries, passed === 1 && !ended && !isLoading ? deadlines[0] : 0);
+  const isLocked = Boolean(ended || lateQuestion) || isLoading || isHandingIn;
   const intro = block.questions.some(({ isFinal }) => isFinal)
     ? _("Check each answer to see the right one. After that you cannot change it.")
     : _(
@@ -184,10 +197,15 @@ function Attempt({ block, controls }) {
   const loading = reason
     ? _("{reason} I keep trying, and then send what is not saved yet.", { reason })
     : _("Loading…");
+  // Without a connection, the page cannot know of an extension. So the close locks nothing.
+  const mayBeClosed = passed === 2 && !ended && Boolean(reason || chat.state.failure);
+  const closed = _(
+    "The quiz has closed, unless you were given more time. What you typed before is kept separately.",
+  );
   return html`
     <div class="quiz">
       ${!ended && html`<p class="field-hint" key=${isLoading}>${isLoading ? loading : intro}</p>`}
-      <${PassedDeadline} deadlines=${deadlines} isOffline=${!ended && Boolean(reason || chat.state.failure)} />
+      ${mayBeClosed ? html`<p class="quiz-deadline" role="alert">${closed}</p>` : lateQuestion}
       ${shown.map(
         (entry) =>
           html`<${Field} key=${entry.id} entry=${entry} isLocked=${isLocked} deadlines=${deadlines} message=${controls.id} />`,
@@ -336,7 +354,7 @@ function HandIn({ entries, controls, isUnderWay }) {
         <span key=${answered}>${_("{number} of {count} answered", { number: answered, count: entries.length })}</span>
       </div>`;
   }
-  const unsaved = entries.filter(({ save }) => save && (save.reason || save.status === "held"));
+  const unsaved = entries.filter(({ save }) => save && (save.reason || outage() || save.status === "held"));
   const isSaving = entries.some(({ save }) => save);
   const isOff = isSaving || isUnderWay || answered === 0;
   function handIn() {

@@ -123,6 +123,10 @@ async def test_texts_of_a_tab_that_was_closed_offline_are_held(site) -> None:
     ada = await begun(site)
     await ada.page.context.set_offline(True)
     await answer_all(ada)
+    await ada.button("Hand in").click()
+    await expect(ada.page.locator(".quiz-numbers", has_text="Not saved").get_by_role("button")).to_have_count(
+        5
+    )
     await close(site, ada)
     await ada.page.close()
     await ada.page.context.set_offline(False)
@@ -239,7 +243,7 @@ class Outage:
         await page.route(f"{self.ada.url}api/**", lambda route: route.abort())
         await page.evaluate("dispatchEvent(new Event('online'))")  # ends the open poll
 
-    async def type_at(self, minutes: float, word: str) -> None:
+    async def type_at(self, minutes: float, word: str, *, is_asked: bool = False) -> None:
         """Adds the word to both essays, so long after the due date by the page's reckoning."""
         page, now = self.ada.page, self.late_from + timedelta(minutes=minutes)
         await page.context.clock.set_fixed_time(now)
@@ -247,6 +251,8 @@ class Outage:
         assert abs(timedelta(milliseconds=ahead_ms) - self.SLOW) < timedelta(seconds=SECONDS_MAX)
         await page.context.clock.set_fixed_time(now - timedelta(milliseconds=ahead_ms))
         self.site.ahead[0] = now - datetime.now(UTC)
+        if is_asked:
+            await self.ada.button("Change my answers anyway").click()
         for place in (0, 4):
             box = field(self.ada, place).get_by_role("textbox")
             await box.fill(f"{await box.input_value()} {word}")
@@ -276,8 +282,7 @@ async def test_the_texts_as_of_the_due_date_and_the_close_outlive_later_typing_a
     await (outage := Outage(site, ada)).begin()
     await outage.type_at(-5, "@a")
     await outage.type_at(-0.0001, "@b")
-    await outage.type_at(1, "@c")
-    await ada.shows("The due date has passed")
+    await outage.type_at(1, "@c", is_asked=True)
     await outage.type_at(20, "@d")
     await outage.type_at(70, "@e" + " and on" * 1000)
     await expect(ada.page.get_by_text("The quiz has closed, unless")).to_be_in_viewport()
@@ -320,3 +325,24 @@ async def test_a_deadline_that_moves_earlier_gets_its_version_although_the_page_
         await outage.type_at(minutes, word)
     await outage.end()
     assert await outage.held() == [(False, "ab" * 2), (True, "abc" * 2)]
+
+
+async def test_the_first_late_change_needs_consent_on_the_page_and_in_the_chat(site) -> None:
+    ada, chat = await begun(site, "cutoff=+3d"), await site.other("ada")
+    student = site.client.as_user(site.classroom.open_session("ada"))
+    before = await student.quiz("A1")
+    await close(site, ada)
+    await expect(ada.button("Change my answers anyway")).to_be_in_viewport()
+    await expect(field(ada, 2).get_by_label("two")).to_be_disabled()
+    await expect(field(ada, 0).get_by_role("textbox")).not_to_be_editable()
+    await ada.check_screen("quiz-past-due-phone")
+    await chat.say(f"/quiz A1 question=3/1 replaces={before.revisions[2]} b")
+    assert (await student.quiz("A1")).answers == before.answers
+    assert "Saved: two" in text_of(await chat.press("Save, and make the quiz late"))
+    await ada.button("Change my answers anyway").click()
+    await field(ada, 3).get_by_role("textbox").fill("4711")
+    await ada.box.focus()
+    await expect(field(ada, 3).get_by_role("status")).to_contain_text("Saved")
+    assert (await student.quiz("A1")).answers[-1].late
+    await ada.page.reload()
+    await expect(field(ada, 2).get_by_label("two")).to_be_enabled()
