@@ -2451,7 +2451,9 @@ class Quiz(_message.Message):
     submission_id: _builtins.str
     """If finished: the submission of the attempt."""
     marks_wait: _builtins.bool
-    """For a student: their answers are not marked yet, because a section with a later date can still answer."""
+    """For a student: their answers are not marked yet, because others can still answer: anybody if the quiz has one
+    attempt and got its first answer with version 0.6.0 or later, and otherwise a section with a later date.
+    """
     answers_shown: _builtins.bool
     """For staff: it has closed for the whole class, so students can read the right answers."""
     undecided_in_time: _builtins.bool
@@ -2463,7 +2465,7 @@ class Quiz(_message.Message):
     @_builtins.property
     def questions(self) -> _containers.RepeatedCompositeFieldContainer[Global___QuizQuestion]:
         """Students get them when the quiz opens. `right`, `number`, `tolerance`, `texts` and `explanation` are empty as
-        long as right_answers is false.
+        long as right_answers is false. In the first of limited attempts at a practice quiz, they follow the answer.
         """
 
     @_builtins.property

@@ -34,7 +34,7 @@ from bot.course_folder.steps import Plan, overwritten, section_of_missing
 from bot.files.archives import portable_name
 from bot.files.hidden_parts import removed_from_file, removed_from_text
 from bot.replies import previewed
-from bot.replies.assignment_changes import LABELS, describe_change, describe_effects
+from bot.replies.assignment_changes import LABELS, describe_change, describe_effects, early_marks
 
 Existing = tuple[Assignment, Quiz | None]
 _RULES = tuple(each.name for each in fields(AssignmentRules))
@@ -239,6 +239,7 @@ async def _create(plan: Plan, entry: Entry[FolderAssignment], ids: dict[str, str
         else _("Assignment “{title}”", title=content.title)
     )
     details = [*when, due, *(file.name for file in content.rules.files), *embedded.details(), *new.remarks]
+    details += early_marks(content.rules.attempts_max) if new.questions and not new.practice else []
     section = Section.SCHEDULE if when else Section.PUBLISH
     return await plan.add(Step(section, name, details, entry.key, run=run, decides_points=True), preview)
 
@@ -279,6 +280,9 @@ async def _change(plan: Plan, entry: Entry[FolderAssignment], item: Item[Existin
     details += overwritten(_LABELS[name] for name in differences.from_both)
     details += [WorkSoFar(_("has {work}", work=item.work))] if item.work else []
     details += new.remarks if "quiz" in changed else []
+    details += (
+        early_marks(new.content.rules.attempts_max) if new.questions and "attempts_max" in changed else []
+    )
     now = plan.calendar.now()
     hides = (old.rules.opens or now) <= now < (after.content.rules.opens or now)
     section = Section.HIDE if hides else Section.CHANGE

@@ -45,6 +45,15 @@ def describe_change(change: AssignmentChange, calendar: Calendar) -> list[str]:
     return [_line(name, before, after, calendar) for name in names]
 
 
+def early_marks(attempts_max: int) -> list[str]:
+    """Returns the warning for every card that sets the attempts of a quiz."""
+    if attempts_max == 1:
+        return []
+    return [
+        _("With several attempts, students see after each which answers were right, and can tell others.")
+    ]
+
+
 def _line(name: str, before: AssignmentContent, after: AssignmentContent, calendar: Calendar) -> str:
     label = str(LABELS.get(name, name))
     old, new = _value(name, before, calendar), _value(name, after, calendar)

@@ -116,6 +116,8 @@ QUIZ_DRAFTS_VERSION: Final = 12
 """Unconfirmed texts count when a quiz closes, the close discards no essay, and essays can be longer."""
 CHANGED_ANSWERS_VERSION: Final = 12
 """An answer to a quiz has a revision, and can be changed until the attempt is handed in."""
+WAITING_MARKS_VERSION: Final = 12
+"""A quiz with one attempt shows no marks before it has closed, unless its first answer has older rules."""
 HELD_BEST_VERSION: Final = 12
 """If the best attempt counts, a later one does not replace held work."""
 FIRST_CHAT_VERSION: Final = 12

@@ -65,7 +65,7 @@ from bot.core.richtext import bold
 from bot.course_folder.sent_files import doubts_about_new
 from bot.files.hidden_parts import removed_from_assignment
 from bot.replies import card, saved_card, upload_files
-from bot.replies.assignment_changes import describe_change, describe_effects, late_words
+from bot.replies.assignment_changes import describe_change, describe_effects, early_marks, late_words
 from protos.limits import ATTEMPTS_MAX, POINTS_MAX, TEXT_CHARACTERS_MAX
 
 NONE = "none"
@@ -125,6 +125,7 @@ async def preview_change(chat: Chat, values: Values) -> Card:
     reply = card(
         _("Change {assignment}?", assignment=assignment.label),
         *_described(chat, changed),
+        *(early_marks(content.rules.attempts_max) if assignment.questions and "attempts" in changes else []),
         *await reopening_warnings(chat, assignment, changed.assignment.rules.cutoff),
         *map(bold, await doubts_about_new(chat, content.title, values["files"], instructions)),
     )

@@ -63,7 +63,7 @@ async def result_card(
         submission = await chat.lms.submission(quiz.submission_id)
         remarks = [*remarks, *([] if grade else essays_wait(submission, for_staff=False))]
         remarks += sent_earlier.details(submission, chat.calendar) if submission.if_accepted else []
-    shown = (quiz.finished and not quiz.marks_wait) or quiz.right_answers
+    shown = quiz.finished or quiz.right_answers
     reviewed = [
         _marked_row(place, question, answers.get(place))
         for place, question in enumerate(quiz.questions)

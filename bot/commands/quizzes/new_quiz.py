@@ -53,6 +53,7 @@ from bot.quiz_formats.display import describe
 from bot.quiz_formats.quiz_files import ALL, ReadQuiz, read_questions, read_quiz_file
 from bot.quiz_formats.quiz_text import source
 from bot.replies import button, card, saved_card
+from bot.replies.assignment_changes import early_marks
 from protos.limits import ATTEMPTS_MAX, QUIZ_QUESTIONS_MAX
 
 _FORMAT = N_(
@@ -281,7 +282,8 @@ def _described(chat: Chat, questions: Sequence[QuizQuestion], values: Values) ->
     if any(each.essay and each.maximum for each in questions) and not values["practice"]:
         right_answers = _(
             "Students get their grade when you have graded their essays with /gradenext and released it. "
-            "They get the right answers when it has closed for everybody."
+            "They get the points for other questions at once, and the right answers when it has closed for "
+            "everybody."
         )
     attempts = _attempts(values)
     count = ngettext("{count} question", "{count} questions", len(questions))
@@ -296,6 +298,7 @@ def _described(chat: Chat, questions: Sequence[QuizQuestion], values: Values) ->
         about,
         *([_("The best attempt counts")] if values["best"] else []),
         right_answers,
+        *([] if values["practice"] else early_marks(attempts)),
     ]
 
 

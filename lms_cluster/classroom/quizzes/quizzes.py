@@ -66,7 +66,7 @@ from lms_cluster.classroom.quizzes.open_questions import (
     question_at_close,
 )
 from lms_cluster.classroom.quizzes.undecided_texts import undecided_for
-from lms_cluster.classroom.rules_versions import CHANGED_ANSWERS_VERSION
+from lms_cluster.classroom.rules_versions import CHANGED_ANSWERS_VERSION, WAITING_MARKS_VERSION
 from lms_cluster.classroom.standing.kept_grades import reviewed_rules
 from lms_cluster.classroom.submissions.submissions import attempt_count, submissions_with_keys
 from lms_cluster.classroom.validation import Fields
@@ -344,10 +344,8 @@ def _for_student(assignment: Assignment, quiz: lms.NewQuiz, student: str, now_ms
         return data
     extensions = Extensions([assignment.number])
     of_class = extensions.of_class(assignment)
-    data.right_answers = quiz.practice or has_closed(assignment, of_class, now_ms)
-    data.questions.extend(
-        question if data.right_answers else without_right_answers(question) for question in quiz.questions
-    )
+    is_over = has_closed(assignment, of_class, now_ms)
+    data.right_answers = quiz.practice or is_over
     is_closed = extensions.dates(assignment, student).is_closed(now_ms)
     if shown := (question_at_close if is_closed else open_question)(assignment, student):
         data.open_question.CopyFrom(
@@ -377,9 +375,19 @@ def _for_student(assignment: Assignment, quiz: lms.NewQuiz, student: str, now_ms
             if row.is_draft
         )
         answers = [row for row in answers if not row.is_draft]
-    data.marks_wait = not data.right_answers and extensions.has_later_section(assignment, student, now_ms)
-    graded = data.right_answers or (data.finished and not data.marks_wait)
+    # With unlimited attempts, the keys of a practice quiz are no secret, and Telegram's polls can have them.
+    has_all_keys = is_over or (quiz.practice and (attempt > 1 or not assignment.attempts_max))
+    checked = {row.question for row in answers if quiz.practice and not quiz.questions[row.question].essay}
+    data.questions.extend(
+        question if has_all_keys or place in checked else without_right_answers(question)
+        for place, question in enumerate(quiz.questions)
+    )
     rules = marking_rules(assignment)
+    data.marks_wait = not data.right_answers and (
+        (assignment.attempts_max == 1 and rules >= WAITING_MARKS_VERSION)
+        or extensions.has_later_section(assignment, student, now_ms)
+    )
+    graded = data.right_answers or (data.finished and not data.marks_wait)
     for row in sorted(answers, key=lambda row: row.question):
         question = quiz.questions[row.question]
         data.answers.append(

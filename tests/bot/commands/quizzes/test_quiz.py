@@ -52,10 +52,13 @@ async def test_right_answers_are_shown_after_the_quiz_has_closed(
     ada, linus = await chat("ada"), await chat("linus")
     await answer(ada, 1, "a")
     result = await answer(ada, 2, "2")
-    assert "Question 1 · Wrong\nWho elects a leader?\nYour answer: the client\n• " in result
+    assert "Question 1\nWho elects a leader?\nYour answer: the client\n• " in result
     assert "The right answers follow" in result
     clock.pass_by(timedelta(hours=3))
-    for student, line in ((ada, "Your answer: the client"), (linus, "No answer\nWho elects a leader?")):
+    for student, line in (
+        (ada, "Wrong\nWho elects a leader?\nYour answer: the client"),
+        (linus, "No answer\nWho elects a leader?"),
+    ):
         shown = await student.run("quiz", assignment="A1")
         assert f"{line}\nRight answer: a majority" in shown.text.plain
 

@@ -105,3 +105,9 @@ async def test_answers_are_saved_changed_and_handed_in_as_shown(site) -> None:
     await expect(ada.history.locator("fieldset")).to_have_count(0)
     await ada.screenshot("quiz-result-phone")
     assert ESSAY in text_of(await grace.say("/submissions S1"))
+    await expect(result).not_to_contain_text("Wrong")
+    for attempts, line in ((2, "/changeassignment A1"), (2, "/newquiz Terms +7d"), (1, "/newquiz Terms +7d")):
+        files = [await grace.upload("q.txt", QUESTIONS.encode())] if "new" in line else []
+        card = text_of(await grace.say(f"{line} attempts={attempts}", files=files))
+        assert ("which answers were right" in card) == (attempts > 1)
+        await grace.press("Cancel")

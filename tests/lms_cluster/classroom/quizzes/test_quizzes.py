@@ -130,9 +130,32 @@ def test_right_answers_stay_hidden_until_the_quiz_has_closed_for_everybody(cours
         assert not quiz.right_answers
         assert [question.text for question in quiz.questions] == [LEADER.text, TERM.text, QUORUM.text]
         assert not any(each.right or each.number or each.explanation for each in quiz.questions)
-        assert [each.right for each in quiz.answers] == [False, True, True]
+        assert [each.HasField("right") for each in quiz.answers] == [False] * 3
     course.now_ms += ANSWER_DELAY_MAX_MS + 1
+    assert [each.right for each in seen(course).answers] == [False, True, True]
     assert list(seen(course).questions) == [LEADER, TERM, QUORUM]
+
+
+@pytest.mark.parametrize(
+    ("attempts", "version", "is_marked"), [(1, 12, False), (2, 12, True), (0, 12, True), (1, 11, True)]
+)
+def test_marks_come_before_the_close_only_with_several_attempts_or_if_begun_before_the_upgrade(
+    course: Course, attempts: int, version: int, is_marked: bool
+) -> None:
+    course.accepted("grace", create_assignment=new(attempts_max=attempts), version=version)
+    course.accepted("bob", answer_quiz=answer(0, 0), version=version)
+    finish(course)
+    assert [each.HasField("right") for each in seen(course).answers] == [is_marked] * 3
+
+
+@pytest.mark.parametrize("attempts", [0, 1, 2])
+def test_with_limited_attempts_each_key_of_a_practice_quiz_follows_its_answer(
+    course: Course, attempts: int
+) -> None:
+    publish(course, quiz=NewQuiz(questions=[LEADER, TERM, QUORUM], practice=True), attempts_max=attempts)
+    course.accepted("ann", answer_quiz=answer(0, 1))
+    keys = [bool(each.right or each.number or each.explanation) for each in seen(course).questions]
+    assert keys == [True, not attempts, not attempts]
 
 
 def test_points_are_hidden_until_the_attempt_is_finished(course: Course) -> None:

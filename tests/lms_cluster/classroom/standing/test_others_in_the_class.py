@@ -18,7 +18,7 @@ def test_the_extension_of_a_disabled_student_hides_no_answers(course: Course) ->
 
 
 def test_marks_wait_for_the_last_section(course: Course) -> None:
-    quiz = publish(course)
+    quiz = publish(course, attempts_max=2)
     course.accepted("grace", set_sections={"usernames": ["bob"], "sections": ["B"]})
     later = {"assignment_id": quiz, "sections": ["B"], "due": at(CLOSES + HOUR)}
     course.accepted("grace", set_section_due=later)
