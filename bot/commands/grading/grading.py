@@ -153,7 +153,7 @@ async def _release_button(
     chat: Chat, assignment: Assignment, count: int, *, is_direct: bool = True
 ) -> Button:
     """It releases the drafts as they are now, which needs a preview of them all. If there is anything else to
-    know, or without `is_direct`, it leads to the card."""
+    know, without `is_direct`, or in a browser, whose lists shorten its label, it leads to the card."""
     label = ngettext(
         "Release {count} grade of {assignment}",
         "Release {count} grades of {assignment}",
@@ -161,6 +161,7 @@ async def _release_button(
         assignment=phrases.item_label(assignment.id),
     )
     release = button(label, "release", assignment.id)
+    is_direct = is_direct and not chat.incoming.draws_blocks
     if not (is_direct and chat.roles & MAY_RELEASE) or await missing_test_runs(chat, assignment):
         return release
     if (await sent_earlier.read_waiting(chat, assignment.id)).total:  # only the card names held work

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable
+from typing import TypeVar
 
 from bot import arguments
 from bot.arguments.sections import SECTION, by_section
 from bot.chat import Chat
 from bot.client import LmsError
+from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import find_assignment
 from bot.commands.assignments.staff_tasks import drafts_of
 from bot.commands.grading import router
@@ -27,11 +29,13 @@ from bot.commands.submissions.submissions import grade_of
 from bot.core import phrases
 from bot.core.blocks import facts
 from bot.core.command import MAY_RELEASE, Arg, BadValue, Choice, Values
-from bot.core.effects import collecting_previews
+from bot.core.effects import Preview, collecting_previews, report
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import Reply
 from bot.replies import card, previewed, saved_card
 from bot.replies.grade_lines import grade_details, grade_points
+
+T = TypeVar("T")
 
 _VERSION = VersionArgument(
     "version",
@@ -49,19 +53,22 @@ async def preview_release(chat: Chat, values: Values) -> Reply | None:
     no test run is missing. It always asks if a grade has unsaved changes."""
     item: str = values["item"]
     if item.startswith("S"):
-        is_unsaved = await _leaves_out_changes(chat.lms.previewing.release_grade(chat.request_id, item))
-        return card(_("Release the grade as it was last saved?")) if is_unsaved else None
+        _grade, effects = await _with_effects(chat.lms.previewing.release_grade(chat.request_id, item))
+        return card(_("Release the grade as it was last saved?")) if _unsaved(chat, effects) else None
     assignment = await find_assignment(chat, item)
-    preview = await previewed(chat.lms.previewing.release(chat.request_id, assignment.id))
+    preview, effects = await _with_effects(chat.lms.previewing.release(chat.request_id, assignment.id))
+    if preview:
+        report(effects)
     # Nodes of earlier releases have no previews.
     count = preview.item if preview else await drafts_of(chat, assignment)
     warnings = await missing_test_runs(chat, assignment)
-    is_expected = count == values["count"] and not warnings
-    if not count or (
-        is_expected
-        and not await _leaves_out_changes(chat.lms.previewing.release(chat.request_id, assignment.id))
-    ):
+    if (unsaved := _unsaved(chat, effects)) and not count:
+        headline = _("{assignment} has no draft grades; nothing was released", assignment=assignment.label)
+        raise BadValue("\n".join([headline, *unsaved]))
+    if not count or (count == values["count"] and not warnings and not unsaved):
         return None
+    if not effects.effect("IGNORES_HELD_WORK"):
+        warnings += (await sent_earlier.waiting(chat, assignment.id))[0]
     _next, ungraded = await next_ungraded(chat, item)
     return card(
         ngettext(
@@ -79,10 +86,15 @@ async def preview_release(chat: Chat, values: Values) -> Reply | None:
     )
 
 
-async def _leaves_out_changes(release: Awaitable[object]) -> bool:
+async def _with_effects(release: Awaitable[T]) -> tuple[T | None, Preview]:
     with collecting_previews() as previews:
-        await previewed(release)
-    return any(each.effect("LEAVES_OUT_CHANGES") for each in previews)
+        return await previewed(release), Preview.sum_of(previews)
+
+
+def _unsaved(chat: Chat, preview: Preview) -> list[str]:
+    return [
+        str(each.shown(chat.hides_names)) for each in preview.effects if each.reason == "LEAVES_OUT_CHANGES"
+    ]
 
 
 async def _assignment_choices(chat: Chat, values: Values) -> list[Choice]:

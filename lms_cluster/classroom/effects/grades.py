@@ -115,8 +115,12 @@ def _releasing(data: lms.NewRelease, context: ApplyContext) -> Iterator[Effect]:
         numbers = [number for number, *_ in drafts_of_assignment(assignment, data.sections, context)]
     grades = newest_grades(among(Submission.number, numbers))
     if context.version >= MARKS_VERSION:
-        for number in sorted(with_unsaved_changes(grades)):
-            yield Effect("LEAVES_OUT_CHANGES", student=grades[number].student)
+        students = {number: each.student for number, each in grades.items()}
+        if not data.submission_id:
+            released = drafts_of_assignment(assignment, data.sections, context, released=True)
+            students |= {number: student for number, _, student in released}
+        for student in sorted({students[number] for number in with_unsaved_changes(students)}):
+            yield Effect("LEAVES_OUT_CHANGES", student=student)
     scores = parts_by_version(grades, RubricScore.place, LINE_SCORE)
     files = parts_by_version(grades, FeedbackFile.place, FeedbackFile.file)
     parts = {key: scores[key, each.version] + files[key, each.version] for key, each in grades.items()}

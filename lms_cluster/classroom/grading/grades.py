@@ -447,15 +447,16 @@ def release(data: lms.NewRelease, context: ApplyContext) -> lms.PostResponse:
 
 
 def drafts_of_assignment(
-    assignment: Assignment, section_names: Sequence[str], context: ApplyContext
+    assignment: Assignment, section_names: Sequence[str], context: ApplyContext, *, released: bool = False
 ) -> list[tuple[int, int, str]]:
-    """The submission, version and student of each draft that a release of the assignment includes."""
+    """The submission, version and student of each draft that a release of the assignment includes. With
+    `released`, it returns the grades that the release leaves as they are."""
     waiting = (
         (Submission.assignment == assignment)
         & Submission.student.in_(class_list(assignment.past_term))
         & is_newest()
         & ~is_superseded()
-        & GradeVersion.released_ms.is_null()
+        & GradeVersion.released_ms.is_null(not released)
     )
     if section_names:
         fields = Fields()
