@@ -6615,6 +6615,7 @@ class NewClaim(_message.Message):
     DISCARD_FIELD_NUMBER: _builtins.int
     PART_FIELD_NUMBER: _builtins.int
     REOPEN_FIELD_NUMBER: _builtins.int
+    SHOWN_DIGEST_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     """The piece that the grader has, or else the next one of their share."""
     others: _builtins.bool
@@ -6642,6 +6643,8 @@ class NewClaim(_message.Message):
     """
     reopen: _builtins.bool
     """With `submission_id`: also if it is graded. The piece then begins with the marks of its grade."""
+    shown_digest: _builtins.int
+    """With `own_feedback`: the Piece.effects_digest that its writer has seen. If the piece has another one, its feedback stays, and the text is appended."""
     @_builtins.property
     def new_comment(self) -> Global___Comment:
         """A comment to choose, without `id` and `uses`."""
@@ -6666,13 +6669,19 @@ class NewClaim(_message.Message):
         discard: _builtins.bool = ...,
         part: _builtins.str = ...,
         reopen: _builtins.bool = ...,
+        shown_digest: _builtins.int | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["add", b"add", "adjustment", b"adjustment", "change", b"change", "discard", b"discard", "forget", b"forget", "mark", b"mark", "new_comment", b"new_comment", "own_feedback", b"own_feedback", "remove", b"remove", "skip", b"skip", "stop", b"stop"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_shown_digest", b"_shown_digest", "add", b"add", "adjustment", b"adjustment", "change", b"change", "discard", b"discard", "forget", b"forget", "mark", b"mark", "new_comment", b"new_comment", "own_feedback", b"own_feedback", "remove", b"remove", "shown_digest", b"shown_digest", "skip", b"skip", "stop", b"stop"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["add", b"add", "adjustment", b"adjustment", "assignment_id", b"assignment_id", "change", b"change", "discard", b"discard", "forget", b"forget", "mark", b"mark", "new_comment", b"new_comment", "others", b"others", "own_feedback", b"own_feedback", "part", b"part", "remove", b"remove", "reopen", b"reopen", "skip", b"skip", "stop", b"stop", "submission_id", b"submission_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_shown_digest", b"_shown_digest", "add", b"add", "adjustment", b"adjustment", "assignment_id", b"assignment_id", "change", b"change", "discard", b"discard", "forget", b"forget", "mark", b"mark", "new_comment", b"new_comment", "others", b"others", "own_feedback", b"own_feedback", "part", b"part", "remove", b"remove", "reopen", b"reopen", "shown_digest", b"shown_digest", "skip", b"skip", "stop", b"stop", "submission_id", b"submission_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__shown_digest: _TypeAlias = _typing.Literal["shown_digest"]  # noqa: Y015
+    _WhichOneofArgType__shown_digest: _TypeAlias = _typing.Literal["_shown_digest", b"_shown_digest"]  # noqa: Y015
     _WhichOneofReturnType_change: _TypeAlias = _typing.Literal["add", "remove", "new_comment", "forget", "skip", "stop", "mark", "adjustment", "own_feedback", "discard"]  # noqa: Y015
     _WhichOneofArgType_change: _TypeAlias = _typing.Literal["change", b"change"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__shown_digest) -> _WhichOneofReturnType__shown_digest | None: ...
+    @_typing.overload
     def WhichOneof(self, oneof_group: _WhichOneofArgType_change) -> _WhichOneofReturnType_change | None: ...
 
 Global___NewClaim: _TypeAlias = NewClaim  # noqa: Y015

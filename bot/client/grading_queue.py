@@ -57,7 +57,7 @@ class GradingQueueCalls(Calls):
         return await self._claim(request_id, new)
 
     async def claim(self, request_id: str, key: PieceKey, **change: Any) -> Piece:
-        """`change` is at most one field of NewClaim.change."""
+        """`change` is at most one field of NewClaim.change, and with feedback its `shown_digest`."""
         reopen = key.version is not None
         new = lms_pb2.NewClaim(submission_id=key.submission_id, part=key.part, reopen=reopen, **change)
         return await self._claim(request_id, new)

@@ -66,6 +66,7 @@ async def with_piece(chat: Chat, piece: Piece, work: Work) -> Reply:
         is_graded=work.scope.version is not None,
         is_changed=piece.unsaved,
         is_excused=piece.excused,
+        shown=str(piece.effects_digest),
         save=f"save={phrases.plain_points(piece.earned)}:{SHOWN}={piece.effects_digest}:{guard}",
         comments=[
             _comment(chat, work, each, each.id in chosen) for each in sorted(marks.values(), key=_order)

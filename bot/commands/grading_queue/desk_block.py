@@ -83,6 +83,8 @@ class DeskWork:
     is_changed: bool
     """It has changes that are not saved yet."""
     is_excused: bool
+    shown: str
+    """The value of the option `shown` with which a text replaces this feedback."""
     save: str
     """The options that save exactly this state."""
     comments: Sequence[DeskComment]

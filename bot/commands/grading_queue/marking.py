@@ -67,7 +67,9 @@ async def change(chat: Chat, values: Values, work: Work) -> Reply:
     elif values["clear"] == "changes":
         piece = await lms.claim(request_id, key, discard=True)
     else:
-        piece = await lms.claim(request_id, key, own_feedback=values["feedback"] or "")
+        piece = await lms.claim(
+            request_id, key, own_feedback=values["feedback"] or "", shown_digest=values[SHOWN]
+        )
     return await show_change(chat, piece, work, values["page"] or 1)
 
 

@@ -168,6 +168,10 @@ class OpenPiece:
     def feedback(self, sheet: Sheet) -> str:
         return joined_feedback(sheet.feedback, self.start.parts)
 
+    def own_feedback(self) -> str:
+        """Returns the feedback that the grader edits: that of their part, or all of it."""
+        return self.current.feedback.get(self.part, "") if self.part else self.feedback(self.current)
+
     def effect_of_saving(self) -> Effect:
         """The digest covers what this grader saves, and nothing of the other parts."""
         own = self.current.only(self.scope)

@@ -7,7 +7,7 @@ from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.grading import comments
 from lms_cluster.classroom.grading.mark_places import checked_place
 from lms_cluster.classroom.grading.open_piece import OpenPiece
-from lms_cluster.classroom.grading.sheets import WHOLE, Sheet, part_for, split_feedback, with_places
+from lms_cluster.classroom.grading.sheets import WHOLE, Sheet, appended, part_for, split_feedback, with_places
 from lms_cluster.classroom.points import points_text
 from lms_cluster.classroom.standing.mark_lines import whole_feedback
 from lms_cluster.classroom.standing.mark_points import amounts
@@ -33,7 +33,7 @@ def change_piece(data: lms.NewClaim, piece: OpenPiece, context: ApplyContext) ->
     elif data.HasField("adjustment"):
         _set_adjustment(data.adjustment, piece)
     elif data.HasField("own_feedback"):
-        _set_feedback(data.own_feedback, piece)
+        _set_feedback(data, piece)
     elif data.discard:
         piece.current = piece.without_changes()
     elif data.forget:
@@ -145,8 +145,13 @@ def _set_adjustment(adjustment: int, piece: OpenPiece) -> None:
         )
 
 
-def _set_feedback(text: str, piece: OpenPiece) -> None:
+def _set_feedback(data: lms.NewClaim, piece: OpenPiece) -> None:
+    """Keeps feedback that the writer may not have seen, such as that from another device."""
+    text = data.own_feedback
     require_text("own_feedback", text, FEEDBACK_CHARACTERS_MAX, optional=True)
+    is_stale = data.HasField("shown_digest") and data.shown_digest != piece.effect_of_saving().digest
+    if is_stale and not text.startswith(stored := piece.own_feedback()):
+        text = appended(stored, text)
     if piece.part == WHOLE:
         piece.current.feedback = split_feedback(text, piece.start.parts)
     else:

@@ -34,7 +34,7 @@ def describe(queue: Queue, piece: OpenPiece | None) -> lms.Piece:
             comments=[mark.comment for mark in marks if mark.comment.id],
             marks=marks,
             earned=piece.earned(),
-            own_feedback=own.feedback.get(piece.part, "") if piece.part else piece.feedback(own),
+            own_feedback=piece.own_feedback(),
             parts=_parts(queue, piece, piece_of(submission), points.parts),
             version=piece.grade.version if piece.grade else 0,
             next_submission_id=queue.next_id(),

@@ -41,6 +41,7 @@ from storage.state.models.submissions import Submission
         "NewClaim.discard": 12,
         "NewClaim.part": 12,
         "NewClaim.reopen": 12,
+        "NewClaim.shown_digest": 12,
     },
 )
 def claim(data: lms.NewClaim, context: ApplyContext) -> lms.PostResponse:

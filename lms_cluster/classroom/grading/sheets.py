@@ -70,10 +70,8 @@ class Sheet:
             self.adjustments[part] = total
 
     def add_feedback(self, part: str, text: str) -> None:
-        """Appends the text, unless the feedback already has its lines."""
-        old = self.feedback.get(part, "")
-        if text and f"\n{text}\n" not in f"\n{old}\n":
-            self.feedback[part] = f"{old}\n{text}" if old else text
+        if text:
+            self.feedback[part] = appended(self.feedback.get(part, ""), text)
 
     def points(self, start: Start) -> Points:
         marked = tally((mark.comment for mark in self.all_marks()), start)
@@ -104,6 +102,11 @@ def part_for(comment: lms.Comment, chosen_in: str, parts: Collection[str]) -> st
     chosen."""
     first, *others = sorted({criterion for criterion, _ in amounts(comment)}) or [chosen_in]
     return first if first in parts and not others else WHOLE
+
+
+def appended(feedback: str, text: str) -> str:
+    """Appends the text, unless the feedback already has its lines."""
+    return feedback if f"\n{text}\n" in f"\n{feedback}\n" else "\n".join(filter(None, [feedback, text]))
 
 
 def joined_feedback(feedback: Mapping[str, str], parts: Iterable[str]) -> str:

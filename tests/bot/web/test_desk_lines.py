@@ -228,3 +228,27 @@ async def test_a_release_asks_before_it_leaves_out_unsaved_changes(
     card = text_of(await alan.say("/release A1"))
     assert "Release 1 grade" in card
     assert "unsaved" not in card
+
+
+async def test_a_release_names_unsaved_changes_to_a_released_grade(room: Room, desk: Desk) -> None:
+    alan = await room.open("alan")
+    await desk.send(desk.saving)
+    await alan.say("/release S1")
+    await desk.send(desk.state["previous"])
+    await desk.send(adjust="-1")
+    assert "nothing was released\nThe grade of Ada has unsaved" in text_of(await alan.say("/release A1"))
+    await alan.say("/grade A1 linus 5")
+    assert "Ada has unsaved changes" in text_of(await alan.say("/release A1 count=1"))
+    assert "Released 1 grade" in text_of(await alan.press("Release"))
+
+
+async def test_typed_feedback_keeps_that_from_a_desk_until_its_card_has_shown_it(
+    room: Room, desk: Desk
+) -> None:
+    phone = await room.open("grace")
+    await phone.say("/gradenext A1")
+    await desk.send(feedback="Desk.")
+    for typed, stored in ("Phone.", "Desk.\nPhone."), ("Both.", "Both."), ("", ""):
+        await phone.say(f"feedback: {typed}")
+        await desk.send()
+        assert desk.work["ownFeedback"] == stored

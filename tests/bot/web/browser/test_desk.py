@@ -80,6 +80,8 @@ async def test_two_known_deductions_take_three_keys_that_reach_only_the_visible_
     await expect(tab.page.locator(".desk-end")).to_contain_text("Nothing is left to grade")
     await tab.check_screen("desk-end")
     assert await points(site.client) == {"ada": 17, "linus": 15, "edsger": 19}
+    await tab.button("Release 3 grades of Sorting").click()
+    await tab.shows("Release 3 grades of Sorting?")
 
 
 async def test_words_stay_with_their_piece_and_a_repeated_save_saves_no_other(site: Site) -> None:
@@ -187,7 +189,7 @@ async def test_marks_survive_a_digit_pressed_twice_a_refusal_before_them_and_a_r
     requests = await tab.hold("api/messages")
     await tab.page.keyboard.type("a-99\n1\n")
     await (await requests.get()).continue_()
-    await keys(tab, "", 18)
+    await expect(tab.page.locator("#desk-total")).to_have_value("18")
     await expect(tab.page.get_by_role("alert")).to_contain_text("-99")
     await keys(tab, "a0\n", 18)
 
@@ -269,3 +271,23 @@ async def test_neither_another_device_nor_a_new_attempt_loses_a_graders_words(si
     unsaved = tab.page.locator(".desk-end .desk-unfinished p")
     await expect(unsaved).to_have_text(["-3 Half a thought", "Well argued."])
     await tab.check_screen("desk-unsaved")
+
+
+async def test_save_shows_no_outdated_points_and_slow_or_double_clicks_count_once(site: Site) -> None:
+    await pile(site)
+    tab = await at_desk(site)
+    requests = await tab.hold("api/messages")
+    await tab.page.keyboard.type("c-2 No proof.")
+    await tab.button("Deduct 2").dblclick()
+    await expect(tab.button("Save … / 20")).to_be_visible()
+    await (await requests.get()).continue_()
+    await keys(tab, "", 18)
+    await expect(tab.page.locator(".desk-editor")).to_have_count(0)
+    await tab.page.keyboard.type("p13")
+    await tab.button("Save … / 20").hover()
+    await tab.screenshot("desk-typed-points")
+    await tab.page.mouse.down()
+    await keys(tab, "", 13)
+    await tab.page.mouse.up()
+    await tab.desk_shows("S2")
+    assert await points(site.client) == {"ada": 13}

@@ -183,3 +183,19 @@ def test_typed_words_do_not_repeat_a_chosen_comment(course: Course) -> None:
     piece = edit(course, new_comment=comment("Why?", proof=200))
     grade = save(course, "tom", piece, grade={"points": 18, "feedback": "Why?"}).item.grade
     assert (grade.feedback, len(offered(course))) == ("Why? (proof −2)", 1)
+
+
+@pytest.mark.parametrize("part", ["", "proof"])
+@pytest.mark.parametrize(
+    ("second", "both"), [("Office.", "Laptop.\nOffice."), ("", "Laptop."), ("Laptop. More.", "Laptop. More.")]
+)
+def test_feedback_replaces_only_what_its_writer_has_seen(
+    course: Course, part: str, second: str, both: str
+) -> None:
+    seen = edit(course, part=part, own_feedback="Old.").effects_digest
+    for text in ("Laptop.", second, second):
+        piece = edit(course, part=part, own_feedback=text, shown_digest=seen)
+    assert piece.own_feedback == both
+    assert (
+        edit(course, part=part, own_feedback=second, shown_digest=piece.effects_digest).own_feedback == second
+    )

@@ -212,18 +212,16 @@ export function typeInField(name, words, stored) {
 }
 
 /**
- * Reads the piece first, and keeps feedback that was written elsewhere and that this field has never shown.
+ * The nodes keep feedback that was written elsewhere, unless `shown` says that this field has shown it.
  * @param {Typed} entry
  */
 function sendFeedback(entry) {
   const words = entry.words.trim();
   /** @param {DeskWork} work */
-  function line({ call, ownFeedback }) {
+  function line({ call, ownFeedback, shown }) {
     const isSeen = [words, ...(entry.replaces ?? [])].map(bare).includes(bare(ownFeedback));
-    const feedback = isSeen ? words : `${ownFeedback}\n${words}`.trim();
-    return lineOf(call, feedback ? { feedback } : { clear: "feedback" });
+    return lineOf(call, { shown: isSeen ? shown : "0", feedback: words, clear: words ? "" : "feedback" });
   }
-  change({});
   take({ line, typed: entry, expected: (work) => ({ ...work, ownFeedback: words }) });
 }
 
@@ -256,6 +254,14 @@ export function sendField(name) {
     expected: (work) => ({ ...work, adjustment: adjustment(work) }),
   });
   return true;
+}
+
+/** Only the nodes calculate points, so they are unknown until the nodes have every change. */
+export function arePointsKnown() {
+  const isChanging = sitting.state.steps.some(
+    (step) => step.expected && step.typed?.key !== keyOf("feedback"),
+  );
+  return !isChanging && !typedAt(keyOf("adjustment")) && !typedAt(keyOf("total"));
 }
 
 export function sendFields() {

@@ -61,6 +61,7 @@ export interface DeskWork {
   isGraded: boolean;
   isChanged: boolean;
   isExcused: boolean;
+  shown: string;
   save: string;
   comments: DeskComment[];
   parts: DeskPart[];

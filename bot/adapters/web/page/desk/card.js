@@ -5,6 +5,7 @@ import { Spans } from "../spans.js";
 import { _ } from "../texts.js";
 import { html, useLayoutEffect, useRef } from "../ui.js";
 import {
+  arePointsKnown,
   beginComment,
   choose,
   editComment,
@@ -175,7 +176,7 @@ function Field({ name, label, shortcut, stored }) {
 
 /** @param {DeskWork} work */
 function saveLabel(work) {
-  const points = shownScore(work);
+  const points = arePointsKnown() ? shownScore(work) : `… / ${shownPoints(work.maximum)}`;
   if (!work.regrade) return _("Save {points}", { points });
   if (!work.regrade.mayRelease) return _("Save {points} and answer", { points });
   return typedAt(keyOf("answer"))?.words.trim()
@@ -193,7 +194,7 @@ const once = (action) => (/** @type {MouseEvent} */ event) => event.detail > 1 |
 export function Footer({ desk, work }) {
   return html`
     ${work.regrade && html`<${Field} name="answer" label=${_("Your answer")} stored="" />`}
-    ${work.regrade?.outcome && html`<p class="desk-outcome" key=${work.regrade.outcome}>${work.regrade.outcome}</p>`}
+    ${work.regrade?.outcome && html`<p class="desk-outcome ${arePointsKnown() ? "" : "outdated"}" key=${work.regrade.outcome}>${work.regrade.outcome}</p>`}
     <div class="desk-buttons">
       ${
         !work.regrade &&

@@ -28,8 +28,9 @@ const MOVES = {
  * While `isPointing`, the keys move a cursor, and a finger draws instead of scrolling.
  * @param {{current: HTMLElement}} body gets the `handlers`
  * @param {((place: Place) => void) | undefined} onPlace
+ * @param {boolean} hasPlace a chosen place waits for its comment
  */
-export function usePointing(body, onPlace) {
+export function usePointing(body, onPlace, hasPlace) {
   const [span, setSpan] = useState(/** @type {Span | null} */ (null));
   const [isPointing, setPointing] = useState(false);
   const press = useRef(/** @type {{from: End, x: number, y: number} | null} */ (null));
@@ -93,6 +94,8 @@ export function usePointing(body, onPlace) {
 
   /** @param {MouseEvent} event */
   function onClick(event) {
+    // This double click began on a button that is now gone.
+    if (event.detail > 1 && !hasPlace) return;
     const spot = !isDrag.current && spotOf(event);
     if (!spot || (spot.dataset.spot === "cell" && !getSelection()?.isCollapsed)) return;
     choose({ from: endAt(spot, event), to: endAt(spot, event) });

@@ -91,7 +91,7 @@ function OneWork(props) {
   const parts = props.parts ?? response.data?.parts;
   const [turns, setTurns] = useState(/** @type {Record<string, number>} */ ({}));
   const [current, setCurrent] = useState(shown);
-  const pointing = usePointing(body, onPlace);
+  const pointing = usePointing(body, onPlace, Boolean(props.pending));
   const view = useScrolling(body);
   const [start] = useState(props.reading?.current ?? TOP);
   const firstFile = Math.min(start.file, (parts?.length ?? 1) - 1);
