@@ -257,6 +257,19 @@ async def test_an_instructor_is_warned_of_a_possible_solution_and_sees_the_arriv
         await grace.hears("It reached the course servers 180 min later")
 
 
+async def test_the_card_of_a_release_says_that_a_late_penalty_is_undecided(
+    world: World, client: LmsClient, ada: Person, grace: Person
+) -> None:
+    await publish(world, client, ada, grace, "late=10%/day")
+    ada.say("/submit A1 A majority.")
+    world.ahead += 3 * HOUR
+    async with world.bot(client) as bot:
+        await bot.handled(ada.tap(await ada.hears("an instructor can accept that time"), "Hand in"))
+        await bot.handled(grace.say("/grade S1 5"))
+        grace.say("/release A1")
+        assert "1 submission was sent earlier" in (await grace.hears("Release 1 grade of Essay?")).text
+
+
 async def test_an_announcement_just_after_a_quiz_is_sent_with_one_more_press(
     world: World, client: LmsClient, ada: Person, grace: Person
 ) -> None:
