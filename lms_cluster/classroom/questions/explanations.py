@@ -13,12 +13,16 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.questions.conversations import previous_turn, turns_until
 from lms_cluster.classroom.questions.tutoring import before_last_deadline, unquotable_materials
 from lms_cluster.classroom.questions.visibility import is_about_feedback
+from lms_cluster.classroom.standing.late_days import load_late_days
+from lms_cluster.classroom.standing.stored_rules import course_rules
+from lms_cluster.classroom.times import DAY_MS
 from protos.shared.deadlines import first_ms
 from protos.tutor_index import QUERY_CHARS_MAX
 from protos.tutor_pb2 import Exchange, Explaining
 from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
 from storage.state.models.questions import Answer, AnswerCitation, Query, Tutoring
+from storage.state.models.syllabus import ExtraLateDays
 from storage.state.sets import among
 
 _protected_assignments = CompiledSelect(
@@ -39,7 +43,7 @@ def explaining_for(query_id: str, now_ms: int) -> Explaining:
     query = Query.get_by_id(ids.QUERY.number(query_id))
     explaining = Explaining(
         message=query.text,
-        hints_only=_protected_assignments.first(now_ms, *3 * [first_ms(now_ms)]) is not None,
+        hints_only=_is_work_open(now_ms),
         with_opened=not is_about_feedback(query),
     )
     if (previous := previous_turn(query)) is not None:
@@ -49,6 +53,27 @@ def explaining_for(query_id: str, now_ms: int) -> Explaining:
             Exchange(message=each.text, explanation=written.get(each.number, "")) for each in turns
         )
     return explaining
+
+
+def _is_work_open(now_ms: int) -> bool:
+    """Without a cut-off, an assignment stays open for as many free late days as anybody may spend on it."""
+
+    def open_since(days: int) -> set[int]:
+        ends_ms = first_ms(now_ms - days * DAY_MS)
+        return {number for (number,) in _protected_assignments.tuples(now_ms, *3 * [ends_ms])}
+
+    if open_since(0):
+        return True
+    if not (days := course_rules(0).late_days.days):
+        return False
+    days += ExtraLateDays.select(fn.MAX(ExtraLateDays.days)).where(ExtraLateDays.past_term == 0).scalar() or 0
+    late_days = load_late_days(0, ())
+    recent = Assignment.select().where(
+        among(Assignment.number, open_since(days)), Assignment.cutoff_ms.is_null()
+    )
+    return any(
+        (limit := late_days.limit(each)) is None or each.number in open_since(limit) for each in recent
+    )
 
 
 def _explanations(queries: Collection[int], now_ms: int) -> dict[int, str]:

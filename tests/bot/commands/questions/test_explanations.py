@@ -108,6 +108,10 @@ async def test_hints_last_from_the_opening_until_the_last_deadline_of_anybody(tm
         assert days_with_hints() == [1, 2, 3]
         await alan.extend("extend-linus", "A1", "linus", days[5])
         assert days_with_hints() == [1, 2, 3, 4, 5]
+        for line in ("/changeassignment A1 cutoff=none late=10%/day", "/latedays 1"):
+            await everybody.say("grace", line)
+            await everybody.say("grace", "yes")
+        assert days_with_hints() == [1, 2, 3, 4, 5, 6]
 
 
 async def test_a_prompt_has_no_feedback_and_nothing_that_the_student_may_not_read(tmp_path: Path) -> None:
