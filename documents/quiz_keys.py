@@ -1,4 +1,4 @@
-"""Finds the key of a quiz that no heading announces: a column of a workbook, or choices in another format.
+"""Finds the key of a quiz that no heading announces: a column of a table, or choices in another format.
 
 It reads the markup itself, because the readers drop colours and most other formats.
 """
@@ -9,12 +9,14 @@ import io
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
 from itertools import groupby, islice, pairwise
 from typing import TYPE_CHECKING, NamedTuple
 
 from documents.formats import Format
 from documents.office import name_of, parsed_xml, parts_named
 from documents.tables import TITLE_ROWS_MAX
+from documents.tables.delimited import BadRow, read_rows
 
 if TYPE_CHECKING:
     from lxml import etree
@@ -57,6 +59,8 @@ def answered_question(format_: str | None, content: bytes) -> str:
         return next(
             filter(None, (_by_column(rows) or _by_format(_cells(rows)) for rows in _sheets(content))), ""
         )
+    if format_ == Format.CSV:
+        return _by_column(list(_delimited(content)))
     if format_ in {Format.WORD, Format.SLIDES}:
         parts = parts_named(content, r"word/document\d*\.xml|ppt/slides/slide\d+\.xml")
         return _by_format(_paragraph(each) for part in parts for each in parsed_xml(part).iter("{*}p"))
@@ -132,6 +136,12 @@ def _formats(run: etree._Element) -> Iterator[str]:
 
 _Row = dict[str, tuple[str, str]]
 """The text and the number of the style of each filled cell, by its column."""
+
+
+def _delimited(content: bytes) -> Iterator[_Row]:
+    with suppress(BadRow):
+        for row in islice(read_rows(content[:TEXT_BYTES_MAX].decode("utf-8-sig", "replace")), ROWS_MAX):
+            yield {str(at): (text[:LINE_CHARACTERS_MAX], "0") for at, text in enumerate(row.cells) if text}
 
 
 def _sheets(content: bytes) -> Iterator[list[_Row]]:
