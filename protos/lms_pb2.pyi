@@ -9170,6 +9170,7 @@ class Filter(_message.Message):
     COMMENT_ID_FIELD_NUMBER: _builtins.int
     student: _builtins.str
     assignment_id: _builtins.str
+    """For materials: those that are named like a solution of this assignment."""
     words: _builtins.str
     """Search words, for materials, questions and the FAQ. While the tutor is available, they also find what means the same.
     For users: part of the username, name or sourced_id, or a role. For progress and submissions: part of the student's username or name.

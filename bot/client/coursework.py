@@ -82,6 +82,9 @@ class CourseworkCalls(Calls):
     async def materials(self, words: str = "", *, limit: int | None = None) -> list[Material]:
         return await self._list(Material, lms_pb2.KIND_MATERIAL, lms_pb2.Filter(words=words), limit)
 
+    async def solutions_of(self, assignment_id: str) -> list[Material]:
+        return await self._list(Material, lms_pb2.KIND_MATERIAL, lms_pb2.Filter(assignment_id=assignment_id))
+
     async def material(self, material_id: str) -> Material:
         return await self._one(Material, lms_pb2.KIND_MATERIAL, material_id)
 

@@ -142,10 +142,13 @@ class Cards:
             dialog = steps.new_request(dialog) if is_other else dialog
             dialog = replace(dialog, words={**dialog.words, PREPARED: own.prepared})
         card = own.reply if isinstance(own, Card) else own
-        if isinstance(card, Reply):
-            return Drawn(dialog, card, command.confirm_label, tuple(previews))
         # A plain message saves nothing without a card.
         reader = self._conversation.registry.understanding if dialog.intent else None
+        if isinstance(card, Reply):
+            # The card of a grade is only about its files.
+            if reader and command.grades and (understood := await reader.card(self._conversation, dialog)):
+                card = replace(understood, text=lines(understood.text, card.text), brief=None)
+            return Drawn(dialog, card, command.confirm_label, tuple(previews))
         return Drawn(
             dialog, await reader.card(self._conversation, dialog) if reader else None, None, tuple(previews)
         )

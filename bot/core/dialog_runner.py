@@ -213,7 +213,8 @@ class DialogRunner:
         """Shows the open card below the reason. The command does not run, but a hand-in keeps its time."""
         command = self._registry.commands[dialog.command]
         dialog = self._with_press(dialog) if self._is_confirmation(command) else dialog
-        is_listed = not _has_card(command, dialog)  # by an earlier release
+        # An earlier release has listed the scores, and had no other card for grades.
+        is_listed = not _has_card(command, dialog) or (command.grades and not dialog.intent)
         await self.advance(replace(dialog, asks_about_effects=True) if is_listed else dialog, why)
 
     def _is_confirmation(self, command: Command) -> bool:

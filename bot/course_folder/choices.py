@@ -101,7 +101,7 @@ class Choices:
         asks: bool,
     ) -> None:
         """`asks`: somebody sees the questions, and takes the suggested answers by confirming."""
-        self._asks = asks
+        self.asks = asks
         self.groups: dict[Group, list[FolderFile]] = {}
         self.open: dict[Group, bool] = {}
         """The groups to ask about, and whether students get them if nothing is typed."""
@@ -141,21 +141,21 @@ class Choices:
         is_known = any(PurePosixPath(each.path) in self._folder.files for each in self._origins)
         is_known = is_known or any(stored.values()) or bool(self._moved_in)
         # Nobody checks what a script takes, so it has only one first sync.
-        is_first = not is_known and (self._asks or is_from_earlier_release)
-        suggested = self._suggested() if is_first and self._asks else set()
+        is_first = not is_known and (self.asks or is_from_earlier_release)
+        suggested = self._suggested() if is_first and self.asks else set()
         for group, members in self.groups.items():
             synced = [file.path in self._synced for file in members]
             if stored[group] in list(Choice):
                 self._chosen[group] = Choice(stored[group] or "")
             elif is_from_earlier_release and any(synced):
                 self._chosen[group] = Choice.UNASKED
-            elif is_first and not self._asks and group.is_usual:
+            elif is_first and not self.asks and group.is_usual:
                 self._chosen[group], self.open[group] = Choice.UNASKED, True
             elif not all(
                 each or str(file.path) in self._records for each, file in zip(synced, members, strict=True)
             ):
                 self.open[group] = group in suggested
-                if self._asks:
+                if self.asks:
                     self._chosen[group] = Choice.PUBLISH if group in suggested else Choice.UNCHOSEN
         self._apply_answers()
         self._settle_folders()
@@ -240,6 +240,10 @@ class Choices:
     def is_unasked(self) -> bool:
         """Whether this run chooses folders without a question."""
         return any(self.choice(group) is Choice.UNASKED for group in self.open)
+
+    def is_reviewed(self, path: PurePosixPath) -> bool:
+        """Whether somebody has chosen the file's folder, or can now be asked about a new file there."""
+        return self.of(path) is not Choice.UNASKED or (self.asks and path not in self._synced)
 
     def has_published(self, file: FolderFile) -> bool:
         return file.sha256 in self._contents

@@ -140,9 +140,10 @@ def _check_new(
 ) -> None:
     """Notes the doubts about new files that only the choice of their folder would publish."""
     new = [file for file in chosen if not choices.has_published(file)]
-    asked = [file for file in chosen if choices.of(file.path) is not Choice.UNASKED]
+    asked = [file for file in chosen if choices.asks or choices.is_reviewed(file.path)]
     asked += screening.tasks  # they name their data
     unproven = not_understood(asked, embedder.shown_in, screening.suspected(asked)) if new else {}
+    unproven = {path: why for path, why in unproven.items() if choices.is_reviewed(path)}
     for file in new:
         if why := personal_or_secret(file, kind_of(file.path, folder.files)):
             screening.brought_along[file.path] = why

@@ -183,6 +183,10 @@ def is_solution(path: str) -> bool:
     return any(_names_solution(words_of(_stem(part))) for part in PurePosixPath(path).parts)
 
 
+def is_named_as_solution(title: str, file_name: str) -> bool:
+    return _names_solution(words_of(title)) or is_solution(file_name)
+
+
 def is_private(path: str) -> bool:
     """Whether the names in the path suggest that students must not get it by accident."""
     return bool(reason_in_path(PurePosixPath(path)))

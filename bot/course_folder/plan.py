@@ -8,6 +8,8 @@ from __future__ import annotations
 
 import asyncio
 import hashlib
+import secrets
+import shlex
 from collections.abc import Sequence
 from datetime import datetime
 from functools import partial
@@ -16,9 +18,10 @@ from bot.client import LmsClient, LmsError, Material, Origin, Scheduled, current
 from bot.core.command import SHARED_READS
 from bot.core.context import using
 from bot.core.dates import Calendar
-from bot.core.effects import CONSENT, Consent, EffectsChanged
+from bot.core.effects import CONSENT, Consent, EffectsChanged, Preview
 from bot.core.i18n import _
-from bot.course_folder.answers import Answer
+from bot.core.rehearsal import rehearse
+from bot.course_folder.answers import Answer, Verb
 from bot.course_folder.chosen_tasks import is_chosen_task
 from bot.course_folder.contents import Earlier, read_contents
 from bot.course_folder.folder import Folder
@@ -30,6 +33,7 @@ from bot.course_folder.plan_syllabus import plan_rules, plan_weights
 from bot.course_folder.plan_tests import plan_tests
 from bot.course_folder.progress import SILENT, Progress
 from bot.course_folder.steps import Plan
+from protos.effects import SHOWS_SOLUTION
 
 READINGS_MAX = 20
 READING_PAUSE_SECONDS = 0.2
@@ -106,6 +110,9 @@ async def carry_out(
         await plan.lms.record_sync(plan.new_origins, plan.records())
     refusals = []
     for place, step in enumerate(sorted(steps, key=lambda each: each.runs_last)):
+        if not as_shown and (why := await _unagreed_solution(plan, step)):
+            refusals.append(f"{step.name}: {why}")
+            continue
         try:
             with using(CONSENT, Consent(effects=step.effects) if as_shown else None):
                 await step.run(hashlib.sha256(f"{request_id} {place} {step.key}".encode()).hexdigest())
@@ -116,3 +123,14 @@ async def carry_out(
             refusals.append(f"{step.name}: {plan.refusal(error)}")
         await progress.made(place + 1, len(steps))
     return refusals
+
+
+async def _unagreed_solution(plan: Plan, step: Step) -> str:
+    """Nobody reads a script's list, so an early solution is an open question until it has an answer."""
+    if not step.runs_last or any(each.verb == Verb.PUBLISH and each.key == step.key for each in plan.answers):
+        return ""
+    effect = Preview.sum_of(await rehearse(lambda: step.run(secrets.token_hex(16)))).effect(SHOWS_SOLUTION)
+    if effect is None:
+        return ""
+    answer = shlex.quote(f"{Verb.PUBLISH} {step.key}")
+    return _("{why}. To publish it anyway, add --answer {answer}", why=str(effect.text), answer=answer)

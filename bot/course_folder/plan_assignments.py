@@ -35,6 +35,7 @@ from bot.files.archives import portable_name
 from bot.files.hidden_parts import removed_from_file, removed_from_text
 from bot.replies import previewed
 from bot.replies.assignment_changes import LABELS, describe_change, describe_effects, early_marks
+from bot.replies.early_reading import readable_exam, solutions_before_new_end
 
 Existing = tuple[Assignment, Quiz | None]
 _RULES = tuple(each.name for each in fields(AssignmentRules))
@@ -240,6 +241,7 @@ async def _create(plan: Plan, entry: Entry[FolderAssignment], ids: dict[str, str
     )
     details = [*when, due, *(file.name for file in content.rules.files), *embedded.details(), *new.remarks]
     details += early_marks(content.rules.attempts_max) if new.questions and not new.practice else []
+    details += readable_exam(content, calendar.now())
     section = Section.SCHEDULE if when else Section.PUBLISH
     return await plan.add(Step(section, name, details, entry.key, run=run, decides_points=True), preview)
 
@@ -284,6 +286,8 @@ async def _change(plan: Plan, entry: Entry[FolderAssignment], item: Item[Existin
         early_marks(new.content.rules.attempts_max) if new.questions and "attempts_max" in changed else []
     )
     now = plan.calendar.now()
+    details += await solutions_before_new_end(lms, old, after.content, now)
+    details += readable_exam(after.content, now) if {"instructions", "files", "opens"} & {*changed} else []
     hides = (old.rules.opens or now) <= now < (after.content.rules.opens or now)
     section = Section.HIDE if hides else Section.CHANGE
     step = Step(section, item.name, details, entry.key, [Verb.NEW], item.id, run=run, decides_points=True)

@@ -18,7 +18,7 @@ from bot.course_folder.embedding import Embedded
 from bot.course_folder.first_pages import first_pages
 from bot.course_folder.folder import FolderFile
 from bot.course_folder.folder_materials import FolderMaterial
-from bot.course_folder.held_back import is_solution
+from bot.course_folder.held_back import is_named_as_solution
 from bot.course_folder.lines import Section, Step
 from bot.course_folder.origins import Entry, Item, Settings, digest, opening
 from bot.course_folder.plan_schedule import cancellation, cancelled_items, describe_move
@@ -203,9 +203,7 @@ async def _change(
 
 
 def _may_be_solution(content: NewMaterial) -> bool:
-    return (
-        is_solution(content.title.replace(".", " ")) or is_solution(content.file.name) or content.unquotable
-    )
+    return is_named_as_solution(content.title, content.file.name) or content.unquotable
 
 
 def _merged(old: NewMaterial, new: NewMaterial, changed: Sequence[str]) -> NewMaterial:

@@ -35,9 +35,13 @@ MATERIALS_MAX = 5
 SHEET_BYTES_MAX = 2 * 1024 * 1024
 
 
-async def doubts_about_material(chat: Chat, title: str, file: FileRef) -> list[str]:
-    """Returns why the file needs a yes, if students get it under this title. Raises FileUnavailable."""
+async def doubts_about_material(
+    chat: Chat, title: str, file: FileRef, *, is_chosen: bool = True
+) -> list[str]:
+    """Returns why the file needs a yes, if students get it under this title. Only a title that somebody
+    has chosen announces solutions, because the file may be the wrong one. Raises FileUnavailable."""
     files, meant = [(file.name, await chat.fetch(file))], meant_by(title)
+    meant = meant if is_chosen else min(meant, Meant.EXAM)
     is_work = any(is_coursework(PurePosixPath(each)) for each in (title, file.name))
     lines = await asyncio.to_thread(_about_files, files, meant, are_tasks=is_work and meant < Meant.SOLUTIONS)
     sent = _in_memory(*files[0])

@@ -22,7 +22,7 @@ def removed_from_file(name: str, content: bytes) -> str:
         removed = student_file(format_of(name), content).findings.removed
     except CannotCheck:
         return _("Students cannot download it: it is broken or too large to check for solutions")
-    parts = [_counted(part, removed[part]) for part in Part if removed[part]]
+    parts = [counted_part(part, removed[part]) for part in Part if removed[part]]
     return _("Removed from the students' copy: {parts}", parts=", ".join(parts)) if parts else ""
 
 
@@ -53,7 +53,7 @@ async def removed_from_assignment(chat: Chat, assignment: Assignment) -> list[st
     return [line for line in lines if line]
 
 
-def _counted(part: Part, count: int) -> str:
+def counted_part(part: Part, count: int) -> str:
     return {
         Part.SOLUTION: ngettext("{count} solution", "{count} solutions", count),
         Part.TEST: ngettext("{count} hidden test", "{count} hidden tests", count),

@@ -22,6 +22,7 @@ from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Command
 from protos.effects import SHOWS_SOLUTION, digest_of
+from storage.state.models.materials import Material
 from storage.state.models.schedule import Scheduled
 
 PUBLISHING_POSTS: Final = ("material", "material_version", "scheduled_material", "schedule_change")
@@ -75,7 +76,10 @@ def _publication(request: lms.PostRequest) -> tuple[lms.NewMaterial | None, int 
     if request.HasField("material"):
         return request.material, 0
     if request.HasField("material_version"):
-        return request.material_version.material, 0
+        new = request.material_version
+        old = Material.get_or_none(number=ids.MATERIAL.number(new.material_id), only_term=0)
+        # Another title or topic gives nothing away.
+        return None if old and old.file_id == new.material.file.sha256 else new.material, 0
     if request.HasField("scheduled_material"):
         return request.scheduled_material.material, instant_ms(request.scheduled_material.at)
     change = request.schedule_change

@@ -15,6 +15,7 @@ from playhouse.sqlite_ext import FTS5Model
 from protos.command_pb2 import Section
 from protos.shared import fixed_unicode
 from protos.shared.scripts import UNSPACED, UNSPACED_WORD, letter_pairs
+from protos.shared.stop_words import STOP_WORDS
 from protos.shared.words import stem
 from storage.state import unspaced_index
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect, bound_database
@@ -61,18 +62,6 @@ _ASSIGNMENT_ID = fixed_unicode.Pattern(r"\bA\d+\b")
 _SECTION_BORDER = "\n\n"
 _PARAGRAPH_BORDER = re.compile(r"\n[^\S\n]*(?:\n[^\S\n]*)+")
 _WORD = fixed_unicode.Pattern(r"\w+")
-
-# Words that do not describe the topic of a question.
-_STOP_WORDS = frozenset(
-    _WORD.findall("""
-    a about after all also am an and any are as at be because been before being between both but by can
-    could d did do does doing done explain for from give had has have he her his how i if in into is it
-    its just like ll m may me more most much must my need needed no nor not of on one or other our out
-    please re s she should so some such t tell than that the their them then there these they this those
-    to too us ve very was we were what when where which while who whom whose why will with would you your
-    cant doesnt dont hows im isnt thats whats whos
-    """)
-)
 
 
 @dataclass(frozen=True, slots=True)
@@ -313,7 +302,7 @@ def question_terms(question: str) -> list[str]:
 
 def keywords(text: str) -> Iterator[str]:
     """All words but the stop words, in lower case and in order."""
-    return (word for word in map(fixed_unicode.lower, _WORD.findall(text)) if word not in _STOP_WORDS)
+    return (word for word in map(fixed_unicode.lower, _WORD.findall(text)) if word not in STOP_WORDS)
 
 
 def match_any(terms: Sequence[str]) -> str:

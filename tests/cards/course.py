@@ -49,6 +49,7 @@ FILES = {
     "raft.md": b"# Raft\n\nA leader is elected by a majority of the servers.\n",
     "newer.md": b"# Raft\n\nA leader needs the votes of most servers.\n",
     "doubtful.doc": b"An old format, which can hide parts.",
+    "marked.tex": rb"Why? \begin{solution}Votes.\end{solution}",
     "rough.txt": b"rough",
     "final.txt": b"final",
     "quiz.txt": b"Who elects a leader?\n- the client\n* a majority\n",

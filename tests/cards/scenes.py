@@ -84,6 +84,8 @@ SCENES = {
         "grace: /tests A5 seconds=9", "alan: /tests A5 seconds=7 | [Confirm]", "by Alan"
     ),
     "latedays": Scene("grace: /latedays 5", LATE_DAYS, "9"),
+    "grade": Scene("grace: marked.tex /grade S4 clarity:5,proof:5 See. | [Done]"),
+    "feedback": Scene("grace: marked.tex /feedback S2 replaces=v1 See. | [Done]"),
     "grade, sentence": Scene(
         "grace: give ada 5 points for Diary", "ada.2: /submit A7 Better. | [Hand in]", "attempt 1"
     ),

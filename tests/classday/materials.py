@@ -67,7 +67,9 @@ class Solution:
 
     async def _publish(self) -> None:
         author, model = self._course.instructors[0], self._course.model
-        reply = await author.do("/upload Solutions notify=yes", ("solutions.md", _SOLUTION_PAGE.encode()))
+        reply = await author.do(
+            "/upload Solutions tutor=yes notify=yes", ("solutions.md", _SOLUTION_PAGE.encode())
+        )
         self._id = id_in(reply, "M")
         model.notify(model.students, ("material", "Solutions"))
         # After the withdrawal, those who have not been notified yet never are.

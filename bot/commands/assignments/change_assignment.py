@@ -66,6 +66,7 @@ from bot.course_folder.sent_files import doubts_about_new
 from bot.files.hidden_parts import removed_from_assignment
 from bot.replies import card, saved_card, upload_files
 from bot.replies.assignment_changes import describe_change, describe_effects, early_marks, late_words
+from bot.replies.early_reading import readable_exam, solutions_before_new_end
 from protos.limits import ATTEMPTS_MAX, POINTS_MAX, TEXT_CHARACTERS_MAX
 
 NONE = "none"
@@ -122,11 +123,14 @@ async def preview_change(chat: Chat, values: Values) -> Card:
     prepared = assignment_change(assignment.id, assignment.version, content, move_cutoff=moves)
     changed = (await send_change(chat, prepared, "value" if field else "")).item
     instructions = content.instructions if "instructions" in changes else ""
+    now = chat.calendar.now()
     reply = card(
         _("Change {assignment}?", assignment=assignment.label),
         *_described(chat, changed),
         *(early_marks(content.rules.attempts_max) if assignment.questions and "attempts" in changes else []),
         *await reopening_warnings(chat, assignment, changed.assignment.rules.cutoff),
+        *map(bold, await solutions_before_new_end(chat.lms, assignment, changed.assignment, now)),
+        *map(bold, readable_exam(content, now) if instructions or files or "opens" in changes else []),
         *map(bold, await doubts_about_new(chat, content.title, values["files"], instructions)),
     )
     return Card(reply, prepared)

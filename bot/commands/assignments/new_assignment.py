@@ -34,6 +34,7 @@ from bot.core.richtext import Content, Text, bold, lines, quote
 from bot.course_folder.sent_files import doubts_about_copy, doubts_about_new
 from bot.files.hidden_parts import removed_from_assignment
 from bot.replies import card, saved_card, upload_files
+from bot.replies.early_reading import readable_exam
 from protos.limits import ATTEMPTS_MAX, POINTS_MAX, TEXT_CHARACTERS_MAX, TITLE_CHARACTERS_MAX
 from protos.shared.dates import moved_cutoff
 
@@ -218,6 +219,7 @@ def _publication_card(
         _("Publish the assignment “{title}”?", title=content.title),
         _described(chat, content, files, questions),
         *task,
+        *map(bold, readable_exam(content, chat.calendar.now(), has_files=bool(files))),
         *map(bold, doubts),
     )
 

@@ -13,6 +13,7 @@ from bot.core.i18n import _, ngettext
 from bot.core.messages import Reply
 from bot.core.richtext import bold
 from bot.replies import button, card, saved_card
+from bot.replies.early_reading import published_solutions
 
 
 async def section_called(chat: Chat, words: str) -> Section | None:
@@ -62,6 +63,7 @@ async def preview_for(chat: Chat, assignment: Assignment, section: Section, due:
         *([_("The cut-off moves with it.")] if assignment.closes else []),
         _("Later extensions stay. A team has the latest date of its members' sections."),
         *map(bold, await reopening_warnings(chat, assignment, due)),
+        *map(bold, [] if chat.calendar.is_past(due) else await published_solutions(chat.lms, assignment.id)),
     )
 
 

@@ -33,7 +33,8 @@ from bot.core.errors import BadArgument, unless_outdated
 from bot.core.i18n import N_, LazyText, _, ngettext, unless_zero, words_in_all_languages
 from bot.core.inputs import Input, Kind
 from bot.core.messages import Reply, Role
-from bot.core.richtext import Content
+from bot.core.richtext import Content, bold
+from bot.course_folder.held_back import is_named_as_solution
 from bot.replies import button, card, saved_card
 from protos.limits import TITLE_CHARACTERS_MAX
 from protos.shared.name_search import called
@@ -91,6 +92,7 @@ async def preview_term(chat: Chat, values: Values) -> Card:
         ),
         *_dates(chat, receipt.item.effects.copies, weeks),
         *_staying(receipt.item.effects),
+        *map(bold, await _staying_solutions(chat)),
         *_unfinished(receipt.item.effects),
         _("This cannot be undone."),
     )
@@ -176,6 +178,20 @@ def _staying(effects: TermEffects) -> list[str]:
             )
         )
     return lines
+
+
+async def _staying_solutions(chat: Chat) -> list[str]:
+    found = [
+        each.id
+        for each in await chat.lms.materials()
+        if not (each.unquotable or each.withdrawn)
+        and is_named_as_solution(each.title, each.file.name if each.file else "")
+    ]
+    warning = _(
+        "The new students get {materials} at once. If these are solutions, withdraw them first.",
+        materials=phrases.item_labels(found),
+    )
+    return [warning] if found else []
 
 
 def _unfinished(effects: TermEffects) -> list[str]:

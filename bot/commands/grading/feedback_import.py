@@ -3,6 +3,7 @@ in its CSV file: all of it or nothing."""
 
 from __future__ import annotations
 
+import asyncio
 import json
 import mimetypes
 import secrets
@@ -21,12 +22,15 @@ from bot.core.blocks import Row
 from bot.core.command import PREPARED, STAFF, Arg, BadFiles, BadValue, Card, Values
 from bot.core.i18n import N_, _, duration, ngettext, unless_zero
 from bot.core.messages import Reply
+from bot.core.phrases import and_more
 from bot.core.richtext import Content, lines
 from bot.files.archives import UNPACKED_BYTES_MAX
+from bot.files.unfiltered_files import hidden_in
 from bot.replies import card, saved_card
 from bot.replies.people_lists import first_rows, in_name_order
 from bot.submission_archives.returned_feedback import Contents, FeedbackFile, Matched, ReturnedArchives, match
 from bot.submission_archives.submission_folders import Work
+from documents.formats import Format, format_of
 
 LINES_SHOWN = 10
 ANNOUNCED_BYTES_MIN = 16 * 1024 * 1024
@@ -55,6 +59,7 @@ async def preview_feedback(chat: Chat, values: Values) -> Card:
     place, sheet = await _check_sheets(chat, contents)
     matched = await match(chat.lms, contents, sheet.graded)
     details = [*_feedback_rows(matched.feedback), *_left_out(matched)]
+    details += await _hidden_parts(archives, matched.feedback)
     if sheet.details:
         details += [_("Grades:"), *sheet.details]
     if matched.feedback:
@@ -68,6 +73,20 @@ async def preview_feedback(chat: Chat, values: Values) -> Card:
         [archives.digest, place, sheet.prepared, _chosen(matched.feedback, contents), assignments]
     )
     return Card(card(headline, *details), prepared)
+
+
+async def _hidden_parts(archives: ReturnedArchives, feedback: Feedback) -> list[str]:
+    """Leaves out PDFs, which are the students' own work with annotations, and take long for a whole class."""
+    distinct = {file.sha256: file for _work, files in feedback.values() for file in files}
+    found = [
+        line
+        for file in distinct.values()
+        if format_of(file.name) is not Format.PDF
+        if (
+            line := await asyncio.to_thread(hidden_in, file.name, await archives.read(file), is_feedback=True)
+        )
+    ]
+    return [*found[:LINES_SHOWN], *and_more(len(found) - LINES_SHOWN)]
 
 
 async def _check_sheets(chat: Chat, contents: Contents) -> tuple[int, CheckedSheet]:

@@ -62,6 +62,7 @@ from bot.core.i18n import N_, LazyText, _, ngettext, unless_zero
 from bot.core.messages import Button, Reply, Weight
 from bot.core.questions import CHOICES_MAX
 from bot.core.richtext import lines
+from bot.files.unfiltered_files import hidden_in_attachments
 from bot.replies import NAME_SEARCH, PAGE, button, card, read_page, saved_card, searched, upload_files
 from bot.replies.grade_lines import (
     grade_details,
@@ -276,6 +277,14 @@ _VERSION_FOR_FEEDBACK = VersionArgument(
 )
 
 
+_CONFIRMS_FILES = N_("Asks for confirmation if a file has hidden parts.")
+
+
+async def _preview_files(chat: Chat, values: Values) -> Reply | None:
+    hidden = await hidden_in_attachments(chat, values["files"], is_feedback=True)
+    return card(_("Attach these files unchanged?"), *hidden) if hidden else None
+
+
 @router.command(
     "feedback",
     N_("add feedback to a grade, as text or files"),
@@ -291,6 +300,8 @@ _VERSION_FOR_FEEDBACK = VersionArgument(
     points_arg(required=False),
     arguments.text_arg("text", N_("What is your feedback?"), FEEDBACK_CHARACTERS_MAX, required=False),
     OptionalFiles("files", FEEDBACK_OR_FILES_PROMPT),
+    confirm=_preview_files,
+    confirms=_CONFIRMS_FILES,
     subject=GRADED_WORK,
     lists=("submissions",),
     label=N_("Add feedback"),
@@ -457,6 +468,8 @@ async def _ungraded(chat: Chat, values: Values) -> list[Choice]:
     _VERSION_TO_OVERWRITE.arg(),
     arguments.text_arg("feedback", N_("What is your feedback?"), FEEDBACK_CHARACTERS_MAX, required=False),
     OptionalFiles("files", FEEDBACK_OR_FILES_PROMPT, unasked=True),
+    confirm=_preview_files,
+    confirms=_CONFIRMS_FILES,
     subject=GRADED_WORK,
     lists=("pending",),
 )

@@ -254,8 +254,9 @@ _NOTIFY_CHOICES = arguments.fixed_choices({"yes": N_("Publish and notify"), "no"
 
 async def preview_upload(chat: Chat, values: Values) -> Reply | None:
     new = await uploaded_material(chat, File(name=values["file"][0].name), values)
-    doubts = await doubts_about_material(chat, new.title, values["file"][0])
-    return card(_("Publish this file?"), *doubts) if doubts else None
+    is_chosen = bool(values["title"] or values["replaces"])
+    doubts = await doubts_about_material(chat, new.title, values["file"][0], is_chosen=is_chosen)
+    return card(_("Publish this file?"), *doubts).dangerous if doubts else None
 
 
 @router.command(

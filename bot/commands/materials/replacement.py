@@ -9,19 +9,24 @@ from bot.client import File, Material, NewMaterial
 from bot.core import phrases
 from bot.core.command import Choice, Option, Part, Values
 from bot.core.i18n import N_, _
+from bot.course_folder.held_back import is_named_as_solution
 from bot.reading.display import published_materials
 
 OFFERED_MAX = 3
 
 
 async def uploaded_material(chat: Chat, file: File, values: Values) -> NewMaterial:
-    """A replacement keeps the title, the topic and whether the tutor may quote it, unless they are given."""
-    title, topic, unquotable = title_of(file.name), "", False
+    """A replacement keeps the title, the topic and whether the tutor may quote it, unless they are given.
+    By default, the tutor does not quote a material that becomes a solution."""
+    title, topic, unquotable, was_solution = title_of(file.name), "", False, False
     if values["replaces"]:
         old = await chat.lms.material(values["replaces"])
         title, topic, unquotable = old.title, old.topic, old.unquotable
+        was_solution = is_named_as_solution(title, old.file.name if old.file else "")
+    title = values["title"] or title
+    unquotable = unquotable or (is_named_as_solution(title, file.name) and not was_solution)
     return NewMaterial(
-        title=values["title"] or title,
+        title=title,
         topic=values["topic"] or topic,
         file=file,
         silent=not values["notify"],

@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from bot import arguments
+from bot.arguments.people import student_names
 from bot.arguments.sections import listed
 from bot.chat import Chat
 from bot.client import Answer, Query
@@ -31,7 +32,7 @@ from bot.core.richtext import Text, bold, quote
 from bot.replies import button, card, saved_card
 from bot.replies.text_edits import corrected, marked_changes
 from protos.limits import ANSWERS_MAX, QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
-from protos.shared.person_names import spellings
+from protos.shared.named_people import people_named_in
 
 CHOICES_MAX = 8
 NAMES_MAX = 5
@@ -67,7 +68,9 @@ async def preview_edit(chat: Chat, values: Values) -> Card:
         notice = _("Everyone in the course is notified.")
     else:
         notice = _("The student is notified.")
-    reply = card(_("Correct this text?"), *marked_changes(now.text, text), notice)
+    is_in_faq = item_id.startswith("Q") and (await chat.lms.query(item_id)).published
+    names = await names_warning(chat, "", text) if is_in_faq else []
+    reply = card(_("Correct this text?"), *marked_changes(now.text, text), *names, notice)
     return Card(reply, json.dumps([now.place, now.edits, text]))
 
 
@@ -143,7 +146,7 @@ async def preview_rephrasing(chat: Chat, values: Values) -> Card:
         publishes = False
         headline = _("Show the question in the FAQ like this?")
         shown = marked_changes(query.public_text, text)
-    names = names_warning(_still_named(query.named_students, text))
+    names = await names_warning(chat, text, answer.text if answer else _explanation(query))
     return Card(card(headline, *shown, *names), json.dumps([text, publishes]))
 
 
@@ -230,12 +233,23 @@ def _which_answer(query_id: str, answers: list[Answer]) -> str:
     return "\n".join([question, *lines])
 
 
-def names_warning(students: Sequence[str]) -> list[Text]:
-    """`students`: such as "Ben Lee (ben)"."""
-    if not students:
-        return []
-    warning = _("The question names {students}.", students=", ".join(students[:NAMES_MAX]))
-    return [bold(" ".join([warning, *phrases.and_more(len(students) - NAMES_MAX)]))]
+async def names_warning(chat: Chat, question: str, answer: str) -> list[Text]:
+    """Says which students an entry of the FAQ would name."""
+    students = await student_names(chat.lms)
+    in_question, in_answer = people_named_in(question, students), people_named_in(answer, students)
+    warnings = (
+        (in_question, _("The question names {students}.", students=", ".join(in_question[:NAMES_MAX]))),
+        (in_answer, _("The answer names {students}.", students=", ".join(in_answer[:NAMES_MAX]))),
+    )
+    return [
+        bold(" ".join([line, *phrases.and_more(len(named) - NAMES_MAX)])) for named, line in warnings if named
+    ]
+
+
+def _explanation(query: Query) -> str:
+    """Returns what a model has written. Of the tutor's other answers, the FAQ has only the quotes."""
+    answer = query.tutor_answer
+    return answer.text if answer and answer.generated else ""
 
 
 def rephrase_button(query: Query) -> Button:
@@ -243,20 +257,14 @@ def rephrase_button(query: Query) -> Button:
 
 
 async def names_card(chat: Chat, values: Values) -> Reply | None:
-    """Asks for confirmation before a question that names students is added to the FAQ. None if it names
-    nobody, or is public already."""
+    """Asks before the FAQ names students, in the question or in the answer, which is typed or the tutor's."""
     query = await chat.lms.query(values["question"])
-    if query.published or not query.named_students:
+    question, answer = "" if query.published else query.public_text, values.get("text") or _explanation(query)
+    if query.private or not (names := await names_warning(chat, question, answer)):
         return None
     return card(
         _("Add the question to the FAQ? Everyone in the course will see this:"),
         quote(query.public_text),
-        *names_warning(query.named_students),
+        *names,
         buttons=[rephrase_button(query)],
     )
-
-
-def _still_named(students: Sequence[str], text: str) -> list[str]:
-    """The students with a part of their name in the text."""
-    words = {spelling for word in text.split() for spelling in spellings(word)}
-    return [student for student in students if words & spellings(student)]

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Sequence
 from dataclasses import replace
 
 from bot import arguments
@@ -85,12 +84,10 @@ async def list_gaps(chat: Chat, values: Values) -> Reply:
 async def preview_answer(chat: Chat, values: Values) -> Card:
     gap = await _gap(chat, values["question"])
     first, wording = gap.examples[0], arguments.or_no(str)(values["faq"])
-    names: Sequence[str] = ()
     if wording.strip().lower() in arguments.YES_WORDS:
         if first.private:
             raise BadValue(str(_ONLY_PRIVATE))
         wording = first.text
-        names = (await chat.lms.query(first.query_id)).named_students
     if wording:
         public = [_("Everyone in the course will see this in the FAQ, and the tutor will quote it:")]
     else:
@@ -102,7 +99,7 @@ async def preview_answer(chat: Chat, values: Values) -> Card:
         *public,
         *([quote(wording)] if wording else []),
         quote(values["text"]),
-        *names_warning(names),
+        *(await names_warning(chat, wording, values["text"]) if wording else []),
     )
     return Card(reply, json.dumps([gap.query_ids, wording]))
 

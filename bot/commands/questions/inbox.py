@@ -23,7 +23,8 @@ from bot.core.command import ADMINISTRATORS, STAFF, Arg, BadValue, Choice, Value
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import Reply
-from bot.core.richtext import Text, italic, lines, plain, quote
+from bot.core.richtext import Text, bold, italic, lines, plain, quote
+from bot.files.unfiltered_files import hidden_in_attachments
 from bot.replies import (
     PAGE,
     PAGE_ITEMS,
@@ -93,10 +94,13 @@ async def inbox(chat: Chat, values: Values) -> Reply:
 async def preview_answer(chat: Chat, values: Values) -> Reply | None:
     if values["text"] != DRAFT:
         return await _answer_card(chat, values, for_faq=bool(values["faq"]))
+    query, draft = await chat.lms.query(values["question"]), await _draft(chat, values["question"])
     return card(
         _("Send the tutor's answer as yours?"),
-        quote(await _draft(chat, values["question"])),
+        quote(draft),
         *file_lines(values["files"]),
+        *map(bold, await hidden_in_attachments(chat, values["files"], is_feedback=False)),
+        *(await names_warning(chat, query.public_text, draft) if values["faq"] else ()),
     )
 
 
@@ -110,7 +114,12 @@ async def _answer_card(chat: Chat, values: Values, *, for_faq: bool = True) -> R
         quote(phrases.excerpt(values["text"], INBOX_EXCERPT_CHARACTERS)),
         *file_lines(values["files"]),
         _FILES_STAY,
-        *(names_warning(query.named_students) if for_faq else ()),
+        *map(bold, await hidden_in_attachments(chat, values["files"], is_feedback=False)),
+        *(
+            await names_warning(chat, query.public_text, values["text"])
+            if for_faq and not query.private
+            else ()
+        ),
     )
 
 
@@ -195,7 +204,7 @@ async def preview_publication(chat: Chat, values: Values) -> Reply | None:
         quote(query.public_text),
         answer_text(by_instructors[-1], chat.calendar),
         *([_("The attachments are not added to the FAQ.")] if query.all_files else []),
-        *names_warning(query.named_students),
+        *await names_warning(chat, query.public_text, by_instructors[-1].text),
         buttons=[rephrase_button(query)],
     )
 
@@ -243,7 +252,7 @@ async def _withdraw(chat: Chat, query_id: str) -> Reply:
     STAFF,
     _QUESTION,
     confirm=names_card,
-    confirms=N_("Asks for confirmation if the question names a student."),
+    confirms=N_("Asks for confirmation if the FAQ would name a student."),
     lists=("questions",),
 )
 async def endorse(chat: Chat, values: Values) -> Reply:
@@ -268,7 +277,7 @@ async def endorse(chat: Chat, values: Values) -> Reply:
     confirm=_answer_card,
     confirms=N_(
         "Adds your answer to the FAQ, unless the question is private. Asks for confirmation only "
-        "for files, or if the question names a student."
+        "for files, or if the FAQ would name a student."
     ),
     lists=("questions",),
 )

@@ -13,10 +13,10 @@ from typing import NamedTuple
 from peewee import fn
 
 from lms_cluster.classroom import ids
-from lms_cluster.classroom.course.solution_names import solved_assignments
 from lms_cluster.classroom.deadlines.access import access_by_dates
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions
 from lms_cluster.classroom.effect import Effect
+from lms_cluster.classroom.materials.solution_names import solved_assignments
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.standing.late_days import load_late_days
 from protos import lms_pb2 as lms

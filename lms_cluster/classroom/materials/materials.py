@@ -11,6 +11,7 @@ from peewee import Expression, ModelSelect
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.files import EARLIER_FILES_MAX, attached
+from lms_cluster.classroom.materials.solution_names import solved_assignments
 from lms_cluster.classroom.names import shown_name, shown_names
 from lms_cluster.classroom.operations import AuditPolicy, ItemFiles, collection, command, event_items
 from lms_cluster.classroom.past_terms import last_ended_term, material_existed_in
@@ -143,7 +144,7 @@ def _files_of_item(item: lms.Item, _: Search) -> ItemFiles:
     lms.KIND_MATERIAL,
     ids=ids.MATERIAL,
     see_all=READERS,
-    filters=["since", "words"],
+    filters=["assignment_id", "since", "words"],
     files=_files_of_item,
     events=[lms.EVENT_KIND_MATERIAL_PUBLISHED, lms.EVENT_KIND_MATERIAL_UPDATED],
 )
@@ -181,7 +182,15 @@ def _matching(search: Search) -> ModelSelect[Material]:
         meant = passages_meant(search.meaning, without=unquotable_materials(search.now_ms))
         about = _about(search.filter.words) | Material.number.in_([each.material for each in meant])
         query = query.where(about)
+    if search.filter.assignment_id:
+        number = ids.ASSIGNMENT.number(search.filter.assignment_id)
+        query = query.where(Material.number.in_([row.number for row in query if _may_solve(row, number)]))
     return query
+
+
+def _may_solve(row: Material, assignment: int | None) -> bool:
+    named = lms.NewMaterial(title=row.title, file=_file_of(row), unquotable=row.unquotable)
+    return any(each.number == assignment for each in solved_assignments(named, row.published_ms))
 
 
 @event_items(lms.EVENT_KIND_MATERIAL_WITHDRAWN, of=lms.KIND_MATERIAL)

@@ -1,0 +1,44 @@
+"""Names the hidden parts of files that a student gets unchanged, with an answer or as feedback."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Iterable
+from contextlib import suppress
+from dataclasses import replace
+
+from bot.chat import Chat
+from bot.core.i18n import _
+from bot.core.messages import FileRef
+from bot.files.doubtful_parts import explained
+from bot.files.hidden_parts import counted_part
+from documents.doubts import doubts_in
+from documents.errors import CannotCheck
+from documents.formats import format_of
+from documents.hidden.findings import Part, Unseen
+from documents.student_copy import student_file
+
+_ANNOTATIONS = frozenset({Part.COMMENT, Unseen.COMMENTS, Unseen.CHANGES, Unseen.COVERED, Unseen.CROPPED})
+"""Graders write their feedback in these parts."""
+
+
+async def hidden_in_attachments(chat: Chat, files: Iterable[FileRef], *, is_feedback: bool) -> list[str]:
+    """Returns a line for each file with hidden parts. Raises FileUnavailable."""
+    lines = [
+        await asyncio.to_thread(hidden_in, file.name, await chat.fetch(file), is_feedback=is_feedback)
+        for file in files
+    ]
+    return list(filter(None, lines))
+
+
+def hidden_in(name: str, content: bytes, *, is_feedback: bool) -> str:
+    """A visible solution is no reason to ask, because it is often the answer. Call it in a thread."""
+    meant = _ANNOTATIONS if is_feedback else frozenset()
+    unseen = [replace(each, unseen=each.unseen - meant) for each in doubts_in(name, content)]
+    sentences = [explained([each for each in unseen if each.unseen])]
+    with suppress(CannotCheck):
+        found = student_file(format_of(name), content).findings.removed
+        if parts := [counted_part(part, found[part]) for part in Part if found[part] and part not in meant]:
+            sentences.append(_("Students would also get: {parts}.", parts=", ".join(parts)))
+    why = " ".join(filter(None, sentences))
+    return why and f"{name}: {why}"

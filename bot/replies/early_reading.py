@@ -1,0 +1,37 @@
+"""Tells instructors that the dates of an assignment let students read its solution or its questions early."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from bot.client import Assignment, AssignmentContent, LmsClient
+from bot.core import phrases
+from bot.core.errors import unless_failed
+from bot.core.i18n import _
+
+SOLUTIONS_NAMED = 3
+
+
+async def published_solutions(lms: LmsClient, assignment_id: str) -> list[str]:
+    """Students may also have kept a solution that was withdrawn. Nodes up to 0.5.0 find none."""
+    found = await unless_failed(lms.solutions_of(assignment_id)) or []
+    titles = ", ".join(phrases.quoted(each.title) for each in found[:SOLUTIONS_NAMED])
+    return [_("Students may already have its solution: {materials}.", materials=titles)] if found else []
+
+
+async def solutions_before_new_end(
+    lms: LmsClient, old: Assignment, new: Assignment | AssignmentContent, now: datetime
+) -> list[str]:
+    """Returns `published_solutions` if a change gives the class more time."""
+    before, after = old.rules.cutoff, new.rules.cutoff
+    closes_later = before is not None and (after is None or after > max(before, now))
+    return await published_solutions(lms, old.id) if closes_later or new.due > max(old.due, now) else []
+
+
+def readable_exam(content: AssignmentContent, now: datetime, *, has_files: bool = False) -> list[str]:
+    """Only its author knows whether the text of an exam on paper is the room or the questions."""
+    rules = content.rules
+    has_task = content.instructions or rules.files or has_files
+    if not (rules.on_paper and has_task and (rules.opens or now) <= now < content.due):
+        return []
+    return [_("Students get the instructions and files now. Add the questions only after the exam.")]

@@ -1,0 +1,92 @@
+"""The chat says what students would learn too early or about others, and is silent in the ordinary case."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.cards.course import FILES, _archive, mid_term
+
+pytestmark = pytest.mark.slow
+
+SENT = {
+    "exam-solutions.md": b"By induction.",
+    "remarks.tex": b"By example. % That is no proof.",
+    "keys.csv": b"No,Question,Correct answer\n1,Who leads?,The leader\n",
+    "marked.zip": _archive({"Ada (ada) S2/marked.tex": FILES["marked.tex"]}),
+    "exam.zip": _archive({"exam.md": "# Final exam\n\nWhy?"}),
+}
+SOLVED = 'newer.md /upload "Proofs solutions" notify=no'
+# Each sentence has the messages whose last reply has it, and those whose last reply does not.
+CASES = {
+    "Students may already have its solution: “Proofs solutions”.": (
+        [
+            f"{SOLVED} | [Confirm] | /extend A2 ada +9d",
+            "/extend A2 Lab +9d",
+            "/decide Q4 grant",
+            "/changeassignment A2 due +9d",
+        ],
+        ["/extend A7 ada +9d", "/changeassignment A2 due +2d", "/changeassignment A2 attempts=3"],
+    ),
+    "Students get the instructions and files now.": (
+        ["/newassignment Final 10 +9d paper=yes Why?"],
+        ["/newassignment Final 10 2026-11-01 paper=yes Why?", "/newassignment Final 10 +9d Why?"],
+    ),
+    "Students get it at once.": (
+        ["exam.zip /sync | assign exam.md 10 2026-12-01 10:00 | publish exam.md | new exam.md"],
+        [],
+    ),
+    "Publish this file?": (
+        ["exam-solutions.md /upload notify=no", "keys.csv /upload notify=no"],
+        ['exam-solutions.md /upload "Exam solutions" notify=no', "names.csv /upload notify=no"],
+    ),
+    "The tutor does not use it.": (
+        [f"{SOLVED} | [Confirm]"],
+        [
+            f"{SOLVED} tutor=yes replaces=M2",
+            f"{SOLVED} replaces=M2",
+            'final.txt /upload "Buffer solutions" notify=no',
+        ],
+    ),
+    "The new students get": (
+        [f"{SOLVED} tutor=yes | [Confirm] | /newterm Spring 2027-02-15 2026-11-02"],
+        [f"{SOLVED} tutor=no replaces=M2 | /newterm Spring 2027-02-15 2026-11-02"],
+    ),
+    "Students would also get: 1": (
+        [
+            "remarks.tex /answer Q3 See.",
+            "marked.tex /correct Q1 See.",
+            "marked.tex /feedback S2 See. | [Done]",
+            "marked.tex /grade S4 clarity:5,proof:5 See. | [Done]",
+            "marked.zip /importfeedback",
+        ],
+        ["remarks.tex /feedback S2 replaces=v1 See. | [Done]", "exam-solutions.md /answer Q3 See."],
+    ),
+    "The answer names Barbara (barbara).": (
+        [
+            "/answer Q3 faq=yes Ask Barbara.",
+            "/correct Q1 Ask Barbara.",
+            "/answergap Q2 Ask Barbara. | [Keep]",
+            "/answer Q3 Ask Barbara. | /publish Q3",
+            "/rephrase Q3 Where is the exam?",
+        ],
+        ["/answer Q2 Ask Barbara."],
+    ),
+}
+
+
+@pytest.mark.parametrize("sentence", CASES)
+async def test_the_chat_names_a_disclosure_only_if_there_is_one(sentence, monkeypatch):
+    for name, content in SENT.items():
+        monkeypatch.setitem(FILES, name, content)
+    named, silent = CASES[sentence]
+    async with mid_term() as course:
+        for script in [*named, *silent]:
+            reply = (await course.play(f"grace: /cancel | {script}"))[-1]
+            assert not reply.refused, reply.text.plain
+            assert (sentence in reply.text.plain) is (script in named), (script, reply.text.plain)
+
+
+async def test_a_grade_in_a_sentence_is_shown_together_with_the_hidden_parts_of_its_file():
+    async with mid_term() as course:
+        card = (await course.play("grace: give ada 5 points for Diary | marked.tex | [Done]"))[-1].text.plain
+        assert all(each in card for each in ("Ada", "5", "1 solution")), card
