@@ -154,6 +154,8 @@ class Dialog:
     """Words that look like options, until the user has said whether they are text."""
     sent: dict[str, float] = field(default_factory=dict)
     """Incoming.sent_at of the messages with the text and the files, by their id."""
+    typed: dict[str, float] = field(default_factory=dict)
+    """Incoming.typed_at of those messages that have waited in a page."""
     intent: str = ""
     """The intent of the plain message that began it. Such a command saves nothing without a card."""
     unused: tuple[str, ...] = ()

@@ -245,7 +245,15 @@ def with_time(dialog: Dialog, incoming: Incoming) -> Dialog:
     if it was applied, so the dispatcher notes its time."""
     is_dated = incoming.sent_at and not incoming.edited
     sent = {**dialog.sent, incoming.message: incoming.sent_at} if is_dated else dialog.sent
-    return replace(dialog, sent={each: sent[each] for each in source_messages(dialog) if each in sent})
+    sent = {each: sent[each] for each in source_messages(dialog) if each in sent}
+    typed = {**dialog.typed, incoming.message: incoming.typed_at}
+    return replace(dialog, sent=sent, typed={each: typed[each] for each in sent if typed.get(each)})
+
+
+def claimed_times(dialog: Dialog) -> list[float]:
+    """When the user says that each part was sent. Only an instructor can make these times count."""
+    times = dialog.sent | dialog.typed
+    return [times.get(message, 0.0) for message in source_messages(dialog)]
 
 
 def sent_at(dialog: Dialog) -> float:
@@ -342,7 +350,7 @@ def values(command: Command, dialog: Dialog, secrets: Mapping[str, str]) -> dict
         found[arg.name] = None if word is None else arg.parse(word)
     found |= {name: dialog.words[name] for name in (PREPARED, AMENDMENTS) if name in dialog.words}
     if command.collects and sent_at(dialog):
-        found[SENT_AT] = sent_at(dialog)
+        found[SENT_AT] = max(claimed_times(dialog))
     return found
 
 

@@ -313,7 +313,8 @@ def _joined(command: Command, earlier: Dialog, later: Dialog) -> tuple[Dialog, s
     """The earlier draft with the files and texts of the later one, without repeated ones. Returns also what
     was left out, and why."""
     text, files = steps.text_arg(command), steps.files_arg(command)
-    joined, error = steps.with_unused(replace(earlier, sent={**earlier.sent, **later.sent}), later.unused), ""
+    dated = replace(earlier, sent=earlier.sent | later.sent, typed=earlier.typed | later.typed)
+    joined, error = steps.with_unused(dated, later.unused), ""
     if text is not None:
         for message, paragraph in paragraphs(later, text):
             if f"\n\n{paragraph}\n\n" not in f"\n\n{earlier.words.get(text.name, '')}\n\n":

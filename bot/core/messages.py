@@ -148,7 +148,8 @@ class Incoming:
     entered_at: float = 0.0
     """Of a field that saves by itself: when the user last changed it, as far as the bot believes that."""
     typed_at: float = 0.0
-    """The same time as the page gives it. It counts only if an instructor accepts it."""
+    """When the user changed the field or sent the message, as the page says. It counts only if an instructor
+    accepts it."""
     was_offline: bool = False
     """The page says that it could not send this field or sign-out at first."""
     view: View | None = None

@@ -34,7 +34,17 @@ _HANDLES = {"web": _KEY, "telegram": re.compile(r"[!-~]{1,500}")}
 _REFUSED = re.compile(r"([0-9a-f]{32}( [0-9a-f]{12})+)?")
 _MESSAGE = re.compile(r"[0-9]{0,18}")
 _TIMES = ("expires_at", "first_sent", "made_at", "pressed_at")
-_COPIED_FIELDS = ("command", "origin", "request_id", "sent", "effects", "refused", "last_input", *_TIMES)
+_COPIED_FIELDS = (
+    "command",
+    "origin",
+    "request_id",
+    "sent",
+    "typed",
+    "effects",
+    "refused",
+    "last_input",
+    *_TIMES,
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -104,7 +114,8 @@ def _united(command: Command, versions: list[Dialog], dropped: Container[str]) -
         (file for key, file in files.items() if key not in dropped), key=lambda file: _order(file.message)
     )
     sent = {message: at for each in versions for message, at in each.sent.items()}
-    united = replace(steps.new_request(newest), files=tuple(kept), sent=sent, card="")
+    typed = {message: at for each in versions for message, at in each.typed.items()}
+    united = replace(steps.new_request(newest), files=tuple(kept), sent=sent, typed=typed, card="")
     kept_texts = (part for key, part in texts.items() if key not in dropped)
     return with_texts(command, united, sorted(kept_texts, key=lambda part: _order(part[0])))
 
@@ -181,6 +192,7 @@ def _read_draft(commands: Commands, content: dict[str, Any], username: str, serv
         pressed_at=_seconds(content["pressed_at"]),
         origin=_matching(_KEY, content["origin"]),
         sent={message: _seconds(at) for message, at in content["sent"].items()},
+        typed={message: _seconds(at) for message, at in content.get("typed", {}).items()},
     )
     return with_texts(command, draft, [(_matching(_MESSAGE, at), str(text)) for at, text in content["texts"]])
 

@@ -260,7 +260,7 @@ class ChatRoutes:
     def _with_field_times(self, incoming: Incoming, body: Json) -> Incoming:
         """A field waits while the user types, behind other fields, and for nodes that do not answer."""
         sent_at = incoming.sent_at
-        typed_at = sent_at - max(0, min(field_of(body, "waitedMs", 0), 1000 * sent_at)) / 1000
+        typed_at = _typed_at(body, sent_at)
         entered_at = max(typed_at, self._unsaved_since(incoming.chat, sent_at) - FIELD_WAIT_SECONDS)
         return replace(incoming, entered_at=entered_at, typed_at=typed_at)
 
@@ -291,6 +291,7 @@ class ChatRoutes:
             incoming,
             draws_blocks=field_of(body, "blocks", False),
             was_offline=field_of(body, "wasOffline", False),
+            typed_at=_typed_at(body, sent_at) if "waitedMs" in body else 0.0,
         )
         if press := field_of(body, "press", ""):
             incoming = replace(incoming, press=press, pressed_on=_message_id(body, "pressedOn"))
@@ -395,6 +396,10 @@ def _count(rate: Rate, address: str) -> None:
         text = _("Too many requests from your network. Please try again in {span}.", span=duration(seconds))
         raise Refusal(429, text)
     rate.count(address)
+
+
+def _typed_at(body: Json, sent_at: float) -> float:
+    return sent_at - max(0, min(field_of(body, "waitedMs", 0), 1000 * sent_at)) / 1000
 
 
 def _text_in(body: Json, state: ChatState) -> str:

@@ -14,6 +14,7 @@ from bot.core import phrases
 from bot.core.blocks import facts
 from bot.core.chat_state import Dialog
 from bot.core.dates import Calendar
+from bot.core.dialog import claimed_times
 from bot.core.i18n import _
 from bot.core.messages import NOTIFICATION_MARK, Button, Reply
 from bot.core.richtext import bold, join, lines
@@ -32,7 +33,11 @@ def first_sent(chat: Chat, assignment_id: str) -> datetime | None:
     """When the student began to send work that is or can be for this assignment: in a draft, or else with
     the current message."""
     drafts = (each for each in chat.drafts if assignment_of(each) in {"", assignment_id})
-    seconds = [chat.incoming.sent_at, *(at for draft in drafts for at in draft.sent.values())]
+    seconds = [
+        chat.incoming.sent_at,
+        chat.incoming.typed_at,
+        *(at for draft in drafts for at in claimed_times(draft)),
+    ]
     return min(filter(None, (sent_earlier.sent_time(each, chat.calendar) for each in seconds)), default=None)
 
 

@@ -49,18 +49,24 @@ async def serving(
     demo: bool = False,
     title: str = TITLE,
     clock: Callable[[], float] = time.time,
+    moves_calendar: bool = False,
     ways: SignInWays = PASSWORDS_AND_LINKS,
     follows_erasures: bool = False,
     **settings,
 ) -> AsyncIterator[Served]:
     """`client` is that of any classroom. `folder` has the bot's state: the same folder and port again are a
-    restart. `url` is the public address, if that is another one."""
+    restart. `url` is the public address, if that is another one. With `moves_calendar`, dates
+    follow `clock`."""
     port = port or free_ports(1)[0]
     local = f"{'https' if settings.get('certificate') else 'http'}://127.0.0.1:{port}{prefix}/"
     web = WebSettings(
         url or local, "127.0.0.1", port, demo_accounts=DEMO_ACCOUNTS if demo else (), **settings
     )
-    calendar, shown = Calendar(lambda: datetime.now(UTC), ZoneInfo("UTC")), ShownAnswers()
+    seconds = clock if moves_calendar else time.time
+    calendar, shown = (
+        Calendar(lambda: datetime.fromtimestamp(seconds(), UTC), ZoneInfo("UTC")),
+        ShownAnswers(),
+    )
     registry = build_registry(client, calendar, shown, title, web.url, ways)
     with closing(BotStore(folder / STORE_FILE, WebAdapter.name)) as store:
         adapter = WebAdapter(store, registry, client, web, serve, clock)

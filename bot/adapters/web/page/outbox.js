@@ -19,6 +19,7 @@ const WITH_CREDENTIALS = /^\s*\/((login\s+\S+|password|start)\s+\S|(login|adduse
  * @typedef {object} Sending
  * @property {string} id
  * @property {"sending" | "waiting" | "refused"} status
+ * @property {number} [sentMs] when the user sent it, by the clock of this device
  * @property {string} [reason] of the refusal
  * @property {string} [press]
  * @property {string} [line] a command that the fields of the message `pressedOn` have written
@@ -52,6 +53,12 @@ export const unsentChecks = new Set();
 
 let isSending = false;
 
+/**
+ * The last item that went back into the draft. It keeps its time if it is sent again unchanged.
+ * @type {Item | null}
+ */
+let takenBack = null;
+
 /** @param {string} text */
 export function mayHoldCredentials(text) {
   return WITH_CREDENTIALS.test(text);
@@ -78,7 +85,10 @@ export function sendDraft() {
   const hidden = mayHoldCredentials(text);
   const seen = chat.state.messages.at(-1)?.id;
   const view = endView(draft.state.view ?? beginView());
-  if (add({ text, files, replyTo, seen, view, hidden, signsIn: hidden })) draft.set(EMPTY);
+  const isUnchanged = takenBack?.text === text && files.every((file) => takenBack?.files.includes(file));
+  const sentMs = isUnchanged ? takenBack?.sentMs : Date.now();
+  takenBack = null;
+  if (add({ text, files, replyTo, seen, view, hidden, signsIn: hidden, sentMs })) draft.set(EMPTY);
 }
 
 /** @param {string} text */
@@ -173,6 +183,7 @@ export function takeBack(item) {
   const { text, files, replyTo } = draft.state;
   if (isQueued(item)) dropPressesAfter(item);
   remove(item);
+  takenBack = item;
   draft.set({
     text: [item.text, text].filter(Boolean).join("\n"),
     files: [...item.files, ...files],
@@ -205,7 +216,7 @@ function add(fields) {
   noteRequest(id);
   draft.set({ problem: "" });
   outbox.set({ actions: actions + 1 });
-  replaceItems([...items, item]);
+  replaceItems([...items, { sentMs: Date.now(), ...item }]);
   wake();
   return true;
 }
@@ -317,5 +328,6 @@ function post(item, owner) {
   const content = press
     ? { press, pressedOn, view }
     : { text, files: uploads, replyTo: replyTo?.id, seen, view, secret };
-  return exchange("api/messages", { body: { id, owner, ...content, wasOffline, blocks: true } });
+  const waitedMs = item.sentMs && Date.now() - item.sentMs;
+  return exchange("api/messages", { body: { id, owner, ...content, waitedMs, wasOffline, blocks: true } });
 }

@@ -1,4 +1,4 @@
-"""Answers that the page of a quiz could not save before their attempt ended."""
+"""Answers and work that the page could not send before a deadline."""
 
 from __future__ import annotations
 
@@ -77,8 +77,8 @@ async def answer_all(ada: Tab) -> None:
     await ada.page.wait_for_function("Object.values(localStorage).some((copy) => copy.length > 4500)")
 
 
-async def close(site, ada: Tab) -> None:
-    site.ahead[0] = timedelta(hours=2)
+async def close(site, ada: Tab, hours: int = 2) -> None:
+    site.ahead[0] = timedelta(hours=hours)
     await ada.page.context.clock.set_system_time(datetime.now(UTC) + site.ahead[0])
     site.classroom.run_scheduled()
 
@@ -346,3 +346,31 @@ async def test_the_first_late_change_needs_consent_on_the_page_and_in_the_chat(s
     assert (await student.quiz("A1")).answers[-1].late
     await ada.page.reload()
     await expect(field(ada, 2).get_by_label("two")).to_be_enabled()
+
+
+@pytest.mark.parametrize(("rule", "closes_tab"), [("cutoff=+2h", False), ("late=10%/day", True)])
+async def test_work_that_waited_for_the_server_counts_if_its_time_is_accepted(site, rule, closes_tab):
+    grace = await site.other("grace")
+    await grace.say(f"/newassignment Essay 10 +1h {rule} Write.")
+    await grace.press("Confirm")
+    ada = await site.open("ada", **PHONE)
+    ada.failures_allowed = "ERR_|40|50"
+    await site.stop()
+    await ada.attach("essay.txt", b"A majority.")
+    await ada.send("/submit Essay " + "By votes. " * 300)
+    await expect(ada.own("By votes")).to_be_visible()
+    if closes_tab:
+        await ada.page.wait_for_function("Object.values(localStorage).some((copy) => copy.length > 3000)")
+        await ada.page.close()
+    await close(site, ada, hours=3)
+    await site.start(clock=lambda: time.time() + site.ahead[0].total_seconds(), moves_calendar=True)
+    if closes_tab:
+        ada = await other_tab(ada)
+        await ada.button("Edit").click()
+        await ada.page.locator(".send").click()
+    await ada.shows("Hand it in:")
+    await ada.press("Hand in", "Sent in time")
+    await grace.load()
+    await grace.say("/submissions waiting=yes")
+    await grace.press("Accept Ada's Essay as in time")
+    await grace.shows("Accepted Ada's Essay")
