@@ -21,6 +21,7 @@ from typing import Any
 
 from bot.arguments.titles import with_titles
 from bot.client import Assignment, Event, LmsClient, LmsError, Query, Submission, User
+from bot.commands.assignments import sent_earlier
 from bot.commands.submissions.notifications import many_received
 from bot.core.chat_state import Session, Settings, using_locale
 from bot.core.dates import Calendar
@@ -245,6 +246,8 @@ class ChatStream:
             # Relative dates count from the time when the notification is read.
             calendar = replace(self._calendar, now=lambda: due)
             reply = None if topic(event) in state.settings.muted else self._notice(event, calendar)
+        if reply and state.session and isinstance(event.item, Submission):
+            reply = sent_earlier.offered_to(state.session.roles, reply)
         if isinstance(event.item, User) and event.kind == lms_pb2.EVENT_KIND_ACCOUNT_CHANGED:
             await self._engine.change_roles(self._chat, event.item)
             reply = reply and replace(reply, menu=self._session.with_roles_of(event.item).roles)

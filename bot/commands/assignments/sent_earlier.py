@@ -8,10 +8,11 @@ from datetime import UTC, datetime
 from bot.arguments.titles import submission_label
 from bot.chat import Chat
 from bot.client import Assignment, Part, Submission, Window
+from bot.core.command import MAY_EXTEND
 from bot.core.dates import Calendar
 from bot.core.errors import unless_outdated
 from bot.core.i18n import _, duration, ngettext, percentage
-from bot.core.messages import Button, Role
+from bot.core.messages import Button, Reply, Role
 from bot.replies import button
 from protos.limits import SENT_AGO_MAX
 
@@ -58,14 +59,14 @@ def mark(submission: Submission) -> list[str]:
     return [_("sent earlier") if submission.if_accepted.late else _("sent in time")]
 
 
-def details(submission: Submission, calendar: Calendar) -> list[str]:
+def details(submission: Submission, calendar: Calendar, *, for_staff: bool = False) -> list[str]:
     """The times of the work, if the difference between them matters."""
     found = _acceptance(submission, calendar)
     if submission.arrived_at and not submission.held:
         delay = duration((submission.arrived_at - submission.submitted_at).total_seconds())
         when = calendar.absolute(submission.arrived_at)
         found.append(_("It reached the course servers {delay} later, on {when}.", delay=delay, when=when))
-    if submission.disclosed_at and submission.if_accepted:
+    if for_staff and submission.disclosed_at and submission.if_accepted:
         found.append(
             _(
                 "Before it arrived, students got a material, an announcement, an answer in the FAQ, a grade, "
@@ -123,6 +124,13 @@ def decision_buttons(submission: Submission) -> list[Button]:
     if submission.if_accepted is None or submission.sent_declined:
         return accept_buttons(submission)
     return [*accept_buttons(submission), button(_("Turn down"), "submissions", f"decline={submission.id}")]
+
+
+def offered_to(roles: frozenset[Role], reply: Reply) -> Reply:
+    """Removes the buttons that accept a time, unless the reader has the permission."""
+    if roles & MAY_EXTEND:
+        return reply
+    return reply.changing_buttons(lambda each: None if each.data.startswith("submissions:accept=") else each)
 
 
 def list_button() -> Button:

@@ -82,7 +82,7 @@ async def arrival_of(chat: Chat, about: str, assignment: Assignment, student: st
     found = await chat.lms.submissions_of(assignment.id, [student])
     arrived = [each for each in found if not (each.recorded or each.held)]
     waiting = (await _held(chat, assignment.id, student))[-1:]
-    held = [line for each in waiting for line in sent_earlier.details(each, chat.calendar)]
+    held = [line for each in waiting for line in sent_earlier.details(each, chat.calendar, for_staff=True)]
     held_buttons = [open_work_button(each, for_staff=True) for each in waiting]
     if not arrived:
         grade = (await _settling_grades(chat, assignment.id, student)).get(assignment.id)

@@ -41,7 +41,7 @@ def received(event: Event, submission: Submission, calendar: Calendar) -> Notice
         details = _("Attempt {attempt}", attempt=submission.attempt)
     if submission.if_accepted is not None:
         buttons = (*sent_earlier.accept_buttons(submission), open_work_button(submission, for_staff=True))
-        text = lines(details, *sent_earlier.details(submission, calendar))
+        text = lines(details, *sent_earlier.details(submission, calendar, for_staff=True))
         return Notice(headline, text, buttons=tuple((each,) for each in buttons))
     # It shows the work, with a button for the grade.
     return Notice(headline, details, Button(_("Grade"), f"submissions:{submission.id}"))

@@ -24,6 +24,7 @@ from bot.commented_pdf import commented_pdf
 from bot.core import phrases
 from bot.core.blocks import Attached, Badge, FactPair, Listing, Row, Tone, facts, in_panel
 from bot.core.command import (
+    MAY_EXTEND,
     STAFF,
     STUDENTS,
     Arg,
@@ -230,7 +231,7 @@ def _waiting_row(chat: Chat, submission: Submission) -> Row:
         sent_earlier.mark(submission),
         chat.calendar.when(submission.sent_at or submission.submitted_at),
         button=button(label, "submissions", submission.id),
-        actions=sent_earlier.accept_buttons(submission) if for_staff else (),
+        actions=sent_earlier.accept_buttons(submission) if chat.roles & MAY_EXTEND else (),
         action_label=_("Accept"),
     )
 
@@ -376,7 +377,7 @@ async def circumstances(
             *further,
         ),
         *([] if submission.held else late_days_spent(submission.late_days)),
-        *sent_earlier.details(submission, chat.calendar),
+        *sent_earlier.details(submission, chat.calendar, for_staff=chat.role is Role.INSTRUCTOR),
         *(await earlier_excuses(chat, submission) if chat.role is Role.INSTRUCTOR else []),
         *essays_wait(submission, for_staff=chat.role is Role.INSTRUCTOR),
     ]
@@ -533,8 +534,9 @@ def _for_staff(grade: Grade) -> str:
 def _instructor_buttons(
     chat: Chat, submission: Submission, assignment: Assignment, grade: Grade | None
 ) -> list[Button]:
+    decisions = sent_earlier.decision_buttons(submission) if chat.roles & MAY_EXTEND else []
     if submission.held:
-        return [*sent_earlier.decision_buttons(submission), menu_button("pending")]
+        return [*decisions, menu_button("pending")]
     extra = {each.student: each.attempts_max for each in assignment.extra_attempts}
     attempts_max = extra.get(submission.student, assignment.rules.attempts_max)
     has_desk = chat.incoming.draws_blocks
@@ -543,7 +545,7 @@ def _instructor_buttons(
     grade_it = grading_button(label, submission.id, grade, has_desk=has_desk)
     another = button(_("Allow another attempt"), "allowattempt", assignment.id, submission.student)
     return [
-        *sent_earlier.decision_buttons(submission),
+        *decisions,
         grade_it if grade else grade_it.primary,
         *([menu_button("feedback", submission.id)] if grade else []),
         *(

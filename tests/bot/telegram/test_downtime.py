@@ -250,7 +250,10 @@ async def test_an_instructor_is_warned_of_a_possible_solution_and_sees_the_arriv
     async with world.bot(client) as bot:
         grace.say("/announce The answer is a majority.")
         await bot.handled(grace.tap(await grace.hears("Send this announcement"), "Confirm"))
-        await bot.handled(ada.tap(await ada.hears("an instructor can accept that time"), "Hand in"))
+        card = await ada.hears("an instructor can accept that time")
+        await bot.handled(ada.tap(card, "Hand in"))
+        assert "Sent in time" in card.text
+        assert "solution" not in card.text
         warning = await grace.hears("That may have shown a solution")
         await bot.handled(grace.tap(warning, "Accept Ada's Essay as in time"))
         grace.say("/submissions S1")
