@@ -21,10 +21,11 @@ from bot.client import (
     weights_change,
 )
 from bot.commands.gradebook import router
+from bot.commands.gradebook.open_work import not_counted, with_open_work
 from bot.core import phrases
 from bot.core.blocks import Badge, Facts, Listing, Row, Table, facts
 from bot.core.command import MAY_ASSIGN, PREPARED, BadValue, Card, Present, Values
-from bot.core.errors import asking_again, unless_outdated
+from bot.core.errors import asking_again, unless_failed, unless_outdated
 from bot.core.i18n import N_, _, unless_zero, words_in_all_languages
 from bot.core.messages import Reply
 from bot.core.richtext import Content
@@ -234,7 +235,8 @@ async def set_weights(chat: Chat, values: Values) -> Reply:
     receipt = await _send_weights(chat, values[PREPARED])
     weights, gradebook = receipt.item, button(_("Gradebook"), "gradebook")
     headline = _("Saved the course total") if weights.groups else _("Removed the course total")
-    return saved_card(receipt, headline, *describe_weights(weights), buttons=[gradebook])
+    saved = saved_card(receipt, headline, *describe_weights(weights), buttons=[gradebook])
+    return await unless_failed(with_open_work(chat, saved)) or saved
 
 
 async def _show_weights(chat: Chat) -> Reply:
@@ -252,10 +254,3 @@ async def _show_weights(chat: Chat) -> Reply:
 async def _send_weights(chat: Chat, change: str) -> Receipt[GradeWeights]:
     with asking_again("groups"):
         return await chat.lms.set_grade_weights(chat.request_id, change, dry_run=chat.dry_run)
-
-
-def not_counted(weights: GradeWeights) -> list[str]:
-    if not weights.ungrouped or not weights.groups:
-        return []
-    titles = phrases.item_labels(weights.ungrouped)
-    return [_("Not in a group, so does not count: {assignments}", assignments=titles)]

@@ -309,6 +309,8 @@ def _change_row(chat: Chat, change: Change, outcome: GradeChange, book: Gradeboo
             details = [f"{grade_points(before)} ({before.grader}, {when}) → {points}"]
     if found.rubric and sum(each.earned for each in found.rubric) == outcome.earned:
         details[0] += f" ({' + '.join(phrases.format_points(each.earned) for each in found.rubric)})"
+    if change.chosen.for_student:
+        details.append(_("replaces the grades of all attempts"))
     rival = change.rival
     if rival and not found.excused and rival.score_hundredths > outcome.earned - outcome.deducted_hundredths:
         details.append(_("another attempt has {points}, and the best one counts", points=grade_points(rival)))

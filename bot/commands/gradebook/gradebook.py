@@ -4,22 +4,25 @@ from __future__ import annotations
 
 import secrets
 from collections.abc import Sequence
+from dataclasses import replace
 from datetime import datetime
 from functools import partial
 
+from bot import arguments
 from bot.arguments.sections import SECTION, by_section
 from bot.charts import Cell, heading_lines, table
 from bot.chat import Chat
 from bot.client import Assignment, Grade, Progress
 from bot.commands.gradebook import router
-from bot.commands.gradebook.course_total import not_counted
+from bot.commands.gradebook.course_total import find_weights
+from bot.commands.gradebook.open_work import not_counted, with_open_work
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import SEPARATOR, Badge, Listing, Row, facts, only_in_panel
-from bot.core.command import SECTIONS, STAFF, Arg, BadValue, Values
+from bot.core.command import MAY_ASSIGN, SECTIONS, STAFF, Arg, BadValue, Values
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import GRADEBOOK, Document, OutgoingFile, Reply
-from bot.core.richtext import Content, plain
+from bot.core.richtext import Content, lines, plain
 from bot.replies import NAME_SEARCH, PAGE, button, card, read_page, searched
 from bot.replies.people_lists import nobody_matches
 from bot.tables import csv_files, workbooks
@@ -78,20 +81,59 @@ def _form(word: str) -> str:
     PAGE,
     SECTION,
     NAME_SEARCH,
+    arguments.yes_no_option("drafts", N_("For Canvas or Moodle: include draft grades, yes or no?")),
     aside=True,
 )
 @by_section("gradebook")
 async def show_gradebook(chat: Chat, values: Values) -> Reply:
-    if values["form"] is None:
+    form, with_drafts = values["form"], values["drafts"]
+    is_for_students = form in {CANVAS, MOODLE, MOODLE_WHOLE}
+    if with_drafts is False and not is_for_students:
+        raise BadValue(_("Only the files for Canvas and Moodle can leave out drafts."))
+    if form is None:
         return await _in_the_chat(chat, values["page"], values["search"] or "")
     book = await read_gradebook(chat)
     if not book.students:
         return card(_("There are no students yet."), buttons=[menu_button("assignments")])
-    if values["form"] == CANVAS:
-        return _for_canvas(book, chat.calendar.now())
-    if values["form"] in {MOODLE, MOODLE_WHOLE}:
-        return _for_moodle(book, chat.calendar.now(), whole=values["form"] == MOODLE_WHOLE)
-    return _as_file(book, values["form"])
+    released = {place: grade for place, grade in book.grades.items() if grade.released}
+    drafts = len(book.grades) - len(released)
+    # Scripts of earlier releases expect the file at once.
+    if (
+        is_for_students
+        and drafts
+        and with_drafts is None
+        and chat.incoming.adapter not in {"console", "script"}
+    ):
+        return _whether_drafts(form, drafts)
+    if with_drafts is False:
+        book = replace(book, grades=released)
+    if form == CANVAS:
+        reply = _for_canvas(book, chat.calendar.now(), with_drafts=with_drafts is not False)
+    elif is_for_students:
+        reply = _for_moodle(
+            book, chat.calendar.now(), with_drafts=with_drafts is not False, whole=form == MOODLE_WHOLE
+        )
+    else:
+        reply = _as_file(book, form)
+        reply = replace(reply, text=lines(reply.text, *not_counted(await find_weights(chat))))
+    return await with_open_work(chat, reply)
+
+
+def _whether_drafts(form: str, count: int) -> Reply:
+    return card(
+        ngettext("Include {count} draft grade?", "Include {count} draft grades?", count),
+        _("Students may see the grades as soon as you import the file."),
+        buttons=[
+            button(_("Only released grades"), "gradebook", form, "drafts=no").primary,
+            button(_("Include drafts"), "gradebook", form, "drafts=yes"),
+        ],
+    )
+
+
+def _about_scores(*, with_drafts: bool) -> str:
+    if with_drafts:
+        return _("Scores include the late penalty. Drafts are included.")
+    return _("Scores include the late penalty. Work with a draft grade has no score.")
 
 
 async def _in_the_chat(chat: Chat, page: int | None, words: str) -> Reply:
@@ -124,25 +166,28 @@ async def _in_the_chat(chat: Chat, page: int | None, words: str) -> Reply:
     ]
     # Any grade can have changed since the last request. The panel has its own search.
     document = None if words else Document(GRADEBOOK, secrets.token_hex(4), sections=SECTIONS.get())
+    total = [menu_button("weights"), menu_button("letters")]
     summary = facts(
         (_("Graded"), str(sum(each.graded for each in book.assignments))),
         (_("Not released yet"), str(drafts) if drafts else None),
     )
-    return card(
+    reply = card(
         headline,
         *([] if words or SECTIONS.get() else [summary]),  # It counts the whole class.
         *([only_in_panel(_("Open the gradebook"), *scores, buttons=shown.pager)] if document else scores),
-        *(not_counted(weights) if weights is not None else []),
+        *not_counted(weights),
         buttons=[
             button(_("Excel workbook"), "gradebook", XLSX),
             button(_("CSV file for Canvas"), "gradebook", CANVAS),
             button(_("CSV file for Moodle"), "gradebook", MOODLE),
             button(_("CSV file, one row per grade"), "gradebook", LONG),
+            *(total if chat.incoming.draws_blocks and chat.roles & MAY_ASSIGN else []),
         ],
         pager=shown.pager,
         files=() if chat.incoming.draws_blocks else await _picture(headline, book, shown.items),
         document=document,
     )
+    return await with_open_work(chat, reply)
 
 
 def _student_row(book: Gradebook, student: Progress) -> Row:
@@ -171,21 +216,22 @@ async def _picture(headline: str, book: Gradebook, students: Sequence[Progress])
     return await table("gradebook.png", headline, [_("Student"), *_column_titles(newest), _("Total")], rows)
 
 
-def _for_canvas(book: Gradebook, now: datetime) -> Reply:
-    buttons = [button(_("One file, with gaps"), "gradebook", CSV), button(_("Gradebook"), "gradebook")]
+def _for_canvas(book: Gradebook, now: datetime, *, with_drafts: bool) -> Reply:
+    whole = [button(_("One file, with gaps"), "gradebook", CSV)] if with_drafts else []
+    buttons = [*whole, button(_("Gradebook"), "gradebook")]
     tables = canvas_tables(book)
     if not tables:
         return card(_("There are no scores yet."), buttons=buttons)
     return card(
         ngettext("{count} file for Canvas", "{count} files for Canvas", len(tables)),
-        _("Scores include the late penalty. Drafts are included."),
+        _about_scores(with_drafts=with_drafts),
         _("Each file has only students with a score in all its columns, so no grade in Canvas is cleared."),
         buttons=buttons,
         files=table_files("gradebook-canvas", tables, now),
     )
 
 
-def _for_moodle(book: Gradebook, now: datetime, *, whole: bool) -> Reply:
+def _for_moodle(book: Gradebook, now: datetime, *, with_drafts: bool, whole: bool) -> Reply:
     buttons = [button(_("Gradebook"), "gradebook")]
     if whole:
         tables = [whole_table(book)]
@@ -198,10 +244,11 @@ def _for_moodle(book: Gradebook, now: datetime, *, whole: bool) -> Reply:
     if not tables:
         return card(_("There are no scores yet."), buttons=buttons)
     if len(tables) > 1:
-        buttons.insert(0, button(_("One file, with gaps"), "gradebook", MOODLE_WHOLE))
+        choice = [] if with_drafts else ["drafts=no"]
+        buttons.insert(0, button(_("One file, with gaps"), "gradebook", MOODLE_WHOLE, *choice))
     return card(
         ngettext("{count} file for Moodle", "{count} files for Moodle", len(tables)),
-        _("Scores include the late penalty. Drafts are included."),
+        _about_scores(with_drafts=with_drafts),
         effect,
         *moodle_advice(book.assignments),
         buttons=buttons,

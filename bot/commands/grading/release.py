@@ -12,6 +12,8 @@ from bot.client import LmsError
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import find_assignment
 from bot.commands.assignments.staff_tasks import drafts_of
+from bot.commands.gradebook.course_total import find_weights
+from bot.commands.gradebook.open_work import not_counted
 from bot.commands.grading import router
 from bot.commands.grading.graded_work import next_ungraded
 from bot.commands.grading.grades import buttons_to_close_regrade
@@ -145,6 +147,8 @@ async def release(chat: Chat, values: Values) -> Reply:
 async def _release_all(chat: Chat, values: Values) -> Reply:
     pending = menu_button("pending")
     assignment = await find_assignment(chat, values["item"])
+    weights = await find_weights(chat)
+    ungrouped = not_counted(weights) if weights and assignment.id in weights.ungrouped else []
     receipt = await chat.lms.release(chat.request_id, assignment.id)
     title, count = assignment.label, receipt.item
     partly = partly_graded(assignment.partly_graded)
@@ -157,7 +161,7 @@ async def _release_all(chat: Chat, values: Values) -> Reply:
         count,
         assignment=title,
     )
-    return saved_card(receipt, headline, *partly, buttons=[pending])
+    return saved_card(receipt, headline, *partly, *ungrouped, buttons=[pending])
 
 
 async def _release_one(chat: Chat, values: Values) -> Reply:

@@ -82,6 +82,10 @@ def _of_students(erasure: Erasure) -> list[AnyText]:
             "These stay without the name: points, quiz answers, the audit log, and FAQ entries that were "
             "rephrased."
         ),
+        _(
+            "Instructors should first download the gradebook if they must keep it, and /rephrase the FAQ "
+            "entries that they want to keep."
+        ),
         *unless_zero(
             "{count} submission stays with its files, because it is the work of a team.",
             "{count} submissions stay with their files, because they are the work of teams.",

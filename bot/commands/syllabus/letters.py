@@ -10,6 +10,7 @@ from bot.arguments.letter_scales import EXAMPLE, parse_scale, scale_lines, scale
 from bot.chat import Chat
 from bot.client import ChangedRules, LetterScale, Receipt
 from bot.commands.gradebook.course_total import find_weights
+from bot.commands.gradebook.open_work import with_open_work
 from bot.commands.routing import menu_button
 from bot.commands.syllabus import router
 from bot.core.blocks import facts
@@ -118,7 +119,8 @@ async def _show(chat: Chat) -> Reply:
         own = facts((_("With your grades so far"), next(iter(counts), None)))
         return card(_("Letter grades"), *scale_lines(scale), own, buttons=[_next_step(chat)])
     now = [_("The numbers of students include draft grades.")] if counts else await _needs_total(chat)
-    return card(_("Letter grades"), *scale_lines(scale, counts), *now, buttons=[_next_step(chat)])
+    reply = card(_("Letter grades"), *scale_lines(scale, counts), *now, buttons=[_next_step(chat)])
+    return await with_open_work(chat, reply) if counts else reply
 
 
 async def _needs_total(chat: Chat) -> list[str]:

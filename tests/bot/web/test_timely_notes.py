@@ -1,0 +1,93 @@
+"""The chat says what could cost points or show a draft, at the moment when somebody can still prevent it."""
+
+from __future__ import annotations
+
+from datetime import UTC, datetime, timedelta
+
+import pytest_asyncio
+
+from tests.bot.web.client import Page, buttons_of, text_of
+from tests.bot.web.room import Room
+from tests.solo.classroom import seated
+
+HOUR = 3600
+
+
+@pytest_asyncio.fixture
+async def room(tmp_path):
+    """The nodes' clock follows the bot's."""
+    room = None
+    async with seated(
+        lambda: datetime.now(UTC) + timedelta(seconds=room.ahead_seconds if room else 0)
+    ) as nodes:
+        room = Room(nodes, tmp_path)
+        async with room.server, room.pages:
+            await room.restart(moves_calendar=True)
+            yield room
+
+
+async def confirm(page: Page, line: str, label: str = "Confirm", **files: bytes) -> str:
+    """Returns the card and the reply."""
+    uploads = [await page.upload(f"{name}.txt", content) for name, content in files.items()]
+    return text_of(await page.say(line, files=uploads)) + text_of(await page.press(label))
+
+
+async def test_files_for_other_systems_have_drafts_only_after_a_choice(room):
+    grace = await room.open("grace")
+    await confirm(grace, "/newassignment Exam 100 +1h paper=yes Room 1.")
+    await confirm(grace, "/importgrades", "Import", grades=b"username,A1\nada,77\n")
+    await confirm(grace, "/release A1", "Release")
+    assert (await grace.say("/gradebook canvas"))["files"]
+    await confirm(grace, "/importgrades", "Import", grades=b"username,A1\nlinus,55\n")
+    for form in ("canvas", "moodle", "moodle-whole"):
+        for label, has_draft in (("Only released grades", False), ("Include drafts", True)):
+            assert not (await grace.say(f"/gradebook {form}"))["files"]
+            content = await grace.download((await grace.press(label))["files"][0])
+            assert (b"77" in content, b"55" in content) == (True, has_draft)
+    assert not (await grace.say("/gradebook csv drafts=no"))["files"]
+
+
+async def test_totals_and_exports_name_what_they_leave_out(room):
+    grace, ada = await room.open("grace"), await room.open("ada")
+    await confirm(grace, "/newassignment Essay 10 +1h Write.")
+    await confirm(grace, "/newassignment Later 10 +9d Write.")
+    await confirm(grace, "/newquiz Drill +1h practice=yes", quiz=b"Which?\n- one\n* two\n")
+    await confirm(ada, "/submit A1 A majority.", "Hand in")
+    room.ahead_seconds = 2 * HOUR
+    assert "0 points for it: Essay" in await confirm(grace, "/weights All 100: A2")
+    for form in ("", "canvas", "moodle", "long", "csv"):
+        text = text_of(await grace.say(f"/gradebook {form}", blocks=True))
+        assert text.endswith("0 points for it: Essay")
+        assert "1 submission is not graded yet" in text
+    assert "does not count: Essay" in text
+    await grace.press("Missing work: Essay")
+    await grace.press("Give 0 points")
+    assert "too high" not in text_of(await grace.say("/gradebook csv"))
+    assert "does not count: Essay" in await confirm(grace, "/release A1", "Release")
+
+
+async def test_cards_name_what_a_new_attempt_and_an_import_leave_behind(room):
+    grace, ada = await room.open("grace"), await room.open("ada")
+    await confirm(grace, "/newassignment Essay 10 +1h best=yes Write.")
+    await confirm(ada, "/submit A1", "Hand in", a=b"One", b=b"Two")
+    await grace.say("/grade S1 9")
+    assert "Not in this attempt: a.txt. " in await confirm(ada, "/submit A1", "Hand in", b=b"Three")
+    await grace.say("/grade S2 8")
+    assert "grades of all attempts" in await confirm(
+        grace, "/importgrades", "Import", a=b"username,A1\nada,5"
+    )
+
+
+async def test_the_time_of_a_page_counts_only_if_somebody_with_the_permission_accepts_it(room):
+    room.classroom.seat("uma", "Uma", "assistant", "correct horse uma")
+    grace, ada, uma = await room.open("grace"), await room.open("ada"), await room.open()
+    await uma.sign_in("uma", "correct horse uma")
+    await confirm(grace, "/newassignment Essay 10 +1h late=10%/day Write.")
+    room.ahead_seconds = 2 * HOUR
+    await ada.say("/submit A1 A majority.", waitedMs=1500 * HOUR)
+    assert "Late penalty: up to 10%" in text_of(await ada.press("Hand in"))
+    for page in (uma, grace):
+        shown = [await page.shows("Sent in time")]
+        shown += [await page.say(f"/submissions {words}") for words in ("S1", "waiting=yes")]
+        offers = [any("Accept" in button["label"] for button in buttons_of(each)) for each in shown]
+        assert offers == [page is grace] * 3
