@@ -101,7 +101,7 @@ SCENES = {
         "Hard to read",
     ),
     "release": Scene("grace: /release A2", LOWER, "Linus gets 3 / 20"),
-    "release, button": Scene("grace: /pending A2", LOWER, "Linus gets 3 / 20", "Release 2"),
+    "release, button": Scene("grace: /pending A2 | [Release 2]", LOWER, "Linus gets 3 / 20"),
     "release, one": Scene("grace: /submissions S3", LOWER, "3 / 20", "Release it"),
     "importgrades": Scene("grace: grades.csv /importgrades", "alan: /grade S2 clarity:1,proof:1 replaces=v1"),
     "release, maximum": Scene("grace: /submissions S3", MORE_POINTS, "", "Release it"),

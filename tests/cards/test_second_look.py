@@ -120,11 +120,19 @@ async def test_a_repeated_request_gets_its_stored_outcome_although_the_effects_h
         assert not course.change_since(before)
 
 
+async def test_the_button_of_a_list_releases_no_assignment_without_its_card():
+    async with mid_term() as course:
+        before = course.rows()
+        *_list, card = await course.play("grace: /pending A2 | [Release]")
+        assert "Linus gets" in card.text.plain
+        assert not course.change_since(before)
+
+
 async def test_a_button_is_checked_after_the_bot_has_forgotten_its_effects():
     async with mid_term() as course:
-        await course.play(f"grace: /pending A2\n{LOWER}")
+        await course.play(f"grace: /release A2\n{LOWER}")
         effects._shown.clear()
-        (card,) = await course.play("grace: [Release 2]")
+        (card,) = await course.play("grace: [Release]")
         assert card.refused
         assert "Linus gets 3 / 20." in card.text.plain
 

@@ -105,4 +105,4 @@ async def test_a_list_of_one_section_counts_and_releases_only_its_drafts(chat: C
     reply = await grace.run("pending", section="B")
     assert "Not released yet\n• Lab · 1 draft grade\n" in reply.text.plain
     assert reply.buttons[-1][-1].label.startswith("Release 1 grade")
-    assert reply.buttons[-1][-1].data.startswith("release:section=B:A1:~")
+    assert reply.buttons[-1][-1].data == "release:section=B:A1"

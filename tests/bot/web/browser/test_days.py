@@ -98,6 +98,7 @@ async def test_a_student_reads_asks_hands_in_and_gets_a_grade(site, device) -> N
     await grace.say("/gradenext Majority")
     await grace.say("18/20: Add one.")
     await grace.press("Release")
+    await grace.press("Release")
     await expect(ada.history.locator(".notification", has_text="18")).to_be_visible()
     await ada.screenshot(f"student-{device['viewport']['width']}")
     await expect(ada.replies("Handed in Majority")).to_have_count(1)
