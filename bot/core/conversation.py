@@ -94,8 +94,13 @@ class DraftCopies(Protocol):
         """Gives the chat all drafts of its user."""
         ...
 
-    async def begun_elsewhere(self, state: ChatState) -> Sequence[Dialog]:
-        """Returns the user's drafts that the chat lacks, as many as leave room for a new one."""
+    async def begun_elsewhere(self, state: ChatState, *, reads: bool) -> Sequence[Dialog]:
+        """Returns the user's drafts that the chat lacks, as many as leave room for a new one. Without
+        `reads`, it asks the nodes only if the copy that was seen last has such a draft."""
+        ...
+
+    def is_in_other_service(self, state: ChatState, draft: Dialog) -> bool:
+        """Returns whether the copy that was seen last has another chat service's draft for the same item."""
         ...
 
     async def download(self, state: ChatState, file: FileRef) -> bytes | None:

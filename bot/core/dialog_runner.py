@@ -426,7 +426,7 @@ class DialogRunner:
         card = card.changing_buttons(lambda button: _with_tag(button, dialog))
         rows = (*card.buttons, answers, *((removals,) if removals else ()))
         await self.suspended.drop()
-        card = _with_unused(card, dialog)
+        card = self._drafts.with_other_service(_with_unused(card, dialog), dialog)
         if dialog.resumed:
             card = card.with_line(_("This is your earlier draft. What you send now is added to it."))
         if error:

@@ -77,12 +77,26 @@ class Drafts:
         self._conversation.state = with_drafts(self._state, drafts)
 
     async def add_from_other_chats(self, dialog: Dialog) -> None:
-        """Before a new draft begins, the chat gets those of the user's other devices. Otherwise each device
-        would hand in only its own half of the work."""
-        copies = self._conversation.draft_copies
-        if copies and dialog.origin and not dialog.confirmed and dialog not in self:
-            found = await copies.begun_elsewhere(self._state)
+        """The chat gets the drafts of the user's other devices. Otherwise each device would hand in only its
+        own half of the work. Only a dialog's first step asks the nodes, and only if the chat has no draft:
+        with one, it has read the copy before this message."""
+        copies, opened = self._conversation.draft_copies, self._conversation.dialog_before
+        if copies and dialog.origin and not dialog.first_sent:
+            is_first = opened is None or opened.origin != dialog.origin
+            found = await copies.begun_elsewhere(self._state, reads=is_first and not self._state.own_drafts)
             self._set((*self._state.drafts, *(each for each in found if each.origin != dialog.origin)))
+
+    def with_other_service(self, card: Reply, dialog: Dialog) -> Reply:
+        """Adds a warning if a part of the work is in a draft that this chat cannot continue."""
+        copies = self._conversation.draft_copies
+        if not (copies and dialog.origin and copies.is_in_other_service(self._state, dialog)):
+            return card
+        return card.with_line(
+            _(
+                "Note: you have one draft for this in Telegram and one in the browser. Only the one on this "
+                "card is handed in, so send the missing parts here."
+            )
+        )
 
     def to_ask_about(self, command: Command, dialog: Dialog) -> Dialog | None:
         """Another draft for the same item, which only the user may join with this one."""

@@ -31,6 +31,7 @@ Commands = Mapping[str, Command]
 _KEY = re.compile(r"[0-9a-f]{32}")
 _HANDLES = {"web": _KEY, "telegram": re.compile(r"[!-~]{1,500}")}
 """By service. In the web chat, a handle becomes the name of a file on the bot's disk."""
+SERVICES = tuple(_HANDLES)
 _REFUSED = re.compile(r"([0-9a-f]{32}( [0-9a-f]{12})+)?")
 _MESSAGE = re.compile(r"[0-9]{0,18}")
 _TIMES = ("expires_at", "first_sent", "made_at", "pressed_at")

@@ -20,7 +20,7 @@ from bot.core.progress import DIALOG_BUTTONS
 from bot.core.richtext import plain
 from bot.core.waiting import wait_at_most
 from bot.replies.drafts import assignment_of
-from bot.standby.draft_copy import DraftCopy, merged, was_open
+from bot.standby.draft_copy import SERVICES, DraftCopy, merged, read, was_open
 from bot.standby.draft_keeper import DraftKeeper
 from bot.store import BotStore
 
@@ -88,8 +88,11 @@ class SharedDrafts:
         elif state.own_drafts:
             await self._pull(chat, is_arrival=False, is_patient=is_patient)
 
-    async def begun_elsewhere(self, state: ChatState) -> Sequence[Dialog]:
+    async def begun_elsewhere(self, state: ChatState, *, reads: bool) -> Sequence[Dialog]:
         if state.session is None or state.session.role is not Role.STUDENT:
+            return ()
+        seen = merged(self.registry.commands, self._seen_last(state, self.store.adapter), state)
+        if not (reads or _unknown(seen, state, DRAFTS_MAX - 1)):
             return ()
         try:
             async with asyncio.timeout(WAIT_SECONDS):
@@ -99,10 +102,18 @@ class SharedDrafts:
         except (LmsError, TimeoutError):
             return ()
 
+    def is_in_other_service(self, state: ChatState, draft: Dialog) -> bool:
+        copies = [self._seen_last(state, each) for each in SERVICES if each != self.store.adapter]
+        return any(assignment_of(each) == assignment_of(draft) for copy in copies for each in copy.drafts)
+
+    def _seen_last(self, state: ChatState, service: str) -> DraftCopy:
+        saved = self.client.as_user(state.token).recent_drafts()
+        return read(self.registry.commands, saved, state.username, service) if saved else DraftCopy(service)
+
     async def _find_on_arrival(self, state: ChatState) -> DraftCopy:
         """Another chat of the user may have ended a draft, and not have saved that yet."""
         saved = await self.keeper.find(state)
-        if not _unknown(saved, state, DRAFTS_MAX):
+        if not _unknown(merged(self.registry.commands, saved, state), state, DRAFTS_MAX):
             return saved
         for chat, session in self.store.sessions():
             if session.username == state.username and session.token != state.token:

@@ -21,6 +21,7 @@ from tests.bot.telegram.running import running
 from tests.bot.telegram.server import BotApiServer
 from tests.bot.telegram.test_classroom import enter
 from tests.bot.web.client import Page, buttons_of, text_of
+from tests.bot.web.room import set_assignment
 from tests.bot.web.serving import serving
 from tests.solo.classroom import seated
 
@@ -41,7 +42,7 @@ class Both:
 async def both(tmp_path) -> AsyncIterator[Both]:
     async with seated() as classroom, BotApiServer() as server, serving(classroom.client, tmp_path) as served:
         bot = Chatting(server, classroom.client, tmp_path / STORE_FILE, web_url=PUBLIC)
-        async with running(bot.converse(), server):
+        async with running(bot.converse(copies_drafts=True), server):
             yield Both(server, served.url)
 
 
@@ -106,3 +107,18 @@ async def test_a_student_joins_in_the_browser_and_uses_telegram_too(both: Both) 
         await phone.hears("The lab moves.")
         await student.shows("The lab moves.")
         assert not buttons_of(await grace.say("/linkgroup"))
+
+
+async def test_each_card_warns_of_a_draft_for_the_same_assignment_in_the_other_service(both: Both) -> None:
+    phone, warning = Person(both.telegram, 1), "in Telegram and one in the browser"
+    async with Page(both.url) as grace, Page(both.url) as laptop:
+        await grace.sign_in("grace")
+        for title in ("Essay", "Poem"):
+            await set_assignment(grace, title)
+        await laptop.sign_in("ada")
+        await enter(phone, "ada")
+        assert warning not in text_of(await laptop.say("/submit Essay The first half."))
+        phone.send_photo(b"The second half.", caption="/submit Essay")
+        await phone.hears(warning)
+        assert warning in text_of(await laptop.say("And a footnote."))
+        assert warning not in text_of(await laptop.say("/submit Poem Roses are red."))

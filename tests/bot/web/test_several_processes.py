@@ -390,11 +390,24 @@ async def test_two_devices_that_were_signed_in_before_the_draft_hand_in_all_of_i
     await move(phone, other)
     await phone.say("/submit Essay" if is_asked_first else "/whoami")
     await laptop.say(f"/submit Essay {ONE}", files=[await laptop.upload("proof.txt", b"By induction.")])
-    assert ONE in text_of(await phone.say(TWO if is_asked_first else "/submit Essay"))
+    reply = await phone.say(TWO if is_asked_first else "/submit Essay")
+    assert ONE in text_of(await phone.press("Hand in") if is_asked_first else reply)
     await (phone.press("Add to the draft") if is_asked_first else phone.say(TWO))
     assert TWO in text_of(await laptop.press("Hand in"))
     await phone.press("Hand in")
     assert await handed_in(room.classroom.client) == [(f"{ONE}\n\n{TWO}", [b"By induction."])]
+
+
+async def test_a_hand_in_looks_for_the_drafts_of_other_devices_once(room: Room, monkeypatch) -> None:
+    await set_assignment(await room.open("grace"))
+    ada, drafts, reads = await room.open("ada"), room.served.adapter.drafts, []
+    find = drafts._find_on_arrival
+    monkeypatch.setattr(drafts, "_find_on_arrival", lambda state: reads.append(state) or find(state))
+    for attempt in (1, 2):
+        for line in ("/submit Essay", ONE, TWO):
+            await ada.say(line)
+        assert "Handed in" in text_of(await ada.press("Hand in"))
+        assert len(reads) == attempt
 
 
 async def test_a_draft_that_was_just_cancelled_does_not_return_on_another_device(
