@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import asyncio
 import logging
+import math
 import time
 from collections import deque
 from collections.abc import AsyncIterator, Coroutine, Sequence
@@ -20,8 +21,9 @@ from random import uniform
 from typing import Any
 
 from bot.arguments.titles import with_titles
-from bot.client import Assignment, Event, LmsClient, LmsError, Query, Submission, User
+from bot.client import Assignment, Event, LmsClient, LmsError, Material, Query, Submission, User
 from bot.commands.assignments import sent_earlier
+from bot.commands.materials.notifications import many_published
 from bot.commands.submissions.notifications import many_received
 from bot.core.chat_state import Session, Settings, using_locale
 from bot.core.dates import Calendar
@@ -56,6 +58,10 @@ COLLECT = timedelta(seconds=5)
 SUBMISSIONS_MAX = 3
 """More submissions at a time, or within SUBMISSIONS_INTERVAL, have one notification."""
 SUBMISSIONS_INTERVAL = timedelta(minutes=1)
+MATERIALS_MAX = 3
+"""More new materials at a time have one notification."""
+MATERIALS_SECONDS = 3.0
+"""A new material that follows another within this time waits as long for more, as from a course folder."""
 NEXT_SECONDS = 0.02
 """How long a due notification waits for more events of the stream, which may be more important."""
 BURST_SECONDS = 0.5
@@ -145,6 +151,7 @@ class _Pending:
     is_question: bool
     """Somebody waits for an answer of the user."""
     submission: Submission | None
+    new_material: Material | None
 
     @property
     def is_silent(self) -> bool:
@@ -170,6 +177,8 @@ class ChatStream:
         """Until then a new stream collects past events."""
         self._submissions_sent: deque[datetime] = deque(maxlen=SUBMISSIONS_MAX)
         """The times of the latest notifications about submissions."""
+        self._materials_came = deque([-math.inf] * 2, maxlen=2)
+        """When the last two new materials have arrived."""
 
     async def run(self) -> None:
         pause = BACKOFF_SECONDS_MIN
@@ -254,6 +263,10 @@ class ChatStream:
         self._engine.on_event(self._chat, event)
         outdated = event if due > now and may_be_outdated(event) else None
         is_received = event.kind == lms_pb2.EVENT_KIND_SUBMISSION_RECEIVED
+        # A group has no list of materials to which one notification could lead.
+        is_new = event.kind == lms_pb2.EVENT_KIND_MATERIAL_PUBLISHED and self._session.role is not Role.GROUP
+        if is_new:
+            self._materials_came.append(time.monotonic())
         pending = _Pending(
             event.cursor,
             None if is_sent else reply,
@@ -263,6 +276,7 @@ class ChatStream:
             in_digest=due > now,
             is_question=topic(event) == "questions",
             submission=event.item if is_received and isinstance(event.item, Submission) else None,
+            new_material=event.item if is_new and isinstance(event.item, Material) else None,
         )
         if pending.is_silent and self._pending and self._pending[-1].is_silent:
             # Only the last cursor of several silent events is needed.
@@ -307,7 +321,14 @@ class ChatStream:
             return NEXT_SECONDS  # the cursor has to be stored
         first = min(self._due_at(pending) for pending in self._pending if pending.reply is not None)
         seconds = (first - self._calendar.now()).total_seconds()
-        return min(max(NEXT_SECONDS, seconds), CLOCK_CHECK_SECONDS)
+        return min(max(NEXT_SECONDS, seconds, self._seconds_for_materials()), CLOCK_CHECK_SECONDS)
+
+    def _seconds_for_materials(self) -> float:
+        """Returns how long new materials still wait for more. They delay no other notification."""
+        before, last = self._materials_came
+        are_alone = all(pending.new_material for pending in self._pending if pending.reply is not None)
+        is_series = last < before + MATERIALS_SECONDS
+        return max(0.0, last + MATERIALS_SECONDS - time.monotonic()) if are_alone and is_series else 0.0
 
     def _due_at(self, pending: _Pending) -> datetime:
         """After a few notifications about submissions, the next ones are collected."""
@@ -321,6 +342,8 @@ class ChatStream:
         waiting = [pending for pending in self._pending if pending.reply is not None]
         if len(waiting) > WAITING_MAX:
             return waiting
+        if self._seconds_for_materials():
+            return []
         due = [pending for pending in waiting if self._due_at(pending) <= now]
         if any(pending.in_digest for pending in due):
             return due
@@ -329,6 +352,9 @@ class ChatStream:
         others = [pending for pending in due if pending.submission is None]
         if not others and len(submissions) > SUBMISSIONS_MAX:
             return submissions
+        materials = [pending for pending in due if pending.new_material is not None]
+        if not questions and len(materials) > MATERIALS_MAX and others[0].new_material:
+            return materials
         return (questions or others or submissions)[:1]
 
     async def _send_due(self) -> None:
@@ -354,6 +380,10 @@ class ChatStream:
         self._save()
 
     def _replies(self, due: Sequence[_Pending]) -> list[Reply]:
+        materials = [pending.new_material for pending in due if pending.new_material is not None]
+        if len(due) == len(materials) > MATERIALS_MAX and not any(pending.in_digest for pending in due):
+            with using_locale(self._store.load(self._chat)):
+                return [as_message(many_published(materials))]
         submissions = [pending.submission for pending in due if pending.submission is not None]
         gathered = len(submissions) > SUBMISSIONS_MAX
         shown = [pending for pending in due if not (gathered and pending.submission)]

@@ -21,6 +21,7 @@ from bot.client import (
     Event,
     LmsClient,
     LmsError,
+    Material,
     Placement,
     Submission,
     User,
@@ -459,3 +460,24 @@ async def test_a_few_submissions_are_told_one_by_one(bot: Bot, feed: Feed) -> No
     await bot.has_told_all_of(feed)
     headlines = [reply.text.plain.partition("\n")[0] for _, reply in bot.place.said]
     assert headlines == ["🔔 Linus handed in Elections"] * 3
+
+
+@pytest.mark.parametrize("is_interrupted", [False, True])
+async def test_materials_that_follow_each_other_are_told_together_and_delay_nothing_else(
+    bot: Bot, feed: Feed, monkeypatch: pytest.MonkeyPatch, is_interrupted: bool
+) -> None:
+    monkeypatch.setattr("bot.notifier.MATERIALS_SECONDS", 3600.0)
+    monkeypatch.setattr("bot.notifier.CLOCK_CHECK_SECONDS", 0.05)
+    bot.notifier.session_changed("c1", ADA)
+    await until(lambda: bot.store.notified("c1", "ada").cursor == "0")
+    for number, title in enumerate(["Plan", "Sheet", "Sheet", "Notes", "Lab"], 1):
+        material = Material(id=f"M{number}", title=title, published_at=NOW, placement=Placement())
+        feed.happen(lms_pb2.EVENT_KIND_MATERIAL_PUBLISHED, material)
+        await until(lambda: bool(bot.told) and feed.taken == len(feed.events))
+    if is_interrupted:
+        feed.announce("No lecture.")
+    else:
+        monkeypatch.setattr("bot.notifier.MATERIALS_SECONDS", 0.0)
+    await bot.has_told_all_of(feed)
+    assert bot.place.said[1][1].text.plain == "🔔 4 new materials\n• Sheet\n• Notes\n• Lab"
+    assert bot.told[2:] == ["No lecture."] * is_interrupted

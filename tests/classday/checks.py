@@ -131,6 +131,8 @@ def notices_in(notifications: Sequence[Reply], model: Model) -> Counter[Notice]:
 
 def _without_digest(text: str) -> list[str]:
     text = text.removeprefix(f"{NOTIFICATION_MARK} ")
+    if re.match(r"\d+ new materials\n", text):
+        return [f"New material “{line.removeprefix('• ')}”" for line in text.splitlines()[1:]]
     first, *others = text.split("\n\n")
     return others if _DIGEST.match(first) else [text]
 

@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from bot.client import (
     Event,
     Material,
     MaterialsWithHiddenParts,
 )
 from bot.commands.materials import router
-from bot.commands.routing import Notice
+from bot.commands.routing import Notice, menu_button
 from bot.core.blocks import Listing, Row
 from bot.core.dates import Calendar
 from bot.core.i18n import _, ngettext
@@ -17,11 +19,21 @@ from bot.core.richtext import lines
 from bot.replies.notices import open_item_button
 from protos import lms_pb2 as lms
 
+TITLES_MAX = 10
+
 
 @router.notification(Material, lms.EVENT_KIND_MATERIAL_PUBLISHED)
 def published(event: Event, material: Material, calendar: Calendar) -> Notice:
     headline = _("New material {material}", material=quoted(material.title))
     return Notice(headline, "", open_item_button("materials", material.id, material.title))
+
+
+def many_published(materials: Sequence[Material]) -> Notice:
+    """Returns one notification for many materials. A title that several files have is listed once."""
+    headline = ngettext("{count} new material", "{count} new materials", len(materials))
+    rows = [Row(title) for title in dict.fromkeys(each.title for each in materials)]
+    details = lines(Listing(rows[:TITLES_MAX]), *and_more(len(rows) - TITLES_MAX))
+    return Notice(headline, details, menu_button("materials"))
 
 
 @router.notification(Material, lms.EVENT_KIND_MATERIAL_WITHDRAWN)
