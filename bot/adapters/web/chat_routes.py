@@ -13,7 +13,7 @@ from dataclasses import asdict, replace
 from aiohttp import web
 
 from bot import arguments
-from bot.adapters.web import limits, provider_routes
+from bot.adapters.web import limits, provider_routes, static
 from bot.adapters.web.adapter import WebAdapter
 from bot.adapters.web.browsers import digest
 from bot.adapters.web.file_routes import file_bytes_max
@@ -114,6 +114,7 @@ class ChatRoutes:
         response = json_response(
             {
                 "course": conversation_of(request).course_title,
+                "pageVersion": static.page_version(),
                 "language": current_language(),
                 "texts": translations(current_language()),
                 "user": browser.username if browser else "",

@@ -63,6 +63,13 @@ async def _serve(request: web.Request) -> web.Response:
 
 
 @cache
+def page_version() -> str:
+    """Returns a digest of the page's files, by which an open tab notices an upgrade."""
+    files = [path for path in sorted(_paths().values()) if path.suffix in {".js", ".css"}]
+    return sha256(b"".join(path.read_bytes() for path in files)).hexdigest()[:16]
+
+
+@cache
 def _paths() -> dict[str, Path]:
     """A request can only choose among these."""
     return {path.relative_to(PAGE).as_posix(): path for path in PAGE.rglob("*") if path.is_file()}

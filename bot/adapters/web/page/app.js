@@ -94,10 +94,15 @@ function Header() {
     </header>`;
 }
 
+/** @type {string | undefined} */
+let loadedVersion;
+
 function Connection() {
-  const { failure } = useStore(chat);
+  const { failure, pageVersion } = useStore(chat);
+  loadedVersion ??= pageVersion;
+  const hint = pageVersion !== loadedVersion && _("Homeroom was updated. Please reload this page.");
   const text =
-    failure?.isOutage && !failure.retryAfter ? _("No connection. Trying again…") : failure?.message;
+    failure?.isOutage && !failure.retryAfter ? _("No connection. Trying again…") : (failure?.message ?? hint);
   return html`<div role="status">${text && html`<p class="banner">${text}</p>`}</div>`;
 }
 

@@ -125,6 +125,7 @@ export interface Account {
 
 export interface Snapshot {
   course: string;
+  pageVersion?: string;
   language: string;
   texts: Record<string, string>;
   user: string;

@@ -50,7 +50,7 @@ async def lose_one_response(tab: Tab, path: str) -> None:
     await tab.intercept(path, lose)
 
 
-async def test_a_dropped_connection_a_reload_and_a_restart_lose_and_double_nothing(site) -> None:
+async def test_a_dropped_connection_a_reload_and_a_restart_lose_and_double_nothing(site, monkeypatch) -> None:
     grace, ada = await site.other("grace"), await site.open("ada")
     page, banner = ada.page, ada.page.get_by_text("No connection. Trying again")
     ada.failures_allowed = "ERR_"
@@ -84,11 +84,15 @@ async def test_a_dropped_connection_a_reload_and_a_restart_lose_and_double_nothi
     await page.reload()
     await expect(ada.box).to_have_value("Still writing")
     await expect(page.locator(".attachments")).to_contain_text("kept.txt")
+    await expect(page.get_by_text("Please reload")).to_have_count(0)
     await site.stop()
+    monkeypatch.setattr("bot.adapters.web.static.page_version", lambda: "newer")
     is_cut = False
     await expect(banner).to_be_visible()
     await site.start()
     await ada.shows("No materials")
+    await expect(page.get_by_text("Please reload")).to_be_visible()
+    await ada.screenshot("upgraded")
     await announce(grace, "The room has changed.")
     await ada.shows("The room has changed.")
     for once in (ada.own("/materials"), ada.replies("No materials"), ada.replies("No lecture today.")):
