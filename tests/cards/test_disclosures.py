@@ -5,14 +5,19 @@ from __future__ import annotations
 import pytest
 
 from tests.cards.course import FILES, _archive, mid_term
+from tests.lms_cluster import drawn_pdf
 
 pytestmark = pytest.mark.slow
 
+WHITE_TEXT = drawn_pdf.document("1 g " + drawn_pdf.text(72, 100, "heron"))
 SENT = {
     "exam-solutions.md": b"By induction.",
     "remarks.tex": b"By example. % That is no proof.",
     "keys.csv": b"No,Question,Correct answer\n1,Who leads?,The leader\n",
     "marked.zip": _archive({"Ada (ada) S2/marked.tex": FILES["marked.tex"]}),
+    "model.zip": _archive(
+        {f"{folder}/model.pdf": WHITE_TEXT for folder in ("Ada (ada) S2", "Linus (linus) S3")}
+    ),
     "exam.zip": _archive({"exam.md": "# Final exam\n\nWhy?"}),
 }
 SOLVED = 'newer.md /upload "Proofs solutions" notify=no'
@@ -61,6 +66,7 @@ CASES = {
         ],
         ["remarks.tex /feedback S2 replaces=v1 See. | [Done]", "exam-solutions.md /answer Q3 See."],
     ),
+    "model.pdf: Students would also get: hidden text": (["model.zip /importfeedback"], []),
     "The answer names Barbara (barbara).": (
         [
             "/answer Q3 faq=yes Ask Barbara.",

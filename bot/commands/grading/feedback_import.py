@@ -7,6 +7,7 @@ import asyncio
 import json
 import mimetypes
 import secrets
+from collections import Counter
 from collections.abc import Mapping, Sequence
 from functools import partial
 from typing import NamedTuple
@@ -76,12 +77,14 @@ async def preview_feedback(chat: Chat, values: Values) -> Card:
 
 
 async def _hidden_parts(archives: ReturnedArchives, feedback: Feedback) -> list[str]:
-    """Leaves out PDFs, which are the students' own work with annotations, and take long for a whole class."""
-    distinct = {file.sha256: file for _work, files in feedback.values() for file in files}
+    """Leaves out a PDF that only one student gets: it is their own work with annotations, and those of a
+    whole class would take minutes."""
+    returned = [file for _work, files in feedback.values() for file in files]
+    distinct, copies = {file.sha256: file for file in returned}, Counter(file.sha256 for file in returned)
     found = [
         line
         for file in distinct.values()
-        if format_of(file.name) is not Format.PDF
+        if format_of(file.name) is not Format.PDF or copies[file.sha256] > 1
         if (
             line := await asyncio.to_thread(hidden_in, file.name, await archives.read(file), is_feedback=True)
         )
