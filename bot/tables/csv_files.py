@@ -19,7 +19,7 @@ from bot.core.command import BadFiles
 from bot.core.i18n import AnyText, _, ngettext
 from bot.core.richtext import without_control_characters
 from documents import text_files
-from documents.archives import ArchiveError, Fault
+from documents.archives import ArchiveError, Fault, has_member
 from documents.tables import COLUMNS_MAX, Row, delimited, header_row
 from documents.tables.workbook import is_workbook, read_workbook
 from protos.limits import ROSTER_ROWS_MAX, TEXT_CHARACTERS_MAX
@@ -91,6 +91,8 @@ def read_rows(content: bytes) -> tuple[list[Row], str]:
         rows = _bounded(_first_table(content))
         has_hidden = any(row.hidden for row in rows)
         remark = _("The sheet has hidden rows or columns. I have read them too.") if has_hidden else ""
+    elif has_member(content, "content.xml"):
+        raise BadFiles(_("I cannot read this workbook. Save it as CSV and send that file."))
     elif content.startswith(b"PK\x03\x04"):
         raise BadFiles(_("This is a zip archive. Send the CSV file in it, or use /importfeedback."))
     else:
@@ -209,14 +211,25 @@ def _rows(text: str) -> list[Row]:
 def _first_table(content: bytes) -> list[Row]:
     """The rows of the first sheet with several columns, or else with any content. Raises BadFiles."""
     try:
-        sheets = [each.rows for each in read_workbook(content, rows_max=ROWS_MAX + 2).sheets if each.rows]
+        sheets = [each for each in read_workbook(content, rows_max=ROWS_MAX + 2).sheets if each.rows]
     except ArchiveError as error:
         if error.fault in (Fault.TOO_LARGE, Fault.XML_ENTITIES):
             raise BadFiles(
                 _("This workbook is too large. Send only the sheet that I need, as CSV.")
             ) from error
         raise BadFiles(_("I cannot read this workbook. Save it as CSV and send that file.")) from error
-    return max(sheets, key=lambda rows: any(sum(map(bool, row.cells)) > 1 for row in rows), default=[])
+    if not sheets:
+        return []
+    sheet = max(sheets, key=lambda each: any(sum(map(bool, row.cells)) > 1 for row in each.rows))
+    if sheet.struck_by_rule:
+        raise BadFiles(
+            _(
+                "Conditional formatting may cross out cells in {cells}. Delete the values that do not "
+                "count, and send the sheet as CSV.",
+                cells=phrases.shorten(sheet.struck_by_rule),
+            )
+        )
+    return sheet.rows
 
 
 def _bounded(found: Iterable[Row]) -> list[Row]:

@@ -38,7 +38,11 @@ _STYLES = "xl/styles.xml"
 _RETURN = "_x000D_"
 """How Excel stores the carriage return of a pasted line."""
 _MERGED = re.compile(rb"""mergeCell\s+ref=["']([A-Z]{1,3})(\d{1,7}):([A-Z]{1,3})(\d{1,7})["']\s*/?>""")
-_NOT_CALCULATED = re.compile(rb"""<(?:\w+:)?calcPr\b[^<>]*fullCalcOnLoad=["'](?:1|true)""")
+_NOT_CALCULATED = re.compile(
+    rb"""<(?:\w+:)?calcPr\b(?:[^<>]*(?:fullCalcOnLoad=["'][1t]|calcCompleted=["'][0f])"""
+    rb"""|(?=[^<>]*calcMode=["']manual)[^<>]*calcOnSave=["'][0f])"""
+)
+"""The workbook says that the stored results of its formulas may be out of date."""
 _FORMAT_LITERAL = re.compile(r'"[^"]*"|[\\_*].')
 _HIDES_NUMBERS = re.compile(r'[" ;]*|(?:[" ]*;){3}.*')
 _HIDES_TEXTS = re.compile(r'(?:[^;]*+;){3}[" ]*')
@@ -61,6 +65,8 @@ _BESIDE_CELLS = {
 class Sheet:
     name: str
     rows: list[Row]
+    struck_by_rule: str = ""
+    """A range, such as B2:B9, that conditional formatting may cross out. Its condition is not evaluated."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -121,6 +127,7 @@ class _Reader:
     def __init__(self, archive: Archive) -> None:
         from openpyxl.reader.excel import ExcelReader  # noqa: PLC0415
         from openpyxl.utils import column_index_from_string  # noqa: PLC0415
+        from openpyxl.xml.functions import fromstring  # noqa: PLC0415
 
         # Its warnings quote cells and names, which must not reach the log.
         warnings.filterwarnings("ignore", module="openpyxl")
@@ -134,7 +141,10 @@ class _Reader:
         self._is_calculated = not _NOT_CALCULATED.search(
             archive.read_part(self._book.parser.workbook_part_name)
         )
-        self._formats = _formats(archive.read_part(_STYLES)) if _STYLES in archive else {}
+        styles = fromstring(archive.read_part(_STYLES) if _STYLES in archive else b"<none/>")
+        self._formats = _formats(styles)
+        self._striking = {str(at) for at, each in enumerate(styles.findall("{*}dxfs/*")) if _strikes(each)}
+        self._struck_by_rule: dict[str, str] = {}
 
     def _shared_texts(self) -> Iterator[tuple[str, str]]:
         """Yields each text as an ordinary cell shows it, and as a struck one does."""
@@ -158,7 +168,8 @@ class _Reader:
             if sheet.state in {"hidden", "veryHidden"}:
                 self._hidden.add(Unseen.SHEETS)
             elif part.target in self._book.valid_files and "chartsheet" not in part.Type:
-                sheets.append(Sheet(sheet.name, list(islice(self._rows(part.target), rows_max))))
+                rows = list(islice(self._rows(part.target), rows_max))
+                sheets.append(Sheet(sheet.name, rows, self._struck_by_rule.get(part.target, "")))
         return Workbook(sheets, frozenset(self._hidden))
 
     def _rows(self, path: str) -> Iterator[Row]:
@@ -171,6 +182,9 @@ class _Reader:
                 places = range(int(element.get("min")) - 1, min(int(element.get("max")), SHEET_COLUMNS))
                 self._count(len(places))
                 hidden_columns.update(places)
+            elif element.tag.endswith("}conditionalFormatting"):
+                if _strikes(element) or any(rule.get("dxfId") in self._striking for rule in element):
+                    self._struck_by_rule[path] = element.get("sqref") or element.findtext("{*}sqref", "")
             elif element.tag == _ROW:
                 above, line = line, int(float(element.get("r", line + 1)))
                 row = self._row(line, element, hidden_columns)
@@ -229,9 +243,10 @@ class _Reader:
             # Some programs name a style that they do not save.
             format_ = self._formats.get(cell.get("s", "0"), _GENERAL)
             text = self._text(cell, format_)
-            # XlsxWriter saves 0 as the result of every formula.
-            lacks_value = not text or (not self._is_calculated and cell.findtext(_VALUE) == "0")
-            if lacks_value and (formula := _formula_without_result(cell)):
+            may_lack_value = not (text and self._is_calculated)
+            if may_lack_value and (
+                formula := _formula_without_result(cell, is_calculated=self._is_calculated)
+            ):
                 text = formula
                 uncalculated.add(text)
             if text and (is_hidden or place in hidden_columns or format_.hides(cell.get("t", "n"))):
@@ -274,17 +289,17 @@ def _rich_text(text: Any, *, is_struck: bool) -> str:
 
 
 def _strikes(font: Any) -> bool:
-    return any(each.get("val") not in {"0", "false"} for each in font.findall(f"{_MAIN}strike"))
+    return any(each.get("val") not in {"0", "false"} for each in font.iter(f"{_MAIN}strike"))
 
 
 def _in_order(texts: dict[int, str]) -> tuple[str, ...]:
     return tuple(texts.get(place, "") for place in range(max(texts, default=-1) + 1))
 
 
-def _formula_without_result(cell: Any) -> str:
+def _formula_without_result(cell: Any, *, is_calculated: bool) -> str:
     """Programs other than spreadsheets save formulas without results. An empty text is a result."""
     formula = cell.findtext(f"{_MAIN}f")
-    has_result = cell.get("t") in {"str", "s"} and cell.find(_VALUE) is not None
+    has_result = is_calculated and cell.get("t") in {"str", "s"} and cell.find(_VALUE) is not None
     return "" if formula is None or has_result else f"={formula or '…'}"
 
 
@@ -328,12 +343,10 @@ class _Format:
 _GENERAL = _Format()
 
 
-def _formats(styles: bytes) -> dict[str, _Format]:
+def _formats(root: Any) -> dict[str, _Format]:
     """The format of each style, by its number."""
     from openpyxl.styles.numbers import BUILTIN_FORMATS, is_date_format, is_timedelta_format  # noqa: PLC0415
-    from openpyxl.xml.functions import fromstring  # noqa: PLC0415
 
-    root = fromstring(styles)
     codes = BUILTIN_FORMATS | {
         int(each.get("numFmtId")): (each.get("formatCode") or _GENERAL.code)[:_FORMAT_CHARACTERS_MAX]
         for each in root.findall(f"{_MAIN}numFmts/{_MAIN}numFmt")
