@@ -123,7 +123,7 @@ def _about_solutions(name: str, reader: Reader | None, shown: bytes) -> Iterator
     if (at := heading_of_solutions(name, lines)) is not None:
         after = next((each.text for each in reversed(lines[:at]) if re.search(r"[^\W_]", each.text)), "")
         yield Doubt(Cause.SOLUTIONS, lines[at].text, place=lines[at].place, after=after)
-    elif reader and (question := answered_question(reader.format, shown)):
+    elif reader and (question := answered_question(reader, shown)):
         yield Doubt(Cause.SOLUTIONS, question, is_question=True)
 
 

@@ -4,19 +4,25 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from posixpath import basename
+from urllib.parse import unquote
 
+from documents.archives import Archive
 from documents.hidden.findings import Unseen
-from documents.office import parsed_xml, parts_named, signs_in
+from documents.office import UNPACKED_BYTES_MAX, parsed_xml, parts_named, signs_in
 
 _WORKBOOKS = r".*/embeddings/.*\.xls[xm]"
 _OTHER_FILES = r".*/embeddings/.*\.(?:xlsb?|doc[xm]?|ppt[xm]?)|xl/model/item\.data"
 _WITH_OBJECTS = r"(?:word|ppt/slides|xl/worksheets|xl/drawings|META-INF)/[^/]*\.xml|content\.xml"
 _OBJECT = (
-    rb'[Pp]rogI[Dd]="(?:Excel|Word\.Doc|PowerPoint|Acro|Package)'
+    rb'[Pp]rogI[Dd]="(?:Excel|Word\.Doc|PowerPoint|Acro|Package)|<w:altChunk\b'
     rb'|<manifest:file-entry(?![^<>]*full-path="/")[^<>]*(?:opendocument\.(?:spreadsheet|text)|oleobject)"'
 )
 """An embedded document, of which only a picture is shown. Formulas and drawings are objects too."""
-_CROPPED = rb'<a:srcRect\b[^<>]*="(?:\d{5}|[5-9]\d{3})"|fo:clip="rect\([^"]*(?<![-.\d])(?:[1-9]|0\.[2-9])'
+_CROPPED = (
+    rb'<a:srcRect\b[^<>]*="(?:\d{5}|[5-9]\d{3})"|fo:clip="rect\([^"]*(?<![-.\d])(?:[1-9]|0\.[2-9])'
+    rb'|\bcrop(?:top|bottom|left|right)="(?:(?:[3-9]|\d\d)\d{3}f|0?\.(?:[1-9]|0[5-9])|(?:[5-9]|\d\d)[.\d]*%)'
+)
 """A picture that has lost more than a thin border: 5% of a side, or 0.2 units in OpenDocument."""
 
 
@@ -27,7 +33,32 @@ def embedded_data(content: bytes) -> set[Unseen]:
     )
     if any(parts_named(content, _OTHER_FILES)) or _charts_keep_more(content) or _caches_keep_more(content):
         found.add(Unseen.EMBEDDED)
+    if _keeps_deleted_parts(content):
+        found.add(Unseen.DELETED)
     return found
+
+
+def _keeps_deleted_parts(content: bytes) -> bool:
+    """Some programs delete only the reference to a slide, a sheet or a picture."""
+    unused = set()
+
+    def is_read(path: str) -> bool:
+        if re.fullmatch(r"(?:ppt|word|xl)/(?:slides|worksheets|media)/[^/]+\.(?!bin)\w+", path):
+            unused.add(basename(path).lower())
+        return path.endswith((".xml", ".rels"))
+
+    archive = Archive(content, UNPACKED_BYTES_MAX, only=is_read)
+    lists = [each.path for each in archive.members if each.path.endswith(".rels")]
+    for path in lists:
+        owner = path.replace("_rels/", "").removesuffix(".rels")
+        values = (
+            set(re.findall(rb"""=["']([\w.-]+)""", archive.read_part(owner))) if owner in archive else None
+        )
+        for link in parsed_xml(archive.read_part(path)):
+            is_among_slides = link.get("Type", "").endswith("/slide") and owner.startswith("ppt/slides/")
+            if not is_among_slides and (values is None or link.get("Id", "").encode() in values):
+                unused.discard(basename(unquote(link.get("Target", ""))).lower())
+    return bool(lists and unused)
 
 
 def _charts_keep_more(content: bytes) -> bool:

@@ -41,6 +41,15 @@ class Section:
     text: str
 
 
+@dataclass(frozen=True, slots=True)
+class Styled:
+    """A paragraph with the formats that blocks lack, such as colours."""
+
+    runs: list[tuple[str, frozenset[str]]]
+    """Each piece of its text, with names for the formats of that piece."""
+    is_item: bool
+
+
 Node = Element | str
 Block = Element | Section
 

@@ -13,7 +13,9 @@ from contextlib import suppress
 from itertools import groupby, islice, pairwise
 from typing import TYPE_CHECKING, NamedTuple
 
-from documents.formats import Format
+from documents.formats import ZIP_SIGNATURE, Format, Reader
+from documents.formats.notebook.cells import source_text
+from documents.model import Styled
 from documents.office import name_of, parsed_xml, parts_named
 from documents.tables import TITLE_ROWS_MAX
 from documents.tables.delimited import BadRow, read_rows
@@ -27,6 +29,15 @@ TEXT_BYTES_MAX = 2 * 1024 * 1024
 ROWS_MAX = 500
 """So many rows of each sheet are read."""
 
+_WITH_MARKUP = (
+    Format.MARKDOWN,
+    Format.HTML,
+    Format.LATEX,
+    Format.TEXT,
+    Format.RST,
+    Format.EPUB,
+    Format.NOTEBOOK,
+)
 _LETTERED = "lettered"
 _LETTER = re.compile(r"\s*\(?[a-fA-F][.)]\s+")
 _ASKS = re.compile(r"\?|___|^\W{0,6}\d+[.)] .*(?::|…|\.\.\.)\W{0,6}$")
@@ -52,9 +63,14 @@ class _Line(NamedTuple):
     """The formats that the whole text has."""
 
 
-def answered_question(format_: str | None, content: bytes) -> str:
+def answered_question(reader: Reader, content: bytes) -> str:
     """Returns the first question whose answer the file shows, or an empty string. Run it in a worker for an
     office file."""
+    format_ = reader.format
+    if reader.styled:
+        sheets = _open_sheets(content) if format_ == Format.DOCUMENT else ()
+        in_column = next(filter(None, map(_by_column, sheets)), "")
+        return in_column or _by_format(map(_line, reader.styled(content)))
     if format_ == Format.WORKBOOK:
         return next(
             filter(None, (_by_column(rows) or _by_format(_cells(rows)) for rows in _sheets(content))), ""
@@ -64,7 +80,12 @@ def answered_question(format_: str | None, content: bytes) -> str:
     if format_ in {Format.WORD, Format.SLIDES}:
         parts = parts_named(content, r"word/document\d*\.xml|ppt/slides/slide\d+\.xml")
         return _by_format(_paragraph(each) for part in parts for each in parsed_xml(part).iter("{*}p"))
-    if format_ in {Format.MARKDOWN, Format.HTML, Format.LATEX, Format.TEXT}:
+    if format_ == Format.EPUB:
+        content = b"\n".join(parts_named(content, r".*\.x?html?"))
+    elif format_ == Format.NOTEBOOK:
+        with suppress(ValueError):
+            content = source_text(content.decode("utf-8-sig")).encode(errors="replace")
+    if format_ in _WITH_MARKUP:
         text = content[:TEXT_BYTES_MAX].decode(errors="replace")
         lines = re.split(r"\n|(?=<li\b)|</li>|</?(?:p|br|[ou]l)\b[^<>]*>|\\(?:begin|end)\{\w+\}", text)
         return _by_format(_marked_up(line[:LINE_CHARACTERS_MAX]) for line in lines)
@@ -104,20 +125,25 @@ def _marked_up(line: str) -> _Line:
 
 def _paragraph(paragraph: etree._Element) -> _Line:
     runs = [
-        ("".join(each.text or " " for each in run.iterchildren("{*}t", "{*}tab")), run)
+        ("".join(each.text or " " for each in run.iterchildren("{*}t", "{*}tab")), frozenset(_formats(run)))
         for run in paragraph.iterchildren("{*}r")
     ]
-    text = "".join(words for words, _ in runs)
-    letter = _LETTER.match(text)
-    formats, unread = [], letter.end() if letter else 0
-    for words, run in runs:
-        if re.search(r"\w", words[unread:]):
-            formats.append(frozenset(_formats(run)))
-        unread = max(0, unread - len(words))
     # Slides inherit their bullets, so each of their paragraphs may be a choice.
     is_item = "drawingml" in str(paragraph.tag) or any(
         name_of(each) == "numPr" or "List" in str(each.values()) for each in paragraph.iterfind("{*}pPr/*")
     )
+    return _line(Styled(runs, is_item))
+
+
+def _line(paragraph: Styled) -> _Line:
+    text = "".join(words for words, _ in paragraph.runs)
+    is_item = paragraph.is_item or text.lstrip().startswith(("- ", "•", "·"))
+    letter = _LETTER.match(text)
+    formats, unread = [], letter.end() if letter else 0
+    for words, own in paragraph.runs:
+        if re.search(r"\w", words[unread:]):
+            formats.append(own)
+        unread = max(0, unread - len(words))
     name = (
         _LETTERED if letter else "bullets" if is_item and not _ASKS.search(text[:LINE_CHARACTERS_MAX]) else ""
     )
@@ -161,6 +187,22 @@ def _sheets(content: bytes) -> Iterator[list[_Row]]:
 
     for part in parts_named(content, r"xl/worksheets/[^/]+\.xml"):
         yield [dict(filled(row)) for row in islice(_rows(part), ROWS_MAX)]
+
+
+def _open_sheets(content: bytes) -> Iterator[list[_Row]]:
+    """Yields the sheets of an OpenDocument workbook, without their styles."""
+
+    def filled(row: etree._Element) -> Iterator[tuple[str, tuple[str, str]]]:
+        at = 0
+        for cell in row:
+            count = next((int(value) for name, value in cell.items() if name.endswith("columns-repeated")), 1)
+            if text := "".join(cell.itertext()).strip():
+                yield from ((str(at + each), (text, "0")) for each in range(min(count, CHOICES_MAX)))
+            at += count
+
+    for part in parts_named(content, r"content\.xml") if content.startswith(ZIP_SIGNATURE) else [content]:
+        for sheet in parsed_xml(part).iterfind("{*}body/{*}spreadsheet/{*}table"):
+            yield [dict(filled(row)) for row in islice(sheet.iter("{*}table-row"), ROWS_MAX)]
 
 
 def _rows(part: bytes) -> Iterator[etree._Element]:

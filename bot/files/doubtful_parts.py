@@ -22,7 +22,8 @@ _UNSEEN = {
     Unseen.ROWS: N_("hidden rows or columns"),
     Unseen.OBJECTS: N_("hidden objects"),
     Unseen.EMBEDDED: N_("embedded files, or all the data behind a chart or table"),
-    Unseen.CROPPED: N_("the parts of pictures that were cropped away"),
+    Unseen.DELETED: N_("deleted pages, text or pictures that are still in the file"),
+    Unseen.CROPPED: N_("the parts of pictures that were cropped away or covered"),
     Unseen.COVERED: N_("any text behind a filled shape"),
     Unseen.STYLED: N_("text in a style for solutions"),
 }

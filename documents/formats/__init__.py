@@ -16,7 +16,7 @@ from pkgutil import iter_modules
 
 from documents.errors import ExtractionError
 from documents.hidden.findings import Findings, Unseen
-from documents.model import Block, Element
+from documents.model import Block, Element, Styled
 
 PDF_SIGNATURE = b"%PDF-"
 SIGNATURE_WITHIN = 1024
@@ -72,6 +72,8 @@ class Reader:
     """The text of so many pages, where `read` takes too long for a whole folder, or omits some source."""
     figures: Callable[[str], Iterable[Element]] | None = None
     """The pictures and includes that a text names, for the chat, which shows its extracted text."""
+    styled: Callable[[bytes], Iterable[Styled]] | None = None
+    """Gives the paragraphs with their formats, which can mark the right answers of a quiz."""
     has_typed_headings: bool = False
     """Its headings are certain. Otherwise a short line in bold is one too."""
     imports: tuple[str, ...] = ()

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections import ChainMap
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cache, lru_cache
 from html import escape
@@ -16,7 +17,7 @@ from documents.formats.html import html_blocks
 from documents.formulas.markup import formula_text
 from documents.hidden.colours import BLACK, POINTS_MIN, WHITE, colour_of, looks_alike
 from documents.hidden.findings import Unseen
-from documents.model import Element, Section
+from documents.model import Element, Section, Styled
 from documents.office import (
     SLIDES_MAX,
     STYLES_DEEP_MAX,
@@ -83,8 +84,14 @@ _SIGNS = {
     Unseen.SHEETS: rb'table:display="false"',
     Unseen.ROWS: rb'table:visibility="(?:collapse|filter)"'
     rb"|<table:covered-table-cell[^<>]{0,500}(?<!/)>(?:\s*<text:[^<>]*>){1,4}[^<\s]",
+    Unseen.EMBEDDED: rb"<table:dde-link>",
     Unseen.OBJECTS: rb'draw(?:ooo)?:display="none"',
 }
+_EMPHASES = (
+    *(_FORMAT + name for name in ("font-weight", "font-style", "color", "background-color")),
+    f"{_STYLE}text-underline-style",
+)
+_PLAIN = frozenset({"normal", "none", "transparent", "#000000", "#ffffff"})
 _HIDING = {
     f"{_TEXT}display": {"none", "condition"},
     f"{_PRESENTATION}visibility": {"hidden"},
@@ -103,10 +110,32 @@ def read_document(content: bytes) -> list[Element]:
     return html_blocks(_as_html(_body(archive), archive))
 
 
-def unseen_parts(content: bytes) -> Iterator[Unseen | str]:
+def _parts(content: bytes) -> list[bytes]:
     """Also reads the flat formats, which are one XML file."""
     is_zipped = content.startswith((ZIP_SIGNATURE, OLE_SIGNATURE))
-    parts = list(parts_named(content, r"(?:content|styles)\.xml")) if is_zipped else [content]
+    return list(parts_named(content, r"(?:content|styles)\.xml")) if is_zipped else [content]
+
+
+def styled_paragraphs(content: bytes) -> Iterator[Styled]:
+    roots = [*map(parsed_xml, _parts(content))]
+    styles = _Styles(roots)
+
+    def runs(markup: etree._Element) -> Iterator[tuple[str, frozenset[str]]]:
+        settings = ChainMap(*styles.around(markup))
+        formats = frozenset(
+            name + settings[name] for name in _EMPHASES if settings.get(name, "none") not in _PLAIN
+        )
+        yield " " if markup.tag in _CHARACTERS else markup.text or "", formats
+        for child in markup:
+            yield from runs(child) if child.tag.startswith(_TEXT) else ()
+            yield child.tail or "", formats
+
+    for paragraph in (each for root in roots for each in root.iter(f"{_TEXT}p", f"{_TEXT}h")):
+        yield Styled(list(runs(paragraph)), name_of(paragraph.getparent()) in {"list-item", "table-cell"})
+
+
+def unseen_parts(content: bytes) -> Iterator[Unseen | str]:
+    parts = _parts(content)
     yield from signs_in(parts, _SIGNS)
     roots = [*map(parsed_xml, parts)]
     styles = _Styles(roots)
@@ -116,6 +145,8 @@ def unseen_parts(content: bytes) -> Iterator[Unseen | str]:
             settings = styles.of(shape)
             is_in_front = {settings.get(_STYLE + name) for name in ("wrap", "run-through")} == _IN_FRONT
             yield from [Unseen.COVERED] * (is_in_front and _is_opaque(shape, settings))
+        for picture in body.iter(f"{_DRAW}image"):
+            yield from (Unseen.CROPPED for each in styles.around(picture) if _IS_UNSEEN in each)
         for markup in body.iter(f"{_TEXT}p", f"{_TEXT}h", f"{_TEXT}span"):
             if (words := "".join(markup.xpath("text()"))) and _is_invisible(styles.around(markup)):
                 yield words
@@ -330,8 +361,14 @@ DOCUMENT = Reader(
     read_document,
     signature=ZIP_SIGNATURE,
     unseen=unseen_parts,
+    styled=styled_paragraphs,
     related_endings=(".ods", ".odg", ".ott", ".otp", ".ots", ".fodt", ".fodp", ".fods"),
 )
 PRESENTATION = Reader(
-    Format.PRESENTATION, (".odp",), read_slides, signature=ZIP_SIGNATURE, unseen=unseen_parts
+    Format.PRESENTATION,
+    (".odp",),
+    read_slides,
+    signature=ZIP_SIGNATURE,
+    unseen=unseen_parts,
+    styled=styled_paragraphs,
 )

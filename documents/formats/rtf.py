@@ -13,7 +13,7 @@ from documents.formulas.markup import index_text
 from documents.hidden.colours import BLACK, POINTS_MIN, WHITE, looks_alike
 from documents.hidden.findings import Unseen
 from documents.layout import struck_text
-from documents.model import Section
+from documents.model import Section, Styled
 from documents.office import signs_in
 from documents.text import decode, plain_sections
 
@@ -27,6 +27,8 @@ _SIGNS = {
     Unseen.CHANGES: rb"\\(?:deleted|revised)\b",
     Unseen.TEXT: rb"\\v(?![a-z0])",
     Unseen.EMBEDDED: rb"\\objclass (?:Excel|Word\.Doc|PowerPoint|Acro|Package)",
+    # At least 100 twips, or 5% in units of 1/65536.
+    Unseen.CROPPED: rb"\\piccrop[tblr][1-9]\d\d|cropFrom\w{3,6}\}\s*\{\\sv (?:[3-9]|\d\d)\d{3}",
     # A box or picture around which the text does not flow, unless it is behind the text, or clear.
     Unseen.COVERED: rb"(?s)\\shpwr3(?!(?:(?!\\shpinst).){0,5000}?(?:fblwtxt1|fFilled\}\{\\sv 0))"
     rb".{0,200}?shapeType\}\{\\sv (?:1|75|202)\}",
@@ -36,12 +38,13 @@ _SHADINGS = ("highlight", "chcbpat", "cb", "cbpat", "clcbpat")
 """The backgrounds of characters, paragraphs and cells, the topmost first."""
 _INK_OR_PAPER = re.compile(rf"\\(v|fs|cf|{'|'.join(_SHADINGS)})(?![a-z])(\d{{0,3}})")
 _RESET_BY = {
-    **dict.fromkeys(("v", "deleted", "fs", "cf", "highlight", "chcbpat", "cb"), "plain"),
-    **dict.fromkeys(("cbpat", "intbl"), "pard"),
+    **dict.fromkeys(("v", "deleted", "fs", "cf", "highlight", "chcbpat", "cb", "b", "i", "ul"), "plain"),
+    **dict.fromkeys(("cbpat", "intbl", "ls"), "pard"),
     "clcbpat": "trowd",
     **dict.fromkeys(("fonttbl", "pict", "objdata", "shptxt"), ""),
 }
-"""The settings that decide whether text is seen, each with the word that ends it."""
+"""The settings that decide whether and how text is seen, each with the word that ends it."""
+_EMPHASES = ("b", "i", "ul", "cf", *_SHADINGS)
 _RESETS = frozenset(_RESET_BY.values())
 _RTF_INDEX = re.compile(r"(\\(super|sub)(?![a-z])(?:\s*\\[a-z]++-?\d*+){0,50} )([^\\{}\r\n]++)")
 _RTF_STRUCK = re.compile(
@@ -88,7 +91,12 @@ def read_rtf(content: bytes) -> list[Section]:
 
 
 def _only(source: str, is_wanted: Callable[[dict[str, int]], object]) -> Iterator[str]:
-    """The source with only the text whose settings are wanted. A setting holds to the end of its group."""
+    """Yields the source with only the text whose settings are wanted."""
+    return (token for token, settings in _tokens(source) if settings is None or is_wanted(settings))
+
+
+def _tokens(source: str) -> Iterator[tuple[str, dict[str, int] | None]]:
+    """Yields text with its settings, and markup with None. A setting holds to the end of its group."""
     groups: list[dict[str, int]] = [{}]
     for token in _RTF_TOKEN.finditer(_SHAPE.sub("", source)):
         word, settings = token["word"], groups[-1]
@@ -100,15 +108,32 @@ def _only(source: str, is_wanted: Callable[[dict[str, int]], object]) -> Iterato
             groups[-1] = settings | {word: int((token["value"] or "1")[:9])}
             if word == "shptxt":
                 continue  # the library would leave out the text of the box
+        elif word == "ulnone":
+            groups[-1] = settings | {"ul": 0}
         elif word in _RESETS:
             groups[-1] = {name: value for name, value in settings.items() if _RESET_BY[name] != word}
         elif word == "bin" and not token["value"]:
             continue  # the start of a picture, which the library cannot skip
         elif ("pict" in settings or "objdata" in settings) and _HEXADECIMAL.fullmatch(token[0]):
             continue  # the library would read it letter by letter, only to leave it out
-        elif word in _TEXT_WORDS and token[0] != r"\*" and not ("fonttbl" in settings or is_wanted(settings)):
-            continue
-        yield token[0]
+        is_text = word in _TEXT_WORDS and token[0] not in {"{", "}", r"\*"} and "fonttbl" not in settings
+        yield token[0], settings if is_text else None
+
+
+def styled_paragraphs(content: bytes) -> Iterator[Styled]:
+    """The library returns only text, so each piece of it gets its settings as a label."""
+
+    def labelled(token: str, settings: dict[str, int] | None) -> str:
+        if settings is None or token[0] == "\\" or not (letter := re.search(r"\w", token)):
+            return token
+        label = " ".join(f"{name}{settings[name]}" for name in (*_EMPHASES, "ls") if settings.get(name))
+        return f"{token[: letter.start()]}\ue000{label}\ue001{token[letter.start() :]}"
+
+    source = "".join(labelled(*each) for each in _tokens(_rtf_source(content)))
+    for line in rtf_to_text(source, errors="replace").splitlines():
+        pieces = (each.rpartition("\ue001") for each in line.split("\ue000"))
+        runs = [(text, frozenset(label.split())) for label, _, text in pieces]
+        yield Styled(runs, is_item=bool(re.search(r"ls\d+\ue001", line)))
 
 
 def unseen_parts(content: bytes) -> Iterator[Unseen | str]:
@@ -138,4 +163,6 @@ def unseen_parts(content: bytes) -> Iterator[Unseen | str]:
         yield rtf_to_text("".join(_only(source, is_invisible)), errors="replace")
 
 
-RTF = Reader(Format.RTF, (".rtf",), read_rtf, signature=rb"{\rtf", unseen=unseen_parts)
+RTF = Reader(
+    Format.RTF, (".rtf",), read_rtf, signature=rb"{\rtf", unseen=unseen_parts, styled=styled_paragraphs
+)

@@ -32,6 +32,7 @@ class Unseen(Enum):
     OBJECTS = auto()
     EMBEDDED = auto()
     """Another file, or data of which a chart or a pivot table shows only a part."""
+    DELETED = auto()
     CROPPED = auto()
     COVERED = auto()
     """A shape floats in front of the text. Where that is, only a word processor knows."""

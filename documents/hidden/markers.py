@@ -87,7 +87,9 @@ _ORDINARY = re.compile(
     r"|evaluat|round|implement)\w{0,3}\b"
     r"(?: [\w'-]+){0,3} (?:solution|answer)|^\W*+answer (?:the|these|all|each)\b|(?:answer|solution) here"
     r"|\b(?:exact|analytic\w*|numeric\w*|optimal|best|initial|current|general|feasible|approximate|unique)"
-    r" solution|solutions? (?:of (?!(?:the )?(?:ex|task|prob|q))|vector|space|set\b)"
+    r" solution|\b(?:match(?:es)?|agrees? with|approximates?|(?:close|converges?) to) the (?:true|exact)"
+    r" (?:answer|solution)(?: (?:up )?to [\w ]{1,20} (?:digits|places)[a-z ]*)?\W*$"
+    r"|solutions? (?:of (?!(?:the )?(?:ex|task|prob|q))|vector|space|set\b)"
 )
 """The known ways in which a comment mentions a solution without giving or marking one."""
 _STATES_IT = re.compile(

@@ -106,6 +106,8 @@ _BEFORE_ARGUMENT = re.compile(r"(?:\\[a-z]++|[^%#]\}|[\^_]|<code>)\Z")
 """A formula can have \\text{# of heads}."""
 _OBSIDIAN_COMMENT = re.compile(r"(?s)(?<!%)%%(?!%).+?%%")
 """Other tools show it, so it is a doubt."""
+_DECKSET_NOTE = re.compile(r"(?m)^\^ ?[^\W\d_][\w']*[ ,:].*")
+_REMARK_CLASSES = re.compile(r"(?<![\w.-])((?:\.[\w-]{1,50}){1,5})\[[^\[\]\n.]{0,60}")
 _SPACED_JINJA = re.compile(r"\{#[^{}]{0,2000}[\s-]#\}")
 _WITHOUT_HEADINGS = r"(?s:^[ \t]*+(?P<marks>`{3,}+|~{3,}+).*?(?:^[ \t]*+(?P=marks)|\Z)|<!--.*?(?:-->|\Z))"
 
@@ -122,13 +124,18 @@ def filter_markdown(
         findings.add_marker("<style>")
     if "%%" in shown and (comment := _OBSIDIAN_COMMENT.search(_CODE.sub(" ", shown))):
         findings.add_marker(" ".join(comment[0].split()))
+    if "\n^" in shown and (note := _DECKSET_NOTE.search(_CODE.sub(" ", shown))):
+        findings.add_marker(note[0])
+    markup.note_hidden_classes(shown)
     findings.add_marker(marker_in_markup(shown) or unknown_region("\ntext\n".join(markup.comments)))
     return shown
 
 
 def filter_html(text: str, findings: Findings, sheets: Sequence[str] = ()) -> str:
     """`sheets` are the style sheets from outside the text."""
-    shown = _Markup(text, findings, sheets).filtered(_HTML)
+    markup = _Markup(text, findings, sheets)
+    shown = markup.filtered(_HTML)
+    markup.note_hidden_classes(shown)
     findings.add_marker(marker_in_markup(shown))
     if _REVEAL.search(shown) and (found := _HIDDEN_IN_REVEAL.search(text) or _OFF_REVEAL.search(shown)):
         findings.add_marker(found[0])
@@ -189,6 +196,13 @@ class _Markup(Scanner):
         for token in self.tokens(pattern):
             handlers[token.lastgroup](token)
         return self.result()
+
+    def note_hidden_classes(self, shown: str) -> None:
+        """In remark, `.name[text]` gives a text a class, which a style sheet can hide."""
+        spans = _REMARK_CLASSES.finditer(_CODE.sub(" ", shown)) if self._is_remark else ()
+        for classes, quote in {each[1]: each[0] for each in spans}.items():
+            if self.hidden_by(f"{{{classes.replace('.', ' .').strip()}}}"):
+                self.findings.add_marker(quote)
 
     def _comment(self, token: re.Match[str]) -> None:
         start = token.start()

@@ -12,6 +12,8 @@ import xlsxwriter
 from openpyxl.cell.rich_text import CellRichText, TextBlock
 from openpyxl.cell.text import InlineFont
 
+from bot.core.command import BadFiles
+from bot.tables.csv_files import read_rows
 from documents.archives import Archive
 from documents.doubts import doubts_in
 from documents.extraction import extracted
@@ -134,9 +136,9 @@ def test_a_cell_is_not_read_as_a_number_that_it_does_not_show(has_inline_texts):
         sheet.write_rich_string("C1", "1", book.add_format(), "5", struck)
         sheet.write_row("D1", [7, "ada"], struck)
         sheet.write_row("F1", ["ada", 0, "=9+9"])
-        sheet.write_formula("I1", "=9+9", value=18)
+        sheet.write_formula("I1", "=9+9", value=11)
     (row,) = read_workbook(saved.getvalue()).sheets[0].rows
-    assert row.cells == ("1²", "~~1~~5", "~~1~~5", "~~7~~", "~~ada~~", "ada", "0", "=9+9", "18")
+    assert row.cells == ("1²", "~~1~~5", "~~1~~5", "~~7~~", "~~ada~~", "ada", "0", "=9+9", "=9+9")
 
 
 @pytest.mark.parametrize(
@@ -152,3 +154,46 @@ def test_a_form_field_of_rtf_shows_what_was_chosen(state, text):
 def test_students_get_only_the_interactive_cells_of_webr(context):
     source = f"```{{webr-r}}\n#| context: {context}\nzebra\n```\n".encode()
     assert (b"zebra" in student_file(format_of("a.qmd"), source).content) == (context == "interactive")
+
+
+@pytest.mark.parametrize(("mode", "text"), [("auto", "11"), ("manual", "=A2")])
+def test_a_result_counts_only_if_the_workbook_is_calculated(mode, text):
+    with xlsxwriter.Workbook(saved := io.BytesIO()) as book:
+        book.calc_on_load = False
+        book.set_calc_mode(mode)
+        book.add_worksheet().write_formula("A1", "=A2", value=11)
+    assert read_rows(saved.getvalue())[0][0].cells == (text,)
+
+
+def test_no_sheet_is_imported_in_which_a_rule_may_cross_out_cells():
+    def rows(setting):
+        with xlsxwriter.Workbook(saved := io.BytesIO()) as book:
+            sheet = book.add_worksheet()
+            sheet.write("A1", 7)
+            sheet.conditional_format("A1:A9", {"type": "unique", "format": book.add_format({setting: True})})
+        return read_rows(saved.getvalue())[0]
+
+    assert rows("bold")[0].cells == ("7",)
+    with pytest.raises(BadFiles, match="A1:A9"):
+        rows("font_strikeout")
+
+
+@pytest.mark.parametrize(
+    ("name", "text", "is_asked"),
+    [
+        ("a.md", "Find it.\n\n^ It is 7919.\n", True),
+        ("a.md", "```\n^ starts a line\n```\n$$x\n^2 + 1$$\n^[A footnote]\n", False),
+        (
+            "a.html",
+            "<style>.ink{display:none}</style><textarea>.red[.ink[7919]]</textarea>remark.create",
+            True,
+        ),
+        ("a.md", "layout: true\n\n.solution[7919]\n", True),
+        ("a.md", "layout: true\n\n.red[Find it] in `x .solution[0]`\n", False),
+        ("a.jl", "# matches the true answer to roughly 16 digits of accuracy.\n", False),
+        ("a.jl", "# matches the true answer, 7919\n", True),
+        ("a.jl", "# the true answer is 7919\n", True),
+    ],
+)
+def test_notes_of_slides_and_comments_that_can_give_an_answer_need_a_yes(name, text, is_asked):
+    assert bool(doubts_in(name, text.encode())) == is_asked

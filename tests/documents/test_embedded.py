@@ -9,13 +9,18 @@ import openpyxl
 import pptx
 import pypdfium2
 import pytest
+from PIL import Image, ImageDraw
 from pptx.chart.data import CategoryChartData
 from pptx.enum.chart import XL_CHART_TYPE
+from pptx.enum.shapes import MSO_SHAPE
+from reportlab.pdfgen.canvas import Canvas
 
 from documents.doubts import doubts_in
 from documents.embedded import embedded_data
+from documents.formats import reader_of
 from documents.hidden.findings import Unseen
-from tests.lms_cluster.course_files import pdf, zipped
+from tests.documents.test_invisible_text import open_document
+from tests.lms_cluster.course_files import pdf, slides, zipped
 
 
 def workbook(rows):
@@ -66,6 +71,10 @@ def test_a_cache_needs_a_yes_if_its_source_is_not_in_the_workbook(folder, cache,
         ("ppt/slides/a.xml", '<a:srcRect t="1200" b="-40000"/>', False),
         ("content.xml", '<p fo:clip="rect(0cm, 0cm, 3.1cm, 0cm)"/>', True),
         ("content.xml", '<p fo:clip="rect(0cm, 0.05cm, -3.1cm, 0cm)"/>', False),
+        ("word/document.xml", '<v:imagedata cropbottom="30000f"/>', True),
+        ("word/document.xml", '<v:imagedata cropleft=".25"/>', True),
+        ("word/document.xml", '<v:imagedata cropleft="-30000f" croptop="300f"/>', False),
+        ("word/document.xml", "<w:altChunk/>", True),
         ("word/embeddings/a.xls", "grades", True),
         ("word/document.xml", '<o ProgID="Package"/>', True),
         ("word/document.xml", '<o ProgID="Equation.3"/>', False),
@@ -83,3 +92,70 @@ def test_a_file_in_a_pdf_or_rtf_needs_a_yes():
     document.save(saved := io.BytesIO())
     assert is_asked_about("a.pdf", saved.getvalue())
     assert is_asked_about("a.rtf", rb"{\rtf1 {\object{\*\objclass Excel.Sheet.12}}}")
+
+
+def test_a_cropped_picture_in_rtf_and_the_cache_of_a_link_in_ods_are_found():
+    unseen = reader_of("rtf").unseen
+    assert list(unseen(rb"{\rtf1 {\pict\piccropl0\piccropb900 00}}")) == [Unseen.CROPPED]
+    assert not list(unseen(rb"{\rtf1 {\pict\piccropl0\piccropb-900 00}}"))
+    assert is_asked_about(
+        "a.ods", open_document("", '<a xmlns:table="t"><table:dde-link></table:dde-link></a>')
+    )
+
+
+@pytest.mark.parametrize("by", ["page", "clip", "box"])
+@pytest.mark.parametrize(("height", "found"), [(10, []), (70, [Unseen.CROPPED])])
+def test_a_picture_in_a_pdf_needs_a_yes_unless_its_lost_part_is_blank(by, height, found):
+    picture, page = Image.new("RGB", (100, 100), "white"), Canvas(saved := io.BytesIO())
+    ImageDraw.Draw(picture).text((10, height), "7919", "black")
+    if by == "page":
+        page.setCropBox((0, 50, 100, 100))
+    elif by == "clip":
+        page.addLiteral("0 50 100 50 re W n")
+    page.drawInlineImage(picture, 0, 0)
+    if by == "box":
+        page.rect(0, 0, 100, 50, fill=True)
+    page.save()
+    assert list(reader_of("pdf").unseen(saved.getvalue())) == found
+
+
+@pytest.mark.parametrize("deleted", ["", "slide", "picture"])
+def test_a_deleted_part_that_stays_in_the_file_is_found(deleted):
+    deck = pptx.Presentation(io.BytesIO(slides(("Task", "Find it."), ("Next", "7919"))))
+    Image.new("RGB", (9, 9)).save(picture := io.BytesIO(), "PNG")
+    parts = {
+        "picture": deck.slides[0].shapes.add_picture(picture, 0, 0).element,
+        "slide": deck.element.sldIdLst[1],
+    }
+    if deleted:
+        parts[deleted].getparent().remove(parts[deleted])
+    deck.save(saved := io.BytesIO())
+    assert embedded_data(saved.getvalue()) == ({Unseen.DELETED} if deleted else set())
+
+
+@pytest.mark.parametrize("is_deleted", [False, True])
+def test_the_words_of_an_earlier_version_in_a_pdf_are_found(is_deleted):
+    document = pypdfium2.PdfDocument(pdf(["Find the prime."], ["7919"]))
+    if is_deleted:
+        document.del_page(1)
+    document.save(saved := io.BytesIO(), flags=pypdfium2.raw.FPDF_INCREMENTAL)
+    assert list(reader_of("pdf").unseen(saved.getvalue())) == [Unseen.DELETED, "7919"] * is_deleted
+
+
+@pytest.mark.parametrize(("left", "found"), [(10, [Unseen.CROPPED]), (200, [])])
+def test_a_picture_under_a_blank_box_on_a_slide_is_found(left, found):
+    deck = pptx.Presentation()
+    shapes = deck.slides.add_slide(deck.slide_layouts[6]).shapes
+    Image.new("RGB", (9, 9)).save(picture := io.BytesIO(), "PNG")
+    shapes.add_picture(picture, 0, 0, 99, 99)
+    shapes.add_shape(MSO_SHAPE.RECTANGLE, left, 0, 20, 20)
+    deck.save(saved := io.BytesIO())
+    other = open_document(
+        '<style:master-page style:name="M"/><style:style style:name="F"><a draw:fill="solid"/></style:style>',
+        '<draw:page draw:master-page-name="M">'
+        '<draw:frame svg:x="0" svg:y="0" svg:width="99" svg:height="99"><draw:image/></draw:frame>'
+        f'<draw:rect draw:style-name="F" svg:x="{left}" svg:y="0" svg:width="20" svg:height="20"/>'
+        "</draw:page>",
+    )
+    for format_, content in (("pptx", saved.getvalue()), ("odp", other)):
+        assert list(filter(None, reader_of(format_).unseen(content))) == found

@@ -10,7 +10,7 @@ from itertools import islice
 
 from documents.formats import PDF_SIGNATURE, Format, Reader
 from documents.hidden.findings import Unseen
-from documents.model import Section
+from documents.model import Section, Styled
 from documents.office import signs_in
 
 _PDF_OBJECTS = re.compile(rb"/ObjStm\b[^>]{0,300}+>>\s*+stream\r?\n")
@@ -62,10 +62,18 @@ def _objects(content: bytes) -> Iterator[bytes]:
 
 
 def unseen_parts(content: bytes) -> Iterator[Unseen | str]:
-    from documents.formats.pdf.invisible import invisible_words
+    from documents.formats.pdf.invisible import deleted_words, invisible_parts
 
     yield from signs_in(_objects(content), _SIGNS)
-    yield from invisible_words(content)
+    yield from invisible_parts(content)
+    if deleted := list(deleted_words(content)):
+        yield from (Unseen.DELETED, *deleted)
+
+
+def _styled(content: bytes) -> Iterator[Styled]:
+    from documents.formats.pdf.emphasis import styled_lines
+
+    return styled_lines(content)
 
 
 PDF = Reader(
@@ -74,6 +82,7 @@ PDF = Reader(
     _read,
     signature=PDF_SIGNATURE,
     unseen=unseen_parts,
+    styled=_styled,
     skim=_first_pages,
-    imports=(f"{__name__}.reader", f"{__name__}.invisible"),
+    imports=(f"{__name__}.reader", f"{__name__}.emphasis"),
 )

@@ -1,4 +1,4 @@
-"""Finds words that are in a PDF but not on its pages: white, tiny, covered by a box, or cut off.
+"""Finds words and pictures that are in a PDF but not on its pages: white, tiny, covered by a box, or cut off.
 
 Drawing every page would take too long. So colours and positions give the suspects, and their page is drawn
 with and without them.
@@ -12,12 +12,13 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
 from typing import Any, NamedTuple
 
-from PIL import ImageChops
-from pypdfium2 import PdfDocument, PdfiumError, PdfMatrix, PdfPage, raw
+from PIL import Image, ImageChops, ImageFilter, ImageOps
+from pypdfium2 import PdfDocument, PdfImage, PdfiumError, PdfMatrix, PdfPage, PdfTextPage, raw
 
 from documents.formats.pdf.runs import text_object
-from documents.formats.pdf.shapes import FORMS_DEEP_MAX, Box
+from documents.formats.pdf.shapes import FORMS_DEEP_MAX, Box, annotations_on
 from documents.hidden.colours import BLACK, CONTRAST_MIN, POINTS_MIN, WHITE, Colour, looks_alike
+from documents.hidden.findings import Unseen
 
 SIDE_PIXELS = 800
 INK_SHARE_MIN = 0.05
@@ -26,6 +27,11 @@ AREA_POINTS_MIN = 5
 """A narrower shape is a rule, which neither covers text nor is its background."""
 SCAN_SHARE = 0.7
 """A picture of this share of the page can be a scan, whose recognised text is invisible on purpose."""
+CROPPED_SHARE = 0.05
+"""A picture that loses less of its area has lost only a border."""
+EDGE_MIN = 128
+"""Writing has edges of this strength, of 255. Shadows and gradients do not."""
+VERSIONS_MAX = 5
 MARGIN_SHARE = 0.1
 LINE_LETTERS_MIN = 4
 """A shorter line is on another page by chance."""
@@ -40,6 +46,8 @@ class _Object(NamedTuple):
     """What its page and its clipping leave visible."""
     colour: Colour | None
     """None for a picture, and for text without ink."""
+    outer: PdfMatrix | None = None
+    """The transformation of the forms around an area."""
 
 
 class _Word(NamedTuple):
@@ -49,11 +57,12 @@ class _Word(NamedTuple):
     is_white: bool
 
 
-def invisible_words(content: bytes) -> Iterator[str]:
+def invisible_parts(content: bytes) -> Iterator[Unseen | str]:
     """Slides that appear step by step cover a line that another page shows, or move it off the page."""
-    found, is_dark = {}, False
-    for number, page in _pages(content):
+    found, is_dark, is_cropped = {}, False, False
+    for number, page in pages_of(content):
         texts, areas = _objects(page)
+        is_cropped = is_cropped or _hides_pictures(page, texts, areas)
         # Pictures are slow to draw. One page shows whether white is the design's colour for text on them.
         is_white = 2 * sum(looks_alike(each.colour, WHITE) for each in texts) > len(texts)
         of_pictures, size = BLACK if is_white and is_dark else WHITE, _size(page.get_bbox())
@@ -62,14 +71,35 @@ def invisible_words(content: bytes) -> Iterator[str]:
         is_dark |= is_white and bool(suspects) and not found[number]
     words = [word for own in found.values() for word in own]
     unshown = {word.line for word in words}
-    for number, page in _pages(content) if words else ():
+    for number, page in pages_of(content) if words else ():
         text, hidden = "".join(page.get_textpage().get_text_range().split()), {w.line for w in found[number]}
         shown = {line for line in unshown if len(line) >= LINE_LETTERS_MIN and line in text}
         unshown -= {line for line in shown if not any(line in each for each in hidden)}
-    return (word.text for word in words if word.is_white or word.line in unshown)
+    yield from [Unseen.CROPPED] * is_cropped
+    yield from (word.text for word in words if word.is_white or word.line in unshown)
 
 
-def _pages(content: bytes) -> Iterator[tuple[int, PdfPage]]:
+def deleted_words(content: bytes) -> Iterator[str]:
+    """An editor can save its changes by appending them, so that the file keeps its earlier versions."""
+
+    def words(version: bytes) -> list[str]:
+        return [
+            word for _, page in pages_of(version) for word in page.get_textpage().get_text_range().split()
+        ]
+
+    ends = [each.end() for each in re.finditer(rb"startxref\s+[1-9]\d*\s+%%EOF", content)][:-1]
+    earlier = [word for end in ends[:1] + ends[1:][-VERSIONS_MAX:] for word in words(content[:end])]
+    kept = set(words(content) if earlier else ())
+    return (word for word in earlier if word not in kept)
+
+
+def text_by_index(characters: PdfTextPage) -> str:
+    """Returns a text in which each character has the same index as in PDFium."""
+    codes = (raw.FPDFText_GetUnicode(characters.raw, at) for at in range(characters.count_chars()))
+    return "".join(chr(code) if 0 < code < 0xD800 or 0xE000 <= code < 0xF900 else " " for code in codes)
+
+
+def pages_of(content: bytes) -> Iterator[tuple[int, PdfPage]]:
     """A page that cannot be opened shows nothing and hides nothing."""
     with suppress(PdfiumError):
         document = PdfDocument(content)
@@ -113,17 +143,17 @@ def _objects(page: PdfPage) -> tuple[list[_Object], list[_Object]]:
                 _Object(handle, place, box, _clipped(handle, outer, frame), colour if has_ink else None)
             )
         elif not has_colour or alpha.value == 255:
-            areas.append(_Object(handle, place, box, frame, colour))
+            areas.append(
+                _Object(
+                    handle, place, box, frame if is_path else _clipped(handle, outer, frame), colour, outer
+                )
+            )
 
     frame = page.get_bbox()
     for at in range(raw.FPDFPage_CountObjects(page.raw)):
         add(raw.FPDFPage_GetObject(page.raw, at), None, frame, FORMS_DEEP_MAX)
-    for at in range(raw.FPDFPage_GetAnnotCount(page)):
-        note, rectangle = raw.FPDFPage_GetAnnot(page, at), raw.FS_RECTF()
-        if raw.FPDFAnnot_GetSubtype(note) != raw.FPDF_ANNOT_LINK and raw.FPDFAnnot_GetRect(note, rectangle):
-            box = _around([(rectangle.left, rectangle.bottom), (rectangle.right, rectangle.top)])
-            areas.append(_Object(None, len(texts) + len(areas), box, frame, BLACK))
-        raw.FPDFPage_CloseAnnot(note)
+    for box in annotations_on(page):
+        areas.append(_Object(None, len(texts) + len(areas), box, frame, BLACK))
     return texts, areas[::-1]
 
 
@@ -149,6 +179,67 @@ def _common(one: Box, other: Box) -> Box:
 
 def _size(box: Box) -> float:
     return max(0, box[2] - box[0]) * max(0, box[3] - box[1])
+
+
+def _hides_pictures(page: PdfPage, texts: Sequence[_Object], areas: Sequence[_Object]) -> bool:
+    """Whether a picture has lost more than a thin or blank part, by cropping or under a blank box."""
+    boxes = [each for each in areas if each.colour in (BLACK, WHITE)]
+    for area in areas:
+        if area.colour or raw.FPDFPageObj_GetType(area.handle) != raw.FPDF_PAGEOBJ_IMAGE:
+            continue
+        covers = [
+            each.box
+            for each in boxes
+            if each.place > area.place and _size(_common(each.box, area.box)) and _is_blank_box(each, texts)
+        ]
+        is_cropped = _size(_common(area.box, area.frame)) < (1 - CROPPED_SHARE) * _size(area.box)
+        if (covers or is_cropped) and _loses_edges(page, area, covers):
+            return True
+    return False
+
+
+def _is_blank_box(area: _Object, texts: Sequence[_Object]) -> bool:
+    """A rectangle has at most five points. With text on it, it is a label."""
+    is_box = area.handle is None or raw.FPDFPath_CountSegments(area.handle) <= 5
+    return is_box and not any(
+        each.place > area.place and _size(_common(each.box, area.box)) for each in texts
+    )
+
+
+def _loses_edges(page: PdfPage, area: _Object, covers: Sequence[Box]) -> bool:
+    picture = PdfImage(area.handle, page=page, pdf=page.pdf)
+    matrix = picture.get_matrix().multiply(area.outer or PdfMatrix())
+    try:
+        edges = picture.get_bitmap().to_pil().convert("L").filter(ImageFilter.FIND_EDGES)
+    except PdfiumError:
+        return True
+    if matrix.a <= 0 or matrix.b:
+        return _has_edges(edges)  # it is turned or mirrored, so any edge may be in the lost part
+    if edges.getbbox() is None:
+        return min(edges.size) > 4  # it is all black, so its mask has the content
+    edges = ImageOps.flip(edges) if matrix.d < 0 else edges
+    left, bottom, right, top = area.box
+    across, down = edges.width / (right - left), edges.height / (top - bottom)
+
+    def pixels(box: Box) -> tuple[int, int, int, int]:
+        x0, y0, x1, y1 = _common(box, area.box)
+        return (
+            int((x0 - left) * across),
+            int((top - y1) * down),
+            int((x1 - left) * across) + 1,
+            int((top - y0) * down) + 1,
+        )
+
+    if any(_has_edges(edges.crop(pixels(each))) for each in covers):
+        return True
+    if _size(_common(area.box, area.frame)):
+        edges.paste(0, pixels(area.frame))
+    return _has_edges(edges)
+
+
+def _has_edges(edges: Image.Image) -> bool:
+    """Ignores the outermost pixels, which the filter does not change."""
+    return min(edges.size) > 4 and any(ImageOps.crop(edges, 2).histogram()[EDGE_MIN:])
 
 
 def _is_tiny(text: _Object) -> bool:
@@ -180,8 +271,7 @@ def _without_effect(page: PdfPage, number: int, suspects: Sequence[_Object]) -> 
         page.get_textpage(),
         {ctypes.addressof(each.handle.contents): each for each in suspects},
     )
-    codes = (raw.FPDFText_GetUnicode(characters.raw, at) for at in range(characters.count_chars()))
-    text = "".join(chr(code) if 0 < code < 0xD800 else " " for code in codes)
+    text = text_by_index(characters)
     is_changed = _changes(page, suspects)
     for line in re.finditer(r"[^\r\n]+", text):
         for word in re.finditer(r"[^\W_]+|[*✓✔]", line[0]):

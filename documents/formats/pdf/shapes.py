@@ -30,6 +30,25 @@ def rules_and_dots(page: PdfPage) -> tuple[list[Box], list[Box]]:
     return list(_rules(shapes)), list(_dots(shapes))
 
 
+def marks_on(page: PdfPage) -> Iterator[Box]:
+    """Yields the boxes of drawings and annotations, which can underline or highlight a text."""
+    sides = [ctypes.c_float() for _ in range(4)]
+    for each, outer in islice(_objects_of(page), OBJECTS_MAX):
+        if raw.FPDFPageObj_GetType(each) == raw.FPDF_PAGEOBJ_PATH and raw.FPDFPageObj_GetBounds(each, *sides):
+            yield outer.on_rect(*(side.value for side in sides))
+    yield from annotations_on(page)
+
+
+def annotations_on(page: PdfPage) -> Iterator[Box]:
+    """Leaves out links."""
+    for at in range(raw.FPDFPage_GetAnnotCount(page)):
+        note, box = raw.FPDFPage_GetAnnot(page, at), raw.FS_RECTF()
+        if raw.FPDFAnnot_GetSubtype(note) != raw.FPDF_ANNOT_LINK and raw.FPDFAnnot_GetRect(note, box):
+            xs, ys = (box.left, box.right), (box.bottom, box.top)
+            yield min(xs), min(ys), max(xs), max(ys)
+        raw.FPDFPage_CloseAnnot(note)
+
+
 def drawing_order(page: PdfPage) -> tuple[dict[int, int], list[tuple[int, Rule]]]:
     """The place of each text object among all objects, by its address, and the thin horizontal rules with
     their places. PDFium's text has another order. The heights of these rules grow downwards."""

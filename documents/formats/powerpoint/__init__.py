@@ -8,7 +8,7 @@ from lxml import etree
 
 from documents.formats import ZIP_SIGNATURE, Format, Reader
 from documents.formats.powerpoint.deck import PLACEHOLDER, TRUE, Deck, Part
-from documents.formats.powerpoint.invisible import invisible_texts
+from documents.formats.powerpoint.invisible import invisible_parts
 from documents.formulas.markup import formula_text, index_text
 from documents.hidden.findings import Unseen
 from documents.layout import CELL_BORDER, HEADER, struck_text
@@ -113,7 +113,7 @@ def _paragraphs(shape: etree._Element) -> Iterator[str]:
 
 def unseen_parts(content: bytes) -> Iterator[Unseen | str]:
     yield from signs_in(parts_named(content, r"ppt/(?:slides|notesSlides|comments)/.*\.xml"), _SIGNS)
-    yield from invisible_texts(Deck(content))
+    yield from invisible_parts(Deck(content))
 
 
 SLIDES = Reader(

@@ -1,4 +1,4 @@
-"""Finds text that a slide has but does not show: beside it, covered, or in the colour of its background."""
+"""Finds what a slide has but does not show: beside it, covered, or in the colour of its background."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ from lxml import etree
 
 from documents.formats.powerpoint.deck import PLACEHOLDER, TRUE, Deck, Part
 from documents.hidden.colours import POINTS_MIN, WHITE, Colour, colour_of, looks_alike
+from documents.hidden.findings import Unseen
 from documents.office import Span, covers, name_of
 
 _FILLS = ("{*}noFill", "{*}solidFill", "{*}gradFill", "{*}blipFill", "{*}pattFill", "{*}highlight")
@@ -27,11 +28,12 @@ _WHOLE = 100_000
 """100 per cent."""
 
 
-def invisible_texts(deck: Deck) -> Iterator[str]:
+def invisible_parts(deck: Deck) -> Iterator[Unseen | str]:
     size = deck.main.root.find("{*}sldSz")
     frame = [] if size is None else [int(size.get(side)) for side in ("cx", "cy")]
     for _number, part in deck.shown_slides():
         slide = _Slide(part)
+        yield from (Unseen.CROPPED for each in part.root.iter("{*}pic") if slide.is_covered(each))
         for shape in part.root.iter("{*}sp", "{*}graphicFrame"):
             spans = zip(slide.spans(shape), frame, strict=False)
             is_beside = any(end < 0 or start > side for (start, end), side in spans)
