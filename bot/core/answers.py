@@ -137,6 +137,9 @@ class AnswerHandler:
                 except BadValue as bad:
                     self._runner.forms.reject(arg, words[arg.name], str(bad))
                     errors.append((str(bad), None if arg.secret else arg))
+        for why, arg in await self._runner.forms.reject_outdated(command, dialog, words):
+            dialog, given = steps.without_rejected(dialog, arg), [each for each in given if each is not arg]
+            errors.append((why, arg))
         dialog, file_error = await self.add_files(command, dialog, bool(words))
         if file_error:
             errors.append((file_error, None))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
@@ -16,7 +17,7 @@ from bot.core.errors import LmsError
 from bot.core.i18n import AnyText, _
 from bot.core.inputs import Kind
 from bot.core.messages import Button, Reply
-from bot.core.phrases import capitalize
+from bot.core.phrases import capitalize, shorten
 from bot.core.references import reference
 from bot.core.richtext import Block, Text, lines
 from bot.core.unused_words import unused_line
@@ -27,6 +28,7 @@ _TYPED = frozenset({Kind.LINE, Kind.TEXT, Kind.NUMBER, Kind.DECIMAL, Kind.PERSON
 _PICKED = frozenset({Kind.DATE, Kind.DAY, Kind.SWITCH})
 _PICKABLE = re.compile(r"|yes|\d{4}-\d\d-\d\d( \d\d:\d\d)?")
 _ANSWER_BUTTONS = ("pick:", "done:")
+_CHANGE_CHARACTERS_MAX = 300
 
 
 class Stage(Enum):
@@ -128,6 +130,23 @@ class Forms:
         zone = self._conversation.calendar.zone.key
         if named != zone and arg.kind is Kind.DATE and dialog.words.get(arg.name) != arg.none_word:
             raise BadValue(_("Your time zone is now {name}. Please check this time.", name=zone))
+
+    async def reject_outdated(
+        self, command: Command, dialog: Dialog, words: Mapping[str, str]
+    ) -> list[tuple[str, Arg]]:
+        """A text is sent whole, so it would undo what was changed in it while the form was open. Returns such
+        fields with the reasons. The next form knows the change, so the user can send the text again."""
+        shown = self._conversation.incoming.form_present
+        texts = [arg for arg in command.args if arg.kind is Kind.TEXT and arg.name in words.keys() & shown]
+        if not texts or (present := await self._present(command, dialog)) is None:
+            return []
+        outdated = []
+        for arg in texts:
+            if (stored := present.words.get(arg.name, "")) not in {shown[arg.name], words[arg.name]}:
+                why = _changed_meanwhile(shown[arg.name], stored)
+                self._rejected[arg.name] = _Rejected(words[arg.name], why)
+                outdated.append((why, arg))
+        return outdated
 
     def noted_in(self, dialog: Dialog, reply: Reply) -> Dialog:
         """The chat does not show what a form has sent, so the dialog keeps the invalid words of that."""
@@ -295,6 +314,17 @@ class Forms:
 
 def has_form(reply: Reply) -> bool:
     return any(isinstance(part, Form) for part in reply.text.parts)
+
+
+def _changed_meanwhile(before: str, after: str) -> str:
+    old, new = (Counter(text.splitlines()) for text in (before, after))
+    removed, added = (old - new, new - old) if old != new else (old, new)
+    return _(
+        "Somebody has changed this since you opened the form: “{before}” → “{after}”. "
+        "Make that change here too, or send the form as it is to undo it.",
+        before=shorten(" ".join(removed), _CHANGE_CHARACTERS_MAX),
+        after=shorten(" ".join(added), _CHANGE_CHARACTERS_MAX),
+    )
 
 
 def _still_rejected(dialog: Dialog) -> dict[str, _Rejected]:

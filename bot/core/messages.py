@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from enum import Enum
 from typing import Protocol
@@ -124,6 +124,8 @@ class Incoming:
     """The form of the message `pressed_on` has written the text. It has all values and files."""
     form_zone: str = ""
     """The time zone that this form names at its dates."""
+    form_present: Mapping[str, str] = field(default_factory=dict, hash=False)
+    """The stored values that this form has shown, by argument."""
     message: str = ""
     """The message's id, for deleting it."""
     reply_to: str = ""

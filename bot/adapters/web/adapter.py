@@ -226,7 +226,12 @@ class WebAdapter:
         )
         source = self._find(chat, incoming.pressed_on) if incoming.text else None
         if source and forms.is_in(source):
-            incoming = replace(incoming, from_form=True, form_zone=forms.zone_of(source))
+            incoming = replace(
+                incoming,
+                from_form=True,
+                form_zone=forms.zone_of(source),
+                form_present=forms.present_in(source),
+            )
             turn.form = incoming.pressed_on
         turn.is_from_fields = bool(incoming.text and incoming.pressed_on)
         is_typed = incoming.message and not (incoming.pressed_on or hides_replies)

@@ -18,6 +18,11 @@ def zone_of(message: Message) -> str:
     return str(next(filter(_is_form, message.blocks))["zone"])
 
 
+def present_in(message: Message) -> dict[str, str]:
+    form = next(filter(_is_form, message.blocks))
+    return {each["name"]: each["present"] for each in form["fields"] if form["isChange"]}
+
+
 def ended(message: Message) -> Message:
     """The form keeps its values, so that an expired dialog loses nothing."""
     blocks = [

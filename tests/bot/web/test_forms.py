@@ -355,3 +355,23 @@ async def test_a_file_never_replaces_typed_questions(room) -> None:
         assert "I did not use q.txt" in text_of(await grace.say(f"{line}\nWho?\n= {answer}", files=[file]))
         assert answer in text_of(await grace.press("Done"))
         await grace.press("Confirm")
+
+
+async def test_a_text_does_not_undo_a_change_that_its_form_has_not_shown(room) -> None:
+    grace, alan = await with_assignment(room), await room.open("alan")
+    await grace.say("/newquiz Roles +7d\nWho?\n= leader")
+    await grace.press("Confirm")
+    for line, item, name, text in (
+        ("/changequiz A2", "A2", "questions", "Who?\n= {}"),
+        ("/changeassignment A1", "A1", "instructions", "{} is like A2, `x` and **y**."),
+        ("/weights", None, "groups", '{} 100: "Sums"'),
+        ("/letters", None, "scale", "{} 50; F 0"),
+    ):
+        form, mine = await grace.say(line), {"assignment": item, name: text.format("Own")}
+        await submit(alan, await alan.say(line), **mine | {name: text.format("His")})
+        await alan.press("Confirm")
+        asked = await submit(grace, form, **mine)
+        assert "His" in column(asked, "error")[name], line
+        assert column(asked, "value")[name] == mine[name]
+        assert form_of(await submit(grace, asked, **mine))["stage"] == "checking"
+        await grace.press("Confirm")
