@@ -34,6 +34,7 @@ from bot.core.richtext import Content, Text, bold, lines, quote
 from bot.course_folder.sent_files import doubts_about_copy, doubts_about_new
 from bot.files.hidden_parts import removed_from_assignment
 from bot.replies import card, saved_card, upload_files
+from bot.replies.assignment_changes import early_marks
 from bot.replies.early_reading import readable_exam
 from protos.limits import ATTEMPTS_MAX, POINTS_MAX, TEXT_CHARACTERS_MAX, TITLE_CHARACTERS_MAX
 from protos.shared.dates import moved_cutoff
@@ -148,6 +149,8 @@ async def preview_copy(chat: Chat, values: Values) -> Card:
     quiz = await chat.lms.quiz(template.id) if template.questions else None
     doubts = await doubts_about_copy(chat, content.title, template)
     shown = _publication_card(chat, content, template.rules.files, template.questions, doubts)
+    for line in early_marks(content.rules.attempts_max) if quiz and not quiz.practice else ():
+        shown = shown.with_line(line)
     return Card(shown, encoded_assignment(content, quiz))
 
 

@@ -231,12 +231,13 @@ async def _for_question(chat: Chat, assignment: Assignment, quiz: Quiz, values: 
         return await _continue(chat, assignment, quiz, again=asked[1] == quiz.attempt)
     if values["ask"] or values.get(PREPARED) == text_answers.SAVE:
         return await _plain_message(chat, assignment, quiz, values)
-    if values["replaces"] and _would_make_late(chat, assignment, quiz, asked, values["answer"]):
+    is_new = all(each.question != asked[0] for each in quiz.answers)
+    if (is_new or values["replaces"]) and _would_make_late(chat, assignment, quiz, asked, values["answer"]):
         save = chat.choices({text_answers.SAVE: _("Save, and make the quiz late")}, {})
         return card(
             _("Not saved yet"),
-            _("A change after the due date makes the whole quiz late."),
-            buttons=[*save, review.review_button(assignment, quiz)],
+            _("The due date has passed. A further answer makes the whole quiz late."),
+            buttons=[*save, *([review.review_button(assignment, quiz)] if quiz.can_change else [])],
         )
     takes_text = any(each.takes_text for each in quiz.questions[asked[0] : asked[0] + 1])
     # What looks like a password can be the right answer, so the student must be able to correct the text.

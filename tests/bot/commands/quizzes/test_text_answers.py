@@ -266,3 +266,21 @@ async def test_a_long_cry_for_help_is_no_short_answer(ada, stored):
     await ada.press("Save my answer")
     await ada.say("I want to kill myself. " + "I have not slept, and everything is too much for me. " * 4)
     assert await stored() == ([FIRST], [])
+
+
+async def test_the_first_answer_after_the_due_date_needs_consent(ada, chat, clock):
+    await publish(chat, questions="One?\n= 1\n\nTwo?\n= 2\n\nThree?\n= 3")
+    await ada.say("/login grace", chat="staff")
+    await ada.say("correct horse grace", chat="staff")
+    await ada.say(f"/changeassignment A2 cutoff {CLOSES + timedelta(days=2):%F}", chat="staff")
+    await ada.press("Confirm", "staff")
+    clock.time = CLOSES - timedelta(minutes=2)
+    await ada.say("/quiz A2")
+    await ada.say("1")
+    clock.time = CLOSES + timedelta(minutes=5)
+    await ada.say("2")
+    lms = (await chat("ada")).lms
+    assert len((await lms.quiz("A2")).answers) == 1
+    await ada.press("Save, and make the quiz late")
+    await ada.say("3")
+    assert [each.number for each in (await lms.quiz("A2")).answers] == ["1", "2", "3"]
