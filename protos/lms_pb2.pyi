@@ -5940,6 +5940,7 @@ class NewQuizAnswer(_message.Message):
     text: _builtins.str
     version: _builtins.int
     """Assignment.version when the question was shown. Fails with ABORTED if another question or other choices have that place now.
+    With `replaces`, an answer that was delayed past a deadline moves with its question instead.
     Ignored until all nodes know it.
     """
     draft: _builtins.bool

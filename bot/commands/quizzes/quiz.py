@@ -70,6 +70,7 @@ LATE_TEXTS = timedelta(days=1)
 
 _QUESTION = re.compile(r"([1-9]\d?)/([1-9]\d{0,3})(?:/(\d{1,6}))?", re.ASCII)
 _REVISIONS = re.compile(r"\d{1,15}(?: \d{1,15})*", re.ASCII)
+_LETTERS = re.compile(r"[a-z]\)?(?:[, ]+[a-z]\)?)*")
 _PRACTICE_WORDS = words_in_all_languages(N_("practice practise"))
 _ANSWERED = frozenset({"QUESTION_ANSWERED", "ANSWER_CHANGED", "ATTEMPT_FINISHED", "QUESTION_CHANGED"})
 _NOT_HANDED_IN = frozenset({"ANSWERS_CHANGED", "NOTHING_ANSWERED"})
@@ -490,11 +491,16 @@ async def _answer(
     if place >= len(quiz.questions):
         closed = assignment_rules.refusal(assignment, chat.calendar)
         raise BadValue(closed or _("{assignment} has no such question.", assignment=title))
-    question = quiz.questions[place]
+    is_current = version in {None, assignment.version}
     try:
-        choices, number, text = _parsed(question, words)
+        if is_current or not assignment.past_due:
+            choices, number, text = _parsed(quiz.questions[place], words)
+        else:
+            choices, number, text = _parsed_as_shown(
+                quiz.questions[place], words, may_move=replaces is not None
+            )
     except BadValue:
-        if version in {None, assignment.version}:
+        if is_current:
             raise
         # The words may answer the question that had this place.
         changed = _(ERRORS["QUESTION_CHANGED"][1], assignment=title)
@@ -565,6 +571,19 @@ def _parsed(question: QuizQuestion, words: str) -> tuple[tuple[int, ...], str, s
     if question.essay or question.short_text:
         return (), "", words if question.essay else without_backticks(parse_text(words))
     return (), parse_answer_number(words, question.unit), ""
+
+
+def _parsed_as_shown(
+    question: QuizQuestion, words: str, *, may_move: bool
+) -> tuple[tuple[int, ...], str, str]:
+    """The nodes move a delayed answer from the version that the student saw, where `question` may have had
+    another place or order. So only letters can name a choice. Raises BadValue."""
+    is_letters = bool(_LETTERS.fullmatch(words.lower()))
+    if is_letters and words.endswith(")"):  # as from a button or a poll
+        return tuple(ord(each) - ord("a") for each in words.lower() if each.isalpha()), "", ""
+    if may_move and question.choices and not (question.items or is_letters):
+        raise BadValue(_("Type the letters of your choices, for example: a c"))
+    return _parsed(question, words)
 
 
 async def _continue(

@@ -13,12 +13,14 @@ from peewee import Case
 
 from lms_cluster.classroom.quiz_content.quiz_questions import (
     NO_CHOICE,
+    checked_answer,
     chosen,
     form_of,
     is_graded_by_staff,
     stored_choices,
 )
 from lms_cluster.classroom.rules_versions import LINE_BREAKS_VERSION, NAMED_QUESTION_VERSION
+from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import LmsError, invalid_field
 from protos import lms_pb2 as lms
 from storage.state.models.assignments import Assignment
@@ -76,6 +78,27 @@ def move_answers(
         moved.where(of_quiz & QuizAnswer.question.in_(list(places))).execute()
     ordered = sorted(zip(moves, before.questions, strict=True), key=lambda each: each[0].question)
     return lms.NewQuiz(questions=[_moved(question, move) for move, question in ordered])
+
+
+def moved_request(
+    data: lms.NewQuizAnswer, before: lms.NewQuiz, after: lms.NewQuiz, version: int
+) -> lms.NewQuizAnswer:
+    """Moves a choice or a number as `move_answers` would have, had it been stored. Raises LmsError
+    INVALID_FIELD."""
+    if data.question >= len(before.questions):
+        raise invalid_field("question", "UNKNOWN_QUESTION", count=len(before.questions))
+    fields = Fields()
+    answer = checked_answer(before, data.question, data, fields, version)
+    fields.done()
+    _require_same_forms(before.questions, after.questions, version)
+    move = _moves(before.questions, after.questions, version)[data.question]
+    choices = move.of_answer(chosen(answer)) if move.choices else []
+    moved = lms.NewQuizAnswer()
+    moved.CopyFrom(data)
+    moved.question = move.question
+    moved.choices[:] = [each for each in choices if each != NO_CHOICE]
+    moved.open_items[:] = [item for item, each in enumerate(choices) if each == NO_CHOICE]
+    return moved
 
 
 def answered_in_other_units(

@@ -5,10 +5,13 @@ with a copy of the attempt's other answers, until an instructor accepts it."""
 from __future__ import annotations
 
 from functools import partial
+from itertools import pairwise
 
+from lms_cluster.classroom.assignments.assignment_versions import earlier_version
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import DueDates, due_dates
 from lms_cluster.classroom.quiz_content.essays import is_not_held
+from lms_cluster.classroom.quiz_content.quiz_order import moved_request
 from lms_cluster.classroom.quiz_content.quiz_questions import checked_answer, fix_marking_rules
 from lms_cluster.classroom.quizzes.answer_times import (
     Times,
@@ -36,7 +39,7 @@ from lms_cluster.classroom.quizzes.quiz_grades import hold, notify_staff, sheets
 from lms_cluster.classroom.quizzes.undecided_texts import UNDECIDED_NOTE
 from lms_cluster.classroom.submissions.submissions import later_attempt
 from lms_cluster.classroom.validation import Fields
-from lms_cluster.errors import lms_error
+from lms_cluster.errors import LmsError, lms_error
 from protos import lms_pb2 as lms
 from protos.limits import QUIZ_DRAFT_SEPARATOR, QUIZ_DRAFTS_MAX, QUIZ_HELD_CHARACTERS_MAX
 from storage.state.models.assignments import Assignment
@@ -46,6 +49,27 @@ from storage.state.sets import next_number
 
 VERSIONS_MAX = 3
 """An answer is held as it was at the due date, at the close, and in the end."""
+CHANGES_MAX = 5
+"""An answer follows so many changes of its quiz one by one, and all later ones in a single step."""
+
+
+def for_current_questions(
+    assignment: Assignment, quiz: lms.NewQuiz, data: lms.NewQuizAnswer, rules: int
+) -> lms.NewQuizAnswer:
+    """It is too late to ask again, so a choice or a number follows the changes since its question was shown.
+    Returns the same request if that is impossible."""
+    if data.draft or data.text or not (data.HasField("version") and data.HasField("replaces")):
+        return data
+    versions = (earlier_version(assignment, data.version + step) for step in range(CHANGES_MAX))
+    moved = lms.NewQuizAnswer()
+    moved.CopyFrom(data)
+    moved.ClearField("version")
+    try:
+        for before, after in pairwise([*(each.quiz for each in versions if each is not None), quiz]):
+            moved = moved_request(moved, before, after, rules)
+    except LmsError:
+        return data
+    return moved
 
 
 def time_to_hold(

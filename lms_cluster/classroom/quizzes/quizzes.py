@@ -51,7 +51,7 @@ from lms_cluster.classroom.quizzes.attempts import (
     require_replaceable,
     unfinished_rows,
 )
-from lms_cluster.classroom.quizzes.delayed_answers import hold_answer, time_to_hold
+from lms_cluster.classroom.quizzes.delayed_answers import for_current_questions, hold_answer, time_to_hold
 from lms_cluster.classroom.quizzes.drafts import (
     delete_answers,
     drafts_for,
@@ -116,7 +116,10 @@ def answer_quiz(data: lms.NewQuizAnswer, context: ApplyContext) -> lms.PostRespo
     attempt = 1 + attempt_count(assignment, student)
     (rows, undecided), dates = unfinished_rows(assignment, student), due_dates(assignment, student)
     times = times_of_answer(assignment, dates, rows, context, time_of_typing(assignment, data, context))
-    if made_ms := time_to_hold(assignment, dates, data, attempt, times, context):
+    made_ms = time_to_hold(assignment, dates, data, attempt, times, context)
+    if made_ms or (dates.is_late(context.now_ms) and not dates.is_late(times.claimed_ms)):
+        data = for_current_questions(assignment, quiz, data, context.version)
+    if made_ms:
         require_open(assignment, dates, data.attempt, min(made_ms, dates.cutoff_ms or made_ms))
         held = hold_answer(assignment, quiz, data, _place_of(assignment, quiz, data), made_ms, context)
         delete_answers(undecided_for(data, undecided))

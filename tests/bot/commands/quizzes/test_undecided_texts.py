@@ -480,3 +480,16 @@ async def test_an_answer_that_arrives_while_a_new_unit_is_confirmed_brings_the_c
     await course.play("ada: /quiz Sums | 50")
     assert "Question 1 gets another unit" in await said(course, "grace: [Confirm]")
     assert (await lms(course, "grace").quiz("A9")).questions[0].unit == "ms"
+
+
+async def test_a_delayed_letter_means_the_choice_that_the_student_saw(course, monkeypatch):
+    for name, choices in (("old.txt", "- 3\n* 4"), ("new.txt", "* 4\n- 3")):
+        monkeypatch.setitem(FILES, name, f"1 + 1?\n= 2\n\n2 + 2?\n{choices}\n".encode())
+    await course.play('grace: old.txt /newquiz Sums "2026-11-05 12:02" | [Confirm]')
+    sent_at = course.clock().timestamp() + 30
+    await course.play("ada: /quiz Sums | 2\ngrace: new.txt /changequiz Sums | [Confirm]\nclock: 60")
+    close(course)
+    # The bot knows only the new place of a text, which must not be moved again.
+    for words in ("b)", "4"):
+        await course._send("ada", text=f"/quiz A9 question=2/1/0 {words}", sent_at=sent_at)
+    assert "Grade: 2 / 2" in await said(course, "grace: /submissions accept=S7")

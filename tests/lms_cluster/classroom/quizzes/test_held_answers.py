@@ -15,7 +15,7 @@ from tests.lms_cluster.classroom.quizzes.test_changed_answers import (
     save,
 )
 from tests.lms_cluster.classroom.quizzes.test_quiz_drafts import accept, held, work
-from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import ESSAY, like, quiz
+from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import ESSAY, changed, like, quiz
 from tests.lms_cluster.classroom.quizzes.test_quizzes import CLOSES, HOUR, LEADER, QUORUM, TERM, answer
 from tests.lms_cluster.course import Course, at
 
@@ -141,3 +141,24 @@ def test_an_accepted_answer_lowers_no_grade_until_staff_release_it(course) -> No
     save(course, 0, choices=[1], **IN_TIME)
     assert course.one("grace", lms.KIND_GRADE, accept(course)).grade.points == 0
     assert course.ids("ann", lms.KIND_GRADE) == ["S1"]
+
+
+@pytest.mark.parametrize("cutoff", [CLOSES, CLOSES + 2 * HOUR])
+def test_a_delayed_answer_follows_its_reworded_and_moved_question(course, cutoff) -> None:
+    course.accepted("grace", create_assignment=quiz(*QUESTIONS[:4], cutoff=at(cutoff)))
+    questions = [like(each, text=f"No. {place}?") for place, each in enumerate(QUESTIONS[:4])]
+    for version in range(2):
+        change = changed(*questions, version=version)
+        change.assignment.cutoff.CopyFrom(at(cutoff))
+        course.accepted("grace", change_assignment=change)
+        questions.reverse()
+        for each in questions:
+            (each.items or each.choices).reverse()
+            last = len(each.choices) - 1
+            each.right[:] = [right if each.items else last - right for right in reversed(each.right)]
+    assert save(course, 0, choices=[0], version=0).details.reason == "QUESTION_CHANGED"
+    course.now_ms = CLOSES + HOUR
+    assert save(course, 0, choices=[9], version=0, **IN_TIME).HasField("refused")
+    for place, (given, _points) in enumerate([*(each[0] for each in ANSWERS[:3]), ANSWERS[3][1]]):
+        assert save(course, place, **given, version=0, replaces=0, **IN_TIME).HasField("accepted")
+    assert points(course, accept(course) if cutoff == CLOSES else hand_in(course).accepted.item.id) == 6
