@@ -121,7 +121,7 @@ WAITING_MARKS_VERSION: Final = 12
 HELD_BEST_VERSION: Final = 12
 """If the best attempt counts, a later one does not replace held work."""
 FIRST_CHAT_VERSION: Final = 12
-"""An instructor's first chat gets an earlier notification about outdated grades."""
+"""An instructor's first chat gets the notifications of an earlier upgrade."""
 STORAGE_KEY_VERSION: Final = 12
 """A renamed user keeps the key for their unsent texts."""
 PARTNER_NAMES_VERSION: Final = 12

@@ -37,7 +37,7 @@ def save_chats(data: SaveChats, context: ApplyContext) -> lms.PostResponse:
         row["number"] = number
     if new:
         if context.version >= FIRST_CHAT_VERSION:
-            _repeat_upgrade_notice(new, context)
+            _repeat_upgrade_notices(new, context)
         _delete_ended(new)
     delete_rows([Chat.number], [[row["number"]] for row in rows])
     columns = Chat._meta.sorted_fields
@@ -45,9 +45,9 @@ def save_chats(data: SaveChats, context: ApplyContext) -> lms.PostResponse:
     return context.accepted()
 
 
-def _repeat_upgrade_notice(new: Sequence[Row], context: ApplyContext) -> None:
-    """A first chat begins with the events after its sign-in, so an instructor would miss that grades differ
-    from the rules."""
+def _repeat_upgrade_notices(new: Sequence[Row], context: ApplyContext) -> None:
+    """A first chat begins with the events after its sign-in, so an instructor would miss what an upgrade
+    has found."""
     first = (
         Session.select(Session.user, fn.MIN(Session.started_ms))
         .join(User)
@@ -59,11 +59,17 @@ def _repeat_upgrade_notice(new: Sequence[Row], context: ApplyContext) -> None:
     )
     if not (instructors := tuples(first.group_by(Session.user).order_by(Session.user))):
         return
-    kind = lms.EVENT_KIND_GRADES_OUTDATED
-    notices = Event.select().where(Event.kind == kind, Event.audience != Audience.PERSON)
-    for notice in notices.order_by(Event.log_index.desc()).limit(1):
-        missed = [name for name, started_ms in instructors if started_ms >= notice.time_ms]
-        context.notify_each(kind, [(notice.item_id, name) for name in missed])
+    kinds = (
+        lms.EVENT_KIND_GRADES_OUTDATED,
+        lms.EVENT_KIND_TOTALS_CORRECTED,
+        lms.EVENT_KIND_HIDDEN_PARTS_FOUND,
+    )
+    notices = Event.select(Event.kind, Event.item_id, fn.MAX(Event.time_ms)).where(
+        Event.kind.in_(kinds), Event.audience != Audience.PERSON
+    )
+    for kind, item_id, time_ms in sorted(tuples(notices.group_by(Event.kind, Event.item_id))):
+        missed = [name for name, started_ms in instructors if started_ms >= time_ms]
+        context.notify_each(kind, [(item_id, name) for name in missed])
 
 
 def changed_rows(chats: Sequence[SavedChat], index: int, now_ms: int) -> list[Row]:

@@ -25,7 +25,7 @@ from protos.lms_pb2 import (
     NewGradeWeights,
     NewTerm,
 )
-from tests.lms_cluster.course import Course, at
+from tests.lms_cluster.course import Course, at, token
 
 
 def group(name: str, weight: int, *assignments: str, drop: int = 0) -> GradeGroup:
@@ -242,3 +242,9 @@ def test_instructors_are_told_once_of_totals_that_an_earlier_release_had_lower(
     assert EVENT_KIND_TOTALS_CORRECTED not in [
         each.kind for who in ("ann", "root") for each in course.events(who)
     ]
+    course.now_ms += 1
+    key = token("first chat")
+    cursor = f"{course.accepted('', create_session={'username': 'alan', 'token_sha256': key}).index + 1}.0"
+    first_chat = {"token_sha256": key, "record": {"service": "web", "cursor": cursor}}
+    course.accepted("", save_chats={"chats": [first_chat]})
+    assert [each.item for each in course.events("alan", cursor)] == [each.item for each in events]
