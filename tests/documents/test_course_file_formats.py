@@ -346,6 +346,8 @@ def test_latex_commands_of_the_author_lists_and_units_are_read_as_they_are_print
         (r"$\left( p \implies q \right)$", "( p ⇒ q )"),
         (r"$\Gamma \proves A$", r"\Gamma \proves A"),  # a command of the author's own package
         (r"\ownformula{(a + b \I)^2}, \own{x^{2n}}", r"(a + b \I)^2, x^(2n)"),
+        (r"{\small Then x^2 \emph{grows}}", "Then x^2 grows"),
+        ("{x^2% is 49\n}", "x^2"),
         (r"$\ensuremath{\pi}^2$", "π^2"),
         (r"$\alpha<1$ and $\beta>2$, e\textsuperscript{st}", "\u03b1<1 and β>2, e^(st)"),
         (r"\begin{align*} a &= \frac{1}{2b} \\ &= c \label{x} \end{align*}", "a = 1/(2b)\n= c"),

@@ -64,6 +64,8 @@ _NEW_ENVIRONMENT = re.compile(
 r"""Its halves have a \begin or an \end alone."""
 _COMMAND = re.compile(r"\\([A-Za-z]+)")
 EXPANSIONS_DEEP_MAX = 5
+_WORD = re.compile(r"[^\W\d_]{4}")
+_TEXT_MARKUP = re.compile(r"(?<!\\)[%$]|\\(?:item|frametitle|note|tt)\b")
 _BODY = re.compile(r"\\begin\{document\}(.*?)(?:\\end\{document\}|$)", re.DOTALL)
 
 
@@ -88,9 +90,12 @@ class _Converter(LatexNodes2Text):  # type: ignore[misc]
         return text if getattr(node, "displaytype", "") == "inline" else f"\n{text}\n"
 
     def group_node_to_text(self, node: Any) -> str:
-        """Only formulas have powers, so such a group belongs to a command of the author's that sets one."""
-        if any("^" in getattr(each, "chars", "") for each in node.nodelist):
-            return formula_as_text("".join(each.latex_verbatim() for each in node.nodelist))
+        """A group with a power and no prose belongs to a command of the author's that sets a formula."""
+        characters = " ".join(getattr(each, "chars", "") for each in node.nodelist)
+        if "^" in characters and not _WORD.search(characters):
+            source = "".join(each.latex_verbatim() for each in node.nodelist)
+            if not _TEXT_MARKUP.search(source):
+                return formula_as_text(source)
         return str(super().group_node_to_text(node))
 
 
