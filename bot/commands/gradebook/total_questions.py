@@ -10,8 +10,9 @@ from bot.arguments.letter_scales import exact_percent
 from bot.chat import Chat
 from bot.client import CourseTotal, GroupTotal, LetterScale, NeededScores, Progress, TotalPart
 from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices, find_assignment
-from bot.commands.gradebook.course_total import find_weights, formula, group_heading, not_counted, standing
+from bot.commands.gradebook.course_total import find_weights, formula, group_heading, standing
 from bot.commands.gradebook.goals import Goal, letters_line, read_goal
+from bot.commands.gradebook.open_work import not_counted
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Table, Tone
