@@ -33,7 +33,7 @@ def embedded_data(content: bytes) -> set[Unseen]:
     )
     if any(parts_named(content, _OTHER_FILES)) or _charts_keep_more(content) or _caches_keep_more(content):
         found.add(Unseen.EMBEDDED)
-    if _keeps_deleted_parts(content):
+    if _keeps_deleted_parts(content) or _keeps_deleted_pictures(content):
         found.add(Unseen.DELETED)
     return found
 
@@ -59,6 +59,22 @@ def _keeps_deleted_parts(content: bytes) -> bool:
             if not is_among_slides and (values is None or link.get("Id", "").encode() in values):
                 unused.discard(basename(unquote(link.get("Target", ""))).lower())
     return bool(lists and unused)
+
+
+def _keeps_deleted_pictures(content: bytes) -> bool:
+    """In OpenDocument, the text or a style names each picture that is used. The manifest lists them all."""
+    unused = set()
+
+    def is_read(path: str) -> bool:
+        if re.fullmatch(r"(?:Pictures|media)/.*\.\w+", path):
+            unused.add(basename(path))
+        return basename(path) in {"content.xml", "styles.xml"}
+
+    archive = Archive(content, UNPACKED_BYTES_MAX, only=is_read)
+    for part in archive.members if unused else ():
+        links = parsed_xml(archive.read_part(part.path)).xpath("//@*[local-name() = 'href']")
+        unused -= {basename(name) for link in links for name in (link, unquote(link))}
+    return "content.xml" in archive and bool(unused)
 
 
 def _charts_keep_more(content: bytes) -> bool:

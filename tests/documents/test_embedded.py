@@ -20,6 +20,7 @@ from documents.embedded import embedded_data
 from documents.formats import reader_of
 from documents.hidden.findings import Unseen
 from tests.documents.test_invisible_text import open_document
+from tests.lms_cluster import drawn_pdf
 from tests.lms_cluster.course_files import pdf, slides, zipped
 
 
@@ -103,7 +104,7 @@ def test_a_cropped_picture_in_rtf_and_the_cache_of_a_link_in_ods_are_found():
     )
 
 
-@pytest.mark.parametrize("by", ["page", "clip", "box"])
+@pytest.mark.parametrize("by", ["page", "clip", "box", "round box"])
 @pytest.mark.parametrize(("height", "found"), [(10, []), (70, [Unseen.CROPPED])])
 def test_a_picture_in_a_pdf_needs_a_yes_unless_its_lost_part_is_blank(by, height, found):
     picture, page = Image.new("RGB", (100, 100), "white"), Canvas(saved := io.BytesIO())
@@ -115,6 +116,10 @@ def test_a_picture_in_a_pdf_needs_a_yes_unless_its_lost_part_is_blank(by, height
     page.drawInlineImage(picture, 0, 0)
     if by == "box":
         page.rect(0, 0, 100, 50, fill=True)
+    elif by == "round box":
+        page.setFillColor("blue")
+        page.roundRect(0, 0, 100, 50, 5, fill=True)
+    page.highlightAnnotation("", (0, 70, 100, 100), Color=(1, 1, 0))
     page.save()
     assert list(reader_of("pdf").unseen(saved.getvalue())) == found
 
@@ -159,3 +164,34 @@ def test_a_picture_under_a_blank_box_on_a_slide_is_found(left, found):
     )
     for format_, content in (("pptx", saved.getvalue()), ("odp", other)):
         assert list(filter(None, reader_of(format_).unseen(content))) == found
+
+
+@pytest.mark.parametrize("has_only_contents", [False, True])
+@pytest.mark.parametrize(("text", "found"), [("Größe", []), ("7919", [Unseen.DELETED, "7919"])])
+def test_a_page_that_a_pdf_no_longer_lists_is_found_unless_it_is_a_copy(has_only_contents, text, found):
+    content = drawn_pdf.document(*(drawn_pdf.text(72, 72, each) for each in ("Größe", text)))
+    content = content.replace(b"2 /Kids [5 0 R 7 0 R]", b"1 /Kids [5 0 R      ]")
+    if has_only_contents:
+        content = content.replace(b"/Contents 8 0 R", b" " * 15)
+    assert list(reader_of("pdf").unseen(content)) == found
+
+
+@pytest.mark.parametrize("by", ["page", "figure", "axes", "overlay"])
+def test_a_cropped_drawing_is_found_unless_a_plot_or_an_overlay_has_lost_it(by):
+    page = Canvas(saved := io.BytesIO(), cropBox=(0, 0, 100, 100) if by == "page" else None)
+    page.beginForm("figure")
+    page.addLiteral("0 0 100 100 re W n" * (by == "axes"))
+    page.circle(50, 50, 20)
+    page.circle(50, 300, 20)
+    page.endForm()
+    page.addLiteral({"figure": "0 0 100 100 re W n", "overlay": "1 0 0 1 2000 2000 cm"}.get(by, ""))
+    page.doForm("figure")
+    page.save()
+    assert list(reader_of("pdf").unseen(saved.getvalue())) == [Unseen.CROPPED] * (by in {"page", "figure"})
+
+
+@pytest.mark.parametrize("user", ["content.xml", "styles.xml", "META-INF/manifest.xml"])
+def test_a_picture_that_only_the_manifest_of_an_open_document_names_is_found(user):
+    parts = {"content.xml": "<a/>", "Pictures/a b.png": "7919", "Thumbnails/thumbnail.png": "page 1"}
+    content = zipped(parts | {user: '<a xmlns:x="x" x:href="./Pictures/a%20b.png"/>'})
+    assert embedded_data(content) == ({Unseen.DELETED} if "manifest" in user else set())

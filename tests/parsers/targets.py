@@ -61,6 +61,7 @@ from tests.bot.commands.gradebook.test_gradebook import BOOK, NOW
 from tests.bot.quiz_formats import test_quiz_files as quizzes
 from tests.bot.test_commented_pdf import mark, written
 from tests.documents.reading import extract
+from tests.lms_cluster import drawn_pdf
 from tests.lms_cluster.course_files import repacked, zipped
 from tests.parsers import samples
 from tutor.question_type import parse_question
@@ -306,7 +307,12 @@ PARSERS = (
     ),
     Parser("inside-zip", partial(doubt_inside, "lab.zip"), [samples.HIDDEN_LATEX], _as_member("lab/a.sty")),
     Parser(
-        "inside-pdf", partial(doubt_inside, "a.pdf"), ["<</Type/ObjStm>>stream\nx endstream /Subtype/Text"]
+        "inside-pdf",
+        partial(doubt_inside, "a.pdf"),
+        [
+            "<</Type/ObjStm>>stream\nx endstream /Subtype/Text",
+            drawn_pdf.document("", drawn_pdf.text(9, 9, "a")).decode().replace("/Count 2", "/Count 1"),
+        ],
     ),
     Parser(
         "inside-rtf",

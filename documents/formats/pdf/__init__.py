@@ -46,9 +46,8 @@ def _first_pages(content: bytes, pages: int) -> list[Section]:
     return found
 
 
-def _objects(content: bytes) -> Iterator[bytes]:
-    yield content
-    # A PDF may compress the descriptions of its comments.
+def _object_streams(content: bytes) -> Iterator[bytes]:
+    """A PDF may compress the descriptions of its pages and comments."""
     bytes_left = OBJECT_BYTES_MAX
     for stream in _PDF_OBJECTS.finditer(content):
         end = content.find(b"endstream", stream.end())
@@ -62,12 +61,13 @@ def _objects(content: bytes) -> Iterator[bytes]:
 
 
 def unseen_parts(content: bytes) -> Iterator[Unseen | str]:
-    from documents.formats.pdf.invisible import deleted_words, invisible_parts
+    from documents.formats.pdf.deleted import deleted_parts
+    from documents.formats.pdf.invisible import invisible_parts
 
-    yield from signs_in(_objects(content), _SIGNS)
+    streams = list(_object_streams(content))
+    yield from signs_in([content, *streams], _SIGNS)
     yield from invisible_parts(content)
-    if deleted := list(deleted_words(content)):
-        yield from (Unseen.DELETED, *deleted)
+    yield from deleted_parts(content, streams)
 
 
 def _styled(content: bytes) -> Iterator[Styled]:
@@ -84,5 +84,5 @@ PDF = Reader(
     unseen=unseen_parts,
     styled=_styled,
     skim=_first_pages,
-    imports=(f"{__name__}.reader", f"{__name__}.emphasis"),
+    imports=(f"{__name__}.reader", f"{__name__}.emphasis", f"{__name__}.deleted"),
 )

@@ -10,6 +10,7 @@ import ctypes
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
+from itertools import pairwise
 from typing import Any, NamedTuple
 
 from PIL import Image, ImageChops, ImageFilter, ImageOps
@@ -31,7 +32,13 @@ CROPPED_SHARE = 0.05
 """A picture that loses less of its area has lost only a border."""
 EDGE_MIN = 128
 """Writing has edges of this strength, of 255. Shadows and gradients do not."""
-VERSIONS_MAX = 5
+LOST_PIXELS_MIN = 4
+"""Covered writing is at least so wide and high. A covered line is not."""
+BOX_SHARE = 0.8
+"""A box fills this share of its bounds, also with round corners. An arrow does not."""
+RECTANGLE_POINTS = 5
+FAR_POINTS = 1000
+"""Beamer moves the later steps of a slide further from the page than this."""
 MARGIN_SHARE = 0.1
 LINE_LETTERS_MIN = 4
 """A shorter line is on another page by chance."""
@@ -61,8 +68,8 @@ def invisible_parts(content: bytes) -> Iterator[Unseen | str]:
     """Slides that appear step by step cover a line that another page shows, or move it off the page."""
     found, is_dark, is_cropped = {}, False, False
     for number, page in pages_of(content):
-        texts, areas = _objects(page)
-        is_cropped = is_cropped or _hides_pictures(page, texts, areas)
+        texts, areas, has_lost_drawing = _objects(page)
+        is_cropped = is_cropped or has_lost_drawing or _hides_pictures(page, texts, areas)
         # Pictures are slow to draw. One page shows whether white is the design's colour for text on them.
         is_white = 2 * sum(looks_alike(each.colour, WHITE) for each in texts) > len(texts)
         of_pictures, size = BLACK if is_white and is_dark else WHITE, _size(page.get_bbox())
@@ -77,20 +84,6 @@ def invisible_parts(content: bytes) -> Iterator[Unseen | str]:
         unshown -= {line for line in shown if not any(line in each for each in hidden)}
     yield from [Unseen.CROPPED] * is_cropped
     yield from (word.text for word in words if word.is_white or word.line in unshown)
-
-
-def deleted_words(content: bytes) -> Iterator[str]:
-    """An editor can save its changes by appending them, so that the file keeps its earlier versions."""
-
-    def words(version: bytes) -> list[str]:
-        return [
-            word for _, page in pages_of(version) for word in page.get_textpage().get_text_range().split()
-        ]
-
-    ends = [each.end() for each in re.finditer(rb"startxref\s+[1-9]\d*\s+%%EOF", content)][:-1]
-    earlier = [word for end in ends[:1] + ends[1:][-VERSIONS_MAX:] for word in words(content[:end])]
-    kept = set(words(content) if earlier else ())
-    return (word for word in earlier if word not in kept)
 
 
 def text_by_index(characters: PdfTextPage) -> str:
@@ -109,8 +102,10 @@ def pages_of(content: bytes) -> Iterator[tuple[int, PdfPage]]:
                 page.close()
 
 
-def _objects(page: PdfPage) -> tuple[list[_Object], list[_Object]]:
-    """The texts, and the opaque areas with the topmost first. A plot can have 100,000 small objects."""
+def _objects(page: PdfPage) -> tuple[list[_Object], list[_Object], bool]:
+    """Returns the texts, the opaque areas with the topmost first, and whether a drawing was cropped away.
+    A plot can have 100,000 small objects."""
+    cropped: list[Box] = []
     texts: list[_Object] = []
     areas: list[_Object] = []
     x0, y0, x1, y1 = (ctypes.c_float() for _ in range(4))
@@ -120,21 +115,30 @@ def _objects(page: PdfPage) -> tuple[list[_Object], list[_Object]]:
     def add(handle: Any, outer: PdfMatrix | None, frame: Box, depth: int) -> None:
         kind = raw.FPDFPageObj_GetType(handle)
         is_text, is_path = kind == raw.FPDF_PAGEOBJ_TEXT, kind == raw.FPDF_PAGEOBJ_PATH
-        if is_path and raw.FPDFPath_GetDrawMode(handle, fill, stroke) and not fill:
-            return
         if kind == raw.FPDF_PAGEOBJ_FORM and depth and raw.FPDFPageObj_GetMatrix(handle, own):
             inner, frame = (
                 PdfMatrix.from_raw(own).multiply(outer or PdfMatrix()),
                 _clipped(handle, outer, frame),
             )
-            for at in range(raw.FPDFFormObj_CountObjects(handle)):
+            count, before = raw.FPDFFormObj_CountObjects(handle), len(cropped)
+            for at in range(count):
                 add(raw.FPDFFormObj_GetObject(handle, at), inner, frame, depth - 1)
+            if count == 1 and raw.FPDFPageObj_GetType(raw.FPDFFormObj_GetObject(handle, 0)) != kind:
+                del cropped[before:]  # it is a plot's marker
             return
         raw.FPDFPageObj_GetBounds(handle, x0, y0, x1, y1)
         box = x0.value, y0.value, x1.value, y1.value
         left, bottom, right, top = box = outer.on_rect(*box) if outer else box
         if min(right - left, top - bottom) <= (0 if is_text else AREA_POINTS_MIN):
             return
+        if is_path and raw.FPDFPath_GetDrawMode(handle, fill, stroke):
+            # Its own clipping does not count, because every plot cuts its data off at the axes.
+            if not _size(_common(box, frame)) and (
+                stroke or raw.FPDFPath_CountSegments(handle) > RECTANGLE_POINTS
+            ):
+                cropped.append(box)
+            if not fill:
+                return
         has_colour = (is_text or is_path) and raw.FPDFPageObj_GetFillColor(handle, red, green, blue, alpha)
         colour, place = (red.value, green.value, blue.value) if has_colour else None, len(texts) + len(areas)
         if is_text:
@@ -154,18 +158,23 @@ def _objects(page: PdfPage) -> tuple[list[_Object], list[_Object]]:
         add(raw.FPDFPage_GetObject(page.raw, at), None, frame, FORMS_DEEP_MAX)
     for box in annotations_on(page):
         areas.append(_Object(None, len(texts) + len(areas), box, frame, BLACK))
-    return texts, areas[::-1]
+    near = frame[0] - FAR_POINTS, frame[1] - FAR_POINTS, frame[2] + FAR_POINTS, frame[3] + FAR_POINTS
+    return texts, areas[::-1], any(_size(_common(each, near)) for each in cropped)
 
 
 def _clipped(handle: Any, outer: PdfMatrix | None, frame: Box) -> Box:
-    clip, x, y = raw.FPDFPageObj_GetClipPath(handle), ctypes.c_float(), ctypes.c_float()
+    clip = raw.FPDFPageObj_GetClipPath(handle)
     for path in range(raw.FPDFClipPath_CountPaths(clip)):
         segments = range(raw.FPDFClipPath_CountPathSegments(clip, path))
-        found = (raw.FPDFClipPath_GetPathSegment(clip, path, at) for at in segments)
-        if points := [(x.value, y.value) for each in found if raw.FPDFPathSegment_GetPoint(each, x, y)]:
+        if points := _points(raw.FPDFClipPath_GetPathSegment(clip, path, at) for at in segments):
             box = _around(points)
             frame = _common(frame, outer.on_rect(*box) if outer else box)
     return frame
+
+
+def _points(segments: Iterable[Any]) -> list[tuple[float, float]]:
+    x, y = ctypes.c_float(), ctypes.c_float()
+    return [(x.value, y.value) for each in segments if raw.FPDFPathSegment_GetPoint(each, x, y)]
 
 
 def _around(points: Iterable[tuple[float, float]]) -> Box:
@@ -183,30 +192,50 @@ def _size(box: Box) -> float:
 
 def _hides_pictures(page: PdfPage, texts: Sequence[_Object], areas: Sequence[_Object]) -> bool:
     """Whether a picture has lost more than a thin or blank part, by cropping or under a blank box."""
-    boxes = [each for each in areas if each.colour in (BLACK, WHITE)]
+    boxes = [each for each in areas if each.colour]
+    covers: dict[int, _Object] = {}
     for area in areas:
         if area.colour or raw.FPDFPageObj_GetType(area.handle) != raw.FPDF_PAGEOBJ_IMAGE:
             continue
-        covers = [
-            each.box
-            for each in boxes
-            if each.place > area.place and _size(_common(each.box, area.box)) and _is_blank_box(each, texts)
-        ]
         is_cropped = _size(_common(area.box, area.frame)) < (1 - CROPPED_SHARE) * _size(area.box)
-        if (covers or is_cropped) and _loses_edges(page, area, covers):
+        if is_cropped and _loses_edges(page, area):
             return True
-    return False
+        covers |= {
+            each.place: each
+            for each in boxes
+            if each.place > area.place and _size(_common(each.box, area.box))
+        }
+    blank = [each for each in covers.values() if _is_blank_box(each, texts)]
+    return bool(blank) and _cover_edges(page, blank)
+
+
+def _cover_edges(page: PdfPage, covers: Sequence[_Object]) -> bool:
+    """Draws the page without and with them, because a highlight or an empty form field hides nothing."""
+
+    def edges(*, is_covered: bool) -> Image.Image:
+        for each in covers:
+            raw.FPDFPageObj_SetIsActive(each.handle, is_covered)
+        bitmap = page.render(SIDE_PIXELS / max(page.get_size()), draw_annots=is_covered)
+        return ImageOps.crop(bitmap.to_pil().convert("L").filter(ImageFilter.FIND_EDGES), 1)
+
+    bare, shown = edges(is_covered=False), edges(is_covered=True)
+    is_flat = shown.point(lambda strength: 0 if strength else 255)
+    lost = ImageChops.darker(bare, is_flat).point(lambda strength: strength >= EDGE_MIN)
+    return min(map(sum, lost.getprojection())) >= LOST_PIXELS_MIN
 
 
 def _is_blank_box(area: _Object, texts: Sequence[_Object]) -> bool:
-    """A rectangle has at most five points. With text on it, it is a label."""
-    is_box = area.handle is None or raw.FPDFPath_CountSegments(area.handle) <= 5
+    """With text on it, a box is a label. An annotation has no points."""
+    segments = range(raw.FPDFPath_CountSegments(area.handle))
+    points = _points(raw.FPDFPath_GetPathSegment(area.handle, at) for at in segments)
+    filled = abs(sum(x0 * y1 - x1 * y0 for (x0, y0), (x1, y1) in pairwise(points + points[:1]))) / 2
+    is_box = len(points) in {0, RECTANGLE_POINTS} or filled >= BOX_SHARE * _size(_around(points))
     return is_box and not any(
         each.place > area.place and _size(_common(each.box, area.box)) for each in texts
     )
 
 
-def _loses_edges(page: PdfPage, area: _Object, covers: Sequence[Box]) -> bool:
+def _loses_edges(page: PdfPage, area: _Object) -> bool:
     picture = PdfImage(area.handle, page=page, pdf=page.pdf)
     matrix = picture.get_matrix().multiply(area.outer or PdfMatrix())
     try:
@@ -220,20 +249,10 @@ def _loses_edges(page: PdfPage, area: _Object, covers: Sequence[Box]) -> bool:
     edges = ImageOps.flip(edges) if matrix.d < 0 else edges
     left, bottom, right, top = area.box
     across, down = edges.width / (right - left), edges.height / (top - bottom)
-
-    def pixels(box: Box) -> tuple[int, int, int, int]:
-        x0, y0, x1, y1 = _common(box, area.box)
-        return (
-            int((x0 - left) * across),
-            int((top - y1) * down),
-            int((x1 - left) * across) + 1,
-            int((top - y0) * down) + 1,
-        )
-
-    if any(_has_edges(edges.crop(pixels(each))) for each in covers):
-        return True
-    if _size(_common(area.box, area.frame)):
-        edges.paste(0, pixels(area.frame))
+    x0, y0, x1, y1 = kept = _common(area.box, area.frame)
+    if _size(kept):
+        corner = int((x0 - left) * across), int((top - y1) * down)
+        edges.paste(0, (*corner, int((x1 - left) * across) + 1, int((top - y0) * down) + 1))
     return _has_edges(edges)
 
 
