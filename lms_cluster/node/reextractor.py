@@ -32,7 +32,9 @@ FILTERED_EXTRACTION = 3
 """The first version of the extraction that left out hidden parts."""
 SLOW_ATTEMPTS_MAX = 3
 """A file can take too long only because the machine is busy."""
-_NEVER_LOST = frozenset({Unseen.NOTES, Unseen.COMMENTS, Unseen.CHANGES})
+_NEVER_LOST = frozenset(
+    {Unseen.NOTES, Unseen.COMMENTS, Unseen.CHANGES, Unseen.EMBEDDED, Unseen.DELETED, Unseen.CROPPED}
+)
 """Every version of the extraction treats these alike."""
 
 _log = structlog.get_logger(__name__)

@@ -162,6 +162,8 @@ async def test_instructors_hear_only_of_materials_whose_text_showed_more_under_t
         material = stored(course, source.encode(), "task.md")
         material.sections[0].text = before
         course.accepted("grace", version=10, publish_material=material)
+    cropped = stored(course, rb"{\rtf1 Why?{\pict\piccropb900 00}}", "task.rtf")
+    course.accepted("grace", version=10, publish_material=cropped)
     course.classroom.checkpoint()
     monkeypatch.setattr(reextractor, "POLL_SECONDS", 0.01)
     async with SoloClassroom(state=course.path.read_bytes()) as classroom:
