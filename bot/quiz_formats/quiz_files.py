@@ -67,10 +67,11 @@ def read_quiz_file(name: str, content: bytes, places: range = ALL, title: str = 
     """`places`: which questions of the file, from 1. A heading with the quiz's `title` is not named as left
     out. Raises BadValue."""
     if is_workbook(content) or name.lower().endswith((".csv", ".tsv")):
-        rows = csv_files.read_rows(content)[0]
+        rows, remark = csv_files.read_rows(content)
         if is_workbook(content):
             _refuse_unsettled([cell for row in rows for cell in row.cells if re.search("~~[^~]+~~", cell)])
-        return _quiz_of(read_table(rows), places, title)
+        quiz = _quiz_of(read_table(rows), places, title)
+        return replace(quiz, remarks=(remark, *quiz.remarks)) if remark and is_workbook(content) else quiz
     if content.startswith(b"PK\x03\x04"):
         return _read_archive(name, content, places, title)
     _require_size(name, len(content), XML_BYTES_MAX)

@@ -78,7 +78,7 @@ class Sheet:
 
 
 def read_rows(content: bytes) -> tuple[list[Row], str]:
-    """All rows with content, and Sheet.remark. Raises BadFiles if this is not a table."""
+    """All rows with content, and a remark for the card. Raises BadFiles if this is not a table."""
     if len(content) > FILE_BYTES_MAX:
         raise BadFiles(
             _(
@@ -88,9 +88,7 @@ def read_rows(content: bytes) -> tuple[list[Row], str]:
             )
         )
     if is_workbook(content):
-        rows = _bounded(_first_table(content))
-        has_hidden = any(row.hidden for row in rows)
-        remark = _("The sheet has hidden rows or columns. I have read them too.") if has_hidden else ""
+        rows, remark = _first_table(content)
     elif has_member(content, "content.xml"):
         raise BadFiles(_("I cannot read this workbook. Save it as CSV and send that file."))
     elif content.startswith(b"PK\x03\x04"):
@@ -105,6 +103,8 @@ def read_rows(content: bytes) -> tuple[list[Row], str]:
 def read(content: bytes) -> Sheet:
     """Raises BadFiles if this is not a CSV file, and BadSheet with all errors."""
     rows, remark = read_rows(content)
+    if any(row.hidden for row in rows):
+        remark = " ".join([_("The sheet has hidden rows or columns. I have read them too."), remark]).strip()
     # Some programs write a title and a date above the column names.
     rows = rows[header_row([row.cells for row in rows]) :]
     if len(rows) < 2:
@@ -208,8 +208,8 @@ def _rows(text: str) -> list[Row]:
         raise BadSheet([Problem(error.line, _describe_csv_error(error))]) from None
 
 
-def _first_table(content: bytes) -> list[Row]:
-    """The rows of the first sheet with several columns, or else with any content. Raises BadFiles."""
+def _first_table(content: bytes) -> tuple[list[Row], str]:
+    """Reads the first sheet with several columns, or else with any content. Raises BadFiles."""
     try:
         sheets = [each for each in read_workbook(content, rows_max=ROWS_MAX + 2).sheets if each.rows]
     except ArchiveError as error:
@@ -219,17 +219,18 @@ def _first_table(content: bytes) -> list[Row]:
             ) from error
         raise BadFiles(_("I cannot read this workbook. Save it as CSV and send that file.")) from error
     if not sheets:
-        return []
+        return _bounded([]), ""
     sheet = max(sheets, key=lambda each: any(sum(map(bool, row.cells)) > 1 for row in each.rows))
-    if sheet.struck_by_rule:
-        raise BadFiles(
-            _(
-                "Conditional formatting may cross out cells in {cells}. Delete the values that do not "
-                "count, and send the sheet as CSV.",
-                cells=phrases.shorten(sheet.struck_by_rule),
-            )
+    rows, remarks = _bounded(sheet.rows), []
+    if cells := phrases.shorten(sheet.struck_by_rule):
+        remarks.append(
+            _("Conditional formatting may cross out cells in {cells}. I have read them too.", cells=cells)
         )
-    return sheet.rows
+    if sheet.has_stale_results:
+        remarks.append(
+            _("The saved results of formulas may be out of date. Check them, or recalculate the workbook.")
+        )
+    return rows, " ".join(remarks)
 
 
 def _bounded(found: Iterable[Row]) -> list[Row]:

@@ -19,7 +19,7 @@ class Row:
     hidden: frozenset[int] = frozenset()
     """The places of the cells whose content a spreadsheet does not show."""
     uncalculated: frozenset[str] = frozenset()
-    """The cells that show a formula, because the workbook was saved without its current result."""
+    """The cells that show a formula, because the workbook was saved without its result."""
 
     @property
     def visible(self) -> tuple[str, ...]:

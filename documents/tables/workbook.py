@@ -67,6 +67,8 @@ class Sheet:
     rows: list[Row]
     struck_by_rule: str = ""
     """A range, such as B2:B9, that conditional formatting may cross out. Its condition is not evaluated."""
+    has_stale_results: bool = False
+    """The workbook marks the saved results of this sheet's formulas as out of date."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -145,6 +147,7 @@ class _Reader:
         self._formats = _formats(styles)
         self._striking = {str(at) for at, each in enumerate(styles.findall("{*}dxfs/*")) if _strikes(each)}
         self._struck_by_rule: dict[str, str] = {}
+        self._has_stale_results = False
 
     def _shared_texts(self) -> Iterator[tuple[str, str]]:
         """Yields each text as an ordinary cell shows it, and as a struck one does."""
@@ -168,8 +171,10 @@ class _Reader:
             if sheet.state in {"hidden", "veryHidden"}:
                 self._hidden.add(Unseen.SHEETS)
             elif part.target in self._book.valid_files and "chartsheet" not in part.Type:
+                self._has_stale_results = False
                 rows = list(islice(self._rows(part.target), rows_max))
-                sheets.append(Sheet(sheet.name, rows, self._struck_by_rule.get(part.target, "")))
+                struck = self._struck_by_rule.get(part.target, "")
+                sheets.append(Sheet(sheet.name, rows, struck, self._has_stale_results))
         return Workbook(sheets, frozenset(self._hidden))
 
     def _rows(self, path: str) -> Iterator[Row]:
@@ -243,12 +248,14 @@ class _Reader:
             # Some programs name a style that they do not save.
             format_ = self._formats.get(cell.get("s", "0"), _GENERAL)
             text = self._text(cell, format_)
-            may_lack_value = not (text and self._is_calculated)
-            if may_lack_value and (
-                formula := _formula_without_result(cell, is_calculated=self._is_calculated)
-            ):
+            may_be_stale = not self._is_calculated and cell.find(f"{_MAIN}f") is not None
+            # XlsxWriter saves 0 as the result of every formula.
+            lacks_value = not text or (may_be_stale and cell.findtext(_VALUE) == "0")
+            if lacks_value and (formula := _formula_without_result(cell)):
                 text = formula
                 uncalculated.add(text)
+            elif may_be_stale:
+                self._has_stale_results = True
             if text and (is_hidden or place in hidden_columns or format_.hides(cell.get("t", "n"))):
                 self._hidden.add(Unseen.ROWS)
                 hidden.add(place)
@@ -296,10 +303,10 @@ def _in_order(texts: dict[int, str]) -> tuple[str, ...]:
     return tuple(texts.get(place, "") for place in range(max(texts, default=-1) + 1))
 
 
-def _formula_without_result(cell: Any, *, is_calculated: bool) -> str:
+def _formula_without_result(cell: Any) -> str:
     """Programs other than spreadsheets save formulas without results. An empty text is a result."""
     formula = cell.findtext(f"{_MAIN}f")
-    has_result = is_calculated and cell.get("t") in {"str", "s"} and cell.find(_VALUE) is not None
+    has_result = cell.get("t") in {"str", "s"} and cell.find(_VALUE) is not None
     return "" if formula is None or has_result else f"={formula or '…'}"
 
 

@@ -12,7 +12,7 @@ import xlsxwriter
 from openpyxl.cell.rich_text import CellRichText, TextBlock
 from openpyxl.cell.text import InlineFont
 
-from bot.core.command import BadFiles
+from bot.quiz_formats.quiz_files import read_quiz_file
 from bot.tables.csv_files import read_rows
 from documents.archives import Archive
 from documents.doubts import doubts_in
@@ -138,7 +138,7 @@ def test_a_cell_is_not_read_as_a_number_that_it_does_not_show(has_inline_texts):
         sheet.write_row("F1", ["ada", 0, "=9+9"])
         sheet.write_formula("I1", "=9+9", value=11)
     (row,) = read_workbook(saved.getvalue()).sheets[0].rows
-    assert row.cells == ("1²", "~~1~~5", "~~1~~5", "~~7~~", "~~ada~~", "ada", "0", "=9+9", "=9+9")
+    assert row.cells == ("1²", "~~1~~5", "~~1~~5", "~~7~~", "~~ada~~", "ada", "0", "=9+9", "11")
 
 
 @pytest.mark.parametrize(
@@ -156,26 +156,28 @@ def test_students_get_only_the_interactive_cells_of_webr(context):
     assert (b"zebra" in student_file(format_of("a.qmd"), source).content) == (context == "interactive")
 
 
-@pytest.mark.parametrize(("mode", "text"), [("auto", "11"), ("manual", "=A2")])
-def test_a_result_counts_only_if_the_workbook_is_calculated(mode, text):
+@pytest.mark.parametrize(
+    ("mode", "on_load", "setting", "said"),
+    [
+        ("auto", False, "bold", ""),
+        ("auto", True, "bold", "out of date"),
+        ("manual", False, "bold", "out of date"),
+        ("auto", False, "font_strikeout", "cross out cells in A1:A9"),
+    ],
+)
+def test_a_doubtful_workbook_is_read_with_a_remark_for_the_card(mode, on_load, setting, said):
     with xlsxwriter.Workbook(saved := io.BytesIO()) as book:
-        book.calc_on_load = False
+        book.calc_on_load = on_load
         book.set_calc_mode(mode)
-        book.add_worksheet().write_formula("A1", "=A2", value=11)
-    assert read_rows(saved.getvalue())[0][0].cells == (text,)
-
-
-def test_no_sheet_is_imported_in_which_a_rule_may_cross_out_cells():
-    def rows(setting):
-        with xlsxwriter.Workbook(saved := io.BytesIO()) as book:
-            sheet = book.add_worksheet()
-            sheet.write("A1", 7)
-            sheet.conditional_format("A1:A9", {"type": "unique", "format": book.add_format({setting: True})})
-        return read_rows(saved.getvalue())[0]
-
-    assert rows("bold")[0].cells == ("7",)
-    with pytest.raises(BadFiles, match="A1:A9"):
-        rows("font_strikeout")
+        sheet = book.add_worksheet()
+        sheet.write_row("A1", ["Question", "Answer"])
+        sheet.write("A2", "How many?")
+        sheet.write_formula("B2", "=C2", value=11)
+        sheet.conditional_format("A1:A9", {"type": "unique", "format": book.add_format({setting: True})})
+    rows, remark = read_rows(saved.getvalue())
+    assert rows[1].cells == ("How many?", "11")
+    assert said in remark if said else not remark
+    assert said in "".join(read_quiz_file("a.xlsx", saved.getvalue()).remarks)
 
 
 @pytest.mark.parametrize(

@@ -191,7 +191,10 @@ async def _names_nobody(chat: Chat, words: str) -> bool:
 
 async def preview_teams(chat: Chat, values: Values) -> Card:
     assignment = await find_changeable(chat, values["assignment"])
-    teams, team_max = await _read_teams(chat, values)
+    sheet = None
+    if values["file"]:
+        sheet = await asyncio.to_thread(csv_files.read, await chat.fetch(values["file"][0]))
+    teams, team_max = await _read_teams(chat, values, sheet)
     prepared = team_change(assignment.id, teams, team_max)
     changed = (await _send_teams(chat, prepared)).item
     title = assignment.label
@@ -203,7 +206,11 @@ async def preview_teams(chat: Chat, values: Values) -> Card:
             assignment=title,
         )
         without = await _left_without_team(chat, assignment.id, changed)
-        details: Sequence[Content] = [*_describe(changed), *without]
+        details: Sequence[Content] = [
+            *_describe(changed),
+            *without,
+            *([sheet.remark] if sheet and sheet.remark else []),
+        ]
     elif team_max > 1:
         headline = _("Let students form teams for {assignment}?", assignment=title)
         details = team_size(replace(assignment, team_max=team_max))
@@ -256,12 +263,12 @@ async def _send_teams(chat: Chat, change: str) -> Receipt[tuple[Team, ...]]:
         return await chat.lms.set_teams(chat.request_id, change, dry_run=chat.dry_run)
 
 
-async def _read_teams(chat: Chat, values: Values) -> tuple[Sequence[Sequence[str]], int | None]:
+async def _read_teams(
+    chat: Chat, values: Values, sheet: Sheet | None
+) -> tuple[Sequence[Sequence[str]], int | None]:
     """The members of each team, or the size up to which students can form teams. Raises LmsError, so that
     the bot asks for the teams again, and BadFiles."""
-    if values["file"]:
-        content = await chat.fetch(values["file"][0])
-        sheet = await asyncio.to_thread(csv_files.read, content)
+    if sheet:
         columns = find_columns(sheet.columns, PERSON_COLUMNS)
         users = await users_in_rows(chat.lms, sheet.rows, columns)
         students = [user for user in users if user.role == Role.STUDENT.value]

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import io
 from collections.abc import Awaitable, Callable
 from datetime import timedelta
 
 import pytest
+from openpyxl import Workbook
 
 from bot.client import LatePolicy, LmsError
 from bot.commands.grading.team_grades import parse_versions
@@ -89,6 +91,14 @@ async def test_teams_come_from_a_csv_file(chat: Chats, clock: Clock) -> None:
     shown = await card(grace, "setteams", assignment=assignment, file=(teams,))
     assert "Set 2 teams" in shown.reply.text.plain
     assert "Ada and Linus" in shown.reply.text.plain
+    book = Workbook()
+    for row in (["team", "username"], ["red", "ada"], ["red", "linus"]):
+        book.active.append(row)
+    book.active.row_dimensions[3].hidden = True
+    book.save(saved := io.BytesIO())
+    hidden = grace.attach("teams.xlsx", saved.getvalue())
+    shown = await card(grace, "setteams", assignment=assignment, file=(hidden,))
+    assert "hidden rows" in shown.reply.text.plain
     wrong = grace.attach("wrong.csv", b"team,username\nred,ada\nred,linis\n")
     with pytest.raises(BadSheet, match="line 3: there is no student linis"):
         await card(grace, "setteams", assignment=assignment, file=(wrong,))
