@@ -10,6 +10,7 @@ from bot.client.derived import Grade, GradeChange, RubricScore, Statistics
 from bot.client.types import ImportCounts, Part, Receipt, Window, from_message, to_file, to_message
 from bot.client.values import Comment, File, Regrade
 from bot.core.command import SECTIONS
+from bot.core.effects import Preview
 from bot.core.errors import unless_outdated
 from protos import lms_pb2
 
@@ -206,6 +207,10 @@ class GradingCalls(Calls):
         new = lms_pb2.NewRelease(assignment_id=assignment_id, sections=SECTIONS.get())
         response = await self._post(post_request(request_id, new))
         return receipt(response, response.released)
+
+    async def effects_of_release(self, assignment_id: str) -> Preview | None:
+        new = lms_pb2.NewRelease(assignment_id=assignment_id, sections=SECTIONS.get())
+        return await self._effects(lms_pb2.PostRequest(release=new))
 
     async def correct_grades(self, request_id: str) -> Receipt[int]:
         """Recalculates the late penalties of earlier releases. Returns the number of scores that change plus

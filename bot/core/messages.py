@@ -180,6 +180,11 @@ class Incoming:
     """With `/start SECRET`: the query with which the OpenID provider has sent the browser back."""
 
     @property
+    def may_be_program(self) -> bool:
+        """Programs that were written for an earlier release cannot answer a question that was added since."""
+        return self.adapter in {"console", "script", "web"} and not self.draws_blocks
+
+    @property
     def ends_with_question_mark(self) -> bool:
         return ends_with_question_mark(self.unformatted or self.text)
 

@@ -97,22 +97,14 @@ async def show_gradebook(chat: Chat, values: Values) -> Reply:
         return card(_("There are no students yet."), buttons=[menu_button("assignments")])
     released = {place: grade for place, grade in book.grades.items() if grade.released}
     drafts = len(book.grades) - len(released)
-    # Scripts of earlier releases expect the file at once.
-    if (
-        is_for_students
-        and drafts
-        and with_drafts is None
-        and chat.incoming.adapter not in {"console", "script"}
-    ):
+    if is_for_students and drafts and with_drafts is None and not chat.incoming.may_be_program:
         return _whether_drafts(form, drafts)
     if with_drafts is False:
         book = replace(book, grades=released)
     if form == CANVAS:
         reply = _for_canvas(book, chat.calendar.now(), with_drafts=with_drafts is not False)
     elif is_for_students:
-        reply = _for_moodle(
-            book, chat.calendar.now(), with_drafts=with_drafts is not False, whole=form == MOODLE_WHOLE
-        )
+        reply = _for_moodle(book, chat.calendar.now(), with_drafts=with_drafts, whole=form == MOODLE_WHOLE)
     else:
         reply = _as_file(book, form)
         reply = replace(reply, text=lines(reply.text, *not_counted(await find_weights(chat))))
@@ -231,7 +223,7 @@ def _for_canvas(book: Gradebook, now: datetime, *, with_drafts: bool) -> Reply:
     )
 
 
-def _for_moodle(book: Gradebook, now: datetime, *, with_drafts: bool, whole: bool) -> Reply:
+def _for_moodle(book: Gradebook, now: datetime, *, with_drafts: bool | None, whole: bool) -> Reply:
     buttons = [button(_("Gradebook"), "gradebook")]
     if whole:
         tables = [whole_table(book)]
@@ -244,11 +236,11 @@ def _for_moodle(book: Gradebook, now: datetime, *, with_drafts: bool, whole: boo
     if not tables:
         return card(_("There are no scores yet."), buttons=buttons)
     if len(tables) > 1:
-        choice = [] if with_drafts else ["drafts=no"]
+        choice = [] if with_drafts is None else ["drafts=yes" if with_drafts else "drafts=no"]
         buttons.insert(0, button(_("One file, with gaps"), "gradebook", MOODLE_WHOLE, *choice))
     return card(
         ngettext("{count} file for Moodle", "{count} files for Moodle", len(tables)),
-        _about_scores(with_drafts=with_drafts),
+        _about_scores(with_drafts=with_drafts is not False),
         effect,
         *moodle_advice(book.assignments),
         buttons=buttons,

@@ -46,6 +46,7 @@ from bot.commands.submissions.submissions import (
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Tone
 from bot.core.command import (
+    MAY_RELEASE,
     STAFF,
     Arg,
     BadFiles,
@@ -55,6 +56,7 @@ from bot.core.command import (
     OptionalFiles,
     Values,
 )
+from bot.core.effects import remember, with_digest
 from bot.core.errors import BadArgument, unless_failed
 from bot.core.i18n import N_, LazyText, _, ngettext, unless_zero
 from bot.core.messages import Button, Reply, Weight
@@ -119,13 +121,15 @@ async def after_grading(chat: Chat, grade: Grade, graded: Recipients) -> list[Bu
         if not count:
             waiting, _count = await next_ungraded(chat)
         assignment = await chat.lms.assignment(grade.assignment_id)
+        releases = (
+            [await _release_button(chat, assignment, assignment.drafts)] if assignment.drafts > 1 else []
+        )
     except LmsError as error:
         log.info("cannot read the queue: %s %s", error.code, error.reason)
     else:
         if waiting is not None:
             buttons.append(button(_("Grade the next one"), "gradenext", waiting.assignment_id).primary)
-        if assignment.drafts > 1:
-            buttons.append(_release_button(assignment, assignment.drafts))
+        buttons += releases
     if buttons and not grade.released and all(each.weight is Weight.PLAIN for each in buttons):
         buttons[0] = buttons[0].primary
     return [*buttons, menu_button("pending")]
@@ -134,7 +138,11 @@ async def after_grading(chat: Chat, grade: Grade, graded: Recipients) -> list[Bu
 async def release_buttons(chat: Chat, assignment_ids: Sequence[str]) -> list[Button]:
     """A button for each of the assignments that has drafts."""
     assignments = [await chat.lms.assignment(each) for each in assignment_ids]
-    buttons = [_release_button(each, count) for each in assignments if (count := await drafts_of(chat, each))]
+    buttons = [
+        await _release_button(chat, each, count)
+        for each in assignments
+        if (count := await drafts_of(chat, each))
+    ]
     return [buttons[0].primary] if len(buttons) == 1 else buttons
 
 
@@ -142,15 +150,25 @@ async def missing_test_runs(chat: Chat, assignment: Assignment) -> list[str]:
     return release_warnings(await chat.lms.autograder(assignment.id)) if assignment.autograded else []
 
 
-def _release_button(assignment: Assignment, count: int) -> Button:
-    """It leads to the card with the scores, because a release cannot be undone."""
+async def _release_button(chat: Chat, assignment: Assignment, count: int) -> Button:
+    """It leads to the card with the scores, because a release cannot be undone. For a program, it releases
+    the drafts as they are now, unless the card would have a warning."""
     label = ngettext(
         "Release {count} grade of {assignment}",
         "Release {count} grades of {assignment}",
         count,
         assignment=phrases.item_label(assignment.id),
     )
-    return button(label, "release", assignment.id)
+    release = button(label, "release", assignment.id)
+    is_direct = chat.incoming.may_be_program and chat.roles & MAY_RELEASE
+    if not is_direct or await missing_test_runs(chat, assignment):
+        return release
+    if (await sent_earlier.read_waiting(chat, assignment.id)).total:  # only the card names held work
+        return release
+    preview = await chat.lms.effects_of_release(assignment.id)
+    if preview is None or sum(each.listed for each in preview.effects) != count:
+        return release
+    return with_digest(release, remember(preview))
 
 
 async def _redirect_to_newest(error: LmsError, chat: Chat, submission_id: str) -> Reply | None:
@@ -376,7 +394,7 @@ async def pending(chat: Chat, values: Values) -> Reply:
     assignments = await _listed_assignments(chat, wanted)
     unreleased = [(each, count) for each in assignments if (count := await drafts_of(chat, each))]
     partly = partly_graded(sum(each.partly_graded for each in assignments))
-    releases = [_release_button(each, count) for each, count in unreleased]
+    releases = [await _release_button(chat, each, count) for each, count in unreleased]
     if len(releases) == 1 and not (shown.total or shares):
         releases = [releases[0].primary]
     sent, sent_buttons = await sent_earlier.waiting(chat, wanted)
