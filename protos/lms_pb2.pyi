@@ -9159,6 +9159,7 @@ class Filter(_message.Message):
     WITH_ENDED_FIELD_NUMBER: _builtins.int
     WITHOUT_COUNTS_FIELD_NUMBER: _builtins.int
     STATE_OF_FIELD_NUMBER: _builtins.int
+    LACKS_ZEROS_FIELD_NUMBER: _builtins.int
     SENT_EARLIER_FIELD_NUMBER: _builtins.int
     UNUSED_LINK_FIELD_NUMBER: _builtins.int
     REFUSED_MAIL_FIELD_NUMBER: _builtins.int
@@ -9202,6 +9203,8 @@ class Filter(_message.Message):
     """Assignments without the numbers of the class's submissions and grades, which take time to count."""
     state_of: _builtins.str
     """Only for staff: assignments with the dates, attempts and state of this student. `assignment_id` can select one."""
+    lacks_zeros: _builtins.bool
+    """Only for staff: the required assignments for which a student whose time is over has neither work nor a grade. `sections` can select the students."""
     sent_earlier: _builtins.bool
     """Only submissions with Submission.if_accepted and without Submission.sent_declined."""
     unused_link: _builtins.bool
@@ -9257,6 +9260,7 @@ class Filter(_message.Message):
         with_ended: _builtins.bool = ...,
         without_counts: _builtins.bool = ...,
         state_of: _builtins.str = ...,
+        lacks_zeros: _builtins.bool = ...,
         sent_earlier: _builtins.bool = ...,
         unused_link: _builtins.bool = ...,
         refused_mail: _builtins.bool = ...,
@@ -9270,7 +9274,7 @@ class Filter(_message.Message):
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent", "below_percent", b"below_percent", "since", b"since", "total_question", b"total_question"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent", "assignment_id", b"assignment_id", "below_percent", b"below_percent", "comment_id", b"comment_id", "enabled_role", b"enabled_role", "not_arrived", b"not_arrived", "object", b"object", "operator", b"operator", "own_share", b"own_share", "past_term", b"past_term", "pending", b"pending", "people", b"people", "person", b"person", "quiet_days", b"quiet_days", "refused_mail", b"refused_mail", "sections", b"sections", "sent_earlier", b"sent_earlier", "since", b"since", "state_of", b"state_of", "student", b"student", "total_question", b"total_question", "unused_link", b"unused_link", "with_ended", b"with_ended", "with_left", b"with_left", "with_zeros", b"with_zeros", "without_counts", b"without_counts", "without_team", b"without_team", "without_work", b"without_work", "words", b"words"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent", "assignment_id", b"assignment_id", "below_percent", b"below_percent", "comment_id", b"comment_id", "enabled_role", b"enabled_role", "lacks_zeros", b"lacks_zeros", "not_arrived", b"not_arrived", "object", b"object", "operator", b"operator", "own_share", b"own_share", "past_term", b"past_term", "pending", b"pending", "people", b"people", "person", b"person", "quiet_days", b"quiet_days", "refused_mail", b"refused_mail", "sections", b"sections", "sent_earlier", b"sent_earlier", "since", b"since", "state_of", b"state_of", "student", b"student", "total_question", b"total_question", "unused_link", b"unused_link", "with_ended", b"with_ended", "with_left", b"with_left", "with_zeros", b"with_zeros", "without_counts", b"without_counts", "without_team", b"without_team", "without_work", b"without_work", "words", b"words"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__below_percent: _TypeAlias = _typing.Literal["below_percent"]  # noqa: Y015
     _WhichOneofArgType__below_percent: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent"]  # noqa: Y015

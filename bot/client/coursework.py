@@ -33,8 +33,9 @@ from bot.client.values import (
     Submission,
     TestRun,
 )
+from bot.core.command import SECTIONS
 from bot.core.effects import Preview
-from bot.core.errors import LmsError, ignoring
+from bot.core.errors import LmsError, ignoring, unless_outdated
 from bot.core.i18n import _
 from bot.core.messages import file_too_large
 from bot.core.rehearsal import REHEARSING
@@ -167,6 +168,11 @@ class CourseworkCalls(Calls):
         """Without `counts`, the numbers of the class's submissions and grades are 0."""
         wanted = lms_pb2.Filter(without_counts=not counts)
         return await self._list(Assignment, lms_pb2.KIND_ASSIGNMENT, wanted)
+
+    async def assignments_lacking_zeros(self) -> list[Assignment]:
+        """Returns the assignments with missing work that has no grade. Nodes up to 0.5.0 name none."""
+        wanted = lms_pb2.Filter(lacks_zeros=True, sections=SECTIONS.get(), without_counts=True)
+        return await unless_outdated(self._list(Assignment, lms_pb2.KIND_ASSIGNMENT, wanted), [])
 
     async def assignment(self, assignment_id: str) -> Assignment:
         return await self._one(Assignment, lms_pb2.KIND_ASSIGNMENT, assignment_id)

@@ -113,12 +113,10 @@ class UserCalls(Calls):
                 raise
         return await self.students_without_work(assignment_id)
 
-    async def students_without_work_part(
-        self, assignment_id: str, part: Part, *, with_zeros: bool = True
-    ) -> Window[User]:
-        """By default, those with 0 points for missing work are among them."""
+    async def students_without_work_part(self, assignment_id: str, part: Part) -> Window[User]:
+        """Those with 0 points for missing work are among them."""
         wanted = lms_pb2.Filter(
-            enabled_role=lms_pb2.ROLE_STUDENT, without_work=assignment_id, with_zeros=with_zeros
+            enabled_role=lms_pb2.ROLE_STUDENT, without_work=assignment_id, with_zeros=True
         )
         return await self._window(User, lms_pb2.KIND_USER, wanted, part)
 

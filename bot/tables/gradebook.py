@@ -18,6 +18,7 @@ Place = tuple[str, str]
 _NONE = "–"
 """Shown if there is no grade."""
 _READS_AT_ONCE = 4
+_TITLES_SHOWN = 5
 
 
 @dataclass(frozen=True, slots=True)
@@ -131,6 +132,19 @@ def total_with_draft_mark(book: Gradebook, student: str) -> str:
     grades = (book.grades.get((student, each.id)) for each in book.assignments)
     total = total_text(book, student)
     return f"{total}*" if total != _NONE and any(each and not each.released for each in grades) else total
+
+
+def zeros_left_out(assignments: Sequence[Assignment]) -> list[str]:
+    if not assignments:
+        return []
+    titles = [each.title for each in assignments[:_TITLES_SHOWN]]
+    return [
+        _(
+            "Totals may be too high, because missing work counts only after you give 0 points for it: "
+            "{assignments}",
+            assignments=", ".join([*titles, "…"] if len(assignments) > _TITLES_SHOWN else titles),
+        )
+    ]
 
 
 def drafts_included(count: int) -> list[str]:

@@ -82,6 +82,7 @@ def _filters(course: Course, kind: int) -> list[Filter]:
         "enabled_role": ["ROLE_STUDENT", "ROLE_INSTRUCTOR", "ROLE_ADMINISTRATOR"],
         "without_team": ["A1", "A9"],
         "without_work": ["A1", "A9"],
+        "lacks_zeros": [True],
         "with_zeros": [True],
         "with_left": [True],
         "with_ended": [True],

@@ -35,7 +35,7 @@ from lms_cluster.classroom.placements import Placements, embedded_files
 from lms_cluster.classroom.quiz_content.quiz_questions import check_quiz, put_quiz, quizzes_of
 from lms_cluster.classroom.standing.grade_versions import count_grades
 from lms_cluster.classroom.standing.late_days import load_late_days
-from lms_cluster.classroom.standing.missing_work import Duties
+from lms_cluster.classroom.standing.missing_work import Duties, lacking_zeros
 from lms_cluster.classroom.standing.partly_graded import count_partly_graded
 from lms_cluster.classroom.standing.stored_rules import extra_credit_assignments
 from lms_cluster.classroom.times import timestamp, utc
@@ -60,6 +60,7 @@ from storage.state.models.autograding import Autograder
 from storage.state.models.people import User
 from storage.state.models.quizzes import QuizAnswer
 from storage.state.models.submissions import Submission
+from storage.state.sets import among
 
 CHANGES_SHOWN = 10
 """An item lists so many of its latest changes."""
@@ -321,7 +322,7 @@ def _files_of_item(item: lms.Item, search: Search) -> ItemFiles:
     lms.KIND_ASSIGNMENT,
     ids=ids.ASSIGNMENT,
     see_all=READERS,
-    filters=["assignment_id", "since", "state_of", "without_counts"],
+    filters=["assignment_id", "lacks_zeros", "sections", "since", "state_of", "without_counts"],
     files=_files_of_item,
     events=[
         lms.EVENT_KIND_ASSIGNMENT_PUBLISHED,
@@ -413,6 +414,11 @@ def _matching(search: Search) -> ModelSelect[Assignment]:
     query = search.since(query, Assignment.created_ms)
     if search.principal.sees_only_open and search.keys is None:
         query = query.where(Assignment.withdrawn_ms.is_null())
+    if search.filter.lacks_zeros:
+        rows = list(search.matching(query, Assignment.number))
+        query = query.where(among(Assignment.number, lacking_zeros(rows, search)))
+    elif search.filter.sections:
+        raise invalid_field("filter.sections", "UNKNOWN_FILTER")
     return query
 
 
@@ -422,7 +428,7 @@ def _whose_state(search: Search) -> str:
     if search.principal.is_staff:
         return search.filter.state_of
     # An id selects its term, which need not be the reader's.
-    for name in ("assignment_id", "state_of"):
+    for name in ("assignment_id", "lacks_zeros", "state_of"):
         if getattr(search.filter, name):
             raise invalid_field(f"filter.{name}", "UNKNOWN_FILTER")
     return search.principal.username if search.principal.role == lms.ROLE_STUDENT else ""

@@ -37,14 +37,51 @@ async def test_files_for_other_systems_have_drafts_only_after_a_choice(room):
     await confirm(grace, "/newassignment Exam 100 +1h paper=yes Room 1.")
     await confirm(grace, "/importgrades", "Import", grades=b"username,A1\nada,77\n")
     await confirm(grace, "/release A1", "Release")
-    assert (await grace.say("/gradebook canvas"))["files"]
+    assert (await grace.say("/gradebook canvas", blocks=True))["files"]
     await confirm(grace, "/importgrades", "Import", grades=b"username,A1\nlinus,55\n")
     for form in ("canvas", "moodle", "moodle-whole"):
+        assert b"55" in await grace.download((await grace.say(f"/gradebook {form}"))["files"][0])
         for label, has_draft in (("Only released grades", False), ("Include drafts", True)):
-            assert not (await grace.say(f"/gradebook {form}"))["files"]
+            assert not (await grace.say(f"/gradebook {form}", blocks=True))["files"]
             content = await grace.download((await grace.press(label))["files"][0])
             assert (b"77" in content, b"55" in content) == (True, has_draft)
     assert not (await grace.say("/gradebook csv drafts=no"))["files"]
+
+
+async def test_a_program_releases_with_one_press_and_a_page_gets_the_card(room):
+    grace = await room.open("grace")
+    await confirm(grace, "/newassignment Exam 100 +1h paper=yes Room 1.")
+    await confirm(grace, "/importgrades", "Import", grades=b"username,A1\nada,77\n")
+    for fields, reply in ({"blocks": True}, "Release 1 grade of Exam?"), ({}, "Released 1 grade"):
+        await grace.say("/cancel")
+        await grace.say("/pending", **fields)
+        assert reply in text_of(await grace.press("Release 1"))
+
+
+async def test_the_panel_names_only_work_that_somebody_has_missed(room):
+    async def missed() -> str:
+        view = await grace.request("POST", "api/view/content", json={"item": "gradebook", "search": ""})
+        return "".join(view["notes"]).partition("0 points for it: ")[2]
+
+    grace = await room.open("grace")
+    await confirm(grace, "/newassignment Essay 10 +1h Write.")
+    await confirm(grace, "/newassignment Exam 100 +1h paper=yes Room 1.")
+    await confirm(grace, "/extend A1 ada +3d")
+    assert not await missed()
+    room.ahead_seconds = 2 * HOUR
+    assert await missed() == "Essay"
+    await confirm(grace, "/importgrades", "Import", grades=b"username,A2\nada,77\n")
+    assert await missed() == "Essay, Exam"
+    assert "Gave 2 students" in await confirm(grace, "/missing A1", "Give 0 points")
+    assert await missed() == "Exam"
+
+
+async def test_a_renamed_file_gets_no_warning_but_a_dropped_one_does(room):
+    grace, ada = await room.open("grace"), await room.open("ada")
+    await confirm(grace, "/newassignment Essay 10 +1h Write.")
+    await confirm(ada, "/submit A1", "Hand in", a=b"One", b=b"Two")
+    assert "Not in this attempt: a.txt" in await confirm(ada, "/submit A1", "Hand in", b=b"Three")
+    assert "Not in this attempt" not in await confirm(ada, "/submit A1", "Hand in", b2=b"Four")
 
 
 async def test_totals_and_exports_name_what_they_leave_out(room):

@@ -15,7 +15,7 @@ from bot.core.i18n import _
 from bot.core.messages import GRADEBOOK, Role
 from bot.replies import read_page
 from bot.replies.people_lists import in_name_order, nobody_matches
-from bot.tables.gradebook import grades_table, read_scores
+from bot.tables.gradebook import grades_table, read_scores, zeros_left_out
 
 CELLS = 800
 """A page has about this many scores, whatever the size of the class."""
@@ -31,9 +31,11 @@ async def gradebook_view(chat: Chat, sections: tuple[str, ...], page: int, words
         size = min(PAGE_SIZE, max(STUDENTS_MIN, CELLS // max(1, len(assignments))))
         students, pages = await _students(chat, page, size, words)
         book = await read_scores(chat, assignments, students)
+        missed = await chat.lms.assignments_lacking_zeros()
     notes = [*describe_sections(sections)]
     if not all(grade.released for grade in book.grades.values()):
         notes.append(_("* marks drafts, which students do not see yet."))
+    notes += zeros_left_out(missed)
     if words and not students:
         notes.append(nobody_matches(words))
     shown = await workers.run(Job("", b"", Place(), rows=tuple(map(tuple, grades_table(book, students)))))

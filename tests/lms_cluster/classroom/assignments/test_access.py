@@ -136,7 +136,7 @@ def test_a_write_is_decided_as_the_read_before_it_has_said(course: Course, seed:
 
 
 @pytest.mark.parametrize("reader", ["bob", "root"])
-@pytest.mark.parametrize("wanted", [{"state_of": "ann"}, {"assignment_id": "A1"}])
+@pytest.mark.parametrize("wanted", [{"state_of": "ann"}, {"assignment_id": "A1"}, {"lacks_zeros": True}])
 def test_only_staff_read_the_state_of_somebody_else(course: Course, reader: str, wanted: Any) -> None:
     course.assignment()
     assert course.refusal(reader, lms.KIND_ASSIGNMENT, filter=wanted).reason == "INVALID_FIELD"
