@@ -141,6 +141,8 @@ def _tested(space: Workspace, runs: Mapping[Visibility, Files], default: Visibil
         is_first, known = not report.tests, Counter(test.name for test in report.tests)
         # Only a confined program cannot choose the visibility of a result.
         is_trusted = is_first and space.settings.exercise.kind == lms.TEST_KIND_OUTPUT
+        if space.settings.exercise.kind == lms.TEST_KIND_PYTEST:
+            _require_separated(part, level or default)
         for test in part.tests:
             is_early = rank(test.visibility, default) < rank(level, default)
             if not test.visibility or (is_early and not is_trusted):
@@ -163,6 +165,15 @@ def _tested(space: Workspace, runs: Mapping[Visibility, Files], default: Visibil
     report.is_whole |= not any(test.score for test in report.tests)  # nothing is 0 of any maximum
     shorten_names(report)
     return report
+
+
+def _require_separated(part: lms.TestReport, level: Visibility) -> None:
+    """Raises BrokenTests if pytest has found a mark that the source of the tests did not show."""
+    if names := [test.name for test in part.tests if test.visibility > level]:
+        raise BrokenTests(
+            f"{names[0]} gets its visibility from a hook, an alias or pytest.param, so a program could "
+            "show it. Write the mark at the test itself, or move the test to a folder hidden/."
+        )
 
 
 def _tested_at_once(space: Workspace) -> lms.TestReport:

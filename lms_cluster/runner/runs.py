@@ -179,7 +179,11 @@ def _read(settings: lms.AutograderSettings, outcome: Outcome, ignored: set[str])
     if gradescope.UNCONFINED in outcome.results:
         raise BrokenTests("/autograder/confine needs Landlock, which the runner's kernel does not offer.")
     if content := outcome.results.get(gradescope.RESULTS):
-        return gradescope.read_results(content)
+        report = gradescope.read_results(content)
+        if settings.exercise.kind and report.stdout_visibility:  # all tests print to this one output
+            levels = (test.visibility or report.visibility or settings.visibility for test in report.tests)
+            report.stdout_visibility = max([report.stdout_visibility, *levels])
+        return report
     if reports := junit.reports_among(outcome.results):
         return junit.read_results(reports, ignored)
     wanted = "JUnit XML" if settings.command else "results.json"

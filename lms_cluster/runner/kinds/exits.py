@@ -1,88 +1,156 @@
 """Notices work that ends a test program with status 0, which looks as if all tests had passed.
 
-A control run gives each exit in the work another status, and shows whether the tests end with that.
-The exit also prints a line, because a script can replace the status.
+In a control run, a test program in C, C++ or Python must prove that it has reached its own end. A parent
+process reports every other end with status 0, whatever has caused it and whatever a script does afterwards.
+In Java and JavaScript, the stack at the exit shows whether the work has caused it.
+Not every program can be watched, so another control run marks the calls of exit in the work.
 """
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Callable
 from contextlib import suppress
+from dataclasses import replace
+from pathlib import Path
 from typing import Final
 
-from documents.exercises.roles import python_imports
-from documents.exercises.trees import CODE, SOURCES, Files, stem_of
+from documents.exercises.roles import is_test, python_imports
+from documents.exercises.trees import CODE, SOURCES, name_of, stem_of
+from lms_cluster.runner.junit import RESULTS, WORK
 from lms_cluster.runner.kinds.workspace import Stopped, Workspace
 from lms_cluster.runner.reports import BrokenTests
+from lms_cluster.runner.sandbox import Outcome, Task
 
+_C: Final = (".c", ".cc", ".cpp", ".cxx")
+_WATCH: Final = "/autograder/watch/homeroom_exit_watch"
+_IN_PYTHON: Final = """__import__("sys").path.append("/autograder/watch")
+__import__("homeroom_exit_watch").run({source!r}, globals(), {work!r})
+"""
+_IN_JAVA: Final = b"""
+Runtime.getRuntime().addShutdownHook(new Thread(() -> Thread.getAllStackTraces().values().forEach($stack -> {
+  String $text = java.util.Arrays.toString($stack);
+  for (String $name : new String[] {%s})
+    if ($text.contains("Shutdown.exit") && $text.contains("(" + $name + ":"))
+      try { java.io.File.createTempFile("early-exit-", "", new java.io.File("/autograder/results")); }
+      catch (java.io.IOException $error) {}
+})));
+"""
+_IN_NODE: Final = b"""
+process.on("exit", (status) => {
+  Error.stackTraceLimit = Infinity;
+  const hasWork = (text) => [%s].some((name) => text.includes(`/${name}:`));
+  if (!status && hasWork(new Error().stack) && !hasWork(`${process.argv[1]}:`))
+    require("fs").writeFileSync(`/autograder/results/early-exit-${process.pid}`, "");
+});
+"""
+_JAVA_MAIN: Final = re.compile(rb"\bvoid main ?\([^(){};]{0,80}\)[\w\s.,]{0,200}\{")
+_EXIT: Final = re.compile(
+    rb"(?<!void )(?<!def )(?<![\w.])(?<!->)"
+    rb"(?:(?:(?:java\.lang\.)?System\.|process\.|sys\.|quick_|_)?exit|_Exit"
+    rb"|Runtime\.getRuntime\(\)\.(?:exit|halt))\s*\((?=(\s*\))?)"
+)
+_FUNCTION: Final = re.compile(rb"(?m)^\w[\w *]{0,80}[ *](\w+) ?\([^(){};]*\)\s*\{")
 _STATUS: Final = 97
-_ALIASES_MAX: Final = 20
-_NAMES: Final = (
-    rb"(?:(?:java\.lang\.)?System\.|process\.|quick_|_)?exit|_Exit|Runtime\.getRuntime\(\)\.(?:exit|halt)"
-)
-_PYTHON_NAMES: Final = rb"(?:(?:sys|os|builtins|parser)\.)?(?:_?exit|quit)|raise SystemExit"
-_ALIAS: Final = re.compile(
-    rb"\b(?:_?exit|sys|os) as (\w+)|#define +(\w+) +_?exit\b(?! ?\()"
-    rb"|\b(\w+)(?:\)\(int\))? ?= ?(?:\w+\.)?(?:_?exit|quit)\b(?! ?\()"
-)
-_PRINTS: Final = {
-    "py": rb"__import__('os').write(1, b'work\texits')",
-    "java": rb'System.out.printf("work\texits%n") != null',
-    "js": rb'!console.log("work\texits")',
-    **dict.fromkeys(("c", "cc", "cpp", "cxx", "h", "hpp"), rb'__builtin_puts("work\texits") >= 0'),
+_MARKS: Final = {
+    "py": rb"%d or ",
+    "java": rb'System.out.printf("work\texits%%n") != null ? %d : ',
 }
-"""These conditions are true. With the tab, a quoted line of the source differs from what it prints."""
-_SURVIVES: Final = re.compile(rb"\bfork ?\(|multiprocessing|(?<!raise )SystemExit|SecurityManager|longjmp")
-"""With such code, the tests can go on after an exit, so only the status tells."""
+"""A script can replace the status. With the tab, a quoted line of the source differs from what it prints."""
 _REPORTED: Final = re.compile(rb"\A%d\n\Z|\] Error %d\b|work\texits" % (_STATUS, _STATUS))
 """This finds the status in the result of a step or in the message of make, and the printed line."""
 
 
 def require_finished(space: Workspace, run: Callable[[Workspace], object]) -> None:
-    """Raises BrokenTests if the work ends the tests and the solution does not."""
-    if _ends_tests(space, space.work, run) and not _ends_tests(space, space.solution, run):
-        raise BrokenTests(
-            "The work exits the test program, so some tests may not have run. Grade the work yourself."
-        )
+    """Raises BrokenTests if the work ends the tests more often than the solution does."""
+    if not (programs := _test_programs(space)):
+        return
+    for prepare in (_watched, _marked):
+        if count := _early_ends(prepare(space.with_work(space.work), programs), run):
+            solution = prepare(space.with_work(space.solution), programs) if space.solution else None
+            if count > _early_ends(solution, run):
+                raise BrokenTests(
+                    "The work exits the test program, so some tests may not have run. "
+                    "Grade the work yourself."
+                )
 
 
-def _ends_tests(space: Workspace, work: Files, run: Callable[[Workspace], object]) -> bool:
-    prints = not any(_SURVIVES.search(each) for path, each in space.files.items() if path.endswith(CODE))
-    marked = {path: _marked(path, content, prints=prints) for path, content in work.items()}
-    if marked == work or not _has_test_program(space):
-        return False
-    control = space.with_work(marked)
+def _early_ends(control: Workspace | None, run: Callable[[Workspace], object]) -> int:
+    if control is None:
+        return 0
     with suppress(BrokenTests, Stopped):
         run(control)
-    return _has_test_program(control) and any(
-        each.exit_status == _STATUS or any(map(_REPORTED.search, each.results.values()))
+    if not _test_programs(control):
+        return 0
+    return sum(
+        sum(path.startswith(f"{RESULTS}/early-exit-") for path in each.results)
+        + (each.exit_status == _STATUS or any(map(_REPORTED.search, each.results.values())))
         for each in control.outcomes
     )
 
 
-def _marked(path: str, content: bytes, *, prints: bool) -> bytes:
+def _watched(space: Workspace, programs: list[str]) -> Workspace | None:
+    """Returns None if no test program can be watched."""
+    words = set(re.findall(rb"\w+", b" ".join(space.work.values())))
+    names = list(map(name_of, space.work))
+    listed, changed = json.dumps(names)[1:-1].encode(), {}
+    for path, source in space.provided.items():
+        if path.endswith(".py") and any(each.endswith(".py") for each in programs):
+            changed[path] = _IN_PYTHON.format(source=source, work=names).encode()
+        elif path.endswith(_C) and path in programs and (is_test(path) or re.search(rb"\bmain ?\(", source)):
+            changed[path] = _watched_c(source, words)
+        elif path.endswith(".java") and path in programs and _JAVA_MAIN.search(source):
+            changed[path] = _JAVA_MAIN.sub(lambda start: start[0] + _IN_JAVA % listed, source)
+
+    def sandbox(task: Task) -> Outcome:
+        files = {**task.files, **{f"{WORK}/{path}": source for path, source in changed.items()}}
+        for end in (".h", ".py"):
+            files[_WATCH + end] = Path(__file__).with_name(f"exit_watch{end}").read_bytes()
+        files[f"{_WATCH}.cjs"] = _IN_NODE % listed
+        command = ["env", f"NODE_OPTIONS=--require {_WATCH}.cjs", *task.command]
+        return space.sandbox(replace(task, command=command, files=files))
+
+    is_watched = changed or any(path.endswith((".js", ".ts")) for path in programs)
+    return replace(space, sandbox=sandbox) if is_watched else None
+
+
+def _watched_c(source: bytes, words_of_work: set[bytes]) -> bytes:
+    """An exit in the tests is their own end, unless it is in a function that the work can call."""
+    functions = list(_FUNCTION.finditer(source))
+
+    def own_end(call: re.Match[bytes]) -> bytes:
+        names = [each[1] for each in functions if each.start() < call.start()]
+        is_shared = names and names[-1] in words_of_work - {b"main"}
+        return call[0] if is_shared else call[0][:-1] + b" HOMEROOM_END("
+
+    source = _EXIT.sub(own_end, source)
+    if not re.search(rb"\bexec[lv]", source):  # a child that becomes another program ends as it likes
+        source = re.sub(rb"\bfork ?\(\)", b"homeroom_fork()", source)
+    return f'#include "{_WATCH}.h"\n'.encode() + source
+
+
+def _marked(space: Workspace, _programs: list[str]) -> Workspace | None:
+    """Returns None if the work names no exit."""
+    work = {path: _with_marks(path, source) for path, source in space.work.items()}
+    return space.with_work(work) if work != space.work else None
+
+
+def _with_marks(path: str, source: bytes) -> bytes:
     if not path.endswith(CODE):
-        return content
-    condition = _PRINTS.get(path.rpartition(".")[2] if prints else "", b"1 > 0")
-    names, instead = _NAMES, b"%s ? %d : " % (condition, _STATUS)
-    if path.endswith(".py"):
-        names, instead = _PYTHON_NAMES, b"%s and %d or " % (condition, _STATUS)
-        content = re.sub(rb"unittest\.main\((?:verbosity ?= ?\d)?\)", b"exit()", content)
-        content = re.sub(rb"\braise SystemExit\b(?! ?\()", rb"\g<0>()", content)
-    for alias in _ALIAS.findall(content)[:_ALIASES_MAX]:
-        names += rb"|%s(?:\._?exit)?" % b"".join(alias)
-    call = rb"(?<!void )(?<!def )(?<![\w.>])(?:%s)\s*\((?=(\s*\))?)" % names
-    return re.sub(call, lambda each: each[0] + instead + (b"0" if each[1] else b""), content)
+        return source
+    mark = _MARKS.get(path.rpartition(".")[2], b"1 > 0 ? %d : ") % _STATUS
+    return _EXIT.sub(lambda call: call[0] + mark + (b"0" if call[1] else b""), source)
 
 
-def _has_test_program(space: Workspace) -> bool:
-    """Tells whether the run has read code that can call the work. A program of its own may exit."""
+def _test_programs(space: Workspace) -> list[str]:
+    """Returns the code that the run has read and that can call the work. A program of its own may exit."""
     modules = {stem_of(part) for path in space.work for part in path.split("/")}
-    return any(
-        not modules.isdisjoint("/".join(python_imports(space.provided[path])).split("/"))
-        if path.endswith(".py")
-        else re.search(rb"(?i)assert|test|check|expect", path.encode() + space.provided[path])
-        for path in space.used & space.provided.keys()
-        if path.endswith(SOURCES) and not path.endswith((".h", ".hpp"))
-    )
+
+    def can_call(path: str, source: bytes) -> bool:
+        if path.endswith(".py"):
+            return not modules.isdisjoint("/".join(python_imports(source)).split("/"))
+        return bool(re.search(rb"(?i)assert|test|check|expect", path.encode() + source))
+
+    read = space.used & space.provided.keys()
+    return [path for path in read if path.endswith(SOURCES) and can_call(path, space.provided[path])]

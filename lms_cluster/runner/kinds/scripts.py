@@ -14,7 +14,7 @@ from typing import Final
 
 from documents.exercises.roles import is_test
 from documents.exercises.trees import SOURCES, Files
-from lms_cluster.runner import doubts, junit
+from lms_cluster.runner import causes, doubts, junit
 from lms_cluster.runner.kinds import exits, verdicts
 from lms_cluster.runner.kinds.builds import failed_build
 from lms_cluster.runner.kinds.verdicts import Verdicts
@@ -24,6 +24,7 @@ from protos import lms_pb2 as lms
 from protos.limits import SCORE_UNIT
 
 _LOG: Final = f"{junit.RESULTS}/log"
+_SIGNALS: Final = range(129, 160)
 _LAST_LINES: Final = 8
 _REMEDY: Final = "Let it end with a line such as 'Score: 7/10', or grade the work yourself."
 
@@ -85,6 +86,8 @@ def _in_own_words(printed: str, status: int, space: Workspace) -> lms.TestReport
     first = min(report.tests, key=lambda test: test.status != lms.TEST_STATUS_FAILED)
     first.output = printed.strip("\n")
     first.message = _end(printed) if first.status == lms.TEST_STATUS_FAILED else ""
+    if status in _SIGNALS and first.status == lms.TEST_STATUS_FAILED:
+        report.findings.append(causes.early_end(status))
     return report
 
 

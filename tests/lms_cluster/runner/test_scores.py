@@ -288,6 +288,13 @@ C_PROGRAM = {
     "test.c": "int f(int); int main() { return f(1) != 1; }",
     "Makefile": "test:\n\tgcc test.c hw.c\n\t./a.out",
 }
+HIDES_STATUS = C_PROGRAM | {"Makefile": f"{C_PROGRAM['Makefile']} || false"}
+FORKS = {
+    "test.c": "#include <stdlib.h>\n#include <unistd.h>\n#include <sys/wait.h>\nint f(int);\n"
+    "void quit(void) { exit(0); }\n"
+    "int main(void) { int s; if (!fork()) _exit(f(1) != 1); wait(&s); exit(s != 0); }",
+    "Makefile": "test:\n\tgcc -std=c89 -Wall -pedantic -Werror test.c hw.c\n\t./a.out",
+}
 STEP = {".github/classroom/autograding.json": '{"tests": [{"name": "a", "run": "make test", "points": 1}]}'}
 
 
@@ -304,10 +311,35 @@ STEP = {".github/classroom/autograding.json": '{"tests": [{"name": "a", "run": "
         (PYTHON_PROGRAM | {"test.sh": "python3 test.py || exit 1"}, "hw.py", "end = quit\nend()", True),
         (C_PROGRAM, "hw.c", "void _Exit(int); int f(int n) { _Exit(0); }", True),
         (
-            C_PROGRAM | {"Makefile": f"{C_PROGRAM['Makefile']} || false"},
+            HIDES_STATUS,
             "hw.c",
             "#define END exit\nvoid exit(int); int f(int n) { END(0); }",
             True,
+        ),
+        (HIDES_STATUS, "hw.c", "void _exit(int); int f(int n) { _exit(0); }", True),
+        (HIDES_STATUS, "hw.c", "#include <pthread.h>\nint f(int n) { pthread_exit(0); }", True),
+        (FORKS, "hw.c", "void quit(void); int f(int n) { quit(); return n; }", True),
+        (FORKS, "hw.c", "void quit(void); int f(int n) { if (!n) quit(); return n; }", False),
+        (PYTHON_PROGRAM, "hw.py", "import argparse\nargparse.ArgumentParser().exit()", True),
+        (PYTHON_PROGRAM | {"given.py": "def end(): exit()"}, "hw.py", "import given\ngiven.end()", True),
+        ({"test.py": "import hw, sys\nassert hw.f\nsys.exit(0)"}, "hw.py", "f = 1", False),
+        pytest.param(
+            {
+                "Test.java": "class Test { public static void main(String[] a) { Hw.f(); } }",
+                "Given.java": "class Given { static void end() { System.exit(0); } }",
+                "test.sh": "javac *.java && java Test || exit 1",
+            },
+            "Hw.java",
+            "class Hw { static void f() { Given.end(); } }",
+            True,
+            marks=needs_junit,
+        ),
+        pytest.param(
+            {"test.js": "require('./hw')", "given.js": "process.exit()", "test.sh": "node test.js"},
+            "hw.js",
+            "require('./given')",
+            True,
+            marks=pytest.mark.skipif(not Path("/usr/bin/node").exists(), reason="needs Node.js"),
         ),
         ({"test.sh": "python3 hw.py"}, "hw.py", "exit(0)", False),
         (C_PROGRAM, "hw.c", "void exit(int); int f(int n) { exit(0); }", True),
@@ -398,3 +430,22 @@ JSONTestRunner().run(unittest.defaultTestLoader.loadTestsFromTestCase(T))
     script = "#!/bin/sh\nPYTHONPATH=submission python3 source/test_hw.py >results/results.json"
     result = report({"run_autograder": script, "test_hw.py": tests}, {"hw.py": WRONG})
     assert score(result, is_whole=False) == (2, 5)
+
+
+def test_a_silent_crash_of_a_test_program_is_named() -> None:
+    work = {"hw.c": "int f(int n) { return *(volatile int *)0; }"}
+    assert "CRASHED" in seen(report({"test.c": C_PROGRAM["test.c"], "hw.c": ""}, work, hand_in="hw.c"))
+
+
+def test_a_hidden_test_that_was_not_separated_shows_nothing() -> None:
+    hook = """import pytest
+def pytest_collection_modifyitems(items): items[1].add_marker(pytest.mark.visibility("hidden"))"""
+    result = report({"test_hw.py": TESTS, "conftest.py": hook, "hw.py": ""}, {"hw.py": WRONG})
+    assert "Write the mark at the test itself" in result.failure_detail and not seen(result)
+
+
+@pytest.mark.parametrize("level", ["visible", "after_published"])
+def test_the_output_of_run_autograder_appears_with_its_last_test(level: str) -> None:
+    results = json.dumps({"stdout_visibility": "visible", "tests": [{"score": 1, "visibility": level}]})
+    script = f"#!/bin/sh\ncat submission/hw.py; echo '{results}' >results/results.json"
+    assert ("771" in seen(report({"run_autograder": script}, {"hw.py": "771"}))) == (level == "visible")
