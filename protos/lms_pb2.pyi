@@ -11981,6 +11981,7 @@ class Autograder(_message.Message):
     HELD_FIELD_NUMBER: _builtins.int
     HELD_IDS_FIELD_NUMBER: _builtins.int
     FAILED_CHECKS_FIELD_NUMBER: _builtins.int
+    AFTER_SHOWN_IDS_FIELD_NUMBER: _builtins.int
     assignment_title: _builtins.str
     points: _builtins.int
     """The points that the tests can give: those of the criterion, or of the assignment."""
@@ -12029,6 +12030,10 @@ class Autograder(_message.Message):
     def failed_checks(self) -> _containers.RepeatedScalarFieldContainer[Global___SetupCheck.ValueType]:
         """The starter files earn all points, or the solution does not, or no work has. The tests give no points until an instructor accepts that."""
 
+    @_builtins.property
+    def after_shown_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Only in a read by id. Submissions with a draft grade that were handed in after a release had shown further tests."""
+
     def __init__(
         self,
         *,
@@ -12053,10 +12058,11 @@ class Autograder(_message.Message):
         held: _builtins.int = ...,
         held_ids: _abc.Iterable[_builtins.str] | None = ...,
         failed_checks: _abc.Iterable[Global___SetupCheck.ValueType] | None = ...,
+        after_shown_ids: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["rerun", b"rerun", "settings", b"settings"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_title", b"assignment_title", "environment_exists", b"environment_exists", "failed", b"failed", "failed_checks", b"failed_checks", "failed_ids", b"failed_ids", "failed_tests", b"failed_tests", "full_score", b"full_score", "has_setup_script", b"has_setup_script", "held", b"held", "held_ids", b"held_ids", "no_runner", b"no_runner", "outdated", b"outdated", "points", b"points", "rerun", b"rerun", "settings", b"settings", "stopped", b"stopped", "stopped_ids", b"stopped_ids", "tested", b"tested", "waiting", b"waiting", "without_full_score", b"without_full_score", "zeros_wait", b"zeros_wait"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["after_shown_ids", b"after_shown_ids", "assignment_title", b"assignment_title", "environment_exists", b"environment_exists", "failed", b"failed", "failed_checks", b"failed_checks", "failed_ids", b"failed_ids", "failed_tests", b"failed_tests", "full_score", b"full_score", "has_setup_script", b"has_setup_script", "held", b"held", "held_ids", b"held_ids", "no_runner", b"no_runner", "outdated", b"outdated", "points", b"points", "rerun", b"rerun", "settings", b"settings", "stopped", b"stopped", "stopped_ids", b"stopped_ids", "tested", b"tested", "waiting", b"waiting", "without_full_score", b"without_full_score", "zeros_wait", b"zeros_wait"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -6,7 +6,7 @@ import asyncio
 from collections.abc import Sequence
 
 from bot.chat import Chat
-from bot.client import Assignment, AutograderSettings, TestEnvironment, TestKind
+from bot.client import Assignment, AutograderSettings, TestEnvironment, TestKind, TestLayout
 from bot.core import phrases
 from bot.core.i18n import N_, _
 from bot.core.messages import FileRef, FileUnavailable
@@ -35,8 +35,7 @@ _SCORES = {
         "these count. Maven and Gradle do not run."
     ),
     TestKind.CLASSROOM: N_(
-        "Each step gives all its points or none. Without an expected output, the exit status 0 is enough, "
-        "even if a student's program exits before the tests have run."
+        "Each step gives all its points or none. Without an expected output, the exit status 0 is enough."
     ),
     TestKind.OUTPUT: N_("Each test counts the same."),
     TestKind.XML: N_("Each test counts the same."),
@@ -53,7 +52,7 @@ _SCORES = {
 def setup_lines(settings: AutograderSettings) -> list[str]:
     """Says how the tests give points, and what a program can do to them."""
     if (exercise := settings.exercise) is None or exercise.kind is None:
-        return access_lines(settings)
+        return [*weight_lines(settings), *access_lines(settings)]
     several = _(
         'All of these tests count: {files}. To choose, set command="pytest FILES", or send only one folder.',
         files=" ".join(
@@ -69,6 +68,14 @@ def setup_lines(settings: AutograderSettings) -> list[str]:
         *([] if settings.hand_in else [_("If students write other files, name them all with hand_in=.")]),
         *access_lines(settings),
     ]
+
+
+def weight_lines(settings: AutograderSettings) -> list[str]:
+    """Tests for pytest that 0.5.0 has stored keep their scores, so they differ from the manual."""
+    has_kind = settings.exercise and settings.exercise.kind
+    if has_kind or settings.command or settings.layout is not TestLayout.JUNIT:
+        return []
+    return [_("These tests all count the same, even with @weight. To use weights, set hand_in= in /tests.")]
 
 
 def score_lines(settings: AutograderSettings) -> list[str]:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from bot.autograder.runs import report_button
 from bot.client import Autograder, Rerun, RerunChange, SetupCheck
 from bot.core import phrases
@@ -16,6 +18,7 @@ SET, TRY, ACCEPT, RERUN, CHANGES, REPORT, DOWNLOAD, REMOVE = ACTIONS = (
     *("set", "try", "accept", "rerun", "changes", "report", "download", "remove"),
 )
 BLOCKED_BUTTONS_MAX = 3
+NAMED_MAX = 10
 
 
 def action_button(label: str, assignment_id: str, *words: str) -> Button:
@@ -131,7 +134,20 @@ def release_warnings(tests: Autograder) -> list[str]:
         "{count} submissions still wait for their tests. Release again after their results.",
         tests.waiting,
     )
-    return [*waiting, *outdated_lines(tests), *blocked_lines(tests)]
+    shown = shown_tests_lines(tests.after_shown_ids)
+    return [*waiting, *outdated_lines(tests), *blocked_lines(tests), *shown]
+
+
+def shown_tests_lines(ids: Sequence[str]) -> list[str]:
+    if not ids:
+        return []
+    names = [", ".join(map(phrases.item_label, ids[:NAMED_MAX])), *phrases.and_more(len(ids) - NAMED_MAX)]
+    return [
+        _(
+            "This work was handed in after a release had shown further tests, so check it first: {work}",
+            work=" ".join(names),
+        )
+    ]
 
 
 def blocked_buttons(tests: Autograder) -> list[Button]:

@@ -318,6 +318,7 @@ class Autograder:
     held: int = 0
     held_ids: tuple[str, ...] = ()
     failed_checks: tuple[SetupCheck, ...] = ()
+    after_shown_ids: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

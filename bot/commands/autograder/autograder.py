@@ -223,6 +223,7 @@ async def _overview(chat: Chat, assignment: Assignment) -> Reply:
         *await _described(chat, tests, (_("Tested"), str(tests.tested)), (_("Waiting"), str(tests.waiting))),
         *overview.outdated_lines(tests),
         *overview.blocked_lines(tests),
+        *exercises.weight_lines(tests.settings),
         buttons=[
             *overview.blocked_buttons(tests),
             overview.try_button(tests.id),

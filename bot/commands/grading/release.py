@@ -7,6 +7,7 @@ from typing import TypeVar
 
 from bot import arguments
 from bot.arguments.sections import SECTION, by_section
+from bot.autograder.overview import shown_tests_lines
 from bot.chat import Chat
 from bot.client import LmsError
 from bot.commands.assignments import sent_earlier
@@ -49,14 +50,23 @@ _VERSION = VersionArgument(
 )
 
 
+async def _shown_tests(chat: Chat, assignment_id: str, submission_id: str) -> list[str]:
+    if not (await chat.lms.assignment(assignment_id)).autograded:
+        return []
+    tests = await chat.lms.autograder(assignment_id)
+    return shown_tests_lines([each for each in tests.after_shown_ids if each == submission_id])
+
+
 @by_section("release")
 async def preview_release(chat: Chat, values: Values) -> Reply | None:
     """Asks for confirmation, except for a single grade or if the user has given the number of grades and
     no test run is missing. It always asks if a grade has unsaved changes."""
     item: str = values["item"]
     if item.startswith("S"):
-        _grade, effects = await _with_effects(chat.lms.previewing.release_grade(chat.request_id, item))
-        return card(_("Release the grade as it was last saved?")) if _unsaved(chat, effects) else None
+        one, effects = await _with_effects(chat.lms.previewing.release_grade(chat.request_id, item))
+        shown = await _shown_tests(chat, one.item.assignment_id, item) if one and one.item else []
+        must_ask = shown or _unsaved(chat, effects)
+        return card(_("Release the grade as it was last saved?"), *shown) if must_ask else None
     assignment = await find_assignment(chat, item)
     preview, effects = await _with_effects(chat.lms.previewing.release(chat.request_id, assignment.id))
     if preview:

@@ -349,3 +349,20 @@ async def test_staff_are_asked_while_no_work_has_passed_all_tests(lab: Lab) -> N
     assert {"Let the tests count", "Try them on a solution"} <= set(labels(notice))
     await lab.grace.run("tests", assignment="A1", action="accept")
     assert (await lab.grace.lms.test_run("S1")).earned == 500
+
+
+async def test_each_release_asks_about_work_that_follows_shown_tests(lab: Lab, clock) -> None:
+    await lab.grace.run("tests", assignment="A1", visibility="after_published")
+    await lab.hand_in(case("easy", passes=True))
+    await lab.grace.run("release", item="A1")
+    clock.pass_by(timedelta(minutes=10))
+    await lab.hand_in(case("easy", passes=True))
+    for item in ("A1", "S2"):
+        card = await preview_release(lab.grace, {"item": item, "count": 1, "section": None})
+        assert "after a release had shown further tests" in card.text.plain
+
+
+def test_only_tests_of_an_earlier_release_are_said_to_ignore_weights() -> None:
+    old = client.AutograderSettings(layout=client.TestLayout.JUNIT)
+    assert "even with @weight" in setup_lines(old)[0]
+    assert "@weight" not in str(setup_lines(replace(old, exercise=Exercise(kind=client.TestKind.PYTEST))))

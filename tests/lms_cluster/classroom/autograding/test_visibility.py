@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 
+import pytest
 from google.protobuf.json_format import ParseDict
 
 from lms_cluster.classroom.permissions import principal_of
@@ -103,3 +104,21 @@ def test_a_trial_shows_its_author_what_a_student_would_see(course: Course) -> No
     for _ in range(10):
         lab.trial(settings=settings)
     assert course.ids("grace", lms.KIND_TRIAL) == [f"V{number}" for number in range(2, 12)]
+
+
+@pytest.mark.parametrize(
+    ("level", "named"),
+    [("VISIBLE", []), ("AFTER_DUE_DATE", ["S3"]), ("AFTER_PUBLISHED", ["S2", "S3"]), ("HIDDEN", [])],
+)
+def test_drafts_are_named_whose_work_follows_shown_tests(course: Course, level: str, named: list) -> None:
+    lab = Lab(course)
+    lab.set_tests(visibility=f"TEST_VISIBILITY_{level}")
+    lab.hand_in("ann", 5)
+    course.release("A1")
+    course.now_ms += HOUR_MS
+    lab.hand_in("bob", 10)
+    course.now_ms = lab.due_ms + DAY_MS
+    lab.hand_in("ann", 10)
+    assert lab.autograder().after_shown_ids == named
+    course.release("A1")
+    assert not lab.autograder().after_shown_ids
