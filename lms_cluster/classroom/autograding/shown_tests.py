@@ -6,7 +6,7 @@ Students talk to each other, so it plays no part whose grade was released.
 from __future__ import annotations
 
 from functools import partial
-from operator import le
+from operator import lt
 
 from peewee import fn
 
@@ -14,6 +14,7 @@ from lms_cluster.classroom.autograding.queue import counting_work, runs
 from lms_cluster.classroom.autograding.visibility import shown_report
 from lms_cluster.classroom.standing.grade_versions import is_newest
 from protos import lms_pb2 as lms
+from protos.shared.deadlines import last_ms
 from storage.state.models.autograding import Autograder, SubmissionRun
 from storage.state.models.grading import GradeVersion
 from storage.state.models.submissions import Submission
@@ -36,7 +37,7 @@ def drafts_after_shown_tests(autograder: Autograder) -> list[int]:
     numbers = []
     for number, submitted_ms, content in tuples(later):
         shown = partial(shown_report, lms.TestReport.FromString(content), settings)
-        is_late = partial(le, assignment.due_ms, submitted_ms)
+        is_late = partial(lt, last_ms(assignment.due_ms), submitted_ms)
         if shown(is_over=is_late, is_published=True) != shown():
             numbers.append(number)
     return sorted(numbers)

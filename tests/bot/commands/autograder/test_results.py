@@ -362,7 +362,8 @@ async def test_each_release_asks_about_work_that_follows_shown_tests(lab: Lab, c
         assert "after a release had shown further tests" in card.text.plain
 
 
-def test_only_tests_of_an_earlier_release_are_said_to_ignore_weights() -> None:
-    old = client.AutograderSettings(layout=client.TestLayout.JUNIT)
+async def test_only_tests_of_an_earlier_release_are_said_to_ignore_weights(lab: Lab) -> None:
+    old = (await lab.grace.lms.autograder("A1")).settings
+    assert "even with @weight" in (await lab.grace.run("tests", assignment="A1")).text.plain
     assert "even with @weight" in setup_lines(old)[0]
     assert "@weight" not in str(setup_lines(replace(old, exercise=Exercise(kind=client.TestKind.PYTEST))))
