@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Final
 
 from documents.exercises.roles import is_test, python_imports
-from documents.exercises.trees import CODE, SOURCES, name_of, stem_of
+from documents.exercises.trees import CODE, HEADERS, SOURCES, name_of, stem_of
 from lms_cluster.runner.junit import RESULTS, WORK
 from lms_cluster.runner.kinds.workspace import Stopped, Workspace
 from lms_cluster.runner.reports import BrokenTests
@@ -25,6 +25,8 @@ from lms_cluster.runner.sandbox import Outcome, Task
 
 _C: Final = (".c", ".cc", ".cpp", ".cxx")
 _WATCH: Final = "/autograder/watch/homeroom_exit_watch"
+_IN_HEADER: Final = b"#ifndef HOMEROOM_END\n#define HOMEROOM_END(status) (status)\n#endif\n"
+"""A header's exit ends the tests only where a test program includes it."""
 _IN_PYTHON: Final = """__import__("sys").path.append("/autograder/watch")
 __import__("homeroom_exit_watch").run({source!r}, globals(), {work!r})
 """
@@ -98,8 +100,10 @@ def _watched(space: Workspace, programs: list[str]) -> Workspace | None:
     for path, source in space.provided.items():
         if path.endswith(".py") and any(each.endswith(".py") for each in programs):
             changed[path] = _IN_PYTHON.format(source=source, work=names).encode()
-        elif path.endswith(_C) and path in programs and (is_test(path) or re.search(rb"\bmain ?\(", source)):
+        elif path.endswith(_C) and path in programs and _belongs_to_tests(path, source, words):
             changed[path] = _watched_c(source, words)
+        elif path.endswith(HEADERS) and _EXIT.search(source) and any(each.endswith(_C) for each in programs):
+            changed[path] = _IN_HEADER + _with_own_ends(source, words)
         elif path.endswith(".java") and path in programs and _JAVA_MAIN.search(source):
             changed[path] = _JAVA_MAIN.sub(lambda start: start[0] + _IN_JAVA % listed, source)
 
@@ -115,7 +119,14 @@ def _watched(space: Workspace, programs: list[str]) -> Workspace | None:
     return replace(space, sandbox=sandbox) if is_watched else None
 
 
-def _watched_c(source: bytes, words_of_work: set[bytes]) -> bytes:
+def _belongs_to_tests(path: str, source: bytes, words_of_work: set[bytes]) -> bool:
+    """A library for the work does not, because it can be linked with the work's own main function."""
+    functions = _FUNCTION.findall(source)
+    is_apart = functions and words_of_work.isdisjoint(functions)
+    return bool(is_test(path) or re.search(rb"\bmain ?\(", source) or is_apart)
+
+
+def _with_own_ends(source: bytes, words_of_work: set[bytes]) -> bytes:
     """An exit in the tests is their own end, unless it is in a function that the work can call."""
     functions = list(_FUNCTION.finditer(source))
 
@@ -124,7 +135,11 @@ def _watched_c(source: bytes, words_of_work: set[bytes]) -> bytes:
         is_shared = names and names[-1] in words_of_work - {b"main"}
         return call[0] if is_shared else call[0][:-1] + b" HOMEROOM_END("
 
-    source = _EXIT.sub(own_end, source)
+    return _EXIT.sub(own_end, source)
+
+
+def _watched_c(source: bytes, words_of_work: set[bytes]) -> bytes:
+    source = _with_own_ends(source, words_of_work)
     if not re.search(rb"\bexec[lv]", source):  # a child that becomes another program ends as it likes
         source = re.sub(rb"\bfork ?\(\)", b"homeroom_fork()", source)
     return f'#include "{_WATCH}.h"\n'.encode() + source

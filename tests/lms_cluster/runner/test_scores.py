@@ -295,6 +295,10 @@ FORKS = {
     "int main(void) { int s; if (!fork()) _exit(f(1) != 1); wait(&s); exit(s != 0); }",
     "Makefile": "test:\n\tgcc -std=c89 -Wall -pedantic -Werror test.c hw.c\n\t./a.out",
 }
+MAIN_IN_HEADER = C_PROGRAM | {
+    "unit.h": "#include <stdlib.h>\n#define RUN(f) int f(int); int main() { exit(f(1) != 1); }",
+    "test.c": '#include "unit.h"\nRUN(f)',
+}
 STEP = {".github/classroom/autograding.json": '{"tests": [{"name": "a", "run": "make test", "points": 1}]}'}
 
 
@@ -318,6 +322,8 @@ STEP = {".github/classroom/autograding.json": '{"tests": [{"name": "a", "run": "
         ),
         (HIDES_STATUS, "hw.c", "void _exit(int); int f(int n) { _exit(0); }", True),
         (HIDES_STATUS, "hw.c", "#include <pthread.h>\nint f(int n) { pthread_exit(0); }", True),
+        (MAIN_IN_HEADER, "hw.c", "int f(int n) { return n; }", False),
+        (MAIN_IN_HEADER, "hw.c", "#include <err.h>\nint f(int n) { errx(0, 0); }", True),
         (FORKS, "hw.c", "void quit(void); int f(int n) { quit(); return n; }", True),
         (FORKS, "hw.c", "void quit(void); int f(int n) { if (!n) quit(); return n; }", False),
         (PYTHON_PROGRAM, "hw.py", "import argparse\nargparse.ArgumentParser().exit()", True),
