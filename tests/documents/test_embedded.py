@@ -13,6 +13,7 @@ from PIL import Image, ImageDraw
 from pptx.chart.data import CategoryChartData
 from pptx.enum.chart import XL_CHART_TYPE
 from pptx.enum.shapes import MSO_SHAPE
+from reportlab.lib.utils import ImageReader
 from reportlab.pdfgen.canvas import Canvas
 
 from documents.doubts import doubts_in
@@ -195,3 +196,13 @@ def test_a_picture_that_only_the_manifest_of_an_open_document_names_is_found(use
     parts = {"content.xml": "<a/>", "Pictures/a b.png": "7919", "Thumbnails/thumbnail.png": "page 1"}
     content = zipped(parts | {user: '<a xmlns:x="x" x:href="./Pictures/a%20b.png"/>'})
     assert embedded_data(content) == ({Unseen.DELETED} if "manifest" in user else set())
+
+
+@pytest.mark.parametrize("is_drawn", [True, False])
+def test_a_picture_that_no_page_of_a_pdf_draws_is_found_beside_one_of_the_same_size(is_drawn):
+    page = Canvas(saved := io.BytesIO(), pageCompression=0)
+    for top, colour in ((0, "red"), (200, "blue")):
+        page.drawImage(ImageReader(Image.new("RGBA", (60, 60), colour)), 0, top, mask="auto")
+    page.save()
+    content = saved.getvalue() if is_drawn else saved.getvalue().replace(b" Do", b"  n", 1)
+    assert list(reader_of("pdf").unseen(content)) == [Unseen.DELETED] * (not is_drawn)

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Sequence
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from itertools import pairwise
 
 from pypdfium2 import PdfDocument, PdfiumError, raw
@@ -12,6 +14,11 @@ from documents.formats.pdf.invisible import pages_of
 from documents.hidden.findings import Unseen
 
 VERSIONS_MAX = 5
+PIXELS_MIN = 16
+"""A narrower picture has no room for writing."""
+_REFERENCE = re.compile(rb"\b(\d{1,7})\s+0\s+R")
+_THUMB = re.compile(rb"/Thumb\s*(\d{1,7})")
+_WIDTH, _HEIGHT = (re.compile(rb"/%b\s+(\d{1,9})\s*[/>]" % name) for name in (b"Width", b"Height"))
 _END = re.compile(rb"startxref\s+([1-9]\d*)\s+%%EOF")
 _OBJECT = re.compile(rb"\s(\d{1,7})\s+0\s+obj\b")
 _INDEX = re.compile(rb"(?:\s*\d{1,9}\s+\d{1,9}\b)*")
@@ -39,16 +46,37 @@ def deleted_parts(content: bytes, object_streams: Sequence[bytes]) -> Iterator[U
         pages = [b"<</Type/Page/Contents %d 0 R>>" % number for number in sorted(numbers)]
         return _parts(_with_pages(content, root, pages) if pages else b"")
 
-    # Some editors delete a page but not its contents. Encryption can conceal what refers to them.
-    if raw.FPDF_GetSecurityHandlerRevision(document) < 0:
-        used = {int(each) for body in objects.values() for each in re.findall(rb"\b(\d{1,7})\s+0\s+R", body)}
+    # Some editors delete a page but not its contents. An encrypted object stream may refer to them.
+    if raw.FPDF_GetSecurityHandlerRevision(document) < 0 or b"/ObjStm" not in content:
+        used = {int(each) for body in objects.values() for each in _REFERENCE.findall(body)}
         streams = {number for number, body in objects.items() if _CONTENTS.match(body)}
         if lost := list(in_streams(streams - used)):
             same = set(in_streams(streams & used))  # without their fonts, words read differently
             earlier += [part for part in lost if part not in same]
     kept = set(_parts(content) if earlier else ())
-    if deleted := [part for part in dict.fromkeys(earlier) if part not in kept]:
-        yield from (Unseen.DELETED, *(part for part in deleted if isinstance(part, str)))
+    deleted = [part for part in dict.fromkeys(earlier) if part not in kept]
+    if deleted or _has_undrawn_picture(content, objects):
+        yield Unseen.DELETED
+        yield from (part for part in deleted if isinstance(part, str))
+
+
+def _has_undrawn_picture(content: bytes, objects: Mapping[int, bytes]) -> bool:
+    """Compares sizes in pixels. PDFium does not list the pictures of masks, patterns and fonts."""
+    indirect = {
+        int(number)
+        for body in objects.values()
+        for number in (_REFERENCE if body.endswith(b"stream") or b"/Type3" in body else _THUMB).findall(body)
+    }
+    stored = Counter(
+        (int(width[1]), int(height[1]))
+        for number, body in objects.items()
+        if number not in indirect and (width := _WIDTH.search(body)) and (height := _HEIGHT.search(body))
+        if min(int(width[1]), int(height[1])) >= PIXELS_MIN
+    )
+    for _, page in pages_of(content) if stored else ():
+        with suppress(PdfiumError):
+            stored -= Counter(each.get_px_size() for each in page.get_objects([raw.FPDF_PAGEOBJ_IMAGE]))
+    return bool(stored)
 
 
 def _parts(content: bytes) -> Iterator[str | int]:

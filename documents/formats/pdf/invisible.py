@@ -245,7 +245,7 @@ def _loses_edges(page: PdfPage, area: _Object) -> bool:
     if matrix.a <= 0 or matrix.b:
         return _has_edges(edges)  # it is turned or mirrored, so any edge may be in the lost part
     if edges.getbbox() is None:
-        return min(edges.size) > 4  # it is all black, so its mask has the content
+        return bool(min(edges.size) > 4)  # it is all black, so its mask has the content
     edges = ImageOps.flip(edges) if matrix.d < 0 else edges
     left, bottom, right, top = area.box
     across, down = edges.width / (right - left), edges.height / (top - bottom)
