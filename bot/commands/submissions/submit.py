@@ -94,13 +94,10 @@ def _same_name_warnings(files: Sequence[FileRef]) -> list[str]:
 
 
 def _left_out_warnings(
-    files: Sequence[FileRef], earlier: Sequence[Submission], assignment: Assignment
+    files: Sequence[FileRef], earlier: Sequence[Submission], assignment_id: str
 ) -> list[str]:
-    """A student who corrects or adds one file may expect the others to stay. Renamed files need no warning
-    if the card says that they replace the others."""
-    previous = [each for each in earlier if each.assignment_id == assignment.id][-1:]
-    if not assignment.rules.best_attempt and all(len(each.files) <= len(files) for each in previous):
-        return []
+    """A student who corrects or adds one file may expect the others to stay."""
+    previous = [each for each in earlier if each.assignment_id == assignment_id][-1:]
     sent = {file.name for file in files}
     names = ", ".join(file.name for each in previous for file in each.files if file.name not in sent)
     warning = _("Not in this attempt: {names}. Send again what should still be graded.", names=names)
@@ -189,7 +186,7 @@ async def preview_submission(chat: Chat, values: Values) -> Card:
     content: list[Content] = [
         *await hand_in_lines(chat, assignment, files, words or ""),
         *_same_name_warnings(files),
-        *_left_out_warnings(files, earlier, assignment),
+        *_left_out_warnings(files, earlier, assignment.id),
         *await syntax_warnings(chat, assignment, files),
         *await same_file_warnings(chat, files, earlier, assignment.id),
         *([quote(_indentation(words) + phrases.excerpt(words, SHOWN_CHARACTERS))] if words else []),
