@@ -17,6 +17,7 @@ VERSIONS_MAX = 5
 PIXELS_MIN = 16
 """A narrower picture has no room for writing."""
 _REFERENCE = re.compile(rb"\b(\d{1,7})\s+0\s+R")
+_IMAGE = re.compile(rb"/Subtype\s*/Image\b")
 _THUMB = re.compile(rb"/Thumb\s*(\d{1,7})")
 _WIDTH, _HEIGHT = (re.compile(rb"/%b\s+(\d{1,9})\s*[/>]" % name) for name in (b"Width", b"Height"))
 _END = re.compile(rb"startxref\s+([1-9]\d*)\s+%%EOF")
@@ -70,7 +71,8 @@ def _has_undrawn_picture(content: bytes, objects: Mapping[int, bytes]) -> bool:
     stored = Counter(
         (int(width[1]), int(height[1]))
         for number, body in objects.items()
-        if number not in indirect and (width := _WIDTH.search(body)) and (height := _HEIGHT.search(body))
+        if number not in indirect and _IMAGE.search(body)
+        if (width := _WIDTH.search(body)) and (height := _HEIGHT.search(body))
         if min(int(width[1]), int(height[1])) >= PIXELS_MIN
     )
     for _, page in pages_of(content) if stored else ():
