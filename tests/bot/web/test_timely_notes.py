@@ -76,12 +76,12 @@ async def test_the_panel_names_only_work_that_somebody_has_missed(room):
     assert await missed() == "Exam"
 
 
-async def test_a_renamed_file_gets_no_warning_but_a_dropped_one_does(room):
+async def test_a_dropped_file_is_named_also_beside_a_new_one(room):
     grace, ada = await room.open("grace"), await room.open("ada")
     await confirm(grace, "/newassignment Essay 10 +1h Write.")
     await confirm(ada, "/submit A1", "Hand in", a=b"One", b=b"Two")
     assert "Not in this attempt: a.txt" in await confirm(ada, "/submit A1", "Hand in", b=b"Three")
-    assert "Not in this attempt" not in await confirm(ada, "/submit A1", "Hand in", b2=b"Four")
+    assert "Not in this attempt: b.txt" in await confirm(ada, "/submit A1", "Hand in", b2=b"Four")
 
 
 async def test_totals_and_exports_name_what_they_leave_out(room):
