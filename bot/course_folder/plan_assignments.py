@@ -286,7 +286,7 @@ async def _change(plan: Plan, entry: Entry[FolderAssignment], item: Item[Existin
         early_marks(new.content.rules.attempts_max) if new.questions and "attempts_max" in changed else []
     )
     now = plan.calendar.now()
-    details += await solutions_before_new_end(lms, old, after.content, now)
+    details += await solutions_before_new_end(lms, old, after.content)
     details += readable_exam(after.content, now) if {"instructions", "files", "opens"} & {*changed} else []
     hides = (old.rules.opens or now) <= now < (after.content.rules.opens or now)
     section = Section.HIDE if hides else Section.CHANGE

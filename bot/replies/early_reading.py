@@ -20,12 +20,12 @@ async def published_solutions(lms: LmsClient, assignment_id: str) -> list[str]:
 
 
 async def solutions_before_new_end(
-    lms: LmsClient, old: Assignment, new: Assignment | AssignmentContent, now: datetime
+    lms: LmsClient, old: Assignment, new: Assignment | AssignmentContent
 ) -> list[str]:
-    """Returns `published_solutions` if a change gives the class more time."""
+    """Returns `published_solutions` if a change gives the class more time, also in the past."""
     before, after = old.rules.cutoff, new.rules.cutoff
-    closes_later = before is not None and (after is None or after > max(before, now))
-    return await published_solutions(lms, old.id) if closes_later or new.due > max(old.due, now) else []
+    closes_later = before is not None and (after is None or after > before)
+    return await published_solutions(lms, old.id) if closes_later or new.due > old.due else []
 
 
 def readable_exam(content: AssignmentContent, now: datetime, *, has_files: bool = False) -> list[str]:

@@ -129,7 +129,7 @@ async def preview_change(chat: Chat, values: Values) -> Card:
         *_described(chat, changed),
         *(early_marks(content.rules.attempts_max) if assignment.questions and "attempts" in changes else []),
         *await reopening_warnings(chat, assignment, changed.assignment.rules.cutoff),
-        *map(bold, await solutions_before_new_end(chat.lms, assignment, changed.assignment, now)),
+        *map(bold, await solutions_before_new_end(chat.lms, assignment, changed.assignment)),
         *map(bold, readable_exam(content, now) if instructions or files or "opens" in changes else []),
         *map(bold, await doubts_about_new(chat, content.title, values["files"], instructions)),
     )

@@ -11,6 +11,7 @@ from documents.hidden.conditions import SOLUTION
 from documents.solution_sections import KEYS
 from lms_cluster.classroom.deadlines.opening import has_opened
 from protos import lms_pb2 as lms
+from protos.shared.deadlines import first_ms
 from storage.state.models.assignments import Assignment, AssignmentVersion
 
 _WORD: Final = rf"(?:{KEYS}|{SOLUTION}|sols?|lsg|keys?)"
@@ -62,13 +63,14 @@ def _guessed(name: str, assignments: Sequence[Assignment], time_ms: int) -> list
     """A solution that names no assignment may belong to one with its number, to the one with the nearest due
     date, or to any that was to be due by now. It does not belong to one with another number."""
     opened = [each for each in assignments if has_opened(each, time_ms)]
-    nearest = min((abs(each.due_ms - time_ms) for each in opened), default=0)
+    nearest = min((abs(each.due_ms - first_ms(time_ms)) for each in opened), default=0)
     own = _NUMBER_OF_TASK.search(name)
 
     def may_be_solved(assignment: Assignment) -> bool:
         if own and (other := _NUMBER_OF_TASK.search(_words(assignment.title))):
             return own[0] == other[0]
-        return abs(assignment.due_ms - time_ms) == nearest or _earliest_due_ms(assignment) <= time_ms
+        was_due = first_ms(_earliest_due_ms(assignment)) <= time_ms
+        return was_due or abs(assignment.due_ms - first_ms(time_ms)) == nearest
 
     return list(filter(may_be_solved, opened))
 
