@@ -10,6 +10,7 @@ from bot.core.errors import unless_failed
 from bot.core.i18n import _
 
 SOLUTIONS_NAMED = 3
+WORKS_NAMED = 20
 
 
 async def published_solutions(lms: LmsClient, assignment_id: str) -> list[str]:
@@ -26,6 +27,26 @@ async def solutions_before_new_end(
     before, after = old.rules.cutoff, new.rules.cutoff
     closes_later = before is not None and (after is None or after > before)
     return await published_solutions(lms, old.id) if closes_later or new.due > old.due else []
+
+
+async def work_after_solution(lms: LmsClient, assignment_id: str, submission_id: str = "") -> list[str]:
+    """Without a cut-off, late work never ends, so a solution cannot wait for it. A replaced solution is
+    older than its date."""
+    solutions = await unless_failed(lms.solutions_of(assignment_id))
+    if not solutions:
+        return []
+    works = [await lms.submission(submission_id)] if submission_id else await lms.submissions(assignment_id)
+    ids = [
+        work.id
+        for work in works
+        if work.late
+        and any(each.earlier_versions or each.published_at <= work.submitted_at for each in solutions)
+    ]
+    line = _(
+        "This late work may have come after its solution, so check it first: {work}",
+        work=" ".join([phrases.item_labels(ids[:WORKS_NAMED]), *phrases.and_more(len(ids) - WORKS_NAMED)]),
+    )
+    return [line] if ids else []
 
 
 def readable_exam(content: AssignmentContent, now: datetime, *, has_files: bool = False) -> list[str]:

@@ -96,3 +96,19 @@ async def test_a_grade_in_a_sentence_is_shown_together_with_the_hidden_parts_of_
     async with mid_term() as course:
         card = (await course.play("grace: give ada 5 points for Diary | marked.tex | [Done]"))[-1].text.plain
         assert all(each in card for each in ("Ada", "5", "1 solution")), card
+
+
+async def test_a_release_names_only_the_late_work_that_came_after_the_solution():
+    async with mid_term() as course:
+        await course.play(f"""
+clock: 14400
+linus: /submit A2 Late. | [Hand in]
+clock: 60
+grace: {SOLVED}
+ada: /submit A2 Copied. | [Hand in]
+grace: /grade S6 clarity:5,proof:5 | /grade S7 clarity:10,proof:10
+""")
+        for item in ("A2", "S7"):
+            card = (await course.play(f"grace: /cancel | /release {item}"))[-1].text.plain
+            assert "after its solution, so check it first: Ada's Proofs (attempt 2)\n" in f"{card}\n"
+        assert (await course.play("grace: /cancel | /release S6"))[-1].text.plain.startswith("Released")

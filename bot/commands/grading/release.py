@@ -36,6 +36,7 @@ from bot.core.effects import Preview, collecting_previews, report
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import Reply
 from bot.replies import card, previewed, saved_card
+from bot.replies.early_reading import work_after_solution
 from bot.replies.grade_lines import grade_details, grade_points
 
 T = TypeVar("T")
@@ -65,6 +66,8 @@ async def preview_release(chat: Chat, values: Values) -> Reply | None:
     if item.startswith("S"):
         one, effects = await _with_effects(chat.lms.previewing.release_grade(chat.request_id, item))
         shown = await _shown_tests(chat, one.item.assignment_id, item) if one and one.item else []
+        if one and one.item and not chat.incoming.may_be_program:
+            shown += await work_after_solution(chat.lms, one.item.assignment_id, item)
         must_ask = shown or _unsaved(chat, effects)
         return card(_("Release the grade as it was last saved?"), *shown) if must_ask else None
     assignment = await find_assignment(chat, item)
@@ -95,6 +98,7 @@ async def preview_release(chat: Chat, values: Values) -> Reply | None:
         ),
         *partly_graded(assignment.partly_graded),
         *warnings,
+        *await work_after_solution(chat.lms, assignment.id),
     )
 
 
