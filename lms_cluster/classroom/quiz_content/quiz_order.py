@@ -92,6 +92,9 @@ def moved_request(
     fields.done()
     _require_same_forms(before.questions, after.questions, version)
     move = _moves(before.questions, after.questions, version)[data.question]
+    if before.questions[data.question].unit != after.questions[move.question].unit:
+        # The instructor was warned of a new unit only for the answers that had arrived.
+        raise invalid_field("quiz", "QUIZ_QUESTION_ANSWERED", number=move.question + 1)
     choices = move.of_answer(chosen(answer)) if move.choices else []
     moved = lms.NewQuizAnswer()
     moved.CopyFrom(data)
