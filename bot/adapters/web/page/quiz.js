@@ -5,7 +5,7 @@ import { chat, serverNow } from "./chat.js";
 import { timesOfChange, usePassed } from "./deadlines.js";
 import { icon } from "./icons.js";
 import { commandLine, outbox } from "./outbox.js";
-import { hasOpenItems, INPUTS } from "./quiz_fields.js";
+import { hasOpenItems, INPUTS, leaveUnseenChoice } from "./quiz_fields.js";
 import { addSave, discardSaves, fieldOf, noteWithoutFields, saveOf, saves, sendNow } from "./saves.js";
 import { Spans } from "./spans.js";
 import { useChanges, useStore } from "./store.js";
@@ -203,7 +203,7 @@ function Attempt({ block, controls }) {
     "The quiz has closed, unless you were given more time. What you typed before is kept separately.",
   );
   return html`
-    <div class="quiz">
+    <div class="quiz" onKeyDown=${leaveUnseenChoice}>
       ${!ended && html`<p class="field-hint" key=${isLoading}>${isLoading ? loading : intro}</p>`}
       ${mayBeClosed ? html`<p class="quiz-deadline" role="alert">${closed}</p>` : lateQuestion}
       ${shown.map(
@@ -281,7 +281,7 @@ function Field({ entry, isLocked, deadlines, message }) {
       : !isLocked && !isChecked && kind === "one" && words && action(_("Clear"), () => change(""));
     const check = () => sendNow(saveOf(field), "held");
     return html`
-      <fieldset id=${id} class="field quiz-question" aria-describedby=${question.hint ? `${id}-hint` : undefined}>
+      <fieldset id=${id} class="field quiz-question" tabindex="-1" aria-describedby=${question.hint ? `${id}-hint` : undefined}>
         <legend>
           <span class="quiz-number">${_("Question {number}", { number })} <span>${question.points}</span></span>
           <div class="text"><${Spans} spans=${question.content} /></div>

@@ -35,6 +35,7 @@ import { html } from "./ui.js";
 const NO_CHOICE = "-";
 /** A menu on a phone cuts longer choices off. */
 const MENU_CHARACTERS_MAX = 32;
+const CHOOSING_KEYS = /^(.|Arrow.+|Page.+|Home|End)$/;
 
 /** @param {number} at */
 const letter = (at) => String.fromCharCode(97 + at);
@@ -61,6 +62,22 @@ export const INPUTS = {
  */
 export function hasOpenItems({ kind }, words) {
   return kind === "pairs" && words.includes(NO_CHOICE);
+}
+
+/**
+ * A choice keeps the focus when it scrolls out of view, so a key for scrolling would change it unnoticed.
+ * @param {KeyboardEvent} event
+ */
+export function leaveUnseenChoice(event) {
+  const input = /** @type {HTMLElement} */ (event.target);
+  const isShortcut = (event.ctrlKey || event.metaKey) && event.key.length === 1;
+  if (isShortcut || !CHOOSING_KEYS.test(event.key) || !input.matches("select, .choice input")) return;
+  const { left, width, top, bottom } = input.getBoundingClientRect();
+  const isSeenAt = (/** @type {number} */ y) =>
+    document.elementsFromPoint(left + width / 2, y).includes(input);
+  if (isSeenAt(top + 2) || isSeenAt(bottom - 2)) return;
+  event.preventDefault();
+  input.closest("fieldset")?.focus({ preventScroll: true });
 }
 
 /** @param {Props} props */
