@@ -183,7 +183,8 @@ async def preview_weights(chat: Chat, values: Values) -> Card | None:
         return Card(reply, weights_change([]))
     assignments = await chat.lms.assignments(counts=False)
     existing = {each.id for each in assignments if not each.withdrawn}
-    change = weights_change(parse_groups(with_ids(values["groups"], assignments), existing))
+    with arguments.blaming("groups"):
+        change = weights_change(parse_groups(with_ids(values["groups"], assignments), existing))
     weights = (await _send_weights(chat, change)).item
     question = _("Calculate the course total like this?")
     reply = card(question, *describe_weights(weights), _("The students are notified."))

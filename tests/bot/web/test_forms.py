@@ -375,3 +375,10 @@ async def test_a_text_does_not_undo_a_change_that_its_form_has_not_shown(room) -
         assert column(asked, "value")[name] == mine[name]
         assert form_of(await submit(grace, asked, **mine))["stage"] == "checking"
         await grace.press("Confirm")
+
+
+async def test_an_unreadable_group_is_refused_at_its_field(room) -> None:
+    grace = await with_assignment(room)
+    asked = await submit(grace, await grace.say("/weights"), groups="Homework")
+    assert "I cannot read the group" in column(asked, "error")["groups"]
+    assert column(asked, "value")["groups"] == "Homework"
