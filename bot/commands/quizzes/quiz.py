@@ -14,7 +14,7 @@ from bot.chat import Chat
 from bot.client import Assignment, LmsError, OpenQuestion, Quiz, QuizQuestion, Receipt, Submission
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_quiz
-from bot.commands.quizzes import quiz_page, review, router, text_answers, undecided_texts
+from bot.commands.quizzes import changed_questions, quiz_page, review, router, text_answers, undecided_texts
 from bot.commands.quizzes.marks import answer_remark, result_card
 from bot.commands.quizzes.practice import PRACTICE, Round, begin_practice, continue_practice
 from bot.commands.quizzes.results import results_card
@@ -56,7 +56,6 @@ from bot.quiz_formats.matching import parse_matches
 from bot.quiz_formats.quiz_text import parse_choices
 from bot.quiz_formats.typed_answers import parse_answer_number, parse_text, without_backticks
 from bot.replies import as_saved, button, card
-from protos.errors import ERRORS
 from protos.limits import QUESTION_CHARACTERS_MAX
 
 QUESTION_UNITS_MAX = 300
@@ -400,6 +399,8 @@ async def _keep_text(
             replaces=replaces,
         )
     except LmsError as error:
+        if error.reason == "QUESTION_CHANGED" and _may_be_in_time(chat, assignment):
+            return await _refuse_as_changed(chat, assignment, quiz, place, words)
         why_not = assignment_rules.refusal(assignment, chat.calendar)
         if error.needs_upgrade and not why_not:
             return text_answers.before_upgrade(chat, place, words)
@@ -487,12 +488,11 @@ async def _answer(
     """The last answer hands in, unless the student has gone back, or has used the page."""
     place, attempt, *shown = asked
     version = shown[0] if shown else None
-    title = assignment.label
-    if place >= len(quiz.questions):
-        closed = assignment_rules.refusal(assignment, chat.calendar)
-        raise BadValue(closed or _("{assignment} has no such question.", assignment=title))
     is_current = version in {None, assignment.version}
     try:
+        if place >= len(quiz.questions):
+            closed = assignment_rules.refusal(assignment, chat.calendar)
+            raise BadValue(closed or _("{assignment} has no such question.", assignment=assignment.label))
         if is_current or not assignment.past_due:
             choices, number, text = _parsed(quiz.questions[place], words)
         else:
@@ -503,8 +503,7 @@ async def _answer(
         if is_current:
             raise
         # The words may answer the question that had this place.
-        changed = _(ERRORS["QUESTION_CHANGED"][1], assignment=title)
-        return replace(await _continue(chat, assignment, quiz, [changed], again=True), refused=True)
+        return await _refuse_as_changed(chat, assignment, quiz, place, words)
     try:
         receipt = await chat.lms.answer_quiz(
             chat.request_id if replaces is None else f"{chat.request_id}-change",
@@ -519,6 +518,8 @@ async def _answer(
             keep_open=quiz.kept_open or _shows_page(chat, quiz),
         )
     except LmsError as error:
+        if error.reason == "QUESTION_CHANGED" or (error.reason == "INVALID_FIELD" and not is_current):
+            return await _refuse_as_changed(chat, assignment, quiz, place, words)
         if error.reason not in _ANSWERED | _CLOSED:
             raise
         closed = assignment_rules.refusal(assignment, chat.calendar)
@@ -542,10 +543,18 @@ async def _answer(
                     number=place + 1,
                 )
             ]
-        again = error.reason == "QUESTION_CHANGED"
-        reply = await _continue(chat, assignment, quiz, remarks, again=again)
-        return replace(reply, refused=True)
+        return replace(await _continue(chat, assignment, quiz, remarks), refused=True)
     return await _after_answer(chat, assignment, place, receipt)
+
+
+async def _refuse_as_changed(chat: Chat, assignment: Assignment, quiz: Quiz, place: int, words: str) -> Reply:
+    if not assignment.past_due:
+        remarks = [changed_questions.not_saved(place, words)]
+        return replace(await _continue(chat, assignment, quiz, remarks, again=True), refused=True)
+    reply = changed_questions.past_due_card(assignment, place, words)
+    if assignment.can_hand_in:
+        reply = replace(reply, buttons=(*reply.buttons, (button(_("Continue"), "quiz", assignment.id),)))
+    return replace(reply, next_message="", refused=True)
 
 
 async def _after_answer(

@@ -15,7 +15,8 @@ from string import ascii_lowercase
 
 from bot.arguments import assignment_rules
 from bot.chat import Chat
-from bot.client import Assignment, LmsError, Quiz, QuizAnswer, QuizQuestion
+from bot.client import Assignment, LmsError, Quiz, QuizAnswer, QuizQuestion, Receipt, Submission
+from bot.commands.quizzes import changed_questions
 from bot.commands.quizzes.marks import answer_remark, mark_of
 from bot.commands.quizzes.text_answers import answer_call, present_answers
 from bot.core.blocks import Facts, Tone
@@ -251,7 +252,13 @@ async def _save(
     """Raises BadValue, LmsError."""
     place, attempt, *version = asked
     is_empty = not (words.replace(NO_CHOICE, "") if kind is Kind.PAIRS else words).strip()
-    given = QuizAnswer() if is_empty else await _parsed(chat, quiz_id, place, kind, words)
+    try:
+        given = QuizAnswer() if is_empty else await _parsed(chat, quiz_id, place, kind, words)
+    except BadValue:
+        # The unit may be that of the question which had this place.
+        if kind is Kind.NUMBER and (refusal := await _refusal_if_changed(chat, quiz_id, asked, words)):
+            return refusal
+        raise
     try:
         receipt = await chat.lms.answer_quiz(
             chat.request_id,
@@ -280,9 +287,18 @@ async def _save(
                 )
                 summary = _("Some answers arrived after the attempt had ended, and did not count.")
                 return await _too_late(chat, quiz_id, lost, summary)
+        is_misfit = error.reason == "QUESTION_CHANGED" or (error.reason == "INVALID_FIELD" and not given.text)
+        if is_misfit and (refusal := await _refusal_if_changed(chat, quiz_id, asked, words)):
+            return refusal
         if error.reason != "ANSWER_CHANGED":
             raise
         return _refusal(error.message, Saved(await _stored_answer(chat, quiz_id, place)))
+    return await _after_save(chat, quiz_id, place, "" if is_empty else words, receipt, checks=checks)
+
+
+async def _after_save(
+    chat: Chat, quiz_id: str, place: int, words: str, receipt: Receipt[Submission | None], *, checks: bool
+) -> Reply:
     if receipt.item is not None:
         held = _(
             "This answer arrived after the attempt had ended. Your instructors have it, and decide whether "
@@ -293,12 +309,21 @@ async def _save(
             "they count."
         )
         return await _too_late(chat, quiz_id, held, summary, receipt.index)
-    answer = Answer(revision=0 if is_empty else receipt.index)
+    answer = Answer(revision=receipt.index if words else 0)
     result = Saved(await _stored_answer(chat, quiz_id, place) if checks else answer)
     if MASK in words and MASK not in chat.incoming.text:
         note = _("{mask} is stored in place of a password. Put an example between backticks.", mask=MASK)
         result = replace(result, note=note)
     return Reply(plain(_("Saved.")), result=result)
+
+
+async def _refusal_if_changed(chat: Chat, quiz_id: str, asked: Sequence[int], words: str) -> Reply | None:
+    """Returns None if the quiz is as the page shows it, or if the student can still answer in time."""
+    (place, _attempt, *version), assignment = asked, await chat.lms.assignment(quiz_id)
+    if version in ([], [assignment.version]) or not assignment.past_due:
+        return None
+    await chat.send(replace(changed_questions.past_due_card(assignment, place, words), is_summary=True))
+    return _refusal(changed_questions.not_saved(place, words), Saved(is_outdated=True, is_too_late=True))
 
 
 async def _too_late(chat: Chat, quiz_id: str, outcome: str, summary: str, held_revision: int = 0) -> Reply:

@@ -493,3 +493,27 @@ async def test_a_delayed_letter_means_the_choice_that_the_student_saw(course, mo
     for words in ("b)", "4"):
         await course._send("ada", text=f"/quiz A9 question=2/1/0 {words}", sent_at=sent_at)
     assert "Grade: 2 / 2" in await said(course, "grace: /submissions accept=S7")
+
+
+async def test_a_delayed_answer_that_fits_no_question_is_quoted_with_a_next_step(course, monkeypatch):
+    monkeypatch.setitem(FILES, "old.txt", b"Who?\n- me\n* you\n\nFar?\n= 5 km\n\nName?\n= Bo\n\nLast?\n= 1")
+    monkeypatch.setitem(FILES, "new.txt", b"Far?\n= 5 km\n\nWho?\n* you\n- me")
+    await course.play('grace: old.txt /newquiz Sums "2026-11-05 12:02" | [Confirm]')
+    sent_at = course.clock().timestamp() + 30
+    await course.play("ada: /quiz Sums\ngrace: new.txt /changequiz Sums | [Confirm]\nclock: 60")
+    close(course)
+    for number, option, words in (
+        (1, "", "you"),
+        (1, "", "b)"),
+        (2, "", "5 km"),
+        (2, "field=number", "5 km"),
+        (1, "field=one", "b"),
+        (3, "ask=yes", "Bo"),
+        (3, "field=line", "Bo"),
+        (4, "", "1"),
+        (4, "field=number", "1"),
+    ):
+        line = f"/quiz A9 question={number}/1/0 {option} {words}"
+        reply, *_field = await course._send("ada", text=line, sent_at=sent_at)
+        assert f"question {number}, so your answer “{words}” was not saved" in reply.text.plain, line
+        assert reply.buttons[0][0].label == "Write to an instructor"
