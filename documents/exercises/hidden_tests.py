@@ -92,6 +92,23 @@ def by_visibility(
     return trees | {last: tree}
 
 
+def unseparated_files(files: Files, level: Visibility) -> list[str]:
+    """Returns the Python files of a run whose marks can hide a test that the run still has."""
+    if level == lms.TEST_VISIBILITY_HIDDEN:
+        return []
+    tests = python_tests(files)
+    return [
+        path
+        for path, marks in marks_in(files, own_files(files, ".py")).items()
+        if isinstance(marks, Marks)
+        and (
+            marks.has_indirect_mark
+            or (path not in tests and any(_level(test.word) > level for test in marks.tests))
+            or (not marks.module.body and re.search(rb"(?:@|mark\.)visibility", files[path]))
+        )
+    ]
+
+
 def marks_in(tree: Files, paths: Iterable[str]) -> dict[str, Marks | JavaMarks]:
     return {
         path: Marks(parsed(tree[path])) if path.endswith(".py") else JavaMarks(tree[path])

@@ -37,6 +37,25 @@ class Marks:
             bool(self.module.body) and not unread and all(test.word in ("", "visible") for test in self.tests)
         )
 
+    @property
+    def has_indirect_mark(self) -> bool:
+        """Tells whether a mark is not at a test. The work can also have a function named `visibility`."""
+        nodes = list(ast.walk(self.module))
+        if any(isinstance(node, ast.ClassDef | _Function) and node.name == "visibility" for node in nodes):
+            return False  # the module defines the decorator
+        imports = (ast.unparse(node) for node in nodes if isinstance(node, ast.Import | ast.ImportFrom))
+        has_decorator = any("decorators" in each for each in imports)
+        known = set(self._read)
+        for node in nodes:  # a call comes before its function
+            match node:
+                case ast.Call(function, [ast.Constant("visible")]):
+                    known.add(function)
+                case ast.Call() if not has_decorator:
+                    pass
+                case _ if node not in known and _sets_visibility(node):
+                    return True
+        return False
+
     def _tests(self, body: Sequence[ast.stmt], inherited: str) -> Iterator[MarkedTest]:
         for node in body:
             if isinstance(node, ast.ClassDef):

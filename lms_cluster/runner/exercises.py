@@ -12,7 +12,7 @@ from typing import Final
 
 from documents.exercises import access, proposal, roles
 from documents.exercises.chosen_tests import with_chosen_tests
-from documents.exercises.hidden_tests import Visibility, by_visibility, rank
+from documents.exercises.hidden_tests import Visibility, by_visibility, rank, unseparated_files
 from documents.exercises.java_annotations import indirect_marks
 from documents.exercises.placing import Work, original_name
 from documents.exercises.trees import CODE, Files, name_of, with_unix_code
@@ -136,13 +136,16 @@ def _helpers(work: Work, provided: Files) -> dict[str, bytes]:
 
 def _tested(space: Workspace, runs: Mapping[Visibility, Files], default: Visibility) -> lms.TestReport:
     """A test has the result of the first run that has it. Raises BrokenTests, Stopped."""
-    report = lms.TestReport()
+    report, is_pytest = lms.TestReport(), space.settings.exercise.kind == lms.TEST_KIND_PYTEST
+    if is_pytest:  # the work can keep pytest from reporting marks
+        for level, files in runs.items():
+            _require_separated(unseparated_files(files, level or default))
     for level, part in left_out.reports_of(runs, space, _KINDS[space.settings.exercise.kind]).items():
         is_first, known = not report.tests, Counter(test.name for test in report.tests)
         # Only a confined program cannot choose the visibility of a result.
         is_trusted = is_first and space.settings.exercise.kind == lms.TEST_KIND_OUTPUT
-        if space.settings.exercise.kind == lms.TEST_KIND_PYTEST:
-            _require_separated(part, level or default)
+        if is_pytest:
+            _require_separated([test.name for test in part.tests if test.visibility > (level or default)])
         for test in part.tests:
             is_early = rank(test.visibility, default) < rank(level, default)
             if not test.visibility or (is_early and not is_trusted):
@@ -167,12 +170,13 @@ def _tested(space: Workspace, runs: Mapping[Visibility, Files], default: Visibil
     return report
 
 
-def _require_separated(part: lms.TestReport, level: Visibility) -> None:
-    """Raises BrokenTests if pytest has found a mark that the source of the tests did not show."""
-    if names := [test.name for test in part.tests if test.visibility > level]:
+def _require_separated(names: list[str]) -> None:
+    """Raises BrokenTests if there are tests or files whose marks have not kept them out of an earlier run."""
+    if names:
         raise BrokenTests(
-            f"{names[0]} gets its visibility from a hook, an alias or pytest.param, so a program could "
-            "show it. Write the mark at the test itself, or move the test to a folder hidden/."
+            f"A visibility in {names[0]} cannot be read, so a program could show the test. The cause can be "
+            "a hook, an alias, pytest.param or a syntax error. Write the mark at the test itself, or use a "
+            "folder hidden/ instead."
         )
 
 

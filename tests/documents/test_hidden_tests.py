@@ -7,7 +7,7 @@ import ast
 import pytest
 
 from documents.exercises.access import provided_files, versions_of_work
-from documents.exercises.hidden_tests import by_visibility
+from documents.exercises.hidden_tests import by_visibility, unseparated_files
 from documents.exercises.proposal import propose
 from protos import lms_pb2 as lms
 
@@ -107,7 +107,22 @@ def test_a_visible_run_has_what_it_needs_and_no_secret(tree: dict[str, str]) -> 
     ],
 )
 def test_nothing_is_promised_for_a_mark_that_is_not_understood(more: dict[str, str]) -> None:
-    assert not visible_run(BOTH | more)[0].has_hidden_tests
+    exercise, files = visible_run(BOTH | more)
+    assert not exercise.has_hidden_tests and unseparated_files(files, lms.TEST_VISIBILITY_VISIBLE)
+    assert not unseparated_files(files, lms.TEST_VISIBILITY_HIDDEN)
+
+
+@pytest.mark.parametrize(
+    "source",
+    [
+        MIXED,
+        "def test_fog(): assert hw.visibility(3)",
+        "shown = pytest.mark.visibility('visible')",
+        "class visibility:\n def __call__(self, test): test.__visibility__ = self.word",
+    ],
+)
+def test_other_uses_of_the_word_visibility_stop_no_run(source: str) -> None:
+    assert not unseparated_files(visible_run(BOTH | {"test_b.py": source})[1], lms.TEST_VISIBILITY_VISIBLE)
 
 
 @pytest.mark.parametrize("more", [{}, {"test_hidden.py": SECRET}, {"run_autograder": ""}])

@@ -15,6 +15,7 @@ void *homeroom_mmap(void *, long, int, int, int, long) __asm__("mmap");
 int homeroom_plain_fork(void) __asm__("fork");
 int homeroom_waitpid(int, int *, int) __asm__("waitpid");
 int homeroom_prctl(int, ...) __asm__("prctl");
+int homeroom_creat(const char *, int) __asm__("creat");
 int homeroom_mkstemp(char *) __asm__("mkstemp");
 void homeroom_exit(int) __asm__("_exit");
 
@@ -29,7 +30,7 @@ HOMEROOM_SHARED int homeroom_end(int status) {
 /* Returns in a child. The parent waits, and reports a status 0 that the tests have not given. */
 HOMEROOM_SHARED void homeroom_watch(void) {
     enum { read_and_write = 3, shared_and_anonymous = 0x21, at_death_of_parent = 1, kill_signal = 9 };
-    char report[] = "/autograder/results/early-exit-XXXXXX";
+    char report[] = "/autograder/results/early-exit-XXXXXX", proof[] = "/autograder/results/watched-c";
     int child, status = 0;
     homeroom_has_ended = (char *)homeroom_mmap(0, 1, read_and_write, shared_and_anonymous, -1, 0);
     if (!(child = homeroom_plain_fork())) {
@@ -37,6 +38,7 @@ HOMEROOM_SHARED void homeroom_watch(void) {
         return;
     }
     homeroom_waitpid(child, &status, 0);
+    homeroom_creat(proof, 0644);
     if (!status && !*homeroom_has_ended) homeroom_mkstemp(report);
     homeroom_exit(status & 127 ? 128 + (status & 127) : status >> 8);
 }

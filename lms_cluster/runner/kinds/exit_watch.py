@@ -35,6 +35,7 @@ def watch() -> None:
         atexit.register(_end)
         return
     status = os.waitstatus_to_exitcode(os.waitpid(child, 0)[1])
+    tempfile.mkstemp(prefix="watched-", dir="/autograder/results")
     if not status and not _has_ended[0]:
         tempfile.mkstemp(prefix="early-exit-", dir="/autograder/results")
     os._exit(status)

@@ -4,6 +4,7 @@ In a control run, a test program in C, C++ or Python must prove that it has reac
 process reports every other end with status 0, whatever has caused it and whatever a script does afterwards.
 In Java and JavaScript, the stack at the exit shows whether the work has caused it.
 Not every program can be watched, so another control run marks the calls of exit in the work.
+Where the watch gives no answer, work that names any way to exit gets no score.
 """
 
 from __future__ import annotations
@@ -14,16 +15,23 @@ from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
-from typing import Final
+from typing import Final, NamedTuple
 
 from documents.exercises.roles import is_test, python_imports
-from documents.exercises.trees import CODE, HEADERS, SOURCES, name_of, stem_of
+from documents.exercises.trees import CODE, HEADERS, SOURCES, Files, name_of, stem_of
 from lms_cluster.runner.junit import RESULTS, WORK
 from lms_cluster.runner.kinds.workspace import Stopped, Workspace
 from lms_cluster.runner.reports import BrokenTests
 from lms_cluster.runner.sandbox import Outcome, Task
 
 _C: Final = (".c", ".cc", ".cpp", ".cxx")
+_NODE: Final = (".js", ".mjs", ".cjs", ".ts")
+_WATCHED: Final = (*_C, *_NODE, ".py", ".java")
+_OTHER_SOURCES: Final = (
+    *(".mjs", ".cjs", ".rb", ".pl", ".pm", ".t", ".php", ".lua", ".r", ".R", ".jl", ".m", ".sh", ".bash"),
+    *(".cs", ".fs", ".swift", ".dart", ".scala", ".groovy", ".clj", ".hs", ".ml", ".sml", ".rkt", ".scm"),
+    *(".lisp", ".erl", ".ex", ".exs", ".zig", ".nim", ".d", ".pas", ".f90", ".adb", ".tcl"),
+)
 _WATCH: Final = "/autograder/watch/homeroom_exit_watch"
 _IN_HEADER: Final = b"#ifndef HOMEROOM_END\n#define HOMEROOM_END(status) (status)\n#endif\n"
 """A header's exit ends the tests only where a test program includes it."""
@@ -31,6 +39,8 @@ _IN_PYTHON: Final = """__import__("sys").path.append("/autograder/watch")
 __import__("homeroom_exit_watch").run({source!r}, globals(), {work!r})
 """
 _IN_JAVA: Final = b"""
+try { new java.io.File("/autograder/results/watched-java").createNewFile(); }
+catch (java.io.IOException $error) {}
 Runtime.getRuntime().addShutdownHook(new Thread(() -> Thread.getAllStackTraces().values().forEach($stack -> {
   String $text = java.util.Arrays.toString($stack);
   for (String $name : new String[] {%s})
@@ -40,6 +50,7 @@ Runtime.getRuntime().addShutdownHook(new Thread(() -> Thread.getAllStackTraces()
 })));
 """
 _IN_NODE: Final = b"""
+require("fs").writeFileSync("/autograder/results/watched-node", "");
 process.on("exit", (status) => {
   Error.stackTraceLimit = Infinity;
   const hasWork = (text) => [%s].some((name) => text.includes(`/${name}:`));
@@ -48,6 +59,14 @@ process.on("exit", (status) => {
 });
 """
 _JAVA_MAIN: Final = re.compile(rb"\bvoid main ?\([^(){};]{0,80}\)[\w\s.,]{0,200}\{")
+_JAVA_CLASS: Final = re.compile(rb"(?m)^(?:\w+ ){0,3}class \w[^{};]{0,200}\{")
+_MAIN: Final = re.compile(rb"\bmain ?\(")
+_MAY_EXIT: Final = re.compile(
+    rb"\b(?:(?:_|quick_|pthread_|thrd_|System)?[Ee]xit(?:Process|With|Success)?|quit|halt|syscall"
+    rb"|exec(?:[lv]p?e?)?|(?:v?errx?|error|die)(?= ?\( ?[0)]))\b(?![ (]{1,2}(?:-?[1-9]|EXIT_FAILURE))"
+)
+_PROSE: Final = re.compile(rb"""(?m)'\\?"'|"(?:[^"\\\n]|\\.){0,300}"|^[ \t]*(?://|/?\*+ |# (?!define)).*""")
+"""This finds strings, and lines of comments."""
 _EXIT: Final = re.compile(
     rb"(?<!void )(?<!def )(?<![\w.])(?<!->)"
     rb"(?:(?:(?:java\.lang\.)?System\.|process\.|sys\.|quick_|_)?exit|_Exit"
@@ -64,32 +83,74 @@ _REPORTED: Final = re.compile(rb"\A%d\n\Z|\] Error %d\b|work\texits" % (_STATUS,
 """This finds the status in the result of a step or in the message of make, and the printed line."""
 
 
-def require_finished(space: Workspace, run: Callable[[Workspace], object]) -> None:
-    """Raises BrokenTests if the work ends the tests more often than the solution does."""
+class _Ends(NamedTuple):
+    early: int = 0
+    are_watched: bool = False
+    """The watch has started, and the tests have passed with it."""
+
+
+def require_finished(space: Workspace, passes: Callable[[Workspace], bool]) -> None:
+    """Raises BrokenTests if the work ends the tests more often than the solution, or can do so unseen."""
     if not (programs := _test_programs(space)):
         return
-    for prepare in (_watched, _marked):
-        if count := _early_ends(prepare(space.with_work(space.work), programs), run):
-            solution = prepare(space.with_work(space.solution), programs) if space.solution else None
-            if count > _early_ends(solution, run):
-                raise BrokenTests(
-                    "The work exits the test program, so some tests may not have run. "
-                    "Grade the work yourself."
-                )
+    watched, marked = (_compared(space, programs, each, passes) for each in (_watched, _marked))
+    if marked.early:  # the solution calls exit too, so the tests expect it
+        return
+    tests = [path for path in programs if is_test(path) or _MAIN.search(space.provided[path])]
+    can_halt = any(b".halt(" in source for source in space.work.values())  # which skips Java's watch
+    if watched.are_watched and not (watched.early or can_halt):
+        tests = [path for path in tests if not path.endswith(_WATCHED)]
+    if tests and (path := _file_with_exit(space, tests)):
+        raise BrokenTests(
+            f"{path} has code that exits the test program if it is reached, and the runner cannot tell "
+            f"whether {min(tests)} has run to its end. Grade the work yourself."
+        )
 
 
-def _early_ends(control: Workspace | None, run: Callable[[Workspace], object]) -> int:
-    if control is None:
-        return 0
+def _compared(
+    space: Workspace,
+    programs: list[str],
+    prepare: Callable[[Workspace, list[str]], Workspace | None],
+    passes: Callable[[Workspace], bool],
+) -> _Ends:
+    """Raises BrokenTests if the work has more early ends than the solution."""
+
+    def ends_of(work: Files) -> _Ends:
+        control = prepare(space.with_work(work), programs) if work else None
+        return _ends(control, passes) if control else _Ends()
+
+    ends = ends_of(space.work)
+    if ends.early and ends.early > ends_of(space.solution).early:
+        raise BrokenTests(
+            "The work exits the test program, so some tests may not have run. Grade the work yourself."
+        )
+    return ends
+
+
+def _ends(control: Workspace, passes: Callable[[Workspace], bool]) -> _Ends:
+    has_passed = False
     with suppress(BrokenTests, Stopped):
-        run(control)
+        has_passed = passes(control)
     if not _test_programs(control):
-        return 0
-    return sum(
-        sum(path.startswith(f"{RESULTS}/early-exit-") for path in each.results)
-        + (each.exit_status == _STATUS or any(map(_REPORTED.search, each.results.values())))
+        return _Ends(are_watched=has_passed)
+    names = [path.removeprefix(f"{RESULTS}/") for each in control.outcomes for path in each.results]
+    early = sum(name.startswith("early-exit-") for name in names) + sum(
+        each.exit_status == _STATUS or any(map(_REPORTED.search, each.results.values()))
         for each in control.outcomes
     )
+    return _Ends(early, has_passed and any(name.startswith("watched-") for name in names))
+
+
+def _file_with_exit(space: Workspace, tests: list[str]) -> str:
+    """Returns code of the work, or of a helper that it names, that may exit with status 0."""
+    words = set(re.findall(rb"\w+", b" ".join(space.work.values())))
+    for path, source in sorted(space.files.items()):
+        if path not in space.used or path in tests or not path.endswith(CODE + _OTHER_SOURCES):
+            continue
+        names = {stem_of(path).encode(), *_FUNCTION.findall(source)} - {b"main"}
+        if (path in space.work or names & words) and _MAY_EXIT.search(_PROSE.sub(b"", source)):
+            return path
+    return ""
 
 
 def _watched(space: Workspace, programs: list[str]) -> Workspace | None:
@@ -106,6 +167,10 @@ def _watched(space: Workspace, programs: list[str]) -> Workspace | None:
             changed[path] = _IN_HEADER + _with_own_ends(source, words)
         elif path.endswith(".java") and path in programs and _JAVA_MAIN.search(source):
             changed[path] = _JAVA_MAIN.sub(lambda start: start[0] + _IN_JAVA % listed, source)
+        elif path.endswith(".java") and path in programs and b"@Test" in source:
+            changed[path] = _JAVA_CLASS.sub(
+                lambda start: start[0] + b"static {%s}" % (_IN_JAVA % listed), source
+            )
 
     def sandbox(task: Task) -> Outcome:
         files = {**task.files, **{f"{WORK}/{path}": source for path, source in changed.items()}}
@@ -115,7 +180,7 @@ def _watched(space: Workspace, programs: list[str]) -> Workspace | None:
         command = ["env", f"NODE_OPTIONS=--require {_WATCH}.cjs", *task.command]
         return space.sandbox(replace(task, command=command, files=files))
 
-    is_watched = changed or any(path.endswith((".js", ".ts")) for path in programs)
+    is_watched = changed or any(path.endswith(_NODE) for path in programs)
     return replace(space, sandbox=sandbox) if is_watched else None
 
 
@@ -123,7 +188,7 @@ def _belongs_to_tests(path: str, source: bytes, words_of_work: set[bytes]) -> bo
     """A library for the work does not, because it can be linked with the work's own main function."""
     functions = _FUNCTION.findall(source)
     is_apart = functions and words_of_work.isdisjoint(functions)
-    return bool(is_test(path) or re.search(rb"\bmain ?\(", source) or is_apart)
+    return bool(is_test(path) or _MAIN.search(source) or is_apart)
 
 
 def _with_own_ends(source: bytes, words_of_work: set[bytes]) -> bytes:
@@ -164,8 +229,13 @@ def _test_programs(space: Workspace) -> list[str]:
 
     def can_call(path: str, source: bytes) -> bool:
         if path.endswith(".py"):
-            return not modules.isdisjoint("/".join(python_imports(source)).split("/"))
+            imported = set("/".join(python_imports(source)).split("/"))
+            return bool(imported & {*modules, "ctypes", "importlib", "runpy"})
+        if path.endswith((".sh", ".bash")):
+            loaded = b" ".join(re.findall(rb"(?m)(?:^|[;&(])[ \t]*(?:source|\.) (.*)", source))
+            return b"$" in loaded or any(name_of(each).encode() in loaded for each in space.work)
         return bool(re.search(rb"(?i)assert|test|check|expect", path.encode() + source))
 
     read = space.used & space.provided.keys()
-    return [path for path in read if path.endswith(SOURCES) and can_call(path, space.provided[path])]
+    ends = SOURCES + _OTHER_SOURCES if any(path.endswith(_OTHER_SOURCES) for path in space.work) else SOURCES
+    return [path for path in read if path.endswith(ends + _NODE) and can_call(path, space.provided[path])]

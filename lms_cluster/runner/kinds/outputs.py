@@ -88,7 +88,9 @@ def run_classroom(space: Workspace) -> lms.TestReport:
     report = _run(space, cases, "", "")
     results = zip(cases, report.tests, strict=False)
     if by_status := [each for each, test in results if each.expected is None and test.score]:
-        exits.require_finished(space, lambda control: _run(control, by_status, "", ""))
+        exits.require_finished(
+            space, lambda control: all(test.score for test in _run(control, by_status, "", "").tests)
+        )
     return report
 
 

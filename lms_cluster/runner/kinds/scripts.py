@@ -33,7 +33,7 @@ def run_script(space: Workspace) -> lms.TestReport:
     """Raises BrokenTests, Stopped."""
     printed, status = _run(space)
     if not status:
-        exits.require_finished(space, _run)
+        exits.require_finished(space, lambda control: not _run(control)[1])
     sources = (content for path, content in space.provided.items() if path.endswith(SOURCES))
     declared = sum(_unity_tests(each) for each in sources if b"UNITY" in each)
     tests, counts = verdicts.protocol_tests(printed)
@@ -148,7 +148,8 @@ def _require_success(found: Verdicts, space: Workspace) -> None:
         return
     solution = _control(space, space.solution)
     if solution and not solution.status:
-        if solution.ends_with_success > found.ends_with_success or len(solution.tests) > len(found.tests):
+        lacks_end = bool(solution.totals or solution.ends_with_success) and not found.ends_with_success
+        if lacks_end or len(solution.tests) > len(found.tests):
             raise BrokenTests(
                 f"The command exits with status 0, but lacks results of the solution. {_REMEDY}"
             )

@@ -299,6 +299,14 @@ MAIN_IN_HEADER = C_PROGRAM | {
     "unit.h": "#include <stdlib.h>\n#define RUN(f) int f(int); int main() { exit(f(1) != 1); }",
     "test.c": '#include "unit.h"\nRUN(f)',
 }
+STATIC = C_PROGRAM | {"Makefile": "test:\n\tgcc -static test.c hw.c\n\t./a.out || false"}
+PERL = {"test.pl": "require './hw.pl'; f() or die", "given.pl": "exit", "test.sh": "perl test.pl"}
+NO_MAIN = {
+    "HwTest.java": "@interface Test {}\nclass HwTest { @Test HwTest() { Hw.f(); } }",
+    "Start.java": "class Start { public static void main(String[] a) throws Exception {"
+    " Class.forName(a[0]).newInstance(); } }",
+    "test.sh": "javac *.java 2>/dev/null && java Start HwTest || exit 1",
+}
 STEP = {".github/classroom/autograding.json": '{"tests": [{"name": "a", "run": "make test", "points": 1}]}'}
 
 
@@ -346,6 +354,32 @@ STEP = {".github/classroom/autograding.json": '{"tests": [{"name": "a", "run": "
             "require('./given')",
             True,
             marks=pytest.mark.skipif(not Path("/usr/bin/node").exists(), reason="needs Node.js"),
+        ),
+        (STATIC, "hw.c", "#define END exit\nvoid exit(int); int f(int n) { END(0); }", True),
+        (STATIC, "hw.c", "#include <stdlib.h>\nint f(int n) { if (!n) exit(1); return n; }", False),
+        (PERL, "hw.pl", "exit;", True),
+        (PERL, "hw.pl", "require './given.pl';", True),
+        (PERL, "hw.pl", '# exit\nsub f { "exit" } 1;', False),
+        ({"test.sh": ". ./hw.sh; f"}, "hw.sh", "exit 0", True),
+        (
+            {"test.py": "import runpy\nassert runpy.run_path('hw.py')['f']", "test.sh": "python3 test.py"},
+            "hw.py",
+            "quit()",
+            True,
+        ),
+        pytest.param(
+            NO_MAIN,
+            "Hw.java",
+            "class Hw { static void f() { var r = Runtime.getRuntime(); r.halt(0); } }",
+            True,
+            marks=needs_junit,
+        ),
+        pytest.param(
+            NO_MAIN,
+            "Hw.java",
+            "class Hw { static void f() {} void g() { System.exit(0); } }",
+            False,
+            marks=needs_junit,
         ),
         ({"test.sh": "python3 hw.py"}, "hw.py", "exit(0)", False),
         (C_PROGRAM, "hw.c", "void exit(int); int f(int n) { exit(0); }", True),
@@ -443,10 +477,11 @@ def test_a_silent_crash_of_a_test_program_is_named() -> None:
     assert "CRASHED" in seen(report({"test.c": C_PROGRAM["test.c"], "hw.c": ""}, work, hand_in="hw.c"))
 
 
-def test_a_hidden_test_that_was_not_separated_shows_nothing() -> None:
+@pytest.mark.parametrize("work", [WRONG, "raise ValueError(open('test_hw.py').read())"])
+def test_a_hidden_test_that_was_not_separated_shows_nothing(work: str) -> None:
     hook = """import pytest
 def pytest_collection_modifyitems(items): items[1].add_marker(pytest.mark.visibility("hidden"))"""
-    result = report({"test_hw.py": TESTS, "conftest.py": hook, "hw.py": ""}, {"hw.py": WRONG})
+    result = report({"test_hw.py": TESTS, "conftest.py": hook, "hw.py": ""}, {"hw.py": work})
     assert "Write the mark at the test itself" in result.failure_detail and not seen(result)
 
 
@@ -455,3 +490,8 @@ def test_the_output_of_run_autograder_appears_with_its_last_test(level: str) -> 
     results = json.dumps({"stdout_visibility": "visible", "tests": [{"score": 1, "visibility": level}]})
     script = f"#!/bin/sh\ncat submission/hw.py; echo '{results}' >results/results.json"
     assert ("771" in seen(report({"run_autograder": script}, {"hw.py": "771"}))) == (level == "visible")
+
+
+def test_a_run_without_the_total_of_the_solution_has_not_passed() -> None:
+    tree = {"test.sh": "cat hw.py", "hw.py": "# TODO", "solution/hw.py": "Score: 2/2"}
+    assert "lacks results of the solution" in report(tree, {"hw.py": "\n"}, hand_in="hw.py").failure_detail
