@@ -11982,6 +11982,7 @@ class Autograder(_message.Message):
     HELD_IDS_FIELD_NUMBER: _builtins.int
     FAILED_CHECKS_FIELD_NUMBER: _builtins.int
     AFTER_SHOWN_IDS_FIELD_NUMBER: _builtins.int
+    MAY_HAVE_SHOWN_TESTS_FIELD_NUMBER: _builtins.int
     assignment_title: _builtins.str
     points: _builtins.int
     """The points that the tests can give: those of the criterion, or of the assignment."""
@@ -12006,6 +12007,8 @@ class Autograder(_message.Message):
     """The score that earns all points, from the settings or from a trial. 0 if neither has set one."""
     held: _builtins.int
     """Submissions whose result waits for the staff, because it would replace a person's grade of another attempt, and the first 20."""
+    may_have_shown_tests: _builtins.bool
+    """Only in a read by id. The cut-off or a release may have shown tests that students did not see at first."""
     @_builtins.property
     def settings(self) -> Global___AutograderSettings:
         """The layout, the environment and all limits are set."""
@@ -12059,10 +12062,11 @@ class Autograder(_message.Message):
         held_ids: _abc.Iterable[_builtins.str] | None = ...,
         failed_checks: _abc.Iterable[Global___SetupCheck.ValueType] | None = ...,
         after_shown_ids: _abc.Iterable[_builtins.str] | None = ...,
+        may_have_shown_tests: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["rerun", b"rerun", "settings", b"settings"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["after_shown_ids", b"after_shown_ids", "assignment_title", b"assignment_title", "environment_exists", b"environment_exists", "failed", b"failed", "failed_checks", b"failed_checks", "failed_ids", b"failed_ids", "failed_tests", b"failed_tests", "full_score", b"full_score", "has_setup_script", b"has_setup_script", "held", b"held", "held_ids", b"held_ids", "no_runner", b"no_runner", "outdated", b"outdated", "points", b"points", "rerun", b"rerun", "settings", b"settings", "stopped", b"stopped", "stopped_ids", b"stopped_ids", "tested", b"tested", "waiting", b"waiting", "without_full_score", b"without_full_score", "zeros_wait", b"zeros_wait"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["after_shown_ids", b"after_shown_ids", "assignment_title", b"assignment_title", "environment_exists", b"environment_exists", "failed", b"failed", "failed_checks", b"failed_checks", "failed_ids", b"failed_ids", "failed_tests", b"failed_tests", "full_score", b"full_score", "has_setup_script", b"has_setup_script", "held", b"held", "held_ids", b"held_ids", "may_have_shown_tests", b"may_have_shown_tests", "no_runner", b"no_runner", "outdated", b"outdated", "points", b"points", "rerun", b"rerun", "settings", b"settings", "stopped", b"stopped", "stopped_ids", b"stopped_ids", "tested", b"tested", "waiting", b"waiting", "without_full_score", b"without_full_score", "zeros_wait", b"zeros_wait"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

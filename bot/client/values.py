@@ -319,6 +319,7 @@ class Autograder:
     held_ids: tuple[str, ...] = ()
     failed_checks: tuple[SetupCheck, ...] = ()
     after_shown_ids: tuple[str, ...] = ()
+    may_have_shown_tests: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -13,11 +13,15 @@ SOLUTIONS_NAMED = 3
 WORKS_NAMED = 20
 
 
-async def published_solutions(lms: LmsClient, assignment_id: str) -> list[str]:
-    """Students may also have kept a solution that was withdrawn. Nodes up to 0.5.0 find none."""
-    found = await unless_failed(lms.solutions_of(assignment_id)) or []
+async def published_solutions(lms: LmsClient, assignment: Assignment) -> list[str]:
+    """Names solutions, also withdrawn ones, and shown tests. Nodes up to 0.5.0 find none."""
+    found = await unless_failed(lms.solutions_of(assignment.id)) or []
     titles = ", ".join(phrases.quoted(each.title) for each in found[:SOLUTIONS_NAMED])
-    return [_("Students may already have its solution: {materials}.", materials=titles)] if found else []
+    lines = [_("Students may already have its solution: {materials}.", materials=titles)] if found else []
+    tests = await unless_failed(lms.autograder(assignment.id)) if assignment.autograded else None
+    if tests and tests.may_have_shown_tests:
+        lines.append(_("Students may already have seen tests that were hidden while they worked."))
+    return lines
 
 
 async def solutions_before_new_end(
@@ -26,7 +30,7 @@ async def solutions_before_new_end(
     """Returns `published_solutions` if a change gives the class more time, also in the past."""
     before, after = old.rules.cutoff, new.rules.cutoff
     closes_later = before is not None and (after is None or after > before)
-    return await published_solutions(lms, old.id) if closes_later or new.due > old.due else []
+    return await published_solutions(lms, old) if closes_later or new.due > old.due else []
 
 
 async def work_after_solution(lms: LmsClient, assignment_id: str, submission_id: str = "") -> list[str]:

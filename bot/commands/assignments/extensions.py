@@ -75,7 +75,7 @@ async def extension_warnings(chat: Chat, assignment: Assignment, student: str, d
     if chat.calendar.is_past(due):
         return [_("It only excuses work that was handed in until then.")]
     warnings = await answers_warning(chat, assignment, due)
-    warnings += await published_solutions(chat.lms, assignment.id)
+    warnings += await published_solutions(chat.lms, assignment)
     if assignment.rules.attempts_max:
         assignment = await unless_outdated(chat.lms.assignment_for(assignment.id, student), assignment)
     if assignment.attempts_left == 0:
@@ -216,7 +216,7 @@ async def preview_attempt(chat: Chat, values: Values) -> Reply:
         ngettext("Handed in {count} time so far", "Handed in {count} times so far", assignment.submissions),
         _("Due {when}: it will be late", when=when) if is_late else _("Due {when}", when=when),
         *(await answers_warning(chat, assignment, due) if due else []),
-        *map(bold, await published_solutions(chat.lms, assignment.id)),
+        *map(bold, await published_solutions(chat.lms, assignment)),
     )
 
 

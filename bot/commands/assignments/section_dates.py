@@ -63,7 +63,7 @@ async def preview_for(chat: Chat, assignment: Assignment, section: Section, due:
         *([_("The cut-off moves with it.")] if assignment.closes else []),
         _("Later extensions stay. A team has the latest date of its members' sections."),
         *map(bold, await reopening_warnings(chat, assignment, due)),
-        *map(bold, [] if chat.calendar.is_past(due) else await published_solutions(chat.lms, assignment.id)),
+        *map(bold, [] if chat.calendar.is_past(due) else await published_solutions(chat.lms, assignment)),
     )
 
 

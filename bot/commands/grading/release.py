@@ -52,7 +52,7 @@ _VERSION = VersionArgument(
 
 
 async def _shown_tests(chat: Chat, assignment_id: str, submission_id: str) -> list[str]:
-    if not (await chat.lms.assignment(assignment_id)).autograded:
+    if chat.incoming.may_be_program or not (await chat.lms.assignment(assignment_id)).autograded:
         return []
     tests = await chat.lms.autograder(assignment_id)
     return shown_tests_lines([each for each in tests.after_shown_ids if each == submission_id])

@@ -13,7 +13,7 @@ from lms_cluster.classroom.autograding.reports import full_score_of
 from lms_cluster.classroom.autograding.results import rerun_waiting
 from lms_cluster.classroom.autograding.runners import environment_exists
 from lms_cluster.classroom.autograding.settings import part_of
-from lms_cluster.classroom.autograding.shown_tests import drafts_after_shown_tests
+from lms_cluster.classroom.autograding.shown_tests import drafts_after_shown_tests, may_have_shown_tests
 from lms_cluster.classroom.autograding.trials import failed_checks
 from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.names import shown_names
@@ -53,6 +53,7 @@ def find_autograders(search: Search) -> list[lms.Item]:
         if search.in_full:
             items[-1].autograder.failed_tests.extend(_failed_tests(row.assignment))
             items[-1].autograder.after_shown_ids.extend(map(ids.SUBMISSION.id, drafts_after_shown_tests(row)))
+            items[-1].autograder.may_have_shown_tests = may_have_shown_tests(row, search.now_ms)
     return items
 
 

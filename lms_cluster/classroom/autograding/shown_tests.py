@@ -1,4 +1,4 @@
-"""Finds work that was handed in after a release had shown further tests, so that the next release asks.
+"""Finds out whether students have seen further tests, so that an extension or a release asks.
 
 Students talk to each other, so it plays no part whose grade was released.
 """
@@ -6,7 +6,6 @@ Students talk to each other, so it plays no part whose grade was released.
 from __future__ import annotations
 
 from functools import partial
-from operator import lt
 
 from peewee import fn
 
@@ -15,18 +14,42 @@ from lms_cluster.classroom.autograding.visibility import shown_report
 from lms_cluster.classroom.standing.grade_versions import is_newest
 from protos import lms_pb2 as lms
 from protos.shared.deadlines import last_ms
+from storage.state.models.assignments import Assignment
 from storage.state.models.autograding import Autograder, SubmissionRun
 from storage.state.models.grading import GradeVersion
 from storage.state.models.submissions import Submission
-from storage.state.sets import tuples
+from storage.state.sets import tuples, values
+
+
+def _first_release_ms(assignment: Assignment) -> int | None:
+    grades = GradeVersion.select(fn.MIN(GradeVersion.released_ms)).join(Submission)
+    first_ms: int | None = grades.where(
+        Submission.assignment == assignment.number, ~GradeVersion.excused
+    ).scalar()
+    return first_ms
+
+
+def may_have_shown_tests(autograder: Autograder, now_ms: int) -> bool:
+    """Extensions play no part, because a late one hides tests again that students have already seen."""
+    assignment = autograder.assignment
+    is_published = _first_release_ms(assignment) is not None
+    has_end = is_published or bool(assignment.cutoff_ms)
+    is_over = has_end and last_ms(assignment.cutoff_ms or assignment.due_ms) < now_ms
+    if not (is_over or is_published):
+        return False
+    reports = values(runs(SubmissionRun.report).where(Submission.assignment == assignment.number))
+    return any(_shows_more(each, autograder, is_over=is_over, is_published=is_published) for each in reports)
+
+
+def _shows_more(report: bytes, autograder: Autograder, *, is_over: bool, is_published: bool = True) -> bool:
+    shown = partial(shown_report, lms.TestReport.FromString(report), autograder.settings)
+    return shown(is_over=lambda: is_over, is_published=is_published) != shown()
 
 
 def drafts_after_shown_tests(autograder: Autograder) -> list[int]:
     """Returns the numbers of such submissions that have a draft grade."""
-    assignment, settings = autograder.assignment, autograder.settings
-    grades = GradeVersion.select(fn.MIN(GradeVersion.released_ms)).join(Submission)
-    released_ms = grades.where(Submission.assignment == assignment.number, ~GradeVersion.excused).scalar()
-    if released_ms is None:
+    assignment = autograder.assignment
+    if (released_ms := _first_release_ms(assignment)) is None:
         return []
     draft = GradeVersion.select().where(
         GradeVersion.submission == Submission.number, is_newest(), GradeVersion.released_ms.is_null()
@@ -34,10 +57,8 @@ def drafts_after_shown_tests(autograder: Autograder) -> list[int]:
     later = runs(SubmissionRun.submission, Submission.submitted_ms, SubmissionRun.report).where(
         counting_work(assignment), Submission.submitted_ms > released_ms, fn.EXISTS(draft)
     )
-    numbers = []
-    for number, submitted_ms, content in tuples(later):
-        shown = partial(shown_report, lms.TestReport.FromString(content), settings)
-        is_late = partial(lt, last_ms(assignment.due_ms), submitted_ms)
-        if shown(is_over=is_late, is_published=True) != shown():
-            numbers.append(number)
-    return sorted(numbers)
+    return sorted(
+        number
+        for number, submitted_ms, report in tuples(later)
+        if _shows_more(report, autograder, is_over=last_ms(assignment.due_ms) < submitted_ms)
+    )

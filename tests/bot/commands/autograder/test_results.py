@@ -12,6 +12,7 @@ import pytest
 from bot import client
 from bot.autograder.exercises import hand_in_lines, setup_lines, unfit_environment
 from bot.client import AssignmentRules, Event, Exercise, RubricLine
+from bot.commands.assignments.extensions import preview_extension
 from bot.commands.grading.release import preview_release
 from bot.commands.grading.rubric_input import parse_marks
 from bot.core.errors import BadArgument
@@ -351,7 +352,7 @@ async def test_staff_are_asked_while_no_work_has_passed_all_tests(lab: Lab) -> N
     assert (await lab.grace.lms.test_run("S1")).earned == 500
 
 
-async def test_each_release_asks_about_work_that_follows_shown_tests(lab: Lab, clock) -> None:
+async def test_releases_and_extensions_ask_after_shown_tests(lab: Lab, clock) -> None:
     await lab.grace.run("tests", assignment="A1", visibility="after_published")
     await lab.hand_in(case("easy", passes=True))
     await lab.grace.run("release", item="A1")
@@ -360,6 +361,11 @@ async def test_each_release_asks_about_work_that_follows_shown_tests(lab: Lab, c
     for item in ("A1", "S2"):
         card = await preview_release(lab.grace, {"item": item, "count": 1, "section": None})
         assert "after a release had shown further tests" in card.text.plain
+    due = lab.grace.calendar.now() + timedelta(9)
+    card = await preview_extension(lab.grace, {"assignment": "A1", "student": "ada", "due": due})
+    assert "may already have seen tests" in card.text.plain
+    lab.grace.incoming = replace(lab.grace.incoming, adapter="script")  # 0.5.0 never asked about one grade
+    assert not await preview_release(lab.grace, {"item": "S2", "count": None, "section": None})
 
 
 async def test_only_tests_of_an_earlier_release_are_said_to_ignore_weights(lab: Lab) -> None:

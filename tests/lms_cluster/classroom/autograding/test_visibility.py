@@ -122,3 +122,19 @@ def test_drafts_are_named_whose_work_follows_shown_tests(course: Course, level: 
     assert lab.autograder().after_shown_ids == named
     course.release("A1")
     assert not lab.autograder().after_shown_ids
+
+
+@pytest.mark.parametrize("level", ["VISIBLE", "AFTER_DUE_DATE", "AFTER_PUBLISHED", "HIDDEN"])
+def test_shown_tests_stay_known_after_an_extension(course: Course, level: str) -> None:
+    lab = Lab(course)
+    lab.change(cutoff=at(lab.due_ms + DAY_MS))
+    lab.set_tests(visibility=f"TEST_VISIBILITY_{level}")
+    lab.hand_in("ann", 5)
+    course.now_ms = lab.due_ms + HOUR_MS
+    assert not lab.autograder().may_have_shown_tests
+    course.now_ms += DAY_MS
+    extension = {"assignment_id": "A1", "student": "bob", "due": at(lab.due_ms + 3 * DAY_MS)}
+    course.accepted("grace", grant_extension=extension)
+    assert lab.autograder().may_have_shown_tests == (level == "AFTER_DUE_DATE")
+    course.release("A1")
+    assert lab.autograder().may_have_shown_tests == level.startswith("AFTER")
