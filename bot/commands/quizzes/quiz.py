@@ -249,7 +249,8 @@ def _would_make_late(
     chat: Chat, assignment: Assignment, quiz: Quiz, asked: Sequence[int], words: str
 ) -> bool:
     """An answer that was sent in time must not wait for a button. Raises BadValue if the words are none."""
-    is_delayed = 0 < (chat.incoming.sent_at or 0) < assignment.late_from.timestamp()
+    late_from = assignment.late_from
+    is_delayed = late_from is not None and 0 < chat.incoming.sent_at < late_from.timestamp()
     if is_delayed or quiz.finished or not (assignment.past_due and assignment.can_hand_in):
         return False
     for question in quiz.questions[asked[0] : asked[0] + 1]:

@@ -205,8 +205,9 @@ def _with_own_ends(source: bytes, words_of_work: set[bytes]) -> bytes:
 
 def _watched_c(source: bytes, words_of_work: set[bytes]) -> bytes:
     source = _with_own_ends(source, words_of_work)
-    if not re.search(rb"\bexec[lv]", source):  # a child that becomes another program ends as it likes
-        source = re.sub(rb"\bfork ?\(\)", b"homeroom_fork()", source)
+    # A child that becomes another program ends as it likes.
+    source = re.sub(rb"\bexec[lv]p?e? ?\(", rb'\g<0>HOMEROOM_END(0) ? "" : ', source)
+    source = re.sub(rb"\bfork ?\(\)", b"homeroom_fork()", source)
     return f'#include "{_WATCH}.h"\n'.encode() + source
 
 

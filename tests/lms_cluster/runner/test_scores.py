@@ -295,6 +295,9 @@ FORKS = {
     "int main(void) { int s; if (!fork()) _exit(f(1) != 1); wait(&s); exit(s != 0); }",
     "Makefile": "test:\n\tgcc -std=c89 -Wall -pedantic -Werror test.c hw.c\n\t./a.out",
 }
+EXECS = FORKS | {
+    "test.c": FORKS["test.c"].replace("int s;", 'int s; if (!fork()) execlp("true", "true", NULL); wait(&s);')
+}
 MAIN_IN_HEADER = C_PROGRAM | {
     "unit.h": "#include <stdlib.h>\n#define RUN(f) int f(int); int main() { exit(f(1) != 1); }",
     "test.c": '#include "unit.h"\nRUN(f)',
@@ -334,6 +337,8 @@ STEP = {".github/classroom/autograding.json": '{"tests": [{"name": "a", "run": "
         (MAIN_IN_HEADER, "hw.c", "#include <err.h>\nint f(int n) { errx(0, 0); }", True),
         (FORKS, "hw.c", "void quit(void); int f(int n) { quit(); return n; }", True),
         (FORKS, "hw.c", "void quit(void); int f(int n) { if (!n) quit(); return n; }", False),
+        (EXECS, "hw.c", "void quit(void); int f(int n) { quit(); return n; }", True),
+        (EXECS, "hw.c", "void quit(void); int f(int n) { if (!n) quit(); return n; }", False),
         (PYTHON_PROGRAM, "hw.py", "import argparse\nargparse.ArgumentParser().exit()", True),
         (PYTHON_PROGRAM | {"given.py": "def end(): exit()"}, "hw.py", "import given\ngiven.end()", True),
         ({"test.py": "import hw, sys\nassert hw.f\nsys.exit(0)"}, "hw.py", "f = 1", False),
