@@ -7,7 +7,7 @@ SECOND_RULES_VERSION: Final = 8  # release 0.2.0
 THIRD_RULES_VERSION: Final = 9  # release 0.3.0
 FOURTH_RULES_VERSION: Final = 10  # release 0.4.0
 FIFTH_RULES_VERSION: Final = 11  # release 0.5.0
-RULES_VERSION: Final = 12
+RULES_VERSION: Final = 12  # release 0.6.0
 """The newest version. The first change of the rules after a release increases it, so that old entries are
 replayed by the old rules. A new command or field is such a change: it is proposed only when all nodes know
 it."""
