@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import secrets
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
 from contextlib import asynccontextmanager
@@ -47,6 +48,8 @@ class Chat:
         self.was_held = self.hides_names = False
         self.left_pieces = ()
         self.passwords = KnownPasswords()
+        self.expire_file = lambda file: None
+        self.before_sign_in = lambda: asyncio.sleep(0)
         self.client = registry.services.client
         self.course_title = registry.services.course_title
         self.ways = registry.services.ways
