@@ -14,7 +14,6 @@ from itertools import groupby, islice, pairwise
 from typing import TYPE_CHECKING, NamedTuple
 
 from documents.formats import ZIP_SIGNATURE, Format, Reader
-from documents.formats.notebook.cells import source_text
 from documents.model import Styled
 from documents.office import name_of, parsed_xml, parts_named
 from documents.tables import TITLE_ROWS_MAX
@@ -83,6 +82,8 @@ def answered_question(reader: Reader, content: bytes) -> str:
     if format_ == Format.EPUB:
         content = b"\n".join(parts_named(content, r".*\.x?html?"))
     elif format_ == Format.NOTEBOOK:
+        from documents.formats.notebook.cells import source_text  # noqa: PLC0415 (a node starts without it)
+
         with suppress(ValueError):
             content = source_text(content.decode("utf-8-sig")).encode(errors="replace")
     if format_ in _WITH_MARKUP:
