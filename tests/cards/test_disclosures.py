@@ -108,7 +108,7 @@ grace: {SOLVED}
 ada: /submit A2 Copied. | [Hand in]
 grace: /grade S6 clarity:5,proof:5 | /grade S7 clarity:10,proof:10
 """)
-        for item in ("A2", "S7"):
+        for item in ("A2", "S7", "A2 count=2"):
             card = (await course.play(f"grace: /cancel | /release {item}"))[-1].text.plain
             assert "after its solution, so check it first: Ada's Proofs (attempt 2)\n" in f"{card}\n"
         assert (await course.play("grace: /cancel | /release S6"))[-1].text.plain.startswith("Released")

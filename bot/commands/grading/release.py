@@ -61,7 +61,7 @@ async def _shown_tests(chat: Chat, assignment_id: str, submission_id: str) -> li
 @by_section("release")
 async def preview_release(chat: Chat, values: Values) -> Reply | None:
     """Asks for confirmation, except for a single grade or if the user has given the number of grades and
-    no test run is missing. It always asks if a grade has unsaved changes."""
+    nothing needs a warning. It always asks if a grade has unsaved changes."""
     item: str = values["item"]
     if item.startswith("S"):
         one, effects = await _with_effects(chat.lms.previewing.release_grade(chat.request_id, item))
@@ -80,7 +80,9 @@ async def preview_release(chat: Chat, values: Values) -> Reply | None:
     if (unsaved := _unsaved(chat, effects)) and not count:
         headline = _("{assignment} has no draft grades; nothing was released", assignment=assignment.label)
         raise BadValue("\n".join([headline, *unsaved]))
-    if not count or (count == values["count"] and not warnings and not unsaved):
+    after_solution = await work_after_solution(chat.lms, assignment.id) if count else []
+    must_ask = warnings or unsaved or (after_solution and not chat.incoming.may_be_program)
+    if not count or (count == values["count"] and not must_ask):
         return None
     if not effects.effect("IGNORES_HELD_WORK"):
         warnings += (await sent_earlier.waiting(chat, assignment.id))[0]
@@ -98,7 +100,7 @@ async def preview_release(chat: Chat, values: Values) -> Reply | None:
         ),
         *partly_graded(assignment.partly_graded),
         *warnings,
-        *await work_after_solution(chat.lms, assignment.id),
+        *after_solution,
     )
 
 
