@@ -33,8 +33,8 @@ MESSAGES_MIN = 200
 """The examples are repeated to reach about so many messages for each intent, except variants such as
 "gradebook.export"."""
 QUESTION_WORDS = 100
-RUNS = 3
-"""The weights for intents are the mean of so many runs, each with its own random messages. With one run, any
+RUNS = 6
+"""The weights for intents are the mean of so many runs, each with its own random messages. With few runs, any
 new example changes by chance which loosely worded messages reach the floor."""
 EPOCHS = 3
 BATCH = 32
