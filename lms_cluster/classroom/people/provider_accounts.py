@@ -216,7 +216,7 @@ def connect_provider(data: ConnectProvider, context: ApplyContext) -> lms.PostRe
         connect([(username, identity.issuer, identity.subject_sha256)], by_session=matching is None)
         JoinRequest.delete().where(JoinRequest.subject_sha256 == identity.subject_sha256).execute()
     if context.version >= PROOF_VERSION:
-        if matching is None:
+        if matching is None or matching.username != username:
             require_recent_sign_in(context.token_sha256, context.now_ms)
         context.notify(lms.EVENT_KIND_PROVIDER_CONNECTED, username, Audience.PERSON, username)
     update_connection(username, identity)
