@@ -68,7 +68,7 @@ class PreparedTerm:
         await self._course.wait_notified("material")
         await self._course.wait_notified("announcement")
         found = await self._course.students[0].say(f"/materials {_secret(week)}")
-        self._course.expect(found, *(f"\n{page} {week}" for page in PAGES))
+        self._course.expect(found, *(f"\n• {page} {week}" for page in PAGES))
 
     async def _send_again(self) -> None:
         reply = await self._course.instructors[1].do("/sync", self._archive())

@@ -66,7 +66,7 @@ class Project:
     async def _hand_in(self, team: Sequence[Person]) -> None:
         first, partner = team
         reply = await first.do(f"/submit {self._id}", ("project.txt", b"Three nodes and a log."))
-        self._course.expect(reply, f"For {first.name}", f" and {partner.name}")
+        self._course.expect(reply, f"For: {first.name}", f" and {partner.name}")
         self._model.submitted(id_in(reply, "S"), self._id, self._course.now(), first.chat, partner.chat)
         self._model.notify({partner.chat}, ("submitted for team", self._id))
 
