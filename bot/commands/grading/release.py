@@ -81,8 +81,8 @@ async def preview_release(chat: Chat, values: Values) -> Reply | None:
         headline = _("{assignment} has no draft grades; nothing was released", assignment=assignment.label)
         raise BadValue("\n".join([headline, *unsaved]))
     after_solution = await work_after_solution(chat.lms, assignment.id) if count else []
-    must_ask = warnings or unsaved or (after_solution and not chat.incoming.may_be_program)
-    if not count or (count == values["count"] and not must_ask):
+    has_doubt = warnings or unsaved or (after_solution and not chat.incoming.may_be_program)
+    if not count or (count == values["count"] and not has_doubt):
         return None
     if not effects.effect("IGNORES_HELD_WORK"):
         warnings += (await sent_earlier.waiting(chat, assignment.id))[0]
