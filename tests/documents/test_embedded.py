@@ -114,7 +114,7 @@ def test_a_picture_in_a_pdf_needs_a_yes_unless_its_lost_part_is_blank(by, height
         page.setCropBox((0, 50, 100, 100))
     elif by == "clip":
         page.addLiteral("0 50 100 50 re W n")
-    page.drawInlineImage(picture, 0, 0)
+    page.drawImage(ImageReader(picture), 0, 0)
     if by == "box":
         page.rect(0, 0, 100, 50, fill=True)
     elif by == "round box":
