@@ -243,6 +243,8 @@ class PlainMessages:
         # A dialog that a command began takes its answers literally.
         may_interpret = not is_valid_answer or bool(dialog.intent)
         is_doubtful = best.sense is Sense.CANCEL or not line.strip("?")
+        # A sentence can be a part of the work even before its assignment is chosen.
+        is_prose = command.collects and best.sense is Sense.COMMAND and line.endswith(".")
         if _surely_cancels(best) and may_interpret:
             await self.runner.cancel(dialog)
         elif is_doubtful and asked and asked.rest and not (may_interpret or command.collects):
@@ -264,7 +266,7 @@ class PlainMessages:
             await self.answers.handle(dialog, line)
         elif asked and await self.answers.takes_with_remark(dialog, asked, line):
             return
-        elif best.command == command.name or (asked and _may_mean(best, command)):
+        elif is_prose or best.command == command.name or (asked and _may_mean(best, command)):
             await self.answers.handle(dialog, line)
         elif self._stands_alone(best, line, steps.missing_text(command, dialog) is not None):
             await self.guesses.follow(best)
