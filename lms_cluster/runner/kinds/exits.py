@@ -192,21 +192,21 @@ def _belongs_to_tests(path: str, source: bytes, words_of_work: set[bytes]) -> bo
 
 
 def _with_own_ends(source: bytes, words_of_work: set[bytes]) -> bytes:
-    """An exit in the tests is their own end, unless it is in a function that the work can call."""
+    """An exit or exec in the tests is their own end, unless it is in a function that the work can call."""
     functions = list(_FUNCTION.finditer(source))
 
     def own_end(call: re.Match[bytes]) -> bytes:
         names = [each[1] for each in functions if each.start() < call.start()]
         is_shared = names and names[-1] in words_of_work - {b"main"}
-        return call[0] if is_shared else call[0][:-1] + b" HOMEROOM_END("
+        if is_shared:
+            return call[0]
+        return call[0] + b'HOMEROOM_END(0) ? "" : ' if call["exec"] else call[0][:-1] + b" HOMEROOM_END("
 
-    return _EXIT.sub(own_end, source)
+    return re.sub(_EXIT.pattern + rb"|(?P<exec>\bexec[lv]p?e? ?\()", own_end, source)
 
 
 def _watched_c(source: bytes, words_of_work: set[bytes]) -> bytes:
     source = _with_own_ends(source, words_of_work)
-    # A child that becomes another program ends as it likes.
-    source = re.sub(rb"\bexec[lv]p?e? ?\(", rb'\g<0>HOMEROOM_END(0) ? "" : ', source)
     source = re.sub(rb"\bfork ?\(\)", b"homeroom_fork()", source)
     return f'#include "{_WATCH}.h"\n'.encode() + source
 

@@ -298,6 +298,7 @@ FORKS = {
 EXECS = FORKS | {
     "test.c": FORKS["test.c"].replace("int s;", 'int s; if (!fork()) execlp("true", "true", NULL); wait(&s);')
 }
+EXEC_IN_HELPER = FORKS | {"test.c": FORKS["test.c"].replace("{ exit(0); }", '{ execlp("true", "t", NULL); }')}
 MAIN_IN_HEADER = C_PROGRAM | {
     "unit.h": "#include <stdlib.h>\n#define RUN(f) int f(int); int main() { exit(f(1) != 1); }",
     "test.c": '#include "unit.h"\nRUN(f)',
@@ -339,6 +340,7 @@ STEP = {".github/classroom/autograding.json": '{"tests": [{"name": "a", "run": "
         (FORKS, "hw.c", "void quit(void); int f(int n) { if (!n) quit(); return n; }", False),
         (EXECS, "hw.c", "void quit(void); int f(int n) { quit(); return n; }", True),
         (EXECS, "hw.c", "void quit(void); int f(int n) { if (!n) quit(); return n; }", False),
+        (EXEC_IN_HELPER, "hw.c", "void quit(void); int f(int n) { quit(); return n; }", True),
         (PYTHON_PROGRAM, "hw.py", "import argparse\nargparse.ArgumentParser().exit()", True),
         (PYTHON_PROGRAM | {"given.py": "def end(): exit()"}, "hw.py", "import given\ngiven.end()", True),
         ({"test.py": "import hw, sys\nassert hw.f\nsys.exit(0)"}, "hw.py", "f = 1", False),
