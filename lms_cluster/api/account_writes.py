@@ -8,6 +8,7 @@ from functools import partial
 
 from lms_cluster.api.auth import Caller, PasswordCheck, Passwords, digest, new_token, require_permission
 from lms_cluster.api.limits import Deadline
+from lms_cluster.api.own_passwords import OwnPasswords
 from lms_cluster.classroom.chats.leases import is_bot_known
 from lms_cluster.classroom.mail.links import signs_in_by_mail
 from lms_cluster.classroom.operations import POSTS
@@ -16,7 +17,7 @@ from lms_cluster.classroom.people.authentications import require_recent_sign_in
 from lms_cluster.classroom.people.sign_in_links import LINK_MS, links_in_force, users_without_access
 from lms_cluster.classroom.permissions import Principal, principal_of
 from lms_cluster.classroom.rules_versions import PROOF_VERSION
-from lms_cluster.errors import invalid_field, lms_error
+from lms_cluster.errors import invalid_field
 from lms_cluster.node.replication import Proposer, Reader
 from protos import lms_pb2 as lms
 from protos.command_pb2 import (
@@ -28,7 +29,7 @@ from protos.command_pb2 import (
     ResetPassword,
     SetPassword,
 )
-from protos.limits import LINK_CODES_MAX, PASSWORD_CHARACTERS_MIN
+from protos.limits import LINK_CODES_MAX
 from storage.state.history import applied_index
 from storage.state.idempotency import find_outcome
 
@@ -46,6 +47,9 @@ class AccountWrites:
     check: PasswordCheck
     _: KW_ONLY
     has_provider: bool
+
+    def __post_init__(self) -> None:
+        self._own_passwords = OwnPasswords(self.passwords)
 
     async def post(
         self, kind: str, request: lms.PostRequest, token_sha256: bytes, deadline: Deadline
@@ -78,15 +82,12 @@ class AccountWrites:
                 link.is_bot_known = self.reader.read_now(partial(is_bot_known, bot_name))
         return response
 
-    async def refuse_own_password(self, text: str, token_sha256: bytes) -> None:
-        """A chat takes what it does not understand for a question, and only the nodes can always tell a
-        password from one. Raises LmsError TEXT_IS_PASSWORD."""
-        if len(text) < PASSWORD_CHARACTERS_MIN:
-            return
+    async def refuse_own_password(self, text: str, token_sha256: bytes, deadline: Deadline) -> None:
+        """Raises LmsError unless the text is known to differ from its author's password."""
+        await self.reader.barrier(deadline)
         username = self.reader.read_now(partial(principal_of, token_sha256)).username
         known = self.reader.read_now(partial(credentials_of, username))
-        if known and known.password_hash and await self.check.is_own(username, known, text):
-            raise lms_error("TEXT_IS_PASSWORD")
+        await self._own_passwords.refuse(username, known, text, deadline)
 
     async def _new_user(self, new: lms.NewUser) -> AddUser:
         user = AddUser(username=new.username, display_name=new.display_name, role=new.role)

@@ -112,8 +112,11 @@ class Passwords:
         if len(password) > PASSWORD_CHARACTERS_MAX:
             return False
         password_hash = user.password_hash if user and self.allowed_for(user.roles) else ""
-        matches = await self._in_thread(lambda: self._matches(password_hash or self._dummy, password))
-        return matches and bool(password_hash)
+        return await self.has_hash(password, password_hash or self._dummy) and bool(password_hash)
+
+    async def has_hash(self, text: str, password_hash: str) -> bool:
+        """Also recognises a password that may not sign in. Raises LmsError TOO_MANY_LOGINS."""
+        return await self._in_thread(lambda: self._matches(password_hash, text))
 
     def close(self) -> None:
         self._threads.shutdown(wait=False, cancel_futures=True)
@@ -156,9 +159,6 @@ class PasswordCheck:
         self._passwords = passwords
         self._by_caller = LoginLimiter()
         self._by_address = LoginLimiter(wrong_max=WRONG_PER_ADDRESS_MAX)
-        self._by_author = LoginLimiter(wrong_max=WRONG_PER_ADDRESS_MAX)
-        self._texts = Admission(HASHES_WAITING_MAX // 2, "NODE_BUSY")
-        """The questions of a lecture leave room for sign-ins."""
 
     async def matches(self, username: str, user: Credentials | None, password: str, caller: Caller) -> bool:
         """`user` is None for an unknown one. Raises LmsError LOCKED and TOO_MANY_LOGINS."""
@@ -172,19 +172,6 @@ class PasswordCheck:
             self._by_caller.wrong(attempt)
             self._by_address.wrong(among_all)
             return False
-
-    async def is_own(self, username: str, user: Credentials, text: str) -> bool:
-        """Whether a text of this user is their password, perhaps with the capital that a phone adds.
-
-        Whoever holds the session could test guesses, so a flood of texts is not compared. That locks no
-        sign-in, and refuses no text."""
-        with suppress(LmsError), self._texts.admitted():
-            async with self._by_author.attempt(username) as attempt:
-                for spelling in {text, text[:1].lower() + text[1:]}:
-                    if await self._passwords.verify(user, spelling):
-                        return True
-                self._by_author.wrong(attempt)
-        return False
 
 
 async def require_permission(

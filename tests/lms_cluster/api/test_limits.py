@@ -3,16 +3,12 @@
 from __future__ import annotations
 
 import asyncio
-from contextlib import closing
 
 import pytest
 
 from lms_cluster.api import limits
-from lms_cluster.api.auth import Caller, PasswordCheck, Passwords
 from lms_cluster.api.limits import LoginLimiter
-from lms_cluster.classroom.people.accounts import Credentials
 from lms_cluster.errors import LmsError
-from tests.solo.classroom import QUICK
 
 
 class Clock:
@@ -106,23 +102,3 @@ async def test_tries_at_one_name_take_turns_although_none_was_wrong_yet() -> Non
 
     await asyncio.gather(*(one_try() for _ in range(5)))
     assert len(attempts) == 0
-
-
-async def test_questions_are_no_way_to_guess_a_password_and_lock_nobody_out() -> None:
-    ada = Credentials(QUICK.hash("purple walrus"), False, frozenset())
-    with closing(Passwords(QUICK)) as passwords:
-        check = PasswordCheck(passwords)
-        assert await check.is_own("ada", ada, "Purple walrus")
-        for number in range(limits.WRONG_PER_ADDRESS_MAX):
-            assert not await check.is_own("ada", ada, f"a guess {number}")
-        assert not await check.is_own("ada", ada, "purple walrus")
-        assert await check.matches("ada", ada, "purple walrus", Caller("here"))
-
-
-async def test_the_questions_of_a_lecture_leave_room_for_a_sign_in() -> None:
-    ada = Credentials(QUICK.hash("purple walrus"), False, frozenset())
-    with closing(Passwords(QUICK)) as passwords:
-        check = PasswordCheck(passwords)
-        questions = [check.is_own(f"student{number}", ada, "what is a quorum") for number in range(100)]
-        results = await asyncio.gather(*questions, check.matches("ada", ada, "purple walrus", Caller("here")))
-        assert results == [False] * 100 + [True]
