@@ -4,7 +4,7 @@ In a control run, a test program in C, C++ or Python must prove that it has reac
 process reports every other end with status 0, whatever has caused it and whatever a script does afterwards.
 In Java and JavaScript, the stack at the exit shows whether the work has caused it.
 Not every program can be watched, so another control run marks the calls of exit in the work.
-Where the watch gives no answer, work that names any way to exit gets no score.
+Where the watch gives no answer, work gets no score if it names a way to exit or its language is unknown.
 """
 
 from __future__ import annotations
@@ -20,6 +20,7 @@ from typing import Final, NamedTuple
 from documents.exercises.roles import is_test, python_imports
 from documents.exercises.trees import CODE, HEADERS, SOURCES, Files, name_of, stem_of
 from lms_cluster.runner.junit import RESULTS, WORK
+from lms_cluster.runner.kinds.languages import DATA, MAKE, SHELL, language_of, loads, may_exit
 from lms_cluster.runner.kinds.workspace import Stopped, Workspace
 from lms_cluster.runner.reports import BrokenTests
 from lms_cluster.runner.sandbox import Outcome, Task
@@ -27,13 +28,14 @@ from lms_cluster.runner.sandbox import Outcome, Task
 _C: Final = (".c", ".cc", ".cpp", ".cxx")
 _NODE: Final = (".js", ".mjs", ".cjs", ".ts")
 _WATCHED: Final = (*_C, *_NODE, ".py", ".java")
-_OTHER_SOURCES: Final = (
-    *(".mjs", ".cjs", ".rb", ".pl", ".pm", ".t", ".php", ".lua", ".r", ".R", ".jl", ".m", ".sh", ".bash"),
-    *(".cs", ".fs", ".swift", ".dart", ".scala", ".groovy", ".clj", ".hs", ".ml", ".sml", ".rkt", ".scm"),
-    *(".lisp", ".erl", ".ex", ".exs", ".zig", ".nim", ".d", ".pas", ".f90", ".adb", ".tcl"),
-)
+_COMMAND: Final = "the command"
+"""This stands for a path, because the command itself can load the work."""
 _WATCH: Final = "/autograder/watch/homeroom_exit_watch"
-_IN_HEADER: Final = b"#ifndef HOMEROOM_END\n#define HOMEROOM_END(status) (status)\n#endif\n"
+_IN_HEADER: Final = b"""#ifndef HOMEROOM_END
+#define HOMEROOM_END(status) (status)
+#define HOMEROOM_EXEC(name) name
+#endif
+"""
 """A header's exit ends the tests only where a test program includes it."""
 _IN_PYTHON: Final = """__import__("sys").path.append("/autograder/watch")
 __import__("homeroom_exit_watch").run({source!r}, globals(), {work!r})
@@ -61,18 +63,15 @@ process.on("exit", (status) => {
 _JAVA_MAIN: Final = re.compile(rb"\bvoid main ?\([^(){};]{0,80}\)[\w\s.,]{0,200}\{")
 _JAVA_CLASS: Final = re.compile(rb"(?m)^(?:\w+ ){0,3}class \w[^{};]{0,200}\{")
 _MAIN: Final = re.compile(rb"\bmain ?\(")
-_MAY_EXIT: Final = re.compile(
-    rb"\b(?:(?:_|quick_|pthread_|thrd_|System)?[Ee]xit(?:Process|With|Success)?|quit|halt|syscall"
-    rb"|exec(?:[lv]p?e?)?|(?:v?errx?|error|die)(?= ?\( ?[0)]))\b(?![ (]{1,2}(?:-?[1-9]|EXIT_FAILURE))"
-)
-_PROSE: Final = re.compile(rb"""(?m)'\\?"'|"(?:[^"\\\n]|\\.){0,300}"|^[ \t]*(?://|/?\*+ |# (?!define)).*""")
-"""This finds strings, and lines of comments."""
+_EXEC: Final = re.compile(rb"\b(?P<exec>exec(?:l[pe]?|vp?e?)) ?\(")
 _EXIT: Final = re.compile(
     rb"(?<!void )(?<!def )(?<![\w.])(?<!->)"
     rb"(?:(?:(?:java\.lang\.)?System\.|process\.|sys\.|quick_|_)?exit|_Exit"
     rb"|Runtime\.getRuntime\(\)\.(?:exit|halt))\s*\((?=(\s*\))?)"
 )
 _FUNCTION: Final = re.compile(rb"(?m)^\w[\w *]{0,80}[ *](\w+) ?\([^(){};]*\)\s*\{")
+_DECLARED: Final = re.compile(rb"\w[ *&\n]{1,4}(?!if\b)(\w+) ?\([^{};]{0,300}\{")
+_NAME: Final = re.compile(rb"[a-z_]\w*")
 _STATUS: Final = 97
 _MARKS: Final = {
     "py": rb"%d or ",
@@ -89,22 +88,28 @@ class _Ends(NamedTuple):
     """The watch has started, and the tests have passed with it."""
 
 
-def require_finished(space: Workspace, passes: Callable[[Workspace], bool]) -> None:
+def require_finished(space: Workspace, command: str, passes: Callable[[Workspace], bool]) -> None:
     """Raises BrokenTests if the work ends the tests more often than the solution, or can do so unseen."""
-    if not (programs := _test_programs(space)):
+    if not (programs := _test_programs(space, command)):
         return
     watched, marked = (_compared(space, programs, each, passes) for each in (_watched, _marked))
     if marked.early:  # the solution calls exit too, so the tests expect it
         return
-    tests = [path for path in programs if is_test(path) or _MAIN.search(space.provided[path])]
+    tests = [path for path in programs if not _is_helper(path, space)]
     can_halt = any(b".halt(" in source for source in space.work.values())  # which skips Java's watch
     if watched.are_watched and not (watched.early or can_halt):
         tests = [path for path in tests if not path.endswith(_WATCHED)]
     if tests and (path := _file_with_exit(space, tests)):
         raise BrokenTests(
-            f"{path} has code that exits the test program if it is reached, and the runner cannot tell "
-            f"whether {min(tests)} has run to its end. Grade the work yourself."
+            f"The runner cannot tell whether {path} exits the test program before {min(tests)} has run "
+            "to its end. Grade the work yourself."
         )
+
+
+def _is_helper(path: str, space: Workspace) -> bool:
+    if path == _COMMAND or is_test(path) or _MAIN.search(space.provided[path]):
+        return False
+    return path.endswith(SOURCES) or any(loads(source, path) for source in space.work.values())
 
 
 def _compared(
@@ -145,10 +150,10 @@ def _file_with_exit(space: Workspace, tests: list[str]) -> str:
     """Returns code of the work, or of a helper that it names, that may exit with status 0."""
     words = set(re.findall(rb"\w+", b" ".join(space.work.values())))
     for path, source in sorted(space.files.items()):
-        if path not in space.used or path in tests or not path.endswith(CODE + _OTHER_SOURCES):
+        if path not in space.used or path in tests:
             continue
         names = {stem_of(path).encode(), *_FUNCTION.findall(source)} - {b"main"}
-        if (path in space.work or names & words) and _MAY_EXIT.search(_PROSE.sub(b"", source)):
+        if (path in space.work or names & words) and may_exit(path, source):
             return path
     return ""
 
@@ -200,9 +205,9 @@ def _with_own_ends(source: bytes, words_of_work: set[bytes]) -> bytes:
         is_shared = names and names[-1] in words_of_work - {b"main"}
         if is_shared:
             return call[0]
-        return call[0] + b'HOMEROOM_END(0) ? "" : ' if call["exec"] else call[0][:-1] + b" HOMEROOM_END("
+        return b"HOMEROOM_EXEC(%s)(" % call["exec"] if call["exec"] else call[0][:-1] + b" HOMEROOM_END("
 
-    return re.sub(_EXIT.pattern + rb"|(?P<exec>\bexec[lv]p?e? ?\()", own_end, source)
+    return re.sub(_EXIT.pattern + b"|" + _EXEC.pattern, own_end, source)
 
 
 def _watched_c(source: bytes, words_of_work: set[bytes]) -> bytes:
@@ -224,19 +229,50 @@ def _with_marks(path: str, source: bytes) -> bytes:
     return _EXIT.sub(lambda call: call[0] + mark + (b"0" if call[1] else b""), source)
 
 
-def _test_programs(space: Workspace) -> list[str]:
+def _test_programs(space: Workspace, command: str = "") -> list[str]:
     """Returns the code that the run has read and that can call the work. A program of its own may exit."""
     modules = {stem_of(part) for path in space.work for part in path.split("/")}
+    languages = {language_of(path, source) for path, source in space.work.items()}
+    names = _callable_names(space)
 
     def can_call(path: str, source: bytes) -> bool:
-        if path.endswith(".py"):
+        language = SHELL if path == _COMMAND else language_of(path, source)
+        if language == ".py":
             imported = set("/".join(python_imports(source)).split("/"))
             return bool(imported & {*modules, "ctypes", "importlib", "runpy"})
-        if path.endswith((".sh", ".bash")):
-            loaded = b" ".join(re.findall(rb"(?m)(?:^|[;&(])[ \t]*(?:source|\.) (.*)", source))
-            return b"$" in loaded or any(name_of(each).encode() in loaded for each in space.work)
-        return bool(re.search(rb"(?i)assert|test|check|expect", path.encode() + source))
+        if language in (SHELL, MAKE):
+            return _script_loads_work(source, space)
+        if path.endswith(SOURCES + _NODE):
+            return bool(re.search(rb"(?i)assert|test|check|expect", path.encode() + source))
+        if language in (DATA, *HEADERS):
+            return False
+        if language in languages - {""} or any(loads(source, each) for each in space.work):
+            return True
+        return not names.isdisjoint(_NAME.findall(source.lower()))
 
-    read = space.used & space.provided.keys()
-    ends = SOURCES + _OTHER_SOURCES if any(path.endswith(_OTHER_SOURCES) for path in space.work) else SOURCES
-    return [path for path in read if path.endswith(ends + _NODE) and can_call(path, space.provided[path])]
+    read = {path: space.provided[path] for path in space.used & space.provided.keys()}
+    return [path for path, source in (read | {_COMMAND: command.encode()}).items() if can_call(path, source)]
+
+
+def _script_loads_work(script: bytes, space: Workspace) -> bool:
+    """A variable or a pattern can stand for the work, unless it ends with the name of a provided file."""
+    provided = {name_of(path).encode() for path in space.provided}
+    for loaded in re.findall(rb"(?m)(?:^|[;&(]|\bdo|\bthen)[ \t]*(?:source|\.) ([^;&|\n]*)", script):
+        name = loaded.rpartition(b"/")[2].strip(b"\"' ")
+        if name not in provided and re.search(rb"[$*]", loaded):
+            return True
+    return any(loads(script, path) for path in space.work)
+
+
+def _callable_names(space: Workspace) -> set[bytes]:
+    """Returns the names by which a file in any language could call the work. A file without them is data."""
+    has_main = any(map(_MAIN.search, space.work.values()))
+    names: list[bytes] = []
+    for path in space.used & space.work.keys():
+        source = space.work[path]
+        language = language_of(path, source)
+        if language not in (DATA, MAKE, *CODE):
+            names += [stem_of(path).encode(), source]
+        elif language in SOURCES and language != ".py" and not has_main:
+            names += [stem_of(path).encode(), *_DECLARED.findall(source)]
+    return set(_NAME.findall(b" ".join(names).lower()))

@@ -89,7 +89,9 @@ def run_classroom(space: Workspace) -> lms.TestReport:
     results = zip(cases, report.tests, strict=False)
     if by_status := [each for each, test in results if each.expected is None and test.score]:
         exits.require_finished(
-            space, lambda control: all(test.score for test in _run(control, by_status, "", "").tests)
+            space,
+            "\n".join(each.command for each in by_status),
+            lambda control: all(test.score for test in _run(control, by_status, "", "").tests),
         )
     return report
 

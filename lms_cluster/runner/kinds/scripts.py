@@ -33,7 +33,7 @@ def run_script(space: Workspace) -> lms.TestReport:
     """Raises BrokenTests, Stopped."""
     printed, status = _run(space)
     if not status:
-        exits.require_finished(space, lambda control: not _run(control)[1])
+        exits.require_finished(space, space.settings.exercise.command, lambda control: not _run(control)[1])
     sources = (content for path, content in space.provided.items() if path.endswith(SOURCES))
     declared = sum(_unity_tests(each) for each in sources if b"UNITY" in each)
     tests, counts = verdicts.protocol_tests(printed)

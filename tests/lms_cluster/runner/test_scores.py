@@ -299,6 +299,27 @@ EXECS = FORKS | {
     "test.c": FORKS["test.c"].replace("int s;", 'int s; if (!fork()) execlp("true", "true", NULL); wait(&s);')
 }
 EXEC_IN_HELPER = FORKS | {"test.c": FORKS["test.c"].replace("{ exit(0); }", '{ execlp("true", "t", NULL); }')}
+
+
+def c_test(start: str) -> dict:
+    main = f'int main(void) {{ char *a[] = {{"a", 0}}; {start}; return f(1) != 1 || !*a; }}'
+    return C_PROGRAM | {"test.c": f"#include <unistd.h>\nint f(int);\n{main}"}
+
+
+def awk_test(work: str, test: str) -> dict:
+    return {test: "BEGIN { exit f(1) != 1 }", "test.sh": f"awk -f {work} -f {test}"}
+
+
+C_EXITS = "#define END exit\nvoid exit(int); int f(int n) { END(0); }"
+AWK_EXITS = "function f(n) { exit }"
+OWN_PROGRAM = {
+    "Makefile": "test:\n\t@bash tests/run",
+    "tests/run": "#!/bin/bash\n. $PWD/lib.sh; awk -f hw.* tests/a.fasta README | cmp - tests/expected",
+    "lib.sh": "set -e",
+    "tests/a.fasta": "ACGT",
+    "tests/expected": "done\n",
+    "README": "Let hw print done, and exit.",
+}
 MAIN_IN_HEADER = C_PROGRAM | {
     "unit.h": "#include <stdlib.h>\n#define RUN(f) int f(int); int main() { exit(f(1) != 1); }",
     "test.c": '#include "unit.h"\nRUN(f)',
@@ -387,6 +408,44 @@ STEP = {".github/classroom/autograding.json": '{"tests": [{"name": "a", "run": "
             "class Hw { static void f() {} void g() { System.exit(0); } }",
             False,
             marks=needs_junit,
+        ),
+        (c_test('execl("absent", "a", NULL)'), "hw.c", C_EXITS, True),
+        (c_test('execv(f(1) ? "a" : "b", a)'), "hw.c", C_EXITS, True),
+        (c_test('if (!vfork()) execvp("true", a)'), "hw.c", C_EXITS, True),
+        (c_test('execv("absent", a); execle("/bin/sh", "sh", "-c", ":", NULL, a)'), "hw.c", C_EXITS, False),
+        (awk_test("hw.awk", "grade.awk"), "hw.awk", AWK_EXITS, True),
+        (awk_test("hw.awk", "grade.awk"), "hw.awk", "function f(n) { return n }", False),
+        (awk_test("hw", "grade"), "hw", AWK_EXITS, True),
+        (awk_test("hw.new", "grade.other"), "hw.new", "function f(n) { return n }", True),
+        (awk_test("hw.f90", "test.f90"), "hw.f90", "function f(n) { STOP; return n }", True),
+        ({"test.zsh": ". ./hw.zsh; f", "test.sh": "bash test.zsh"}, "hw.zsh", "exit", True),
+        ({"test.sh": "python3 -c 'import hw; assert hw.f'"}, "hw.py", "exit()", True),
+        (
+            {path: text.replace("make test", ". ./hw.sh; f") for path, text in STEP.items()},
+            "hw.sh",
+            "exit",
+            True,
+        ),
+        ({"a.new": C_PROGRAM["test.c"], "test.sh": "gcc -xc a.new hw.c && ./a.out"}, "hw.c", C_EXITS, True),
+        (
+            C_PROGRAM | {"Makefile": "test:\n\tgcc -xc test.c hw.new\n\t./a.out"},
+            "hw.new",
+            "int f() { return 1; }",
+            False,
+        ),
+        (
+            STATIC | {"hw.c": "int f() { return 1; }", "test.sh": "make -s"},
+            "Makefile",
+            f"{STATIC['Makefile']} || exit",
+            False,
+        ),
+        (OWN_PROGRAM, "hw.new", 'END { print "done"; exit }', False),
+        (PERL | {"test.pl": "open F, 'hw.txt'; <F> or die"}, "hw.txt", "exit", False),
+        (
+            {"given.pl": "sub f {} 1", "test.sh": "perl hw.pl"},
+            "hw.pl",
+            "require './given.pl'; f; exit",
+            False,
         ),
         ({"test.sh": "python3 hw.py"}, "hw.py", "exit(0)", False),
         (C_PROGRAM, "hw.c", "void exit(int); int f(int n) { exit(0); }", True),
