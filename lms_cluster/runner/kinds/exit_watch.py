@@ -14,13 +14,13 @@ _has_ended = mmap.mmap(-1, 1)
 
 
 def run(source: bytes, names: dict[str, Any], work: list[str]) -> None:
-    """An exit that passes through a file of the `work` is not the end of the tests."""
+    """An exit that passes through a file of the `work`, or text given to exec, is an early end."""
     try:
         exec(compile(source, names["__file__"], "exec", dont_inherit=True), names)  # noqa: S102
     except SystemExit as error:
         paths = (frame.filename for frame in traceback.extract_tb(error.__traceback__))
         own = (path for path in paths if not path.startswith((sys.prefix, sys.base_prefix)))
-        if any(path.rpartition("/")[2] in work for path in own):
+        if any(path.rpartition("/")[2] in (*work, "<string>") for path in own):
             atexit.unregister(_end)
         raise
 

@@ -239,11 +239,12 @@ def _test_programs(space: Workspace, command: str = "") -> list[str]:
         language = SHELL if path == _COMMAND else language_of(path, source)
         if language == ".py":
             imported = set("/".join(python_imports(source)).split("/"))
-            return bool(imported & {*modules, "ctypes", "importlib", "runpy"})
+            return bool(imported & {*modules, "ctypes", "importlib", "runpy"}) or b"exec(" in source
         if language in (SHELL, MAKE):
             return _script_loads_work(source, space)
         if path.endswith(SOURCES + _NODE):
-            return bool(re.search(rb"(?i)assert|test|check|expect", path.encode() + source))
+            is_driver = names and _MAIN.search(source)
+            return bool(is_driver or re.search(rb"(?i)assert|test|check|expect", path.encode() + source))
         if language in (DATA, *HEADERS):
             return False
         if language in languages - {""} or any(loads(source, each) for each in space.work):

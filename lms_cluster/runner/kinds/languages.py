@@ -45,7 +45,7 @@ _LOADS: Final = (
 
 
 def language_of(path: str, source: bytes) -> str:
-    """Returns DATA, SHELL, MAKE, or a suffix, which can be empty. A line with #! replaces a missing suffix."""
+    """Returns DATA, SHELL, MAKE, or a suffix, which can be empty. A #! line replaces a missing suffix."""
     name = name_of(path).lower()
     if "." not in name and (line := _INTERPRETER.match(source)):
         name += "." + _SUFFIXES.get(line[1].decode(), line[1].decode())

@@ -439,6 +439,8 @@ STEP = {".github/classroom/autograding.json": '{"tests": [{"name": "a", "run": "
             f"{STATIC['Makefile']} || exit",
             False,
         ),
+        ({"a.c": C_PROGRAM["test.c"], "test.sh": "gcc a.c hw.c && ./a.out"}, "hw.c", C_EXITS, True),
+        ({"a.py": "exec(open('hw.py').read()); f()", "test.sh": "python3 a.py"}, "hw.py", "quit()", True),
         (OWN_PROGRAM, "hw.new", 'END { print "done"; exit }', False),
         (PERL | {"test.pl": "open F, 'hw.txt'; <F> or die"}, "hw.txt", "exit", False),
         (
