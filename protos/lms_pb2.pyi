@@ -5940,7 +5940,9 @@ class NewQuizAnswer(_message.Message):
     text: _builtins.str
     version: _builtins.int
     """Assignment.version when the question was shown. Fails with ABORTED if another question or other choices have that place now.
-    With `replaces`, an answer that was delayed past a deadline moves with its question instead.
+    With `replaces` or `draft`, a delayed answer moves with its question instead. If it fits none, and there is no time to answer again,
+    it becomes a personal message to the instructors, and the response has a Query with its id.
+    For an earlier version, `text` can be the typed words of any answer, with their possible readings in `choices` and `number`.
     Ignored until all nodes know it.
     """
     draft: _builtins.bool

@@ -11,7 +11,7 @@ from datetime import UTC, datetime, timedelta
 from bot import arguments
 from bot.arguments import assignment_rules
 from bot.chat import Chat
-from bot.client import Assignment, LmsError, OpenQuestion, Quiz, QuizQuestion, Receipt, Submission
+from bot.client import Assignment, LmsError, OpenQuestion, Query, Quiz, QuizQuestion, Receipt, Submission
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_quiz
 from bot.commands.quizzes import changed_questions, quiz_page, review, router, text_answers, undecided_texts
@@ -69,7 +69,6 @@ LATE_TEXTS = timedelta(days=1)
 
 _QUESTION = re.compile(r"([1-9]\d?)/([1-9]\d{0,3})(?:/(\d{1,6}))?", re.ASCII)
 _REVISIONS = re.compile(r"\d{1,15}(?: \d{1,15})*", re.ASCII)
-_LETTERS = re.compile(r"[a-z]\)?(?:[, ]+[a-z]\)?)*")
 _PRACTICE_WORDS = words_in_all_languages(N_("practice practise"))
 _ANSWERED = frozenset({"QUESTION_ANSWERED", "ANSWER_CHANGED", "ATTEMPT_FINISHED", "QUESTION_CHANGED"})
 _NOT_HANDED_IN = frozenset({"ANSWERS_CHANGED", "NOTHING_ANSWERED"})
@@ -415,6 +414,8 @@ async def _keep_text(
             return await undecided_texts.already_saved(chat, assignment, quiz, place, words)
         hint = _("I have not used this message. /quiz shows where you are, and /cancel leaves the quiz.")
         raise MayBeAnswer(f"{why_not or error.message}\n{hint}") from None
+    if isinstance(receipt.item, Query):
+        return as_saved(_passed_on_card(assignment, place), receipt)
     if receipt.item is not None:
         reply = _held_card(chat, assignment, receipt.item)
         if sent_again:  # tomorrow's question for the tutor must not be added; a reply to the prompt still is
@@ -487,19 +488,22 @@ async def _answer(
     replaces: int | None = None,
 ) -> Reply:
     """The last answer hands in, unless the student has gone back, or has used the page."""
+    has_changed = changed_questions.has_changed(assignment, asked)
+    send = _answer_as_shown if has_changed and quiz.can_change else _answer_in_place
+    return await send(chat, assignment, quiz, asked, words, replaces)
+
+
+async def _answer_in_place(
+    chat: Chat, assignment: Assignment, quiz: Quiz, asked: Sequence[int], words: str, replaces: int | None
+) -> Reply:
     place, attempt, *shown = asked
     version = shown[0] if shown else None
-    is_current = version in {None, assignment.version}
+    is_current = not changed_questions.has_changed(assignment, asked)
     try:
         if place >= len(quiz.questions):
             closed = assignment_rules.refusal(assignment, chat.calendar)
             raise BadValue(closed or _("{assignment} has no such question.", assignment=assignment.label))
-        if is_current or not assignment.past_due:
-            choices, number, text = _parsed(quiz.questions[place], words)
-        else:
-            choices, number, text = _parsed_as_shown(
-                quiz.questions[place], words, may_move=replaces is not None
-            )
+        choices, number, text = _parsed(quiz.questions[place], words)
     except BadValue:
         if is_current:
             raise
@@ -548,19 +552,68 @@ async def _answer(
     return await _after_answer(chat, assignment, place, receipt)
 
 
+async def _answer_as_shown(
+    chat: Chat,
+    assignment: Assignment,
+    quiz: Quiz,
+    asked: Sequence[int],
+    words: str,
+    replaces: int | None,
+    *,
+    draft: bool = False,
+) -> Reply:
+    """Sends the answer to a quiz that has changed since the student saw the question."""
+    (place, attempt, version), given = asked, changed_questions.readings(quiz, words)
+    try:
+        receipt = await chat.lms.answer_quiz(
+            chat.request_id if replaces is None else f"{chat.request_id}-change",
+            assignment.id,
+            attempt,
+            place,
+            given.choices,
+            given.number,
+            version,
+            given.text,
+            draft=draft,
+            salt=undecided_texts.salt_of(chat, given.text),
+            replaces=replaces,
+            keep_open=quiz.kept_open or _shows_page(chat, quiz),
+        )
+    except LmsError as error:
+        is_misfit = error.reason in {"QUESTION_CHANGED", "INVALID_FIELD"}
+        if not is_misfit and error.reason not in _ANSWERED | _CLOSED:
+            raise
+        is_stored = any(words in text_answers.possible_answers(quiz, each.question) for each in quiz.drafts)
+        is_confirmation = is_stored and bool(chat.incoming.press)
+        if replaces is None and error.reason != "QUESTION_ANSWERED" and not is_confirmation:
+            # The nodes move or hold only an answer that names a revision. As a draft, a text replaces none.
+            return await _answer_as_shown(chat, assignment, quiz, asked, words, 0, draft=True)
+        if is_misfit and not is_confirmation:
+            return await _refuse_as_changed(chat, assignment, quiz, place, words)
+        remarks = [error.message] if error.reason in _ANSWERED else []
+        return replace(await _continue(chat, assignment, quiz, remarks), refused=True)
+    if replaces is None or receipt.item is not None:
+        return await _after_answer(chat, assignment, place, receipt)
+    kept = [_("The quiz has changed. Your saved answers are kept.")]
+    return as_saved(await _continue(chat, assignment, await chat.lms.quiz(assignment.id), kept), receipt)
+
+
 async def _refuse_as_changed(chat: Chat, assignment: Assignment, quiz: Quiz, place: int, words: str) -> Reply:
-    if not assignment.past_due:
-        remarks = [changed_questions.not_saved(place, words)]
-        return replace(await _continue(chat, assignment, quiz, remarks, again=True), refused=True)
-    reply = changed_questions.past_due_card(assignment, place, words)
-    if assignment.can_hand_in:
-        reply = replace(reply, buttons=(*reply.buttons, (button(_("Continue"), "quiz", assignment.id),)))
-    return replace(reply, next_message="", refused=True)
+    remarks = [changed_questions.not_saved(place, words)]
+    return replace(await _continue(chat, assignment, quiz, remarks, again=True), refused=True)
+
+
+def _passed_on_card(assignment: Assignment, place: int) -> Reply:
+    """A further delayed message can be another part of the answer, so the open question stays."""
+    buttons = [button(_("Continue"), "quiz", assignment.id)] if assignment.can_hand_in else []
+    return card(assignment.label, changed_questions.passed_on(place), buttons=buttons)
 
 
 async def _after_answer(
-    chat: Chat, assignment: Assignment, place: int, receipt: Receipt[Submission | None]
+    chat: Chat, assignment: Assignment, place: int, receipt: Receipt[Submission | Query | None]
 ) -> Reply:
+    if isinstance(receipt.item, Query):
+        return as_saved(_passed_on_card(assignment, place), receipt)
     if receipt.item is not None and receipt.item.held:
         return as_saved(_held_card(chat, assignment, receipt.item), receipt)
     quiz = await chat.lms.quiz(assignment.id)
@@ -581,19 +634,6 @@ def _parsed(question: QuizQuestion, words: str) -> tuple[tuple[int, ...], str, s
     if question.essay or question.short_text:
         return (), "", words if question.essay else without_backticks(parse_text(words))
     return (), parse_answer_number(words, question.unit), ""
-
-
-def _parsed_as_shown(
-    question: QuizQuestion, words: str, *, may_move: bool
-) -> tuple[tuple[int, ...], str, str]:
-    """The nodes move a delayed answer from the version that the student saw, where `question` may have had
-    another place or order. So only letters can name a choice. Raises BadValue."""
-    is_letters = bool(_LETTERS.fullmatch(words.lower()))
-    if is_letters and words.endswith(")"):  # as from a button or a poll
-        return tuple(ord(each) - ord("a") for each in words.lower() if each.isalpha()), "", ""
-    if may_move and question.choices and not (question.items or is_letters):
-        raise BadValue(_("Type the letters of your choices, for example: a c"))
-    return _parsed(question, words)
 
 
 async def _continue(

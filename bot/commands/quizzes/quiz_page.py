@@ -15,7 +15,7 @@ from string import ascii_lowercase
 
 from bot.arguments import assignment_rules
 from bot.chat import Chat
-from bot.client import Assignment, LmsError, Quiz, QuizAnswer, QuizQuestion, Receipt, Submission
+from bot.client import Assignment, LmsError, Query, Quiz, QuizAnswer, QuizQuestion, Receipt, Submission
 from bot.commands.quizzes import changed_questions
 from bot.commands.quizzes.marks import answer_remark, mark_of
 from bot.commands.quizzes.text_answers import answer_call, present_answers
@@ -252,13 +252,7 @@ async def _save(
     """Raises BadValue, LmsError."""
     place, attempt, *version = asked
     is_empty = not (words.replace(NO_CHOICE, "") if kind is Kind.PAIRS else words).strip()
-    try:
-        given = QuizAnswer() if is_empty else await _parsed(chat, quiz_id, place, kind, words)
-    except BadValue:
-        # The unit may be that of the question which had this place.
-        if kind is Kind.NUMBER and (refusal := await _refusal_if_changed(chat, quiz_id, asked, words)):
-            return refusal
-        raise
+    given = QuizAnswer() if is_empty else await _parsed(chat, quiz_id, asked, kind, words)
     try:
         receipt = await chat.lms.answer_quiz(
             chat.request_id,
@@ -278,7 +272,8 @@ async def _save(
     except LmsError as error:
         if error.reason in {"CLOSED", "ATTEMPT_FINISHED", "QUESTION_ANSWERED"}:
             if await _is_stored(chat, quiz_id, asked, given):  # only the response was lost
-                same = await _stored_answer(chat, quiz_id, place) if checks else Answer(revision=replaces)
+                checked = await _stored_answer(chat, quiz_id, asked) if checks else None
+                same = checked or Answer(revision=replaces)
                 return Reply(plain(_("Saved.")), result=Saved(same, is_outdated=True))
             if error.reason != "QUESTION_ANSWERED":
                 lost = _(
@@ -287,18 +282,28 @@ async def _save(
                 )
                 summary = _("Some answers arrived after the attempt had ended, and did not count.")
                 return await _too_late(chat, quiz_id, lost, summary)
-        is_misfit = error.reason == "QUESTION_CHANGED" or (error.reason == "INVALID_FIELD" and not given.text)
-        if is_misfit and (refusal := await _refusal_if_changed(chat, quiz_id, asked, words)):
-            return refusal
         if error.reason != "ANSWER_CHANGED":
             raise
-        return _refusal(error.message, Saved(await _stored_answer(chat, quiz_id, place)))
-    return await _after_save(chat, quiz_id, place, "" if is_empty else words, receipt, checks=checks)
+        other = await _stored_answer(chat, quiz_id, asked)
+        return _refusal(error.message, Saved(other, is_outdated=other is None))
+    return await _after_save(chat, quiz_id, asked, "" if is_empty else words, receipt, checks=checks)
 
 
 async def _after_save(
-    chat: Chat, quiz_id: str, place: int, words: str, receipt: Receipt[Submission | None], *, checks: bool
+    chat: Chat,
+    quiz_id: str,
+    asked: Sequence[int],
+    words: str,
+    receipt: Receipt[Submission | Query | None],
+    *,
+    checks: bool,
 ) -> Reply:
+    if isinstance(receipt.item, Query):
+        summary = _(
+            "The quiz was changed before your answers arrived. Your instructors have those that no longer "
+            "fit, and decide what they earn."
+        )
+        return await _too_late(chat, quiz_id, changed_questions.passed_on(asked[0]), summary, receipt.index)
     if receipt.item is not None:
         held = _(
             "This answer arrived after the attempt had ended. Your instructors have it, and decide whether "
@@ -310,20 +315,12 @@ async def _after_save(
         )
         return await _too_late(chat, quiz_id, held, summary, receipt.index)
     answer = Answer(revision=receipt.index if words else 0)
-    result = Saved(await _stored_answer(chat, quiz_id, place) if checks else answer)
+    stored = await _stored_answer(chat, quiz_id, asked) if checks else answer
+    result = Saved(stored or answer, is_outdated=stored is None)
     if MASK in words and MASK not in chat.incoming.text:
         note = _("{mask} is stored in place of a password. Put an example between backticks.", mask=MASK)
         result = replace(result, note=note)
     return Reply(plain(_("Saved.")), result=result)
-
-
-async def _refusal_if_changed(chat: Chat, quiz_id: str, asked: Sequence[int], words: str) -> Reply | None:
-    """Returns None if the quiz is as the page shows it, or if the student can still answer in time."""
-    (place, _attempt, *version), assignment = asked, await chat.lms.assignment(quiz_id)
-    if version in ([], [assignment.version]) or not assignment.past_due:
-        return None
-    await chat.send(replace(changed_questions.past_due_card(assignment, place, words), is_summary=True))
-    return _refusal(changed_questions.not_saved(place, words), Saved(is_outdated=True, is_too_late=True))
 
 
 async def _too_late(chat: Chat, quiz_id: str, outcome: str, summary: str, held_revision: int = 0) -> Reply:
@@ -342,11 +339,17 @@ async def _is_stored(chat: Chat, quiz_id: str, asked: Sequence[int], given: Quiz
     return _words_of(stored) == _words_of(given)
 
 
-async def _stored_answer(chat: Chat, quiz_id: str, place: int) -> Answer:
-    return _answers(await chat.lms.quiz(quiz_id))[place]
+async def _has_changed(chat: Chat, quiz_id: str, asked: Sequence[int]) -> bool:
+    return changed_questions.has_changed(await chat.lms.assignment(quiz_id), asked)
 
 
-async def _parsed(chat: Chat, quiz_id: str, place: int, kind: Kind, words: str) -> QuizAnswer:
+async def _stored_answer(chat: Chat, quiz_id: str, asked: Sequence[int]) -> Answer | None:
+    """Returns None if another question may have the field's place by now."""
+    quiz = await chat.lms.quiz(quiz_id)
+    return None if await _has_changed(chat, quiz_id, asked) else _answers(quiz)[asked[0]]
+
+
+async def _parsed(chat: Chat, quiz_id: str, asked: Sequence[int], kind: Kind, words: str) -> QuizAnswer:
     """Raises BadValue. The nodes check whether the answer fits the question."""
     if kind is Kind.ESSAY:
         return QuizAnswer(text=words)
@@ -356,7 +359,10 @@ async def _parsed(chat: Chat, quiz_id: str, place: int, kind: Kind, words: str) 
         try:
             return QuizAnswer(number=parse_answer_number(words, ""))
         except BadValue:
-            units = [each.unit for each in (await chat.lms.quiz(quiz_id)).questions[place : place + 1]]
+            quiz = await chat.lms.quiz(quiz_id)
+            if await _has_changed(chat, quiz_id, asked):
+                return changed_questions.readings(quiz, words)
+            units = [each.unit for each in quiz.questions[asked[0] : asked[0] + 1]]
             return QuizAnswer(number=parse_answer_number(words, "".join(units)))
     if not _LETTERS.fullmatch(words):
         raise BadValue(_("Type the letters of your choices, for example: a c"))

@@ -39,6 +39,7 @@ from lms_cluster.classroom.questions.visibility import (
     show_to_staff,
     staff_audience,
 )
+from lms_cluster.classroom.quizzes.unmatched_answers import text_for_staff
 from lms_cluster.classroom.rules_versions import (
     CONVERSATIONS_VERSION,
     PRIVATE_QUESTIONS_VERSION,
@@ -164,8 +165,9 @@ def question_item(row: Query, thread: lms.Query | None = None, own: bool = False
     """`thread` saves reading it; that of a new question is empty. `own`: the reader is the asker."""
     thread = _whole_threads([row])[row.number] if thread is None else thread
     request = thread.time_request if thread.HasField("time_request") else None
+    text = row.text if own else text_for_staff(row)
     data = lms.Query(
-        text=row.text if request is None else as_text(request),
+        text=text if request is None else as_text(request),
         recipient=lms.Recipient.ValueType(row.recipient),
         state=lms.QUERY_STATE_PENDING if request is not None and request.state == WAITING else _state(row),
         pseudonym=shown_name(row.asker) if row.named else pseudonym(row.number),
@@ -486,7 +488,8 @@ def require_below_limit(
     asked = Query.select(Query.asked_ms).where(
         by_asker & (Query.asked_ms > since_ms) & (Query.recipient == recipient)
     )
-    recent = values(asked)
+    # A personal message about an item is a delayed answer to a quiz, and those have their own limit.
+    recent = values(asked.where(Query.opened_id == "") if named else asked)
     if recipient == lms.RECIPIENT_INSTRUCTOR:
         followed_up = FollowUp.select(FollowUp.asked_ms).join(Query)
         followed_up = followed_up.where(by_asker & (FollowUp.asked_ms > since_ms) & (FollowUp.text != ""))

@@ -13,14 +13,12 @@ from peewee import Case
 
 from lms_cluster.classroom.quiz_content.quiz_questions import (
     NO_CHOICE,
-    checked_answer,
     chosen,
     form_of,
     is_graded_by_staff,
     stored_choices,
 )
 from lms_cluster.classroom.rules_versions import LINE_BREAKS_VERSION, NAMED_QUESTION_VERSION
-from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import LmsError, invalid_field
 from protos import lms_pb2 as lms
 from storage.state.models.assignments import Assignment
@@ -34,7 +32,7 @@ _Value = TypeVar("_Value")
 
 
 @dataclass(frozen=True, slots=True)
-class _Move:
+class Move:
     question: int
     """The new index."""
     choices: Sequence[int]
@@ -80,30 +78,6 @@ def move_answers(
     return lms.NewQuiz(questions=[_moved(question, move) for move, question in ordered])
 
 
-def moved_request(
-    data: lms.NewQuizAnswer, before: lms.NewQuiz, after: lms.NewQuiz, version: int
-) -> lms.NewQuizAnswer:
-    """Moves a choice or a number as `move_answers` would have, had it been stored. Raises LmsError
-    INVALID_FIELD."""
-    if data.question >= len(before.questions):
-        raise invalid_field("question", "UNKNOWN_QUESTION", count=len(before.questions))
-    fields = Fields()
-    answer = checked_answer(before, data.question, data, fields, version)
-    fields.done()
-    _require_same_forms(before.questions, after.questions, version)
-    move = _moves(before.questions, after.questions, version)[data.question]
-    if before.questions[data.question].unit != after.questions[move.question].unit:
-        # The instructor was warned of a new unit only for the answers that had arrived.
-        raise invalid_field("quiz", "QUIZ_QUESTION_ANSWERED", number=move.question + 1)
-    choices = move.of_answer(chosen(answer)) if move.choices else []
-    moved = lms.NewQuizAnswer()
-    moved.CopyFrom(data)
-    moved.question = move.question
-    moved.choices[:] = [each for each in choices if each != NO_CHOICE]
-    moved.open_items[:] = [item for item, each in enumerate(choices) if each == NO_CHOICE]
-    return moved
-
-
 def answered_in_other_units(
     assignment: Assignment, before: lms.NewQuiz, after: lms.NewQuiz, version: int
 ) -> list[int]:
@@ -122,7 +96,7 @@ def answered_in_other_units(
     return sorted(new for old, new in places if before.questions[old].unit != after.questions[new].unit)
 
 
-def _moved(question: lms.QuizQuestion, move: _Move) -> lms.QuizQuestion:
+def _moved(question: lms.QuizQuestion, move: Move) -> lms.QuizQuestion:
     moved = lms.QuizQuestion()
     moved.CopyFrom(question)
     moved.choices[:] = _in_order(question.choices, move.choices)
@@ -148,15 +122,13 @@ def _require_same_forms(
         raise invalid_field("quiz", "QUIZ_QUESTION_ANSWERED", number=place + 1)
 
 
-def _moves(
-    before: Sequence[lms.QuizQuestion], after: Sequence[lms.QuizQuestion], version: int
-) -> list[_Move]:
-    old_texts, new_texts = ([_whole_text(each) for each in questions] for questions in (before, after))
+def _moves(before: Sequence[lms.QuizQuestion], after: Sequence[lms.QuizQuestion], version: int) -> list[Move]:
+    old_texts, new_texts = ([whole_text(each) for each in questions] for questions in (before, after))
 
     def similarity(old: int, new: int) -> float:
         if form_of(before[old]) != form_of(after[new]):
             return 0
-        return (before[old].text == after[new].text) + _similarity(old_texts[old], new_texts[new])
+        return (before[old].text == after[new].text) + text_similarity(old_texts[old], new_texts[new])
 
     moves = []
     for old, new in enumerate(_new_places(old_texts, new_texts, similarity)):
@@ -167,7 +139,7 @@ def _moves(
             raise invalid_field("quiz", "QUIZ_QUESTION_ANSWERED", number=new + 1)
         is_sorted = bool(after[new].items)
         choices = _new_choices(before[old].choices, after[new].choices, version, is_sorted=is_sorted)
-        moves.append(_Move(new, choices, _new_choices(before[old].items, after[new].items, version)))
+        moves.append(Move(new, choices, _new_choices(before[old].items, after[new].items, version)))
     return moves
 
 
@@ -181,12 +153,12 @@ def _new_choices(
 
     def similarity(old: int, new: int) -> float:
         has_same_words = version >= LINE_BREAKS_VERSION and old_words[old] == new_words[new]
-        return has_same_words + _similarity(before[old], after[new])
+        return has_same_words + text_similarity(before[old], after[new])
 
     return _new_places(before, after, similarity, is_sorted=is_sorted)
 
 
-def _whole_text(question: lms.QuizQuestion) -> str:
+def whole_text(question: lms.QuizQuestion) -> str:
     return "\n".join([question.text, *sorted(question.choices), *sorted(question.items)])
 
 
@@ -222,7 +194,7 @@ def _new_places(
     return [places[old] for old in range(len(before))]
 
 
-def _similarity(first: str, second: str) -> float:
+def text_similarity(first: str, second: str) -> float:
     """The Dice coefficient of their pairs of characters, from 0 to 1."""
     one, other = (set(zip(f" {text}", f"{text} ", strict=True)) for text in (first, second))
     return 2 * len(one & other) / (len(one) + len(other))

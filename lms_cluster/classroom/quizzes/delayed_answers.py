@@ -5,14 +5,12 @@ with a copy of the attempt's other answers, until an instructor accepts it."""
 from __future__ import annotations
 
 from functools import partial
-from itertools import pairwise
 
-from lms_cluster.classroom.assignments.assignment_versions import earlier_version
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import DueDates, due_dates
+from lms_cluster.classroom.quiz_content.earlier_questions import stored_answer
 from lms_cluster.classroom.quiz_content.essays import is_not_held
-from lms_cluster.classroom.quiz_content.quiz_order import moved_request
-from lms_cluster.classroom.quiz_content.quiz_questions import checked_answer, fix_marking_rules
+from lms_cluster.classroom.quiz_content.quiz_questions import fix_marking_rules
 from lms_cluster.classroom.quizzes.answer_times import (
     Times,
     possible_made_ms,
@@ -38,10 +36,9 @@ from lms_cluster.classroom.quizzes.open_questions import question_at_close
 from lms_cluster.classroom.quizzes.quiz_grades import hold, notify_staff, sheets_of
 from lms_cluster.classroom.quizzes.undecided_texts import UNDECIDED_NOTE
 from lms_cluster.classroom.submissions.submissions import later_attempt
-from lms_cluster.classroom.validation import Fields
-from lms_cluster.errors import LmsError, lms_error
+from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
-from protos.limits import QUIZ_DRAFT_SEPARATOR, QUIZ_DRAFTS_MAX, QUIZ_HELD_CHARACTERS_MAX
+from protos.limits import ANSWER_DELAY_MAX_MS, QUIZ_DRAFT_SEPARATOR, QUIZ_DRAFTS_MAX, QUIZ_HELD_CHARACTERS_MAX
 from storage.state.models.assignments import Assignment
 from storage.state.models.quizzes import QuizAnswer
 from storage.state.models.submissions import Submission
@@ -49,27 +46,20 @@ from storage.state.sets import next_number
 
 VERSIONS_MAX = 3
 """An answer is held as it was at the due date, at the close, and in the end."""
-CHANGES_MAX = 5
-"""An answer follows so many changes of its quiz one by one, and all later ones in a single step."""
 
 
-def for_current_questions(
-    assignment: Assignment, quiz: lms.NewQuiz, data: lms.NewQuizAnswer, rules: int
-) -> lms.NewQuizAnswer:
-    """It is too late to ask again, so a choice or a number follows the changes since its question was shown.
-    Returns the same request if that is impossible."""
-    if data.draft or data.text or not (data.HasField("version") and data.HasField("replaces")):
-        return data
-    versions = (earlier_version(assignment, data.version + step) for step in range(CHANGES_MAX))
-    moved = lms.NewQuizAnswer()
-    moved.CopyFrom(data)
-    moved.ClearField("version")
-    try:
-        for before, after in pairwise([*(each.quiz for each in versions if each is not None), quiz]):
-            moved = moved_request(moved, before, after, rules)
-    except LmsError:
-        return data
-    return moved
+def time_if_delayed(
+    assignment: Assignment, dates: DueDates, data: lms.NewQuizAnswer, times: Times, context: ApplyContext
+) -> int | None:
+    """Returns when an answer to the open attempt was given, if it has waited on its way or has missed a
+    deadline by that. Earlier clients send neither drafts nor revisions, and expect no answer to move."""
+    if not (data.draft or data.HasField("replaces")):
+        return None
+    made_ms = time_of_typing(assignment, data, context) or possible_made_ms(assignment, context)
+    made_ms = made_ms or times.claimed_ms
+    has_waited = data.was_offline or made_ms < context.now_ms - ANSWER_DELAY_MAX_MS
+    has_missed = missed_deadlines(dates, made_ms) < missed_deadlines(dates, context.now_ms)
+    return made_ms if has_waited or has_missed else None
 
 
 def time_to_hold(
@@ -181,16 +171,6 @@ def _end_of_earlier_attempts(assignment: Assignment, student: str, attempt: int)
     return max((each.sent_ms or each.submitted_ms for each in earlier), default=0)
 
 
-def _choice_or_number(quiz: lms.NewQuiz, data: lms.NewQuizAnswer, place: int, version: int) -> str:
-    """Returns the answer as it is stored, or nothing for a text. Raises LmsError INVALID_FIELD."""
-    if data.draft or data.text:
-        return ""
-    fields = Fields()
-    answer = checked_answer(quiz, place, data, fields, version)
-    fields.done()
-    return answer
-
-
 def _is_repeated(row: QuizAnswer, answer: str, text: str, is_typed: bool) -> bool:
     if answer:
         return bool(row.held_for) and row.answer == answer
@@ -208,7 +188,7 @@ def hold_answer(
     """Returns the number of the held submission. It includes an earlier one that still waits. A version
     from after a later deadline gets the answer too. Raises LmsError QUESTION_ANSWERED, ANSWER_FULL."""
     student, is_typed = context.author.username, bool(time_of_typing(assignment, data, context))
-    answer = _choice_or_number(quiz, data, place, context.version)
+    answer = stored_answer(data, quiz, context.version)
     made_ms = max(made_ms, _end_of_earlier_attempts(assignment, student, data.attempt))
     rows, waiting = _work_so_far(assignment, quiz, data, place, made_ms, context)
     times = Times(max([made_ms, *(row.claimed_ms for row in rows)]), context.now_ms)

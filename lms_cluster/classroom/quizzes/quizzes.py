@@ -23,6 +23,7 @@ from lms_cluster.classroom.deadlines.opening import has_opened
 from lms_cluster.classroom.operations import AuditPolicy, collection, command
 from lms_cluster.classroom.people.accounts import counted_in_statistics
 from lms_cluster.classroom.permissions import STAFF, STUDENT
+from lms_cluster.classroom.quiz_content.earlier_questions import as_shown, may_be_answer, moved_request
 from lms_cluster.classroom.quiz_content.essays import is_not_held
 from lms_cluster.classroom.quiz_content.quiz_questions import (
     answer_message,
@@ -51,7 +52,7 @@ from lms_cluster.classroom.quizzes.attempts import (
     require_replaceable,
     unfinished_rows,
 )
-from lms_cluster.classroom.quizzes.delayed_answers import for_current_questions, hold_answer, time_to_hold
+from lms_cluster.classroom.quizzes.delayed_answers import hold_answer, time_if_delayed, time_to_hold
 from lms_cluster.classroom.quizzes.drafts import (
     delete_answers,
     drafts_for,
@@ -66,6 +67,7 @@ from lms_cluster.classroom.quizzes.open_questions import (
     question_at_close,
 )
 from lms_cluster.classroom.quizzes.undecided_texts import undecided_for
+from lms_cluster.classroom.quizzes.unmatched_answers import send_to_instructors
 from lms_cluster.classroom.rules_versions import CHANGED_ANSWERS_VERSION, WAITING_MARKS_VERSION
 from lms_cluster.classroom.standing.kept_grades import reviewed_rules
 from lms_cluster.classroom.submissions.submissions import attempt_count, submissions_with_keys
@@ -77,6 +79,8 @@ from protos.shared.deadlines import has_passed_ms
 from storage.state.models.assignments import Assignment
 from storage.state.models.quizzes import Quiz, QuizAnswer
 
+ANSWER_AGAIN_MS = 15 * 60_000
+"""With less time before the due date, nobody is expected to give a delayed answer again."""
 NUMBERS_SHOWN = 5
 TEXTS_SHOWN = 15
 """Results list more texts than numbers, because instructors look for spellings that they should accept."""
@@ -117,10 +121,23 @@ def answer_quiz(data: lms.NewQuizAnswer, context: ApplyContext) -> lms.PostRespo
     (rows, undecided), dates = unfinished_rows(assignment, student), due_dates(assignment, student)
     times = times_of_answer(assignment, dates, rows, context, time_of_typing(assignment, data, context))
     made_ms = time_to_hold(assignment, dates, data, attempt, times, context)
-    if made_ms or (dates.is_late(context.now_ms) and not dates.is_late(times.claimed_ms)):
-        data = for_current_questions(assignment, quiz, data, context.version)
     if made_ms:
         require_open(assignment, dates, data.attempt, min(made_ms, dates.cutoff_ms or made_ms))
+    if shown := _earlier_quiz(assignment, data, context):
+        sent_ms = made_ms
+        if not made_ms and data.attempt == attempt:
+            require_open(assignment, dates, attempt, times.answered_ms)
+            sent_ms = time_if_delayed(assignment, dates, data, times, context)
+        read = as_shown(data, shown, context.version)
+        moved = moved_request(read, shown, quiz, context.version) if read and sent_ms else None
+        can_repeat = not (made_ms or dates.is_late(context.now_ms + ANSWER_AGAIN_MS))
+        if sent_ms and (read or may_be_answer(data)) and not (moved or can_repeat or data.clear):
+            delete_answers(undecided_for(data, undecided))
+            return context.accepted(send_to_instructors(assignment, shown, read or data, sent_ms, context))
+        if read is None:
+            raise lms_error("QUESTION_CHANGED", assignment=ids.ASSIGNMENT.id(assignment.number))
+        data = moved or read
+    if made_ms:
         held = hold_answer(assignment, quiz, data, _place_of(assignment, quiz, data), made_ms, context)
         delete_answers(undecided_for(data, undecided))
         (item,) = submissions_with_keys(Search(context.author, own=True, now_ms=context.now_ms, keys=(held,)))
@@ -129,7 +146,30 @@ def answer_quiz(data: lms.NewQuizAnswer, context: ApplyContext) -> lms.PostRespo
     if data.attempt < attempt:
         raise lms_error("ATTEMPT_FINISHED", assignment=ids.ASSIGNMENT.id(assignment.number))
     require_open(assignment, dates, attempt, times.answered_ms)
-    fields = Fields()
+    return _answer_in_attempt(assignment, quiz, data, attempt, (rows, undecided), times, context)
+
+
+def _earlier_quiz(
+    assignment: Assignment, data: lms.NewQuizAnswer, context: ApplyContext
+) -> lms.NewQuiz | None:
+    """Returns the quiz that the student has answered, if it was changed since."""
+    is_note = data.shown or data.remove_draft or data.undecided_sha256 or (data.draft and not data.text)
+    if is_note or context.version < CHANGED_ANSWERS_VERSION or not data.HasField("version"):
+        return None
+    earlier = earlier_version(assignment, data.version)
+    return earlier.quiz if earlier and data.question < len(earlier.quiz.questions) else None
+
+
+def _answer_in_attempt(
+    assignment: Assignment,
+    quiz: lms.NewQuiz,
+    data: lms.NewQuizAnswer,
+    attempt: int,
+    unfinished: tuple[list[QuizAnswer], list[QuizAnswer]],
+    times: Times,
+    context: ApplyContext,
+) -> lms.PostResponse:
+    (rows, undecided), student, fields = unfinished, context.author.username, Fields()
     if data.attempt != attempt:
         fields.wrong("attempt", "WRONG_VALUE", expected=attempt, sent=data.attempt)
     elif data.draft or data.remove_draft or data.shown:

@@ -77,7 +77,7 @@ class Query(BaseModel):
     """What the tutor reads instead: the text with corrected spelling, or the error in its code."""
     opened_id = since(9, impersonal(TextField(default="")))
     """The item that the asker was looking at. The tutor's answer clears it, unless the question is about
-    it."""
+    it. For a personal message with a delayed answer: "quiz/version/question/attempt/choices"."""
     new_subject = since(9, BooleanField(default=False))
     """It continues no conversation, whatever its words are."""
     quotes_grade = since(11, BooleanField(default=False))

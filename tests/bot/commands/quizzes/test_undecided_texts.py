@@ -489,31 +489,43 @@ async def test_a_delayed_letter_means_the_choice_that_the_student_saw(course, mo
     sent_at = course.clock().timestamp() + 30
     await course.play("ada: /quiz Sums | 2\ngrace: new.txt /changequiz Sums | [Confirm]\nclock: 60")
     close(course)
-    # The bot knows only the new place of a text, which must not be moved again.
     for words in ("b)", "4"):
         await course._send("ada", text=f"/quiz A9 question=2/1/0 {words}", sent_at=sent_at)
     assert "Grade: 2 / 2" in await said(course, "grace: /submissions accept=S7")
 
 
-async def test_a_delayed_answer_that_fits_no_question_is_quoted_with_a_next_step(course, monkeypatch):
-    monkeypatch.setitem(FILES, "old.txt", b"Who?\n- me\n* you\n\nFar?\n= 5 km\n\nName?\n= Bo\n\nLast?\n= 1")
-    monkeypatch.setitem(FILES, "new.txt", b"Far?\n= 5 km\n\nWho?\n* you\n- me")
+EARLIER_QUIZ = b"Who?\n- me\n* you\n\nFar?\n= 5 km\n\nName?\n= Bo\n\nLast?\n= 1"
+DELAYED = (
+    ("you", "5 km", "ask=yes Bo", "1"),
+    ("b)", "5", "Bo", "1"),
+    ("field=one b", "field=number 5 km", "field=line Bo", "field=number 1"),
+)
+
+
+async def delayed_past_change(course, monkeypatch, new: bytes, answers) -> list[str]:
+    """Returns the reply to each answer."""
+    monkeypatch.setitem(FILES, "old.txt", EARLIER_QUIZ)
+    monkeypatch.setitem(FILES, "new.txt", new)
     await course.play('grace: old.txt /newquiz Sums "2026-11-05 12:02" | [Confirm]')
     sent_at = course.clock().timestamp() + 30
     await course.play("ada: /quiz Sums\ngrace: new.txt /changequiz Sums | [Confirm]\nclock: 60")
     close(course)
-    for number, option, words in (
-        (1, "", "you"),
-        (1, "", "b)"),
-        (2, "", "5 km"),
-        (2, "field=number", "5 km"),
-        (1, "field=one", "b"),
-        (3, "ask=yes", "Bo"),
-        (3, "field=line", "Bo"),
-        (4, "", "1"),
-        (4, "field=number", "1"),
-    ):
-        line = f"/quiz A9 question={number}/1/0 {option} {words}"
-        reply, *_field = await course._send("ada", text=line, sent_at=sent_at)
-        assert f"question {number}, so your answer “{words}” was not saved" in reply.text.plain, line
-        assert reply.buttons[0][0].label == "Write to an instructor"
+    sent = [f"/quiz A9 question={number}/1/0 {words}" for number, words in enumerate(answers, start=1)]
+    return [(await course._send("ada", text=each, sent_at=sent_at))[-1].text.plain for each in sent]
+
+
+@pytest.mark.parametrize("answers", DELAYED)
+async def test_delayed_answers_move_past_an_added_question(course, monkeypatch, answers):
+    await delayed_past_change(course, monkeypatch, b"New?\n= 2 m\n\n" + EARLIER_QUIZ, answers)
+    text = (await lms(course, "grace").submission("S9")).text
+    assert text.startswith("1. –")
+    assert all(each in text for each in ("2. you", "3. 5 km", "4. Name?\nBo", "5. 1"))
+
+
+@pytest.mark.parametrize("answers", DELAYED)
+async def test_delayed_answers_that_fit_no_question_reach_the_instructors(course, monkeypatch, answers):
+    replies = await delayed_past_change(course, monkeypatch, b"Far?\n= 5000 m\n\nTown?\n= Rome", answers)
+    assert all("Your instructors have the whole answer" in each for each in replies)
+    texts = [each.text for each in await lms(course, "grace").queries()]
+    for question, words in (("Who?", "you"), ("Far?\nUnit: km", "5"), ("Name?", "Bo"), ("Last?", "1")):
+        assert sum(question in each and f"Answer: {words}" in each for each in texts) == 1

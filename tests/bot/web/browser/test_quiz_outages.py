@@ -374,3 +374,20 @@ async def test_work_that_waited_for_the_server_counts_if_its_time_is_accepted(si
     await grace.say("/submissions waiting=yes")
     await grace.press("Accept Ada's Essay as in time")
     await grace.shows("Accepted Ada's Essay")
+
+
+async def test_an_offline_answer_to_a_removed_question_reaches_the_instructor(site):
+    ada = await opened(site)
+    await ada.page.context.set_offline(True)
+    await answer_all(ada)
+    fewer = await site.grace.upload("q.txt", b"How many?\n= 4711\n\nWho?\n= leader\n\nWhy?\n[essay]")
+    await site.grace.say("/changequiz A1", files=[fewer])
+    await site.grace.press("Confirm")
+    await close(site, ada)
+    await ada.page.context.set_offline(False)
+    for place in range(5):
+        outcome = "Your instructors have the whole answer" if place in {2, 4} else KEPT
+        await expect(field(ada, place).get_by_role("status")).to_contain_text(outcome)
+    staff = site.client.as_user(site.classroom.open_session("grace"))
+    answers = {each.text.partition("Answer: ")[2].strip() for each in await staff.queries()}
+    assert answers == {"two", TEXTS[4].strip()}

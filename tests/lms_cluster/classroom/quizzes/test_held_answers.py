@@ -146,7 +146,7 @@ def test_an_accepted_answer_lowers_no_grade_until_staff_release_it(course) -> No
 @pytest.mark.parametrize("cutoff", [CLOSES, CLOSES + 2 * HOUR])
 def test_a_delayed_answer_follows_its_reworded_and_moved_question(course, cutoff) -> None:
     course.accepted("grace", create_assignment=quiz(*QUESTIONS[:4], cutoff=at(cutoff)))
-    questions = [like(each, text=f"No. {place}?") for place, each in enumerate(QUESTIONS[:4])]
+    questions = [like(each, text=f"{each.text}!") for each in QUESTIONS[:4]]
     for version in range(2):
         change = changed(*questions, version=version)
         change.assignment.cutoff.CopyFrom(at(cutoff))
@@ -162,10 +162,3 @@ def test_a_delayed_answer_follows_its_reworded_and_moved_question(course, cutoff
     for place, (given, _points) in enumerate([*(each[0] for each in ANSWERS[:3]), ANSWERS[3][1]]):
         assert save(course, place, **given, version=0, replaces=0, **IN_TIME).HasField("accepted")
     assert points(course, accept(course) if cutoff == CLOSES else hand_in(course).accepted.item.id) == 6
-
-
-def test_a_delayed_number_is_not_read_in_another_unit(course) -> None:
-    course.accepted("grace", create_assignment=quiz(like(QUORUM, unit="km")))
-    course.accepted("grace", change_assignment=changed(like(QUORUM, unit="m"), version=0))
-    course.now_ms = CLOSES + HOUR
-    assert save(course, 0, number="3", version=0, **IN_TIME).details.reason == "QUESTION_CHANGED"

@@ -1,0 +1,131 @@
+"""Reads an answer to an earlier version of a quiz, and finds its question in the current one. The instructor
+has changed the quiz without knowing of this answer, so the place of a question proves nothing."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from copy import deepcopy
+
+from lms_cluster.classroom.quiz_content.quiz_order import Move, text_similarity, whole_text
+from lms_cluster.classroom.quiz_content.quiz_questions import NO_CHOICE, checked_answer, chosen, form_of
+from lms_cluster.classroom.quiz_content.typed_answers import comparable
+from lms_cluster.classroom.validation import Fields
+from lms_cluster.errors import LmsError
+from protos import lms_pb2 as lms
+
+SIMILARITY_MIN = 0.8
+"""It is higher than for stored answers, because an instructor gets the answers that are in doubt."""
+UNREAD_WORDS_MAX = 3
+
+_PAIRS = re.compile(r"(?:[0-9]{1,2}[^0-9a-zA-Z]*[a-zA-Z][ ,;)\n]*)+")
+_WITHOUT_UNIT = re.compile(r"[-−+0-9.,/ eEx×*^¼-¾]+")
+_NUMBER_OR_OPERATOR = re.compile(r"[0-9]+|[-−+*×/<>=]")
+
+
+def as_shown(data: lms.NewQuizAnswer, shown: lms.NewQuiz, rules: int) -> lms.NewQuizAnswer | None:
+    """A client cannot read earlier questions, so it sends the typed words with each possible reading. Returns
+    the request with the reading that fits the question, or None if none does."""
+    question, read = shown.questions[data.question], deepcopy(data)
+    if not question.choices:
+        read.ClearField("choices")
+    if question.essay or question.short_text:
+        read.number = ""
+        return read
+    if not data.text:
+        return data
+    read.text, read.draft = "", False
+    if not (question.choices or _WITHOUT_UNIT.fullmatch(data.text.removesuffix(question.unit))):
+        return None
+    has_letters = _is_valid(read, shown, rules)
+    is_button = has_letters and data.text.endswith(")")
+    if not (question.items or is_button) and (named := _named_choices(question, data.text, rules)):
+        if len(named) > 1 or (has_letters and named != list(data.choices)):
+            return None
+        read.choices[:] = named
+    return read if _is_valid(read, shown, rules) else None
+
+
+def may_be_answer(data: lms.NewQuizAnswer) -> bool:
+    """Judges words that fit no reading. A sentence below a question for a choice or a number may be meant for
+    the tutor, so nobody must get it with the student's name."""
+    is_short = data.text.count(" ") < UNREAD_WORDS_MAX and "?" not in data.text
+    return is_short or bool(data.choices or data.number or _PAIRS.fullmatch(data.text))
+
+
+def _named_choices(question: lms.QuizQuestion, words: str, rules: int) -> list[int]:
+    if words in question.choices:
+        return [list(question.choices).index(words)]
+    typed = comparable(question, words, rules)
+    return [at for at, each in enumerate(question.choices) if comparable(question, each, rules) == typed]
+
+
+def _is_valid(data: lms.NewQuizAnswer, shown: lms.NewQuiz, rules: int) -> bool:
+    try:
+        stored_answer(data, shown, rules)
+    except LmsError:
+        return False
+    return True
+
+
+def stored_answer(data: lms.NewQuizAnswer, quiz: lms.NewQuiz, rules: int) -> str:
+    """Returns a choice or a number as it is stored, or nothing for a text. Raises LmsError INVALID_FIELD."""
+    if data.draft or data.text:
+        return ""
+    fields = Fields()
+    answer = checked_answer(quiz, data.question, data, fields, rules)
+    fields.done()
+    return answer
+
+
+def moved_request(
+    data: lms.NewQuizAnswer, shown: lms.NewQuiz, quiz: lms.NewQuiz, rules: int
+) -> lms.NewQuizAnswer | None:
+    """Returns the request for the current questions, or None if it fits none of them. Raises LmsError
+    INVALID_FIELD."""
+    move = _move_of(data.question, shown.questions, quiz.questions)
+    if move is None:
+        return None
+    moved = deepcopy(data)
+    moved.ClearField("version")
+    moved.question = move.question
+    if move.choices and not data.clear:
+        choices = move.of_answer(chosen(stored_answer(data, shown, rules)))
+        moved.choices[:] = [each for each in choices if each != NO_CHOICE]
+        moved.open_items[:] = [item for item, each in enumerate(choices) if each == NO_CHOICE]
+    return moved
+
+
+def _move_of(old: int, before: Sequence[lms.QuizQuestion], after: Sequence[lms.QuizQuestion]) -> Move | None:
+    new = _recognized(old, [*map(whole_text, before)], [*map(whole_text, after)])
+    if new is None:
+        return None
+    seen, now = before[old], after[new]
+    if (form_of(seen), seen.unit) != (form_of(now), now.unit) or not _are_alike(seen.text, now.text):
+        return None
+    choices, items = _all_recognized(seen.choices, now.choices), _all_recognized(seen.items, now.items)
+    return None if choices is None or items is None else Move(new, choices, items)
+
+
+def _all_recognized(before: Sequence[str], after: Sequence[str]) -> list[int] | None:
+    places = [new for old in range(len(before)) if (new := _recognized(old, before, after)) is not None]
+    return places if len(set(places)) == len(before) else None
+
+
+def _recognized(old: int, before: Sequence[str], after: Sequence[str]) -> int | None:
+    """Returns the index in `after` of the same text, or else of its only possible new wording."""
+    text = before[old]
+    if text in after:
+        olds, news = ([at for at, each in enumerate(texts) if each == text] for texts in (before, after))
+        return news[olds.index(old)] if len(olds) == len(news) else None
+    news = [at for at, each in enumerate(after) if each not in before and _are_alike(text, each)]
+    if len(news) != 1:
+        return None
+    sources = sum(each not in after and _are_alike(each, after[news[0]]) for each in before)
+    return news[0] if sources == 1 else None
+
+
+def _are_alike(first: str, second: str) -> bool:
+    """With another number or operator, a text asks for something else, however similar it looks."""
+    has_same_numbers = _NUMBER_OR_OPERATOR.findall(first) == _NUMBER_OR_OPERATOR.findall(second)
+    return has_same_numbers and text_similarity(first, second) >= SIMILARITY_MIN
