@@ -5,16 +5,15 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from copy import deepcopy
 
-from lms_cluster.classroom.quiz_content.quiz_order import Move, text_similarity, whole_text
+from lms_cluster.classroom.quiz_content.quiz_order import Move, character_pairs, whole_text
 from lms_cluster.classroom.quiz_content.quiz_questions import NO_CHOICE, checked_answer, chosen, form_of
 from lms_cluster.classroom.quiz_content.typed_answers import comparable
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
 
-SIMILARITY_MIN = 0.8
+SIMILARITY_PERCENT_MIN = 80
 """It is higher than for stored answers, because an instructor gets the answers that are in doubt."""
 UNREAD_WORDS_MAX = 3
 
@@ -26,7 +25,7 @@ _NUMBER_OR_OPERATOR = re.compile(r"[0-9]+|[-−+*×/<>=]")
 def as_shown(data: lms.NewQuizAnswer, shown: lms.NewQuiz, rules: int) -> lms.NewQuizAnswer | None:
     """A client cannot read earlier questions, so it sends the typed words with each possible reading. Returns
     the request with the reading that fits the question, or None if none does."""
-    question, read = shown.questions[data.question], deepcopy(data)
+    question, read = shown.questions[data.question], _copy(data)
     if not question.choices:
         read.ClearField("choices")
     if question.essay or question.short_text:
@@ -86,7 +85,7 @@ def moved_request(
     move = _move_of(data.question, shown.questions, quiz.questions)
     if move is None:
         return None
-    moved = deepcopy(data)
+    moved = _copy(data)
     moved.ClearField("version")
     moved.question = move.question
     if move.choices and not data.clear:
@@ -128,4 +127,11 @@ def _recognized(old: int, before: Sequence[str], after: Sequence[str]) -> int | 
 def _are_alike(first: str, second: str) -> bool:
     """With another number or operator, a text asks for something else, however similar it looks."""
     has_same_numbers = _NUMBER_OR_OPERATOR.findall(first) == _NUMBER_OR_OPERATOR.findall(second)
-    return has_same_numbers and text_similarity(first, second) >= SIMILARITY_MIN
+    one, other = character_pairs(first), character_pairs(second)
+    return has_same_numbers and 200 * len(one & other) >= SIMILARITY_PERCENT_MIN * (len(one) + len(other))
+
+
+def _copy(data: lms.NewQuizAnswer) -> lms.NewQuizAnswer:
+    copy = lms.NewQuizAnswer()
+    copy.CopyFrom(data)
+    return copy

@@ -128,7 +128,7 @@ def _moves(before: Sequence[lms.QuizQuestion], after: Sequence[lms.QuizQuestion]
     def similarity(old: int, new: int) -> float:
         if form_of(before[old]) != form_of(after[new]):
             return 0
-        return (before[old].text == after[new].text) + text_similarity(old_texts[old], new_texts[new])
+        return (before[old].text == after[new].text) + _similarity(old_texts[old], new_texts[new])
 
     moves = []
     for old, new in enumerate(_new_places(old_texts, new_texts, similarity)):
@@ -153,7 +153,7 @@ def _new_choices(
 
     def similarity(old: int, new: int) -> float:
         has_same_words = version >= LINE_BREAKS_VERSION and old_words[old] == new_words[new]
-        return has_same_words + text_similarity(before[old], after[new])
+        return has_same_words + _similarity(before[old], after[new])
 
     return _new_places(before, after, similarity, is_sorted=is_sorted)
 
@@ -194,7 +194,11 @@ def _new_places(
     return [places[old] for old in range(len(before))]
 
 
-def text_similarity(first: str, second: str) -> float:
+def _similarity(first: str, second: str) -> float:
     """The Dice coefficient of their pairs of characters, from 0 to 1."""
-    one, other = (set(zip(f" {text}", f"{text} ", strict=True)) for text in (first, second))
+    one, other = character_pairs(first), character_pairs(second)
     return 2 * len(one & other) / (len(one) + len(other))
+
+
+def character_pairs(text: str) -> set[tuple[str, str]]:
+    return set(zip(f" {text}", f"{text} ", strict=True))

@@ -376,6 +376,7 @@ async def test_work_that_waited_for_the_server_counts_if_its_time_is_accepted(si
     await grace.shows("Accepted Ada's Essay")
 
 
+@pytest.mark.long
 async def test_an_offline_answer_to_a_removed_question_reaches_the_instructor(site):
     ada = await opened(site)
     await ada.page.context.set_offline(True)
