@@ -104,7 +104,8 @@ class Passwords:
         low, high = PASSWORD_CHARACTERS_MIN, PASSWORD_CHARACTERS_MAX
         if not low <= len(password) <= high:
             raise invalid_field(field, "LENGTH_OUT_OF_RANGE", min=low, max=high, sent=len(password))
-        return await self._in_thread(lambda: self._hasher.hash(normalize("NFC", password)))
+        with self._admission.admitted():
+            return await self._in_thread(lambda: self._hasher.hash(normalize("NFC", password)))
 
     async def verify(self, user: Credentials | None, password: str) -> bool:
         """Takes as long for an unknown user, and for one without a password, as for a wrong password. Raises
@@ -112,10 +113,11 @@ class Passwords:
         if len(password) > PASSWORD_CHARACTERS_MAX:
             return False
         password_hash = user.password_hash if user and self.allowed_for(user.roles) else ""
-        return await self.has_hash(password, password_hash or self._dummy) and bool(password_hash)
+        with self._admission.admitted():
+            return await self.has_hash(password, password_hash or self._dummy) and bool(password_hash)
 
     async def has_hash(self, text: str, password_hash: str) -> bool:
-        """Also recognises a password that may not sign in. Raises LmsError TOO_MANY_LOGINS."""
+        """Also recognises a password that may not sign in. The caller must limit its calls at a time."""
         return await self._in_thread(lambda: self._matches(password_hash, text))
 
     def close(self) -> None:
@@ -129,8 +131,7 @@ class Passwords:
         return False
 
     async def _in_thread(self, work: Callable[[], T]) -> T:
-        with self._admission.admitted():
-            return await asyncio.get_running_loop().run_in_executor(self._threads, work)
+        return await asyncio.get_running_loop().run_in_executor(self._threads, work)
 
 
 @dataclass(frozen=True, slots=True)

@@ -15,7 +15,7 @@ from lms_cluster.classroom.people.accounts import Credentials
 from lms_cluster.errors import lms_error
 from protos.limits import PASSWORD_CHARACTERS_MAX, PASSWORD_CHARACTERS_MIN
 
-TEXTS_PER_HOUR_MAX = 300
+GUESSES_PER_HOUR_MAX = 300
 """Whoever holds a session could test guesses, but no faster than by signing in. Nobody may ask so often."""
 WAITING_MAX = 1_000
 REMEMBERED_MAX = 10_000
@@ -26,7 +26,7 @@ class OwnPasswords:
 
     def __init__(self, passwords: Passwords) -> None:
         self._passwords = passwords
-        self._compared = HourlyUse(TEXTS_PER_HOUR_MAX)
+        self._compared = HourlyUse(GUESSES_PER_HOUR_MAX)
         self._waiting = Admission(WAITING_MAX, "NODE_BUSY")
         self._turn = asyncio.Semaphore(HASHES_AT_ONCE)
         """Texts wait here, so a sign-in does not wait for the questions of a lecture."""
@@ -35,7 +35,7 @@ class OwnPasswords:
         """Digests of texts that have passed, so that a retry costs nothing."""
 
     async def refuse(self, username: str, user: Credentials | None, text: str, deadline: Deadline) -> None:
-        """Raises LmsError TEXT_IS_PASSWORD, TOO_MANY_TEXTS, NODE_BUSY and TOO_MANY_LOGINS."""
+        """Raises LmsError TEXT_IS_PASSWORD, TOO_MANY_TEXTS and NODE_BUSY."""
         has_length = PASSWORD_CHARACTERS_MIN <= len(text) <= PASSWORD_CHARACTERS_MAX
         if not (user and user.password_hash and has_length):
             return
@@ -45,13 +45,14 @@ class OwnPasswords:
         try:
             with self._waiting.admitted():
                 async with deadline.limit(), self._turn:
-                    self._compared.spend(username, "TOO_MANY_TEXTS")
-                    await self._compare(user, text)
+                    await self._compare(username, user, text)
         except TimeoutError:
             raise lms_error("NODE_BUSY", retry_seconds=1.0) from None
         self._harmless[digest] = None
 
-    async def _compare(self, user: Credentials, text: str) -> None:
-        for spelling in {text, text[0].lower() + text[1:]}:  # phones capitalise the first letter
+    async def _compare(self, username: str, user: Credentials, text: str) -> None:
+        spellings = {text, text[0].lower() + text[1:]}  # phones capitalise the first letter
+        self._compared.spend(username, "TOO_MANY_TEXTS", len(spellings))
+        for spelling in spellings:
             if await self._passwords.has_hash(spelling, user.password_hash):
                 raise lms_error("TEXT_IS_PASSWORD")

@@ -5,9 +5,9 @@ from contextlib import closing
 
 import pytest
 
-from lms_cluster.api.auth import Passwords
+from lms_cluster.api.auth import HASHES_WAITING_MAX, Passwords
 from lms_cluster.api.limits import Deadline
-from lms_cluster.api.own_passwords import TEXTS_PER_HOUR_MAX, WAITING_MAX, OwnPasswords
+from lms_cluster.api.own_passwords import GUESSES_PER_HOUR_MAX, WAITING_MAX, OwnPasswords
 from lms_cluster.classroom.people.accounts import Credentials
 from lms_cluster.errors import LmsError
 from tests.solo.classroom import QUICK
@@ -32,12 +32,25 @@ async def outcome(check, text, username="ada", user=ADA, seconds=600):
 
 async def test_a_flood_of_guesses_is_refused_whether_they_are_right_or_wrong(passwords):
     check = OwnPasswords(passwords)
-    for number in range(TEXTS_PER_HOUR_MAX - 1):
+    for number in range(GUESSES_PER_HOUR_MAX - 2):
         assert await outcome(check, f"a guess {number}") == "passes"
     assert await outcome(check, PASSWORD.capitalize()) == "TEXT_IS_PASSWORD"
     assert await outcome(check, PASSWORD) == await outcome(check, "one more guess") == "TOO_MANY_TEXTS"
     assert await outcome(check, "a guess 0") == "passes"  # a retry
     assert await outcome(check, "what is a quorum", "bob") == "passes"
+
+
+async def test_a_text_with_a_capital_counts_as_two_guesses(passwords):
+    check = OwnPasswords(passwords)
+    for number in range(GUESSES_PER_HOUR_MAX // 2):
+        assert await outcome(check, f"A guess {number}") == "passes"
+    assert await outcome(check, PASSWORD) == "TOO_MANY_TEXTS"
+
+
+async def test_a_crowd_of_sign_ins_refuses_no_question(passwords):
+    crowd = [passwords.verify(ADA, PASSWORD) for _ in range(HASHES_WAITING_MAX)]
+    results = await asyncio.gather(*crowd, outcome(OwnPasswords(passwords), "what is a quorum"))
+    assert results == [True] * HASHES_WAITING_MAX + ["passes"]
 
 
 async def test_no_password_passes_in_a_crowd_and_a_sign_in_still_works(passwords):
