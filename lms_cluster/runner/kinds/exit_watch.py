@@ -25,6 +25,14 @@ def run(source: bytes, names: dict[str, Any], work: list[str]) -> None:
         raise
 
 
+def run_inline(names: dict[str, Any], work: list[str]) -> None:
+    """Runs the text after -c, or else the standard input, as Python itself would."""
+    sys.argv = sys.argv[1:] or [""]
+    source = os.fsencode(sys.argv.pop(1)) if sys.argv[0] == "-c" else sys.stdin.buffer.read()
+    sys.path[0], names["__file__"] = "", "<inline>"
+    run(source, names, work)
+
+
 def _end() -> None:
     _has_ended[0] = 1
 

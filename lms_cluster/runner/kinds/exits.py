@@ -17,19 +17,18 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Final, NamedTuple
 
-from documents.exercises.roles import is_test, python_imports
-from documents.exercises.trees import CODE, HEADERS, SOURCES, Files, name_of, stem_of
+from documents.exercises.roles import is_test
+from documents.exercises.trees import CODE, HEADERS, Files, name_of, stem_of
 from lms_cluster.runner.junit import RESULTS, WORK
-from lms_cluster.runner.kinds.languages import DATA, MAKE, SHELL, language_of, loads, may_exit
-from lms_cluster.runner.kinds.workspace import Stopped, Workspace
+from lms_cluster.runner.kinds import inline_tests
+from lms_cluster.runner.kinds.callers import COMMAND, NODE, Callers
+from lms_cluster.runner.kinds.languages import MAIN, may_exit
+from lms_cluster.runner.kinds.workspace import SCRIPT, Stopped, Workspace
 from lms_cluster.runner.reports import BrokenTests
 from lms_cluster.runner.sandbox import Outcome, Task
 
 _C: Final = (".c", ".cc", ".cpp", ".cxx")
-_NODE: Final = (".js", ".mjs", ".cjs", ".ts")
-_WATCHED: Final = (*_C, *_NODE, ".py", ".java")
-_COMMAND: Final = "the command"
-"""This stands for a path, because the command itself can load the work."""
+_WATCHED: Final = (*_C, *NODE, ".py", ".java")
 _WATCH: Final = "/autograder/watch/homeroom_exit_watch"
 _IN_HEADER: Final = b"""#ifndef HOMEROOM_END
 #define HOMEROOM_END(status) (status)
@@ -40,6 +39,8 @@ _IN_HEADER: Final = b"""#ifndef HOMEROOM_END
 _IN_PYTHON: Final = """__import__("sys").path.append("/autograder/watch")
 __import__("homeroom_exit_watch").run({source!r}, globals(), {work!r})
 """
+_INLINE: Final = "/autograder/watch/inline.py"
+_IN_INLINE: Final = '__import__("homeroom_exit_watch").run_inline(globals(), {work!r})'
 _IN_JAVA: Final = b"""
 try { new java.io.File("/autograder/results/watched-java").createNewFile(); }
 catch (java.io.IOException $error) {}
@@ -56,13 +57,13 @@ require("fs").writeFileSync("/autograder/results/watched-node", "");
 process.on("exit", (status) => {
   Error.stackTraceLimit = Infinity;
   const hasWork = (text) => [%s].some((name) => text.includes(`/${name}:`));
-  if (!status && hasWork(new Error().stack) && !hasWork(`${process.argv[1]}:`))
+  const isInline = process.execArgv.some((option) => /^(-p?e|-p|--eval|--print)($|=)/.test(option));
+  if (!status && hasWork(new Error().stack) && (isInline || !hasWork(`${process.argv[1]}:`)))
     require("fs").writeFileSync(`/autograder/results/early-exit-${process.pid}`, "");
 });
 """
 _JAVA_MAIN: Final = re.compile(rb"\bvoid main ?\([^(){};]{0,80}\)[\w\s.,]{0,200}\{")
 _JAVA_CLASS: Final = re.compile(rb"(?m)^(?:\w+ ){0,3}class \w[^{};]{0,200}\{")
-_MAIN: Final = re.compile(rb"\bmain ?\(")
 _EXEC: Final = re.compile(rb"\b(?P<exec>exec(?:l[pe]?|vp?e?)) ?\(")
 _EXIT: Final = re.compile(
     rb"(?<!void )(?<!def )(?<![\w.])(?<!->)"
@@ -70,8 +71,6 @@ _EXIT: Final = re.compile(
     rb"|Runtime\.getRuntime\(\)\.(?:exit|halt))\s*\((?=(\s*\))?)"
 )
 _FUNCTION: Final = re.compile(rb"(?m)^\w[\w *]{0,80}[ *](\w+) ?\([^(){};]*\)\s*\{")
-_DECLARED: Final = re.compile(rb"\w[ *&\n]{1,4}(?!if\b)(\w+) ?\([^{};]{0,300}\{")
-_NAME: Final = re.compile(rb"[a-z_]\w*")
 _STATUS: Final = 97
 _MARKS: Final = {
     "py": rb"%d or ",
@@ -90,39 +89,34 @@ class _Ends(NamedTuple):
 
 def require_finished(space: Workspace, command: str, passes: Callable[[Workspace], bool]) -> None:
     """Raises BrokenTests if the work ends the tests more often than the solution, or can do so unseen."""
-    if not (programs := _test_programs(space, command)):
+    callers = Callers(space, command)
+    if not callers.programs:
         return
-    watched, marked = (_compared(space, programs, each, passes) for each in (_watched, _marked))
+    watched, marked = (_compared(space, callers, each, passes) for each in (_watched, _marked))
     if marked.early:  # the solution calls exit too, so the tests expect it
         return
-    tests = [path for path in programs if not _is_helper(path, space)]
+    tests = [path for path in callers.programs if not callers.is_helper(path)]
     can_halt = any(b".halt(" in source for source in space.work.values())  # which skips Java's watch
     if watched.are_watched and not (watched.early or can_halt):
-        tests = [path for path in tests if not path.endswith(_WATCHED)]
-    if tests and (path := _file_with_exit(space, tests)):
+        tests = [path for path in tests if not (path.endswith(_WATCHED) or path in callers.inline)]
+    if tests and (path := _file_with_exit(space, callers, tests)):
         raise BrokenTests(
             f"The runner cannot tell whether {path} exits the test program before {min(tests)} has run "
             "to its end. Grade the work yourself."
         )
 
 
-def _is_helper(path: str, space: Workspace) -> bool:
-    if path == _COMMAND or is_test(path) or _MAIN.search(space.provided[path]):
-        return False
-    return path.endswith(SOURCES) or any(loads(source, path) for source in space.work.values())
-
-
 def _compared(
     space: Workspace,
-    programs: list[str],
-    prepare: Callable[[Workspace, list[str]], Workspace | None],
+    callers: Callers,
+    prepare: Callable[[Workspace, Callers], Workspace | None],
     passes: Callable[[Workspace], bool],
 ) -> _Ends:
     """Raises BrokenTests if the work has more early ends than the solution."""
 
     def ends_of(work: Files) -> _Ends:
-        control = prepare(space.with_work(work), programs) if work else None
-        return _ends(control, passes) if control else _Ends()
+        control = prepare(space.with_work(work), callers) if work else None
+        return _ends(control, callers.command, passes) if control else _Ends()
 
     ends = ends_of(space.work)
     if ends.early and ends.early > ends_of(space.solution).early:
@@ -132,11 +126,11 @@ def _compared(
     return ends
 
 
-def _ends(control: Workspace, passes: Callable[[Workspace], bool]) -> _Ends:
+def _ends(control: Workspace, command: str, passes: Callable[[Workspace], bool]) -> _Ends:
     has_passed = False
     with suppress(BrokenTests, Stopped):
         has_passed = passes(control)
-    if not _test_programs(control):
+    if not Callers(control, command).programs:
         return _Ends(are_watched=has_passed)
     names = [path.removeprefix(f"{RESULTS}/") for each in control.outcomes for path in each.results]
     early = sum(name.startswith("early-exit-") for name in names) + sum(
@@ -146,22 +140,22 @@ def _ends(control: Workspace, passes: Callable[[Workspace], bool]) -> _Ends:
     return _Ends(early, has_passed and any(name.startswith("watched-") for name in names))
 
 
-def _file_with_exit(space: Workspace, tests: list[str]) -> str:
+def _file_with_exit(space: Workspace, callers: Callers, tests: list[str]) -> str:
     """Returns code of the work, or of a helper that it names, that may exit with status 0."""
     words = set(re.findall(rb"\w+", b" ".join(space.work.values())))
     for path, source in sorted(space.files.items()):
-        if path not in space.used or path in tests:
+        if path not in callers.languages or path in tests:
             continue
         names = {stem_of(path).encode(), *_FUNCTION.findall(source)} - {b"main"}
-        if (path in space.work or names & words) and may_exit(path, source):
+        if (path in space.work or names & words) and may_exit(callers.languages[path], source):
             return path
     return ""
 
 
-def _watched(space: Workspace, programs: list[str]) -> Workspace | None:
+def _watched(space: Workspace, callers: Callers) -> Workspace | None:
     """Returns None if no test program can be watched."""
     words = set(re.findall(rb"\w+", b" ".join(space.work.values())))
-    names = list(map(name_of, space.work))
+    names, programs = list(map(name_of, space.work)), callers.programs
     listed, changed = json.dumps(names)[1:-1].encode(), {}
     for path, source in space.provided.items():
         if path.endswith(".py") and any(each.endswith(".py") for each in programs):
@@ -182,10 +176,15 @@ def _watched(space: Workspace, programs: list[str]) -> Workspace | None:
         for end in (".h", ".py"):
             files[_WATCH + end] = Path(__file__).with_name(f"exit_watch{end}").read_bytes()
         files[f"{_WATCH}.cjs"] = _IN_NODE % listed
+        files[_INLINE] = _IN_INLINE.format(work=names).encode()
+        for path in files.keys() & {
+            SCRIPT if each == COMMAND else f"{WORK}/{each}" for each in callers.inline
+        }:
+            files[path] = inline_tests.PYTHON.sub(rb"\g<0> " + _INLINE.encode(), files[path])
         command = ["env", f"NODE_OPTIONS=--require {_WATCH}.cjs", *task.command]
         return space.sandbox(replace(task, command=command, files=files))
 
-    is_watched = changed or any(path.endswith(_NODE) for path in programs)
+    is_watched = changed or callers.inline or any(path.endswith(NODE) for path in programs)
     return replace(space, sandbox=sandbox) if is_watched else None
 
 
@@ -193,7 +192,7 @@ def _belongs_to_tests(path: str, source: bytes, words_of_work: set[bytes]) -> bo
     """A library for the work does not, because it can be linked with the work's own main function."""
     functions = _FUNCTION.findall(source)
     is_apart = functions and words_of_work.isdisjoint(functions)
-    return bool(is_test(path) or _MAIN.search(source) or is_apart)
+    return bool(is_test(path) or MAIN.search(source) or is_apart)
 
 
 def _with_own_ends(source: bytes, words_of_work: set[bytes]) -> bytes:
@@ -216,8 +215,10 @@ def _watched_c(source: bytes, words_of_work: set[bytes]) -> bytes:
     return f'#include "{_WATCH}.h"\n'.encode() + source
 
 
-def _marked(space: Workspace, _programs: list[str]) -> Workspace | None:
-    """Returns None if the work names no exit."""
+def _marked(space: Workspace, callers: Callers) -> Workspace | None:
+    """Returns None if the work names no exit, or if the marks could only hit a program of its own."""
+    if callers.inline == callers.programs and not any(path.endswith(NODE) for path in space.work):
+        return None
     work = {path: _with_marks(path, source) for path, source in space.work.items()}
     return space.with_work(work) if work != space.work else None
 
@@ -227,53 +228,3 @@ def _with_marks(path: str, source: bytes) -> bytes:
         return source
     mark = _MARKS.get(path.rpartition(".")[2], b"1 > 0 ? %d : ") % _STATUS
     return _EXIT.sub(lambda call: call[0] + mark + (b"0" if call[1] else b""), source)
-
-
-def _test_programs(space: Workspace, command: str = "") -> list[str]:
-    """Returns the code that the run has read and that can call the work. A program of its own may exit."""
-    modules = {stem_of(part) for path in space.work for part in path.split("/")}
-    languages = {language_of(path, source) for path, source in space.work.items()}
-    names = _callable_names(space)
-
-    def can_call(path: str, source: bytes) -> bool:
-        language = SHELL if path == _COMMAND else language_of(path, source)
-        if language == ".py":
-            imported = set("/".join(python_imports(source)).split("/"))
-            return bool(imported & {*modules, "ctypes", "importlib", "runpy"}) or b"exec(" in source
-        if language in (SHELL, MAKE):
-            return _script_loads_work(source, space)
-        if path.endswith(SOURCES + _NODE):
-            is_driver = names and _MAIN.search(source)
-            return bool(is_driver or re.search(rb"(?i)assert|test|check|expect", path.encode() + source))
-        if language in (DATA, *HEADERS):
-            return False
-        if language in languages - {""} or any(loads(source, each) for each in space.work):
-            return True
-        return not names.isdisjoint(_NAME.findall(source.lower()))
-
-    read = {path: space.provided[path] for path in space.used & space.provided.keys()}
-    return [path for path, source in (read | {_COMMAND: command.encode()}).items() if can_call(path, source)]
-
-
-def _script_loads_work(script: bytes, space: Workspace) -> bool:
-    """A variable or a pattern can stand for the work, unless it ends with the name of a provided file."""
-    provided = {name_of(path).encode() for path in space.provided}
-    for loaded in re.findall(rb"(?m)(?:^|[;&(]|\bdo|\bthen)[ \t]*(?:source|\.) ([^;&|\n]*)", script):
-        name = loaded.rpartition(b"/")[2].strip(b"\"' ")
-        if name not in provided and re.search(rb"[$*]", loaded):
-            return True
-    return any(loads(script, path) for path in space.work)
-
-
-def _callable_names(space: Workspace) -> set[bytes]:
-    """Returns the names by which a file in any language could call the work. A file without them is data."""
-    has_main = any(map(_MAIN.search, space.work.values()))
-    names: list[bytes] = []
-    for path in space.used & space.work.keys():
-        source = space.work[path]
-        language = language_of(path, source)
-        if language not in (DATA, MAKE, *CODE):
-            names += [stem_of(path).encode(), source]
-        elif language in SOURCES and language != ".py" and not has_main:
-            names += [stem_of(path).encode(), *_DECLARED.findall(source)]
-    return set(_NAME.findall(b" ".join(names).lower()))

@@ -37,11 +37,22 @@ _EXITS: Final = {
 }
 _PROSE: Final = re.compile(rb"""(?m)'\\?"'|"(?:[^"\\\n]|\\.){0,300}"|^[ \t]*(?://|/?\*+ |# (?!define)).*""")
 """This finds strings, and lines of comments."""
+MAIN: Final = re.compile(rb"\bmain ?\(")
 _LOADS: Final = (
-    rb"(?:\b(?:import|from|require\w{0,9}|include|use|load|source|consult|dofile)"
-    rb"|(?:^|[\n;&({'\"@]|then|do)[ \t]{0,40}\.(?= ))"
-    rb"[ ('\"]{1,3}(?:\S{0,200}/)?%s\b"
+    rb"(?:(?<!-I )\b(?:import(?: [\w.]{1,80},){0,20}|import_module|__import__|run_path|exec\(open"
+    rb"|require\w{0,9}|include|use|load|source|consult|dofile"
+    rb"|from(?= \S{1,200} import| \\?['\"]))|\.read"
+    rb"|(?:^|[\n;&({'\"@!]|if|then|else|do)[ \t]{0,40}\.(?= ))"
+    rb"[ ('\"\\]{1,4}(?:\S{0,200}[/.:])?%s\b"
 )
+_STARTS: Final = (
+    rb"(?<![\w.])(?:(?:ba)?(sh)|(perl|ruby|lua|php)|g?(awk)(?: -f \S{1,200}){0,9} -f) "
+    rb"(?:\S{0,200}/)?%s(?![\w./])"
+)
+_REMARKS: Final = re.compile(
+    rb"""(?m)^[ \t]*# .*| # [^'"\n]{0,300}$|\becho "[^"$`\n]{0,300}"(?= ?(?:;|$|>&2|&&))"""
+)
+"""This finds comments, and the messages of a script."""
 
 
 def language_of(path: str, source: bytes) -> str:
@@ -56,15 +67,28 @@ def language_of(path: str, source: bytes) -> str:
     return DATA if _DATA_NAME.search(name) else PurePosixPath(name).suffix
 
 
-def may_exit(path: str, source: bytes) -> bool:
-    if (language := language_of(path, source)) in _EXITS:
+def language_in_use(path: str, reader: bytes, language_of_reader: str) -> str:
+    """Returns the language in which the reader runs or loads the file, or nothing if it does neither."""
+    if (name := name_of(path).encode()) not in reader:
+        return ""
+    if started := re.search(_STARTS % re.escape(name), reader):
+        interpreter = b"".join(started.groups(b"")).decode()
+        return "." + _SUFFIXES.get(interpreter, interpreter)
+    if not _loads_name(reader, name):
+        return ""
+    return language_of_reader if language_of_reader in _EXITS else SHELL
+
+
+def may_exit(language: str, source: bytes) -> bool:
+    if language in _EXITS:
         return bool(re.search(_EXITS[language], _PROSE.sub(b"", source)))
     return language not in (DATA, MAKE)
 
 
 def loads(source: bytes, path: str) -> bool:
     """Tells whether the source has a statement that loads this file into its own process."""
-    stem = (stem_of(path) or name_of(path)).encode()
-    return stem in source and bool(
-        re.search(_LOADS % re.escape(stem), re.sub(rb"(?m)^[ \t]*# .*", b"", source))
-    )
+    return _loads_name(source, (stem_of(path) or name_of(path)).encode())
+
+
+def _loads_name(source: bytes, name: bytes) -> bool:
+    return name in source and bool(re.search(_LOADS % re.escape(name), _REMARKS.sub(b"", source)))

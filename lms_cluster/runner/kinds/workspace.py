@@ -11,6 +11,8 @@ from lms_cluster.runner.reports import plain
 from lms_cluster.runner.sandbox import Outcome, Task
 from protos import lms_pb2 as lms
 
+SCRIPT = "/autograder/run"
+
 
 class Stopped(Exception):
     """A limit has stopped the run. The results so far are no score: the tests may be too demanding."""
@@ -59,5 +61,5 @@ class Workspace:
     def shell(self, script: str, files: Files, results: Sequence[str] = (f"{RESULTS}/*",)) -> Outcome:
         """Runs the script in a folder with these files. An absolute path stays as it is. Raises Stopped."""
         placed = {path if path[0] == "/" else f"{WORK}/{path}": content for path, content in files.items()}
-        placed["/autograder/run"] = script.encode()
-        return self.run(Task(["bash", "/autograder/run"], WORK, placed, [RESULTS], results))
+        placed[SCRIPT] = script.encode()
+        return self.run(Task(["bash", SCRIPT], WORK, placed, [RESULTS], results))

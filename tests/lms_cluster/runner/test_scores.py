@@ -333,6 +333,9 @@ NO_MAIN = {
     "test.sh": "javac *.java 2>/dev/null && java Start HwTest || exit 1",
 }
 STEP = {".github/classroom/autograding.json": '{"tests": [{"name": "a", "run": "make test", "points": 1}]}'}
+INLINE_STEP = {path: text.replace("make test", "python3 -c 'import hw; hw.f'") for path, text in STEP.items()}
+HERE_DOCUMENT = {"test.sh": "python3 - <<'END' && python3 hw.py\nimport hw\nexit(hw.f != 1)\nEND"}
+EXITS_AS_PROGRAM = "f = 1\nif __name__ == '__main__': exit(0)"
 
 
 @pytest.mark.parametrize(
@@ -450,6 +453,14 @@ STEP = {".github/classroom/autograding.json": '{"tests": [{"name": "a", "run": "
             False,
         ),
         ({"test.sh": "python3 hw.py"}, "hw.py", "exit(0)", False),
+        ({"test.sh": "perl -I. -MHw -e 'f() or die'"}, "Hw.pm", "exit;", True),
+        ({"test.sh": ". ./hw.txt; f"}, "hw.txt", "exit", True),
+        ({"test.sh": ". ./hw.txt; f"}, "hw.txt", "f() { :; }", False),
+        (awk_test("hw.txt", "test.awk"), "hw.txt", AWK_EXITS, True),
+        (INLINE_STEP, "hw.py", "quit()", True),
+        (INLINE_STEP, "hw.py", EXITS_AS_PROGRAM, False),
+        (HERE_DOCUMENT, "hw.py", "quit()", True),
+        (HERE_DOCUMENT, "hw.py", EXITS_AS_PROGRAM, False),
         (C_PROGRAM, "hw.c", "void exit(int); int f(int n) { exit(0); }", True),
         (C_PROGRAM | STEP, "hw.c", "void exit(int); int f(int n) { exit(0); }", True),
         (C_PROGRAM, "hw.c", "void exit(int); int f(int n) { if (!n) exit(0); return n; }", False),
