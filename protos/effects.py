@@ -25,6 +25,10 @@ LISTED: Mapping[str, str] = {
         "{student} has work under “Sent earlier” in /pending that nobody has accepted. "
         "This grade is not for that work."
     ),
+    "IGNORES_DELAYED_ANSWER": (
+        "{student} has a delayed answer to this quiz in the instructors' /inbox, and nobody has replied. "
+        "Check that this grade includes it."
+    ),
     "CHANGES_UNIT": (
         "Question {number} gets another unit. The answers so far are not converted, so a converted number "
         "makes them wrong."

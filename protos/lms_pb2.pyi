@@ -1682,7 +1682,7 @@ class User(_message.Message):
     """With ROLE_INSTRUCTOR: an assistant."""
     has_begun: _builtins.bool
     """Only with Filter.without_work: has an unfinished attempt at that quiz, which becomes a submission at the close,
-    or a Quiz.open_question.
+    a Quiz.open_question, or a delayed answer that became a personal message.
     """
     has_more_time: _builtins.bool
     """Only with Filter.without_work: `due` is later than that of the class, and has not passed. False from nodes up to 0.5.0."""
@@ -5940,7 +5940,7 @@ class NewQuizAnswer(_message.Message):
     text: _builtins.str
     version: _builtins.int
     """Assignment.version when the question was shown. Fails with ABORTED if another question or other choices have that place now.
-    With `replaces` or `draft`, a delayed answer moves with its question instead. If it fits none, and there is no time to answer again,
+    With `replaces` or `draft`, a delayed answer moves with its question instead. If it fits none, and is a text or cannot be repeated in time,
     it becomes a personal message to the instructors, and the response has a Query with its id.
     For an earlier version, `text` can be the typed words of any answer, with their possible readings in `choices` and `number`.
     Ignored until all nodes know it.

@@ -56,8 +56,8 @@ class ApplyContext:
     """The object of the audit record, if it is not the item of the response."""
     releases_drafts: bool = False
     """Whether the author has asked for the release of grades, and has the permission."""
-    released_despite_held_work: tuple[str, ...] = ()
-    """The students who get a grade while other work of theirs for that assignment waits to be accepted."""
+    released_despite_held_work: tuple[tuple[str, str], ...] = ()
+    """An effect's reason and a student, for each grade that is released while delayed work waits."""
     grades_missing_work: bool = False
     """Whether the author has said that the new grades are for missing work."""
     _events: int = field(default=0, init=False)

@@ -175,7 +175,7 @@ def _run_as_shown(
     accepted, scores = _run_by_current_rules(declared, data, context)
     if declared.is_for_staff or hasattr(data, "dry_run"):  # no other preview knows the scores
         # A card lists only the first effects.
-        held = [Effect("IGNORES_HELD_WORK", student=each) for each in context.released_despite_held_work]
+        held = [Effect(reason, student=each) for reason, each in context.released_despite_held_work]
         effects = [*held, *effects, *map(score_effect, scores)]
     if command.preview_effects:
         accepted.preview.CopyFrom(preview_message(effects))

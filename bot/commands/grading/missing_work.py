@@ -184,8 +184,8 @@ def _left_out(waiting: Sequence[str], begun: Sequence[str]) -> list[str]:
         students=listed(waiting),
     )
     unfinished = _(
-        "Left out, because they may have begun the quiz: {students}. A text of theirs may be missing, so ask "
-        "them before you give points with /grade.",
+        "Left out, because they may have begun the quiz: {students}. An answer may be missing, or be in "
+        "the instructors' /inbox. Ask them before you give points with /grade.",
         students=listed(begun),
     )
     return [line for line, students in ((sent, waiting), (unfinished, begun)) if students]

@@ -37,6 +37,7 @@ from protos.shared.person_names import person_fit
 from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
 from storage.state.models.people import FormerUsername, User
+from storage.state.models.questions import Query
 from storage.state.models.quizzes import OpenQuestion, QuizAnswer
 from storage.state.models.submissions import Submission
 from storage.state.models.teams import Team, TeamMember
@@ -143,7 +144,8 @@ def _describe_missing_work(items: Sequence[lms.Item], assignment: Assignment, no
         QuizAnswer.assignment == assignment.number, QuizAnswer.submission.is_null()
     )
     writing = OpenQuestion.select(OpenQuestion.student).where(OpenQuestion.assignment == assignment.number)
-    begun = {*values(unfinished), *values(writing)}
+    unmatched = Query.select(Query.asker).where(Query.is_answer_to(ids.ASSIGNMENT.id(assignment.number)))
+    begun = {*values(unfinished), *values(writing), *values(unmatched)}
     is_unknown = anybody_may_have_begun(assignment, now_ms)
     for item in items:
         item.user.has_begun = is_unknown or item.id in begun

@@ -59,6 +59,7 @@ from storage.state.models.files import StoredFile
 from storage.state.models.grade_marks import GradeMark
 from storage.state.models.grading import FeedbackFile, GradeVersion, RubricScore
 from storage.state.models.people import User
+from storage.state.models.questions import Query
 from storage.state.models.submissions import Submission
 from storage.state.models.working_copies import GradedPart
 from storage.state.sets import among, grouped, tuples, update_rows, values
@@ -221,12 +222,28 @@ def require_newest_attempt(submission: Submission) -> None:
         raise lms_error("EARLIER_ATTEMPT", submission=old, newest=new)
 
 
+def _waiting_work(numbers: Sequence[int]) -> tuple[tuple[str, str], ...]:
+    """Returns an effect's reason and a student for the delayed work that the grades of these submissions
+    leave out. They belong to one assignment."""
+    if not numbers:
+        return ()
+    unanswered = Query.select(Query.asker).where(
+        Query.is_answer_to(ids.ASSIGNMENT.id(Submission.get_by_id(numbers[0]).assignment_id)),
+        ~Query.answered & ~Query.resolved,
+        Query.asker.in_(Submission.select(Submission.student).where(among(Submission.number, numbers))),
+    )
+    return (
+        *(("IGNORES_HELD_WORK", each) for each in students_with_held_work(numbers)),
+        *(("IGNORES_DELAYED_ANSWER", each) for each in sorted(set(values(unanswered)))),
+    )
+
+
 def _release(drafts: Sequence[tuple[int, int, str]], context: ApplyContext) -> None:
     """Notifies the students. `drafts`: (submission, version, student)."""
     require_allowed(context.author, lms.PERMISSION_RELEASE, "release")
     context.releases_drafts = True
     if context.version >= EFFECTS_VERSION:
-        context.released_despite_held_work += students_with_held_work([number for number, *_ in drafts])
+        context.released_despite_held_work += _waiting_work([number for number, *_ in drafts])
     keys = GradeVersion.submission, GradeVersion.version
     update_rows(
         [GradeVersion.released_ms], keys, [(context.now_ms, number, version) for number, version, _ in drafts]

@@ -5,21 +5,18 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from string import ascii_lowercase, digits
 
-from lms_cluster.classroom.quiz_content.quiz_order import Move, character_pairs, whole_text
+from lms_cluster.classroom.quiz_content.quiz_order import Move, whole_text
 from lms_cluster.classroom.quiz_content.quiz_questions import NO_CHOICE, checked_answer, chosen, form_of
 from lms_cluster.classroom.quiz_content.typed_answers import comparable
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
 
-SIMILARITY_PERCENT_MIN = 80
-"""It is higher than for stored answers, because an instructor gets the answers that are in doubt."""
-UNREAD_WORDS_MAX = 3
-
-_PAIRS = re.compile(r"(?:[0-9]{1,2}[^0-9a-zA-Z]*[a-zA-Z][ ,;)\n]*)+")
+_BETWEEN_LABELS = re.compile(r"and|und|[-–>→=:.,;&) ]")
+_IN_NUMBERS = digits + "-−–+.,/ ex×*·^¼½¾²³"
 _WITHOUT_UNIT = re.compile(r"[-−+0-9.,/ eEx×*^¼-¾]+")
-_NUMBER_OR_OPERATOR = re.compile(r"[0-9]+|[-−+*×/<>=]")
 
 
 def as_shown(data: lms.NewQuizAnswer, shown: lms.NewQuiz, rules: int) -> lms.NewQuizAnswer | None:
@@ -45,18 +42,28 @@ def as_shown(data: lms.NewQuizAnswer, shown: lms.NewQuiz, rules: int) -> lms.New
     return read if _is_valid(read, shown, rules) else None
 
 
-def may_be_answer(data: lms.NewQuizAnswer) -> bool:
-    """Judges words that fit no reading. A sentence below a question for a choice or a number may be meant for
-    the tutor, so nobody must get it with the student's name."""
-    is_short = data.text.count(" ") < UNREAD_WORDS_MAX and "?" not in data.text
-    return is_short or bool(data.choices or data.number or _PAIRS.fullmatch(data.text))
+def may_be_answer(data: lms.NewQuizAnswer, shown: lms.NewQuiz, rules: int) -> bool:
+    """Judges words that fit no reading, such as "a and c". Anything but a choice or a number may be a
+    password or a personal remark, which nobody must get."""
+    question = shown.questions[data.question]
+    typed = comparable(question, data.text, rules)
+    if not question.choices:
+        return bool(data.number) or set(typed) <= set(
+            _IN_NUMBERS + comparable(question, question.unit, rules)
+        )
+    count = max(len(question.choices), len(question.items))
+    labels = ascii_lowercase[:count] + "".join(map(str, range(1, count + 1)))
+    has_only_labels = set(_BETWEEN_LABELS.sub("", typed)) <= set(labels)
+    return has_only_labels or bool(_named_choices(question, data.text, rules))
 
 
 def _named_choices(question: lms.QuizQuestion, words: str, rules: int) -> list[int]:
     if words in question.choices:
         return [list(question.choices).index(words)]
-    typed = comparable(question, words, rules)
-    return [at for at, each in enumerate(question.choices) if comparable(question, each, rules) == typed]
+    typed, *choices = (
+        comparable(question, each.replace("`", ""), rules) for each in (words, *question.choices)
+    )
+    return [at for at, each in enumerate(choices) if each == typed]
 
 
 def _is_valid(data: lms.NewQuizAnswer, shown: lms.NewQuiz, rules: int) -> bool:
@@ -100,7 +107,7 @@ def _move_of(old: int, before: Sequence[lms.QuizQuestion], after: Sequence[lms.Q
     if new is None:
         return None
     seen, now = before[old], after[new]
-    if (form_of(seen), seen.unit) != (form_of(now), now.unit) or not _are_alike(seen.text, now.text):
+    if (form_of(seen), seen.unit) != (form_of(now), now.unit):
         return None
     choices, items = _all_recognized(seen.choices, now.choices), _all_recognized(seen.items, now.items)
     return None if choices is None or items is None else Move(new, choices, items)
@@ -108,27 +115,14 @@ def _move_of(old: int, before: Sequence[lms.QuizQuestion], after: Sequence[lms.Q
 
 def _all_recognized(before: Sequence[str], after: Sequence[str]) -> list[int] | None:
     places = [new for old in range(len(before)) if (new := _recognized(old, before, after)) is not None]
-    return places if len(set(places)) == len(before) else None
+    return places if len(places) == len(before) else None
 
 
 def _recognized(old: int, before: Sequence[str], after: Sequence[str]) -> int | None:
-    """Returns the index in `after` of the same text, or else of its only possible new wording."""
-    text = before[old]
-    if text in after:
-        olds, news = ([at for at, each in enumerate(texts) if each == text] for texts in (before, after))
-        return news[olds.index(old)] if len(olds) == len(news) else None
-    news = [at for at, each in enumerate(after) if each not in before and _are_alike(text, each)]
-    if len(news) != 1:
-        return None
-    sources = sum(each not in after and _are_alike(each, after[news[0]]) for each in before)
-    return news[0] if sources == 1 else None
-
-
-def _are_alike(first: str, second: str) -> bool:
-    """With another number or operator, a text asks for something else, however similar it looks."""
-    has_same_numbers = _NUMBER_OR_OPERATOR.findall(first) == _NUMBER_OR_OPERATOR.findall(second)
-    one, other = character_pairs(first), character_pairs(second)
-    return has_same_numbers and 200 * len(one & other) >= SIMILARITY_PERCENT_MIN * (len(one) + len(other))
+    """Returns the index in `after` of exactly the same text. One word, or a space in code, can change the
+    right answer."""
+    olds, news = ([at for at, each in enumerate(texts) if each == before[old]] for texts in (before, after))
+    return news[olds.index(old)] if len(olds) == len(news) else None
 
 
 def _copy(data: lms.NewQuizAnswer) -> lms.NewQuizAnswer:

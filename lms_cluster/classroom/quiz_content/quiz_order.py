@@ -196,9 +196,5 @@ def _new_places(
 
 def _similarity(first: str, second: str) -> float:
     """The Dice coefficient of their pairs of characters, from 0 to 1."""
-    one, other = character_pairs(first), character_pairs(second)
+    one, other = (set(zip(f" {text}", f"{text} ", strict=True)) for text in (first, second))
     return 2 * len(one & other) / (len(one) + len(other))
-
-
-def character_pairs(text: str) -> set[tuple[str, str]]:
-    return set(zip(f" {text}", f"{text} ", strict=True))

@@ -80,7 +80,7 @@ from storage.state.models.assignments import Assignment
 from storage.state.models.quizzes import Quiz, QuizAnswer
 
 ANSWER_AGAIN_MS = 15 * 60_000
-"""With less time before the due date, nobody is expected to give a delayed answer again."""
+"""With less time before the due date, nobody is expected to give a delayed choice or number again."""
 NUMBERS_SHOWN = 5
 TEXTS_SHOWN = 15
 """Results list more texts than numbers, because instructors look for spellings that they should accept."""
@@ -130,8 +130,9 @@ def answer_quiz(data: lms.NewQuizAnswer, context: ApplyContext) -> lms.PostRespo
             sent_ms = time_if_delayed(assignment, dates, data, times, context)
         read = as_shown(data, shown, context.version)
         moved = moved_request(read, shown, quiz, context.version) if read and sent_ms else None
-        can_repeat = not (made_ms or dates.is_late(context.now_ms + ANSWER_AGAIN_MS))
-        if sent_ms and (read or may_be_answer(data)) and not (moved or can_repeat or data.clear):
+        is_answer = not data.clear and (read or may_be_answer(data, shown, context.version))
+        must_keep = made_ms or (read and read.text) or dates.is_late(context.now_ms + ANSWER_AGAIN_MS)
+        if sent_ms and is_answer and must_keep and not moved:
             delete_answers(undecided_for(data, undecided))
             return context.accepted(send_to_instructors(assignment, shown, read or data, sent_ms, context))
         if read is None:

@@ -42,7 +42,7 @@ def send_to_instructors(
     choices = answer if shown.questions[data.question].choices else ""
     words = _letters(choices) if choices else answer or data.text
     question = f"{id_}/{data.version}/{data.question}/{data.attempt}/"
-    of_quiz = Query.select().where(Query.asker == student, Query.named, Query.opened_id.startswith(f"{id_}/"))
+    of_quiz = Query.select().where(Query.asker == student, Query.is_answer_to(id_))
     earlier = list(of_quiz.order_by(Query.number))
     last = next((each for each in reversed(earlier) if each.opened_id.startswith(question)), None)
     if last is not None and last.text.partition(_ANSWER)[2] == words:

@@ -9,6 +9,7 @@ from peewee import (
     BlobField,
     BooleanField,
     CompositeKey,
+    Expression,
     ForeignKeyField,
     IntegerField,
     TextField,
@@ -89,6 +90,12 @@ class Query(BaseModel):
     @property
     def text_for_tutor(self) -> str:
         return str(self.corrected or self.text)
+
+    @classmethod
+    def is_answer_to(cls, quiz_id: str) -> Expression:
+        """Returns the condition for personal messages with a delayed answer to this quiz."""
+        condition: Expression = cls.named & cls.opened_id.startswith(f"{quiz_id}/")
+        return condition
 
 
 class TimeRequest(BaseModel):

@@ -294,6 +294,28 @@ async def test_an_announcement_just_after_a_quiz_is_sent_with_one_more_press(
         await grace.hears("Sent announcement")
 
 
+async def test_a_delayed_answer_to_a_replaced_question_reaches_the_instructor(
+    world: World, client: LmsClient, ada: Person, grace: Person
+) -> None:
+    async with world.bot(client) as bot:
+        await enter(grace, "grace")
+        grace.say("/newquiz Sums +2h Which is even?\n- one\n* two")
+        await bot.handled(grace.tap(await grace.hears("Publish the quiz"), "Confirm"))
+        await enter(ada, "ada")
+        await bot.handled(ada.say("/quiz A1"))
+        await bot.handled(grace.say("/changequiz A1 Which is not even?\n* one\n- two"))
+        await bot.handled(grace.tap(grace.messages()[-1], "Confirm"))
+    ada.say("two")
+    world.ahead += 60
+    last = ada.say("correct horse")
+    world.ahead += 3 * HOUR
+    async with world.bot(client) as bot:
+        await bot.handled(last)
+        await ada.hears("Your instructors have the whole answer")
+        assert "Which is even?" in (await grace.hears("Answer: two")).text
+    assert len(await client.as_user(await sign_in(client, "grace")).queries()) == 1
+
+
 async def test_an_edit_after_the_due_date_was_not_sent_in_time(
     world: World, client: LmsClient, ada: Person, grace: Person
 ) -> None:

@@ -529,3 +529,13 @@ async def test_delayed_answers_that_fit_no_question_reach_the_instructors(course
     texts = [each.text for each in await lms(course, "grace").queries()]
     for question, words in (("Who?", "you"), ("Far?\nUnit: km", "5"), ("Name?", "Bo"), ("Last?", "1")):
         assert sum(question in each and f"Answer: {words}" in each for each in texts) == 1
+
+
+async def test_an_answer_in_the_inbox_prevents_a_zero_and_is_named_before_a_release(course, monkeypatch):
+    await delayed_past_change(course, monkeypatch, b"Far?\n= 5 km", ["b)"])
+    assert "begun the quiz: Ada." in await said(course, "grace: /missing A9")
+    await course.play("grace: /cancel | /grade A9 ada 0")
+    assert "Ada has a delayed answer" in await said(course, "grace: /release A9 count=1")
+    message = (await lms(course, "grace").queries())[-1]
+    await course.play(f"grace: /cancel | /answer {message.id} It earns nothing.")
+    assert "Released 1 grade" in await said(course, "grace: /release A9 count=1")

@@ -144,9 +144,9 @@ def test_an_accepted_answer_lowers_no_grade_until_staff_release_it(course) -> No
 
 
 @pytest.mark.parametrize("cutoff", [CLOSES, CLOSES + 2 * HOUR])
-def test_a_delayed_answer_follows_its_reworded_and_moved_question(course, cutoff) -> None:
+def test_a_delayed_answer_follows_its_moved_question(course, cutoff) -> None:
     course.accepted("grace", create_assignment=quiz(*QUESTIONS[:4], cutoff=at(cutoff)))
-    questions = [like(each, text=f"{each.text}!") for each in QUESTIONS[:4]]
+    questions = [like(each, explanation="New.") for each in QUESTIONS[:4]]
     for version in range(2):
         change = changed(*questions, version=version)
         change.assignment.cutoff.CopyFrom(at(cutoff))

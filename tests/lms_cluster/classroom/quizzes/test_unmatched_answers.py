@@ -4,14 +4,17 @@ from __future__ import annotations
 
 import pytest
 
+from lms_cluster.classroom.permissions import principal_of
+from lms_cluster.classroom.privacy.export import own_data
 from protos import lms_pb2 as lms
 from protos.limits import TEXT_CHARACTERS_MAX
+from tests.lms_cluster.classroom.privacy.conftest import erase
 from tests.lms_cluster.classroom.quizzes.test_changed_answers import ANSWERS, QUESTIONS, hand_in, points
 from tests.lms_cluster.classroom.quizzes.test_held_answers import notices
-from tests.lms_cluster.classroom.quizzes.test_quiz_drafts import accept, held
+from tests.lms_cluster.classroom.quizzes.test_quiz_drafts import SHORT, accept, held, send
 from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import ESSAY, PAIRS, changed, like, quiz
 from tests.lms_cluster.classroom.quizzes.test_quizzes import CLOSES, HOUR, LEADER, QUORUM
-from tests.lms_cluster.course import Course, at
+from tests.lms_cluster.course import Course, at, token
 
 LONGEST = "x" * TEXT_CHARACTERS_MAX
 
@@ -53,8 +56,23 @@ def test_answers_move_although_other_questions_were_added_or_removed(course, aft
             {"number": "3"},
             "3",
         ),
-        (LEADER, [like(LEADER, text="Who sends requests?")], {"choices": [1]}, "Answer: The client"),
-        (LEADER, [like(LEADER, text=LEADER.text + end) for end in "!?"], {"choices": [0]}, "A majority"),
+        (
+            LEADER,
+            [like(LEADER, text=LEADER.text.replace(" ", " not ", 1))],
+            {"choices": [1]},
+            "Answer: The client",
+        ),
+        (LEADER, [LEADER, LEADER], {"choices": [0]}, "A majority"),
+        (
+            LEADER,
+            [like(LEADER, choices=[f"No {each}" for each in LEADER.choices])],
+            {"choices": [1]},
+            "client",
+        ),
+        (LEADER, [QUORUM], {"text": "A and B."}, "A and B."),
+        (like(LEADER, choices=["`len`", "`max`"]), [QUORUM], {"text": "max"}, "Answer: `max`"),
+        (PAIRS, [QUORUM], {"text": "1b 2a 3->c"}, "1b 2a 3->c"),
+        (like(QUORUM, unit="m/s²"), [LEADER], {"text": "9,81 m/s^2"}, "9,81 m/s^2"),
         (PAIRS, [LEADER], {"choices": [1, 0], "open_items": [1]}, "leads; follower → –; client → asks"),
         pytest.param(ESSAY, [like(ESSAY, text="Explain terms.")], {"text": LONGEST}, LONGEST, id="essay"),
     ],
@@ -77,7 +95,6 @@ def test_an_answer_that_fits_no_question_reaches_the_instructors_once(
         (CLOSES - HOUR // 2, {"choices": [0]}, "QUESTION_CHANGED"),
         (CLOSES + HOUR, {"choices": [0], "typed_at": at(CLOSES + HOUR)}, "CLOSED"),
         (CLOSES + HOUR, {"choices": [9]}, "INVALID_FIELD"),
-        (CLOSES + HOUR, {"text": "Please explain elections to me"}, "QUESTION_CHANGED"),
     ],
 )
 def test_only_a_timely_answer_that_cannot_be_repeated_is_passed_on(course, arrival_ms, given, reason) -> None:
@@ -91,3 +108,39 @@ def test_the_messages_are_limited_and_leave_room_for_the_students_own(course, le
     reasons = [delayed(course, text="ab"[step % 2] * length).details.reason for step in range(kept + 1)]
     assert reasons == [""] * kept + ["QUESTION_CHANGED"]
     course.accepted("ann", send_personal_message={"text": "I was offline."})
+
+
+@pytest.mark.parametrize("question", [LEADER, PAIRS, like(QUORUM, unit="km")])
+def test_words_that_cannot_answer_the_question_reach_nobody(course, question) -> None:
+    change(course, [question], [ESSAY])
+    for text in ("correct horse", "Tr0ub4dor&3", "I feel awful", "2 days ill", "我很难过", "1q2w3e4r"):
+        assert (delayed(course, text=text).details.reason, messages(course)) == ("QUESTION_CHANGED", [])
+
+
+@pytest.mark.parametrize("draft", [False, True])
+def test_a_delayed_text_never_answers_another_question(course, draft) -> None:
+    change(course, [SHORT], [like(SHORT, text="Who votes?")], CLOSES - HOUR // 2)
+    assert (
+        send(course, 0, "leader", CLOSES - HOUR, draft=draft, version=0, replaces=0).accepted.item.id == "Q1"
+    )
+
+
+def test_only_instructors_get_the_question_for_as_long_as_the_message_exists(course) -> None:
+    change(course, [SHORT], [QUORUM])
+    delayed(course, text="one\n\nAnswer: two")
+    shown = messages(course)
+    assert shown[0].endswith(f"{SHORT.text}\n\nAnswer: one\n\nAnswer: two")
+    followed_up = course.accepted("ann", follow_up={"query_id": "Q1", "text": "And?"})
+    course.accepted("grace", answer={"query_id": "Q1", "text": "Fine."})
+    resolved = course.accepted("ann", resolve={"query_id": "Q1"})
+    with course.classroom.reading():
+        exported = own_data(principal_of(token("ann")), course.now_ms)
+    assert b"Answer: one" in exported
+    assert SHORT.text not in str([followed_up, resolved, exported, course.events("ann")])
+    course.accepted("root", rename_user={"username": "ann", "new_username": "anna"})
+    course.accepted("grace", withdraw_assignment={"assignment_id": "A1"})
+    assert messages(course) == shown
+    course.accepted("root", start_term={"name": "Next", "starts": at(course.now_ms)})
+    assert [course.one("grace", lms.KIND_QUERY, "Q1").query.text] == shown
+    erase(course, past_term=1)
+    assert course.ids("grace", lms.KIND_QUERY, filter={"past_term": 1}) == []
