@@ -23,6 +23,7 @@ _UNSEEN = {
     Unseen.OBJECTS: N_("hidden objects"),
     Unseen.EMBEDDED: N_("embedded files, or all the data behind a chart or table"),
     Unseen.DELETED: N_("deleted pages, text or pictures that are still in the file"),
+    Unseen.ENCRYPTED: N_("encrypted parts that I cannot check for comments and deleted pages"),
     Unseen.CROPPED: N_("the parts of pictures that were cropped away or covered"),
     Unseen.COVERED: N_("any text behind a filled shape"),
     Unseen.STYLED: N_("text in a style for solutions"),

@@ -33,6 +33,8 @@ class Unseen(Enum):
     EMBEDDED = auto()
     """Another file, or data of which a chart or a pivot table shows only a part."""
     DELETED = auto()
+    ENCRYPTED = auto()
+    """Anybody can open the file, but its encryption keeps comments and deleted parts from the checks."""
     CROPPED = auto()
     COVERED = auto()
     """A shape floats in front of the text. Where that is, only a word processor knows."""

@@ -33,7 +33,15 @@ FILTERED_EXTRACTION = 3
 SLOW_ATTEMPTS_MAX = 3
 """A file can take too long only because the machine is busy."""
 _NEVER_LOST = frozenset(
-    {Unseen.NOTES, Unseen.COMMENTS, Unseen.CHANGES, Unseen.EMBEDDED, Unseen.DELETED, Unseen.CROPPED}
+    {
+        Unseen.NOTES,
+        Unseen.COMMENTS,
+        Unseen.CHANGES,
+        Unseen.EMBEDDED,
+        Unseen.DELETED,
+        Unseen.ENCRYPTED,
+        Unseen.CROPPED,
+    }
 )
 """Every version of the extraction treats these alike."""
 

@@ -13,9 +13,11 @@ from PIL import Image, ImageDraw
 from pptx.chart.data import CategoryChartData
 from pptx.enum.chart import XL_CHART_TYPE
 from pptx.enum.shapes import MSO_SHAPE
+from reportlab.lib.pdfencrypt import StandardEncryption
 from reportlab.lib.utils import ImageReader
 from reportlab.pdfgen.canvas import Canvas
 
+from bot.files.doubtful_parts import doubt_inside
 from documents.doubts import doubts_in
 from documents.embedded import embedded_data
 from documents.formats import reader_of
@@ -206,3 +208,14 @@ def test_a_picture_that_no_page_of_a_pdf_draws_is_found_beside_one_of_the_same_s
     page.save()
     content = saved.getvalue() if is_drawn else saved.getvalue().replace(b" Do", b"  n", 1)
     assert list(reader_of("pdf").unseen(content)) == [Unseen.DELETED] * (not is_drawn)
+
+
+@pytest.mark.parametrize("is_solved", [False, True])
+def test_an_encrypted_pdf_that_anybody_can_open_needs_a_yes_and_is_still_searched(is_solved):
+    page = Canvas(saved := io.BytesIO(), encrypt=StandardEncryption("", "owner", canModify=False))
+    for row, line in enumerate(["Find the prime.", *["Answer key", "It is 7919."] * is_solved]):
+        page.drawString(72, 700 - 40 * row, line)
+    page.save()
+    why = doubt_inside("a.pdf", saved.getvalue())
+    assert "encrypted parts that I cannot check" in why
+    assert ("“Answer key”" in why) == is_solved

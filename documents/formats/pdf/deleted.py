@@ -26,7 +26,6 @@ _INDEX = re.compile(rb"(?:\s*\d{1,9}\s+\d{1,9}\b)*")
 """A stream of objects begins with the number and the offset of each."""
 _PAGE = re.compile(rb"/Type\s*/Page\b")
 _CONTENTS = re.compile(rb"\s*<<(?![^>]{0,200}/(?:Type|Subtype|Length1|S)\b)[^>]{0,200}>>\s*stream")
-_ENCRYPTION = re.compile(rb"/Encrypt\s*\d+\s+0\s+R|/ID\s*\[[\s<>\w]{0,200}\]")
 
 
 def deleted_parts(content: bytes, object_streams: Sequence[bytes]) -> Iterator[Unseen | str]:
@@ -34,6 +33,10 @@ def deleted_parts(content: bytes, object_streams: Sequence[bytes]) -> Iterator[U
     try:
         document = PdfDocument(content)
     except PdfiumError:
+        return
+    if raw.FPDF_GetSecurityHandlerRevision(document) >= 0:
+        # It opens without a password, but PDFium gives no access to the objects that no page uses.
+        yield Unseen.ENCRYPTED
         return
     ends = [each.end() for each in _END.finditer(content)][:-1]
     earlier = [part for end in ends[:1] + ends[1:][-VERSIONS_MAX:] for part in _parts(content[:end])]
@@ -47,13 +50,12 @@ def deleted_parts(content: bytes, object_streams: Sequence[bytes]) -> Iterator[U
         pages = [b"<</Type/Page/Contents %d 0 R>>" % number for number in sorted(numbers)]
         return _parts(_with_pages(content, root, pages) if pages else b"")
 
-    # Some editors delete a page but not its contents. An encrypted object stream may refer to them.
-    if raw.FPDF_GetSecurityHandlerRevision(document) < 0 or b"/ObjStm" not in content:
-        used = {int(each) for body in objects.values() for each in _REFERENCE.findall(body)}
-        streams = {number for number, body in objects.items() if _CONTENTS.match(body)}
-        if lost := list(in_streams(streams - used)):
-            same = set(in_streams(streams & used))  # without their fonts, words read differently
-            earlier += [part for part in lost if part not in same]
+    # Some editors delete a page but not its contents.
+    used = {int(each) for body in objects.values() for each in _REFERENCE.findall(body)}
+    streams = {number for number, body in objects.items() if _CONTENTS.match(body)}
+    if lost := list(in_streams(streams - used)):
+        same = set(in_streams(streams & used))  # without their fonts, words read differently
+        earlier += [part for part in lost if part not in same]
     kept = set(_parts(content) if earlier else ())
     deleted = [part for part in dict.fromkeys(earlier) if part not in kept]
     if deleted or _has_undrawn_picture(content, objects):
@@ -91,11 +93,11 @@ def _parts(content: bytes) -> Iterator[str | int]:
 
 def _with_pages(content: bytes, root: int, pages: Sequence[bytes]) -> bytes:
     """Appends another page list, because PDFium opens only listed pages. `root` is a free object number."""
-    last_table, keys = [b"0", *_END.findall(content)][-1], b"".join(_ENCRYPTION.findall(content))
+    last_table = [b"0", *_END.findall(content)][-1]
     tree = b"<</Type/Pages/Count %d/Kids[%b]>>" % (len(pages), b" ".join(pages))
     catalog = b"\n%d 0 obj\n<</Type/Catalog/Pages%b>>\nendobj\n" % (root, tree)
     table = b"xref\n%d 1\n%010d 00000 n \n" % (root, len(content) + 1)
-    trailer = b"trailer\n<</Size %d/Root %d 0 R/Prev %b%b>>\n" % (root + 1, root, last_table, keys)
+    trailer = b"trailer\n<</Size %d/Root %d 0 R/Prev %b>>\n" % (root + 1, root, last_table)
     return content + catalog + table + trailer + b"startxref\n%d\n%%%%EOF" % (len(content) + len(catalog))
 
 
