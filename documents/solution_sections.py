@@ -95,6 +95,8 @@ _PLACEHOLDER = re.compile(
     r"|\d+ (?:points?|marks?|punkte?)|(?:page|seite) \d+(?: \w+ \d+)?|raise NotImplementedError)\W*+",
     re.IGNORECASE,
 )
+_BARE_ANSWER = re.compile(r"(?i)(?:[ (]*(?:[^\W\d_]|-?\d+|true|false|wahr|falsch)\b[).,;]*){1,8}")
+"""Such as "42" or "b, d". A lecture explains its answers, and a key only lists them."""
 _FIRST_ITEMS = frozenset("1aAiI")
 _FILLED_BLANK = re.compile(r"_[^\W_][^_]*+_")
 _BLANK = re.compile(r"___|\.{5}|……")
@@ -110,6 +112,7 @@ def heading_of_solutions(name: str, lines: Sequence[Line]) -> int | None:
         return None
     titles = [name, *(line.text for line in lines[:TITLE_LINES] if len(line.text.split()) < 10)]
     is_sheet = any(map(_SHEET.search, titles))
+    bare = {at for at, (_, rest) in headings.items() if _BARE_ANSWER.fullmatch(rest)}
     has_tasks = is_sheet or any(map(_is_exercise, lines))
     in_example = below_exercise = False
     for at, line in enumerate(lines):
@@ -121,9 +124,10 @@ def heading_of_solutions(name: str, lines: Sequence[Line]) -> int | None:
                 is_certain = is_key or words["word"] == "answers" or _NAMES_TASK.search(words[0])
                 solves = is_certain or has_tasks or _follows_questions(lines, at)
             elif rest and not (words["number"] or _OPENING.match(line.text)):
-                # "Solution: more data" is common in lectures, so it counts only near a task.
+                # "Solution: more data" is common in lectures, so it counts only near a task or in a key.
                 is_near = any(map(_is_exercise, lines[max(0, at - NEAR_LINES) : at]))
-                solves = below_exercise or (not (line.level or in_example) and (is_sheet or is_near))
+                is_answer = is_sheet or is_near or (at in bare and len(bare) > 1)
+                solves = below_exercise or (not (line.level or in_example) and is_answer)
             else:
                 solves = has_tasks and (not in_example or (below_exercise and line.level > 0))
             if solves and _is_filled(lines, at, rest, is_for_all=is_for_all):

@@ -30,6 +30,7 @@ SHEET_WORDS_PER_REQUEST_MAX = 50
 OUTPUTS_PER_GAP_MAX = 3
 LINES_PER_GAP_MAX = 60
 REQUESTS_PER_EXAMPLE_LINE_MIN = 5
+HEADER_CHARACTERS = 400
 PHRASE_WORDS = 5
 PHRASES_MIN = 20
 """A shorter text is not compared with others."""
@@ -52,6 +53,9 @@ _PRACTICE_FOLDER = any_of(_PRACTICE, "labs?|laborator(?:y|ies)|sheets|practice")
 _LESSON = any_of(r"lectures?|slides?|syllabus|readme|index|rubric|readings?|codebook|guidelines|instructions")
 _STARTER = any_of(r"starter|skeleton|template|stubs?|provided")
 _PART_OF_TASK = any_of(_STARTER.pattern, r"src|include|lib|support|files|inputs?")
+_ADDITION_OF_TASK = any_of(
+    _STARTER.pattern, _LESSON.pattern, r"^[a-d]$|part|teil|blank|questions|problems|tasks|handout|data|hints"
+)
 _HANDED_OUT = re.compile(r"(?i)\]\(|\b(?:provided?|given|supplied|download|starter|included|attached)\b")
 _HANDED_IN = re.compile(
     r"(?:submit|save|(?:hand|turn) in|upload|produce|generate|to_csv|write[._]csv)(?:(?!\.\s).){0,80}"
@@ -71,9 +75,15 @@ _SAVES = re.compile(
     rb"|```\{(?![rR]\b|python\b)"
 )
 """A call in R or Python that may write a file, or a chunk in another language."""
+_SIGNED = re.compile(
+    r"(?m)^[#* ]*(?:Your |Student )?[Nn]ame\**:[*_ ]*"
+    r"(\w[^\W\dA-Z_]+(?:,? [^\W\da-z_][^\W\d_]+){1,3})[*_ \r]*$"
+)
+_NO_PERSON = any_of("your|name|here|first|last|student|id|date|(?:vor|nach)name")
 _FOR_GRADING = any_of("grade|graders?|grading|marking")
 _NAME = re.compile(r"[\w+-]++(?>(?:\.[\w+-]++)*)")
 TEXTS = frozenset({Kind.PDF, Kind.DOCUMENT, Kind.NOTEBOOK, Kind.CODE, Kind.SOURCE})
+_SHEETS = frozenset({Kind.PDF, Kind.DOCUMENT})
 _BUILD_FILES = frozenset({"makefile", "dockerfile", "cmakelists.txt", "requirements.txt", "__init__.py"})
 _RENDERED = frozenset({Format.PDF, Format.HTML})
 
@@ -258,7 +268,17 @@ class _Coursework:
             return _("{program} saves it, so it may be part of a solution.", program=str(program.path))
         if file.kind not in TEXTS:
             return _("No task names it, so it may be part of a solution.")
-        return "" if file.path.name.casefold() in _BUILD_FILES else _in_text(file)
+        return "" if file.path.name.casefold() in _BUILD_FILES else _in_text(file) or self._as_variant(file)
+
+    def _as_variant(self, file: _File) -> str:
+        """Returns a sentence for `hw1_wp.pdf` beside `hw1.pdf`, because answers can read like a task."""
+        name = re.fullmatch(r"(.*\d) (\D+)", file.name)
+        if not name or file.kind not in _SHEETS or file.is_declared or _ADDITION_OF_TASK.search(name[2]):
+            return ""
+        for task in self._files:
+            if task.name == name[1] and task.kind in _SHEETS and task.path.parent == file.path.parent:
+                return _("It may be the solution of {task}.", task=str(task.path))
+        return ""
 
     def _may_be_result(self, data: _File) -> bool:
         """Whether a program beside it may have produced the data."""
@@ -343,6 +363,9 @@ def _in_text(file: _File) -> str:
     is_lesson = _LESSON.search(file.name) or (file.gaps and file.gaps.open)
     if not (is_lesson or file.is_declared) and words > WORDS_PER_REQUEST_MAX * file.requests:
         return _("It does not read like a task, so it may be a solution.")
+    signed = None if is_lesson else _SIGNED.search(file.text[:HEADER_CHARACTERS])
+    if signed and not (file.is_declared or _NO_PERSON.search(words_of(signed[1]))):
+        return _("It has the name “{name}” filled in, so it may be a student's work.", name=signed[1])
     return answer_in(file.path, file.text)
 
 

@@ -132,3 +132,18 @@ def test_a_document_that_is_not_read_to_its_end_is_a_doubt(monkeypatch: pytest.M
     assert doubts_in("a.pdf", pdf(["Text"], password="secret")) == [Doubt(Cause.UNCHECKED)]
     monkeypatch.setattr("documents.doubts.LIMITS", Limits(wall_seconds=0.01))
     assert doubts_in("a.txt", b"Some text.\n" * 1_000_000) == [Doubt(Cause.UNCHECKED)]
+
+
+@pytest.mark.parametrize("label", ["Answer", "Antwort", "Ответ"])
+@pytest.mark.parametrize(
+    ("answers", "is_key"),
+    [
+        (["d, b, c", "1"], True),
+        (["True", "-2.5"], True),
+        (["3", "more data"], False),
+        (["____", "____"], False),
+    ],
+)
+def test_several_bare_answers_are_a_key_although_nothing_is_called_a_task(label, answers, is_key):
+    text = "".join(f"Which holds for hashes?\n\n{label}: {each}\n\n" for each in answers)
+    assert [each.cause for each in doubts_in("hashes.md", text.encode())] == [Cause.SOLUTIONS] * is_key

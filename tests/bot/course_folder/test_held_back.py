@@ -12,6 +12,7 @@ import pytest
 from matplotlib.figure import Figure
 
 from bot.course_folder import first_pages
+from bot.course_folder.coursework import not_understood
 from bot.course_folder.folder import FolderFile
 from bot.course_folder.held_back import is_private, reasons_to_hold_back, solutions_by_links
 from tests.bot.course_folder.test_contents import zipped
@@ -23,14 +24,14 @@ DOUBTFUL = """
     solutions-to-sheet-2.pdf solutions/a.py exams/2020.pdf final.pdf final_2019.tex mt1.pdf test2.docx key.pdf
     instructor/plan.md _drafts/a.md wip/a.md grades.csv hidden_tests.py Probeklausur.pdf sheet.tex.bak
     teacher-report.md question_ideas.tex 2018-Partiel.pdf partiel2026.pdf partiels/a.pdf
-    analyse-partiel-2024.pdf
+    analyse-partiel-2024.pdf interro3blanche.pdf interrogation-écrite.pdf
 """
 ORDINARY = """
     example.md solver.py console.md aerosol.pdf resolution.pdf dissolution.md public-key.md key-concepts.md
     lab3-keyboard.md monkey.py talk.key final-project.md test1.out test_list.py tests/data.csv k-means.md
     numerical-solution-of-odes.pdf exam-1-review.md exams/mid1review.pdf hidden-markov-models.pdf staff.md
     instructor.jpg sheet1-no-solutions.pdf answer-sheet.pdf token.sol project-ideas.md lab-report.md
-    ordre-partiel.pdf dérivées-partielles.pdf
+    ordre-partiel.pdf dérivées-partielles.pdf interrogation-sql.pdf
 """
 
 
@@ -131,3 +132,29 @@ def test_a_page_can_name_files_as_solutions() -> None:
 def test_a_pdf_that_takes_too_long_is_held_back(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(first_pages, "SECONDS_MAX", 0)
     assert reasons({"a.pdf": b"%PDF-slow"}) == {"a.pdf": "Its first page could not be checked."}
+
+
+@pytest.mark.parametrize(
+    ("name", "header", "reason"),
+    [
+        ("hw1_wp.md", "", "It may be the solution of hw1.md."),
+        ("HW1 Ada Byron.md", "", "It may be the solution of hw1.md."),
+        (
+            "hw2.md",
+            "**Name:** Ada Byron",
+            "It has the name “Ada Byron” filled in, so it may be a student's work.",
+        ),
+        ("hw2.md", "Name: Your Name", None),
+        ("hw2.md", "Name: ______ Date: ______", None),
+        *(
+            (name, "", None)
+            for name in ("hw1b.md", "hw1-part-two.md", "hw1_rubric.md", "hw10.md", "hw2_trees.md")
+        ),
+    ],
+)
+def test_worked_answers_that_read_like_a_task_are_held_back(
+    name: str, header: str, reason: str | None
+) -> None:
+    texts = {"hw1.md": "Prove that 7 is prime.", name: f"{header}\n\nWhy is 7 prime? Try 2."}
+    files = [FolderFile(PurePosixPath(path), len(text), text.encode) for path, text in texts.items()]
+    assert not_understood(files, {}, ()) == ({PurePosixPath(name): reason} if reason else {})
