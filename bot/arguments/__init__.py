@@ -233,12 +233,27 @@ def number_option(
 
 
 def text_arg(
-    name: str, prompt: LazyText, characters_max: int, *, required: bool = True, label: LazyText | None = None
+    name: str,
+    prompt: LazyText,
+    characters_max: int,
+    *,
+    required: bool = True,
+    label: LazyText | None = None,
+    hint: LazyText | None = None,
+    none_word: str = "",
 ) -> Arg:
     """An argument that takes the rest of the line."""
     kind = Kind.TEXT if characters_max > LINE_CHARACTERS_MAX else Kind.LINE
     return Arg(
-        name, prompt, bounded(characters_max), required=required, rest=True, label=label, input=Input(kind)
+        name,
+        prompt,
+        bounded(characters_max),
+        required=required,
+        rest=True,
+        label=label,
+        hint=hint,
+        input=Input(kind),
+        none_word=none_word,
     )
 
 

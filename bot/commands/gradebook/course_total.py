@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Sequence
-from dataclasses import replace
 
 from bot import arguments
 from bot.arguments.letter_scales import exact_percent
@@ -211,17 +210,15 @@ def _as_typed(group: GradeGroup, assignments: Sequence[Assignment]) -> str:
     N_("define the course total, or show its definition"),
     EXAMPLE,
     MAY_ASSIGN,
-    replace(
-        arguments.text_arg(
-            "groups",
-            N_(
-                "Which groups of assignments, with weights that add up to 100? "
-                "A weight such as +3 is extra credit. “none” removes the course total."
-            ),
-            QUESTION_CHARACTERS_MAX,
-            required=False,
-            label=N_("Groups of assignments"),
+    arguments.text_arg(
+        "groups",
+        N_(
+            "Which groups of assignments, with weights that add up to 100? "
+            "A weight such as +3 is extra credit. “none” removes the course total."
         ),
+        QUESTION_CHARACTERS_MAX,
+        required=False,
+        label=N_("Groups of assignments"),
         hint=N_('A line for each, with its weight and its titles: Homework 40 drop 1: "Clocks" "Logs"'),
         none_word="none",
     ),

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections import Counter
-from dataclasses import replace
 
 from bot import arguments
 from bot.arguments.letter_scales import EXAMPLE, parse_scale, scale_lines, scale_text
@@ -53,17 +52,15 @@ async def _present(chat: Chat, values: Values) -> Present | None:
         N_("Round the total to a whole percent first? Type yes or no."),
         N_("Round the total to a whole percent"),
     ),
-    replace(
-        arguments.text_arg(
-            "scale",
-            N_(
-                "Each letter with the lowest total that gets it. "
-                "“standard” is A 93, A- 90 and so on; “none” removes them."
-            ),
-            QUESTION_CHARACTERS_MAX,
-            required=False,
-            label=N_("Letters"),
+    arguments.text_arg(
+        "scale",
+        N_(
+            "Each letter with the lowest total that gets it. "
+            "“standard” is A 93, A- 90 and so on; “none” removes them."
         ),
+        QUESTION_CHARACTERS_MAX,
+        required=False,
+        label=N_("Letters"),
         hint=N_("Each with the lowest total that gets it, such as: A 90; B 80; C 70; D 60; F 0"),
         none_word="none",
     ),
