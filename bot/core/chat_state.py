@@ -166,6 +166,8 @@ class Dialog:
     """The invalid word of a form's field and the reason, by argument, until it has a value."""
     zone: str = ""
     """The time zone of the dates in `words`. Empty if the command takes none."""
+    on_yes: str = ""
+    """A "yes" gives this value to `asking`. It is stored because the choices can change meanwhile."""
 
     @property
     def is_offer(self) -> bool:

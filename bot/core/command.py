@@ -510,6 +510,8 @@ class Arg:
     """Only if the kind of its field follows neither from `parse` nor from the fields above."""
     none_word: str = ""
     """The word that removes a stored value. A form sends it for a field that was emptied."""
+    takes_yes: bool = False
+    """A typed "yes" presses the button of its question, if that has only one choice."""
 
     @property
     def declared_input(self) -> Input:

@@ -41,7 +41,7 @@ from bot.core.i18n import N_, AnyText, LazyText, _, duration, ngettext
 from bot.core.messages import Button, FileUnavailable, Reply, Role, StreamedReply
 from bot.core.naming import UnclearName
 from bot.core.phrases import shorten
-from bot.core.questions import Questions, keep_part
+from bot.core.questions import Questions, keep_part, only_choice
 from bot.core.richtext import Text, lines, plain
 from bot.core.score_changes import (
     collecting_scores,
@@ -212,6 +212,9 @@ class DialogRunner:
     async def show_again(self, dialog: Dialog, why: str) -> None:
         """Shows the open card below the reason. The command does not run, but a hand-in keeps its time."""
         command = self._registry.commands[dialog.command]
+        if dialog.asking and dialog.on_yes:
+            await self.advance(replace(dialog, refusals=0), why, command.arg(dialog.asking))
+            return
         dialog = self._with_press(dialog) if self._is_confirmation(command) else dialog
         # An earlier release has listed the scores, and had no other card for grades.
         is_listed = not _has_card(command, dialog) or (command.grades and not dialog.intent)
@@ -345,6 +348,7 @@ class DialogRunner:
             return
         dialog = replace(dialog, asking=arg.name, refusals=invalid, effects=None)
         buttons, others = await self._questions.buttons(command, dialog, arg, self._now)
+        dialog = replace(dialog, on_yes=only_choice(buttons) if arg.takes_yes else "")
         prompt = await self._questions.prompt(command, dialog, arg, given)
         question = lines(prompt, *others)
         if error:

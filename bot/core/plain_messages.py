@@ -226,7 +226,7 @@ class PlainMessages:
             return ""
         if dialog in Drafts(self.conversation):
             return _("Did you mean this draft? It is not handed in yet.")
-        if dialog.asking:
+        if dialog.asking and not dialog.on_yes:
             return ""
         return _("Did you mean {command}? Please confirm or cancel it.", command=f"/{dialog.command}")
 

@@ -108,6 +108,10 @@ class Questions:
             if arg.check is not None:  # After a mistyped answer, the question stays open.
                 await arg.check(self._conversation, arg.parse(value))
             return arg, value
+        if arg.takes_yes and confirms(line, command):
+            if not dialog.on_yes:
+                raise BadValue(_("Please choose a button first."))
+            return arg, dialog.on_yes
         # The choices are not everybody: the only Lee among them may not be the one who is meant.
         if arg.people and await self.part(command, dialog, arg):
             return arg, line
@@ -127,7 +131,7 @@ class Questions:
             given = steps.values(command, dialog, self._secrets)
             named = _named(await arg.choices(self._conversation, given), line)
         if len(named) == 1:
-            return arg, named[0].value
+            return arg, dialog.on_yes if arg.takes_yes and dialog.on_yes else named[0].value
         text = steps.missing_text(command, dialog) if may_be_text and not named else None
         try:
             with_id = await self._conversation.with_ids(command, arg, line)
@@ -169,6 +173,12 @@ def _choice_buttons(
     start = f"pick:{steps.tag(dialog)}:{command.args.index(arg)}"
     buttons = [Button(label(choice.label), f"{start}:{choice.value}") for choice in choices]
     return tuple((button,) for button in buttons if len(button.data.encode()) <= BUTTON_BYTES_MAX)
+
+
+def only_choice(rows: Sequence[Sequence[Button]]) -> str:
+    """Returns the value of a question's only choice. It is empty if there are several choices, or none."""
+    values = [each.data.split(":", 3)[3] for row in rows for each in row if each.data.startswith("pick:")]
+    return values[0] if len(values) == 1 else ""
 
 
 def _named(choices: Sequence[Choice], line: str) -> list[Choice]:

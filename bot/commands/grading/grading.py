@@ -208,7 +208,7 @@ class VersionArgument:
 
     def arg(self) -> Arg:
         parse = parse_versions if self.for_teams else parse_version
-        return Option(self.name, self.prompt, parse=parse, choices=self._newest)
+        return Option(self.name, self.prompt, parse=parse, choices=self._newest, takes_yes=True)
 
     async def conflict(self, error: LmsError, chat: Chat, values: Values) -> LmsError:
         """Turns an edit conflict into an invalid value of this argument: the bot asks for it again and keeps
