@@ -70,6 +70,8 @@ class Field:
     """Of a CHOICE and a FIXED. Of other kinds: what an unclear name may mean."""
     files: Sequence[Attached]
     files_max: int
+    time: str
+    """The page fills in this time when the user picks a day."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -297,6 +299,7 @@ class Forms:
             choices=[each for each in choices if kind is not Kind.FIXED or each.value == value],
             files=[Attached(each.handle, each.name, each.size) for each in dialog.files if arg.files],
             files_max=arg.files_max,
+            time=arg.declared_input.time,
         )
 
     async def _choices(self, command: Command, arg: Arg, values: Values) -> list[Choice]:

@@ -35,6 +35,8 @@ class Input:
     kind: Kind
     choices: tuple[tuple[str, AnyText], ...] = ()
     """The words with their labels, if they are the same in every course."""
+    time: str = ""
+    """A form fills in this time, such as "08:00", when the user picks a day."""
 
 
 @dataclass(frozen=True, slots=True)

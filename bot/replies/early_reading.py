@@ -35,7 +35,7 @@ async def solutions_before_new_end(
 
 async def work_after_solution(lms: LmsClient, assignment_id: str, submission_id: str = "") -> list[str]:
     """Without a cut-off, late work never ends, so a solution cannot wait for it. A replaced solution is
-    older than its date."""
+    older than its date. Of a whole assignment, only work with a draft grade is named."""
     solutions = await unless_failed(lms.solutions_of(assignment_id))
     if not solutions:
         return []
@@ -46,6 +46,9 @@ async def work_after_solution(lms: LmsClient, assignment_id: str, submission_id:
         if work.late
         and any(each.earlier_versions or each.published_at <= work.submitted_at for each in solutions)
     ]
+    if ids and not submission_id:
+        drafts = {grade.id for grade in await lms.grades(assignment_id) if not grade.released}
+        ids = [each for each in ids if each in drafts]
     line = _(
         "This late work may have come after its solution, so check it first: {work}",
         work=" ".join([phrases.item_labels(ids[:WORKS_NAMED]), *phrases.and_more(len(ids) - WORKS_NAMED)]),

@@ -36,6 +36,15 @@ CASES = {
         ["/newassignment Final 10 +9d paper=yes Why?"],
         ["/newassignment Final 10 2026-11-01 paper=yes Why?", "/newassignment Final 10 +9d Why?"],
     ),
+    "It opens only at the end of that day.": (
+        [
+            "/newassignment Final 10 +9d opens=+1d Why?",
+            "/copyassignment A2 Again +9d opens=+1d",
+            "/changeassignment A7 opens=+1d",
+            "quiz.txt /newquiz Short +9d opens=+1d",
+        ],
+        ['/newassignment Later 10 +9d opens="tomorrow 8:00" Why?'],
+    ),
     "Students get it at once.": (
         ["exam.zip /sync | assign exam.md 10 2026-12-01 10:00 | publish exam.md | new exam.md"],
         [],
@@ -106,9 +115,20 @@ linus: /submit A2 Late. | [Hand in]
 clock: 60
 grace: {SOLVED}
 ada: /submit A2 Copied. | [Hand in]
-grace: /grade S6 clarity:5,proof:5 | /grade S7 clarity:10,proof:10
+grace: /grade S6 clarity:5,proof:5
 """)
+        ungraded = (await course.play("grace: /release A2"))[-1].text.plain
+        await course.play("grace: /cancel | /grade S7 clarity:10,proof:10")
         for item in ("A2", "S7", "A2 count=2"):
             card = (await course.play(f"grace: /cancel | /release {item}"))[-1].text.plain
             assert "after its solution, so check it first: Ada's Proofs (attempt 2)\n" in f"{card}\n"
+            assert "last saved" not in card
+        released = (await course.play("grace: /cancel | /release S7 | [Release] | /release A2"))[
+            -1
+        ].text.plain
+        for card in (ungraded, released):
+            assert card.startswith("Release ")
+            assert "solution" not in card
         assert (await course.play("grace: /cancel | /release S6"))[-1].text.plain.startswith("Released")
+        changed = await course.play("grace: /grade S7 clarity:9,proof:9 | yes | /release A2")
+        assert "after its solution" in changed[-1].text.plain

@@ -39,6 +39,7 @@ from bot.commands.assignments.new_assignment import (
     cutoff_arg,
     due_arg,
     opens_arg,
+    opens_at_night,
 )
 from bot.commands.assignments.section_dates import reopening_warnings
 from bot.commands.routing import menu_button
@@ -127,6 +128,7 @@ async def preview_change(chat: Chat, values: Values) -> Card:
     reply = card(
         _("Change {assignment}?", assignment=assignment.label),
         *_described(chat, changed),
+        *opens_at_night(content.rules.opens if "opens" in changes else None, chat.calendar),
         *(early_marks(content.rules.attempts_max) if assignment.questions and "attempts" in changes else []),
         *await reopening_warnings(chat, assignment, changed.assignment.rules.cutoff),
         *map(bold, await solutions_before_new_end(chat.lms, assignment, changed.assignment)),

@@ -9,6 +9,7 @@ from datetime import datetime
 from bot import arguments
 from bot.arguments import assignment_rules
 from bot.arguments.assignment_rules import due_question
+from bot.arguments.weeks import MORNING
 from bot.chat import Chat
 from bot.client import (
     Assignment,
@@ -26,9 +27,11 @@ from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import facts, rearranged
 from bot.core.command import MAY_ASSIGN, PREPARED, Arg, BadValue, Card, Option, OptionalFiles, Values
+from bot.core.date_phrases import END_OF_DAY
 from bot.core.dates import Calendar, date_arg
 from bot.core.errors import BadArguments, unless_failed
 from bot.core.i18n import N_, AnyText, _
+from bot.core.inputs import Input, Kind
 from bot.core.messages import FileRef, Reply
 from bot.core.richtext import Content, Text, bold, lines, quote
 from bot.course_folder.sent_files import doubts_about_copy, doubts_about_new
@@ -101,7 +104,15 @@ def _due_or_exam_arg(calendar: Calendar) -> Arg:
 
 def opens_arg(calendar: Calendar) -> Arg:
     hint = N_("Until then, students see only its dates.")
-    return date_arg(calendar, "opens", OPENS_QUESTION, named=True, label=N_("Opens"), hint=hint)
+    opens = date_arg(calendar, "opens", OPENS_QUESTION, named=True, label=N_("Opens"), hint=hint)
+    return replace(opens, input=Input(Kind.DATE, time=f"{MORNING:%H:%M}"))
+
+
+def opens_at_night(opens: datetime | None, calendar: Calendar) -> list[Text]:
+    """A typed day without a time still means 23:59, or an old script would open its exam 16 hours early."""
+    if opens is None or opens.astimezone(calendar.zone).time() != END_OF_DAY:
+        return []
+    return [bold(_("It opens only at the end of that day. To open it earlier, add a time, such as 8:00."))]
 
 
 def cutoff_arg(calendar: Calendar) -> Arg:
@@ -221,6 +232,7 @@ def _publication_card(
     return card(
         _("Publish the assignment “{title}”?", title=content.title),
         _described(chat, content, files, questions),
+        *opens_at_night(content.rules.opens, chat.calendar),
         *task,
         *map(bold, readable_exam(content, chat.calendar.now(), has_files=bool(files))),
         *map(bold, doubts),

@@ -35,6 +35,7 @@ from bot.core.command import MAY_RELEASE, Arg, BadValue, Choice, Values
 from bot.core.effects import Preview, collecting_previews, report
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import Reply
+from bot.core.richtext import bold
 from bot.replies import card, previewed, saved_card
 from bot.replies.early_reading import work_after_solution
 from bot.replies.grade_lines import grade_details, grade_points
@@ -68,8 +69,9 @@ async def preview_release(chat: Chat, values: Values) -> Reply | None:
         shown = await _shown_tests(chat, one.item.assignment_id, item) if one and one.item else []
         if one and one.item and not chat.incoming.may_be_program:
             shown += await work_after_solution(chat.lms, one.item.assignment_id, item)
-        must_ask = shown or _unsaved(chat, effects)
-        return card(_("Release the grade as it was last saved?"), *shown) if must_ask else None
+        if _unsaved(chat, effects):
+            return card(_("Release the grade as it was last saved?"), *map(bold, shown))
+        return card(_("Release the grade?"), *map(bold, shown)) if shown else None
     assignment = await find_assignment(chat, item)
     preview, effects = await _with_effects(chat.lms.previewing.release(chat.request_id, assignment.id))
     if preview:
@@ -100,7 +102,7 @@ async def preview_release(chat: Chat, values: Values) -> Reply | None:
         ),
         *partly_graded(assignment.partly_graded),
         *warnings,
-        *after_solution,
+        *map(bold, after_solution),
     )
 
 

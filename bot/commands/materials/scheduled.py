@@ -174,7 +174,10 @@ def _when(chat: Chat, item: Scheduled) -> list[str]:
     if item.delayed_until:
         details += [
             _("That is later than you chose, so that work for the due date just before it can arrive."),
-            _("Only a material that is named like a solution also waits for extensions and late work."),
+            _(
+                "Only a material that is named like a solution also waits for extensions and the cut-off. "
+                "Without a cut-off, students can still hand in after it appears."
+            ),
         ]
     return details
 

@@ -25,7 +25,7 @@ from bot.commands.assignments.assignments import (
     require_not_withdrawn,
 )
 from bot.commands.assignments.change_assignment import send_change
-from bot.commands.assignments.new_assignment import TITLE, new_in_no_group, opens_arg
+from bot.commands.assignments.new_assignment import TITLE, new_in_no_group, opens_arg, opens_at_night
 from bot.commands.quizzes import router
 from bot.commands.quizzes.quiz import find_quizzes
 from bot.core import phrases
@@ -296,6 +296,7 @@ def _described(chat: Chat, questions: Sequence[QuizQuestion], values: Values) ->
     return [
         f"{count}, {points}",
         about,
+        *opens_at_night(opens, chat.calendar),
         *([_("The best attempt counts")] if values["best"] else []),
         right_answers,
         *([] if values["practice"] else early_marks(attempts)),

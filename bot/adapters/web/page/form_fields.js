@@ -161,10 +161,14 @@ function DateAndTime(props) {
   const hasTime = field.kind === "date";
   /** @type {(day: string, time: string) => void} */
   const change = (day, time) => onChange(time && hasTime ? `${day} ${time}` : day);
+  /** @param {Typed} event */
+  const pickDay = ({ target }) => {
+    const proposed = target.value && !day ? field.time : "";
+    change(target.value, target.value || target.validity.badInput ? time || proposed : "");
+  };
   return html`
     <div class="date" data-name=${field.name}>
-      <input ...${attributes(props)} type="date" max="9999-12-31" value=${day}
-        onInput=${(/** @type {Typed} */ { target }) => change(target.value, target.value || target.validity.badInput ? time : "")} />
+      <input ...${attributes(props)} type="date" max="9999-12-31" value=${day} onInput=${pickDay} />
       ${
         hasTime &&
         html`<input class="input" type="time" value=${time} aria-label=${_("{field}: time", { field: field.label })}

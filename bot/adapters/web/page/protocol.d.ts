@@ -58,6 +58,7 @@ export interface Field {
   choices: { value: string; label: string }[];
   files: { id: string; name: string; size: number }[];
   filesMax: number;
+  time: string;
 }
 
 export interface FormBlock {

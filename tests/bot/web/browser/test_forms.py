@@ -29,6 +29,8 @@ async def test_an_assignment_is_created_and_changed_with_its_forms(site) -> None
         file = {"name": "task.txt", "mimeType": "text/plain", "buffer": b"Write."}
         await form.locator("input[type=file]").set_input_files(file)
     await form.get_by_text("More options").click()
+    await form.get_by_label("Opens", exact=True).fill("2037-11-02")
+    await expect(form.get_by_label("Opens: time")).to_have_value("08:00")
     await form.get_by_label("Late penalty").fill("lots")
     await grace.page.wait_for_function("() => dispatchEvent(new Event('beforeunload', {cancelable: true}))")
     await grace.page.reload()
@@ -46,6 +48,7 @@ async def test_an_assignment_is_created_and_changed_with_its_forms(site) -> None
     await form.get_by_label("Late penalty").fill("10%/day")
     card = await grace.press("Continue", "Publish the assignment “Essay”?")
     await expect(card).to_contain_text("Tue 3 Nov 2037 18:00 UTC")
+    await expect(card).to_contain_text("Mon 2 Nov 2037 08:00 UTC")
     await expect(card).to_contain_text("task.txt")
     await grace.screenshot("form-card-phone")
     await grace.button("Edit").click()
