@@ -243,8 +243,9 @@ class PlainMessages:
         # A dialog that a command began takes its answers literally.
         may_interpret = not is_valid_answer or bool(dialog.intent)
         is_doubtful = best.sense is Sense.CANCEL or not line.strip("?")
-        # A sentence can be a part of the work even before its assignment is chosen.
-        is_prose = command.collects and best.sense is Sense.COMMAND and line.endswith(".")
+        # A sentence or a long text can be a part of the work even before its assignment is chosen.
+        may_be_work = line.endswith(".") or not (is_short(line) or self._incoming.ends_with_question_mark)
+        is_prose = command.collects and best.sense is Sense.COMMAND and may_be_work
         if _surely_cancels(best) and may_interpret:
             await self.runner.cancel(dialog)
         elif is_doubtful and asked and asked.rest and not (may_interpret or command.collects):

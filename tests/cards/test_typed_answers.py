@@ -27,7 +27,7 @@ async def test_a_yes_below_another_reply_overwrites_nothing():
     "work",
     [
         "Show my grades.",
-        "I would like to see all of my grades and the points that I have got so far!",
+        "I was ill last week and I need more time to finish the second part of this",
     ],
 )
 async def test_prose_is_kept_as_work_before_its_assignment_is_chosen(work):
