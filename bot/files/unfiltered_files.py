@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Iterable
-from contextlib import suppress
 from dataclasses import replace
 
 from bot.chat import Chat
@@ -12,7 +11,7 @@ from bot.core.i18n import _
 from bot.core.messages import FileRef
 from bot.files.doubtful_parts import explained
 from bot.files.hidden_parts import counted_part
-from documents.doubts import doubts_in
+from documents.doubts import Cause, Doubt, doubts_in
 from documents.errors import CannotCheck
 from documents.formats import format_of
 from documents.hidden.findings import Part, Unseen
@@ -20,6 +19,8 @@ from documents.student_copy import student_file
 
 _ANNOTATIONS = frozenset({Part.COMMENT, Unseen.COMMENTS, Unseen.CHANGES, Unseen.COVERED, Unseen.CROPPED})
 """Graders write their feedback in these parts."""
+_IN_PLAIN_SIGHT = frozenset({Cause.SOLUTIONS, Cause.MARKER})
+"""A visible solution is no reason to ask, because it is often the answer."""
 
 
 async def hidden_in_attachments(chat: Chat, files: Iterable[FileRef], *, is_feedback: bool) -> list[str]:
@@ -32,13 +33,24 @@ async def hidden_in_attachments(chat: Chat, files: Iterable[FileRef], *, is_feed
 
 
 def hidden_in(name: str, content: bytes, *, is_feedback: bool) -> str:
-    """A visible solution is no reason to ask, because it is often the answer. Call it in a thread."""
+    """Call it in a thread."""
     meant = _ANNOTATIONS if is_feedback else frozenset()
-    unseen = [replace(each, unseen=each.unseen - meant) for each in doubts_in(name, content)]
-    sentences = [explained([each for each in unseen if each.unseen])]
-    with suppress(CannotCheck):
+    doubts = [
+        replace(each, unseen=each.unseen - meant)
+        for each in doubts_in(name, content)
+        if each.cause not in _IN_PLAIN_SIGHT and not (each.unseen and each.unseen <= meant)
+    ]
+    try:
         found = student_file(format_of(name), content).findings.removed
-        if parts := [counted_part(part, found[part]) for part in Part if found[part] and part not in meant]:
-            sentences.append(_("Students would also get: {parts}.", parts=", ".join(parts)))
+    except CannotCheck:
+        return f"{name}: {explained([Doubt(Cause.UNCHECKED)])}"
+    # Only a filtered copy lacks an unclear part.
+    sentences = [
+        explained(
+            [replace(each, cause=Cause.MARKER) if each.cause is Cause.UNCLEAR else each for each in doubts]
+        )
+    ]
+    if parts := [counted_part(part, found[part]) for part in Part if found[part] and part not in meant]:
+        sentences.append(_("Students would also get: {parts}.", parts=", ".join(parts)))
     why = " ".join(filter(None, sentences))
     return why and f"{name}: {why}"

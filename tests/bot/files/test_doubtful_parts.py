@@ -15,6 +15,7 @@ import pytest
 
 from bot.course_folder.sent_files import doubts_about_material
 from bot.files.doubtful_parts import doubt_inside
+from bot.files.unfiltered_files import hidden_in
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 from tests.bot.course_folder.syncing import planned, synced
@@ -96,6 +97,25 @@ def test_ordinary_files_and_those_that_show_all_need_none() -> None:
         "a.zip": zipped({".gitignore": "a", ".github/a.yml": "test: a"}),
     }
     assert [name for name, content in files.items() if doubt_inside(name, content)] == []
+
+
+@pytest.mark.parametrize("is_feedback", [False, True])
+def test_only_a_visible_solution_needs_no_yes_in_an_answer_or_in_feedback(is_feedback: bool) -> None:
+    files = {
+        "grades.xls": (b"cells", "I cannot check it"),
+        "a.zip": (zipped({"a.doc": "words"}), "a.doc: I cannot check it"),
+        "broken.ipynb": (
+            b'{"cells": [{"cell_type": "code", "metadata": {"tags": ["solution"]}',
+            "I cannot check it",
+        ),
+        "lab.zip": (zipped({"lab/.git/HEAD": "a"}), "folder .git"),
+        "a.md": (UNCLEAR.encode(), "Students would get the part"),
+    }
+    for name, (content, words) in files.items():
+        assert words in hidden_in(name, content, is_feedback=is_feedback), name
+    solved = b"# Exercise 1\n\nHow fast?\n\n# Solutions\n\n1. Very fast."
+    assert doubt_inside("b.md", solved)
+    assert not hidden_in("b.md", solved, is_feedback=is_feedback)
 
 
 async def test_uploads_attachments_and_instructions_are_asked_about(
