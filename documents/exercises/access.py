@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import re
 from typing import Final
 
 from documents.exercises import roles
 from documents.exercises.cases import file_cases
 from documents.exercises.hidden_tests import by_visibility, files_of_tests, marks_in
+from documents.exercises.needed_files import NAMING
 from documents.exercises.trees import CODE, OF_A_TOOL, SOURCES, Files, name_of, stem_of
 from protos import lms_pb2 as lms
 from protos.shared.pytest_files import PYTEST_SETTINGS
@@ -59,7 +61,7 @@ def configures_tests(path: str) -> bool:
 
 def provided_files(tree: Files, exercise: lms.Exercise) -> Files:
     """Leaves out every version of the student's files, also compiled ones. A solution under another name
-    stays if tests in Python compare with it."""
+    stays if tests in Python compare with it, and so does an answer key."""
     if exercise.kind in _WITH_WHOLE_TREE:
         return tree
     own = {path for path in tree if roles.is_students(path, exercise.student_files)}
@@ -68,7 +70,7 @@ def provided_files(tree: Files, exercise: lms.Exercise) -> Files:
         own = own.difference(*files_of_tests(tree, exercise))
     own |= set(exercise.student_files)
     names = set(map(name_of, own))
-    solved = roles.solution_paths(tree) | set(exercise.solution_files)
+    solved = roles.solution_paths(tree) | (set(exercise.solution_files) - _answer_keys(tree, own, exercise))
     if solved:
         used = roles.used_by(set(roles.python_tests(tree)) - solved, tree)
         solved -= {path for path in used if name_of(path) not in names}
@@ -78,6 +80,20 @@ def provided_files(tree: Files, exercise: lms.Exercise) -> Files:
     if exercise.kind == lms.TEST_KIND_OUTPUT:
         left_out |= _further_solutions(tree, exercise.command)
     return {path: content for path, content in tree.items() if path not in left_out}
+
+
+def _answer_keys(tree: Files, own: set[str], exercise: lms.Exercise) -> set[str]:
+    """Returns the solutions that may be data, and whose folder or name the tests use in a path."""
+    words = {path: roles.solution_word(path) for path in exercise.solution_files if not path.endswith(CODE)}
+    others = tree.keys() - own - set(exercise.solution_files)
+    tests = (tree[path] for path in others if roles.is_test(path) or path.endswith(NAMING))
+    texts = [exercise.command.encode(), *tests]
+    used = {
+        word
+        for word in set(words.values()) - {""}
+        if any(map(re.compile(rf"""[/_.="'-]{word}\b|{word}[/_-]""".encode()).search, texts))
+    }
+    return {path for path, word in words.items() if word in used}
 
 
 def _further_solutions(tree: Files, command: str) -> set[str]:

@@ -99,6 +99,7 @@ def solution_paths(tree: Files) -> set[str]:
 def solution_of(tree: Files, student_files: Sequence[str]) -> dict[str, str]:
     """Returns the path of the solution for each of the student's files that has one."""
     named = {path for path in own_files(tree, CODE) if _SOLUTION_NAME.fullmatch(stem_of(path))}
+    named |= _solved_versions(tree, student_files)
     offered = sorted(path for path in solution_paths(tree) | named if path not in student_files)
     if not offered:
         return {}
@@ -113,6 +114,20 @@ def solution_of(tree: Files, student_files: Sequence[str]) -> dict[str, str]:
         if fitting:
             solution[path] = max(fitting, key=lambda each: len({*each.split("/")} & {*path.split("/")}))
     return solution
+
+
+def _solved_versions(tree: Files, student_files: Sequence[str]) -> set[str]:
+    """Returns the solutions that no suffix shows to be code. They have the name of a student's file."""
+    marked = {path for path in tree if not path.endswith(CODE) and solution_word(path)}
+    own = (path for path in tree.keys() - marked if is_students(path, student_files))
+    names = set(map(name_of, (*student_files, *own)))
+    return {path for path in marked if unsolved_name(path) in names}
+
+
+def solution_word(path: str) -> str:
+    """Returns the folder or the part of the name that marks the file as a solution, or nothing."""
+    found = _SOLUTION_FOLDER.search(path) or _SOLUTION_AFFIX.search(name_of(path))
+    return found[0].strip("/_.-") if found else ""
 
 
 def is_named_as_solution(path: str) -> bool:

@@ -1,0 +1,36 @@
+"""A solution is found by the name of the student's file, whatever its language."""
+
+from __future__ import annotations
+
+import pytest
+
+from documents.exercises.access import provided_files
+from documents.exercises.proposal import propose
+from protos import lms_pb2 as lms
+
+
+@pytest.mark.parametrize(
+    ("work", "solution", "test", "stays"),
+    [
+        ("lib/Hw.pm", ".meta/solutions/lib/Hw.pm", "prove -l", False),
+        ("hw.awk", "solution/hw.awk", "awk -f hw.awk # Try your solution.", False),
+        ("hw.sh", "hw_solution.sh", "sh hw.sh", False),
+        ("hw", "solution/hw", "./hw", False),
+        ("hw.txt", "solution/hw.txt", "diff hw.txt solution/hw.txt", True),
+        ("hw.sql", "answers/hw.sql", "KEYS=answers", True),
+        ("hw.sh", "hw_solution.sh", "diff <(sh hw.sh) <(sh ${name}_solution.sh)", True),
+    ],
+)
+def test_a_solution_stays_only_if_the_tests_name_it_and_then_with_a_warning(
+    work, solution, test, stays
+) -> None:
+    others = {
+        "test.sh": test.encode(),
+        "run_solution.sh": b"",
+        "answers/1.txt": b"",
+        "README.md": solution.encode(),
+    }
+    tree = {work: b"", solution: b"right", **others}
+    exercise = propose(tree, lms.AutograderSettings(hand_in=work))
+    assert (exercise.solution_files, exercise.readable_solution) == ([solution], solution if stays else "")
+    assert provided_files(tree, exercise) == others | ({solution: b"right"} if stays else {})
