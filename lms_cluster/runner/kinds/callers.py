@@ -8,7 +8,16 @@ from typing import Final
 from documents.exercises.roles import is_test, python_imports
 from documents.exercises.trees import CODE, HEADERS, SOURCES, name_of, stem_of
 from lms_cluster.runner.kinds import inline_tests
-from lms_cluster.runner.kinds.languages import DATA, MAIN, MAKE, SHELL, language_in_use, language_of, loads
+from lms_cluster.runner.kinds.languages import (
+    DATA,
+    MAIN,
+    MAKE,
+    SHELL,
+    language_in_use,
+    language_of,
+    loads,
+    may_be_shell,
+)
 from lms_cluster.runner.kinds.workspace import Workspace
 
 NODE: Final = (".js", ".mjs", ".cjs", ".ts")
@@ -84,10 +93,12 @@ class Callers:
         return is_script and not self._script_loads_work(inline_tests.without_watchable(self._read[path]))
 
     def _script_loads_work(self, script: bytes) -> bool:
-        """A variable or a pattern in the name of a loaded file can stand for the work."""
+        """A variable or a pattern in the name of a loaded file can stand for work that a shell can load."""
+        is_loadable = any(may_be_shell(language_of(*each)) for each in self._work.items())
         for loaded in _SOURCED.findall(script):
             name = re.split(rb" \d?>", loaded)[0].rpartition(b"/")[2]
-            if re.search(rb"[$*]", name) or any(name_of(path).encode() in loaded for path in self._work):
+            may_be_work = is_loadable and re.search(rb"[$*]", name)
+            if may_be_work or any(name_of(path).encode() in loaded for path in self._work):
                 return True
         return any(loads(script, path) or inline_tests.name_file(script, path) for path in self._work)
 

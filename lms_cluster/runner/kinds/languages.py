@@ -79,6 +79,10 @@ def language_in_use(path: str, reader: bytes, language_of_reader: str) -> str:
     return language_of_reader if language_of_reader in _EXITS else SHELL
 
 
+def may_be_shell(language: str) -> bool:
+    return language == SHELL or language not in _EXITS
+
+
 def may_exit(language: str, source: bytes) -> bool:
     if language in _EXITS:
         return bool(re.search(_EXITS[language], _PROSE.sub(b"", source)))

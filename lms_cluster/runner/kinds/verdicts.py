@@ -39,6 +39,7 @@ _COUNTED: Final = {
 }
 _OF_BUILD: Final = re.compile(
     r"(?:make\S*:|g?cc|[gc]\+\+|clang|javac?|python3?|rm|mkdir|ar|bash|sh|cd|diff|cmp) "
+    r"|files=\d+, tests=\d+, "  # Perl's prove prints its times after its verdict.
     r"|\./[\w./-]+(?:$| [<>|-])"
     r"|\S+: (?:in function|warning:|note:)|\d+ \| |\| [ ~^|]*[~^|]|[-=*_# ]*$"
 )

@@ -43,6 +43,7 @@ def test_a_command_that_loads_the_work_is_a_test_program(command: str, name: str
     [
         ('echo -e "1" | python3 hw.py', "hw.py"),
         ('./hw -c "x"', "hw.c"),
+        ('source "$library"; awk -f hw.awk', "hw.awk"),
         ('perl -w hw.pl -e "x"', "hw.pl"),
         ("perl -e 'print 1' | perl hw.pl", "hw.pl"),
         ("perl -ne 'die if /goto/' hw.c", "hw.c"),

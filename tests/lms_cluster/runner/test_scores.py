@@ -38,6 +38,12 @@ def workflow(*steps: dict) -> str:
     [
         ("", 0, "", (1, 1)),
         ("Testing f\nAll tests passed!", 0, "", (1, 1)),
+        (
+            "a.t .. ok\nAll tests successful.\nFiles=1, Tests=7,  1 wallclock secs\nResult: PASS",
+            0,
+            "",
+            (1, 1),
+        ),
         ("1/2 passed", 0, "", (1, 2)),
         ("Passed 3 out of 4 tests", 1, "", (3, 4)),
         ("Task 1: 4 / 5\nTOTAL = 58.00  / 60", 0, "", (58, 60)),
