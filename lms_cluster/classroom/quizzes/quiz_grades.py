@@ -59,6 +59,7 @@ from protos.shared.deadlines import first_ms, has_passed_ms
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledStatement
 from storage.state.events import Audience
 from storage.state.models.assignments import Assignment
+from storage.state.models.questions import Query
 from storage.state.models.quizzes import QuizAnswer
 from storage.state.models.submissions import Submission
 from storage.state.sets import among, insert_rows, tuples, values
@@ -271,7 +272,7 @@ def hold(assignment: Assignment, quiz: lms.NewQuiz, sheets: Sequence[Sheet], con
 
 def grade_accepted(attempt: Submission, context: ApplyContext) -> None:
     """Grades work that was held, if it is an attempt at a quiz with no text to grade. The grade is a draft if
-    the student has an excuse or a better grade."""
+    the student has an excuse, a better grade, or an answer in a message, which this grade leaves out."""
     assignment = attempt.assignment
     for sheet in sheets_of(assignment, QuizAnswer.submission == attempt.number, QuizAnswer.student).values():
         if sheet.needs_staff(quiz := quiz_of(assignment)):
@@ -286,7 +287,12 @@ def grade_accepted(attempt: Submission, context: ApplyContext) -> None:
         score = (
             earned - penalties.of(assignment, sheet.student, attempt.submitted_ms, earned).deducted_hundredths
         )
-        may_cost = any(each.excused or each.score > score for each in newest_grades(own).values())
+        messages = Query.select().where(
+            Query.asker == sheet.student, Query.is_answer_to(ids.ASSIGNMENT.id(assignment.number))
+        )
+        may_cost = messages.exists() or any(
+            each.excused or each.score > score for each in newest_grades(own).values()
+        )
         write_versions(
             [NewVersion(attempt.number, 1, scoring, released_ms=None if may_cost else context.now_ms)]
         )

@@ -144,3 +144,14 @@ def test_only_instructors_get_the_question_for_as_long_as_the_message_exists(cou
     assert [course.one("grace", lms.KIND_QUERY, "Q1").query.text] == shown
     erase(course, past_term=1)
     assert course.ids("grace", lms.KIND_QUERY, filter={"past_term": 1}) == []
+
+
+@pytest.mark.parametrize("has_reply", [False, True])
+def test_accepted_work_gets_a_draft_grade_if_an_answer_is_in_a_message(course, has_reply) -> None:
+    change(course, [LEADER, QUORUM], [LEADER])
+    delayed(course, 0, choices=[0])
+    delayed(course, 1, number="3")
+    if has_reply:
+        course.accepted("grace", answer={"query_id": "Q1", "text": "It counts."})
+    accept(course)
+    assert [len(course.ids(reader, lms.KIND_GRADE)) for reader in ("grace", "ann")] == [1, 0]
