@@ -601,6 +601,13 @@ class ChatConversation:
             return True
         return await self.delete(self.incoming.message)
 
+    async def delete_text_of(self, dialog: Dialog) -> None:
+        """Delete the user's messages with the dialog's text, which can be older than the incoming one."""
+        if self.adapter.capabilities.deletes:
+            messages = [part.message for part in dialog.texts if part.message] or [self.incoming.message]
+            for message in filter(None, messages):
+                await self.delete(message)
+
     async def delete(self, message: str) -> bool:
         """Delete a message of the user or of the bot. Returns False if the chat service does not allow it."""
 

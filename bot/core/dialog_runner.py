@@ -592,7 +592,7 @@ class DialogRunner:
             case _ if error.reason == "TEXT_IS_PASSWORD":
                 self.offers = []
                 self._conversation.forget_offers(lambda offer: True)
-                await self._conversation.delete_incoming()
+                await self._conversation.delete_text_of(dialog)
                 await self.refuse(error.message)
             case "PERMISSION_DENIED" if not self._conversation.roles & command.roles:
                 await self.refuse(wrong_role(command, self._conversation.roles))

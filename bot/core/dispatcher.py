@@ -191,6 +191,8 @@ class Dispatcher:
         has_password = not known and self._conversation.passwords.occurs_in(self._incoming.chat, line)
         if call is not None and call.name == _CANCEL and cancellable is not None:
             await self._runner.cancel(cancellable)
+        elif call is not None and known and self._sends_only_password(call):
+            await self._plain.guesses.refuse_password()
         elif call is not None and known:
             if call.name == _CANCEL:
                 self._runner.expect_secrets(0.0)
@@ -207,6 +209,11 @@ class Dispatcher:
             await self._unknown_line(line)
         elif prompt := await held_lines.prompt_for(self._conversation, self._runner):
             await self._answer(prompt, line, expired, has_slash=is_command)
+
+    def _sends_only_password(self, call: Call) -> bool:
+        text = call.body.strip()
+        is_password = text != MASK and self._conversation.passwords.masked(self._incoming.chat, text) == MASK
+        return is_password and steps.message_arg(self._commands[call.name]) is not None
 
     async def _line_with_password(self, line: str) -> None:
         """Of a text for a quiz, only the password is dropped."""

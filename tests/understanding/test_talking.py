@@ -349,8 +349,15 @@ async def test_a_password_that_reads_like_a_question_is_not_stored_after_a_resta
     amara = await course.sign_in("amara")
     for line in ("/password", password_of("amara"), password, password):
         await amara.say(line)
+    deleted = len(course.place.deleted)
+    assert (await amara.say(f"/ask {password}")).startswith(NOT_KEPT)
+    assert len(course.place.deleted) == deleted + 1
     course.restart()
     course.asked.clear()
+    await amara.say(f"/ask {password}")
+    (typed_first,) = course.store.load("amara").dialog.texts
+    assert await amara.say("instructor") == "That is your password, so it was not saved."
+    assert course.place.deleted[-1] == typed_first.message
     for typed in (password, password.capitalize(), f"/ask tutor {password}"):
         deleted = len(course.place.deleted)
         assert await amara.say(typed) == "That is your password, so it was not saved."
