@@ -82,8 +82,10 @@ _TRANSPORT_FAILURES = frozenset(
 Attempt = Callable[["LmsServiceAsyncStub", float], Awaitable[T]]
 """One attempt: takes a node's stub and a timeout in seconds."""
 RETRY_SECONDS = 10.0
-READING_SECONDS = 45.0
-"""Replaces RETRY_SECONDS while a node extracts the text of a file, which takes up to 30 seconds."""
+WORKING_SECONDS = 45.0
+"""Replaces RETRY_SECONDS while a node extracts the text of a file, which takes up to 30 seconds, or
+compares the questions of a lecture with their authors' passwords."""
+_STILL_WORKING = frozenset({"EXTRACTION_RUNNING", "QUESTIONS_WAITING"})
 CONNECT_SECONDS = 1.0
 STATUS_SECONDS = 1.0
 READ_SECONDS = 3.0
@@ -271,8 +273,8 @@ class Nodes:
                 wait = max(wait, backoff.next_seconds())
             now = time.monotonic()
             first_failure = first_failure or now
-            is_reading = refusal is not None and refusal.reason == "EXTRACTION_RUNNING"
-            deadline = first_failure + (READING_SECONDS if is_reading else RETRY_SECONDS)
+            is_working = refusal is not None and refusal.reason in _STILL_WORKING
+            deadline = first_failure + (WORKING_SECONDS if is_working else RETRY_SECONDS)
             if now + wait >= deadline:
                 raise (refusal if refusal and not maybe_saved else exhausted(writes and maybe_saved))
             await asyncio.sleep(wait)

@@ -35,7 +35,7 @@ class OwnPasswords:
         """Digests of texts that have passed, so that a retry costs nothing."""
 
     async def refuse(self, username: str, user: Credentials | None, text: str, deadline: Deadline) -> None:
-        """Raises LmsError TEXT_IS_PASSWORD, TOO_MANY_TEXTS and NODE_BUSY."""
+        """Raises LmsError TEXT_IS_PASSWORD, TOO_MANY_TEXTS, QUESTIONS_WAITING and NODE_BUSY."""
         has_length = PASSWORD_CHARACTERS_MIN <= len(text) <= PASSWORD_CHARACTERS_MAX
         if not (user and user.password_hash and has_length):
             return
@@ -47,7 +47,7 @@ class OwnPasswords:
                 async with deadline.limit(), self._turn:
                     await self._compare(username, user, text)
         except TimeoutError:
-            raise lms_error("NODE_BUSY", retry_seconds=1.0) from None
+            raise lms_error("QUESTIONS_WAITING", retry_seconds=1.0) from None
         self._harmless[digest] = None
 
     async def _compare(self, username: str, user: Credentials, text: str) -> None:

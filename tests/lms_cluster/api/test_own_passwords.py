@@ -64,7 +64,7 @@ async def test_a_text_whose_deadline_ends_in_the_queue_is_refused_and_compared_a
     check = OwnPasswords(passwords)
     ahead = [outcome(check, PASSWORD) for _ in range(20)]
     *_, last = await asyncio.gather(*ahead, outcome(check, PASSWORD, seconds=0))
-    assert (last, await outcome(check, PASSWORD)) == ("NODE_BUSY", "TEXT_IS_PASSWORD")
+    assert (last, await outcome(check, PASSWORD)) == ("QUESTIONS_WAITING", "TEXT_IS_PASSWORD")
 
 
 async def test_a_text_that_has_passed_is_refused_once_it_is_the_password(passwords):
