@@ -26,7 +26,7 @@ LISTED: Mapping[str, str] = {
         "This grade is not for that work."
     ),
     "IGNORES_DELAYED_ANSWER": (
-        "{student} has a delayed answer to this quiz in the instructors' /inbox, and nobody has replied. "
+        "{student} has a delayed answer to this quiz in a message to the instructors. "
         "Check that this grade includes it."
     ),
     "CHANGES_UNIT": (

@@ -224,17 +224,16 @@ def require_newest_attempt(submission: Submission) -> None:
 
 def _waiting_work(numbers: Sequence[int]) -> tuple[tuple[str, str], ...]:
     """Returns an effect's reason and a student for the delayed work that the grades of these submissions
-    leave out. They belong to one assignment."""
+    may leave out. They belong to one assignment. A reply to a message does not show that it was graded."""
     if not numbers:
         return ()
-    unanswered = Query.select(Query.asker).where(
+    with_message = Query.select(Query.asker).where(
         Query.is_answer_to(ids.ASSIGNMENT.id(Submission.get_by_id(numbers[0]).assignment_id)),
-        ~Query.answered & ~Query.resolved,
         Query.asker.in_(Submission.select(Submission.student).where(among(Submission.number, numbers))),
     )
     return (
         *(("IGNORES_HELD_WORK", each) for each in students_with_held_work(numbers)),
-        *(("IGNORES_DELAYED_ANSWER", each) for each in sorted(set(values(unanswered)))),
+        *(("IGNORES_DELAYED_ANSWER", each) for each in sorted(set(values(with_message)))),
     )
 
 

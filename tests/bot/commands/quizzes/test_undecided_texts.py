@@ -537,5 +537,6 @@ async def test_an_answer_in_the_inbox_prevents_a_zero_and_is_named_before_a_rele
     await course.play("grace: /cancel | /grade A9 ada 0")
     assert "Ada has a delayed answer" in await said(course, "grace: /release A9 count=1")
     message = (await lms(course, "grace").queries())[-1]
-    await course.play(f"grace: /cancel | /answer {message.id} It earns nothing.")
-    assert "Released 1 grade" in await said(course, "grace: /release A9 count=1")
+    await course.play(f"grace: /cancel | /answer {message.id} It earns a point.")
+    assert "Ada has a delayed answer" in await said(course, "grace: /release A9 count=1")
+    assert "Released 1 grade" in await said(course, "grace: [Confirm]")
