@@ -9,7 +9,7 @@ from documents.exercises import roles
 from documents.exercises.cases import file_cases
 from documents.exercises.hidden_tests import by_visibility, files_of_tests, marks_in
 from documents.exercises.needed_files import NAMING
-from documents.exercises.trees import CODE, OF_A_TOOL, SOURCES, Files, name_of, stem_of
+from documents.exercises.trees import CODE, OF_A_TOOL, SOURCES, Files, name_of, stem_of, suffix_of
 from protos import lms_pb2 as lms
 from protos.shared.pytest_files import PYTEST_SETTINGS
 
@@ -30,7 +30,7 @@ def describe_access(tree: Files, exercise: lms.Exercise) -> None:
         files = {}
     is_separated = all(marks.are_all_visible for marks in marks_in(files, files).values())
     exercise.has_hidden_tests = any(runs) and is_separated
-    solved = roles.solution_paths(tree).union(exercise.solution_files)
+    solved = roles.solution_paths(tree) | _solutions_of_work(tree, exercise)
     exercise.readable_solution = min(solved & files.keys(), key=_by_interest, default="")
     if not exercise.has_hidden_tests and exercise.kind != lms.TEST_KIND_OUTPUT:
         return
@@ -70,7 +70,9 @@ def provided_files(tree: Files, exercise: lms.Exercise) -> Files:
         own = own.difference(*files_of_tests(tree, exercise))
     own |= set(exercise.student_files)
     names = set(map(name_of, own))
-    solved = roles.solution_paths(tree) | (set(exercise.solution_files) - _answer_keys(tree, own, exercise))
+    solved = roles.solution_paths(tree) | (
+        _solutions_of_work(tree, exercise) - _answer_keys(tree, own, exercise)
+    )
     if solved:
         used = roles.used_by(set(roles.python_tests(tree)) - solved, tree)
         solved -= {path for path in used if name_of(path) not in names}
@@ -82,16 +84,30 @@ def provided_files(tree: Files, exercise: lms.Exercise) -> Files:
     return {path: content for path, content in tree.items() if path not in left_out}
 
 
+def _solutions_of_work(tree: Files, exercise: lms.Exercise) -> set[str]:
+    scripts = roles.solved_scripts(tree, exercise.student_files).difference(exercise.student_files)
+    return scripts.union(exercise.solution_files)
+
+
 def _answer_keys(tree: Files, own: set[str], exercise: lms.Exercise) -> set[str]:
     """Returns the solutions that may be data, and whose folder or name the tests use in a path."""
-    words = {path: roles.solution_word(path) for path in exercise.solution_files if not path.endswith(CODE)}
-    others = tree.keys() - own - set(exercise.solution_files)
-    tests = (tree[path] for path in others if roles.is_test(path) or path.endswith(NAMING))
+    solved = _solutions_of_work(tree, exercise)
+    words = {
+        path: re.escape(roles.solution_word(path) or stem_of(path))
+        for path in solved
+        if not path.endswith(CODE)
+    }
+    scripts = (*NAMING, ".bats", ".t", *map(suffix_of, roles.solved_scripts(tree, exercise.student_files)))
+    tests = (
+        tree[path]
+        for path in tree.keys() - own - solved
+        if roles.is_test(path) or path.endswith(scripts) or tree[path].startswith(b"#!")
+    )
     texts = [exercise.command.encode(), *tests]
     used = {
         word
-        for word in set(words.values()) - {""}
-        if any(map(re.compile(rf"""[/_.="'-]{word}\b|{word}[/_-]""".encode()).search, texts))
+        for word in set(words.values())
+        if any(map(re.compile(rf"""[/_.="'-]{word}\b|{word}(?:[/_-]|\.\w)""".encode()).search, texts))
     }
     return {path for path, word in words.items() if word in used}
 

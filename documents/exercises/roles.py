@@ -7,7 +7,17 @@ from collections.abc import Iterable, Sequence
 from fnmatch import fnmatchcase
 from typing import Final
 
-from documents.exercises.trees import CODE, HEADERS, OF_A_TOOL, Files, folder_of, name_of, stem_of, text_of
+from documents.exercises.trees import (
+    CODE,
+    HEADERS,
+    OF_A_TOOL,
+    Files,
+    folder_of,
+    name_of,
+    stem_of,
+    suffix_of,
+    text_of,
+)
 from protos.shared.pytest_files import PYTEST_FILE
 
 _TEST: Final = re.compile(
@@ -31,6 +41,7 @@ NO_JAVA: Final = re.compile(
 )
 """It matches comments, strings and characters."""
 _BACKUP: Final = re.compile(r"~$|\.(?:bak|orig|old)$|-checkpoint(?=\.)")
+_MAY_BE_DATA: Final = ("", ".txt", ".md", ".csv", ".json", ".in", ".out", ".ans")
 _SETTING_WORDS_MAX: Final = 20
 _ZIP_DIRECTORY_BYTES: Final = 1024 * 1024
 
@@ -107,7 +118,7 @@ def solution_of(tree: Files, student_files: Sequence[str]) -> dict[str, str]:
     wanted |= {path for path in student_files if "*" not in path}
     solution = {}
     for path in sorted(wanted):
-        suffix = name_of(path).removeprefix(stem_of(path))
+        suffix = suffix_of(path)
         fitting = [each for each in offered if unsolved_name(each) == name_of(path)]
         if not fitting and suffix in CODE and sum(each.endswith(suffix) for each in wanted) == 1:
             fitting = [each for each in offered if each.endswith(suffix) and not is_test(each)]
@@ -122,6 +133,13 @@ def _solved_versions(tree: Files, student_files: Sequence[str]) -> set[str]:
     own = (path for path in tree.keys() - marked if is_students(path, student_files))
     names = set(map(name_of, (*student_files, *own)))
     return {path for path in marked if unsolved_name(path) in names}
+
+
+def solved_scripts(tree: Files, student_files: Sequence[str]) -> set[str]:
+    """Returns the solutions of any name that have the suffix of a student's file, if CODE lacks it."""
+    suffixes = set(map(suffix_of, student_files)).difference(CODE, _MAY_BE_DATA)
+    scripts = (path for path in tree if suffix_of(path) in suffixes and not is_test(path))
+    return {path for path in scripts if _SOLUTION_FOLDER.search(path) or stem_of(path) == "solution"}
 
 
 def solution_word(path: str) -> str:

@@ -79,6 +79,10 @@ def stem_of(path: str) -> str:
     return name_of(path).rsplit(".", 1)[0]
 
 
+def suffix_of(path: str) -> str:
+    return name_of(path).removeprefix(stem_of(path))
+
+
 def folder_of(path: str) -> str:
     """The result ends with a slash, unless it is empty."""
     return path.removesuffix(name_of(path))

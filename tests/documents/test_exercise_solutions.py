@@ -34,3 +34,17 @@ def test_a_solution_stays_only_if_the_tests_name_it_and_then_with_a_warning(
     exercise = propose(tree, lms.AutograderSettings(hand_in=work))
     assert (exercise.solution_files, exercise.readable_solution) == ([solution], solution if stays else "")
     assert provided_files(tree, exercise) == others | ({solution: b"right"} if stays else {})
+
+
+@pytest.mark.parametrize("test", ["", "hw.bats", "t/hw.t", "check", "check.rb"])
+@pytest.mark.parametrize(
+    "solution", ["solution/hw.rb", "solution/reference.rb", ".meta/example.rb", "solution.rb"]
+)
+def test_a_solution_of_any_name_stays_only_for_a_test_that_names_it(solution, test) -> None:
+    others = {"test.sh": b"ruby hw.rb", "answer.rb": b"", "tests/accepted/1.rb": b""}
+    if test:
+        others[test] = b"#!/bin/sh\n" * (test == "check") + b"ruby " + solution.encode()
+    tree = {"hw.rb": b"", solution: b"right", **others}
+    exercise = propose(tree, lms.AutograderSettings(hand_in="hw.rb"))
+    assert exercise.readable_solution == (solution if test else "")
+    assert provided_files(tree, exercise) == others | ({solution: b"right"} if test else {})
