@@ -30,15 +30,20 @@ def describe_access(tree: Files, exercise: lms.Exercise) -> None:
         files = {}
     is_separated = all(marks.are_all_visible for marks in marks_in(files, files).values())
     exercise.has_hidden_tests = any(runs) and is_separated
-    solved = roles.solution_paths(tree) | _solutions_of_work(tree, exercise)
-    exercise.readable_solution = min(solved & files.keys(), key=_by_interest, default="")
-    if not exercise.has_hidden_tests and exercise.kind != lms.TEST_KIND_OUTPUT:
-        return
-    exercise.has_mixed_file = any(content != provided[path] for path, content in files.items())
     readable = {path for path in files if files[path] or name_of(path) != "__init__.py"}
     if exercise.kind == lms.TEST_KIND_OUTPUT:
         answers = [path for each in file_cases(files) for path in each.answer_files]
         readable = readable.difference(roles.copies_of(answers, files), *files_of_tests(files, exercise))
+    solved = (roles.solution_paths(tree) | _solutions_of_work(tree, exercise)) & files.keys()
+    doubtful = (
+        path
+        for path in readable.difference(exercise.student_files)
+        if roles.may_be_solution(path, files[path], exercise.student_files)
+    )
+    exercise.readable_solution = min(solved or doubtful, key=_by_interest, default="")
+    if not exercise.has_hidden_tests and exercise.kind != lms.TEST_KIND_OUTPUT:
+        return
+    exercise.has_mixed_file = any(content != provided[path] for path, content in files.items())
     exercise.readable_files.extend(sorted(readable, key=_by_interest)[:_READABLE_SHOWN])
     exercise.readable_count = len(readable)
 

@@ -148,6 +148,19 @@ def solution_word(path: str) -> str:
     return found[0].strip("/_.-") if found else ""
 
 
+def may_be_solution(path: str, content: bytes, student_files: Sequence[str]) -> bool:
+    """Judges by the path, whatever the kind of file. That is enough for a warning, but the tests may need
+    the file. A folder of answers or of accepted inputs is usually their data."""
+    of_work = {stem_of(part) for each in student_files for part in each.split("/")}
+    parts = {*path.split("/")[:-1], stem_of(path)}.difference(of_work, java_package(content).split("."))
+    names = (each.lstrip("._").lower() for each in parts)
+    if any(_SOLUTION_NAME.fullmatch(each) and not each.startswith("answer") for each in names):
+        return True
+    stem = stem_of(_SOLUTION_AFFIX.sub("", f"{stem_of(path)}.x"))
+    is_version = stem != stem_of(path) or solution_word(path)
+    return bool(is_version and stem in map(stem_of, student_files)) or ".meta/ex" in path
+
+
 def is_named_as_solution(path: str) -> bool:
     return bool(_SOLUTION_NAME.fullmatch(stem_of(path)) or _SOLUTION_AFFIX.search(f"{stem_of(path)}.x"))
 

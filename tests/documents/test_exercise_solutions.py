@@ -48,3 +48,19 @@ def test_a_solution_of_any_name_stays_only_for_a_test_that_names_it(solution, te
     exercise = propose(tree, lms.AutograderSettings(hand_in="hw.rb"))
     assert exercise.readable_solution == (solution if test else "")
     assert provided_files(tree, exercise) == others | ({solution: b"right"} if test else {})
+
+
+@pytest.mark.parametrize("suffix", ["", ".txt", ".rb", ".sh", ".py", ".pdf"])
+@pytest.mark.parametrize(
+    "stem", ["solution/mine", "tests/solution", "tests/Solutions/a", "reference", "hw_sol", ".meta/example"]
+)
+def test_no_file_that_is_named_like_a_solution_is_readable_without_a_warning(stem, suffix) -> None:
+    path = stem + suffix
+    tree = {"hw.rb": b"", "test.sh": b"ruby hw.rb", path: b"right"}
+    exercise = propose(tree, lms.AutograderSettings(hand_in="hw.rb"))
+    assert exercise.readable_solution == (path if path in provided_files(tree, exercise) else "")
+
+
+def test_files_that_belong_to_work_called_solution_get_no_warning() -> None:
+    tree = {"solution.c": b"", "solution.h": b"int f();", "test_solution.c": b"int main;", "test.sh": b"make"}
+    assert not propose(tree, lms.AutograderSettings(hand_in="solution.c")).readable_solution
