@@ -88,6 +88,12 @@ class Model:
                     points = max(0, after + adjustment)
                 work.draft = Version(points, notes, grade.feedback)
 
+    def raise_part(self, part: str, amount: int) -> None:
+        """In work without a grade, the part keeps its comments and has to be saved again."""
+        self.rubric[part] += amount
+        for sheet in self.sheets.values():
+            sheet.saved_parts.discard(part)
+
     def can_count(self, *, graded: bool) -> list[Work]:
         """Returns the newest attempts or the newest graded ones. If the best one counts, it returns all."""
         works = [work for work in self.works.values() if work.newest or not graded]

@@ -106,7 +106,7 @@ class Run:
             model.maximum += 500
             if self._rubric:
                 self._rubric["proof"] += 5
-                model.rubric["proof"] += 500
+                model.raise_part("proof", 500)
         new = task(
             self._rubric, due=at(self._due), points=model.maximum // 100, best_attempt=model.best_attempt
         )
