@@ -28,6 +28,10 @@ _SOLVED: Final = r"(?:(?:model|sample|reference)[_-]?)?(?:solutions?|soln?|solve
 _SOLUTION_FOLDER: Final = re.compile(rf"(?:^|/)(?:[._]?{_SOLVED}|\.meta|accepted)/", re.IGNORECASE)
 _SOLUTION_AFFIX: Final = re.compile(rf"^{_SOLVED}[_-]|[_.-]{_SOLVED}(?=\.\w+$)", re.IGNORECASE)
 _SOLUTION_NAME: Final = re.compile(_SOLVED, re.IGNORECASE)
+_LIKE_A_SOLUTION: Final = re.compile(
+    rf"^[._]?(?!answer){_SOLVED}$|(?<![a-z])(?:solutions?|soln)(?![a-z])", re.IGNORECASE
+)
+_SCRIPT_VERBS: Final = ("run_", "run-", "check_", "check-")
 _JUNIT: Final = re.compile(rb"@(?:[\w.]{0,40})Test(?:Factory)?\b|extends +TestCase\b")
 _IMPORT: Final = re.compile(
     r"^[ \t]*(?:(?:try|except[\w (),]{0,80}): *)?"
@@ -151,10 +155,13 @@ def solution_word(path: str) -> str:
 def may_be_solution(path: str, content: bytes, student_files: Sequence[str]) -> bool:
     """Judges by the path, whatever the kind of file. That is enough for a warning, but the tests may need
     the file. A folder of answers or of accepted inputs is usually their data."""
-    of_work = {stem_of(part) for each in student_files for part in each.split("/")}
-    parts = {*path.split("/")[:-1], stem_of(path)}.difference(of_work, java_package(content).split("."))
-    names = (each.lstrip("._").lower() for each in parts)
-    if any(_SOLUTION_NAME.fullmatch(each) and not each.startswith("answer") for each in names):
+    of_work = {part for each in student_files for part in each.split("/")}
+    names = set(path.split("/")[:-1]).difference(of_work, java_package(content).split("."))
+    name = name_of(path)
+    is_companion = name not in of_work and stem_of(name) in map(stem_of, of_work)  # such as a header
+    if not (is_companion or is_test(name) or name.startswith(_SCRIPT_VERBS)):
+        names.add(stem_of(name))
+    if name.endswith(".solution") or any(map(_LIKE_A_SOLUTION.search, names)):
         return True
     stem = stem_of(_SOLUTION_AFFIX.sub("", f"{stem_of(path)}.x"))
     is_version = stem != stem_of(path) or solution_word(path)

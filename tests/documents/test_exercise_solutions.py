@@ -64,3 +64,22 @@ def test_no_file_that_is_named_like_a_solution_is_readable_without_a_warning(ste
 def test_files_that_belong_to_work_called_solution_get_no_warning() -> None:
     tree = {"solution.c": b"", "solution.h": b"int f();", "test_solution.c": b"int main;", "test.sh": b"make"}
     assert not propose(tree, lms.AutograderSettings(hand_in="solution.c")).readable_solution
+
+
+@pytest.mark.parametrize("work", ["hw.rb", "*.rb", "solution.rb"])
+@pytest.mark.parametrize(
+    "path",
+    [
+        "HW1_Solution.pdf",
+        "lab_solution.rb",
+        "hw-solutions/a.rb",
+        "hw.rb.solution",
+        "solution.tar.gz",
+        "solution/mine.txt",
+        "tests/solution.rb",
+    ],
+)
+def test_the_warning_of_a_solution_does_not_depend_on_the_name_of_the_work(work, path) -> None:
+    tree = {work.replace("*", "hw"): b"", "test.sh": b"rake", "resolution.txt": b"1", path: b"right"}
+    exercise = propose(tree, lms.AutograderSettings(hand_in=work))
+    assert exercise.readable_solution == (path if path in provided_files(tree, exercise) else "")
