@@ -51,7 +51,7 @@ _EXAMS = (
     r"|\w*klausur(?:en)?|prue?fung(?:en)?|tentamen|resit|quiz(?:zes)?|examens|examenes|esam[ei]"
     # After a noun, "partiel" is an adjective, as in "ordre partiel".
     r"|(?:^|(?<=\d )|(?<=\bdu )|(?<=\bsujet ))partiels?|partiel(?= (?:du )?\d\d)"
-    r"|controle (?:continu|terminal)|devoir ?surveille|rattrapage|interros?|interrogation ecrite"
+    r"|controle (?:continu|terminal)|devoir ?surveille|rattrapage|interros?|interrogation ?ecrite"
 )
 _TERM = (
     r"(?:\d+|[a-dfsvw]|fall|spring|summer|winter|fa|sp|su|ws|ss|practice|sample|mock|makeup|version|paper)"
