@@ -30,7 +30,7 @@ Options = Sequence[tuple[str, Any]]
 
 def open_channel(address: str, own: Certificate | None, options: Options = ()) -> grpc.aio.Channel:
     """Without a certificate, the connection is not encrypted."""
-    options = _with_proxy_rule(options)
+    options = _with_common_options(options)
     if own is None:
         return grpc.aio.insecure_channel(address, options=options)
     renewing = RenewingChannel(
@@ -41,16 +41,22 @@ def open_channel(address: str, own: Certificate | None, options: Options = ()) -
 
 def open_blocking_channel(address: str, own: Certificate | None, options: Options = ()) -> grpc.Channel:
     """A channel for code without an event loop. It keeps the certificate that is current now."""
-    options = _with_proxy_rule(options)
+    options = _with_common_options(options)
     if own is None:
         return grpc.insecure_channel(address, options=options)
     return grpc.secure_channel(address, _channel_credentials(own.current()), options=options)
 
 
-def _with_proxy_rule(options: Options) -> Options:
-    """gRPC would follow https_proxy and http_proxy, which are meant for the web. An operator who wants a
-    proxy within the cluster sets grpc_proxy, which gRPC prefers to them."""
-    return [*options, ("grpc.enable_http_proxy", int(bool(os.environ.get("grpc_proxy"))))]  # noqa: SIM112
+def _with_common_options(options: Options) -> Options:
+    return [
+        *options,
+        # gRPC would follow https_proxy and http_proxy, which are meant for the web. An operator who wants a
+        # proxy within the cluster sets grpc_proxy, which gRPC prefers to them.
+        ("grpc.enable_http_proxy", int(bool(os.environ.get("grpc_proxy")))),  # noqa: SIM112
+        # If a server stops just as a channel connects, gRPC's own retry can leave the channel READY without a
+        # connection, and all its calls hang (1.85 and 1.86). So callers do the retrying.
+        ("grpc.enable_retries", 0),
+    ]
 
 
 @dataclass(frozen=True, slots=True)
