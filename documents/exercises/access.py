@@ -40,7 +40,10 @@ def describe_access(tree: Files, exercise: lms.Exercise) -> None:
         for path in readable.difference(exercise.student_files)
         if roles.may_be_solution(path, files[path], exercise.student_files)
     )
-    exercise.readable_solution = min(solved or doubtful, key=_by_interest, default="")
+    # A harmless "reference" must not take the place of a solution.
+    exercise.readable_solution = min(
+        solved or doubtful, key=lambda path: ("reference" in path.lower(), _by_interest(path)), default=""
+    )
     if not exercise.has_hidden_tests and exercise.kind != lms.TEST_KIND_OUTPUT:
         return
     exercise.has_mixed_file = any(content != provided[path] for path, content in files.items())

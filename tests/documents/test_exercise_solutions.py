@@ -83,3 +83,8 @@ def test_the_warning_of_a_solution_does_not_depend_on_the_name_of_the_work(work,
     tree = {work.replace("*", "hw"): b"", "test.sh": b"rake", "resolution.txt": b"1", path: b"right"}
     exercise = propose(tree, lms.AutograderSettings(hand_in=work))
     assert exercise.readable_solution == (path if path in provided_files(tree, exercise) else "")
+
+
+def test_a_reference_does_not_hide_a_solution() -> None:
+    tree = {"hw.rb": b"", "test.sh": b"ruby hw.rb", "docs/reference.md": b"a", "tests/solution.pdf": b"b"}
+    assert propose(tree, lms.AutograderSettings(hand_in="hw.rb")).readable_solution == "tests/solution.pdf"
