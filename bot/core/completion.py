@@ -23,6 +23,7 @@ from bot.core.errors import LmsError
 from bot.core.parser import BadLine, Call
 from bot.core.references import plain_titles
 from protos.shared.name_search import Fit, fit
+from protos.shared.person_names import person_fit
 
 log = logging.getLogger(__name__)
 
@@ -205,9 +206,14 @@ def _fitting(typed: str, place: _Place, written: Callable[[str], str] = _as_word
     if typed.startswith('"') and not place.takes_names:
         return []
     least = Fit.INSIDE if place.takes_names and " " not in typed else Fit.BEGINNING
-    fits = {
-        choice: Fit.EXACT if choice.value.lower().startswith(typed.lower()) else fit(typed, choice.label)
-        for choice in place.choices
-    }
+
+    def fit_of(choice: Choice) -> Fit:
+        if choice.value.lower().startswith(typed.lower()):
+            return Fit.EXACT
+        return (
+            person_fit(typed, choice.value, choice.label) if place.takes_people else fit(typed, choice.label)
+        )
+
+    fits = {choice: fit_of(choice) for choice in place.choices}
     found = sorted((choice for choice in fits if fits[choice] >= least), key=lambda choice: -fits[choice])
     return [Suggestion(written(choice.value), len(typed), choice.label) for choice in found]

@@ -90,6 +90,13 @@ async def test_every_argument_for_a_person_declares_it(course: Course) -> None:
     assert undeclared == WITHOUT_LOOKUP.keys()
 
 
+async def test_completion_finds_every_spelling_of_every_name(course: Course) -> None:
+    root = await course.sign_in("root")
+    for name, spellings in NAMES.items():
+        for typed in spellings:
+            assert f"/resetpassword {USERNAMES[name]}" in await completions(root, f"/resetpassword {typed}")
+
+
 @pytest.mark.parametrize("seed", seeds(6))
 async def test_every_argument_and_its_completion_find_the_same(course: Course, seed: int) -> None:
     random, wrong = Random(seed), []
