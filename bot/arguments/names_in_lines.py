@@ -21,7 +21,7 @@ from bot.core.parser import Arguments, BadLine
 from protos.limits import TITLE_CHARACTERS_MAX
 from protos.shared.name_search import Fit, fit, is_letter, plain_words
 from protos.shared.names import Item, Spelling, name_assignments
-from protos.shared.person_names import Match
+from protos.shared.person_names import Match, person_fit
 from protos.shared.words import split, words_of
 
 _AS_TYPED = Spelling(is_common=lambda word: False, resembles=lambda typed, word: False)
@@ -50,6 +50,9 @@ class CourseTitles:
 
     async def choices(self, chat: Chat, command: Command, arg: Arg, given: str) -> list[Choice] | None:
         return await NameLookup(chat, command).choices(arg, given)
+
+    def person_fit(self, typed: str, person: Choice) -> Fit:
+        return person_fit(typed, person.value, person.label)
 
 
 @dataclass(frozen=True, slots=True)

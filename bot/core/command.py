@@ -688,6 +688,10 @@ class Titles(Protocol):
         """The people or items that can follow `given` in the value; None if it takes no names."""
         ...
 
+    def person_fit(self, typed: str, person: Choice) -> int:
+        """Returns how well the words fit one of these people, as a `Fit`."""
+        ...
+
 
 class DistressTexts(Protocol):
     async def reply(self, chat: Conversation[Any], is_held: bool) -> Reply:

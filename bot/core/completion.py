@@ -23,7 +23,6 @@ from bot.core.errors import LmsError
 from bot.core.parser import BadLine, Call
 from bot.core.references import plain_titles
 from protos.shared.name_search import Fit, fit
-from protos.shared.person_names import person_fit
 
 log = logging.getLogger(__name__)
 
@@ -53,7 +52,8 @@ class _Place:
     choices: Sequence[Choice] = ()
     options: Sequence[Arg] = ()
     takes_names: bool = False
-    takes_people: bool = False
+    person_fit: Callable[[str, Choice], int] | None = None
+    """It is set if the choices are people."""
 
 
 class Completer:
@@ -114,7 +114,7 @@ class Completer:
             fitting = _fitting(typed, place)
             for each in (*fitting, *options):
                 found.setdefault(each.text, each)
-            if fitting and place.takes_people:
+            if fitting and place.person_fit:
                 break
         return [*found.values()]
 
@@ -184,7 +184,8 @@ async def _place_of(
     # A command's own choice of items leaves out those that it would refuse.
     choices = own if arg.choices and not arg.people else [*own, *(names or ())]
     labels = {each.value: plain_titles(each.label) for each in choices}
-    return _Place([Choice(*each) for each in labels.items()], (), names is not None, bool(arg.people))
+    person_fit = titles.person_fit if titles and arg.people else None
+    return _Place([Choice(*each) for each in labels.items()], (), names is not None, person_fit)
 
 
 def _values(command: Command, words: dict[str, str]) -> Values:
@@ -207,12 +208,10 @@ def _fitting(typed: str, place: _Place, written: Callable[[str], str] = _as_word
         return []
     least = Fit.INSIDE if place.takes_names and " " not in typed else Fit.BEGINNING
 
-    def fit_of(choice: Choice) -> Fit:
+    def fit_of(choice: Choice) -> int:
         if choice.value.lower().startswith(typed.lower()):
             return Fit.EXACT
-        return (
-            person_fit(typed, choice.value, choice.label) if place.takes_people else fit(typed, choice.label)
-        )
+        return place.person_fit(typed, choice) if place.person_fit else fit(typed, choice.label)
 
     fits = {choice: fit_of(choice) for choice in place.choices}
     found = sorted((choice for choice in fits if fits[choice] >= least), key=lambda choice: -fits[choice])
