@@ -77,7 +77,7 @@ async def run_sync(config: Config, arguments: argparse.Namespace, password: str)
                 raise ConfigError(
                     "only instructors can do this; as an administrator, first type /teach in the chat"
                 )
-            zone = ZoneInfo(session.time_zone) if session.time_zone else config.time_zone
+            zone = ZoneInfo(session.time_zone)
             calendar = Calendar(lambda: datetime.now(UTC), zone)
             return await (
                 _export(root, lms, calendar) if folder is None else _sync(folder, arguments, lms, calendar)

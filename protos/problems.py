@@ -110,6 +110,10 @@ def no_answer(details: str) -> Text:
     return certificate_refusal(details) or _text("NO_ANSWER")
 
 
+def too_old_for_bot(node_id: str, release: str) -> Problem:
+    return problem(NODE_DOWN, node_id, _text("TOO_OLD_FOR_BOT", release=release))
+
+
 def certificate_refusal(details: str) -> Text | None:
     """Why this process has refused a server's certificate; None if the gRPC error has another cause."""
     if "certificate has expired" in details:

@@ -48,6 +48,7 @@ TEXTS: Mapping[str, str] = {
     "NO_NODE_ANSWERS": "no node answers, so nothing can be read or saved",
     "NO_ANSWER": "does not answer",
     "RELEASE_TOO_OLD": "runs an older release than the cluster, so it gets no data: upgrade it",
+    "TOO_OLD_FOR_BOT": "runs a release that is too old for this bot: upgrade it to {release} or later",
     "SOLUTION_WAITS": (
         "a scheduled solution is on hold, and instructors are not notified until all nodes are upgraded: "
         "ask them to open /scheduled"

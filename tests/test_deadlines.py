@@ -20,7 +20,6 @@ _ROUNDED = re.compile(r"\b(first|last)_ms\(")
 EXACT = {
     "lms_cluster/classroom/standing/before_rules_10.py": "applies old entries",
     "lms_cluster/classroom/course/reminders.py": "nobody is reminded in the last minute",
-    "bot/client/outdated_nodes.py": "test_access.py compares its results with those of the nodes",
     "bot/commands/assignments/new_assignment.py": "a new date must be in the future",
     "bot/commands/questions/more_time.py": "a new date must be in the future",
     "bot/course_folder/plan_assignments.py": "a new date must be in the future",
@@ -76,7 +75,7 @@ def test_the_bot_does_not_work_out_the_state_of_an_assignment():
     samples = "calendar.is_past(a.due)", "max(a.rules.cutoff, due)", "a.submissions >= a.rules.attempts_max"
     assert all(map(own_rule.search, samples))
     found = [path.name for path in ROOT.glob("bot/**/*.py") if own_rule.search(path.read_text("utf-8"))]
-    assert found == ["outdated_nodes.py"]
+    assert found == []
 
 
 @pytest.mark.parametrize("due_second", [0, 30, 59.999])

@@ -10,7 +10,7 @@ from itertools import pairwise
 
 from bot import arguments
 from bot.arguments.people import unknown_users, user_label
-from bot.arguments.sections import all_sections, handle, sections_called
+from bot.arguments.sections import handle, sections_called
 from bot.arguments.titles import items_called, items_of
 from bot.chat import Chat
 from bot.client import Assignment, Material, User
@@ -247,7 +247,7 @@ class NameLookup:
         return self._users[people]
 
     async def _sections(self, people: People) -> list[str]:
-        return [each.id for each in await all_sections(self._chat)] if people.or_section else []
+        return [each.id for each in await self._chat.lms.sections()] if people.or_section else []
 
 
 def _is_among(user: User, people: People) -> bool:

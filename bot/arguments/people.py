@@ -42,12 +42,7 @@ def user_label(user: User | RosterRow) -> str:
 async def named_users(lms: LmsClient, usernames: Collection[str]) -> dict[str, User]:
     """Existing users, by user name; also students of past terms, whom lists leave out."""
     listed = await lms.users_among(usernames, all_terms=True)
-    users = {user.username: user for user in listed if user.username in usernames}
-    for username in usernames:
-        # Nodes up to 0.3.0 find the students of past terms only one by one.
-        if username not in users and (user := await find_user(lms, username)):
-            users[username] = user
-    return users
+    return {user.username: user for user in listed if user.username in usernames}
 
 
 async def find_user(lms: LmsClient, username: str) -> User | None:

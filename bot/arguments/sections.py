@@ -10,11 +10,10 @@ from typing import TypeVar, cast
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import Section, User
+from bot.client import User
 from bot.core import phrases
 from bot.core.blocks import Search
 from bot.core.command import SECTIONS, BadValue, Card, Option, Values
-from bot.core.errors import ignoring
 from bot.core.i18n import N_, _, unless_zero
 from bot.core.messages import BUTTON_BYTES_MAX, Button, Reply, Role
 from bot.core.richtext import lines, rewritten
@@ -37,12 +36,6 @@ SECTION = Option(
     parse=arguments.bounded(SECTIONS_MAX * SECTION_CHARACTERS_MAX),
     label=N_("Section"),
 )
-
-
-async def all_sections(chat: Chat) -> list[Section]:
-    with ignoring("UNKNOWN_KIND"):
-        return await chat.lms.sections()
-    return []  # the nodes are of an earlier release
 
 
 def handle(name: str) -> str:
@@ -102,7 +95,7 @@ async def chosen_sections(chat: Chat, words: str | None) -> tuple[str, ...]:
         raise BadValue(_("Only instructors and assistants can choose a section."))
     if words.casefold() in _ALL_WORDS:
         return ()
-    names = [each.id for each in await all_sections(chat)]
+    names = [each.id for each in await chat.lms.sections()]
     return tuple(sorted({find_section(each, names) for each in words.strip(" ,").split(",")}))
 
 

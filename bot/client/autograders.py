@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TypeVar
 
 from bot.client.connection import Calls, post_request, receipt
 from bot.client.types import Receipt, to_file, to_message
@@ -16,10 +15,8 @@ from bot.client.values import (
     TestRun,
     Trial,
 )
-from bot.core.errors import UNKNOWN_FIELD, ignoring
+from bot.core.errors import ignoring
 from protos import lms_pb2
-
-_Tests = TypeVar("_Tests", Autograder, Trial)
 
 
 class AutograderCalls(Calls):
@@ -44,7 +41,7 @@ class AutograderCalls(Calls):
         new = lms_pb2.NewAutograder(
             assignment_id=assignment_id, settings=to_message(lms_pb2.AutograderSettings, settings)
         )
-        return await self._write_tests(Autograder, request_id, new)
+        return await self._write(Autograder, request_id, new)
 
     async def accept_checks(
         self, request_id: str, assignment_id: str, checked: AutograderSettings, checks: Sequence[SetupCheck]
@@ -73,14 +70,4 @@ class AutograderCalls(Calls):
             settings=to_message(lms_pb2.AutograderSettings, settings),
             files=[to_file(file) for file in solution],
         )
-        return await self._write_tests(Trial, request_id, new)
-
-    async def _write_tests(
-        self, kind: type[_Tests], request_id: str, new: lms_pb2.NewAutograder | lms_pb2.NewTrial
-    ) -> Receipt[_Tests]:
-        """Nodes up to 0.5.0 propose no exercise. They take the tests as before, and the card shows that."""
-        if new.settings.HasField("exercise") and not new.settings.exercise.kind:
-            with ignoring(UNKNOWN_FIELD):
-                return await self._write(kind, request_id, new)
-            new.settings.ClearField("exercise")
-        return await self._write(kind, request_id, new)
+        return await self._write(Trial, request_id, new)

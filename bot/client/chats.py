@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from copy import copy
 from dataclasses import dataclass
 
 import grpc
@@ -11,7 +10,6 @@ import grpc
 from bot.client.connection import Calls, Unreachable, exhausted, lms_error
 from bot.client.derived import User
 from bot.client.types import from_message
-from bot.core.errors import UNKNOWN_FIELD, ignoring
 from protos import lms_pb2
 from protos.shared.chat_settings import Settings
 from protos.shared.settings_messages import settings_of
@@ -50,16 +48,13 @@ class ChatCalls(Calls):
         return await self._find_chats(lms_pb2.FindChatsRequest(ended_in=service))
 
     async def _find_chats(self, request: lms_pb2.FindChatsRequest) -> list[FoundChat]:
-        """Nodes of an earlier release have none."""
         found: list[FoundChat] = []
-        with ignoring("UNIMPLEMENTED"):
-            while True:
-                response = await self._call(lambda stub: stub.FindChats, request, CHATS_SECONDS, self._bearer)
-                found += map(_found_chat, response.chats)
-                request.page_token = response.next_page_token
-                if not request.page_token:
-                    return found
-        return []
+        while True:
+            response = await self._call(lambda stub: stub.FindChats, request, CHATS_SECONDS, self._bearer)
+            found += map(_found_chat, response.chats)
+            request.page_token = response.next_page_token
+            if not request.page_token:
+                return found
 
     async def saved_drafts(self) -> lms_pb2.SavedDrafts:
         """The user's own."""
@@ -74,13 +69,10 @@ class ChatCalls(Calls):
         return (await self._get_drafts()).storage_key
 
     async def _get_drafts(self) -> lms_pb2.GetDraftsResponse:
-        """Empty from nodes of an earlier release."""
         request = lms_pb2.GetDraftsRequest()
-        with ignoring("UNIMPLEMENTED"):
-            response = await self._call(lambda stub: stub.GetDrafts, request, CHATS_SECONDS, self._bearer)
-            self._nodes.drafts.keep(self._token, response.drafts)
-            return response
-        return lms_pb2.GetDraftsResponse()
+        response = await self._call(lambda stub: stub.GetDrafts, request, CHATS_SECONDS, self._bearer)
+        self._nodes.drafts.keep(self._token, response.drafts)
+        return response
 
     async def save_drafts(self, drafts: lms_pb2.SavedDrafts) -> lms_pb2.SavedDrafts:
         """Returns what the nodes have afterwards."""
@@ -103,10 +95,6 @@ class ChatCalls(Calls):
                 pass
             except grpc.aio.AioRpcError as failure:
                 error = lms_error(failure)
-                if error.reason == UNKNOWN_FIELD and request.name:  # a node of 0.5.0
-                    unnamed = copy(request)
-                    unnamed.ClearField("name")
-                    return await self.hold_lease(unnamed)
             self._nodes.avoid(node_id)
         raise error
 

@@ -20,6 +20,7 @@ from bot.client.connection import (
     leader_of,
     lms_error,
 )
+from bot.client.node_versions import RULES_VERSION_MIN
 from bot.client.types import from_message, text_from
 from bot.core.i18n import LazyText, _
 from protos import lms_pb2
@@ -97,6 +98,7 @@ class NodeStatus:
     """In bytes."""
     alarms: tuple[LazyText, ...] = field(default=(), metadata={"message": "alarm_texts"})
     """Descriptions of the node's problems."""
+    rules_version: int = RULES_VERSION_MIN
     error: str = ""
 
 
@@ -157,7 +159,10 @@ class ClusterCalls(Calls):
 
         nodes, own = self._nodes.addresses, self._nodes.certificate
         views = dict(zip(nodes, await asyncio.gather(*map(ask, nodes)), strict=True))
-        return survey(views, failures, own.problems() if own else ())
+        for node_id, view in views.items():
+            if view:
+                self._nodes.versions.note(node_id, view.rules_version)
+        return survey(views, failures, [*(own.problems() if own else ()), *self._nodes.versions.problems()])
 
     async def transfer_leadership(self, node_id: str = "") -> str:
         """Returns the new leader's id: `node_id` or, if empty, the most up-to-date node."""

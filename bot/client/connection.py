@@ -10,11 +10,12 @@ from __future__ import annotations
 import asyncio
 import copy
 import hmac
+import logging
 import secrets
 import time
-from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping
 from contextlib import AbstractAsyncContextManager, AsyncExitStack, asynccontextmanager
-from datetime import UTC, datetime
+from datetime import UTC
 from random import Random
 from typing import TYPE_CHECKING, Any, Self, TypeVar, cast
 from uuid import uuid4
@@ -23,9 +24,8 @@ import grpc
 from google.protobuf.message import DecodeError, Message
 from google.rpc import error_details_pb2, status_pb2
 
-from bot.client.derived import Assignment
 from bot.client.memory_budget import MemoryBudget
-from bot.client.outdated_nodes import with_estimated_state
+from bot.client.node_versions import NODES_OUTDATED, NodesOutdated, NodeVersions
 from bot.client.recent_drafts import RecentDrafts
 from bot.client.types import (
     FETCHED_PAGES_MAX,
@@ -39,7 +39,7 @@ from bot.client.types import (
 from bot.core.command import FIRST_SENT, MADE_AT, PAST_TERM, SECTIONS, SHARED_READS
 from bot.core.context import using
 from bot.core.effects import CONSENT, Consent, Effect, EffectsChanged, Preview, report
-from bot.core.errors import UNKNOWN_FIELD, LmsError, ignoring
+from bot.core.errors import LmsError
 from bot.core.i18n import _
 from bot.core.rehearsal import REHEARSING, EndOfRehearsal
 from bot.core.score_changes import ScoreChanges, collect
@@ -54,6 +54,8 @@ from protos.shared.tls import Certificate, open_channel
 
 if TYPE_CHECKING:
     from protos.lms_pb2_grpc import AdminServiceAsyncStub, LmsServiceAsyncStub
+
+log = logging.getLogger(__name__)
 
 T = TypeVar("T")
 R = TypeVar("R")
@@ -115,6 +117,7 @@ _WITH_DEADLINE = frozenset({"submission", "team_submission", "quiz_answer", "qui
 _BEFORE_REQUEST_ID = frozenset({"INTERNAL", "RESOURCE_EXHAUSTED", "UNAUTHENTICATED"})
 """Codes that a node returns before it looks up the request id: they do not show what an earlier attempt did.
 TOO_MANY_QUESTIONS is the exception."""
+_NOT_KNOWN = "A node does not know this request. Upgrade all nodes to the release of this bot."
 
 
 def lms_error(failure: grpc.aio.AioRpcError) -> LmsError:
@@ -124,7 +127,7 @@ def lms_error(failure: grpc.aio.AioRpcError) -> LmsError:
         if failure.code() in _TRANSPORT_FAILURES:
             return LmsError("UNKNOWN", OUTCOME_UNKNOWN, "The node did not answer.")
         if failure.code() is grpc.StatusCode.UNIMPLEMENTED:
-            return LmsError("UNIMPLEMENTED", UNKNOWN_FIELD, "A course server runs an older release.")
+            return NodesOutdated(_NOT_KNOWN)
         return LmsError(failure.code().name, INTERNAL, "Something broke on the cluster's side.")
     info = error_details_pb2.ErrorInfo(reason=INTERNAL)
     bad_request = error_details_pb2.BadRequest()
@@ -132,9 +135,11 @@ def lms_error(failure: grpc.aio.AioRpcError) -> LmsError:
     for detail in status.details:
         for known in (info, bad_request, retry):
             detail.Unpack(known)
+    if info.reason == NODES_OUTDATED:
+        return NodesOutdated(status.message)
     # An unknown field is named by its number.
-    if any("field " in violation.field for violation in bad_request.field_violations):
-        return LmsError(failure.code().name, UNKNOWN_FIELD, status.message)
+    if info.reason == "UNKNOWN_KIND" or any("field " in each.field for each in bad_request.field_violations):
+        return NodesOutdated(_NOT_KNOWN)
     return LmsError(
         failure.code().name,
         info.reason,
@@ -190,7 +195,7 @@ async def _in_turn(share: AbstractAsyncContextManager[None]) -> AsyncIterator[No
 
 
 class Unreachable(Exception):
-    """No connection to the node: nothing was sent."""
+    """The node is not connected, or must not be used: nothing was sent."""
 
 
 class Backoff:
@@ -223,6 +228,7 @@ class Nodes:
         self.streams = 0
         """The number of open event streams."""
         self.drafts = RecentDrafts()
+        self.versions = NodeVersions(self.addresses)
         self.unended: set[str] = set()
         """The tokens of sessions that are still to be ended."""
         self.replaced: dict[str, str] = {}
@@ -239,7 +245,8 @@ class Nodes:
         """Try one node after another, for up to RETRY_SECONDS after the first failure.
 
         Raises LmsError: a refusal at once; after the last attempt UNKNOWN/OUTCOME_UNKNOWN if a write may have
-        been saved, else what a busy node gave as its reason, else UNAVAILABLE/NO_QUORUM.
+        been saved, else what a busy node gave as its reason, else UNAVAILABLE/NO_QUORUM. It does not wait
+        for an upgrade: NodesOutdated.
         """
         first_failure: float | None = None
         maybe_saved = False
@@ -255,6 +262,9 @@ class Nodes:
                 wait = 0.0
             except grpc.aio.AioRpcError as failure:
                 error = lms_error(failure)
+                if isinstance(error, NodesOutdated):
+                    log.warning("%s has refused a request: %s", node_id, error)
+                    raise (exhausted(maybe_saved=True) if writes and maybe_saved else error) from failure
                 if not is_transient(error) or error.retry_after >= RETRY_SECONDS:
                     no_outcome = error.code in _BEFORE_REQUEST_ID and error.reason != TOO_MANY_QUESTIONS
                     unknown = writes and maybe_saved and no_outcome
@@ -270,6 +280,8 @@ class Nodes:
             if not wait:
                 self.avoid(node_id)
             if failures % len(self._order) == 0:
+                if self.versions.are_all_too_old and not maybe_saved:
+                    raise self.versions.error()
                 wait = max(wait, backoff.next_seconds())
             now = time.monotonic()
             first_failure = first_failure or now
@@ -293,8 +305,8 @@ class Nodes:
             self._order.append(self._order.pop(0))
 
     async def identify(self, node_id: str) -> lms_pb2.GetClusterStatusResponse | None:
-        """Asks for the node's status, and notes its cluster. If that is known to be replaced, the call stops
-        the node. Returns None if it does not answer."""
+        """Asks for the node's status, and notes its version and its cluster. If that is known to be replaced,
+        the call stops the node. Returns None if it does not answer."""
         request, proofs = lms_pb2.GetClusterStatusRequest(), proof_metadata(self.replaced.values())
         try:
             status = await self.admin(node_id).GetClusterStatus(
@@ -304,6 +316,7 @@ class Nodes:
             if failure.code() is not grpc.StatusCode.DEADLINE_EXCEEDED:  # a busy node has kept its data
                 self._cluster_numbers.pop(node_id, None)
             return None
+        self.versions.note(node_id, status.rules_version)
         self._cluster_numbers[node_id] = frozenset(status.cluster_numbers)
         if status.leader_id:  # a recovered node without a leader may still refuse to start
             self.replaced = {**status.replaced_numbers, **self.replaced}
@@ -325,11 +338,14 @@ class Nodes:
         if channel.get_state() is not grpc.ChannelConnectivity.READY:
             self._cluster_numbers.pop(node_id, None)  # it may return with another data folder
             await _connect(channel, node_id)
-        if not self.is_current(node_id):
+        if not self._is_usable(node_id):
             await self.identify(node_id)
-        if not self.is_current(node_id):
+        if not self._is_usable(node_id):
             raise Unreachable(node_id)
         return self._stubs[node_id]
+
+    def _is_usable(self, node_id: str) -> bool:
+        return node_id in self.versions.supported and self.is_current(node_id)
 
     def admin(self, node_id: str) -> AdminServiceAsyncStub:
         return AdminServiceStub(self._channel(node_id))
@@ -498,12 +514,6 @@ class Calls:
             by_family_name=part.by_family_name,
         )
         request = lms_pb2.GetRequest(kind=kind, filter=wanted, page_size=part.size, window=window)
-        try:
-            return await self._get(request, try_seconds)
-        except LmsError as error:
-            if not (part.by_family_name and error.needs_upgrade):
-                raise
-        request.window.by_family_name = False
         return await self._get(request, try_seconds)
 
     async def _post(
@@ -544,70 +554,47 @@ class Calls:
         if consent.only_time:
             request.submission.only_time = True
         digest = consent.digest if consent.effects is None else 0
-        older = lms_pb2.PostRequest(keep_scores=consent.keeps_scores and digest is None)
-        if request.WhichOneof("data") in _WITH_DEADLINE and (made_at := MADE_AT.get()):
-            older.made_at.FromMilliseconds(int(1000 * made_at))
+        keeps_scores = consent.keeps_scores and digest is None
         if consent.effects:
             preview = _preview_in(await self._preview(request, try_seconds))
             digest = digest_of(preview.digests & consent.effects)
-        newer = lms_pb2.PostRequest(effects_digest=digest, refused_request_id=consent.refused_request)
-        newer.check_held_work = newer.check_solutions = older.keep_scores
-        return await self._send(request, [older, newer], try_seconds)
+        sent = lms_pb2.PostRequest(
+            effects_digest=digest,
+            refused_request_id=consent.refused_request,
+            keep_scores=keeps_scores,
+            check_held_work=keeps_scores,
+            check_solutions=keeps_scores,
+        )
+        sent.MergeFrom(request)
+        _add_time_of_press(sent)
+        return await self._send(sent, try_seconds)
 
     async def _preview(self, request: lms_pb2.PostRequest, try_seconds: float | None) -> lms_pb2.PostResponse:
         """The whole response if the post has a preview, and otherwise only its effects."""
-        request = _with_new_id(request)
+        request = _asking_for_effects(request)
         request.preview = not _is_dry_run(request)
         _forget_reads()
-        return await self._send(request, [_asking_for_effects()], try_seconds)
+        return await self._send(request, try_seconds)
 
-    async def _effects(self, request: lms_pb2.PostRequest) -> Preview | None:
-        """The effects without the scores that change, for the cost of a read. None from a node of an earlier
-        release."""
-        request = _with_new_id(request)
-        request.MergeFrom(_asking_for_effects())
-        if request.WhichOneof("data") in _WITH_DEADLINE and (made_at := MADE_AT.get()):
-            request.made_at.FromMilliseconds(int(1000 * made_at))
-        with ignoring(UNKNOWN_FIELD):
-            preview = _preview_in(await self._send(request, [], None))
-            if preview.digests:
-                _forget_reads()
-            report(preview)
-            return preview
-        return None
+    async def _effects(self, request: lms_pb2.PostRequest) -> Preview:
+        """The effects without the scores that change, for the cost of a read."""
+        request = _asking_for_effects(request)
+        _add_time_of_press(request)
+        preview = _preview_in(await self._send(request, None))
+        if preview.digests:
+            _forget_reads()
+        report(preview)
+        return preview
 
-    async def _send(
-        self,
-        request: lms_pb2.PostRequest,
-        additions: Sequence[lms_pb2.PostRequest],
-        try_seconds: float | None,
-    ) -> lms_pb2.PostResponse:
-        """`additions` have further fields. While a node of an earlier release refuses them, the last one is
-        left out."""
-        sent, additions = copy.deepcopy(request), [each for each in additions if each.ListFields()]
-        for each in additions:
-            sent.MergeFrom(each)
-        try:
-            with using(REHEARSING, False):
-                return await self._call(
-                    lambda stub: stub.Post,
-                    sent,
-                    try_seconds or WRITE_SECONDS,
-                    self._bearer,
-                    writes=not (sent.preview or sent.preview_effects),
-                )
-        except LmsError as error:
-            if error.reason != UNKNOWN_FIELD or not additions:
-                raise
-            return await self._send(request, additions[:-1], try_seconds)
-
-    async def _post_with_optional(self, request: lms_pb2.PostRequest, *fields: str) -> lms_pb2.PostResponse:
-        """Leaves the fields of the request's data out if a node of an earlier release refuses them."""
-        with ignoring(UNKNOWN_FIELD):
-            return await self._post(request)
-        for name in fields:
-            getattr(request, str(request.WhichOneof("data"))).ClearField(name)
-        return await self._post(request)
+    async def _send(self, request: lms_pb2.PostRequest, try_seconds: float | None) -> lms_pb2.PostResponse:
+        with using(REHEARSING, False):
+            return await self._call(
+                lambda stub: stub.Post,
+                request,
+                try_seconds or WRITE_SECONDS,
+                self._bearer,
+                writes=not (request.preview or request.preview_effects),
+            )
 
     async def _write(self, value: type[T], request_id: str, new: Message, field: str = "") -> Receipt[T]:
         response = await self._post(post_request(request_id, new, field))
@@ -644,16 +631,17 @@ def _forget_reads() -> None:
         shared.clear()
 
 
-def _with_new_id(request: lms_pb2.PostRequest) -> lms_pb2.PostRequest:
-    """A preview must not get the outcome that is stored for a write."""
+def _asking_for_effects(request: lms_pb2.PostRequest) -> lms_pb2.PostRequest:
+    """A copy with a new id, because a preview must not get the outcome that is stored for a write."""
     request = copy.deepcopy(request)
-    request.request_id = uuid4().hex
+    request.request_id, request.preview_effects = uuid4().hex, True
+    request.refused_request_id = (CONSENT.get() or Consent()).refused_request
     return request
 
 
-def _asking_for_effects() -> lms_pb2.PostRequest:
-    consent = CONSENT.get() or Consent()
-    return lms_pb2.PostRequest(preview_effects=True, refused_request_id=consent.refused_request)
+def _add_time_of_press(request: lms_pb2.PostRequest) -> None:
+    if request.WhichOneof("data") in _WITH_DEADLINE and (made_at := MADE_AT.get()):
+        request.made_at.FromMilliseconds(int(1000 * made_at))
 
 
 def _preview_in(response: lms_pb2.PostResponse) -> Preview:
@@ -682,7 +670,4 @@ def item_of(kind: type[T], item: lms_pb2.Item) -> T:
     message = getattr(item, item.WhichOneof("data") or "", item)
     if message.DESCRIPTOR.name != kind.__name__:
         raise unexpected_answer()
-    value = from_message(kind, message, id=item.id)
-    if isinstance(value, Assignment) and not item.assignment.access:
-        return cast(T, with_estimated_state(value, datetime.now(UTC)))
-    return value
+    return from_message(kind, message, id=item.id)

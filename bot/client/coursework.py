@@ -35,7 +35,7 @@ from bot.client.values import (
 )
 from bot.core.command import SECTIONS
 from bot.core.effects import Preview
-from bot.core.errors import LmsError, ignoring, unless_outdated
+from bot.core.errors import LmsError, ignoring
 from bot.core.i18n import _
 from bot.core.messages import file_too_large
 from bot.core.rehearsal import REHEARSING
@@ -118,7 +118,7 @@ class CourseworkCalls(Calls):
         return await self._download(request)
 
     async def page_picture(self, material_id: str, number: int, quotes: Sequence[str]) -> tuple[File, bytes]:
-        """A page of a PDF with the quotes highlighted. A node of an earlier release sends the PDF."""
+        """A page of a PDF with the quotes highlighted."""
         page = lms_pb2.QuotedPage(number=number, quotes=quotes)
         return await self._download(lms_pb2.DownloadRequest(item_id=material_id, page=page), PICTURE_SECONDS)
 
@@ -170,9 +170,9 @@ class CourseworkCalls(Calls):
         return await self._list(Assignment, lms_pb2.KIND_ASSIGNMENT, wanted)
 
     async def assignments_lacking_zeros(self) -> list[Assignment]:
-        """Returns the assignments with missing work that has no grade. Nodes up to 0.5.0 name none."""
+        """Returns the assignments with missing work that has no grade."""
         wanted = lms_pb2.Filter(lacks_zeros=True, sections=SECTIONS.get(), without_counts=True)
-        return await unless_outdated(self._list(Assignment, lms_pb2.KIND_ASSIGNMENT, wanted), [])
+        return await self._list(Assignment, lms_pb2.KIND_ASSIGNMENT, wanted)
 
     async def assignment(self, assignment_id: str) -> Assignment:
         return await self._one(Assignment, lms_pb2.KIND_ASSIGNMENT, assignment_id)
@@ -314,11 +314,11 @@ class CourseworkCalls(Calls):
             sent_at=to_timestamp(sent_at),
             shorter_files=map(to_file, shorter_files),
         )
-        response = await self._post_with_optional(post_request(request_id, new, "submission"), "sent_at")
+        response = await self._post(post_request(request_id, new, "submission"))
         run = from_message(TestRun, response.test_run) if response.HasField("test_run") else None
         return Receipt(item_of(Submission, response.item), response.index, response.term, test_run=run)
 
-    async def effects_of_submission(self, assignment_id: str, sent_at: datetime | None) -> Preview | None:
+    async def effects_of_submission(self, assignment_id: str, sent_at: datetime | None) -> Preview:
         new = lms_pb2.NewSubmission(assignment_id=assignment_id, sent_at=to_timestamp(sent_at))
         return await self._effects(lms_pb2.PostRequest(submission=new))
 

@@ -74,8 +74,6 @@ class Assignment(AssignmentFields):
     everybodys_due: datetime = field(metadata={"message": "due"})
     rules: AssignmentRules
     access: Access = Access.OPEN
-    is_estimated: bool = False
-    """The state is from `outdated_nodes`, because the node has sent none."""
 
     @property
     def label(self) -> str:
@@ -290,7 +288,7 @@ class Session:
     cursor: str
     """For `watch`: the events since this login."""
     time_zone: str = ""
-    """The course's time zone. Empty from nodes of 0.2.0."""
+    """The course's time zone."""
     unseen_cursor: str = ""
 
     @property

@@ -11,7 +11,6 @@ from bot.client.types import ImportCounts, Part, Receipt, Window, from_message, 
 from bot.client.values import Comment, File, Regrade
 from bot.core.command import SECTIONS
 from bot.core.effects import Preview
-from bot.core.errors import unless_outdated
 from protos import lms_pb2
 
 STAGED_SECONDS = 60.0
@@ -100,9 +99,7 @@ class GradingCalls(Calls):
 
     async def grades_with(self, assignment_id: str, comment_id: str) -> list[Grade]:
         wanted = lms_pb2.Filter(assignment_id=assignment_id, comment_id=comment_id)
-        grades = await self._list(Grade, lms_pb2.KIND_GRADE, wanted)
-        # A node of an earlier release may ignore the filter.
-        return [each for each in grades if each.marks]
+        return await self._list(Grade, lms_pb2.KIND_GRADE, wanted)
 
     async def change_comment_everywhere(self, request_id: str, change: CommentChange) -> Receipt[int]:
         """Returns the number of grades that have a new draft."""
@@ -117,10 +114,8 @@ class GradingCalls(Calls):
         return receipt(response, response.effects.released_grades + response.effects.draft_grades)
 
     async def ended_zeros(self, assignment_id: str, students: Iterable[str]) -> list[Grade]:
-        """The zeros for missing work that no longer count. A node of an earlier release has none."""
-        grades = await unless_outdated(
-            self._list_of(Grade, lms_pb2.KIND_GRADE, students, assignment_id, with_ended=True), []
-        )
+        """The zeros for missing work that no longer count."""
+        grades = await self._list_of(Grade, lms_pb2.KIND_GRADE, students, assignment_id, with_ended=True)
         return [grade for grade in grades if grade.ended]
 
     async def grade(self, submission_id: str) -> Grade:
@@ -160,8 +155,7 @@ class GradingCalls(Calls):
             files=[to_file(each) for each in files],
             release=release,
         )
-        exact = student or hundredths or bonus or excused or any(each.hundredths for each in rubric)
-        return await self._write_grade(request_id, new, replaced, exact=bool(exact))
+        return await self._write_grade(request_id, new, replaced)
 
     async def put_feedback(
         self,
@@ -185,22 +179,16 @@ class GradingCalls(Calls):
         return await self._write_grade(request_id, new, replaced)
 
     async def _write_grade(
-        self,
-        request_id: str,
-        new: lms_pb2.NewGrade,
-        replaced: Mapping[str, int] | None,
-        *,
-        exact: bool = False,
+        self, request_id: str, new: lms_pb2.NewGrade, replaced: Mapping[str, int] | None
     ) -> Receipt[Grade]:
         """`replaced`: None for the grade of one student. For that of a team, the versions of the members'
-        grades by submission id; empty if no member has a grade. `exact`: nodes of 0.1.0 would ignore a part
-        of the request."""
+        grades by submission id; empty if no member has a grade."""
         if replaced is not None:
             new.version = 0
             versions = [lms_pb2.ReplacedGrade(submission_id=id_, version=replaced[id_]) for id_ in replaced]
             for_team = lms_pb2.NewTeamGrade(grade=new, replaces=versions)
             return await self._write(Grade, request_id, for_team)
-        return await self._write(Grade, request_id, new, "exact_grade" if exact else "grade")
+        return await self._write(Grade, request_id, new, "exact_grade")
 
     async def release(self, request_id: str, assignment_id: str) -> Receipt[int]:
         """Releases the drafts of the sections that the chat shows, and returns their number."""
@@ -208,7 +196,7 @@ class GradingCalls(Calls):
         response = await self._post(post_request(request_id, new))
         return receipt(response, response.released)
 
-    async def effects_of_release(self, assignment_id: str) -> Preview | None:
+    async def effects_of_release(self, assignment_id: str) -> Preview:
         new = lms_pb2.NewRelease(assignment_id=assignment_id, sections=SECTIONS.get())
         return await self._effects(lms_pb2.PostRequest(release=new))
 
@@ -240,12 +228,8 @@ class GradingCalls(Calls):
         new = lms_pb2.NewGradeImport(
             grades=map(_imported_grade, grades), dry_run=dry_run, missing_work=missing_work
         )
-        exact = any(
-            each.bonus or each.excused or each.recorded or ((each.earned or each.score_hundredths or 0) % 100)
-            for each in grades
-        )
-        request = post_request(request_id, new, "exact_grade_import" if exact else "grade_import")
-        return _import_receipt(await self._post_with_optional(request, "missing_work"))
+        request = post_request(request_id, new, "exact_grade_import")
+        return _import_receipt(await self._post(request))
 
     async def import_staged(
         self, request_id: str, staged: File, *, dry_run: bool = False, missing_work: bool = False

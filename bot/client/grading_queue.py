@@ -11,7 +11,6 @@ from bot.client.derived import Grade, RubricScore
 from bot.client.grading import to_scores
 from bot.client.types import Receipt, from_message, to_message
 from bot.client.values import Comment, Division, MarkPlace, Piece
-from bot.core.errors import LmsError
 from protos import lms_pb2
 
 
@@ -73,7 +72,7 @@ class GradingQueueCalls(Calls):
         without: MarkPlace | None = None,
         only_here: bool = False,
     ) -> Piece:
-        """Makes a write for each place. What nodes of 0.5.0 can do is sent in their fields."""
+        """Makes a write for each place."""
         written = to_message(lms_pb2.Comment, comment) if comment else None
         if not (places or without or only_here or (mark_id and comment)):
             if comment:
@@ -90,13 +89,8 @@ class GradingQueueCalls(Calls):
         return piece
 
     async def take_back(self, request_id: str, key: PieceKey, mark_id: str) -> Piece:
-        """The comment is still offered, except that nodes of 0.5.0 forget one which nobody has used."""
-        try:
-            return await self.claim(request_id, key, mark=lms_pb2.NewMark(id=mark_id, take_back=True))
-        except LmsError as error:
-            if not error.needs_upgrade:
-                raise
-        return await self.claim(f"{request_id}-remove", key, remove=mark_id)
+        """The comment is still offered."""
+        return await self.claim(request_id, key, mark=lms_pb2.NewMark(id=mark_id, take_back=True))
 
     async def _claim(self, request_id: str, new: lms_pb2.NewClaim) -> Piece:
         return from_message(Piece, (await self._post(post_request(request_id, new))).piece)

@@ -11,7 +11,6 @@ from bot.client.connection import READ_SECONDS, post_request, receipt
 from bot.client.coursework import CourseworkCalls
 from bot.client.types import Receipt, from_message
 from bot.client.values import Erasure
-from bot.core.errors import UNKNOWN_FIELD, ignoring
 from protos import lms_pb2
 from protos.limits import ACCOUNT_PROOFS_MAX, CHAT_KEY_BYTES
 
@@ -59,8 +58,7 @@ class PersonalDataCalls(CourseworkCalls):
 
     async def confirmed_erasure_ms(self) -> int:
         """The time of the last erasure, from a node that is not behind. Raises LmsError."""
-        found = await self._find_accounts(())
-        return found.last_erasure_ms if found.HasField("last_erasure_ms") else await self.last_erasure_ms()
+        return (await self._find_accounts(())).last_erasure_ms
 
     async def remaining_accounts(self, proofs: Sequence[str]) -> set[str]:
         """Returns the proofs whose accounts are not erased. It needs no session."""
@@ -71,13 +69,10 @@ class PersonalDataCalls(CourseworkCalls):
         return remaining
 
     async def _find_accounts(self, proofs: Sequence[str]) -> lms_pb2.FindChatsResponse:
-        """Nodes of an earlier release find none."""
         request = lms_pb2.FindChatsRequest(
             key=bytes(CHAT_KEY_BYTES), account_proofs=map(bytes.fromhex, proofs)
         )
-        with ignoring("UNIMPLEMENTED"), ignoring(UNKNOWN_FIELD):
-            return await self._call(lambda stub: stub.FindChats, request, READ_SECONDS)
-        return lms_pb2.FindChatsResponse()
+        return await self._call(lambda stub: stub.FindChats, request, READ_SECONDS)
 
     async def origin(self) -> tuple[frozenset[str], bool]:
         """The cluster's numbers, and whether it was restored or recovered. No numbers if no node can tell.

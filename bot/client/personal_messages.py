@@ -10,7 +10,7 @@ from datetime import datetime
 
 import grpc
 
-from bot.client.connection import Calls, Unreachable, exhausted, item_of, lms_error, post_request, receipt
+from bot.client.connection import Calls, Unreachable, exhausted, item_of, post_request, receipt
 from bot.client.derived import Query
 from bot.client.types import Receipt, to_file, to_timestamp
 from bot.client.values import Extension, File
@@ -70,30 +70,25 @@ class PersonalMessageCalls(Calls):
         that one that hangs delays nothing. A node without a quorum counts only if none has one."""
         calls = [asyncio.create_task(self._contact_at(node_id)) for node_id in self._nodes.addresses]
         stale: list[str] = []
-        errors: list[LmsError] = []
         try:
             with suppress(TimeoutError):
                 for call in asyncio.as_completed(calls, timeout=CONTACT_SECONDS):
                     answer = await call
-                    if isinstance(answer, LmsError):
-                        errors.append(answer)
-                    elif answer.stale:
-                        stale.append(answer.text)
-                    else:
+                    if answer and not answer.stale:
                         return answer.text
+                    if answer:
+                        stale.append(answer.text)
         finally:
             for each in calls:
                 each.cancel()
         if not stale:
-            raise next((each for each in errors if each.needs_upgrade), exhausted(maybe_saved=False))
+            raise exhausted(maybe_saved=False)
         # A node that has lost its data knows no contact.
         return max(stale, key=bool)
 
-    async def _contact_at(self, node_id: str) -> lms_pb2.GetSupportContactResponse | LmsError:
+    async def _contact_at(self, node_id: str) -> lms_pb2.GetSupportContactResponse | None:
         try:
             stub = await self._nodes.connected(node_id)
             return await stub.GetSupportContact(lms_pb2.GetSupportContactRequest(), timeout=CONTACT_SECONDS)
-        except Unreachable:
-            return exhausted(maybe_saved=False)
-        except grpc.aio.AioRpcError as failure:
-            return lms_error(failure)
+        except (Unreachable, grpc.aio.AioRpcError):
+            return None

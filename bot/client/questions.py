@@ -109,7 +109,7 @@ class QuestionCalls(Calls):
         quotes_grade: bool = False,
     ) -> Receipt[Query]:
         """`text` is as typed. `corrected` is what the tutor gets instead, and `opened_id` what the student
-        is looking at. `new_subject` ends the conversation. These are left out if a node is too old.
+        is looking at. `new_subject` ends the conversation.
         With `quotes_grade`, only the student ever reads the question."""
         new = lms_pb2.NewQuery(
             text=text,
@@ -121,9 +121,7 @@ class QuestionCalls(Calls):
             quotes_grade=quotes_grade,
             files=map(to_file, files),
         )
-        request = post_request(request_id, new)
-        response = await self._post_with_optional(request, "corrected", "opened_id", "new_subject")
-        return receipt(response, item_of(Query, response.item))
+        return await self._write(Query, request_id, new)
 
     async def follow_up(
         self, request_id: str, query_id: str, text: str, files: Sequence[File] = ()

@@ -80,8 +80,7 @@ class QuizCalls(Calls):
         )
         if typed_at:
             new.typed_at.FromMilliseconds(int(1000 * typed_at))
-        request = post_request(request_id, new)
-        response = await self._post_with_optional(request, "version")
+        response = await self._post(post_request(request_id, new))
         if response.item.HasField("query"):
             return receipt(response, item_of(Query, response.item))
         submission = item_of(Submission, response.item) if response.HasField("item") else None

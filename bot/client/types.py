@@ -53,7 +53,7 @@ class Part:
     longest_waiting_first: bool = False
     """Sorts questions by how long they have waited for an instructor."""
     by_family_name: bool = False
-    """Sorts users and progress, and each assignment's submissions and teams. Nodes up to 0.5.0 do not."""
+    """Sorts users and progress, and each assignment's submissions and teams."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -27,7 +27,7 @@ from bot.client.derived import Session, User
 from bot.client.terms import current_term
 from bot.client.types import ImportCounts, Part, Receipt, Window, from_message, to_message, to_timestamp
 from bot.client.values import Audit, LinkCode, RosterRow
-from bot.core.errors import UNKNOWN_FIELD, LmsError, ignoring
+from bot.core.errors import LmsError
 from protos import lms_pb2
 
 if TYPE_CHECKING:
@@ -89,29 +89,16 @@ class UserCalls(Calls):
             return await self._list(User, lms_pb2.KIND_USER, lms_pb2.Filter(with_left=True))
 
     async def users_among(self, people: Iterable[str], *, all_terms: bool = False) -> list[User]:
-        """The users whose user name, former user name, student number or e-mail address is one of `people`.
-        Nodes up to 0.3.0 find neither addresses nor the students of past terms."""
-        wanted = list(people)
-        try:
-            return await self._list_of(User, lms_pb2.KIND_USER, wanted, with_left=all_terms)
-        except LmsError as error:
-            if not (all_terms and error.needs_upgrade):
-                raise
-            with current_term():
-                return await self.users_among(wanted)
+        """The users whose user name, former user name, student number or e-mail address is in `people`."""
+        return await self._list_of(User, lms_pb2.KIND_USER, people, with_left=all_terms)
 
     async def students_without_work(self, assignment_id: str, *, with_zeros: bool = False) -> list[User]:
         """The enabled students with neither a submission nor a grade. `with_zeros` adds those who got
-        0 points for missing work, unless the node is of an earlier release."""
+        0 points for missing work."""
         wanted = lms_pb2.Filter(
             enabled_role=lms_pb2.ROLE_STUDENT, without_work=assignment_id, with_zeros=with_zeros
         )
-        try:
-            return await self._list(User, lms_pb2.KIND_USER, wanted)
-        except LmsError as error:
-            if not (with_zeros and error.needs_upgrade):
-                raise
-        return await self.students_without_work(assignment_id)
+        return await self._list(User, lms_pb2.KIND_USER, wanted)
 
     async def students_without_work_part(self, assignment_id: str, part: Part) -> Window[User]:
         """Those with 0 points for missing work are among them."""
@@ -214,9 +201,7 @@ class UserCalls(Calls):
 
     async def own_link(self, request_id: str, bot_name: str = "") -> Receipt[LinkCode]:
         """A sign-in link for another chat of the caller, who signs in with the OpenID provider."""
-        with ignoring(UNKNOWN_FIELD):
-            return await self._one_link(request_id, lms_pb2.NewOwnLink(bot_name=bot_name))
-        return await self._one_link(request_id, lms_pb2.NewOwnLink())  # a node of 0.5.0
+        return await self._one_link(request_id, lms_pb2.NewOwnLink(bot_name=bot_name))
 
     async def link_group(self, request_id: str, title: str) -> str:
         """Links a group chat to the course. Returns the token of the group's own session, which only reads

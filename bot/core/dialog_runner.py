@@ -587,8 +587,6 @@ class DialogRunner:
         match error.code:
             case "UNAUTHENTICATED":
                 await self._report_unauthenticated(command, dialog, error)
-            case _ if error.needs_upgrade:
-                await self.refuse(_upgrade_first(command))
             case _ if error.reason == "TEXT_IS_PASSWORD":
                 self.offers = []
                 self._conversation.forget_offers(lambda offer: True)
@@ -727,14 +725,6 @@ def _with_unused(reply: Reply, dialog: Dialog) -> Reply:
 def _with_tag(button: Button, dialog: Dialog) -> Button:
     kind, _no_tag, line = button.data.partition("::")
     return replace(button, data=f"{AMEND}:{steps.tag(dialog)}:{line}") if kind == AMEND else button
-
-
-def _upgrade_first(command: Command) -> str:
-    return _(
-        "Not yet: some course servers run an older release. Ask the operator to upgrade them, "
-        "then type {command} again.",
-        command=f"/{command.name}",
-    )
 
 
 def _try_again(error: LmsError) -> str:

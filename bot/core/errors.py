@@ -15,9 +15,6 @@ log = logging.getLogger(__name__)
 
 T = TypeVar("T")
 
-UNKNOWN_FIELD = "UNKNOWN_FIELD"
-"""The reason if a node of an earlier release does not know a field of the request."""
-
 
 class LmsError(Exception):
     """The classroom refused a request or could not process it."""
@@ -45,21 +42,6 @@ class LmsError(Exception):
     def __str__(self) -> str:
         """The text for logs and the command line. A reply shows `message`, whose references become titles."""
         return plain_titles(str(self.message))
-
-    @property
-    def needs_upgrade(self) -> bool:
-        """Whether the request works only after all nodes were upgraded."""
-        return self.reason in {"NODES_OUTDATED", "UNKNOWN_KIND", UNKNOWN_FIELD}
-
-
-async def unless_outdated(read: Awaitable[T], otherwise: T) -> T:
-    """The result of the read, or `otherwise` if the nodes need an upgrade for it."""
-    try:
-        return await read
-    except LmsError as error:
-        if not error.needs_upgrade:
-            raise
-        return otherwise
 
 
 async def unless_failed(call: Awaitable[T]) -> T | None:

@@ -101,7 +101,7 @@ class Plan:
 
     def refusal(self, error: LmsError) -> str:
         """Why the nodes refuse one step. Raises the error if it would stop the other steps too."""
-        if error.code not in _REFUSALS or error.needs_upgrade:
+        if error.code not in _REFUSALS:
             raise error
         reasons = [f"{name}: {why}" for name, why in error.violations.items() if why != error.message]
         return self.calendar.reread("; ".join(reasons) or str(error.message), self.calendar.absolute)

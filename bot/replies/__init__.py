@@ -77,8 +77,7 @@ def saved_card(
 
 
 async def previewed(write: Awaitable[T]) -> T | None:
-    """Awaits a write of `chat.lms.previewing`. None if it is refused: the write itself reports why, and
-    nodes of earlier releases have no previews."""
+    """Awaits a write of `chat.lms.previewing`. None if it is refused: the write itself reports why."""
     try:
         return await write
     except LmsError as error:

@@ -14,7 +14,7 @@ WORKS_NAMED = 20
 
 
 async def published_solutions(lms: LmsClient, assignment: Assignment) -> list[str]:
-    """Names solutions, also withdrawn ones, and shown tests. Nodes up to 0.5.0 find none."""
+    """Names solutions, also withdrawn ones, and shown tests."""
     found = await unless_failed(lms.solutions_of(assignment.id)) or []
     titles = ", ".join(phrases.quoted(each.title) for each in found[:SOLUTIONS_NAMED])
     lines = [_("Students may already have its solution: {materials}.", materials=titles)] if found else []

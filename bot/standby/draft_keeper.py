@@ -37,7 +37,7 @@ DELAY_SECONDS_MAX = 60.0
 CHATS_AT_ONCE = 8
 ATTEMPTS_MAX = 3
 STOP_SECONDS = 2.0
-_TEMPORARY = frozenset({"UNAVAILABLE", "UNKNOWN", "UNIMPLEMENTED", "RESOURCE_EXHAUSTED"})
+_TEMPORARY = frozenset({"UNAVAILABLE", "UNKNOWN", "RESOURCE_EXHAUSTED"})
 
 
 class DraftKeeper:
@@ -126,7 +126,7 @@ class DraftKeeper:
             return state.session is not None and await self._write(chat, state)
         except LmsError as error:
             log.debug("the drafts of chat %s are not saved: %s %s", chat, error.code, error.reason)
-            if error.code in _TEMPORARY or error.needs_upgrade:
+            if error.code in _TEMPORARY:
                 self.note(chat)
         except asyncio.CancelledError:
             self.note(chat)

@@ -82,8 +82,8 @@ class RecordKeeper:
                 await asyncio.sleep(RETRY_SECONDS)
 
     async def save_ahead(self, chat: str, state: ChatState) -> bool:
-        """For a state that the store will get. Returns False if the nodes do not answer. After a refusal, as
-        by nodes of an earlier release, no other bot could continue anyway."""
+        """For a state that the store will get. Returns False if the nodes do not answer. After a refusal,
+        no other bot could continue anyway."""
         try:
             if record := self._record(chat, state):
                 await self._client.save_chats([record])

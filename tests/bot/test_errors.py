@@ -27,18 +27,6 @@ ENDED = LmsError("UNAUTHENTICATED", "SESSION_ENDED", "")
             "Too many questions; try again in 6 min.",
         ),
         (LmsError("PERMISSION_DENIED", "WRONG_ROLE", "Not yours."), "Not yours."),
-        *(
-            (
-                LmsError(code, reason, "In the words of the node."),
-                "Not yet: some course servers run an older release. Ask the operator to upgrade them, "
-                "then type /grade again.",
-            )
-            for code, reason in [
-                ("FAILED_PRECONDITION", "NODES_OUTDATED"),
-                ("INVALID_ARGUMENT", "UNKNOWN_FIELD"),
-                ("INVALID_ARGUMENT", "UNKNOWN_KIND"),
-            ]
-        ),
     ],
 )
 async def test_a_refusal_is_said_as_it_is(chatting: Chatting, failure: LmsError, said: str) -> None:

@@ -30,7 +30,7 @@ from bot.commands.assignments.section_dates import (
 from bot.core import phrases
 from bot.core.command import MAY_EXTEND, Arg, BadValue, Choice, Part, Values
 from bot.core.dates import continues_date, date_arg
-from bot.core.errors import BadArgument, unless_failed, unless_outdated
+from bot.core.errors import BadArgument, unless_failed
 from bot.core.i18n import N_, _, ngettext
 from bot.core.inputs import Input, Kind
 from bot.core.messages import Button, Reply, Role
@@ -77,7 +77,7 @@ async def extension_warnings(chat: Chat, assignment: Assignment, student: str, d
     warnings = await answers_warning(chat, assignment, due)
     warnings += await published_solutions(chat.lms, assignment)
     if assignment.rules.attempts_max:
-        assignment = await unless_outdated(chat.lms.assignment_for(assignment.id, student), assignment)
+        assignment = await chat.lms.assignment_for(assignment.id, student)
     if assignment.attempts_left == 0:
         name = await student_name(chat, student)
         warnings.append(_("{student} has no attempts left. /allowattempt gives another one.", student=name))
@@ -292,8 +292,7 @@ async def allow_attempt(chat: Chat, values: Values) -> Reply:
 
 async def _with_team(chat: Chat, assignment_id: str, username: str, name: str) -> dict[str, str]:
     """Maps user names to names, for the student's team or else the student alone."""
-    # A node of 0.1.0 knows no teams. It also refuses the attempt, with a better explanation.
-    teams = await unless_outdated(chat.lms.teams_of(assignment_id, [username]), [])
+    teams = await chat.lms.teams_of(assignment_id, [username])
     found = [team.joined for team in teams if any(each.username == username for each in team.joined)]
     return {member.username: member.display_name for member in found[0]} if found else {username: name}
 

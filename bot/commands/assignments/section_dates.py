@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 
 from bot.arguments import people
-from bot.arguments.sections import all_sections, find_section, sections_called
+from bot.arguments.sections import find_section, sections_called
 from bot.chat import Chat
 from bot.client import Assignment, Section
 from bot.core import phrases
@@ -21,7 +21,7 @@ async def section_called(chat: Chat, words: str) -> Section | None:
     several match."""
     if people.names_of_students(await chat.lms.users_among([words])).get(words):
         return None
-    sections = {each.id: each for each in await all_sections(chat)}
+    sections = {each.id: each for each in await chat.lms.sections()}
     return sections[find_section(words, sections)] if sections_called(words, sections) else None
 
 

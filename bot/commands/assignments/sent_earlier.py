@@ -10,7 +10,6 @@ from bot.chat import Chat
 from bot.client import Assignment, Part, Submission, Window
 from bot.core.command import MAY_EXTEND
 from bot.core.dates import Calendar
-from bot.core.errors import unless_outdated
 from bot.core.i18n import _, duration, ngettext, percentage
 from bot.core.messages import Button, Reply, Role
 from bot.replies import button
@@ -146,16 +145,14 @@ async def waiting(chat: Chat, assignment_id: str = "") -> tuple[list[str], list[
 async def read_waiting(
     chat: Chat, assignment_id: str, student: str = "", count: int = 1
 ) -> Window[Submission]:
-    """Reads the first `count` submissions that wait to be accepted. Nodes of an earlier release have none."""
+    """Reads the first `count` submissions that wait to be accepted."""
     part = Part(0, count, one_per_team=chat.role is Role.INSTRUCTOR and not student)
-    return await unless_outdated(
-        chat.lms.submissions_part(part, assignment_id, student, sent_earlier=True), Window((), 0)
-    )
+    return await chat.lms.submissions_part(part, assignment_id, student, sent_earlier=True)
 
 
 async def waiting_students(chat: Chat, assignment_id: str) -> set[str]:
     """The usernames of those whose work waits to be accepted."""
-    found = await unless_outdated(chat.lms.submissions(assignment_id, sent_earlier=True), [])
+    found = await chat.lms.submissions(assignment_id, sent_earlier=True)
     return {each.student for each in found}
 
 

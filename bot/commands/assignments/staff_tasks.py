@@ -114,11 +114,11 @@ def _few(releases: Sequence[Task]) -> Sequence[Task]:
 
 
 async def _count(reading: Awaitable[Window[Any] | Sequence[Any]]) -> int:
-    """Counts the items of a list. Returns 0 if the user may not read it, or the nodes do not have it yet."""
+    """Counts the items of a list. Returns 0 if the user may not read it."""
     try:
         found = await reading
     except LmsError as error:
-        if error.code != "PERMISSION_DENIED" and not error.needs_upgrade:
+        if error.code != "PERMISSION_DENIED":
             raise
         return 0
     return found.total if isinstance(found, Window) else len(found)

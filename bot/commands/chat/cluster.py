@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from bot.chat import Chat
 from bot.client import NodeStatus
 from bot.client.cluster import TutorServer, TutorWriter, problem_lines
+from bot.client.node_versions import RELEASE_MIN, RULES_VERSION_MIN
 from bot.commands.chat import router
 from bot.commands.routing import menu_button
 from bot.core import phrases
@@ -162,6 +163,8 @@ async def backup(chat: Chat, values: Values) -> Reply:
 
 def _headline(nodes: Sequence[NodeStatus]) -> str:
     up = [node for node in nodes if not node.error]
+    if up and all(node.rules_version < RULES_VERSION_MIN for node in up):
+        return _("The course servers need an upgrade to {release} or later", release=RELEASE_MIN)
     if _leader(up) is not None:
         return _("{up} of {nodes} course servers are up", up=len(up), nodes=len(nodes))
     return _(

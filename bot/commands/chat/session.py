@@ -58,6 +58,10 @@ _OPEN_LINK_AGAIN = {
         "The course servers are not available right now, so you are not signed in. Open your link again in a "
         "moment."
     ),
+    "NODES_OUTDATED": N_(
+        "The course servers need an upgrade, so you are not signed in. Tell an administrator, and open your "
+        "link again after the upgrade."
+    ),
     "OUTCOME_UNKNOWN": N_(
         "I could not confirm that you were signed in. Open your link again. If it no longer works, ask an "
         "administrator for a new one."
@@ -238,7 +242,7 @@ async def _sign_in_by_provider(chat: Chat, secret: str) -> Reply:
             secret, chat.incoming.provider_response, chat.begin_joining()
         )
     except LmsError as error:
-        is_outage = error.code in {"UNAVAILABLE", "UNKNOWN"} or error.needs_upgrade
+        is_outage = error.code in {"UNAVAILABLE", "UNKNOWN"}
         why = (
             _("The course servers are not available right now. Please try again in a moment.")
             if is_outage
@@ -448,7 +452,6 @@ async def _withdraw_request(chat: Chat) -> Reply:
 async def _sign_out_elsewhere(chat: Chat) -> Reply:
     was_connected = provider.is_connected(chat, await chat.lms.account())
     await chat.lms.logout_others()
-    # A node of 0.5.0 ends this session instead. Then this call fails, and nothing wrong is claimed.
     user = await chat.lms.account()
     return card(
         _("You have been signed out everywhere else."),

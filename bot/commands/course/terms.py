@@ -29,7 +29,7 @@ from bot.core.command import (
     Values,
 )
 from bot.core.dates import Calendar, date_arg
-from bot.core.errors import BadArgument, unless_outdated
+from bot.core.errors import BadArgument
 from bot.core.i18n import N_, LazyText, _, ngettext, unless_zero, words_in_all_languages
 from bot.core.inputs import Input, Kind
 from bot.core.messages import Reply, Role
@@ -42,11 +42,6 @@ from protos.shared.name_search import called
 ASSIGNMENTS_SHOWN = 15
 CURRENT = "current"
 _CURRENT_WORDS = words_in_all_languages(N_("current"))
-
-
-async def _terms(chat: Chat) -> list[Term]:
-    # A node of 0.1.0: no term can have started.
-    return await unless_outdated(chat.lms.terms(), [])
 
 
 def _day(calendar: Calendar, name: str, prompt: LazyText, label: LazyText) -> Arg:
@@ -64,7 +59,7 @@ async def _known_start(chat: Chat) -> str | None:
 
 async def _current(chat: Chat) -> Term | None:
     """Returns None in the first term, which is stored only when it ends."""
-    terms = await _terms(chat)
+    terms = await chat.lms.terms()
     return next((term for term in terms if term.ended_at is None), None)
 
 
@@ -216,7 +211,7 @@ def _unfinished(effects: TermEffects) -> list[str]:
     label=N_("Terms"),
 )
 async def show_term(chat: Chat, values: Values) -> Reply:
-    terms = await _terms(chat)
+    terms = await chat.lms.terms()
     past = [term for term in terms if term.ended_at is not None]
     if values["term"] is None:
         return _list_terms(chat, terms, past)
@@ -268,7 +263,7 @@ def term_label(term: Term) -> str:
 
 async def past_term_named(chat: Chat, words: str) -> Term:
     """Finds a past term by its number or a part of its name. Raises BadValue."""
-    terms = [term for term in await _terms(chat) if term.ended_at is not None]
+    terms = [term for term in await chat.lms.terms() if term.ended_at is not None]
     ids = [term.id for term in terms if term.id == words] or called(
         words, {term.id: term_label(term) for term in terms}
     )

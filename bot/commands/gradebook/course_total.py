@@ -24,7 +24,7 @@ from bot.commands.gradebook.open_work import not_counted, with_open_work
 from bot.core import phrases
 from bot.core.blocks import Badge, Facts, Listing, Row, Table, facts
 from bot.core.command import MAY_ASSIGN, PREPARED, BadValue, Card, Present, Values
-from bot.core.errors import asking_again, unless_failed, unless_outdated
+from bot.core.errors import asking_again, unless_failed
 from bot.core.i18n import N_, _, unless_zero, words_in_all_languages
 from bot.core.messages import Reply
 from bot.core.richtext import Content
@@ -169,11 +169,6 @@ def _group_row(group: GradeGroup) -> Row:
     )
 
 
-async def find_weights(chat: Chat) -> GradeWeights | None:
-    """The definition of the course total, or None if there is none or the nodes are too old for it."""
-    return await unless_outdated(chat.lms.grade_weights(), None)
-
-
 async def preview_weights(chat: Chat, values: Values) -> Card | None:
     if values["groups"] is None:
         return None
@@ -191,7 +186,7 @@ async def preview_weights(chat: Chat, values: Values) -> Card | None:
 
 
 async def _present(chat: Chat, values: Values) -> Present:
-    weights, assignments = await find_weights(chat), await chat.lms.assignments(counts=False)
+    weights, assignments = await chat.lms.grade_weights(), await chat.lms.assignments(counts=False)
     groups = weights.groups if weights else ()
     return Present({"groups": "\n".join(_as_typed(group, assignments) for group in groups)})
 
@@ -238,7 +233,7 @@ async def set_weights(chat: Chat, values: Values) -> Reply:
 
 
 async def _show_weights(chat: Chat) -> Reply:
-    weights = await find_weights(chat)
+    weights = await chat.lms.grade_weights()
     if weights is None:
         return card(_("There is no course total yet."), _("Example: {example}", example=EXAMPLE))
     return card(

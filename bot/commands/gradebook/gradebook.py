@@ -14,7 +14,6 @@ from bot.charts import Cell, heading_lines, table
 from bot.chat import Chat
 from bot.client import Assignment, Grade, Progress
 from bot.commands.gradebook import router
-from bot.commands.gradebook.course_total import find_weights
 from bot.commands.gradebook.open_work import not_counted, with_open_work
 from bot.commands.routing import menu_button
 from bot.core import phrases
@@ -107,7 +106,7 @@ async def show_gradebook(chat: Chat, values: Values) -> Reply:
         reply = _for_moodle(book, chat.calendar.now(), with_drafts=with_drafts, whole=form == MOODLE_WHOLE)
     else:
         reply = _as_file(book, form)
-        reply = replace(reply, text=lines(reply.text, *not_counted(await find_weights(chat))))
+        reply = replace(reply, text=lines(reply.text, *not_counted(await chat.lms.grade_weights())))
     return await with_open_work(chat, reply)
 
 

@@ -10,7 +10,7 @@ from bot.arguments.letter_scales import exact_percent
 from bot.chat import Chat
 from bot.client import CourseTotal, GroupTotal, LetterScale, NeededScores, Progress, TotalPart
 from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices, find_assignment
-from bot.commands.gradebook.course_total import find_weights, formula, group_heading, standing
+from bot.commands.gradebook.course_total import formula, group_heading, standing
 from bot.commands.gradebook.goals import Goal, letters_line, read_goal
 from bot.commands.gradebook.open_work import not_counted
 from bot.commands.routing import menu_button
@@ -53,7 +53,7 @@ async def answer_about_total(chat: Chat, student: str, values: Values) -> Reply:
     """`student`: the username, or empty if students ask for themselves."""
     if not student and chat.role is not Role.STUDENT:
         raise BadValue(_("Name a student. Example: {example}", example="/progress ada goal=B"))
-    weights = await find_weights(chat)
+    weights = await chat.lms.grade_weights()
     has_goal = values["about"] == _NEEDED or values["goal"] or values["on"]
     if weights is None and has_goal:
         return card(

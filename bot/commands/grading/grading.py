@@ -166,7 +166,7 @@ async def _release_button(chat: Chat, assignment: Assignment, count: int) -> But
     if (await sent_earlier.read_waiting(chat, assignment.id)).total:  # only the card names held work
         return release
     preview = await chat.lms.effects_of_release(assignment.id)
-    if preview is None or sum(each.listed for each in preview.effects) != count:
+    if sum(each.listed for each in preview.effects) != count:
         return release
     return with_digest(release, remember(preview))
 

@@ -86,9 +86,6 @@ async def list_outstanding(chat: Chat, values: Values) -> Reply:
 async def preview_missing(chat: Chat, values: Values) -> Card:
     assignment = await find_changeable(chat, values["assignment"])
     title = assignment.label
-    if assignment.is_estimated:
-        # The node does not say who still has time.
-        raise LmsError("FAILED_PRECONDITION", "NODES_OUTDATED", "")
     if not assignment.past_due:
         when = chat.calendar.absolute(assignment.everybodys_due)
         raise BadValue(_("{assignment} is not due until {when}.", assignment=title, when=when))

@@ -13,7 +13,6 @@ from bot.client import LmsError
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import find_assignment
 from bot.commands.assignments.staff_tasks import drafts_of
-from bot.commands.gradebook.course_total import find_weights
 from bot.commands.gradebook.open_work import not_counted
 from bot.commands.grading import router
 from bot.commands.grading.graded_work import next_ungraded
@@ -76,7 +75,6 @@ async def preview_release(chat: Chat, values: Values) -> Reply | None:
     preview, effects = await _with_effects(chat.lms.previewing.release(chat.request_id, assignment.id))
     if preview:
         report(effects)
-    # Nodes of earlier releases have no previews.
     count = preview.item if preview else await drafts_of(chat, assignment)
     warnings = await missing_test_runs(chat, assignment)
     if (unsaved := _unsaved(chat, effects)) and not count:
@@ -165,7 +163,7 @@ async def release(chat: Chat, values: Values) -> Reply:
 async def _release_all(chat: Chat, values: Values) -> Reply:
     pending = menu_button("pending")
     assignment = await find_assignment(chat, values["item"])
-    weights = await find_weights(chat)
+    weights = await chat.lms.grade_weights()
     ungrouped = not_counted(weights) if weights and assignment.id in weights.ungrouped else []
     receipt = await chat.lms.release(chat.request_id, assignment.id)
     title, count = assignment.label, receipt.item

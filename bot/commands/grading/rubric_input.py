@@ -409,8 +409,7 @@ async def put_grade(
     files: Sequence[File],
     replaced: Mapping[str, int] | None,
 ) -> Receipt[Grade]:
-    """`work` and `replaced`: as in LmsClient.put_grade. Raises LmsError, and BadValue before all nodes
-    are upgraded."""
+    """`work` and `replaced`: as in LmsClient.put_grade. Raises LmsError."""
     try:
         return await chat.lms.put_grade(
             chat.request_id,

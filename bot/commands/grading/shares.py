@@ -12,7 +12,6 @@ from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Table
 from bot.core.command import BadValue, Option
-from bot.core.errors import unless_outdated
 from bot.core.i18n import N_, _, words_in_all_languages
 from bot.core.messages import Reply
 from bot.core.naming import People
@@ -68,7 +67,7 @@ def _grader(name: str, staff: Sequence[User]) -> str:
 
 async def shares_of(chat: Chat, assignment_id: str) -> list[Content]:
     """What /pending shows about the shares, unless no share has work left."""
-    division = await unless_outdated(chat.lms.division(assignment_id), None)
+    division = await chat.lms.division(assignment_id)
     return [*_described(division)] if division and any(each.left for each in division.shares) else []
 
 

@@ -30,7 +30,7 @@ def anonymous_label(submission: Submission) -> str:
 
 async def piece_label(chat: Chat, submission: Submission, graded_ids: Sequence[str] = ()) -> str:
     """The label of a team's submission names only the members who will get the grade. Without `graded_ids`,
-    which nodes up to 0.5.0 do not send, these are the members who have none."""
+    these are the members who have none."""
     if chat.hides_names:
         return anonymous_label(submission)
     if submission.team and not (graded_ids or submission.graded):

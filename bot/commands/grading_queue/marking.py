@@ -11,7 +11,7 @@ from dataclasses import replace
 from bot import arguments
 from bot.arguments.places import IN_A_LINE, is_archive, parse_place
 from bot.chat import Chat
-from bot.client import Comment, Deduction, LmsError, MarkPlace
+from bot.client import Comment, Deduction, MarkPlace
 from bot.commands.grading_queue import desk
 from bot.commands.grading_queue.hidden_names import as_shown
 from bot.commands.grading_queue.new_comments import ONLY_HERE, NewComment, write
@@ -100,8 +100,8 @@ async def _write_from_options(chat: Chat, values: Values, work: Work, places: Se
 
 
 async def write_typed(chat: Chat, work: Work, comment: Comment, *, only_here: bool = False) -> Reply:
-    """The places at the start of the words become those of the mark. If the work has no such place, or the
-    nodes are too old for it, they stay in the words."""
+    """The places at the start of the words become those of the mark. If the work has no such place, they
+    stay in the words."""
     # Without points, words below a regrade request are about that student.
     only_here = only_here or (work.scope.is_regrade and not amounts(comment))
     text, places, decision = comment.text, list[MarkPlace](), ONLY_HERE if only_here else ""
@@ -109,13 +109,7 @@ async def write_typed(chat: Chat, work: Work, comment: Comment, *, only_here: bo
         while len(places) < PLACES_MAX and (found := _FIRST_PLACE.match(text)) and text[found.end() :]:
             places.append(await _place(chat, work, found[1]))
             text = text[found.end() :]
-    try:
-        return await write(chat, work, NewComment(replace(comment, text=text), places, decision))
-    except LmsError as error:
-        if only_here or not (places and error.needs_upgrade):
-            raise
-    piece = await chat.lms.put_mark(f"{chat.request_id}-words", work.key, "", comment)
-    return await show_change(chat, piece, work)
+    return await write(chat, work, NewComment(replace(comment, text=text), places, decision))
 
 
 async def _place(chat: Chat, work: Work, words: str) -> MarkPlace:

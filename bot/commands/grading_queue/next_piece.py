@@ -129,7 +129,7 @@ async def grade_next(chat: Chat, values: Values) -> Reply:
         reply = desk.refusal(str(bad))
     except LmsError as error:
         is_outage = error.code in _OUTAGES
-        if error.code == "UNAUTHENTICATED" or error.needs_upgrade or not (is_outage or str(error)):
+        if error.code == "UNAUTHENTICATED" or not (is_outage or str(error)):
             raise
         if desk.is_from_desk(chat):
             why = _("The course servers do not answer.") if is_outage else error.message

@@ -77,16 +77,11 @@ async def open_work(chat: Chat, work: Work, file_number: int | None) -> Reply:
     try:
         piece = await chat.lms.claim(chat.request_id, key)
     except LmsError as error:
-        if desk.is_from_desk(chat) or not (error.reason in GONE or error.needs_upgrade):
+        if desk.is_from_desk(chat) or error.reason not in GONE:
             raise
-        why = _("Until all course servers are upgraded, a grade is changed by typing its points.")
         go_on = pile_button(_("Continue"), work.assignment, work.part).primary
         buttons = [go_on, button(_("Type the points"), "grade", submission.id)]
-        return replace(
-            card(why if error.needs_upgrade else error.message, buttons=buttons),
-            refused=True,
-            next_message="",
-        )
+        return replace(card(error.message, buttons=buttons), refused=True, next_message="")
     return await show_piece(chat, piece, work.assignment, explain=True)
 
 
@@ -104,8 +99,6 @@ async def open_request(chat: Chat, values: Values) -> Reply:
     try:
         piece = await chat.lms.claim(chat.request_id, PieceKey(regrade.submission_id, version=0))
     except LmsError as error:
-        if error.needs_upgrade:
-            return thread
         if error.reason not in GONE:
             raise
         return thread.with_line(str(error.message))

@@ -71,7 +71,7 @@ def points_of(piece: Piece, assignment: Assignment) -> str:
 
 
 def marks_of(piece: Piece) -> tuple[Mark, ...]:
-    """Nodes up to 0.5.0 send only comments."""
+    """While a member runs 0.5.0, upgraded nodes too send only comments. They count in the points."""
     return piece.marks or tuple(Mark(id=each.id, comment=each) for each in piece.comments)
 
 

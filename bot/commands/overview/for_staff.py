@@ -7,14 +7,13 @@ from datetime import timedelta
 
 from bot.arguments.sections import chosen_sections, describe_sections, only_sections
 from bot.chat import Chat
-from bot.client import Assignment, Event, Part, Window
+from bot.client import Assignment, Event, Part
 from bot.commands.announcements.news import LATELY
 from bot.commands.assignments.staff_tasks import Task, join_tasks, message_buttons, staff_tasks, task_list
 from bot.commands.overview.layout import overview_reply
 from bot.commands.routing import menu_button
 from bot.core.blocks import Listing, Row
 from bot.core.dates import elapsed
-from bot.core.errors import unless_outdated
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Role
 from bot.core.overview import Place, Screen
@@ -82,8 +81,7 @@ def _nearest(chat: Chat, assignments: Sequence[Assignment]) -> list[Assignment]:
 
 
 async def _outstanding(chat: Chat, assignment: Assignment) -> Row | None:
-    reading = chat.lms.students_without_work_part(assignment.id, Part(0, NAMES_SHOWN))
-    missing = await unless_outdated(reading, Window((), 0))
+    missing = await chat.lms.students_without_work_part(assignment.id, Part(0, NAMES_SHOWN))
     if not missing.total:
         return None
     names = ", ".join(each.name for each in missing.items)

@@ -12,7 +12,6 @@ from bot.chat import Chat
 from bot.client import LinkCode, LmsError, Receipt, User
 from bot.commands.people import router
 from bot.core.command import ADMINISTRATORS, PREPARED, Arg, BadValue, Values
-from bot.core.errors import unless_outdated
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply
 from bot.core.naming import People
@@ -113,7 +112,7 @@ def _ended_links(users: Collection[User]) -> list[str]:
 async def _unused_links(chat: Chat) -> Reply:
     """Lists who has not used their link, and offers new links. The bot asks first, because the old ones may
     have been sent already."""
-    users = await unless_outdated(chat.lms.users_with_unused_links(), [])
+    users = await chat.lms.users_with_unused_links()
     if not users:
         raise BadValue(_("Everyone can already sign in."))
     prepared = " ".join(user.username for user in users)

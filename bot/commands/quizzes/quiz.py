@@ -402,9 +402,7 @@ async def _keep_text(
         if error.reason == "QUESTION_CHANGED" and _may_be_in_time(chat, assignment):
             return await _refuse_as_changed(chat, assignment, quiz, place, words)
         why_not = assignment_rules.refusal(assignment, chat.calendar)
-        if error.needs_upgrade and not why_not:
-            return text_answers.before_upgrade(chat, place, words)
-        if not error.needs_upgrade and error.reason not in _ANSWERED | _CLOSED:
+        if error.reason not in _ANSWERED | _CLOSED:
             raise
         if why_not and _closed_long_before(assignment, chat.calendar.now()):
             raise BadValue(why_not) from None

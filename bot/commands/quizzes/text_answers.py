@@ -14,7 +14,7 @@ from bot.core.distress import PERSONAL
 from bot.core.i18n import AnyText, _, ngettext
 from bot.core.messages import Button, Reply
 from bot.core.plain_messages import SURE
-from bot.core.richtext import bold, lines
+from bot.core.richtext import lines
 from bot.core.understanding import Reading, Sense
 from bot.quiz_formats.display import excerpt
 from bot.quiz_formats.typed_answers import without_backticks
@@ -143,21 +143,3 @@ async def other_meanings(chat: Chat, text: str) -> dict[str, Reading]:
     sure = {key: each for key, each in found if each.sense is Sense.COMMAND and each.probability >= SURE}
     is_sentence = asks or len(text.split()) > 2
     return sure or {key: each for key, each in found if is_sentence and each.command in LETTER_COMMANDS}
-
-
-def before_upgrade(chat: Chat, place: int, text: str) -> Reply:
-    """Until all nodes know drafts, a text counts only as a final answer."""
-    offer = lines(
-        bold(_("Not saved yet")),
-        _(
-            "The course servers are being updated, so your text counts only if you press the button before "
-            "the quiz closes."
-        ),
-        _(
-            "It saves only “{answer}” as your answer to question {number}. If there is more, send all of it "
-            "again in one message.",
-            answer=excerpt(text),
-            number=place + 1,
-        ),
-    )
-    return Reply(offer, (tuple(chat.choices({SAVE: _("Save my answer")}, {})),))

@@ -27,7 +27,6 @@ from bot.core.command import KEEPS_TEXT, MADE_AT
 from bot.core.context import using
 from bot.core.dialog import request_id_of
 from bot.core.distress import ESSAY_CHARACTERS_MIN, PERSONAL
-from bot.core.errors import unless_outdated
 from bot.core.i18n import _
 from bot.core.messages import Button, Reply
 from bot.core.plain_messages import SURE, VERY_SURE, WORK_CHARACTERS_MIN
@@ -48,8 +47,7 @@ async def note_shown(chat: Chat, assignment: Assignment, quiz: Quiz, place: int)
     if quiz.open_question == OpenQuestion(attempt=quiz.attempt, question=place, version=version):
         return
     request_id = f"{chat.request_id}-shown{place}"
-    noting = chat.lms.answer_quiz(request_id, quiz.id, quiz.attempt, place, version=version, shown=True)
-    await unless_outdated(noting, None)
+    await chat.lms.answer_quiz(request_id, quiz.id, quiz.attempt, place, version=version, shown=True)
 
 
 def may_be_work(chat: Chat, reading: Reading) -> bool:

@@ -10,7 +10,6 @@ from functools import partial
 from bot import arguments
 from bot.arguments.people import named_users
 from bot.arguments.sections import (
-    all_sections,
     find_section,
     handle,
     listed,
@@ -66,14 +65,14 @@ async def sections(chat: Chat, values: Values) -> Reply:
             return await _change(chat, values)
     if values["section"] is None:
         return await _list(chat, values["page"])
-    names = [each.id for each in await all_sections(chat)]
+    names = [each.id for each in await chat.lms.sections()]
     return await _members(
         chat, find_section(values["section"], names), values["page"], values["search"] or ""
     )
 
 
 async def _list(chat: Chat, page: int | None) -> Reply:
-    shown = paginate(await all_sections(chat), page, "sections")
+    shown = paginate(await chat.lms.sections(), page, "sections")
     if not shown.total:
         return card(
             _("The course has no sections."),
@@ -130,7 +129,7 @@ async def _change(chat: Chat, values: Values) -> Reply:
         raise BadValue(_("Only instructors and administrators can change sections."))
     if values["section"] is None:
         raise BadValue(_("Name the section first, for example /sections Lab A add=ada."))
-    name = _section_name(values, [each.id for each in await all_sections(chat)])
+    name = _section_name(values, [each.id for each in await chat.lms.sections()])
     changes = {username: change for change in _CHANGES for username in values[change] or ()}
     users = await _users(chat, list(changes))
     wanted = {}

@@ -457,8 +457,6 @@ async def _lateness(chat: Chat, submission: Submission, assignment: Assignment) 
     if submission.held or not submission.late_percent or policy is None:
         return ""
     if chat.role is Role.INSTRUCTOR:
-        if assignment.is_estimated:
-            return ""
         assignment = await chat.lms.assignment_for(assignment.id, submission.student)
     # Work from before an upgrade can be late by less than a minute.
     late_by = max(elapsed(assignment.due, submission.submitted_at), timedelta(minutes=1))

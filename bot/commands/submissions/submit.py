@@ -20,7 +20,7 @@ from bot.commands.assignments.submission_drafts import first_sent
 from bot.commands.routing import menu_button
 from bot.commands.submissions import router
 from bot.commands.submissions.submissions import grade_of, receipt_fact, when_handed_in
-from bot.commands.teams.teams import member_names, own_teams
+from bot.commands.teams.teams import member_names
 from bot.core import phrases
 from bot.core.blocks import facts
 from bot.core.command import (
@@ -167,20 +167,20 @@ async def preview_submission(chat: Chat, values: Values) -> Card:
     if not words and not files:
         raise BadFiles(_("Please send your work as text or files."))
     preview = await chat.lms.effects_of_submission(values["assignment"], _sent_at(chat, values))
-    now = (preview and preview.pressed_at) or chat.calendar.now()
+    now = preview.pressed_at or chat.calendar.now()
     calendar = replace(chat.calendar, now=lambda: now)
     assignment = await _open_assignment(chat, values["assignment"], calendar)
     earlier = await _earlier_work(chat, assignment, files)
-    may_have_team = preview is None or preview.effect("FOR_TEAM") or assignment.team_max > 1
-    teams = await own_teams(chat, assignment.id) if may_have_team else []
-    lateness = _lateness(preview) if preview else assignment.lateness or Lateness()
+    may_have_team = preview.effect("FOR_TEAM") or assignment.team_max > 1
+    teams = await chat.lms.teams(assignment.id) if may_have_team else []
+    lateness = _lateness(preview)
     team = next((each for each in teams if not each.invited), None)
-    if team is not None and preview and (recipients := preview.effect("FOR_TEAM")):
+    if team is not None and (recipients := preview.effect("FOR_TEAM")):
         team = _only_for(team, recipients.values["students"])
     headline = _hand_in_question(assignment)
     first = first_sent(chat, assignment.id)
     advice = sent_earlier.advice(assignment, calendar, first, _sent_at(chat, values)) if lateness.late else ""
-    if preview and preview.pressed_at and not lateness.late and assignment.is_late_at(now + _SOON):
+    if preview.pressed_at and not lateness.late and assignment.is_late_at(now + _SOON):
         advice = _("You pressed in time. If you confirm this same work within a day, it is not late.")
     attached = _("Files"), lines(*describe_files(files))
     content: list[Content] = [

@@ -8,7 +8,6 @@ from bot import arguments
 from bot.arguments.letter_scales import EXAMPLE, parse_scale, scale_lines, scale_text
 from bot.chat import Chat
 from bot.client import ChangedRules, LetterScale, Receipt
-from bot.commands.gradebook.course_total import find_weights
 from bot.commands.gradebook.open_work import with_open_work
 from bot.commands.routing import menu_button
 from bot.commands.syllabus import router
@@ -121,7 +120,7 @@ async def _show(chat: Chat) -> Reply:
 
 
 async def _needs_total(chat: Chat) -> list[str]:
-    if await find_weights(chat) is not None:
+    if await chat.lms.grade_weights() is not None:
         return []
     return [_("Students get a letter once there is a course total. /weights defines it.")]
 

@@ -41,7 +41,7 @@ from bot.core.command import (
     Values,
 )
 from bot.core.effects import with_digest
-from bot.core.errors import BadArgument, asking_again, unless_outdated
+from bot.core.errors import BadArgument, asking_again
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import Button, Reply, Role
 from bot.core.naming import People
@@ -342,11 +342,6 @@ def team_buttons(team: Team) -> list[Button]:
     if team.fixed or len(team.members) < 2:
         return []
     return [button(_("Leave the team for {assignment}", assignment=title), "team", team.id, LEAVE).dangerous]
-
-
-async def own_teams(chat: Chat, assignment_id: str) -> list[Team]:
-    """The team of a student, and those that they are invited to. Empty if the nodes do not know teams yet."""
-    return await unless_outdated(chat.lms.teams(assignment_id), [])
 
 
 def _members(words: str) -> list[str]:

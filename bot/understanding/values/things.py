@@ -6,7 +6,7 @@ import re
 from dataclasses import replace
 from pathlib import PurePosixPath
 
-from bot.arguments.sections import all_sections, sections_called
+from bot.arguments.sections import sections_called
 from bot.arguments.weeks import week_in, week_named
 from bot.client import Part
 from bot.core.messages import Role
@@ -116,7 +116,7 @@ async def find_section(source: Source) -> str:
     match = next(found, None)
     if match is None or source.chat.role is Role.STUDENT:
         return ""
-    names, words = [each.id for each in await all_sections(source.chat)], match[1].split()
+    names, words = [each.id for each in await source.chat.lms.sections()], match[1].split()
     for count in range(len(words), 0, -1):
         if len(called := sections_called(" ".join(words[:count]), names)) == 1:
             source.taken.append(range(match.start(), match.start(1) + len(" ".join(["", *words[:count]]))))

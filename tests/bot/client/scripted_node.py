@@ -14,8 +14,14 @@ from google.rpc.error_details_pb2 import BadRequest, ErrorInfo, RetryInfo
 from google.rpc.status_pb2 import Status
 from grpc_status import rpc_status
 
+from bot.client.node_versions import RULES_VERSION_MIN
 from protos import lms_pb2
-from protos.lms_pb2_grpc import LmsServiceServicer, add_LmsServiceServicer_to_server
+from protos.lms_pb2_grpc import (
+    AdminServiceServicer,
+    LmsServiceServicer,
+    add_AdminServiceServicer_to_server,
+    add_LmsServiceServicer_to_server,
+)
 
 Context = grpc.aio.ServicerContext[Any, Any]
 Request = lms_pb2.PostRequest | lms_pb2.GetRequest | lms_pb2.LogoutRequest | lms_pb2.CorrectSpellingRequest
@@ -23,7 +29,7 @@ Answer = Callable[[Context], Awaitable[None]]
 """What a node does with a call before it answers well: `context.abort` or wait, for instance."""
 
 
-class ScriptedNode(LmsServiceServicer):
+class ScriptedNode(LmsServiceServicer, AdminServiceServicer):
     """Takes its behaviour for each Post, Get and Logout from `script`, the last one again and again."""
 
     def __init__(self, script: Sequence[Answer] = ()) -> None:
@@ -34,13 +40,16 @@ class ScriptedNode(LmsServiceServicer):
         self.watches: list[list[lms_pb2.WatchResponse]] = []
         self.download: list[lms_pb2.DownloadResponse] = []
         self.contact: lms_pb2.GetSupportContactResponse | None = None
-        """None for a node of 0.3.0, which does not know the call."""
+        """With None, the call fails."""
+        self.rules_version = RULES_VERSION_MIN
+        self.status_calls = 0
         self.port = 0
         self._server: grpc.aio.Server | None = None
 
     async def start(self, port: int = 0) -> None:
         self._server = grpc.aio.server(options=(("grpc.so_reuseport", 0),))
         add_LmsServiceServicer_to_server(self, self._server)
+        add_AdminServiceServicer_to_server(self, self._server)
         self.port = self._server.add_insecure_port(f"127.0.0.1:{port}")
         await self._server.start()
 
@@ -51,6 +60,12 @@ class ScriptedNode(LmsServiceServicer):
     @property
     def address(self) -> str:
         return f"127.0.0.1:{self.port}"
+
+    async def GetClusterStatus(  # noqa: N802
+        self, request: lms_pb2.GetClusterStatusRequest, context: Context
+    ) -> lms_pb2.GetClusterStatusResponse:
+        self.status_calls += 1
+        return lms_pb2.GetClusterStatusResponse(rules_version=self.rules_version)
 
     async def Post(self, request: lms_pb2.PostRequest, context: Context) -> lms_pb2.PostResponse:  # noqa: N802
         await self._play(request, context)
@@ -91,9 +106,6 @@ class ScriptedNode(LmsServiceServicer):
     async def CorrectSpelling(  # noqa: N802
         self, request: lms_pb2.CorrectSpellingRequest, context: Context
     ) -> lms_pb2.CorrectSpellingResponse:
-        """Not known here, as to a node of 0.1.0, unless there is a script."""
-        if not self.script:
-            await context.abort(grpc.StatusCode.UNIMPLEMENTED, "Method not found!")
         await self._play(request, context)
         return lms_pb2.CorrectSpellingResponse(text=request.text)
 

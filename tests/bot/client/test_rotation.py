@@ -11,7 +11,6 @@ import pytest
 import pytest_asyncio
 
 from bot.client import LmsClient, LmsError, connection, events
-from bot.core.command import MADE_AT
 from protos import lms_pb2
 from tests.bot.client.scripted_node import (
     ScriptedNode,
@@ -353,21 +352,6 @@ async def test_the_status_reports_the_nodes_that_do_not_answer(nodes: list[Scrip
     (status,) = await client.status()
     assert (status.node_id, status.address, status.error) == ("n0", nodes[0].address, "does not answer")
     await client.close()
-
-
-async def test_a_node_of_an_earlier_release_gets_work_without_the_time_of_the_press(
-    nodes: list[ScriptedNode], client: LmsClient
-) -> None:
-    unknown = refused(grpc.StatusCode.INVALID_ARGUMENT, "INVALID_FIELD", "Unknown.", {"field 230": "unknown"})
-    for node in nodes:
-        node.script = [unknown, well]
-    made_at = MADE_AT.set(1_800_000_000.5)
-    try:
-        await client._post(lms_pb2.PostRequest(request_id=ID, quiz_answer=lms_pb2.NewQuizAnswer()))
-    finally:
-        MADE_AT.reset(made_at)
-    sent = [request for node in nodes for request in node.requests]
-    assert [request.made_at.ToMilliseconds() for request in sent] == [1_800_000_000_500, 0]
 
 
 async def test_files_are_read_only_when_there_is_memory_for_them(

@@ -9,11 +9,10 @@ from datetime import timedelta
 import pytest
 
 from bot.adapters.web import drawing
-from bot.client import LmsClient, RosterRow
+from bot.client import RosterRow
 from bot.core import parser
 from bot.core.blocks import InPanel, Listing, Search
 from bot.core.command import PREPARED
-from bot.core.errors import UNKNOWN_FIELD, LmsError
 from bot.core.messages import Reply, Weight
 from bot.core.richtext import Style, Text
 from tests.bot.commands.chatting import Chat
@@ -117,20 +116,6 @@ async def test_work_with_points_but_no_submission_is_not_missing(grace: Chat, ch
     listed = (await grace.run("assignments")).text.plain
     assert "2 graded" in listed
     assert "0 handed in" not in listed
-
-
-async def test_nodes_of_an_earlier_release_keep_their_order(
-    grace: Chat, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    get = LmsClient._get
-
-    async def earlier(lms, request, try_seconds=None):
-        if request.window.by_family_name:
-            raise LmsError("INVALID_ARGUMENT", UNKNOWN_FIELD, "")
-        return await get(lms, request, try_seconds)
-
-    monkeypatch.setattr(LmsClient, "_get", earlier)
-    assert people_in((await grace.run("progress")).text) == [*NAMES.values()]
 
 
 async def test_grading_has_one_next_step_and_formulas_in_feedback_are_typeset(

@@ -10,7 +10,6 @@ import pytest
 from bot.client import LmsClient, LmsError, new_term
 from bot.core.command import PREPARED, BadValue, Card
 from bot.tables.csv_files import BadSheet
-from protos.lms_pb2 import GetRequest, GetResponse
 from tests.bot.commands.chatting import Chat
 
 
@@ -97,20 +96,6 @@ async def test_the_account_of_a_past_term_goes_only_to_the_same_person(root: Cha
     with pytest.raises(LmsError, match="noor belongs to Noor Ali"):
         await root.run("adduser", username="noor", role="student", display_name="Noor Khan", password="")
     assert "Noor Ali (noor) → Noor Khan (nkhan)" in await import_(root, "nkhan,Noor Khan,4711")
-
-
-async def test_a_roster_is_imported_by_nodes_that_cannot_search_past_terms(
-    root: Chat, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    get = LmsClient._get
-
-    async def with_unknown_field(lms: LmsClient, request: GetRequest) -> GetResponse:
-        if request.filter.with_left:
-            request.filter.MergeFromString(b"\xf8\x7f\x01")  # field 2047
-        return await get(lms, request)
-
-    monkeypatch.setattr(LmsClient, "_get", with_unknown_field)
-    assert "(noor) → Noor Ali (nali)" in await import_(root, "nali,Noor Ali,4711")
 
 
 async def test_the_card_shows_a_name_that_loses_a_word_and_a_number_that_gains_one(root: Chat) -> None:

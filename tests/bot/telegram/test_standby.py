@@ -30,7 +30,6 @@ from bot.standby.keeper import RecordKeeper
 from bot.standby.restoring import SealedChats
 from bot.standby.seals import Seal
 from bot.store import BotStore, Notified
-from lms_cluster.api import request_checks
 from protos.limits import CHATS_AT_ONCE
 from protos.lms_pb2 import HoldLeaseRequest, HoldLeaseResponse
 from tests.bot.telegram.people import Person
@@ -272,12 +271,12 @@ async def test_a_reply_confirms_a_sign_in_or_a_setting_only_when_the_nodes_have_
         assert found.cursor
         ada.say("/settings zone=Asia/Tokyo")
         assert "is lost" not in (await ada.hears("Asia/Tokyo")).text
-        outdated = LmsError("UNIMPLEMENTED", "", "")
-        for zone, error in (("Europe/Oslo", exhausted(maybe_saved=True)), ("Europe/Rome", outdated)):
+        refusal = LmsError("INVALID_ARGUMENT", "", "")
+        for zone, error in (("Europe/Oslo", exhausted(maybe_saved=True)), ("Europe/Rome", refusal)):
             with monkeypatch.context() as outage:
                 outage.setattr(LmsClient, "save_chats", AsyncMock(side_effect=error))
                 ada.say(f"/settings zone={zone}")
-                assert ("is lost" in (await ada.hears(zone)).text) == (error is not outdated)
+                assert ("is lost" in (await ada.hears(zone)).text) == (error is not refusal)
     async with bot("second"):
         ada.say("/settings")
         assert "Asia/Tokyo" in (await ada.hears("Settings of this chat")).text
@@ -447,19 +446,3 @@ async def test_the_chats_of_an_earlier_release_reach_the_cluster_and_their_posit
         assert {
             (store.load(chat).settings.weekly, store.notified(chat, "ada").cursor) for chat in store.chats()
         } == {(True, "9.1")}
-
-
-async def test_nodes_that_know_no_names_of_bots_still_give_leases_and_links(
-    classroom: SoloClassroom, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    def as_in_0_5_0(message: object, *_names: str):
-        if "class_bot" in str(message):
-            yield request_checks.violation("field 5", "UNKNOWN_FIELD", message="request")
-
-    monkeypatch.setattr(request_checks, "_violations", as_in_0_5_0)
-    client, key = classroom.client, bytes(32)
-    request = HoldLeaseRequest(key=key, holder=key, place=key, name="class_bot")
-    assert (await client.hold_lease(request)).is_held
-    classroom.connect("ada")
-    link = (await client.as_user(await sign_in(client, "ada")).own_link(uuid4().hex, "class_bot")).item
-    assert (request.name, bool(link.code), link.is_bot_known) == ("class_bot", True, False)

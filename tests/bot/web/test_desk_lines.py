@@ -196,18 +196,13 @@ async def test_grading_goes_on_while_the_nodes_apply_the_rules_before_marks(
 ) -> None:
     monkeypatch.setattr(Proposer, "_nodes_below", lambda self, version: ["old"] * (version >= MARKS_VERSION))
     grace = desk.page
-    await desk.send(comment="A slip.", points="-1")
-    await desk.send(remove="C1")
     await desk.send(comment="No base case.", points="-3")
     assert await desk.send(desk.saving) is None  # A piece has no digest yet, so the core asks.
     await grace.load()
     await grace.press("Confirm")
-    assert "✓ −1: line 1: Why?" in text_of(await grace.say("line 1: -1 Why?"))
-    for label in ("Save", "Confirm", "Change the grade of Linus", "Type the points"):
-        await grace.press(label)
-    await grace.say("5")
-    await grace.press("Overwrite")
-    assert await points(room.classroom.client) == {"ada": 7, "linus": 5}
+    assert "need an upgrade" in text_of(await grace.say("line 1: -1 Why?"))
+    assert "✓ −1: Why?" in text_of(await grace.say("-1 Why?"))
+    assert await points(room.classroom.client) == {"ada": 7}
 
 
 @pytest.mark.parametrize(

@@ -5,7 +5,6 @@ from __future__ import annotations
 import pytest
 
 from bench.large_class import PASSWORD, Size, write_class
-from lms_cluster.classroom import queries
 from tests.bot.web.client import Json, Page, buttons_of, text_of
 from tests.bot.web.serving import serving
 from tests.solo.classroom import SoloClassroom
@@ -95,15 +94,6 @@ async def test_a_search_of_the_inbox_finds_follow_ups_but_not_who_asked(pages) -
     for words, count in {"zebras": 1, "Yusuf": 0, "student-2": 0}.items():
         reply = await grace.say(f"/inbox search={words}", blocks=True)
         assert len(titles(reply)) == count, words
-
-
-async def test_the_gradebook_can_be_searched_before_the_nodes_are_upgraded(pages, monkeypatch) -> None:
-    _student, grace = pages
-    search = {"item": "gradebook", "search": "ozdemir"}
-    expected = await grace.request("POST", "api/view/content", json=search)
-    assert len(expected["view"]["root"]["children"]) == 2
-    monkeypatch.setattr(queries, "_SEARCHED_BY_NAME", ())
-    assert await grace.request("POST", "api/view/content", json=search) == expected
 
 
 async def test_a_question_with_too_many_choices_leads_to_their_list(pages, monkeypatch) -> None:

@@ -10,7 +10,6 @@ from bot.adapters.web.viewer.jobs import Job, Place
 from bot.arguments.sections import describe_sections, only_sections
 from bot.chat import Chat
 from bot.client import PAGE_SIZE, Progress
-from bot.core.errors import ignoring
 from bot.core.i18n import _
 from bot.core.messages import GRADEBOOK, Role
 from bot.replies import read_page
@@ -44,9 +43,8 @@ async def gradebook_view(chat: Chat, sections: tuple[str, ...], page: int, words
 
 async def _students(chat: Chat, page: int, size: int, words: str | None) -> tuple[list[Progress], int]:
     """Returns the students on the page, and the number of pages."""
-    if words is not None:
-        with ignoring("INVALID_FIELD"):  # Nodes up to 0.5.0 cannot search this list.
-            fetch = partial(chat.lms.progress_part, words=words)
-            found = await read_page(fetch, page, GRADEBOOK, size=size, by_family_name=True)
-            return list(found.items), max(1, -(-found.total // size))
-    return in_name_order(await chat.lms.progress(), lambda each: (each.student_name, each.student), words), 1
+    if words is None:
+        return in_name_order(await chat.lms.progress(), lambda each: (each.student_name, each.student)), 1
+    fetch = partial(chat.lms.progress_part, words=words)
+    found = await read_page(fetch, page, GRADEBOOK, size=size, by_family_name=True)
+    return list(found.items), max(1, -(-found.total // size))

@@ -91,9 +91,9 @@ async def test_both_commands_wait_until_all_nodes_know_them(
 ) -> None:
     grace, assignment = await chat("grace"), await assign(chat)
     monkeypatch.setattr(Proposer, "outdated_nodes", lambda proposer: ["n2"])
-    with pytest.raises(LmsError, check=lambda error: error.needs_upgrade):
+    with pytest.raises(LmsError, check=lambda error: error.reason == "NODES_OUTDATED"):
         await card(grace, assignment, "title", "Leaders")
-    with pytest.raises(LmsError, check=lambda error: error.needs_upgrade):
+    with pytest.raises(LmsError, check=lambda error: error.reason == "NODES_OUTDATED"):
         await grace.run("withdrawassignment", assignment=assignment)
     monkeypatch.undo()
     assert "1 assignment" in (await (await chat("ada")).run("assignments")).text.plain

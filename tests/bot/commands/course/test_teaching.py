@@ -6,18 +6,15 @@ from collections.abc import AsyncIterator, Awaitable, Callable
 from datetime import UTC, datetime
 from pathlib import Path
 
-import grpc
 import pytest
 import pytest_asyncio
 
 from bot.client import LmsClient, LmsError
-from bot.core.chat_state import Session
 from bot.core.command import Registry
 from bot.core.engine import Engine
 from bot.core.messages import Incoming, Reply, Role
 from bot.store import BotStore
 from lms_cluster.node.replication import Proposer
-from tests.bot.client.scripted_node import ScriptedNode, refused
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.place import Place
 from tests.solo.classroom import SoloClassroom
@@ -110,26 +107,9 @@ async def test_it_waits_until_all_nodes_know_the_command(
 ) -> None:
     root = await chat("root")
     monkeypatch.setattr(Proposer, "outdated_nodes", lambda proposer: ["n2"])
-    with pytest.raises(LmsError, check=lambda error: error.needs_upgrade):
+    with pytest.raises(LmsError, check=lambda error: error.reason == "NODES_OUTDATED"):
         await root.run("teach")
     assert not classroom.kinds["start_teaching"]
     monkeypatch.undo()
     await root.run("teach")
     assert root.roles == BOTH
-
-
-async def test_a_node_of_the_first_release_refuses_in_the_same_words(registry: Registry) -> None:
-    unknown = {"field 30": "is unknown in PostRequest"}
-    node = ScriptedNode([refused(grpc.StatusCode.INVALID_ARGUMENT, "INVALID_FIELD", "field 30", unknown)])
-    await node.start()
-    client = LmsClient({"n1": node.address})
-    root = Chat(registry)
-    root.client = client
-    root.sign_in(Session("token", "root", Role.ADMINISTRATOR))
-    try:
-        with pytest.raises(LmsError, check=lambda error: error.needs_upgrade):
-            await root.run("teach")
-    finally:
-        await client.close()
-        await node.stop()
-    assert root.roles == {Role.ADMINISTRATOR}

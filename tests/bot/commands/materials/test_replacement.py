@@ -53,7 +53,7 @@ async def test_it_waits_until_all_nodes_know_the_request(
     grace = await chat("grace")
     material = await published(grace, "Solutions")
     monkeypatch.setattr(Proposer, "outdated_nodes", lambda proposer: ["n2"])
-    with pytest.raises(LmsError, check=lambda error: error.needs_upgrade):
+    with pytest.raises(LmsError, check=lambda error: error.reason == "NODES_OUTDATED"):
         await replaced(grace, client, material)
     assert (await client.as_user(grace.token).material(material)).text.endswith("The answer is 42.")
 

@@ -23,7 +23,7 @@ async def test_it_waits_until_all_nodes_know_the_command(
         await client.as_user(grace.token).add_material(fresh_id(), NewMaterial(title="Raft", file=file))
     ).item.id
     monkeypatch.setattr(Proposer, "outdated_nodes", lambda proposer: ["n2"])
-    with pytest.raises(LmsError, check=lambda error: error.needs_upgrade):
+    with pytest.raises(LmsError, check=lambda error: error.reason == "NODES_OUTDATED"):
         await grace.run("withdrawmaterial", material=material)
     assert (await client.as_user(ada.token).material(material)).id == material
     monkeypatch.undo()

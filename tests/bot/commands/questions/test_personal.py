@@ -123,7 +123,7 @@ async def test_during_an_upgrade_nothing_personal_is_sent_and_questions_stay_as_
     monkeypatch.setattr(Proposer, "_nodes_below", lambda _, version: ["n2"] * (version > THIRD_RULES_VERSION))
     with pytest.raises(LmsError) as refusal:
         await ada.run("personal", text="I am ill.")
-    assert refusal.value.needs_upgrade
+    assert refusal.value.reason == "NODES_OUTDATED"
     await ada.lms.ask("question-1", "Wyh?", Recipient.TUTOR, corrected="Why?")
     stored = await ada.lms.queries()
     assert [(each.text, each.spelling_corrected) for each in stored] == [("Wyh?", False)]

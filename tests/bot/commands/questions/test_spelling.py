@@ -169,7 +169,6 @@ async def test_a_search_that_finds_nothing_is_repeated_as_it_was_meant(
 @pytest.mark.parametrize(
     "answer",
     [
-        None,  # a node of 0.1.0
         silent,
         broken_off,
         refused(grpc.StatusCode.UNAUTHENTICATED, "SESSION_ENDED", "Your session ended."),
@@ -177,10 +176,10 @@ async def test_a_search_that_finds_nothing_is_repeated_as_it_was_meant(
     ],
 )
 async def test_whatever_goes_wrong_the_text_stays_as_typed(
-    answer: Answer | None, monkeypatch: pytest.MonkeyPatch
+    answer: Answer, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(spelling, "SECONDS_MAX", 0.5)
-    node = ScriptedNode([] if answer is None else [answer])
+    node = ScriptedNode([answer])
     await node.start()
     client = LmsClient({"n1": node.address})
     try:

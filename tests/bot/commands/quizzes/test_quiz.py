@@ -189,7 +189,7 @@ async def test_a_moved_quiz_has_one_new_date(chat: Chats) -> None:
 
 async def test_a_quiz_waits_until_all_nodes_know_it(chat: Chats, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(Proposer, "outdated_nodes", lambda proposer: ["n2"])
-    with pytest.raises(LmsError, check=lambda error: error.needs_upgrade):
+    with pytest.raises(LmsError, check=lambda error: error.reason == "NODES_OUTDATED"):
         await publish(chat)
 
 

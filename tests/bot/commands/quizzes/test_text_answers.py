@@ -135,12 +135,13 @@ async def test_an_essay_with_distress_is_stored_but_a_cry_for_help_is_not(ada, s
 
 
 @pytest.mark.parametrize("is_reply", [True, False])
-async def test_a_text_needs_its_button_until_all_nodes_know_drafts(ada, stored, monkeypatch, is_reply):
-    monkeypatch.setattr(Proposer, "_nodes_below", lambda proposer, version: ["n2"] if version > 11 else [])
-    message = replace(ada.incoming(FIRST), reply_to=ada.place.ids[-1] if is_reply else "")
-    assert "only if you press the button before the quiz closes" in as_shown(await ada.hear(message))[0]
-    assert "Question 2 of 2" in (await ada.press("Save my answer"))[0]
-    assert await stored() == ([FIRST], [])
+async def test_a_text_waits_until_all_nodes_know_drafts(ada, stored, monkeypatch, is_reply):
+    with monkeypatch.context() as upgrade:
+        upgrade.setattr(Proposer, "_nodes_below", lambda proposer, version: ["n2"] if version > 11 else [])
+        message = replace(ada.incoming(FIRST), reply_to=ada.place.ids[-1] if is_reply else "")
+        assert "need an upgrade. Nothing was saved" in as_shown(await ada.hear(message))[0]
+    await ada.press("Try again")
+    assert await stored() == ([], [FIRST])
 
 
 MORE_TIME = "I am in hospital for my chemotherapy, can I get more time"

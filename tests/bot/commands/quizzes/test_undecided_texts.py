@@ -426,9 +426,7 @@ async def test_an_unfinished_attempt_that_is_better_at_its_time_of_sending_is_no
     assert (work.held_unfinished, work.if_accepted.late) == (True, False)
 
 
-@pytest.mark.parametrize(
-    "then", ["ada: [Save my answer]", f"ada.2: /quiz Early | [Send a missing] | {FIRST}"]
-)
+@pytest.mark.parametrize("then", ["ada: [Try again]", f"ada.2: /quiz Early | [Send a missing] | {FIRST}"])
 async def test_a_text_for_a_question_that_was_shown_during_the_upgrade_is_no_zero(course, then):
     with pytest.MonkeyPatch.context() as upgrade:
         upgrade.setattr(Proposer, "_nodes_below", lambda proposer, version: ["n2"] if version > 11 else [])

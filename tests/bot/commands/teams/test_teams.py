@@ -140,9 +140,9 @@ async def test_without_teams_students_hand_in_during_an_upgrade(
     assignment = await assign(chat, clock)
     monkeypatch.setattr(Proposer, "outdated_nodes", lambda proposer: ["n2"])
     assert "Handed in" in await hand_in(await chat("ada"), assignment)
-    with pytest.raises(LmsError, check=lambda error: error.needs_upgrade):
+    with pytest.raises(LmsError, check=lambda error: error.reason == "NODES_OUTDATED"):
         await set_teams(chat, assignment, "up to 2")
-    with pytest.raises(LmsError, check=lambda error: error.needs_upgrade):
+    with pytest.raises(LmsError, check=lambda error: error.reason == "NODES_OUTDATED"):
         await (await chat("ada")).run("team", assignment=assignment, partners="linus")
 
 

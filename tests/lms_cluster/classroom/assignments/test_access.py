@@ -2,17 +2,11 @@
 
 from __future__ import annotations
 
-from copy import deepcopy
-from dataclasses import replace
-from datetime import UTC
 from random import Random
 from typing import Any
 
 import pytest
 
-from bot.client import Assignment
-from bot.client.connection import item_of
-from bot.client.outdated_nodes import with_estimated_state
 from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
 from tests.lms_cluster.course import Course, at
@@ -58,25 +52,8 @@ def _go_to_next_edge(course: Course, state: lms.Assignment) -> None:
     course.now_ms = min(times, default=course.now_ms + 1)
 
 
-def without_state(item: lms.Item) -> lms.Item:
-    """The assignment as a node of 0.5.0 sends it."""
-    item = deepcopy(item)
-    for field, _value in item.assignment.ListFields():
-        if field.number >= lms.Assignment.ACCESS_FIELD_NUMBER:
-            item.assignment.ClearField(field.name)
-    return item
-
-
-def _check_estimate(course: Course, reader: str, id_: str) -> None:
-    item, now = course.one(reader, lms.KIND_ASSIGNMENT, id_), at(course.now_ms).ToDatetime(UTC)
-    estimated = with_estimated_state(item_of(Assignment, without_state(item)), now)
-    assert replace(estimated, is_estimated=False) == item_of(Assignment, item)
-
-
 def _hand_in(course: Course, student: str, id_: str) -> int:
     """Compares the outcome with the state, and returns the access."""
-    for reader in (student, "grace"):
-        _check_estimate(course, reader, id_)
     state = course.one(student, lms.KIND_ASSIGNMENT, id_).assignment
     (for_staff,) = course.get(
         "grace", lms.KIND_ASSIGNMENT, filter={"assignment_id": id_, "state_of": student}
