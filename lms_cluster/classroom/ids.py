@@ -6,12 +6,10 @@ The kinds here are used by several domains. A new kind can be defined beside its
 from __future__ import annotations
 
 from dataclasses import dataclass
-from functools import cache
-from typing import Any, cast
 
 from lms_cluster.errors import LmsError, lms_error
 from protos.shared import fixed_unicode
-from storage.state.connection import PARAMETER, CompiledSelect, Row
+from storage.state.connection import Row
 
 _DIGITS_MAX = 15
 """More than any id has, and small enough for SQLite."""
@@ -37,14 +35,9 @@ class IdKind:
 
     def existing(self, model: type[Row], id_: str) -> Row:
         """The row with the number in this id. Raises LmsError NO_SUCH_ITEM."""
-        if (row := _by_number(model).row(self.number(id_))) is None:
+        if (row := model.get_or_none(model._meta.primary_key == self.number(id_))) is None:
             raise self.unknown(id_)
-        return cast("Row", row)
-
-
-@cache
-def _by_number(model: Any) -> CompiledSelect[Any]:
-    return CompiledSelect(model.select().where(model.number == PARAMETER))
+        return row
 
 
 MATERIAL = IdKind("M", "material")

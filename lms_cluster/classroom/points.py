@@ -7,10 +7,14 @@ from collections.abc import Sequence
 from lms_cluster.classroom.validation import Fields
 from protos import lms_pb2 as lms
 from protos.limits import POINTS_MAX
+from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment, RubricLine
 
 Scores = Sequence[tuple[int, int]]
 """(place of the rubric line, hundredths of a point); empty without a rubric."""
+_rubric = CompiledSelect(
+    RubricLine.select().where(RubricLine.assignment == PARAMETER).order_by(RubricLine.place)
+)
 
 
 def hundredths_of(
@@ -52,9 +56,7 @@ def checked_points(data: lms.NewGrade, assignment: Assignment, fields: Fields) -
 
 
 def rubric_of(assignment: Assignment) -> list[RubricLine]:
-    return list(
-        RubricLine.select().where(RubricLine.assignment == assignment.number).order_by(RubricLine.place)
-    )
+    return list(_rubric.rows(assignment.number))
 
 
 def checked_scores(

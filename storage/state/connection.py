@@ -17,7 +17,7 @@ from pathlib import Path
 from threading import Lock
 from typing import Any, Final, Generic, Self, TypeVar
 
-from peewee import SQL, DatabaseProxy, Field, Model, ModelSelect, Query, SqliteDatabase
+from peewee import OP, SQL, DatabaseProxy, Expression, Field, Model, ModelSelect, Query, SqliteDatabase
 
 from protos.shared.context_values import ContextValue
 from raft import StorageFailed
@@ -76,6 +76,26 @@ class BaseModel(Model):
         if cls._meta.auto_increment:
             row._pk = database.last_insert_id(cursor)  # type: ignore[attr-defined]
         return row
+
+    @classmethod
+    def get(cls, *query: Any, **filters: Any) -> Self:
+        """Looks a primary key up with a cached statement. Peewee calls this for `get_by_id` and
+        `get_or_none`, and whenever code follows a foreign key, as in `submission.assignment`."""
+        key = cls._meta.primary_key
+        match query:
+            case [Expression(lhs=column, op=OP.EQ, rhs=int() | str() as value)] if (
+                column is key and not filters
+            ):
+                row: Self | None = _select_by_key(cls).row(column.db_value(value))
+                if row is None:
+                    raise cls.DoesNotExist(f"no {cls.__name__} has this key")
+                return row
+        return super().get(*query, **filters)
+
+
+@cache
+def _select_by_key(model: type[BaseModel]) -> CompiledSelect[Any]:
+    return CompiledSelect(model.select().where(model._meta.primary_key == PARAMETER))
 
 
 @cache
@@ -166,8 +186,7 @@ def open_database(path: Path, *, read_only: bool) -> SqliteDatabase:
 
 class CompiledStatement:
     """A query that Peewee translates once, because that takes it ten times longer than SQLite needs to run
-    it. For the queries of every command: one core applies 6,000 to 8,000 small commands per second. Write
-    other queries where they are used."""
+    it. For the queries of frequent commands. Write other queries where they are used."""
 
     __slots__ = ("_sql",)
 

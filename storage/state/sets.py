@@ -18,7 +18,7 @@ from typing import Any, Final, TypeVar
 from peewee import SQL, Expression, Field, ModelSelect, Query
 
 from storage.sqlite import execute_many
-from storage.state.connection import BaseModel, Row, bound_database
+from storage.state.connection import LIST_PARAMETER, BaseModel, CompiledSelect, Row, bound_database
 
 ROWS_AT_ONCE: Final = 500
 """The rows in one INSERT. SQLite allows 32,766 values."""
@@ -43,6 +43,17 @@ def tuples(query: Query) -> list[Any]:
 def values(query: Query) -> list[Any]:
     """The values of a query with one column."""
     return [value for (value,) in tuples(query)]
+
+
+def rows_by_key(model: type[Row], keys: Iterable[int]) -> dict[int, Row]:
+    """The instances that have one of these primary keys, in the order of the keys' values."""
+    return {row.get_id(): row for row in _select_by_keys(model).rows(list(keys))}
+
+
+@cache
+def _select_by_keys(model: Any) -> CompiledSelect[Any]:
+    key = model._meta.primary_key
+    return CompiledSelect(model.select().where(key.in_(LIST_PARAMETER)).order_by(key))
 
 
 def grouped(pairs: Iterable[tuple[_Key, _Value]]) -> defaultdict[_Key, list[_Value]]:
@@ -73,10 +84,10 @@ def next_number(model: type[BaseModel]) -> int:
 
 def insert_rows(columns: Sequence[Field], rows: Iterable[Sequence[object]]) -> None:
     """Inserts the rows in their order. Other columns get the defaults of the table."""
-    names = ", ".join(f'"{column.column_name}"' for column in columns)
-    row = f"({','.join('?' * len(columns))})"
     waiting = iter(rows)
     while part := list(islice(waiting, ROWS_AT_ONCE)):
+        names = ", ".join(f'"{column.column_name}"' for column in columns)
+        row = f"({','.join('?' * len(columns))})"
         sql = f"INSERT INTO {_table(columns)} ({names}) VALUES {','.join([row] * len(part))}"  # noqa: S608
         bound_database().execute_sql(sql, list(chain.from_iterable(part)))
 

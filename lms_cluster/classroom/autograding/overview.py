@@ -21,7 +21,7 @@ from lms_cluster.classroom.operations import collection
 from lms_cluster.classroom.permissions import STAFF
 from lms_cluster.classroom.rules_versions import EXERCISES_VERSION, RULES_VERSION
 from lms_cluster.classroom.standing.grade_versions import is_newest
-from lms_cluster.classroom.standing.stored_grades import stored_grades
+from lms_cluster.classroom.standing.stored_grades import grades_of
 from lms_cluster.classroom.submissions.claims import PIECE
 from lms_cluster.classroom.times import timestamp
 from protos import lms_pb2 as lms
@@ -125,7 +125,7 @@ def _rerun(row: Autograder, assignment: Assignment, held: set[int]) -> lms.Rerun
     changes = sorted(tuples(rows.where(counting_work(assignment), differs)))
     shown = changes[:CHANGES_SHOWN]
     names = shown_names(student for student, *_ in shown)
-    versions = stored_grades(among(Submission.number, [each[1] for each in shown]))
+    versions = grades_of([each[1] for each in shown])
     released = {grade.submission for grade in versions if grade.released_ms is not None}
     by_tests = {grade.submission: grade.by_tests for grade in versions}
     rerun = lms.Rerun(

@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 from bisect import bisect_left, bisect_right
 from collections.abc import Sequence
+from typing import NamedTuple
 
 from peewee import JOIN, ModelSelect, fn
 
@@ -37,7 +38,6 @@ from storage.state.models.sections import (
 from storage.state.models.submissions import Submission
 from storage.state.sets import insert_rows, values
 
-_announcement = CompiledSelect(Announcement.select().where(Announcement.number == PARAMETER))
 _sections = CompiledSelect(
     AnnouncementSection.select(AnnouncementSection.section)
     .where(AnnouncementSection.announcement == PARAMETER)
@@ -56,6 +56,13 @@ _count_recipients = CompiledSelect(
 )
 
 
+class Readers(NamedTuple):
+    """The sections or the usernames that an announcement is for. Without either, it is for the course."""
+
+    sections: Sequence[str]
+    recipients: Sequence[str] = ()
+
+
 @command(
     "announce",
     posted="announcement",
@@ -70,9 +77,10 @@ def announce(data: lms.NewAnnouncement, context: ApplyContext) -> lms.PostRespon
     if recipients:
         checked.ClearField("sections")
     row = add_announcement(checked, context.author.username, context)
+    readers = Readers(checked.sections, recipients)
     insert_rows(AnnouncementRecipient._meta.sorted_fields, ((row.number, each) for each in recipients))
-    notify_readers(lms.EVENT_KIND_ANNOUNCEMENT, row, context.author.username, context)
-    return context.accepted(_item(row, context.author))
+    notify_readers(lms.EVENT_KIND_ANNOUNCEMENT, row, readers, context.author.username, context)
+    return context.accepted(_item(row, context.author, readers.sections, len(recipients)))
 
 
 def _without_work(assignment_id: str, sections: Sequence[str]) -> list[str]:
@@ -114,22 +122,17 @@ def require_own_sections(sections: Sequence[str], author: Principal) -> None:
 
 
 def notify_readers(
-    kind: lms.EventKind.ValueType, row: Announcement, author: str, context: ApplyContext
+    kind: lms.EventKind.ValueType, row: Announcement, readers: Readers, author: str, context: ApplyContext
 ) -> None:
-    """Notifies the whole course, the recipients, or the members of the sections, except `author`."""
-    id_, sections = ids.ANNOUNCEMENT.id(row.number), _sections_of(row)
-    if recipients := _recipients_of(row):
-        context.notify_each(kind, [(id_, each) for each in recipients])
-        return
-    if not sections:
+    """Notifies the readers, except `author`."""
+    id_ = ids.ANNOUNCEMENT.id(row.number)
+    if readers.recipients:
+        context.notify_each(kind, [(id_, each) for each in readers.recipients])
+    elif readers.sections:
+        usernames = values(members(readers.sections).distinct().order_by(SectionMember.user))
+        context.notify_each(kind, [(id_, each) for each in usernames if each != author])
+    else:
         context.notify(kind, id_, Audience.COURSE, author)
-        return
-    readers = values(members(sections).distinct().order_by(SectionMember.user))
-    context.notify_each(kind, [(id_, reader) for reader in readers if reader != author])
-
-
-def _recipients_of(row: Announcement) -> list[str]:
-    return [username for (username,) in _recipients.tuples(row.number)]
 
 
 def _sections_of(row: Announcement) -> list[str]:
@@ -150,8 +153,9 @@ def edit_announcement(data: lms.NewAnnouncementEdit, context: ApplyContext) -> l
         raise lms_error("PAST_TERM", item=data.announcement_id)
     if row.author_id != context.author.username:
         require_allowed(context.author, lms.PERMISSION_ANNOUNCEMENTS, "edit_announcement")
-    if not _recipients_of(row):
-        require_own_sections(_sections_of(row), context.author)
+    readers = Readers(_sections_of(row), [username for (username,) in _recipients.tuples(row.number)])
+    if not readers.recipients:
+        require_own_sections(readers.sections, context.author)
     require_text("text", data.text, TEXT_CHARACTERS_MAX)
     id_ = ids.ANNOUNCEMENT.id(row.number)
     replace_text(id_, ITEM, row.text, data.text, context, data.edits)
@@ -160,8 +164,8 @@ def edit_announcement(data: lms.NewAnnouncementEdit, context: ApplyContext) -> l
     row.save()
     mark_replaced(id_, row.text)
     if not data.silent:
-        notify_readers(lms.EVENT_KIND_ANNOUNCEMENT_EDITED, row, context.author.username, context)
-    return context.accepted(_item(row, context.author, edits_of([id_])[id_, ITEM]))
+        notify_readers(lms.EVENT_KIND_ANNOUNCEMENT_EDITED, row, readers, context.author.username, context)
+    return context.accepted(_stored_item(row, context.author, edits_of([id_])[id_, ITEM]))
 
 
 @collection(
@@ -190,7 +194,8 @@ def find_announcements(search: Search) -> list[lms.Item]:
     page = list(search.page(query, Announcement.number, total))
     edits = edits_of(ids.ANNOUNCEMENT.id(row.number) for row in page)
     items = [
-        _item(row, search.principal, edits.get((ids.ANNOUNCEMENT.id(row.number), ITEM), ())) for row in page
+        _stored_item(row, search.principal, edits.get((ids.ANNOUNCEMENT.id(row.number), ITEM), ()))
+        for row in page
     ]
     if search.keys is not None:
         student = not search.principal.is_staff
@@ -217,22 +222,26 @@ def _numbers_of_term(past_term: int) -> range:
     """Found by binary search: announcements are never deleted, so each term has consecutive numbers."""
 
     def term_of(number: int) -> float:
-        (row,) = _announcement.rows(number)
-        return row.past_term or math.inf
+        return Announcement.get_by_id(number).past_term or math.inf
 
     numbers = range(1, (Announcement.select(fn.MAX(Announcement.number)).scalar() or 0) + 1)
     term = past_term or math.inf
     return numbers[bisect_left(numbers, term, key=term_of) : bisect_right(numbers, term, key=term_of)]
 
 
-def _item(row: Announcement, reader: Principal, edits: Sequence[lms.TextEdit] = ()) -> lms.Item:
+def _stored_item(row: Announcement, reader: Principal, edits: Sequence[lms.TextEdit]) -> lms.Item:
     ((recipients,),) = _count_recipients.tuples(row.number)
+    item = _item(row, row.author, _sections_of(row), recipients if reader.is_staff else min(recipients, 1))
+    item.announcement.edits.extend(edits)
+    return item
+
+
+def _item(row: Announcement, author: User | Principal, sections: Sequence[str], recipients: int) -> lms.Item:
     data = lms.Announcement(
         text=row.text,
-        author=shown_name(row.author),
+        author=shown_name(author),
         announced_at=timestamp(row.announced_ms),
-        edits=edits,
-        sections=_sections_of(row),
-        recipients=recipients if reader.is_staff else min(recipients, 1),
+        sections=sections,
+        recipients=recipients,
     )
     return lms.Item(id=ids.ANNOUNCEMENT.id(row.number), announcement=data)

@@ -15,6 +15,7 @@ from google.protobuf.timestamp_pb2 import Timestamp
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.course.announcements import (
+    Readers,
     add_announcement,
     checked_announcement,
     notify_readers,
@@ -252,7 +253,8 @@ def publish_scheduled(data: PublishScheduled, context: ApplyContext) -> lms.Post
         context.object = ids.MATERIAL.id(_publish_material(row, content.material, context))
     else:
         announcement = add_announcement(content.announcement, row.author_id, context)
-        notify_readers(lms.EVENT_KIND_ANNOUNCEMENT, announcement, "", context)
+        readers = Readers(content.announcement.sections)
+        notify_readers(lms.EVENT_KIND_ANNOUNCEMENT, announcement, readers, "", context)
         context.object = ids.ANNOUNCEMENT.id(announcement.number)
     context.detail = ids.SCHEDULED.id(row.number)
     move_origin(ids.SCHEDULED.id(row.number), context.object)

@@ -13,12 +13,12 @@ from peewee import fn
 from lms_cluster.classroom.context import without_index
 from lms_cluster.classroom.times import timestamp
 from protos import lms_pb2 as lms
-from storage.state.connection import LIST_PARAMETER, CompiledSelect
+from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
 from storage.state.models.sections import SectionDue, SectionMember
 from storage.state.models.submissions import Submission
 from storage.state.models.teams import Team, TeamMember
-from storage.state.sets import among, grouped, tuples
+from storage.state.sets import grouped
 
 _original = Submission.alias()
 _member, _own = TeamMember.alias(), Submission.alias()
@@ -28,6 +28,34 @@ _dues = CompiledSelect(
     .where(SectionDue.assignment.in_(LIST_PARAMETER))
     .order_by(SectionDue.due_ms, SectionDue.section)
 )
+_members = SectionMember.select(SectionMember.user, SectionMember.section)
+_members_of_sections = CompiledSelect(
+    _members.where(SectionMember.past_term == PARAMETER, SectionMember.section.in_(LIST_PARAMETER))
+)
+_sections_of_people = CompiledSelect(
+    _members.where(
+        without_index(SectionMember.past_term) == PARAMETER, SectionMember.user.in_(LIST_PARAMETER)
+    )
+)
+
+_joined = TeamMember.select(TeamMember.team, TeamMember.student).join(Team).where(TeamMember.joined == 1)
+_all_teams = CompiledSelect(_joined.where(Team.assignment == PARAMETER))
+_own_teams = CompiledSelect(
+    _joined.where(
+        without_index(Team.assignment) == PARAMETER,
+        TeamMember.team.in_(
+            _member.select(_member.team).where(_member.student == PARAMETER, _member.joined == 1)
+        ),
+    )
+)
+_copies = Submission.select(Submission.team_submission, Submission.student, _original.student).join(
+    _original, on=(_original.number == Submission.team_submission)
+)
+_own_work = _own.select(fn.COALESCE(_own.team_submission, _own.number)).where(
+    _own.assignment == PARAMETER, _own.student == PARAMETER
+)
+_all_copies = CompiledSelect(_copies.where(Submission.assignment == PARAMETER))
+_own_copies = CompiledSelect(_copies.where(Submission.team_submission.in_(_own_work)))
 
 
 def section_dues(assignments: Sequence[int]) -> list[SectionDue]:
@@ -44,19 +72,13 @@ def dues_by_student(
     for number, dues in by_assignment.items():
         groups = partner_groups(number, student)
         places = {due.section: place for place, due in enumerate(dues)}
-        members = SectionMember.select(SectionMember.user, SectionMember.section)
+        term = dues[0].assignment.past_term
         if student is None:
-            members = members.where(
-                SectionMember.past_term == dues[0].assignment.past_term, among(SectionMember.section, places)
-            )
+            members = _members_of_sections.tuples(term, list(places))
         else:
-            partners = {student}.union(*groups)
-            members = members.where(
-                without_index(SectionMember.past_term) == dues[0].assignment.past_term,
-                among(SectionMember.user, partners),
-            )
+            members = _sections_of_people.tuples(term, sorted({student}.union(*groups)))
         own: dict[str, int] = {}
-        for username, section in tuples(members):
+        for username, section in members:
             if section in places:
                 own[username] = max(places[section], own.get(username, 0))
         for username, place in _latest_of_partners(own, groups).items():
@@ -77,22 +99,13 @@ def _latest_of_partners(own: Mapping[str, int], groups: Iterable[Sequence[str]])
 def partner_groups(assignment: int, student: str | None = None) -> list[list[str]]:
     """The usernames of those who are in one team, or have the same work. With `student`, only their
     groups."""
-    joined = TeamMember.select(TeamMember.team, TeamMember.student).join(Team).where(TeamMember.joined == 1)
-    copies = Submission.select(Submission.team_submission, Submission.student, _original.student)
-    copies = copies.join(_original, on=(_original.number == Submission.team_submission))
     if student is None:
-        joined = joined.where(Team.assignment == assignment)
-        copies = copies.where(Submission.assignment == assignment)
+        joined, copies = _all_teams.tuples(assignment), _all_copies.tuples(assignment)
     else:
-        teams = _member.select(_member.team).where(_member.student == student, _member.joined == 1)
-        joined = joined.where(without_index(Team.assignment) == assignment, TeamMember.team.in_(teams))
-        work = _own.select(fn.COALESCE(_own.team_submission, _own.number))
-        copies = copies.where(
-            Submission.team_submission.in_(work.where(_own.assignment == assignment, _own.student == student))
-        )
-    by_team: Mapping[int, list[str]] = grouped(tuples(joined))
+        joined, copies = _own_teams.tuples(assignment, student), _own_copies.tuples(assignment, student)
+    by_team: Mapping[int, list[str]] = grouped(joined)
     by_work: dict[int, list[str]] = {}
-    for number, username, author in tuples(copies):
+    for number, username, author in copies:
         by_work.setdefault(number, [author]).append(username)
     return [*by_team.values(), *by_work.values()]
 

@@ -9,7 +9,7 @@ from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.effect import Effect
 from lms_cluster.classroom.effects.registry import effects_of, without_effects
-from lms_cluster.classroom.standing.stored_grades import stored_grades
+from lms_cluster.classroom.standing.stored_grades import grades_of
 from lms_cluster.classroom.submissions.claims import piece_of
 from lms_cluster.classroom.submissions.submissions import newest_submission, plan_attempt
 from lms_cluster.classroom.teams.team_submissions import gets_new_work, joined_members, team_of
@@ -60,7 +60,7 @@ def _replaced_attempt(earlier: Submission) -> Iterator[Effect]:
         return
     sender = Submission.get_by_id(piece_of(earlier)).student_id
     yield Effect("REPLACES_ATTEMPT", student=sender, attempt=earlier.attempt)
-    if any(each.released_ms for each in stored_grades(Submission.number == earlier.number)):
+    if any(each.released_ms for each in grades_of([earlier.number])):
         yield Effect("REPLACES_GRADED_ATTEMPT", attempt=earlier.attempt)
 
 

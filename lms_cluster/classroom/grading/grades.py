@@ -53,7 +53,7 @@ from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import LmsError, invalid_field, lms_error, violation
 from protos import lms_pb2 as lms
 from protos.limits import FEEDBACK_CHARACTERS_MAX, FILES_MAX
-from storage.state.connection import PARAMETER, CompiledSelect
+from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment, RubricLine
 from storage.state.models.files import StoredFile
 from storage.state.models.grade_marks import GradeMark
@@ -62,7 +62,7 @@ from storage.state.models.people import User
 from storage.state.models.questions import Query
 from storage.state.models.submissions import Submission
 from storage.state.models.working_copies import GradedPart
-from storage.state.sets import among, grouped, tuples, update_rows, values
+from storage.state.sets import among, grouped, rows_by_key, tuples, update_rows, values
 
 _newest = CompiledSelect(
     GradeVersion.select(GradeVersion, User)
@@ -70,6 +70,23 @@ _newest = CompiledSelect(
     .where(GradeVersion.submission == PARAMETER)
     .order_by(GradeVersion.version.desc())
     .limit(1)
+)
+_OF_GRADE = RubricScore.submission, RubricScore.version
+_scores = CompiledSelect(
+    RubricScore.select(*_OF_GRADE, RubricLine.criterion, RubricScore.points, RubricScore.hundredths)
+    .join(Submission, on=(RubricScore.submission == Submission.number))
+    .join(
+        RubricLine,
+        on=(RubricLine.assignment == Submission.assignment) & (RubricLine.place == RubricScore.place),
+    )
+    .where(RubricScore.submission.in_(LIST_PARAMETER))
+    .order_by(*_OF_GRADE, RubricScore.place)
+)
+_files = CompiledSelect(
+    FeedbackFile.select(FeedbackFile, StoredFile)
+    .join(StoredFile)
+    .where(FeedbackFile.submission.in_(LIST_PARAMETER))
+    .order_by(FeedbackFile.submission, FeedbackFile.version, FeedbackFile.place)
 )
 
 
@@ -79,24 +96,10 @@ def _details_of(grades: Sequence[GradeVersion]) -> Mapping[int, lms.Grade]:
     versions = {row.submission_id: row.version for row in grades}
     details = {row.submission_id: lms.Grade(feedback=row.feedback) for row in grades}
     details |= {number: each.message() for (number, _), each in markings(versions.items()).items()}
-    key = RubricScore.submission, RubricScore.version
-    is_line = (RubricLine.assignment == Submission.assignment) & (RubricLine.place == RubricScore.place)
-    scores = (
-        RubricScore.select(*key, RubricLine.criterion, RubricScore.points, RubricScore.hundredths)
-        .join(Submission, on=(RubricScore.submission == Submission.number))
-        .join(RubricLine, on=is_line)
-        .where(among(RubricScore.submission, versions))
-        .order_by(*key, RubricScore.place)
-    )
-    for submission, version, criterion, points, hundredths in tuples(scores):
+    for submission, version, criterion, points, hundredths in _scores.tuples(list(versions)):
         if versions[submission] == version:
             details[submission].rubric.add(criterion=criterion, points=points, hundredths=hundredths)
-    for row in (
-        FeedbackFile.select(FeedbackFile, StoredFile)
-        .join(StoredFile)
-        .where(among(FeedbackFile.submission, versions))
-        .order_by(FeedbackFile.submission, FeedbackFile.version, FeedbackFile.place)
-    ):
+    for row in _files.rows(list(versions)):
         if versions[row.submission_id] == row.version:
             details[row.submission_id].files.append(file_message(row))
     return details
@@ -133,7 +136,7 @@ def find_grades(search: Search) -> list[lms.Item]:
     _add_other_graders(rows, details)
     # Not joined: many grades have the same assignment and grader.
     numbers = sorted({row.submission.assignment_id for row in rows})
-    assignments = {each.number: each for each in Assignment.select().where(Assignment.number.in_(numbers))}
+    assignments = rows_by_key(Assignment, numbers)
     names = shown_names([*(row.submission.student_id for row in rows), *(row.grader_id for row in rows)])
     of_best = [row.submission for row in rows if assignments[row.submission.assignment_id].best_attempt]
     outdone = _outdone(of_best, released=search.own) if of_best else set()

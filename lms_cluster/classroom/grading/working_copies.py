@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping
+from typing import Any
 
 from peewee import fn
 
@@ -12,17 +13,31 @@ from lms_cluster.classroom.grading.sheets import WHOLE, Sheet, joined_feedback, 
 from lms_cluster.classroom.standing.mark_lines import whole_feedback
 from protos import lms_pb2 as lms
 from protos.command_pb2 import SheetEntry, StoredSheets
-from storage.state.connection import LIST_PARAMETER, CompiledSelect
+from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models.grading import GradeVersion
 from storage.state.models.grading_queue import ChosenComment, Comment
 from storage.state.models.submissions import Submission
 from storage.state.models.working_copies import WorkingCopy
-from storage.state.sets import among, delete_rows, insert_rows, tuples, values
+from storage.state.sets import among, delete_rows, insert_rows, values
 
 _copies = CompiledSelect(WorkingCopy.select().where(WorkingCopy.submission.in_(LIST_PARAMETER)))
 _chosen = CompiledSelect(
     ChosenComment.select().where(ChosenComment.submission.in_(LIST_PARAMETER)).order_by(ChosenComment.comment)
 )
+_later = Submission.alias()
+_ungraded = (
+    WorkingCopy.select(Submission.number, Submission.assignment, Submission.student, WorkingCopy.content)
+    .join(Submission)
+    .where(Submission.assignment.in_(LIST_PARAMETER), Submission.student.in_(LIST_PARAMETER))
+    .where(~fn.EXISTS(GradeVersion.select().where(GradeVersion.submission == Submission.number)))
+)
+_later_attempts = _later.select().where(
+    _later.assignment == Submission.assignment,
+    _later.student == Submission.student,
+    _later.attempt > Submission.attempt,
+)
+_newest_ungraded = CompiledSelect(_ungraded.where(~fn.EXISTS(_later_attempts)))
+_earlier_ungraded = CompiledSelect(_ungraded.where(Submission.attempt < PARAMETER))
 
 
 def load_copies(submissions: Collection[int]) -> dict[int, StoredSheets]:
@@ -80,27 +95,17 @@ def replace_comment(old: int, new: int | None) -> None:
     store_copies(copies)
 
 
-def _without_grade(*conditions: object) -> list[tuple[int, int, str]]:
-    """Returns the number, assignment and student of ungraded submissions for which graders have entered
+def _with_entries(ungraded: Iterable[Any]) -> list[tuple[int, int, str]]:
+    """Returns the number, assignment and student of the submissions for which graders have entered
     something, the oldest first."""
-    rows = WorkingCopy.select(
-        Submission.number, Submission.assignment, Submission.student, WorkingCopy.content
-    )
-    graded = GradeVersion.select(GradeVersion.submission).where(GradeVersion.submission == Submission.number)
-    rows = rows.join(Submission).where(Submission.number.not_in(graded), *conditions)
-    return [row[:3] for row in sorted(tuples(rows)) if StoredSheets.FromString(row[3]).current]
+    return [row[:3] for row in sorted(ungraded) if StoredSheets.FromString(row[3]).current]
 
 
 def students_with_marks(work: Collection[tuple[int, str]]) -> list[str]:
     """`work` has assignment numbers with usernames. Returns the students whose newest attempt has marks or
     feedback, but no grade."""
-    later = Submission.alias()
-    is_later = (later.assignment == Submission.assignment) & (later.attempt > Submission.attempt)
-    rows = _without_grade(
-        among(Submission.assignment, {number for number, _ in work}),
-        among(Submission.student, {student for _, student in work}),
-        ~fn.EXISTS(later.select().where(later.student == Submission.student, is_later)),
-    )
+    assignments, students = {number for number, _ in work}, {student for _, student in work}
+    rows = _with_entries(_newest_ungraded.tuples(list(assignments), list(students)))
     return sorted({student for _, assignment, student in rows if (assignment, student) in work})
 
 
@@ -117,8 +122,10 @@ def earlier_feedback(submission: Submission, parts: Collection[str]) -> str:
     """Returns what graders had written for an attempt that this one has replaced before it got a grade."""
     if submission.attempt < 2 or submission.assignment.best_attempt:
         return ""
-    own = (Submission.assignment == submission.assignment_id) & (Submission.student == submission.student_id)
-    for number, *_ in _without_grade(own, Submission.attempt < submission.attempt)[-1:]:
+    earlier = _earlier_ungraded.tuples(
+        [submission.assignment_id], [submission.student_id], submission.attempt
+    )
+    for number, *_ in _with_entries(earlier)[-1:]:
         (sheet,) = current_sheets(parts, load_copies([number])[number].current)
         text = joined_feedback(sheet.feedback, parts)
         return whole_feedback(lms.Grade(marks=sheet.all_marks(), own_feedback=text))

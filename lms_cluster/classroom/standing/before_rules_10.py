@@ -11,7 +11,7 @@ from typing import Any, Final
 from peewee import Expression
 
 from lms_cluster.classroom import ids
-from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.context import ApplyContext, without_index
 from lms_cluster.classroom.deadlines.due_dates import Extensions, late_policy
 from lms_cluster.classroom.operations import CommandType
 from lms_cluster.classroom.standing.grade_versions import is_newest
@@ -55,7 +55,10 @@ class _LateDays(LateDays):
             else super().days_available(assignment, student)
         )
 
-    def _load(self, wanted: Expression, students: Collection[str] | None) -> None:
+    def _load(self, past_term: int, students: Collection[str] | None) -> None:
+        wanted = without_index(Assignment.past_term) == past_term
+        if students is not None:
+            wanted &= among(Submission.student, students)
         work = Submission.number, Submission.assignment, Submission.student, Submission.submitted_ms
         query = Submission.select(*work).join(Assignment).where(wanted, Submission.attempt > 0)
         attempts = sorted(tuples(query.where(Submission.submitted_ms > Assignment.due_ms)))

@@ -10,7 +10,7 @@ from storage.state.connection import CompiledStatement
 from storage.state.models.assignments import Assignment
 from storage.state.models.grading import ExactDeadlines
 from storage.state.models.submissions import Submission
-from storage.state.sets import among, tuples
+from storage.state.sets import rows_by_key, tuples
 
 _until = CompiledStatement(ExactDeadlines.select(ExactDeadlines.until_ms))
 
@@ -51,7 +51,7 @@ def times_of_affected_work() -> list[int]:
 def _lateness(work: list[tuple[int, int, str]], until_ms: int) -> list[tuple[bool, int, int]]:
     """For each submission: whether it is late, its penalty and its late days."""
     numbers = sorted({number for _time_ms, number, _student in work})
-    assignments = {row.number: row for row in Assignment.select().where(among(Assignment.number, numbers))}
+    assignments = rows_by_key(Assignment, numbers)
     extensions, late_days, found = Extensions.of(numbers, None), late_days_by_term(None), []
     with exact_until(until_ms):
         for time_ms, number, student in work:

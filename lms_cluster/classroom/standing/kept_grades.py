@@ -28,7 +28,7 @@ from storage.state.events import Audience
 from storage.state.models.assignments import Assignment
 from storage.state.models.grading import GradeReview, GradeVersion, KeptPenalty
 from storage.state.models.submissions import Submission
-from storage.state.sets import among, insert_rows, tuples, values
+from storage.state.sets import insert_rows, tuples, values
 from storage.state.touched import Touched
 
 _ITEM_ID = "rules"
@@ -69,7 +69,7 @@ def _recalculation() -> Recalculation:
     penalised = penalised.where((GradeVersion.late_percent > 0) | (GradeVersion.late_days > 0))
     work = Submission.select(Submission.number).join(Assignment)
     numbers = values(work.where(has_late_attempt() | Submission.student.in_(values(penalised.distinct()))))
-    return Recalculation(among(Submission.number, numbers))
+    return Recalculation(numbers)
 
 
 @event_items(lms.EVENT_KIND_GRADES_OUTDATED, of=lms.KIND_COURSE_RULES)

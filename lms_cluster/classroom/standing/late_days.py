@@ -12,6 +12,7 @@ from collections.abc import Callable, Collection, Mapping
 from contextvars import ContextVar
 from functools import cache, partial
 from math import inf
+from typing import Any
 
 from peewee import JOIN, Expression, Tuple
 
@@ -21,11 +22,12 @@ from lms_cluster.classroom.standing.grade_versions import EARNED, is_newest
 from lms_cluster.classroom.standing.stored_rules import course_rules
 from protos import lms_pb2 as lms
 from protos.shared.deadlines import has_passed_ms
+from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
 from storage.state.models.grading import GradeVersion
 from storage.state.models.submissions import Submission
 from storage.state.models.syllabus import ExtraLateDays
-from storage.state.sets import among, tuples
+from storage.state.sets import rows_by_key
 
 
 def has_late_attempt(*work: Expression) -> Expression:
@@ -39,6 +41,30 @@ def has_late_attempt(*work: Expression) -> Expression:
     return condition
 
 
+@cache
+def _extra_days(*, of_all: bool) -> CompiledSelect[Any]:
+    query = ExtraLateDays.select(ExtraLateDays.student, ExtraLateDays.days)
+    query = query.where(ExtraLateDays.past_term == PARAMETER)
+    return CompiledSelect(query if of_all else query.where(ExtraLateDays.student.in_(LIST_PARAMETER)))
+
+
+@cache
+def _attempts_at_late_work(*, of_all: bool) -> CompiledSelect[Any]:
+    """Takes the term and the students twice. Reads only released grades: a draft must not show in the days
+    that a student has left."""
+    wanted = without_index(Assignment.past_term) == PARAMETER
+    if not of_all:
+        wanted &= Submission.student.in_(LIST_PARAMETER)
+    work = Submission.submitted_ms, Submission.assignment, Submission.attempt, Submission.student
+    is_released = (GradeVersion.submission == Submission.number) & is_newest(released=True)
+    return CompiledSelect(
+        Submission.select(*work, EARNED, GradeVersion.excused, GradeVersion.for_student)
+        .join(Assignment)
+        .join(GradeVersion, JOIN.LEFT_OUTER, on=is_released)
+        .where(wanted, without_index(Submission.attempt) >= 0, has_late_attempt(wanted))
+    )
+
+
 class LateDays:
     """The late days of one term, of these students or of all. Get them from `load_late_days`."""
 
@@ -49,13 +75,9 @@ class LateDays:
         """By student and assignment number, the oldest first: the time, due date and assignment of the
         attempt that counts."""
         if self.budget.days:
-            extra = ExtraLateDays.select(ExtraLateDays.student, ExtraLateDays.days)
-            wanted = without_index(Assignment.past_term) == past_term
-            if students is not None:
-                extra = extra.where(among(ExtraLateDays.student, students))
-                wanted &= among(Submission.student, students)
-            self._extra = dict(tuples(extra.where(ExtraLateDays.past_term == past_term)))
-            self._load(wanted, students)
+            wanted = [past_term] if students is None else [past_term, list(students)]
+            self._extra = dict(_extra_days(of_all=students is None).tuples(*wanted))
+            self._load(past_term, students)
 
     def extra_of(self, student: str) -> int:
         return self._extra.get(student, 0)
@@ -102,20 +124,13 @@ class LateDays:
         limit = self.limit(assignment)
         return days if limit is None else min(days, limit)
 
-    def _load(self, wanted: Expression, students: Collection[str] | None) -> None:
-        """Reads only released grades: a draft must not show in the days that a student has left."""
-        work = Submission.submitted_ms, Submission.assignment, Submission.attempt, Submission.student
-        grade = EARNED, GradeVersion.excused, GradeVersion.for_student
-        is_released = (GradeVersion.submission == Submission.number) & is_newest(released=True)
-        query = Submission.select(*work, *grade).join(Assignment)
-        query = query.join(GradeVersion, JOIN.LEFT_OUTER, on=is_released)
-        attempts = sorted(
-            tuples(query.where(wanted, without_index(Submission.attempt) >= 0, has_late_attempt(wanted)))
-        )
+    def _load(self, past_term: int, students: Collection[str] | None) -> None:
+        wanted = [past_term] if students is None else [past_term, list(students)]
+        attempts = sorted(_attempts_at_late_work(of_all=students is None).tuples(*wanted, *wanted))
         if not attempts:
             return
         numbers = sorted({row[1] for row in attempts})
-        assignments = {row.number: row for row in Assignment.select().where(Assignment.number.in_(numbers))}
+        assignments = rows_by_key(Assignment, numbers)
         extensions, newest, is_excused = Extensions.of(numbers, students), {}, {}
         best: dict[tuple[int, str], tuple[int, int]] = {}
         for _, number, attempt, student, earned, excused, _ in sorted(attempts, key=lambda row: row[2]):

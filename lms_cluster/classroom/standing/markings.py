@@ -13,11 +13,10 @@ from lms_cluster.classroom.points import rubric_of
 from lms_cluster.classroom.quiz_content.essays import essays_of
 from lms_cluster.classroom.standing.mark_lines import whole_feedback
 from lms_cluster.classroom.standing.mark_points import Missed, Start, Tally, tally
-from lms_cluster.classroom.standing.stored_grades import StoredGrade, stored_grades, stored_marks
+from lms_cluster.classroom.standing.stored_grades import StoredGrade, grades_of, stored_marks
 from protos import lms_pb2 as lms
 from storage.state.models.assignments import Assignment
-from storage.state.models.submissions import Submission
-from storage.state.sets import among
+from storage.state.sets import rows_by_key
 
 
 class Marking(NamedTuple):
@@ -56,7 +55,7 @@ def maximums(assignment: Assignment) -> dict[str, int]:
 
 def starts(assignments: Mapping[int, int]) -> dict[int, Start]:
     """`assignments` maps the numbers of submissions to those of their assignments. Tests are left out."""
-    rows = Assignment.select().where(among(Assignment.number, set(assignments.values())))
+    rows = rows_by_key(Assignment, set(assignments.values())).values()
     whole = {row.number: Start(row.maximum, maximums(row)) for row in rows}
     result = {submission: whole[number] for submission, number in assignments.items()}
     for submission, (attempt, essays) in essays_of(assignments).items():
@@ -70,7 +69,7 @@ def markings(versions: Iterable[tuple[int, int]]) -> dict[tuple[int, int], Marki
     """The keys are a submission and a version. The result omits the versions that have no marks."""
     if not (stored := stored_marks(versions)):
         return {}
-    grades = stored_grades(among(Submission.number, {submission for submission, _ in stored}))
+    grades = grades_of({submission for submission, _ in stored})
     start_of = starts({grade.submission: grade.assignment for grade in grades})
     result, released = {}, dict[int, StoredGrade]()
     for grade in grades:

@@ -8,7 +8,7 @@ from math import inf
 from operator import attrgetter
 from typing import NamedTuple
 
-from peewee import Expression, fn
+from peewee import fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext, without_index
@@ -20,7 +20,7 @@ from lms_cluster.classroom.standing.penalties import Penalties, Penalty
 from lms_cluster.classroom.standing.stored_grades import (
     NewVersion,
     StoredGrade,
-    stored_grades,
+    grades_of,
     write_versions,
 )
 from lms_cluster.classroom.standing.zeros import Zero, end_zeros, note_reasons
@@ -30,7 +30,7 @@ from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
 from storage.state.models.grading import GradeVersion, KeptPenalty
 from storage.state.models.submissions import Submission
-from storage.state.sets import among, delete_rows, tuples
+from storage.state.sets import delete_rows, rows_by_key
 from storage.state.touched import Touched
 
 _of_students = Submission.student.in_(LIST_PARAMETER)
@@ -42,6 +42,9 @@ _graded_work = CompiledSelect(
     .where(fn.EXISTS(GradeVersion.select().where(GradeVersion.submission == Submission.number)))
 )
 KEPT_COLUMNS = KeptPenalty._meta.sorted_fields
+_kept_penalties = CompiledSelect(
+    KeptPenalty.select(*KEPT_COLUMNS).where(KeptPenalty.submission.in_(LIST_PARAMETER))
+)
 
 
 class ScoreChange(NamedTuple):
@@ -57,10 +60,10 @@ class ScoreChange(NamedTuple):
 class Recalculation:
     """Compares stored grades with the rules. Those of withdrawn assignments stay as they are."""
 
-    def __init__(self, work: Expression) -> None:
-        """`work`: a condition on Submission, which holds for all or none of a student's attempts."""
-        stored = stored_grades(work)
-        rows = Assignment.select().where(among(Assignment.number, {grade.assignment for grade in stored}))
+    def __init__(self, submissions: Iterable[int]) -> None:
+        """`submissions` has all or none of a student's graded attempts at an assignment."""
+        stored = grades_of(submissions)
+        rows = rows_by_key(Assignment, {grade.assignment for grade in stored}).values()
         self._assignments = {row.number: row for row in rows if row.withdrawn_ms is None}
         self._versions = [grade for grade in stored if grade.assignment in self._assignments]
         visible = {*_newest(self._versions, released=True), *_newest(self._versions, released=False)}
@@ -74,9 +77,8 @@ class Recalculation:
 
     def keep_penalties_of_earlier_releases(self) -> None:
         """A penalty of an earlier release stays as long as the rules give what they gave at the upgrade."""
-        rows = KeptPenalty.select(*KEPT_COLUMNS)
-        rows = rows.where(among(KeptPenalty.submission, (grade.submission for grade in self.grades)))
-        kept, affected = {row[:2]: row[2:] for row in tuples(rows)}, []
+        rows = _kept_penalties.tuples([grade.submission for grade in self.grades])
+        kept, affected = {row[:2]: row[2:] for row in rows}, []
         for grade in self.grades:
             if kept.get(key := (grade.submission, grade.earned)) == self.penalties[grade]:
                 self.penalties[grade] = Penalty.stored(grade)
@@ -167,7 +169,7 @@ def _recalculate_penalties(
     ]
     if not numbers:
         return [], []
-    recalculation = Recalculation(among(Submission.number, numbers))
+    recalculation = Recalculation(numbers)
     recalculation.keep_penalties_of_earlier_releases()
     penalties = recalculation.penalties
     outdated = {grade for grade, penalty in penalties.items() if penalty != Penalty.stored(grade)}

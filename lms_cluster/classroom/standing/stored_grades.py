@@ -112,14 +112,25 @@ _marks = CompiledSelect(
     .order_by(GradeMark.submission, GradeMark.version, GradeMark.place)
 )
 _missed = CompiledSelect(MissedInTests.select().where(MissedInTests.submission.in_(LIST_PARAMETER)))
+_versions = (
+    GradeVersion.select(
+        EARNED, *_SCORING, *_VERSION, Submission.assignment, Submission.student, Submission.submitted_ms
+    )
+    .join(Submission)
+    .where(has_not_ended())
+    .order_by(Submission.number, GradeVersion.version)
+)
+_versions_of = CompiledSelect(_versions.where(Submission.number.in_(LIST_PARAMETER)))
 
 
 def stored_grades(condition: Expression) -> list[StoredGrade]:
     """All versions, sorted by submission and version. `condition` is on GradeVersion and Submission."""
-    work = Submission.assignment, Submission.student, Submission.submitted_ms
-    rows = GradeVersion.select(EARNED, *_SCORING, *_VERSION, *work).join(Submission)
-    rows = rows.where(condition, has_not_ended())
-    return list(map(StoredGrade._make, tuples(rows.order_by(Submission.number, GradeVersion.version))))
+    return list(map(StoredGrade._make, tuples(_versions.where(condition))))
+
+
+def grades_of(submissions: Iterable[int]) -> list[StoredGrade]:
+    """All versions of the grades of these submissions, sorted by submission and version."""
+    return list(map(StoredGrade._make, _versions_of.tuples(list(submissions))))
 
 
 def newest_grades(condition: Expression, *, released: bool = False) -> dict[int, StoredGrade]:

@@ -14,13 +14,21 @@ from peewee import Expression, fn
 
 from lms_cluster.classroom.context import without_index
 from lms_cluster.classroom.deadlines.due_dates import Extensions
-from lms_cluster.classroom.standing.stored_grades import StoredGrade, stored_grades
+from lms_cluster.classroom.standing.stored_grades import StoredGrade, grades_of
 from protos.shared.deadlines import has_passed_ms
 from storage.state.connection import LIST_PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
 from storage.state.models.grading import GradeVersion, MissingWorkZero
 from storage.state.models.submissions import Submission
-from storage.state.sets import among, delete_rows, grouped, insert_rows, tuples, update_rows, values
+from storage.state.sets import (
+    among,
+    delete_rows,
+    grouped,
+    insert_rows,
+    tuples,
+    update_rows,
+    values,
+)
 from storage.state.touched import Touched
 
 _FACTS = MissingWorkZero.due_ms, MissingWorkZero.attempts
@@ -56,7 +64,7 @@ def _zeros(numbers: Collection[int]) -> list[Zero]:
     """The zeros among these recorded submissions, in the current term."""
     if not numbers:
         return []
-    versions = grouped((each.submission, each) for each in stored_grades(among(Submission.number, numbers)))
+    versions = grouped((each.submission, each) for each in grades_of(numbers))
     grades = []
     for own in versions.values():
         shown = next((each for each in reversed(own) if each.released_ms is not None), own[-1])

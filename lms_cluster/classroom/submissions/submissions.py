@@ -75,6 +75,9 @@ _times_since = CompiledSelect(
     .where(Submission.team_submission.is_null())
     .order_by(Submission.submitted_ms)
 )
+_attempts_max = CompiledSelect(
+    Assignment.select(Assignment.attempts_max).where(Assignment.number == PARAMETER)
+)
 _later = Submission.alias()
 _receipts = CompiledSelect(SubmissionReceipt.select().where(SubmissionReceipt.submission.in_(LIST_PARAMETER)))
 _submitted_files = CompiledSelect(
@@ -119,9 +122,7 @@ def submission_times(student: str, since_ms: int) -> list[int]:
 
 
 def has_unlimited_attempts(assignment_id: str) -> bool:
-    number = ids.ASSIGNMENT.number(assignment_id)
-    unlimited = (Assignment.number == number) & (Assignment.attempts_max == 0)
-    return bool(Assignment.select().where(unlimited).exists())
+    return _attempts_max.first(ids.ASSIGNMENT.number(assignment_id)) == (0,)
 
 
 class PlannedAttempt(NamedTuple):
