@@ -35,8 +35,9 @@ from telegram.constants import ChatType
 from telegram.ext.filters import StatusUpdate
 
 from bot.adapters.telegram.api_calls import Place, sendable
+from bot.adapters.telegram.pieces import MESSAGE_UNITS_MAX
 from bot.adapters.telegram.receiver import EARLIEST_DATE, WAY_SECONDS
-from bot.adapters.telegram.replies import ALBUM_FILES_MAX, MESSAGE_UNITS_MAX, poll_key
+from bot.adapters.telegram.replies import ALBUM_FILES_MAX, poll_key
 from bot.adapters.telegram.typed_text import shown_text, typed_text
 from bot.core.last_message import RecentValues
 from bot.core.messages import FileRef, Incoming, Moment, View

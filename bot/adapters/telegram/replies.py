@@ -22,9 +22,10 @@ from telegram.constants import ParseMode, PollType
 from telegram.error import BadRequest, Forbidden, InvalidToken, RetryAfter, TelegramError
 
 from bot.adapters.telegram.api_calls import ChatCalls, html, is_error, keyboard, reply_in, sendable, topic_in
+from bot.adapters.telegram.pieces import fits, pieces_of
 from bot.adapters.telegram.shown_messages import ShownMessages
 from bot.core.messages import OutgoingFile, Poll, Reply, StreamedReply
-from bot.core.richtext import Text, plain, split, units
+from bot.core.richtext import Text, plain
 from bot.core.waiting import wait_at_most
 
 log = logging.getLogger(__name__)
@@ -32,7 +33,6 @@ log = logging.getLogger(__name__)
 T = TypeVar("T")
 
 
-MESSAGE_UNITS_MAX = 4096
 CAPTION_UNITS_MAX = 1024
 
 _POLL = "poll "
@@ -64,15 +64,19 @@ class ReplySender:
         """Returns the ids of the messages with the text, or that of the last file if there is no text. For a
         poll also its `poll_key`."""
         # Groups have negative ids.
-        if reply.poll is not None and (reply.poll.anonymous or int(chat) > 0):
+        if (
+            reply.poll is not None
+            and fits(reply.poll.description)
+            and (reply.poll.anonymous or int(chat) > 0)
+        ):
             try:
                 return await self._send_poll(chat, reply.poll)
             except BadRequest as refusal:
                 log.info("a poll is sent as text with buttons: %s", refusal)
         markup = keyboard(reply.buttons, self._bot.username)
-        if len(reply.files) == 1 and not reply.has_pages and units(reply.text.plain) <= CAPTION_UNITS_MAX:
+        if len(reply.files) == 1 and not reply.has_pages and fits(reply.text, CAPTION_UNITS_MAX):
             return (await self._uploads.send(chat, reply.files[0], reply.text, markup),)
-        messages = await self.write_all(chat, _pieces(reply.text), markup)
+        messages = await self.write_all(chat, pieces_of(reply.text), markup)
         file = await self._uploads.send_all(chat, reply.files)
         return messages or ((file,) if file else ())
 
@@ -104,11 +108,11 @@ class ReplySender:
         If Telegram does not allow the edit, the reply is sent as a new message. One that finishes the message
         raises BadRequest instead.
         """
-        first, *rest = _pieces(reply.text) or [plain("…")]
+        first, *rest = pieces_of(reply.text) or [plain("…")]
         markup = keyboard(reply.buttons, self._bot.username)
         if reply.finishes:
             if rest:  # further messages would be below later ones
-                return await self.write_all(chat, _pieces(reply.brief or reply.text), None)
+                return await self.write_all(chat, pieces_of(reply.brief or reply.text), None)
             await self.edit(chat, message, first, markup)
             return (message,)
         messages: tuple[str, ...] = (message,)
@@ -184,11 +188,6 @@ def poll_key(poll_id: str) -> str:
 
 def is_poll_key(message: str) -> bool:
     return message.startswith(_POLL)
-
-
-def _pieces(text: Text) -> list[Text]:
-    """Telegram rejects messages without a visible character."""
-    return [piece for piece in split(text, MESSAGE_UNITS_MAX) if sendable(piece.plain).strip()]
 
 
 class SentFiles(Protocol):
@@ -431,9 +430,9 @@ class _LatestPiece:
     async def read(self, pieces: AsyncIterator[Text]) -> None:
         try:
             async for piece in pieces:
-                shown = split(piece, MESSAGE_UNITS_MAX)[0]
-                if shown.plain.strip() and shown != self._piece:
-                    self._piece = shown
+                shown = pieces_of(piece)
+                if shown and shown[0] != self._piece:
+                    self._piece = shown[0]
                     self._fresh.set()
         finally:
             self._ended.set()

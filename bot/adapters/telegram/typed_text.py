@@ -14,7 +14,7 @@ from itertools import accumulate
 
 from telegram import Message, MessageEntity
 
-from bot.adapters.telegram.replies import MESSAGE_UNITS_MAX
+from bot.adapters.telegram.pieces import MESSAGE_UNITS_MAX
 from bot.core.richtext import units
 
 _MARKERS: dict[str, str] = {

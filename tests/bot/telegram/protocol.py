@@ -119,7 +119,8 @@ def formatted(parameters: Json, name: str, units_max: int) -> tuple[str, tuple[E
             raise Refusal(400, f"Bad Request: can't parse entities: {unreadable}") from None
     if units(written) > units_max:
         raise Refusal(400, "Bad Request: message is too long")
-    return written.strip(), entities
+    # Telegram ignores further ones without an error: https://github.com/tdlib/telegram-bot-api/issues/820
+    return written.strip(), entities[:100]
 
 
 def rows_of(parameters: Json) -> list[list[tuple[str, str]]]:

@@ -7,7 +7,7 @@ from collections.abc import Callable
 import pytest
 
 from bot.core.messages import Button, ChatGone, OutgoingFile, Refused, Reply
-from bot.core.richtext import Text, bold, code, italic, join, plain, quote, units
+from bot.core.richtext import Text, bold, code, italic, join, lines, link, plain, quote, spoiler, units
 from tests.bot.telegram.markup import Entity
 from tests.bot.telegram.people import Person
 from tests.bot.telegram.protocol import Refusal, flood
@@ -68,6 +68,45 @@ async def test_a_long_reply_is_split_and_its_buttons_are_under_the_last_part(
     assert "".join(message.text for message in messages).replace("\n", "") == long.plain.replace("\n", "")
     assert [message.labels for message in messages] == [[]] * (len(messages) - 1) + [["Next"]]
     assert said == tuple(str(message.id) for message in messages)
+
+
+@pytest.mark.parametrize("is_edited", [False, True])
+async def test_a_long_list_keeps_its_formatting_links_and_spoilers(
+    listener: Listener, ada: Person, is_edited: bool
+) -> None:
+    rows = [
+        join([bold(f"Q{n}"), link("see", f"https://a.example/{n}"), spoiler(f"a{n}")], " ") for n in range(80)
+    ]
+    chat, reply = str(ada.chat), Reply(lines(*rows), ((Button("Next", "grade:S1:next"),),))
+    if is_edited:
+        (first,) = await listener.adapter.send(chat, Reply(plain("Wait")))
+        await listener.adapter.edit(chat, first, reply)
+    else:
+        await listener.adapter.send(chat, reply)
+    messages = ada.messages()
+    expected = [each for n in range(80) for each in (Entity("bold", f"Q{n}"), Entity("spoiler", f"a{n}"))]
+    assert [entity for each in messages for entity in each.entities] == expected
+    assert all(len(each.entities) + each.text.count("https://") <= 100 for each in messages)
+    assert "\n".join(each.text for each in messages) == reply.text.plain
+    assert [each.labels for each in messages] == [[], [], ["Next"]]
+
+
+@pytest.mark.parametrize(
+    ("reply", "count", "messages"),
+    [
+        (Reply(lines(*[bold("x")] * 100)), 100, 1),
+        (Reply(join([bold("x")] * 101, ",")), 101, 2),
+        (Reply(quote("x " * 150, marks=tuple((at, at + 1) for at in range(0, 300, 2)))), 150, 2),
+        (Reply(lines(*[bold("x")] * 101), files=(OutgoingFile("a.txt", "text/plain", b"a"),)), 101, 3),
+    ],
+    ids=["at the limit", "one word", "marks of a quote", "caption"],
+)
+async def test_no_entity_is_beyond_the_hundredth_of_its_message(
+    listener: Listener, ada: Person, reply: Reply, count: int, messages: int
+) -> None:
+    await listener.adapter.send(str(ada.chat), reply)
+    assert sum(each.entities.count(Entity("bold", "x")) for each in ada.messages()) == count
+    assert len(ada.messages()) == messages
 
 
 async def test_a_button_with_unfit_data_does_not_lose_the_reply(listener: Listener, ada: Person) -> None:
