@@ -1,4 +1,4 @@
-"""Finds why the inside of a file needs an instructor's yes before students get it."""
+"""Finds evidence of a secret in a file, which needs an instructor's yes, and parts that deserve a note."""
 
 from __future__ import annotations
 
@@ -15,13 +15,14 @@ from documents.archives import Archive
 from documents.embedded import embedded_data
 from documents.errors import CannotCheck, ExtractionError
 from documents.formats import ZIP_SIGNATURE, Format, Reader, format_of, reader_of, readers
+from documents.hidden.conditions import SOLUTION
 from documents.hidden.findings import QUOTE_CHARACTERS_MAX, Findings, Unseen
 from documents.hidden.markers import marker_in_any_text, marker_in_prose
 from documents.model import Block
 from documents.neighbours import Files, hidden_by_neighbours
 from documents.office import UNPACKED_BYTES_MAX
 from documents.quiz_keys import answered_question
-from documents.solution_sections import heading_of_solutions
+from documents.solution_sections import Genre, genre_of, heading_of_solutions
 from documents.student_copy import (
     ARCHIVE_DEPTH_MAX,
     can_hide_parts,
@@ -29,14 +30,22 @@ from documents.student_copy import (
     needs_worker,
     student_file,
 )
-from documents.visible_lines import visible_lines
+from documents.visible_lines import Line, visible_lines
 from documents.worker.limits import Limits
 
 TEXT_BYTES_MAX = 2 * 1024 * 1024
 """So much of a file of an unknown kind is searched for markers."""
 LIMITS = Limits(wall_seconds=120, cpu_seconds=60)
 """A book of 250 pages takes about 8 seconds of CPU time, and several times as long on a busy machine."""
+SENTENCE_WORDS_MIN = 4
 
+_ONLY_NOTED = frozenset({Unseen.SLIDES, Unseen.OBJECTS, Unseen.EMBEDDED})
+_DRAWN = frozenset({Format.PDF, Format.SLIDES, Format.PRESENTATION})
+"""In these formats, designs, figures and formulas leave stray words out of sight."""
+_WORD = re.compile(r"[぀-鿿]{2}|(?<!\S)\W?[^\W\d_]{2,}+\W{0,2}(?!\S)")
+_VALUE = re.compile(r"(?<!\S)\W?(?:[^\W\d_]{3}[^\W\d_]*+|\d[\d.,/]*+[^\W_]{0,3}|[A-FT*✓✔])\W{0,2}(?!\S)")
+"""A word, a number or the mark of a choice, unlike a piece of a formula."""
+_STATED_ANSWER = re.compile(rf"(?i)(?:{SOLUTION})(?: \d+)?(?: ?[:=]| is) ?\S")
 _UNREADABLE = (
     *(".doc", ".ppt", ".pps", ".xls", ".key", ".pages", ".numbers"),
     *(".7z", ".rar", ".tar", ".tgz", ".tar.gz", ".tar.bz2", ".tar.xz"),
@@ -72,21 +81,32 @@ class Doubt:
     """The line before the quote."""
     is_question: bool = False
     """The quote of SOLUTIONS is a question of a quiz instead of a heading."""
+    is_note: bool = False
+    """It is no evidence of a secret, so it needs no yes."""
 
 
 def doubts_in(name: str, content: bytes) -> list[Doubt]:
     """Call it in a thread."""
+    return [each for each in doubts_and_notes(name, content) if not each.is_note]
+
+
+def doubts_and_notes(name: str, content: bytes, *, is_task: bool = False) -> list[Doubt]:
+    """`is_task`: the file is a sheet of tasks, whatever it is called. Call it in a thread."""
     try:
-        return checked_doubts(name, content)
+        return _inspected(name, content, is_task=is_task)
     except ExtractionError:
         return [Doubt(Cause.UNCHECKED)]
 
 
 def checked_doubts(name: str, content: bytes) -> list[Doubt]:
     """Raises ExtractionError if the file exceeds a limit, which can also be due to a busy machine."""
+    return [each for each in _inspected(name, content, is_task=False) if not each.is_note]
+
+
+def _inspected(name: str, content: bytes, *, is_task: bool) -> list[Doubt]:
     if name.lower().endswith(_DATA):
         return []
-    job, reader = partial(_all_doubts, name, content), _reader_of_unseen(name)
+    job, reader = partial(_Inspection(is_task=is_task).doubts, name, content), _reader_of_unseen(name)
     if reader or needs_worker(format_of(name), content):
         return worker.run(job, limits=LIMITS, imports=reader.imports if reader else ())
     return job()
@@ -100,10 +120,6 @@ def doubts_between(files: Files) -> list[Doubt]:
     ]
 
 
-def _all_doubts(name: str, content: bytes) -> list[Doubt]:
-    return _Inspection().doubts(name, content)
-
-
 def _reader_of_unseen(name: str) -> Reader | None:
     found = (
         each for each in readers().values() if name.lower().endswith(each.endings + each.related_endings)
@@ -111,19 +127,36 @@ def _reader_of_unseen(name: str) -> Reader | None:
     return next((each for each in found if each.unseen), None)
 
 
-def _about_unseen(found: list[Unseen | str]) -> Iterator[Doubt]:
+def _about_unseen(found: Sequence[Unseen | str], format_: str, genre: Genre) -> Iterator[Doubt]:
+    parts = frozenset(each for each in found if isinstance(each, Unseen))
     # Authors fill gaps with white dots and lines.
     texts = [each for each in found if isinstance(each, str) and re.search(r"[^\s.…_\u200b\ufeff-]", each)]
-    if unseen := frozenset(each for each in found if isinstance(each, Unseen)) | {Unseen.TEXT for _ in texts}:
-        yield Doubt(Cause.UNSEEN, " ".join(" ".join(texts).split())[:QUOTE_CHARACTERS_MAX], unseen)
+    stray = []
+    if format_ in _DRAWN:
+        stray, texts = list(filter(_VALUE.search, texts)), list(filter(_is_sentence, texts))
+        if genre is Genre.SHEET:  # there, one word can be an answer
+            texts = texts or stray
+    yield from _naming(parts - _ONLY_NOTED, texts, is_note=False)
+    yield from _naming(parts & _ONLY_NOTED, [] if texts else stray, is_note=True)
 
 
-def _about_solutions(name: str, reader: Reader | None, shown: bytes) -> Iterator[Doubt]:
-    lines = list(visible_lines(_whole_document(reader, shown)))
-    if (at := heading_of_solutions(name, lines)) is not None:
+def _is_sentence(text: str) -> bool:
+    return len(set(_WORD.findall(text))) >= SENTENCE_WORDS_MIN or bool(_STATED_ANSWER.search(text))
+
+
+def _naming(parts: frozenset[Unseen], texts: Sequence[str], *, is_note: bool) -> Iterator[Doubt]:
+    if parts or texts:
+        quote = " ".join(" ".join(texts).split())[:QUOTE_CHARACTERS_MAX]
+        yield Doubt(Cause.UNSEEN, quote, parts | {Unseen.TEXT} if texts else parts, is_note=is_note)
+
+
+def _about_solutions(
+    genre: Genre, lines: Sequence[Line], reader: Reader | None, shown: bytes
+) -> Iterator[Doubt]:
+    if (at := heading_of_solutions(genre, lines)) is not None:
         after = next((each.text for each in reversed(lines[:at]) if re.search(r"[^\W_]", each.text)), "")
         yield Doubt(Cause.SOLUTIONS, lines[at].text, place=lines[at].place, after=after)
-    elif reader and (question := answered_question(reader, shown)):
+    elif reader and genre is not Genre.LECTURE and (question := answered_question(reader, shown)):
         yield Doubt(Cause.SOLUTIONS, question, is_question=True)
 
 
@@ -144,7 +177,8 @@ def _whole_document(reader: Reader | None, content: bytes) -> Sequence[Block | s
 class _Inspection:
     """Looks into one file, or into an archive with all its files."""
 
-    def __init__(self) -> None:
+    def __init__(self, *, is_task: bool) -> None:
+        self._is_task = is_task
         self._bytes_left = UNPACKED_BYTES_MAX
 
     def doubts(self, name: str, content: bytes, depth: int = 0) -> list[Doubt]:
@@ -167,9 +201,10 @@ class _Inspection:
             yield from self._in_archive(content, depth)
             return
         reader = _reader_of_unseen(name) or (reader_of(format_) if format_ else None)
+        unseen: list[Unseen | str] = []
         if reader and reader.unseen:
             embedded = embedded_data(content) if content.startswith(ZIP_SIGNATURE) else set()
-            yield from _about_unseen([*reader.unseen(content), *embedded])
+            unseen = [*reader.unseen(content), *embedded]
         elif can_hide_parts(format_):
             copy = student_file(format_, content)
             content, findings = copy.content, copy.findings
@@ -180,8 +215,16 @@ class _Inspection:
             yield Doubt(Cause.MARKER, findings.marker)
         if findings.unclear:
             yield Doubt(Cause.UNCLEAR, findings.unclear)
-        if not findings.shows_all:
-            yield from _about_solutions(name, reader, content)
+        if findings.shows_all:
+            return
+        try:
+            lines = list(visible_lines(_whole_document(reader, content)))
+        except Exception:  # what was found so far still counts
+            lines = []
+            yield Doubt(Cause.UNCHECKED)
+        genre = Genre.SHEET if self._is_task else genre_of(name, lines)
+        yield from _about_unseen(unseen, reader.format, genre) if reader else ()
+        yield from _about_solutions(genre, lines, reader, content) if lines else ()
 
     def _in_archive(self, content: bytes, depth: int) -> Iterator[Doubt]:
         if depth == ARCHIVE_DEPTH_MAX:

@@ -70,14 +70,11 @@ def parts_named(content: bytes, pattern: str) -> Iterator[bytes]:
     return (archive.read_part(member.path) for member in archive.members)
 
 
-def covers(upper: Sequence[Span], lower: Sequence[Span], *, is_blank_box: bool) -> bool:
-    """Whether an opaque shape on a slide hides the text of another. A blank box can hide one line of it."""
+def covers(upper: Sequence[Span], lower: Sequence[Span]) -> bool:
+    """Whether a shape on a slide takes up most of the area of another."""
     pairs = list(zip(upper, lower, strict=False))
     shared = prod(max(0, min(one[1], other[1]) - max(one[0], other[0])) for one, other in pairs)
-    sizes = (
-        prod(end - start for start, end in each) for each in ((lower, upper) if is_blank_box else (lower,))
-    )
-    return bool(pairs) and any(shared > COVERED_SHARE * size > 0 for size in sizes)
+    return bool(pairs) and shared > COVERED_SHARE * prod(end - start for start, end in lower) > 0
 
 
 def name_of(markup: etree._Element) -> str:

@@ -23,6 +23,7 @@ if TYPE_CHECKING:
     from lxml import etree
 
 CHOICES_MAX = 6
+QUIZ_SHARE = 0.25
 LINE_CHARACTERS_MAX = 300
 TEXT_BYTES_MAX = 2 * 1024 * 1024
 ROWS_MAX = 500
@@ -94,10 +95,10 @@ def answered_question(reader: Reader, content: bytes) -> str:
 
 
 def _by_format(lines: Iterable[_Line]) -> str:
-    """A lecture also stresses an item now and then. So it takes two questions, and unless their choices have
-    letters, the stressed ones must be in different places."""
-    lists = (list(run) for _, run in groupby((x for x in lines if x.text.strip()), lambda x: x.list_name))
-    first, places = "", set[tuple[int, ...]]()
+    """A lecture also stresses an item now and then. So it takes two questions. Unless their choices have
+    letters, the stressed ones must be in different places, and such lists must be much of the file."""
+    lists = [list(run) for _, run in groupby((x for x in lines if x.text.strip()), lambda x: x.list_name)]
+    first, places, lettered, quiz_lines = "", set[tuple[int, ...]](), 0, 0
     for (*_, question), choices in pairwise(lists):
         name = choices[0].list_name
         if not (name and len(choices) <= CHOICES_MAX and _ASKS.search(question.text[:LINE_CHARACTERS_MAX])):
@@ -106,11 +107,12 @@ def _by_format(lines: Iterable[_Line]) -> str:
         rare = {each for each, count in counts.items() if 2 * count <= len(choices)}
         marked = tuple(at for at, choice in enumerate(choices) if choice.formats & rare)
         if 0 < 2 * len(marked) <= len(choices):
-            if first and (name == _LETTERED or marked not in places):
-                return first
             first = first or question.text.strip()
             places.add(marked)
-    return ""
+            lettered += name == _LETTERED
+            quiz_lines += 1 + len(choices)
+    is_quiz = len(places) > 1 and quiz_lines >= QUIZ_SHARE * sum(map(len, lists))
+    return first if lettered > 1 or is_quiz else ""
 
 
 def _marked_up(line: str) -> _Line:

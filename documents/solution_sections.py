@@ -1,12 +1,14 @@
 """Finds a section of solutions that every reader of a document sees, such as an answer key on its last page.
 
-PDFs and many Word files do not mark their headings, so a heading is recognised by its words.
+PDFs and many Word files do not mark their headings, so a heading is recognised by its words. Lectures
+solve their own examples, so the words that count depend on the kind of document.
 """
 
 from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from enum import Enum, auto
 
 from documents.hidden.conditions import SOLUTION
 from documents.visible_lines import PICTURE, Line
@@ -14,10 +16,12 @@ from documents.visible_lines import PICTURE, Line
 TITLE_LINES = 6
 HEADING_CHARACTERS_MAX = 100
 NEAR_LINES = 3
-LIST_LINES = 30
-"""A numbered question at most so far above a heading is taken for a task."""
+OPENING_LINES = 20
+"""A sheet has its first task within so many lines."""
+LINES_PER_ANSWER_MAX = 30
+"""The key of a quiz has its answers closer together than a lecture with a few polls."""
 SPACE_LINES_MAX = 200
-"""So many lines below a heading are read to tell an empty space from an answer."""
+"""So many lines around a heading are read to find its tasks, and to tell an empty space from an answer."""
 
 TASKS = (
     r"(?:hw|homeworks?|ps|psets?|problems?|problemset|prob|set|labs?|ex|exercises?|assignments?|assign|task"
@@ -79,6 +83,10 @@ _SHEET = re.compile(
     rf"|instructions)(?![a-z])|{EXERCISE}|arbeitsblatt",
     re.IGNORECASE,
 )
+_LECTURE = re.compile(
+    r"(?<![a-z])(?:lec|lect|lectures?|slides?|chap|chapter|lesson|vorlesung|folien|kapitel)(?![a-z])",
+    re.IGNORECASE,
+)
 _EXERCISE_WORD = re.compile(rf"\b{EXERCISE}", re.IGNORECASE)
 _EXERCISE = re.compile(
     rf"[\W\d_]*+(?:{EXERCISE}|(?:problem|question|task|q) ?\d|practice (?:problem|question))", re.I
@@ -102,51 +110,64 @@ _FILLED_BLANK = re.compile(r"_[^\W_][^_]*+_")
 _BLANK = re.compile(r"___|\.{5}|……")
 
 
-def heading_of_solutions(name: str, lines: Sequence[Line]) -> int | None:
-    """The index of the first line that heads solutions, if there is one. `name` is that of the file."""
+class Genre(Enum):
+    SHEET = auto()
+    """Tasks for students."""
+    LECTURE = auto()
+    OTHER = auto()
+
+
+def genre_of(name: str, lines: Sequence[Line] = ()) -> Genre:
+    """The name of the file decides, then its title, then whether it begins with a task."""
+    titles = "\n".join(line.text for line in lines[:TITLE_LINES] if len(line.text.split()) < 10)
+    for words in (name, titles):
+        if _SHEET.search(words):
+            return Genre.SHEET
+        if _LECTURE.search(words):
+            return Genre.LECTURE
+    return Genre.SHEET if any(map(_is_exercise, lines[:OPENING_LINES])) else Genre.OTHER
+
+
+def heading_of_solutions(genre: Genre, lines: Sequence[Line]) -> int | None:
+    """The index of the first line that heads solutions, if there is one."""
     for at, line in enumerate(lines):
         if (at < TITLE_LINES or _BLANK.search(line.text)) and _SIGNED_AS_KEY.search(line.text):
             return at
     headings = {at: found for at, line in enumerate(lines) if (found := _as_heading(line))}
-    if not headings:
-        return None
-    titles = [name, *(line.text for line in lines[:TITLE_LINES] if len(line.text.split()) < 10)]
-    is_sheet = any(map(_SHEET.search, titles))
     bare = {at for at, (_, rest) in headings.items() if _BARE_ANSWER.fullmatch(rest)}
-    has_tasks = is_sheet or any(map(_is_exercise, lines))
-    in_example = below_exercise = False
-    for at, line in enumerate(lines):
-        if at in headings and (is_sheet or not _is_rhetorical(lines, at)):
+    is_quiz = len(bare) > max(1, len(lines) / LINES_PER_ANSWER_MAX)
+    in_example = False
+    for at, line in enumerate(lines if headings else ()):
+        if at in headings:
             words, rest = headings[at]
             is_key = bool(re.fullmatch(KEYS, words["word"]))
             is_for_all = is_key or bool(_PLURAL.search(words["word"]))
-            if is_for_all:
-                is_certain = is_key or words["word"] == "answers" or _NAMES_TASK.search(words[0])
-                solves = is_certain or has_tasks or _follows_questions(lines, at)
-            elif rest and not (words["number"] or _OPENING.match(line.text)):
-                # "Solution: more data" is common in lectures, so it counts only near a task or in a key.
-                is_near = any(map(_is_exercise, lines[max(0, at - NEAR_LINES) : at]))
-                is_answer = is_sheet or is_near or (at in bare and len(bare) > 1)
-                solves = below_exercise or (not (line.level or in_example) and is_answer)
+            names_task = bool(_NAMES_TASK.search(words[0]) or _OPENING.match(line.text))
+            if genre is Genre.SHEET:
+                solves = is_for_all or line.level > 0 or not in_example
+            elif is_for_all:
+                solves = is_key or names_task or (genre is Genre.OTHER and _answers_tasks(lines, at, rest))
             else:
-                solves = has_tasks and (not in_example or (below_exercise and line.level > 0))
+                solves = genre is Genre.OTHER and (names_task or (is_quiz and at in bare))
             if solves and _is_filled(lines, at, rest, is_for_all=is_for_all):
                 return at
         in_example = bool(_EXAMPLE.match(line.text)) or (in_example and not _is_exercise(line))
-        below_exercise = _is_exercise(line) if line.level else below_exercise
     return None
 
 
-def _is_rhetorical(lines: Sequence[Line], at: int) -> bool:
-    """A lecture asks "Question 1: …", and goes on with "Answer 1: …"."""
-    label = None if lines[at].level else re.match(r"Answers?( \d+)?:", lines[at].text)
-    above = lines[max(0, at - NEAR_LINES) : at]
-    return label is not None and any(each.text.startswith(f"Question{label[1] or ''}:") for each in above)
-
-
-def _follows_questions(lines: Sequence[Line], at: int) -> bool:
-    above = [each.text for each in lines[max(0, at - LIST_LINES) : at]]
-    return any(map(_REQUEST.search, [*above[-NEAR_LINES:], *filter(_ITEM.match, above)]))
+def _answers_tasks(lines: Sequence[Line], at: int, rest: str) -> bool:
+    """Whether a heading in the plural belongs to tasks, unlike the "Solutions" of chemistry or of a problem.
+    The bare word must follow its task directly, or head a numbered list."""
+    heading = lines[at].text.lower()
+    if "answers" in heading:
+        return True
+    below = [Line(rest, 0, ""), *lines[at + 1 : at + 1 + NEAR_LINES]]
+    is_list = any(_ITEM.match(each.text) or _is_exercise(each) for each in below)
+    is_bare = heading.partition(":")[0].strip("0123456789. ") == "solutions"
+    above = lines[max(0, at - (NEAR_LINES if is_bare and not is_list else SPACE_LINES_MAX)) : at]
+    return any(
+        _is_exercise(each) or (_ITEM.match(each.text) and _REQUEST.search(each.text)) for each in above
+    )
 
 
 def _is_exercise(line: Line) -> bool:

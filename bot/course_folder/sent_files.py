@@ -1,4 +1,4 @@
-"""Screens the files and instructions that a command publishes, by the rules for the files of a folder."""
+"""Screens the files and instructions that a command publishes. Only evidence of a secret stops them."""
 
 from __future__ import annotations
 
@@ -6,33 +6,38 @@ import asyncio
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from functools import partial
-from itertools import chain, zip_longest
 from pathlib import PurePosixPath
 
 from bot.chat import Chat
 from bot.client import Assignment
+from bot.core.i18n import _
 from bot.core.messages import FileRef
-from bot.course_folder.coursework import TEXTS, is_coursework, solved_tasks, solves_one_of
+from bot.core.phrases import shorten
 from bot.course_folder.folder import FolderFile
 from bot.course_folder.held_back import (
     Meant,
+    has_quiz_answers,
     is_solution,
     meant_by,
     reason_in_path,
-    reasons_in_content,
     words_of,
 )
-from bot.course_folder.kinds import Kind, kind_of
-from bot.files.doubtful_parts import doubt_inside, explained, hidden_by_other_files
-from documents.doubts import Cause, Doubt, doubts_in
+from bot.files.doubtful_parts import (
+    QUOTE_CHARACTERS_MAX,
+    doubt_inside,
+    explained,
+    hidden_by_other_files,
+    stops_chosen_file,
+)
+from documents.archives import Archive, ArchiveError
+from documents.doubts import Cause, Doubt, doubts_and_notes
 from documents.errors import CannotCheck
 from documents.formats import Format, format_of
+from documents.solution_sections import Genre, genre_of
 from documents.student_copy import student_file
+from protos.shared.text_caches import text_cache
 
-TASKS_MAX = 10
-"""An upload is compared with so many files of assignments."""
-MATERIALS_MAX = 5
-SHEET_BYTES_MAX = 2 * 1024 * 1024
+FILES_CACHED = 2
 
 
 async def doubts_about_material(
@@ -42,55 +47,21 @@ async def doubts_about_material(
     has chosen announces solutions, because the file may be the wrong one. Raises FileUnavailable."""
     files, meant = [(file.name, await chat.fetch(file))], meant_by(title)
     meant = meant if is_chosen else min(meant, Meant.EXAM)
-    is_work = any(is_coursework(PurePosixPath(each)) for each in (title, file.name))
-    lines = await asyncio.to_thread(_about_files, files, meant, are_tasks=is_work and meant < Meant.SOLUTIONS)
-    sent = _in_memory(*files[0])
-    if meant is Meant.SOLUTIONS or (kind := kind_of(sent.path, ())) not in TEXTS:
-        return lines
-    tasks = await _open_tasks(chat, kind)
-    materials = await _similar_materials(chat, kind, f"{title} {file.name}")
-    if (tasks or materials) and (why := await asyncio.to_thread(solves_one_of, sent, tasks, materials)):
-        lines.append(f"{file.name}: {why}")
-    return lines
+    return await asyncio.to_thread(_about_files, files, meant, are_tasks=genre_of(title) is Genre.SHEET)
 
 
-async def _open_tasks(chat: Chat, kind: Kind) -> list[FolderFile]:
-    """Returns the files of this kind that open assignments hand out, from the nearest due dates outwards.
-    Answers without a label show only beside the blank sheet."""
-    assignments = await chat.lms.assignments(counts=False)
-    by_date = sorted(assignments, key=lambda each: each.due)
-    coming = [each for each in by_date if not each.past_due]
-    past = [each for each in reversed(by_date) if each.past_due]
-    found = [
-        (assignment, file)
-        for assignment in filter(None, chain.from_iterable(zip_longest(coming, past)))
-        for file in assignment.rules.files
-        if assignment.closed_since is None and kind_of(PurePosixPath(file.name), ()) is kind
-    ]
-    return [
-        _in_memory(f"{each.id}/{file.name}", (await chat.lms.download(each.id, file.sha256))[1])
-        for each, file in found[:TASKS_MAX]
-    ]
+async def notes_about_material(chat: Chat, title: str, file: FileRef) -> list[str]:
+    """Returns a line about the parts that need no yes, if the file has any. Raises FileUnavailable."""
+    content, is_task = await chat.fetch(file), genre_of(title) is Genre.SHEET
+    found = await asyncio.to_thread(_inspected, file.name, content, is_task)
+    notes = [each for each in found if not stops_chosen_file(each)]
+    return [explained(notes)] if notes else []
 
 
-async def _similar_materials(chat: Chat, kind: Kind, name: str) -> list[FolderFile]:
-    """Returns the materials of this kind that share most words with the name, and else the newest."""
-    words = set(words_of(name).split())
-    found = [
-        (each, each.file)
-        for each in reversed(await chat.lms.materials())
-        if each.file and not each.withdrawn and each.file.size <= SHEET_BYTES_MAX
-        if kind_of(PurePosixPath(each.file.name), ()) is kind
-    ]
-    found.sort(key=lambda pair: -len(words.intersection(words_of(f"{pair[0].title} {pair[1].name}").split())))
-    return [
-        _in_memory(f"{each.id}/{file.name}", (await chat.lms.download(each.id, file.sha256))[1])
-        for each, file in found[:MATERIALS_MAX]
-    ]
-
-
-def _in_memory(name: str, content: bytes) -> FolderFile:
-    return FolderFile(PurePosixPath(name), len(content), partial(bytes, content))
+@text_cache(FILES_CACHED)
+def _inspected(name: str, content: bytes, is_task: bool) -> list[Doubt]:
+    """The question and the reply to an upload need the same result, which can take seconds."""
+    return doubts_and_notes(name, content, is_task=is_task)
 
 
 async def doubts_about_new(
@@ -124,29 +95,56 @@ async def doubt_about_instructions(instructions: str) -> str:
 
 def _about_files(files: Sequence[tuple[str, bytes]], meant: Meant, *, are_tasks: bool) -> list[str]:
     together = hidden_by_other_files({name: partial(bytes, content) for name, content in files})
-    sent = [_in_memory(name, content) for name, content in files]
-    solved = solved_tasks(sent) if are_tasks else {}
+    known = Cause.SOLUTIONS if meant is Meant.SOLUTIONS else None
     lines = []
-    for (name, content), file in zip(files, sent, strict=True):
-        doubts = _unknown(doubts_in(name, content), meant)
+    for name, content in files:
+        found = filter(stops_chosen_file, _inspected(name, content, are_tasks))
+        doubts = [each for each in found if each.cause is not known]
         # The quote of a section says more than a sign of it.
         is_quoted = any(each.cause is Cause.SOLUTIONS and not each.members for each in doubts)
-        sign = "" if is_quoted else _sign_in(file, meant, solved.get(file.path, ""))
+        sign = "" if is_quoted else _sign_in(name, content, meant)
         lines += [f"{name}: {why}" for why in (sign, explained(doubts), together.get(name)) if why]
     return lines
 
 
-def _unknown(doubts: Sequence[Doubt], meant: Meant) -> list[Doubt]:
-    return [each for each in doubts if not (meant is Meant.SOLUTIONS and each.cause is Cause.SOLUTIONS)]
-
-
-def _sign_in(file: FolderFile, meant: Meant, why_solved: str) -> str:
-    """The instructor has picked this very file, so its name counts only if it suggests a solution."""
-    name, content = str(file.path), file.read()
-    by_name = reason_in_path(file.path, meant) if is_solution(name) else ""
-    sign = by_name or reasons_in_content([file], meant).get(file.path, why_solved)
+def _sign_in(name: str, content: bytes, meant: Meant) -> str:
+    path, format_ = PurePosixPath(name), format_of(name)
+    if format_ is Format.ZIP and (sign := _sign_among_members(content, meant)):
+        return sign
+    if meant is Meant.SOLUTIONS:
+        return ""
+    file = FolderFile(path, len(content), partial(bytes, content))
+    if _announces_solutions(path):
+        sign = _("Its name suggests a solution.")
+    elif genre_of(name) is not Genre.LECTURE and has_quiz_answers(file):
+        sign = _("It looks like a quiz with its answers.")
+    else:
+        return ""
     with suppress(CannotCheck):
-        format_ = format_of(name)
-        if sign and format_ is not Format.ZIP and student_file(format_, content).findings.shows_all:
+        if format_ is not Format.ZIP and student_file(format_, content).findings.shows_all:
             return ""
     return sign
+
+
+def _announces_solutions(path: PurePosixPath) -> bool:
+    """Such as "trees_answers", unlike the subjects "Acids and solutions" and "Solutions for cities"."""
+    *_others, before, last = ["", "", *words_of(path.stem).split()]
+    is_label = is_solution(last + path.suffix) and before not in {"and", "of", "in"}
+    is_of_tasks = genre_of(path.name) is Genre.SHEET or meant_by(path.stem) is Meant.SOLUTIONS
+    return is_solution(path.name) and (is_label or is_of_tasks)
+
+
+def _sign_among_members(content: bytes, meant: Meant) -> str:
+    """Nobody has picked the files of an archive one by one, so their names count as in a folder."""
+    paths: list[str] = []
+
+    def is_unpacked(path: str) -> bool:
+        paths.append(path)
+        return False
+
+    with suppress(ArchiveError):
+        Archive(content, 0, only=is_unpacked)
+    if meant < Meant.SOLUTIONS and "imsmanifest.xml" in paths:
+        return _("It looks like a quiz with its answers.")
+    private = next((each for each in paths if reason_in_path(PurePosixPath(each), meant)), "")
+    return private and _("It contains “{words}”.", words=shorten(private, QUOTE_CHARACTERS_MAX))

@@ -21,11 +21,8 @@ _UNSEEN = {
     Unseen.SHEETS: N_("hidden sheets"),
     Unseen.ROWS: N_("hidden rows or columns"),
     Unseen.OBJECTS: N_("hidden objects"),
-    Unseen.EMBEDDED: N_("embedded files, or all the data behind a chart or table"),
-    Unseen.DELETED: N_("deleted pages, text or pictures that are still in the file"),
-    Unseen.ENCRYPTED: N_("encrypted parts that I cannot check for comments and deleted pages"),
-    Unseen.CROPPED: N_("the parts of pictures that were cropped away or covered"),
-    Unseen.COVERED: N_("any text behind a filled shape"),
+    Unseen.EMBEDDED: N_("embedded files"),
+    Unseen.DATA: N_("all the data behind a chart or table"),
     Unseen.STYLED: N_("text in a style for solutions"),
 }
 
@@ -34,6 +31,11 @@ def doubt_inside(name: str, content: bytes) -> str:
     """Why the file needs a yes before students get it, in a few sentences; empty if it needs none. Call it
     in a thread."""
     return explained(doubts_in(name, content))
+
+
+def stops_chosen_file(doubt: Doubt) -> bool:
+    """A file that somebody has picked goes out even if it cannot be checked, unlike one in a folder."""
+    return not doubt.is_note and doubt.cause is not Cause.UNCHECKED
 
 
 def explained(doubts: Sequence[Doubt]) -> str:
@@ -72,6 +74,8 @@ def _sentence(doubt: Doubt) -> str:  # noqa: PLR0911 -- one for each cause
         case Cause.UNSEEN:
             names = _UNSEEN | ({Unseen.TEXT: _("hidden text (“{words}”)", words=words)} if words else {})
             parts = ", ".join(str(name) for part, name in names.items() if part in doubt.unseen)
+            if doubt.is_note:
+                return _("Students also get: {parts}.", parts=parts)
             return _("Students would also get: {parts}.", parts=parts)
         case Cause.MARKER:
             return _("Students would get the part that is marked with “{words}”.", words=words)
@@ -90,4 +94,6 @@ def _sentence(doubt: Doubt) -> str:  # noqa: PLR0911 -- one for each cause
         case Cause.SOLUTIONS:
             return _about_solutions(doubt, words)
         case Cause.HISTORY:
+            if doubt.is_note:
+                return _("Students also get: {parts}.", parts=parts)
             return _("Students would also get its folder .git, with all earlier versions of the files.")

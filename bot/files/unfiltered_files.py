@@ -3,21 +3,22 @@
 from __future__ import annotations
 
 import asyncio
+from collections import Counter
 from collections.abc import Iterable
 from dataclasses import replace
 
 from bot.chat import Chat
 from bot.core.i18n import _
 from bot.core.messages import FileRef
-from bot.files.doubtful_parts import explained
+from bot.files.doubtful_parts import explained, stops_chosen_file
 from bot.files.hidden_parts import counted_part
-from documents.doubts import Cause, Doubt, doubts_in
+from documents.doubts import Cause, doubts_and_notes
 from documents.errors import CannotCheck
 from documents.formats import format_of
 from documents.hidden.findings import Part, Unseen
 from documents.student_copy import student_file
 
-_ANNOTATIONS = frozenset({Part.COMMENT, Unseen.COMMENTS, Unseen.CHANGES, Unseen.COVERED, Unseen.CROPPED})
+_ANNOTATIONS = frozenset({Part.COMMENT, Unseen.COMMENTS, Unseen.CHANGES})
 """Graders write their feedback in these parts."""
 _IN_PLAIN_SIGHT = frozenset({Cause.SOLUTIONS, Cause.MARKER})
 """A visible solution is no reason to ask, because it is often the answer."""
@@ -37,13 +38,13 @@ def hidden_in(name: str, content: bytes, *, is_feedback: bool) -> str:
     meant = _ANNOTATIONS if is_feedback else frozenset()
     doubts = [
         replace(each, unseen=each.unseen - meant)
-        for each in doubts_in(name, content)
+        for each in filter(stops_chosen_file, doubts_and_notes(name, content, is_task=True))
         if each.cause not in _IN_PLAIN_SIGHT and not (each.unseen and each.unseen <= meant)
     ]
     try:
         found = student_file(format_of(name), content).findings.removed
     except CannotCheck:
-        return f"{name}: {explained([Doubt(Cause.UNCHECKED)])}"
+        found = Counter()
     # Only a filtered copy lacks an unclear part.
     sentences = [
         explained(

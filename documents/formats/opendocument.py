@@ -39,7 +39,6 @@ _PRESENTATION = "{urn:oasis:names:tc:opendocument:xmlns:presentation:1.0}"
 _STYLE = "{urn:oasis:names:tc:opendocument:xmlns:style:1.0}"
 _FORMAT = "{urn:oasis:names:tc:opendocument:xmlns:xsl-fo-compatible:1.0}"
 _FILL, _IS_UNSEEN = f"{_DRAW}fill", "is covered, or beside its slide"
-_IN_FRONT = {"run-through", "foreground"}
 _BOX = [
     f"{{urn:oasis:names:tc:opendocument:xmlns:svg-compatible:1.0}}{each}"
     for each in ("x", "y", "width", "height")
@@ -141,12 +140,6 @@ def unseen_parts(content: bytes) -> Iterator[Unseen | str]:
     styles = _Styles(roots)
     for body in (body for root in roots for body in root.iter(f"{_OFFICE}body")):
         yield from [Unseen.TEXT] * _remove_hidden(body, styles)
-        for shape in body.iter(f"{_DRAW}rect", f"{_DRAW}custom-shape", f"{_DRAW}frame"):
-            settings = styles.of(shape)
-            is_in_front = {settings.get(_STYLE + name) for name in ("wrap", "run-through")} == _IN_FRONT
-            yield from [Unseen.COVERED] * (is_in_front and _is_opaque(shape, settings))
-        for picture in body.iter(f"{_DRAW}image"):
-            yield from (Unseen.CROPPED for each in styles.around(picture) if _IS_UNSEEN in each)
         for markup in body.iter(f"{_TEXT}p", f"{_TEXT}h", f"{_TEXT}span"):
             if (words := "".join(markup.xpath("text()"))) and _is_invisible(styles.around(markup)):
                 yield words
@@ -186,10 +179,10 @@ class _Styles:
                 if any(end < 0 or start > side for (start, end), side in zip(spans, sides, strict=True)):
                     yield {_IS_UNSEEN: "true"}
             for other in shape.itersiblings():
-                if covers(_spans(other), spans, is_blank_box=_is_blank_box(other)):
-                    yield {_IS_UNSEEN: "true"} if _is_opaque(other, self.of(other)) else {}
+                if _is_blank_box(other) and covers(_spans(other), spans) and _is_opaque(self.of(other)):
+                    yield {_IS_UNSEEN: "true"}
             for other in (*shape.itersiblings(preceding=True), *reversed(master)):
-                if covers(_spans(other), spans, is_blank_box=False):
+                if covers(_spans(other), spans):
                     yield self.of(other) if other.find(f"{_DRAW}image") is None else {_FILL: "bitmap"}
         yield self.of(master) | self.of(shape.getparent())
 
@@ -216,9 +209,8 @@ def _is_blank_box(shape: etree._Element) -> bool:
     return "rect" in kinds + name_of(shape) and not "".join(shape.itertext()).strip()
 
 
-def _is_opaque(shape: etree._Element, settings: Mapping[str, str]) -> bool:
-    is_filled = settings.get(_FILL, "none") != "none" and settings.get(f"{_DRAW}opacity", "100%") == "100%"
-    return is_filled or shape.find(f"{_DRAW}image") is not None
+def _is_opaque(settings: Mapping[str, str]) -> bool:
+    return settings.get(_FILL, "none") != "none" and settings.get(f"{_DRAW}opacity", "100%") == "100%"
 
 
 def _is_invisible(around: Sequence[dict[str, str]]) -> bool:

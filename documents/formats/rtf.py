@@ -27,11 +27,6 @@ _SIGNS = {
     Unseen.CHANGES: rb"\\(?:deleted|revised)\b",
     Unseen.TEXT: rb"\\v(?![a-z0])",
     Unseen.EMBEDDED: rb"\\objclass (?:Excel|Word\.Doc|PowerPoint|Acro|Package)",
-    # At least 100 twips, or 5% in units of 1/65536.
-    Unseen.CROPPED: rb"\\piccrop[tblr][1-9]\d\d|cropFrom\w{3,6}\}\s*\{\\sv (?:[3-9]|\d\d)\d{3}",
-    # A box or picture around which the text does not flow, unless it is behind the text, or clear.
-    Unseen.COVERED: rb"(?s)\\shpwr3(?!(?:(?!\\shpinst).){0,5000}?(?:fblwtxt1|fFilled\}\{\\sv 0))"
-    rb".{0,200}?shapeType\}\{\\sv (?:1|75|202)\}",
 }
 COLOURS_MAX = 1000
 _SHADINGS = ("highlight", "chcbpat", "cb", "cbpat", "clcbpat")

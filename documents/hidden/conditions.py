@@ -75,14 +75,10 @@ def mentions_secrets(name: str) -> bool:
     return any(map(_MENTION.fullmatch, words)) or any(map(_HIDDEN_TESTS.fullmatch, pairs))
 
 
-def names_staff(condition: str) -> bool:
-    """Whether the condition mentions secrets, or the role of an assistant."""
-    return mentions_secrets(condition) or bool(_ASSISTANT.search(condition))
-
-
 def is_sensitive(condition: str) -> bool:
     """Whether the condition may tell the staff's version from that of the students."""
-    return names_staff(condition) or any(map(_ONLY_IN_CONDITIONS.fullmatch, words_of(condition)))
+    names_staff = mentions_secrets(condition) or bool(_ASSISTANT.search(condition))
+    return names_staff or any(map(_ONLY_IN_CONDITIONS.fullmatch, words_of(condition)))
 
 
 def value_for_students(condition: str) -> bool | None:

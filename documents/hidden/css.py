@@ -17,8 +17,8 @@ from lxml import etree, html
 from tinycss2.color4 import parse_color
 
 from documents.hidden.colours import WHITE, colour_of, looks_alike
+from documents.hidden.conditions import mentions_secrets
 from documents.hidden.findings import Findings
-from documents.hidden.markers import speaks_of_solutions
 from protos.shared.text_caches import text_cache
 
 STEPS_PER_CHARACTER = 10
@@ -207,9 +207,7 @@ def _is_content(around: Sequence[html.HtmlElement]) -> bool:
         # A menu has links and short labels.
         words = " ".join(markup.xpath(".//text()[not(ancestor::a or parent::script or parent::style)]"))
         return (
-            len(words.split()) > CONTROL_WORDS_MAX
-            or bool(re.search(r"\d", words))
-            or speaks_of_solutions(words)
+            len(words.split()) > CONTROL_WORDS_MAX or bool(re.search(r"\d", words)) or mentions_secrets(words)
         )
     return any(re.search(r"\w", each) for each in markup.itertext()) or bool([*markup.iter("img")])
 

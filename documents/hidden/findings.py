@@ -31,13 +31,8 @@ class Unseen(Enum):
     ROWS = auto()
     OBJECTS = auto()
     EMBEDDED = auto()
-    """Another file, or data of which a chart or a pivot table shows only a part."""
-    DELETED = auto()
-    ENCRYPTED = auto()
-    """Anybody can open the file, but its encryption keeps comments and deleted parts from the checks."""
-    CROPPED = auto()
-    COVERED = auto()
-    """A shape floats in front of the text. Where that is, only a word processor knows."""
+    DATA = auto()
+    """A table of which a chart or a pivot table shows only a part."""
     STYLED = auto()
     """Visible text in a style named like "Solution", which its author may have forgotten to hide."""
 

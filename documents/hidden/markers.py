@@ -1,4 +1,4 @@
-"""Finds markup that mentions solutions in what is left for students.
+"""Finds markup that marks solutions in what is left for students. A sentence about them marks nothing.
 
 The filters know a few tools. Other tools and the author's own scripts have markers whose effect is not known,
 so nothing is removed here: the bot asks before it publishes such a file.
@@ -14,13 +14,11 @@ from documents.hidden.conditions import (
     SOLUTION,
     is_sensitive,
     mentions_secrets,
-    names_staff,
     value_for_students,
     words_of,
 )
 
 SHORT_COMMENT_LINES = 3
-REGION_WORDS_MAX = 3
 LINE_CHARACTERS_MAX = 300
 """So much is read before and after a suspicious word."""
 
@@ -31,11 +29,11 @@ _SUSPICIOUS = re.compile(
     rf"|{_CUTTING}|master|sorry|!!"
 )
 """Finds the few lines that are worth a closer look, in lower case."""
-_OPENING = re.compile("begin|start|hide|hidden|remove|strip|secret|private|only")
+_OPENING = re.compile("begins?|starts?|hide|hidden|remove|strip|secret|private|only")
 _AROUND_SUBJECT = re.compile(
     f"{_OPENING.pattern}|show|click|reveal|see|view|expand|the|to|for|of|my|model|sample|reference|possible"
     "|suggested|correct|exercise|ex|task|problem|question|part|challenge|aufgabe|block|region|code|cell|key"
-    "|notes?|tests?|hw|homework|pset|lab|title|name"
+    "|notes?|tests?|hw|homework|pset|lab|title|name|below|follows"
 )
 """A marker has no other words, unlike "your answer here" and "the solution of the system"."""
 _PEOPLE = re.compile("instructors?|teachers?|staff")
@@ -48,28 +46,7 @@ _FOR_A_SCRIPT = re.compile(
 )
 """Comments that tell the author's script what to cut, without naming a solution."""
 
-_COMMENT_LINE = re.compile(
-    r"(?m)^[ \t]*+(?!/// ?<)(?:#++|//++|[/(]\*++|--++|%++|;++|<!--)[ \t]*+(?P<text>[^\\\n(),]{1,80}+)$"
-)
-_BORDER_WORD = re.compile("begins?|starts?|ends?|stop|of|the|on|off")
-_OPENS_REGION = re.compile(r"<|\W*+(?:BEGIN|START)\b")
-_CLOSES_REGION = re.compile(
-    r"<?/|>++\s*+$|(?:.*\b)?(?:END|STOP)S?(?![A-Z])|(?i:end[:_-]|.*(?:[:_-](?:ends?|stop)|: ?on)(?![a-z]))"
-)
-"""It is written for a script, unlike "end constructor"."""
-_HARMLESS_REGION = re.compile(
-    # Editors, formatters, linters and excerpts for a manual; then the end of a statement or of a licence
-    r"(?i)--8<--|\[(?:start|end) |(?<![a-z])(?:region|fold|fmt|format(?:ter)?|yapf|isort|prettier|\w*lint\w*"
-    r"|coverage|lcov|anchor|snippet|toc|badges|question|deprecated"
-    r"|if|else|for|while|loop|switch|try|class|function|method|main|namespace|module|licen[cs]e)(?![a-z])"
-)
 
-_NOT_IN_WORD = "(?!(?<=[a-z])[a-z])"
-_OF_SOLUTIONS = re.compile(
-    rf"{_NOT_IN_WORD}(?:{SOLUTION}|spoilers?"
-    rf"|(?:begin|start|end|grading|exam|quiz)[ _-]key|key[ _-](?:begins?|starts?|ends?|follows|below))"
-    rf"{_NOT_IN_WORD}"
-)
 _FOR_STAFF = re.compile(
     r"\b(?:instructor|teacher|staff|ta|tutor|grader)'?s?[ _-](?:eyes )?(?:only|version|copy)\b"
     r"|\b(?:only for|note (?:to|for)) (?:the )?(?:instructor|teacher|staff|ta|tutor|grader)s?\b"
@@ -77,23 +54,6 @@ _FOR_STAFF = re.compile(
     r" .{0,20}?students?\b"
     r"|\b(?:remove|delete|strip|hide|cut)\b.{0,40}"
     r"\bbefore (?:we |you )?(?:releas|publish|post|distribut|handing out)"
-)
-_ORDINARY = re.compile(
-    # It speaks to the student, or says what the code does, or means a solution in mathematics.
-    r"\byou\b.*(?:solution|answer)|\b(?:your|deine?|ihre?|votre|[st]ua|tu|jouw|din|twoje"
-    r"|goes here|no answers?|no solutions?)\b|ваш"
-    r"|\b(?:see if|return|print|comput|calculat|find|check|stor|sav|plot|writ|enter|typ|put|get|read|ask"
-    r"|compar|test|add|updat|initiali[sz]|submit|explain|verif|count|display|fill|replac|assign"
-    r"|evaluat|round|implement)\w{0,3}\b"
-    r"(?: [\w'-]+){0,3} (?:solution|answer)|^\W*+answer (?:the|these|all|each)\b|(?:answer|solution) here"
-    r"|\b(?:exact|analytic\w*|numeric\w*|optimal|best|initial|current|general|feasible|approximate|unique)"
-    r" solution|\b(?:match(?:es)?|agrees? with|approximates?|(?:close|converges?) to) the (?:true|exact)"
-    r" (?:answer|solution)(?: (?:up )?to [\w ]{1,20} (?:digits|places)[a-z ]*)?\W*$"
-    r"|solutions? (?:of (?!(?:the )?(?:ex|task|prob|q))|vector|space|set\b)"
-)
-"""The known ways in which a comment mentions a solution without giving or marking one."""
-_STATES_IT = re.compile(
-    r"(?i)(?:solution|answer|lösung|antwort)\w*+[ \d*]*+(?::|=|is |are )\W*+(?!begin|start|on\b|below)\w"
 )
 _COMMENT = re.compile(
     r"(?:(?:^|\s|(?<=[;)])(?=[#/]))(?:#|//|/\*|\(\*|[{/]-|--|%|;|<!--|[*!](?= ))|^\.\.(?= [^:]*+$))"
@@ -103,35 +63,12 @@ _BLOCK_COMMENT = re.compile(r"(?s)(?<!\S)(?:[/(]\*++|[{/]-++|%\{|#=)!?\s.*?(?:\*
 _DOCSTRING = re.compile(r"""(?s)("{3}|'{3})(.*?)(?:\1|\Z)""")
 _PUNCTUATION = re.compile(r"(?m)^[ \t]*+\* |(?<=\w) (?:-{2,3}|[%;!]) (?!BEGIN|START|END\b|SOL|ANS|HID|KEY)")
 """Bullets and dashes, which would begin a comment in code."""
-_REQUEST = re.compile(
-    r"(?im)\?|(?:^[\W\d]{0,12}+|[.:,] )(?:\w+en sie|compute|calculate|derive|determine|evaluate"
-    r"|find|show|prove|solve|explain|describe|discuss|name|list|give|state|write|predict|guess|think|try"
-    r"|check|sketch|draw)\b"
-)
-_SHORT_ANSWERS = re.compile(
-    r"(?im)^#++ (?:part \w++\W++)?short[ -]answer(?: questions)?[ \t\r]*+$(?=\s*+(.{0,300}))"
-)
-_OF_AN_EXAM = re.compile(
-    r"(?i)multiple[ -]choice|\bt(?:rue)? ?(?:/|or) ?f(?:alse)?\b|\b(?:exam|midterm|quiz)"
-)
-"""The heading "Short answer" names a kind of question. With these words, the text may be an exam."""
 _CODE_CONDITION = re.compile(
     r"^\s*+(?:#(?:el)?if\w*+|# ++(?:el)?if(?:n?def| !?defined)|#!?\[cfg|ifn?(?:def|eq)\b)"
     r"(?P<condition>(?!.*_H(?:PP)?_*\s*$).*)"
     r"|\b(?:if|ifelse|unless)\b.{0,80}?(?P<name>params[$.]\w++|\b(?i:show|hide|with)_?\w++"
     r"|\b(?:SOLUTION|INSTRUCTOR|TEACHER)\w*+)"
 )
-_BRANCH = re.compile(
-    r"""(?:[^"'#]|"[^"]*+"|'[^']*+')*?\b(?:(?:el|els|else)?if|ifelse|unless|case|when)\b(?P<tests>.*)"""
-)
-"""A branch in any language. The same word in a string starts none."""
-_END_OF_TESTS = re.compile(r"""(?<![=!]):(?:\s|$)|(?<!\$)\{(?!["'])|\b(?:then|else)\b|\)\s++(?=\w++[ (.])""")
-_BETWEEN_TESTS = re.compile(r"&&|\|\||\b(?:and|or)\b")
-_TRUTH_TEST = re.compile(r"""(?i)(?:[=!]=*+|\bis(?: not)?|-eq|-ne) *+["']?(?:true|false|[01]|on)(?![\w.])""")
-_CALCULATION = re.compile(r"(?<![-=])[<>]|=|%|\b(?:in|is)\b|\.(?:equals|size|length)\b|\w\(\s*+[\w*&]")
-"""Compares two values, or passes one to a function."""
-_WORD_IN_QUOTES = re.compile(r"""(["'])[$\w-]++\1""")
-_PROSE = re.compile(r"(?:\b(?!(?:not|in|is|and|or|for|if)\b)[A-Za-z]++,? ){2}(?!(?:not|in|is|and|or)\b)\w")
 _LIQUID = re.compile(r"\{%-?\s*+(?:if|unless|els?if|case|when)\b(?P<condition>[^%]*?)-?%\}")
 """Also Jinja. Only the filters of Markdown and HTML evaluate it."""
 _TEMPLATES = (
@@ -210,19 +147,8 @@ def is_placeholder(text: str) -> bool:
     return all(_PLACEHOLDER.match(line[:LINE_CHARACTERS_MAX]) for line in text.split("\n"))
 
 
-def speaks_of_solutions(comment: str) -> bool:
-    """Whether it does so in another way than the harmless ones that are known."""
-    words = comment.lower()
-    return bool(_FOR_STAFF.search(words) or (_OF_SOLUTIONS.search(words) and not _ORDINARY.search(words)))
-
-
-def asks(text: str) -> bool:
-    """Whether it has a question, or a usual instruction of a task."""
-    return _REQUEST.search(text) is not None
-
-
 def marker_in_comment(comment: str) -> str:
-    """The line of a removed comment that may speak of a solution outside it; empty if there is none."""
+    """The line of a removed comment that marks a solution outside it; empty if there is none."""
     lines = [line[:LINE_CHARACTERS_MAX] for line in comment.split("\n") if re.search(r"\w", line)]
     if not lines or re.search(r"\\(?!begin)", lines[-1]):
         return ""  # a command that is switched off
@@ -230,7 +156,7 @@ def marker_in_comment(comment: str) -> str:
         return lines[-1]
     # A long comment is text that was set aside. Only its end can announce what follows.
     words = " ".join(lines if len(lines) <= SHORT_COMMENT_LINES else lines[-1:])
-    return words if speaks_of_solutions(words) and not _STATES_IT.search(words) else ""
+    return words if _FOR_STAFF.search(words.lower()) else ""
 
 
 def marker_in_markup(text: str) -> str:
@@ -239,7 +165,7 @@ def marker_in_markup(text: str) -> str:
         left = _LIQUID.sub(lambda tag: tag[0] * (value_for_students(tag["condition"]) is None), line)
         if _has_markup(left, (_LIQUID, *_MARKUP)):
             return line
-    return unknown_region(re.sub(r"(?m)^#++ ", "", text))  # a heading is no comment
+    return ""
 
 
 def marker_in_template(text: str) -> str:
@@ -259,41 +185,18 @@ def marker_in_code(text: str) -> str:
     """The first line with a comment or a switch that marks a solution; empty if there is none."""
     signed = _BLOCK_COMMENT.sub(lambda block: re.sub(r"\n(?![ \t]*+\*)", "\n* ", block[0]), text)
     for line, following in _suspicious_lines(signed):
-        if _has_markup(line, (_CODE_CONDITION,)) or _has_switch(line) or _marks_code(line, following):
+        if _has_markup(line, (_CODE_CONDITION,)) or _marks_code(line, following):
             return line
     # A docstring describes the task and its variables, so only a label such as "Solution:" counts.
     for line, following in _suspicious_lines("\n...\n".join(each[2] for each in _DOCSTRING.finditer(text))):
         label = line.strip().partition(":")[0]
         if label[:1].isupper() and is_marker(label) and _marks_code(f"# {line}", following):
             return line
-    return unknown_region(text)
-
-
-def unknown_region(text: str) -> str:
-    """The first of two comment lines that only open and close a region, which a script may cut out; empty if
-    there are none. They have the same first word, or the second has no name."""
-    opened: dict[str, re.Match[str]] = {}
-    for line in _COMMENT_LINE.finditer(text):
-        words = [word for word in words_of(line["text"]) if not _BORDER_WORD.fullmatch(word)]
-        if len(words) > REGION_WORDS_MAX or _HARMLESS_REGION.search(line[0]):
-            continue
-        name = words[0] if words else ""
-        was_begun = name in opened and _OPENS_REGION.match(opened[name]["text"])
-        if _CLOSES_REGION.match(line["text"]) or (was_begun and re.match(r"(?i)end\b", line["text"])):
-            start = opened.pop(name, line)
-            if not is_placeholder(text[start.end() : min(line.start(), start.end() + LINE_CHARACTERS_MAX)]):
-                return start[0]
-        elif _OPENS_REGION.match(line["text"]):
-            opened[name] = opened[""] = line
-        elif name:
-            opened[name] = line
     return ""
 
 
 def marker_in_prose(text: str) -> str:
     """The first marker in plain text or reStructuredText; empty if there is none."""
-    if not _OF_AN_EXAM.search(text):
-        text = _SHORT_ANSWERS.sub(lambda heading: "" if asks(heading[1]) else heading[0], text)
     return marker_in_any_text(_PUNCTUATION.sub(" ", text))
 
 
@@ -336,28 +239,13 @@ def _has_title(line: str) -> bool:
     return any(map(is_marker, parts))
 
 
-def _has_switch(line: str) -> bool:
-    """Whether a branch of the code tests something that names solutions or the staff. A calculation such as
-    `answer == 42` counts only by its words in quotes, as in `role == "ta"`."""
-    comment = _COMMENT.search(line)
-    branch = _BRANCH.match(line[: comment.start()] if comment else line)
-    condition = _END_OF_TESTS.split(branch["tests"], maxsplit=1)[0] if branch else ""
-    if _PROSE.search(condition):
-        return False  # a line of a long comment
-    for test in _BETWEEN_TESTS.split(_TRUTH_TEST.sub("", condition)):
-        words = " ".join(each[0] for each in _WORD_IN_QUOTES.finditer(test))
-        if names_staff(words if _CALCULATION.search(test) else test):
-            return True
-    return False
-
-
 def _marks_code(line: str, following: str) -> bool:
     comment = _COMMENT.search(line)
     if comment is None:
         return False
     label, _, answer = comment["text"].partition(":")
     if not is_marker(label):
-        return bool(_FOR_A_SCRIPT.fullmatch(comment["text"])) or speaks_of_solutions(comment["text"])
+        return bool(_FOR_A_SCRIPT.fullmatch(comment["text"]) or _FOR_STAFF.search(comment["text"].lower()))
     if any(map(_OPENING.fullmatch, words_of(label))):
         return True
     if line[: comment.start()].strip():

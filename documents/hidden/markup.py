@@ -22,7 +22,7 @@ from documents.hidden.conditions import hidden_branch, is_for_staff, is_sensitiv
 from documents.hidden.css import START_TAG, Hidden, hidden_elements, sheets_in
 from documents.hidden.findings import Findings, Part
 from documents.hidden.kramdown import filter_kramdown
-from documents.hidden.markers import marker_in_markup, unknown_region
+from documents.hidden.markers import marker_in_markup
 from documents.hidden.scanner import Scanner
 
 NESTING_MAX = 20
@@ -127,7 +127,7 @@ def filter_markdown(
     if "\n^" in shown and (note := _DECKSET_NOTE.search(_CODE.sub(" ", shown))):
         findings.add_marker(note[0])
     markup.note_hidden_classes(shown)
-    findings.add_marker(marker_in_markup(shown) or unknown_region("\ntext\n".join(markup.comments)))
+    findings.add_marker(marker_in_markup(shown))
     return shown
 
 

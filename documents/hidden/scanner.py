@@ -23,8 +23,6 @@ class Scanner:
         self.text = text
         self.findings = findings
         self.position = 0
-        self.comments: list[str] = []
-        """Those that were cut."""
         self._kept: list[str] = []
         self._kept_until = 0
 
@@ -80,7 +78,6 @@ class Scanner:
         # Each line that begins with % is a comment of its own.
         comments = comment.split("\n") if comment.startswith("%") else [comment]
         self.findings.shows_all |= any(_SHOW_ALL.fullmatch(each.strip()) for each in comments)
-        self.comments.append(comment)
         self.findings.add_marker(marker_in_comment(comment))
 
     def result(self) -> str:

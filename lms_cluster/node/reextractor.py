@@ -8,7 +8,7 @@ from functools import partial
 
 import structlog
 
-from documents.doubts import doubts_in
+from documents.doubts import doubts_and_notes
 from documents.errors import TOO_SLOW, CannotCheck, ExtractionError
 from documents.extraction import EXTRACTION_VERSION
 from documents.formats import Format, format_of
@@ -32,17 +32,7 @@ FILTERED_EXTRACTION = 3
 """The first version of the extraction that left out hidden parts."""
 SLOW_ATTEMPTS_MAX = 3
 """A file can take too long only because the machine is busy."""
-_NEVER_LOST = frozenset(
-    {
-        Unseen.NOTES,
-        Unseen.COMMENTS,
-        Unseen.CHANGES,
-        Unseen.EMBEDDED,
-        Unseen.DELETED,
-        Unseen.ENCRYPTED,
-        Unseen.CROPPED,
-    }
-)
+_NEVER_LOST = frozenset({Unseen.NOTES, Unseen.COMMENTS, Unseen.CHANGES, Unseen.EMBEDDED, Unseen.DATA})
 """Every version of the extraction treats these alike."""
 
 _log = structlog.get_logger(__name__)
@@ -84,7 +74,7 @@ class Reextractor:
             return True
         # A better reader also loses words, such as markup. Comments were left out from the start.
         known = {Part.COMMENT} if material.extraction >= FILTERED_EXTRACTION else set()
-        doubts = await asyncio.to_thread(doubts_in, material.file_name, original) if sections else []
+        doubts = await asyncio.to_thread(doubts_and_notes, material.file_name, original) if sections else []
         return bool(copy.findings.removed.keys() - known) or any(each.unseen - _NEVER_LOST for each in doubts)
 
     async def _is_no_better(self, material: Material, sections: list[Section]) -> bool:

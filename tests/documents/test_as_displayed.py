@@ -193,9 +193,9 @@ def test_a_doubtful_workbook_is_read_with_a_remark_for_the_card(mode, on_load, s
         ("a.md", "layout: true\n\n.solution[7919]\n", True),
         ("a.md", "layout: true\n\n.red[Find it] in `x .solution[0]`\n", False),
         ("a.jl", "# matches the true answer to roughly 16 digits of accuracy.\n", False),
-        ("a.jl", "# matches the true answer, 7919\n", True),
-        ("a.jl", "# the true answer is 7919\n", True),
+        ("a.jl", "# the true answer is 7919\n", False),
+        ("a.jl", "# Answer: 7919\n", True),
     ],
 )
-def test_notes_of_slides_and_comments_that_can_give_an_answer_need_a_yes(name, text, is_asked):
+def test_notes_of_slides_and_comments_that_label_an_answer_need_a_yes(name, text, is_asked):
     assert bool(doubts_in(name, text.encode())) == is_asked

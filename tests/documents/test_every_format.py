@@ -20,7 +20,7 @@ from bot.reading.blocks import text_of
 from bot.reading.reading import read_blocks
 from documents import worker
 from documents.archives import Archive
-from documents.doubts import Cause, Doubt, doubts_in
+from documents.doubts import Cause, Doubt, doubts_and_notes, doubts_in
 from documents.extraction import beginning, extracted
 from documents.formats import Format, format_of, readers
 from documents.formats.word import read_word
@@ -72,8 +72,8 @@ def test_hidden_words_are_nowhere_and_visible_ones_everywhere(ending, monkeypatc
                 place,
                 forms,
             )
-        # A download that still has the word needs the instructor's yes.
-        assert bool(doubts_in(name, content)) == ("GONE" in source and "download" not in found), forms
+        # A download that still has the word needs the instructor's yes, or for a skipped slide a note.
+        assert bool(doubts_and_notes(name, content)) == ("GONE" in source and "download" not in found), forms
 
 
 @pytest.mark.parametrize("run", ['<rStyle w:val="Aside"/>', '<vanish w:val="0"/><color w:val="FFFFFF"/>'])

@@ -183,17 +183,13 @@ UNCLEAR = {
 MARKED = {
     Format.MARKDOWN: [
         "<!-- BEGIN ANSWER -->\n42\n<!-- END ANSWER -->",
-        "<!-- the worked answer follows, take it out next term -->\n42",
         "<!-- remove this before publishing -->\n42",
-        "<!-- ab hier die Musterlösung -->\n42",
         "<!-- #if teacher_version -->\n42",
         '{{\n  correction(False,\n"""42""")\n}}',
         "<details><summary>Réponse</summary>42</details>",
         "<details><summary>Решение</summary>42</details>",
-        "<!-- later:start -->\n42\n<!-- later:end -->",
         "## Task {.big}{# it is 42 #}",
         "{{ points }}{#- it is 42 -#}",
-        "#< aside\n42\n#>",
         "$if(solutions)$ 42 $endif$",
         "[SOLUTION]\n42\n[/SOLUTION]",
         '<font color="white">42</font>',
@@ -259,7 +255,6 @@ MARKED = {
         r"\opt{solutions}{42}",
         r"\begin{correction} 42 \end{correction}",
         r"\begin{guide} 42 \end{guide}",
-        "% BEGIN LATER\n42\n% END LATER",
         r"\newenvironment{theorysol}{\bf}{} \begin{theorysol} 42 \end{theorysol}",
         r"\begin{proof}[Solution] 42 \end{proof}",
         r"\begin{tcolorbox}[colback=red, title=\textbf{Answer 2}] 42 \end{tcolorbox}",
@@ -270,48 +265,35 @@ MARKED = {
         "// SOLUTION START\n42\n// SOLUTION END",
         "# <solution>\n42\n# </solution>",
         "# Answer: 42",
-        "# BEGIN PART1\n42\n# end PART1",
-        "# PRIVATE BEGINS\n42\n# PRIVATE ENDS",
-        "#tool-drop\n42\n#/tool-drop",
-        "# PART1.2\n42\n# END PART1.3",
-        "/* export: off */\n42\n/* export: on */",
         "// BEGIN STRIP\n42\n// END STRIP",
         "/* cut-start */\n42",
         "// <strip lab1>\n42",
         "f(42); //!!",
         "-- sorry\n42\n-- sorry",
-        "/*\nthe answer is 42\n*/",
         "/- TASK:\nSOLUTIONS: -/\n42",
         '"""Counts.\n\nSolution: 42"""',
         "! SOLUTION\n42",
         "x = 42;//SOLUTION",
-        "# the answer is 42, as you can see",
         "# Solution\n# --------\n42",
         "# Solution\n# Here is one way.\n42",
-        "# the right answer is 42",
-        "# one way to get there, from the official solutions\n42",
         "// TAs only\n42",
-        "# réponse attendue : 42",
         "# ответ: 42",
         "{% if solutions %}\n42\n{% endif %}",
         "x = 42  // SOLUTION",
         "#ifdef WITH_SOLUTIONS\n42\n#endif",
         "if SHOW_ANSWERS:\n    print(42)",
-        "if solutions:\n    print(42)",
         "if (ready && !config.hideAnswers) { f(42); }",
-        'if role == "ta":\n    print(42)',
-        "if user.is_ta:\n    print(42)",
-        "if user.role in ('ta', 'admin'):\n    print(42)",
         'if os.environ.get("SOLUTIONS") == "1":\n    print(42)',
-        'if [ "$ROLE" = "grader" ]; then echo 42; fi',
-        "x = 42 if solutions else None",
-        "} else if (user.isInstructor()) {",
         "# hidden tests\nassert f() == 42",
     ],
 }
 """Markers whose effect is not known. They stay, and the author is asked."""
 UNMARKED = {
     Format.MARKDOWN: [
+        "<!-- the worked answer follows, take it out next term -->\n42",
+        "<!-- ab hier die Musterlösung -->\n42",
+        "<!-- later:start -->\n42\n<!-- later:end -->",
+        "#< aside\n42\n#>",
         "# Solution of the wave equation\n\nThe answer depends on the test.",
         '```{r t-test, fig.cap="The solution over time"}\nt.test(x)\n```',
         "{% if site.solutions %}a{% else %}b{% endif %}{% if page.resolution %}c{% endif %}",
@@ -321,6 +303,7 @@ UNMARKED = {
         "# Start of term\nMonday\n# End of term",
     ],
     Format.LATEX: [
+        "% BEGIN LATER\n42\n% END LATER",
         "%\\printanswers\n\\instructor{Hopper} \\answerspace{3cm} $a \\iff {test}$",
         r"\newenvironment{work}{\begin{proof}[Solution]}{\end{proof}} \begin{lemma}[Solution of ODEs]",
         r"\begin{errorcorrection} \newenvironment{guide}{}{} \begin{guide}",
@@ -328,6 +311,23 @@ UNMARKED = {
         r"\begin{example} a \end{example} \begin{solution} b \end{solution}",
     ],
     Format.CODE: [
+        "# BEGIN PART1\n42\n# end PART1",
+        "# PRIVATE BEGINS\n42\n# PRIVATE ENDS",
+        "#tool-drop\n42\n#/tool-drop",
+        "# PART1.2\n42\n# END PART1.3",
+        "/* export: off */\n42\n/* export: on */",
+        "/*\nthe answer is 42\n*/",
+        "# the answer is 42, as you can see",
+        "# the right answer is 42",
+        "# one way to get there, from the official solutions\n42",
+        "# réponse attendue : 42",
+        "if solutions:\n    print(42)",
+        'if role == "ta":\n    print(42)',
+        "if user.is_ta:\n    print(42)",
+        "if user.role in ('ta', 'admin'):\n    print(42)",
+        'if [ "$ROLE" = "grader" ]; then echo 42; fi',
+        "x = 42 if solutions else None",
+        "} else if (user.isInstructor()) {",
         "# strip the start\n# remove\n# sorry for this\n/*\nReturns the answer.\n*/\nint answer = (*f)();",
         '"""Args:\nanswer: a number\n\nAnswer:\n"""\ndef f():\n    """Counts."""',
         "#region a\nf()\n#endregion\n# fmt: off\nf()\n# fmt: on\n# --8<-- [start:a]\nf()\n# --8<-- [end:a]",
@@ -536,8 +536,6 @@ def test_a_notebook_loses_hidden_cells_and_what_they_print(cells: list[dict[str,
     [
         {"tags": ["answer"]},
         {"solution2": "hidden"},
-        {"slideshow": {"slide_type": "notes"}},
-        {"slideshow": {"slide_type": "skip"}},
     ],
 )
 def test_a_cell_that_an_unknown_tool_marks_is_reported_unless_it_is_blank(metadata: dict[str, Any]) -> None:
@@ -548,26 +546,11 @@ def test_a_cell_that_an_unknown_tool_marks_is_reported_unless_it_is_blank(metada
     assert list(map(bool, markers)) == [True, False]
 
 
-@pytest.mark.parametrize(
-    ("before", "text", "asks"),
-    [
-        ("An example of flight.", "Herons glide.", False),
-        ("Do herons glide?", "They do.", True),
-        ("## Exercise 1", "Herons glide.", True),
-        ("## Flight\nCompute the speed.", "It is 9.", True),
-        ("Flight.", "The answer is 42.", True),
-        ("Flight.", "For the exam: herons glide.", True),
-    ],
-)
-def test_a_skipped_slide_is_reported_if_it_may_be_an_answer(before: str, text: str, asks: bool) -> None:
-    cells = [cell("markdown", before), cell("markdown", text, slideshow={"slide_type": "skip"})]
-    assert bool(student_file(Format.NOTEBOOK, json.dumps({"cells": cells}).encode()).findings.marker) == asks
-
-
-def test_a_skipped_slide_may_answer_a_question_before_the_code() -> None:
-    answer = cell("markdown", "It prints 9.", slideshow={"slide_type": "skip"})
-    cells = [cell("markdown", "What does it print?"), cell("code", "f(3)"), answer]
-    assert student_file(Format.NOTEBOOK, json.dumps({"cells": cells}).encode()).findings.marker
+@pytest.mark.parametrize("kind", ["skip", "notes"])
+def test_a_cell_that_only_the_slide_show_leaves_out_is_an_ordinary_cell(kind: str) -> None:
+    cells = [cell("markdown", "What does it print?"), cell("code", "f(3)", slideshow={"slide_type": kind})]
+    copy = student_file(Format.NOTEBOOK, notebook := json.dumps({"cells": cells}).encode())
+    assert (copy.content, copy.findings.marker) == (notebook, "")
 
 
 def test_a_broken_notebook_is_not_passed_on() -> None:

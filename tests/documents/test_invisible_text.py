@@ -1,4 +1,4 @@
-"""Text that a file has but nobody can see needs a yes, which quotes it. The same text in view needs none."""
+"""An invisible sentence needs a yes, and on a sheet of tasks so does a word. Text in view needs none."""
 
 from __future__ import annotations
 
@@ -7,13 +7,16 @@ import re
 
 import pptx
 import pytest
+from lxml import etree
 from pptx.dml.color import RGBColor
 from pptx.enum.dml import MSO_THEME_COLOR
 from pptx.enum.shapes import MSO_SHAPE
 from pptx.util import Inches, Pt
+from reportlab.pdfgen.canvas import Canvas
 
 from bot.files.doubtful_parts import doubt_inside
 from documents import worker
+from documents.doubts import doubts_and_notes
 from tests.documents.sample_files import epub, paragraph, word, zipped
 from tests.lms_cluster import drawn_pdf
 
@@ -84,9 +87,9 @@ def slide_with(change):
     return content.getvalue()
 
 
-def add_text(shapes, left=1):
+def add_text(shapes, left=1, text="heron"):
     run = shapes.add_textbox(Inches(left), Inches(1), Inches(2), Inches(1)).text_frame.paragraphs[0].add_run()
-    run.text = "heron"
+    run.text = text
     return run.font
 
 
@@ -118,11 +121,11 @@ def on_slide(find_fill):
         ("a.docx", in_word),
         ("a.rtf", in_rtf),
         ("a.odt", in_open_document),
-        ("a.odp", in_open_document),
-        ("a.pdf", in_pdf),
-        ("a.pptx", on_slide(lambda slide: slide.background.fill)),
-        ("a.pptx", on_slide(lambda slide: slide.slide_layout.slide_master.background.fill)),
-        ("a.pptx", on_slide(lambda slide: add_box(slide).fill)),
+        ("sheet.odp", in_open_document),
+        ("sheet.pdf", in_pdf),
+        ("sheet.pptx", on_slide(lambda slide: slide.background.fill)),
+        ("sheet.pptx", on_slide(lambda slide: slide.slide_layout.slide_master.background.fill)),
+        ("sheet.pptx", on_slide(lambda slide: add_box(slide).fill)),
     ],
 )
 def test_text_in_the_colour_of_its_background_needs_a_yes(name, make, ink, paper, question):
@@ -165,14 +168,14 @@ def in_table(row):
         (lambda slide: (add_text(slide.shapes), add_box(slide)), ASKED),
         (lambda slide: (add_text(slide.shapes), add_box(slide, left=5)), ""),
         (lambda slide: (add_text(slide.shapes), add_box(slide).fill.background()), ""),
-        (lambda slide: (add_text(slide.shapes), add_strip(slide, MSO_SHAPE.RECTANGLE)), ASKED),
+        (lambda slide: (add_text(slide.shapes), add_strip(slide, MSO_SHAPE.RECTANGLE)), ""),
         (lambda slide: (add_text(slide.shapes), add_strip(slide, MSO_SHAPE.RIGHT_ARROW)), ""),
         (in_table(0), ""),
         (in_table(1), ASKED),
     ],
 )
 def test_other_ways_to_keep_text_off_a_slide_need_a_yes(change, question):
-    assert doubt_inside("a.pptx", slide_with(change)) == question
+    assert doubt_inside("sheet.pptx", slide_with(change)) == question
 
 
 @pytest.mark.parametrize(
@@ -181,10 +184,10 @@ def test_other_ways_to_keep_text_off_a_slide_need_a_yes(change, question):
         ([f"{HERON} 1 g {BOX}"], ASKED),
         ([f"{HERON} {BOX}"], ASKED),
         ([f"3 Tr {HERON}"], ASKED),
-        ([drawn_pdf.text(700, 100, "heron")], ASKED),
+        ([drawn_pdf.text(700, 100, "heron")], ""),
         ([f"{drawn_pdf.rules([60, 200], [100.5], verticals=False)} 1 g {HERON}"], ASKED),
         ([f"{drawn_pdf.text(20, 100, 'It is a    heron')} 1 g {BOX}"], ASKED),
-        ([f"q 0 0 612 600 re W n {HERON} Q"], ASKED),
+        ([f"q 0 0 612 600 re W n {HERON} Q"], ""),
         ([f"{drawn_pdf.text(72, 300, 'heron')} {HERON} 1 g {BOX}", drawn_pdf.text(72, 100, "noreh")], ASKED),
         (
             [f"{drawn_pdf.text(72, 300, 'B')} {drawn_pdf.text(72, 100, 'B')} 1 g {BOX}"],
@@ -193,15 +196,15 @@ def test_other_ways_to_keep_text_off_a_slide_need_a_yes(change, question):
         ([drawn_pdf.text(72, 100, "heron", size=1)], ASKED),
         ([f"{HERON} 1 g {drawn_pdf.text(500, 770, '1')}"], ""),
         ([f"{HERON} 1 g {drawn_pdf.text(500, 300, '1')}"], ASKED.replace("heron", "1")),
-        ([f"{drawn_pdf.text(45, 100, 'heron')} 1 g {BOX}"], ASKED),
+        ([f"{drawn_pdf.text(45, 100, 'heron')} 1 g {BOX}"], ""),
         # The next step of a slide uncovers it, and a frame covers nothing.
         ([f"{HERON} 1 g {BOX}", HERON], ""),
         ([f"{HERON} 58 {drawn_pdf.TOP - 122} 204 44 re {BOX.replace('f', 'f*')}"], ""),
-        ([f"1 g {HERON}", HERON], ASKED),
+        ([f"1 g {HERON}", HERON], ""),
     ],
 )
 def test_text_that_no_page_of_a_pdf_shows_needs_a_yes(pages, question):
-    assert doubt_inside("a.pdf", drawn_pdf.document(*pages)) == question
+    assert doubt_inside("sheet.pdf", drawn_pdf.document(*pages)) == question
 
 
 @pytest.mark.parametrize("run", ['<sz w:val="2"/>', '<highlight w:val="black"/>'])
@@ -233,21 +236,97 @@ def test_the_place_of_a_text_on_a_slide_of_open_document_counts(left, colour, qu
     )
     shapes = shape("rect", 1) + shape("frame", left, "<text:p>heron</text:p>") + shape("rect", 20)
     content = open_document(styles, f'<draw:page draw:master-page-name="M">{shapes}</draw:page>')
-    assert doubt_inside("a.odp", content) == question
+    assert doubt_inside("sheet.odp", content) == question
+
+
+SENTENCE = "The exam asks about herons."
+SCAN = "q 300 0 0 300 50 450 cm BI /W 1 /H 1 /BPC 8 /CS /G /F /AHx ID FF> EI Q "
+
+
+def white_on_slide(text):
+    return slide_with(lambda slide: paint(add_text(slide.shapes, text=text).fill, "FFFFFF"))
+
+
+def in_hidden_shape(text):
+    def change(slide):
+        add_text(slide.shapes, text=text)
+        slide.shapes[0].element.nvSpPr.cNvPr.set("hidden", "1")
+
+    return slide_with(change)
+
+
+@pytest.mark.parametrize(
+    ("text", "is_note"), [(SENTENCE, False), ("Answer: 42", False), ("Grey heron", True)]
+)
+@pytest.mark.parametrize(
+    ("name", "make"),
+    [
+        ("a.pdf", lambda text: drawn_pdf.document("1 g " + drawn_pdf.text(72, 100, text))),
+        ("a.pdf", lambda text: drawn_pdf.document(drawn_pdf.text(72, 100, text, size=1))),
+        ("a.pdf", lambda text: drawn_pdf.document(f"{drawn_pdf.text(72, 100, text)} {BOX}")),
+        ("a.pptx", white_on_slide),
+        ("a.pptx", in_hidden_shape),
+        ("a.pptx", lambda text: slide_with(lambda slide: add_text(slide.shapes, 11, text))),
+    ],
+)
+def test_outside_a_sheet_a_hidden_sentence_needs_a_yes_and_stray_words_get_a_note(name, make, text, is_note):
+    found = doubts_and_notes(name, make(text))
+    assert [(each.quote, each.is_note) for each in found if each.quote] == [(text, is_note)]
+
+
+@pytest.mark.parametrize(
+    "page",
+    [
+        SCAN + "3 Tr {}",
+        "{} " + SCAN,
+        "{} 1 g " + BOX + "0 g " + drawn_pdf.text(72, 115, "Next step"),
+        "{0} {0}",
+    ],
+)
+def test_the_text_of_a_scan_and_overlapping_shapes_pass(page):
+    content = drawn_pdf.document(page.format(drawn_pdf.text(72, 100, SENTENCE)))
+    assert doubts_and_notes("sheet.pdf", content) == []
+
+
+def test_a_sentence_that_an_animation_uncovers_passes():
+    def change(slide):
+        add_text(slide.shapes, text=SENTENCE)
+        slide.element.append(etree.fromstring(f'<timing><spTgt spid="{add_box(slide).shape_id}"/></timing>'))
+
+    assert doubts_and_notes("a.pptx", slide_with(change)) == []
+
+
+@pytest.mark.parametrize(
+    ("notes", "asks"), [(SENTENCE, True), ("B", True), ("https://example.org/a.png", False)]
+)
+def test_speaker_notes_need_a_yes_unless_they_are_only_an_address(notes, asks):
+    content = slide_with(lambda slide: setattr(slide.notes_slide.notes_text_frame, "text", notes))
+    assert bool(doubt_inside("a.pptx", content)) == asks
+
+
+@pytest.mark.parametrize("text", ["", SENTENCE])
+def test_a_highlight_in_a_pdf_needs_a_yes_only_with_a_comment(text):
+    page = Canvas(saved := io.BytesIO())
+    page.highlightAnnotation(text, (0, 70, 100, 100))
+    page.showPage()
+    page.save()
+    assert doubt_inside("a.pdf", saved.getvalue()) == (
+        text and "Students would also get: comments in the margin."
+    )
 
 
 def test_a_note_that_covers_text_in_a_pdf_needs_a_yes():
     note = b"/Annots [<< /Subtype /Square /Rect [60 672 260 712] /IC [1 1 1] >>] /MediaBox"
-    assert doubt_inside("a.pdf", drawn_pdf.document(HERON).replace(b"/MediaBox", note)) == ASKED
+    assert doubt_inside("sheet.pdf", drawn_pdf.document(HERON).replace(b"/MediaBox", note)) == ASKED
 
 
-def box_in_word(floats, place="", after=""):
+def box_in_word(floats):
     names = 'xmlns:p="{0}wordprocessingDrawing" xmlns:a="{0}main"'.format(
         "http://schemas.openxmlformats.org/drawingml/2006/"
     )
     wrap = "wrapNone" if floats else "wrapSquare"
-    box = f'<p:anchor {names} behindDoc="0">{place}<p:{wrap}/><a:blip/><a:prstGeom prst="rect"/></p:anchor>'
-    return word([f"<p><r><drawing>{box}</drawing></r></p>{after}"])
+    box = f'<p:anchor {names} behindDoc="0"><p:{wrap}/><a:blip/><a:prstGeom prst="rect"/></p:anchor>'
+    return word([f"<p><r><drawing>{box}</drawing></r></p>"])
 
 
 def box_in_rtf(floats):
@@ -263,19 +342,9 @@ def box_in_open_document(floats):
 @pytest.mark.parametrize(
     ("name", "make"), [("a.docx", box_in_word), ("a.rtf", box_in_rtf), ("a.odt", box_in_open_document)]
 )
-def test_a_box_in_front_of_the_text_needs_a_yes(name, make):
-    assert doubt_inside(name, make(floats=True)) == "Students would also get: any text behind a filled shape."
+def test_a_box_in_front_of_the_text_passes(name, make):
+    assert doubt_inside(name, make(floats=True)) == ""
     assert doubt_inside(name, make(floats=False)) == ""
-
-
-@pytest.mark.parametrize(
-    ("origin", "height", "asks"), [("page", 9, False), ("page", 10, True), ("line", 9, True)]
-)
-def test_a_banner_in_the_top_margin_covers_no_text(origin, height, asks):
-    place = f'<p:positionV relativeFrom="{origin}"><p:posOffset>0</p:posOffset></p:positionV>'
-    margin = '<sectPr><pgMar w:top="1440"/></sectPr>'
-    content = box_in_word(True, f'{place}<p:extent cy="{height}00000"/>', margin)
-    assert bool(doubt_inside("a.docx", content)) == asks
 
 
 @pytest.mark.parametrize(
@@ -285,11 +354,8 @@ def test_a_banner_in_the_top_margin_covers_no_text(origin, height, asks):
         ("a.html", "<style>p {color: #fff; background: #fff url(a.png)}</style><p>heron</p>", True),
         ("a.html", "<style>/* <DEPRECATED> */\n.a {}\n/* </DEPRECATED> */\n</style><p>heron</p>", False),
         ("a.txt", "## Short Answer\n\nName a bird.", False),
-        ("a.txt", "## Short answer: heron", True),
-        ("a.txt", "Which bird wades?\n\n## Short answer\n\nThe heron.", True),
         ("a.html", '<p style="color: white; background: none repeat scroll 0 0">heron</p>', True),
         ("a.html", "<style>p {color: #fff; background: #000 no-repeat}</style><p>heron</p>", False),
-        ("a.txt", "## True/False\n\n## Short Answer\n\nName a bird.", True),
     ],
 )
 def test_ordinary_styles_and_headings_need_no_yes(name, content, asks):

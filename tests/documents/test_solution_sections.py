@@ -39,7 +39,7 @@ def test_every_format_with_headings_is_searched(ending: str) -> None:
     [
         *("Corrigés", "Lösungen zu den Aufgaben", "5. Soluciones", "Answers to the exercises", "Ответы"),
         *("ANSWER KEY", "Fractions: Answer key", "Appendix B: Solutions", "Solutions (do not print)"),
-        *("Answers to odd-numbered problems", "Lösung 2", "Correction de l'exercice 1", "Answers: 1 a, 2 c"),
+        *("Answers to odd-numbered problems", "Correction de l'exercice 1", "Answers: 1 a, 2 c"),
         *("A4.2. Corrigé du partiel", "Correction de l’exercice ??.", "Answer key for fractions"),
         "Solution (two ways) to exercise 3",
     ],
@@ -52,18 +52,19 @@ def test_a_heading_counts_with_and_without_its_markup(heading: str) -> None:
 @pytest.mark.parametrize(
     ("name", "text", "heading"),
     [
-        ("a.md", "### Exercise\nAdd.\n#### Solution\nFour.", "Solution"),
-        ("a.md", "### Exercise\nAdd.\n#### Solution: counting\nFour.", "Solution: counting"),
-        ("a.md", "### Exercise\nAdd.\n#### Solution\n![](a.png)", "Solution"),
+        ("lab1.md", "### Exercise\nAdd.\n#### Solution\nFour.", "Solution"),
+        ("lab1.md", "### Exercise\nAdd.\n#### Solution: counting\nFour.", "Solution: counting"),
+        ("lab1.md", "### Exercise\nAdd.\n#### Solution\n![](a.png)", "Solution"),
         ("a.md", "## Exercise 1\nAdd.\n## Solutions\n## Exercise 1\nFour.", "Solutions"),
-        ("a.Rmd", "> ## Challenge\n> Add.\n> > ## Solution\n> > Four.", "Solution"),
+        ("lab1.Rmd", "> ## Challenge\n> Add.\n> > ## Solution\n> > Four.", "Solution"),
         ("a.html", '<h3 id="a">Exercise</h3> Add. <h4>Solution<a href=#a>¶</a></h4> Four.', "Solution¶"),
         ("a.tex", "\\section{Exercices}\nDérivez.\n\\section*{Corrig\\'e 1} 2x", "Corrigé 1"),
         ("a.tex", "\\begin{aufgabe} 2 + 2 \\end{aufgabe} \\section{Lösungen} 4", "Lösungen"),
         ("a.tex", "\\section{Some exercises} Add. \\section{solutions\\label{s}} 4", "solutions"),
         ("a.tex", "\\begin{document}\\section{Answers} 4 \\verb|\\begin{document}|", "Answers"),
         ("a.html", "<h2>Exercise</h2> Add. <ul><li><h2>Solution</h2> 4</li></ul>", "Solution"),
-        ("a.txt", "Exercise 9\nAdd.\nSolution: 42", "Solution: 42"),
+        ("blatt1.txt", "Addiere.\nLösung 2\nVier.", "Lösung 2"),
+        ("hw9.txt", "Exercise 9\nAdd.\nSolution: 42", "Solution: 42"),
         ("hw1.txt", "Add.\nSolution. It is 42.", "Solution. It is 42."),
         ("a.txt", "1. Solve 2x = 4.\nSolutions\n1. 2", "Solutions"),
         ("a.txt", "1. 2 + 2\nAnswers\n1. b.", "Answers"),
@@ -78,6 +79,9 @@ def test_solutions_are_found_after_a_lesson(name: str, text: str, heading: str) 
     "text",
     [
         f"{LESSON}## Solutions\n\nSalt dissolves in water.",
+        f"{SHEET}## Solutions\n\nSalt dissolves in water.",
+        f"{LESSON}### Exercise\nAdd.\n#### Solution\nFour.",
+        LESSON + "Which holds?\n\nAnswer: b\n\n" * 2 + LESSON,
         f"{LESSON}## Example\nAdd.\n### Solution\nFour.",
         f"{LESSON}Question 1: Why?\n\nAnswer 1: Because.",
         f"{SHEET}Example 2\nAdd.\nSolution\nFour.",
@@ -98,6 +102,15 @@ def test_lectures_empty_spaces_and_removed_parts_are_no_solutions(text: str) -> 
     assert heading_in("a.md", text) == ""
 
 
+@pytest.mark.parametrize(("name", "title"), [("Lecture3.md", "Sums"), ("a.md", "Lecture 3: Sums")])
+def test_a_lecture_may_solve_its_own_exercises_but_an_answer_key_in_it_counts(name: str, title: str) -> None:
+    text = f"# {title}\n\n" + "Some text.\n\n" * 9 + "## Exercise 1\nAdd.\n## {}\n1. Four."
+    for heading in ("Solution", "Exercise 1: Solution", "Answers"):
+        assert heading_in(name, text.format(heading)) == ""
+    for heading in ("Answer key", "Solutions to homework 2"):
+        assert heading_in(name, text.format(heading)) == heading
+
+
 def test_a_marked_heading_counts_whatever_its_punctuation_and_its_answer() -> None:
     headings = ["Solutions?", "[Solutions]", "Solution_1", "Solution $1$", "Solution Using Loops"]
     headings += ['<a name="s"></a>Solutions', 'Solutions <a href="#s"></a>', "Kurzlösungen", "Final solution"]
@@ -105,7 +118,7 @@ def test_a_marked_heading_counts_whatever_its_punctuation_and_its_answer() -> No
     answers += ["```python\n# 2. Add\nx = 4\n```"]
     texts = [*(f"## {each}\n4" for each in headings), *(f"## Solution\n{each}" for each in answers)]
     task = f"{LESSON}## Exercise 1\nAdd.\n\nExample 1: 1 + 1\n\n"
-    assert [text for text in texts if not heading_in("a.md", task + text)] == []
+    assert [text for text in texts if not heading_in("lab1.md", task + text)] == []
 
 
 def test_a_sheet_with_key_in_the_place_of_the_students_name_is_solved() -> None:

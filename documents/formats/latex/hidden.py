@@ -23,7 +23,7 @@ from documents.hidden.conditions import (
     value_for_students,
 )
 from documents.hidden.findings import Findings, Part
-from documents.hidden.markers import marker_in_latex, unknown_region
+from documents.hidden.markers import marker_in_latex
 from documents.hidden.scanner import Scanner
 
 CHOICES_DEEP_MAX = 8
@@ -111,7 +111,6 @@ def _without_comments(text: str, findings: Findings) -> str:
             # After text, the sign also removes the line break.
             follows_text = scanner.indentation(token.start()) is None
             scanner.cut(*token.span(), Part.COMMENT, "%" if follows_text else "")
-    findings.add_marker(unknown_region("\ntext\n".join(scanner.comments)))
     return scanner.result()
 
 

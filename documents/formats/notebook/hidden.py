@@ -20,7 +20,7 @@ from documents.hidden.code import (
 from documents.hidden.conditions import mentions_secrets
 from documents.hidden.css import sheets_in
 from documents.hidden.findings import Findings, Part
-from documents.hidden.markers import asks, is_placeholder, speaks_of_solutions
+from documents.hidden.markers import is_placeholder
 from documents.hidden.markup import filter_markdown, without_examples
 
 _OTTER_BORDER = re.compile(r"\s*(?:```otter\s+)?# ?(BEGIN|END) (QUESTION|SOLUTION|TESTS|PROMPT)\b", re.I)
@@ -33,12 +33,6 @@ _UNSOLVED = re.compile(r"\s*+(?:raise NotImplementedError|fail\(\)|(?:stop|error
 """The statement by which nbgrader's stub fails."""
 _FRAME = re.compile(r"\s*+(?:$|#|//|@|(?:def|class|import|from) |pass$|\.\.\.$)")
 """A line of code that solves nothing."""
-_EXERCISE = re.compile(
-    r"(?im)\b(?:exercise|homework|quiz|exams?\b|midterm|aufgabe|your turn|(?:question|problem|task) \d)"
-    r"|^[#*> ]*+(?:question|problem|task|q)[* ]*+(?:$|:)"
-)
-_CELLS_TO_ANSWER = 3
-"""An answer comes at most so many cells after its question."""
 _DOCSTRING = re.compile(r"(\"{3}|'{3}).*?(?:\1|\Z)", re.DOTALL)
 
 
@@ -60,8 +54,7 @@ def filter_notebook(text: str, findings: Findings) -> str:
 
 def _shown_cells(cells: list[Cell], findings: Findings) -> Iterator[Cell]:
     otter_block, styles = "", [sheet for cell in cells for sheet in _styles(cell)]
-    is_lecture = not any(_EXERCISE.search(source_of(cell)) for cell in cells)
-    for place, cell in enumerate(cells):
+    for cell in cells:
         key, source = source_key(cell), source_of(cell)
         metadata = cell.get("metadata") or {}
         tags = [tag.replace("_", "-") for tag in metadata.get("tags") or []]
@@ -87,8 +80,7 @@ def _shown_cells(cells: list[Cell], findings: Findings) -> Iterator[Cell]:
             continue
         shown = _shown_source(cell, source, findings, styles, in_solution=otter_block == "SOLUTION")
         if not is_placeholder(shown):
-            is_spare = is_lecture and _is_spare_slide(cell, cells[max(0, place - _CELLS_TO_ANSWER) : place])
-            findings.add_marker(_marker_in_metadata(metadata, is_spare=is_spare))
+            findings.add_marker(_marker_in_metadata(metadata))
         if shown != source:
             cell[key] = shown.splitlines(keepends=True)
             _clear_outputs(cell)
@@ -163,18 +155,8 @@ def _checksum(cell: Cell, source: str, grading: dict[str, Any]) -> str:
     return hashlib.md5(content, usedforsecurity=False).hexdigest()
 
 
-def _is_spare_slide(cell: Cell, before: list[Cell]) -> bool:
-    """Whether it is a text that answers no question, so that a lecture skips it only for lack of time."""
-    if cell["cell_type"] != "markdown" or "slideshow" not in (cell.get("metadata") or {}):
-        return False
-    return not (any(asks(source_of(each)) for each in before) or speaks_of_solutions(source_of(cell)))
-
-
-def _marker_in_metadata(metadata: dict[str, Any], *, is_spare: bool) -> str:
-    """A tag or a setting that mentions solutions, or that keeps a cell off the slides."""
-    match metadata:
-        case {"slideshow": {"slide_type": "notes" | "skip" as kind}} if kind == "notes" or not is_spare:
-            return f"slide_type: {kind}"
+def _marker_in_metadata(metadata: dict[str, Any]) -> str:
+    """A tag or a setting that mentions solutions."""
     names = [*(metadata.get("tags") or []), *(name for name, value in metadata.items() if value)]
     return next(filter(mentions_secrets, names), "")
 

@@ -15,8 +15,7 @@ from documents.office import signs_in
 
 _PDF_OBJECTS = re.compile(rb"/ObjStm\b[^>]{0,300}+>>\s*+stream\r?\n")
 _SIGNS = {
-    Unseen.COMMENTS: rb"/Subtype\s*+/(?:Text|Popup)\b",
-    Unseen.OBJECTS: rb"/OFF\s*+\[\s*+\d|/BaseState\s*+/OFF",  # layers that are switched off
+    Unseen.TEXT: rb"/OFF\s*+\[\s*+\d|/BaseState\s*+/OFF",  # layers that are switched off
     Unseen.EMBEDDED: rb"/EF(?:\s*<<|\s+\d+\s+\d+\s+R)",
 }
 OBJECT_BYTES_MAX = 50 * 1024 * 1024
@@ -47,7 +46,7 @@ def _first_pages(content: bytes, pages: int) -> list[Section]:
 
 
 def _object_streams(content: bytes) -> Iterator[bytes]:
-    """A PDF may compress the descriptions of its pages and comments."""
+    """A PDF may compress the descriptions of its layers and attachments."""
     bytes_left = OBJECT_BYTES_MAX
     for stream in _PDF_OBJECTS.finditer(content):
         end = content.find(b"endstream", stream.end())
@@ -61,13 +60,10 @@ def _object_streams(content: bytes) -> Iterator[bytes]:
 
 
 def unseen_parts(content: bytes) -> Iterator[Unseen | str]:
-    from documents.formats.pdf.deleted import deleted_parts
     from documents.formats.pdf.invisible import invisible_parts
 
-    streams = list(_object_streams(content))
-    yield from signs_in([content, *streams], _SIGNS)
+    yield from signs_in([content, *_object_streams(content)], _SIGNS)
     yield from invisible_parts(content)
-    yield from deleted_parts(content, streams)
 
 
 def _styled(content: bytes) -> Iterator[Styled]:
@@ -84,5 +80,5 @@ PDF = Reader(
     unseen=unseen_parts,
     styled=_styled,
     skim=_first_pages,
-    imports=(f"{__name__}.reader", f"{__name__}.emphasis", f"{__name__}.deleted"),
+    imports=(f"{__name__}.reader", f"{__name__}.emphasis"),
 )

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator
 
 from lxml import etree
@@ -13,12 +14,12 @@ from documents.formulas.markup import formula_text, index_text
 from documents.hidden.findings import Unseen
 from documents.layout import CELL_BORDER, HEADER, struck_text
 from documents.model import Section
-from documents.office import HIDDEN_SHAPE, name_of, parts_named, signs_in
+from documents.office import HIDDEN_SHAPE, name_of, parsed_xml, parts_named, signs_in
 
 BODIES = ("body", "obj")
+_WEB_ADDRESS = re.compile(r"https?://\S+")
+"""Notes often have only the source of a picture."""
 _SIGNS = {
-    # An empty page of notes has only fields, such as the number of its slide.
-    Unseen.NOTES: rb"(?s)\A(?>.{0,200}<p:notes\b).*?<a:r>(?:<[^<>]*+>|\s)*?<a:t>\s*+[^<]",
     Unseen.SLIDES: rb'<p:sld\b[^<>]*\bshow="(?:0|false)"',
     Unseen.COMMENTS: rb"<p\d*:cm\b",
     Unseen.OBJECTS: HIDDEN_SHAPE,
@@ -112,7 +113,15 @@ def _paragraphs(shape: etree._Element) -> Iterator[str]:
 
 
 def unseen_parts(content: bytes) -> Iterator[Unseen | str]:
-    yield from signs_in(parts_named(content, r"ppt/(?:slides|notesSlides|comments)/.*\.xml"), _SIGNS)
+    parts = list(parts_named(content, r"ppt/(?:slides|comments)/.*\.xml"))
+    yield from signs_in(parts, _SIGNS)
+    for page in map(parsed_xml, parts_named(content, r"ppt/notesSlides/.*\.xml")):
+        notes = (_text(each) for each in page.iter("{*}sp") if _placeholder(each, "type") in {"body", None})
+        if re.search(r"\w", _WEB_ADDRESS.sub("", " ".join(notes))):
+            yield Unseen.NOTES
+    for slide in (parsed_xml(each) for each in parts if re.search(HIDDEN_SHAPE, each)):
+        hidden = (each for each in slide.iter("{*}cNvPr") if each.get("hidden") in TRUE)
+        yield from (_text(each.getparent().getparent()) for each in hidden)
     yield from invisible_parts(Deck(content))
 
 

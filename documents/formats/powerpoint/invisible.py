@@ -1,4 +1,4 @@
-"""Finds what a slide has but does not show: beside it, covered, or in the colour of its background."""
+"""Finds text that a slide does not show: beside it, under a blank box, or in its background's colour."""
 
 from __future__ import annotations
 
@@ -10,7 +10,6 @@ from lxml import etree
 
 from documents.formats.powerpoint.deck import PLACEHOLDER, TRUE, Deck, Part
 from documents.hidden.colours import POINTS_MIN, WHITE, Colour, colour_of, looks_alike
-from documents.hidden.findings import Unseen
 from documents.office import Span, covers, name_of
 
 _FILLS = ("{*}noFill", "{*}solidFill", "{*}gradFill", "{*}blipFill", "{*}pattFill", "{*}highlight")
@@ -28,18 +27,20 @@ _WHOLE = 100_000
 """100 per cent."""
 
 
-def invisible_parts(deck: Deck) -> Iterator[Unseen | str]:
+def invisible_parts(deck: Deck) -> Iterator[str]:
     size = deck.main.root.find("{*}sldSz")
     frame = [] if size is None else [int(size.get(side)) for side in ("cx", "cy")]
     for _number, part in deck.shown_slides():
         slide = _Slide(part)
-        yield from (Unseen.CROPPED for each in part.root.iter("{*}pic") if slide.is_covered(each))
+        # An animation can move a shape onto the slide, or uncover it.
+        is_still = part.root.find("{*}timing//{*}spTgt") is None
         for shape in part.root.iter("{*}sp", "{*}graphicFrame"):
             spans = zip(slide.spans(shape), frame, strict=False)
             is_beside = any(end < 0 or start > side for (start, end), side in spans)
-            is_hidden = is_beside or (_has_text(shape) and slide.is_covered(shape))
-            runs = (run for run in shape.iter("{*}r") if is_hidden or slide.is_invisible(run, shape))
-            yield "".join(run.findtext("{*}t", "") for run in runs)
+            is_hidden = is_still and (is_beside or (_has_text(shape) and slide.is_covered(shape)))
+            for paragraph in shape.iter("{*}p"):
+                runs = (run for run in paragraph.iter("{*}r") if is_hidden or slide.is_invisible(run, shape))
+                yield "".join(run.findtext("{*}t", "") for run in runs)
 
 
 class _Slide:
@@ -68,13 +69,13 @@ class _Slide:
         return bool(inks) and looks_alike(self._colour(inks[0]), next(map(self._colour, papers), WHITE))
 
     def is_covered(self, shape: etree._Element) -> bool:
-        for other in self._drawn[self._drawn.index(shape) + 1 :]:
-            is_blank_box = other.find(_BOX) is not None and name_of(other) == "sp" and not _has_text(other)
-            if covers(self.spans(other), self.spans(shape), is_blank_box=is_blank_box):
-                fills = [other] if name_of(other) == "pic" else self._fill(other)
-                if any(not _is_clear(each) and each.find("*/{*}alpha") is None for each in fills):
-                    return True
-        return False
+        return any(
+            not _is_clear(fill) and fill.find("*/{*}alpha") is None
+            for other in self._drawn[self._drawn.index(shape) + 1 :]
+            if other.find(_BOX) is not None and name_of(other) == "sp" and not _has_text(other)
+            if covers(self.spans(other), self.spans(shape))
+            for fill in self._fill(other)
+        )
 
     def _fills_behind(self, run: etree._Element, shape: etree._Element) -> Iterator[etree._Element]:
         """The nearest first. A picture or a table stands for its own fill."""

@@ -58,25 +58,9 @@ _SYMBOLS = {
     ),
 }
 """The characters of two fonts by their codes."""
-_COVERING = etree.XPath(
-    "//wp:anchor[@behindDoc = 0][wp:wrapNone]"
-    "[.//a:prstGeom[@prst = 'rect' or @prst = 'roundRect'][not(../a:noFill or ../*/*/a:alpha)]]"
-    "[not(wp:positionV[@relativeFrom = 'page']/wp:posOffset + wp:extent/@cy <= $margin)]"
-    " | //v:rect[contains(@style, 'absolute')]"
-    "[not(contains(@style, 'z-index:-') or @filled = 'f' or */@type)]",
-    namespaces={
-        "w": WORD[1:-1],
-        "wp": "http://schemas.openxmlformats.org/drawingml/2006/wordprocessingDrawing",
-        "a": "http://schemas.openxmlformats.org/drawingml/2006/main",
-        "v": "urn:schemas-microsoft-com:vml",
-    },
-)
-"""Filled boxes and pictures around which the text does not flow, except banners within the top margin. The
-second form is the older one."""
 _IN_DROP_DOWN = etree.XPath(
     "ancestor::w:sdt/w:sdtPr[w:dropDownList or w:comboBox]", namespaces={"w": WORD[1:-1]}
 )
-_EMU_PER_TWIP = 635
 _SIGNS = {
     Unseen.COMMENTS: rb"<\w++:comment(?:Reference)?\b",
     Unseen.CHANGES: rb"<(?!a:)\w++:(?:ins|del|delText|moveFrom|moveTo)\b",
@@ -98,9 +82,6 @@ class _Document:
             self._visible(self._parts(name))
             for name in ("document", "(?:foot|end)notes", "(?:header|footer)")
         )
-        tops = [each.get(f"{WORD}top", "") for each in self._body.iter(f"{WORD}pgMar")]
-        margin = min((int(each) if re.fullmatch("[0-9]{1,5}", each) else 0 for each in tops), default=0)
-        self.unseen += [Unseen.COVERED for _ in _COVERING(self._body, margin=margin * _EMU_PER_TWIP)]
 
     def _parts(self, name: str) -> etree._Element:
         """An element around the parts with this name."""
@@ -114,7 +95,9 @@ class _Document:
     def _visible(self, root: etree._Element) -> etree._Element:
         """Removes what Word does not show."""
         unseen = [*root.iter(f"{WORD}del", f"{WORD}moveFrom"), *root.iterfind(f".//{WORD}trPr[{WORD}del]/..")]
-        unseen += [each.getparent() for each in root.iter("{*}docPr") if each.get("hidden", "") not in OFF]
+        shapes = [each.getparent() for each in root.iter("{*}docPr") if each.get("hidden", "") not in OFF]
+        self.unseen += [each.text or "" for shape in shapes for each in shape.iter("{*}t")]
+        unseen += shapes
         for choices in root.iter("{*}AlternateContent"):
             # An emoji is text only in the last choice.
             unseen += choices[1:] if choices.find("*/{*}symEx") is None else choices[:-1]

@@ -52,7 +52,7 @@ def in_archive(name: str, content: bytes) -> bytes:
 
 def test_the_hidden_parts_of_office_files_are_named_also_inside_archives() -> None:
     parts = {
-        "a.pptx": "speaker notes, hidden slides, hidden objects",
+        "a.pptx": "speaker notes",
         "a.docx": "comments in the margin, hidden text (“How fast?”)",
         "a.xlsx": "hidden sheets, hidden rows or columns",
     }
@@ -68,7 +68,11 @@ def test_the_hidden_parts_of_office_files_are_named_also_inside_archives() -> No
     [
         ("a.docx", word_xml('<w:p><w:ins w:id="1"><w:r><w:t>a</w:t></w:r></w:ins></w:p>'), "tracked changes"),
         ("a.ods", zipped({"content.xml": '<style xmlns:table="t" table:display="false"/>'}), "hidden sheets"),
-        ("a.pdf", b"<</Type/ObjStm>>stream\n%bendstream" % zlib.compress(b"/Subtype /Text " * 9), "comments"),
+        (
+            "a.pdf",
+            b"<</Type/ObjStm>>stream\n%bendstream" % zlib.compress(b"/OFF [4 0 R] " * 9),
+            "hidden text",
+        ),
         ("a.zip", zipped({"lab/a.py": "a", "lab/.git/HEAD": "a"}), "folder .git"),
         ("a.zip", in_archive("b.zip", zipped({".git/HEAD": "a"})), "folder .git"),
         ("a.zip", zipped({"a.md": UNCLEAR}), "a.md: I cannot tell"),
@@ -100,14 +104,10 @@ def test_ordinary_files_and_those_that_show_all_need_none() -> None:
 
 
 @pytest.mark.parametrize("is_feedback", [False, True])
-def test_only_a_visible_solution_needs_no_yes_in_an_answer_or_in_feedback(is_feedback: bool) -> None:
+def test_only_hidden_parts_need_a_yes_in_an_answer_or_in_feedback(is_feedback: bool) -> None:
+    unread = {"a.xls": b"cells", "a.zip": zipped({"a.doc": "words"}), "a.ipynb": b'{"cells": [{"cell_type"'}
+    assert not any(hidden_in(*each, is_feedback=is_feedback) for each in unread.items())
     files = {
-        "grades.xls": (b"cells", "I cannot check it"),
-        "a.zip": (zipped({"a.doc": "words"}), "a.doc: I cannot check it"),
-        "broken.ipynb": (
-            b'{"cells": [{"cell_type": "code", "metadata": {"tags": ["solution"]}',
-            "I cannot check it",
-        ),
         "lab.zip": (zipped({"lab/.git/HEAD": "a"}), "folder .git"),
         "a.md": (UNCLEAR.encode(), "Students would get the part"),
     }
@@ -184,42 +184,20 @@ async def test_a_style_sheet_among_the_files_of_an_assignment_counts_for_its_pag
     assert 'a.html: Students would get its “<p class="later">” blocks, which a.css hides.' in card.text.plain
 
 
-async def test_a_task_that_is_filled_in_is_asked_about_as_in_a_folder(
+async def test_a_task_with_starter_code_passes(chat: Callable[[str], Awaitable[Chat]]) -> None:
+    grace = await chat("grace")
+    task = b"## Exercise 1\n\nCompute the spread.\n\n```{r}\nx <- c(1, 2)\nm <- mean(x)\n```\n"
+    assert await doubts_about_material(grace, "Homework 2", grace.attach("a.Rmd", task)) == []
+
+
+async def test_a_title_or_an_assignment_makes_a_file_a_sheet(
     chat: Callable[[str], Awaitable[Chat]], clock: Clock
 ) -> None:
-    grace, due = await chat("grace"), clock() + timedelta(days=2)
-    task = "## Exercise 1\n\nCompute the mean.\n\n```{{r}}\n{}\n```\n"
-    solved = (grace.attach("a.Rmd", task.format("x <- c(1, 2)\nm <- mean(x)").encode()),)
-    await grace.lms.add_assignment("assignment", "Speed", "", 5, due)
-    new = {"title": "Speed", "points": 5, "due": due}
-    cards = [
-        await grace.card("upload", file=solved, title="Homework 2"),
-        await grace.card("newassignment", **new, files=solved),
-        await grace.card("changeassignment", assignment="A1", field="files", value="new", files=solved),
-    ]
-    assert all("a.Rmd: It leaves little or nothing to fill in" in card.text.plain for card in cards)
-    for title in ("Means", "Homework 2 solutions"):
-        assert await doubts_about_material(grace, title, solved[0]) == []
-
-    questions = " ".join(f"How fast is train {number}?" for number in range(9))
-    texts = {"a.Rmd": task.format("# TODO"), "tools.py": "def twice(x):\n    return 2 * x\n"}
-    texts |= {"b.md": questions, "c.md": questions + " It is slow." * 9}
-    files = tuple(grace.attach(name, text.encode()) for name, text in texts.items())
-    shown = (await grace.card("newassignment", **new, files=files)).text.plain.splitlines()
-    assert [line for line in shown if "solution" in line] == ["c.md: It may be the solution of b.md."]
-
-
-async def test_an_upload_that_fills_in_the_sheet_of_an_open_assignment_is_asked_about(
-    chat: Callable[[str], Awaitable[Chat]], clock: Clock
-) -> None:
-    grace, questions = (
-        await chat("grace"),
-        [f"How fast is train {at} on its way to town {at}?" for at in range(9)],
+    grace = await chat("grace")
+    file = grace.attach("a.md", b"How fast is it?\n\nSolution: very fast")
+    assert await doubts_about_material(grace, "Speed", file) == []
+    assert await doubts_about_material(grace, "Homework 2", file)
+    card = await grace.card(
+        "newassignment", title="Speed", points=5, due=clock() + timedelta(2), files=(file,)
     )
-    blank = grace.attach("trains.md", "\n\n".join(questions).encode())
-    await grace.run("newassignment", title="Speed", points=5, due=clock() + timedelta(2), files=(blank,))
-    assert await doubts_about_material(grace, "Trains", blank) == []
-    filled = grace.attach("trains.md", " It does forty miles an hour.\n\n".join(questions).encode())
-    card = await grace.card("upload", file=(filled,), title="Trains")
-    assert "trains.md: It may be the solution of A1/trains.md." in card.text.plain
-    assert await doubts_about_material(grace, "Homework 2 solutions", filled) == []
+    assert "a.md: Its section “Solution: very fast”" in card.text.plain

@@ -1,4 +1,4 @@
-"""A quiz whose key is a column or a format needs a yes, and so does a sheet that is filled in."""
+"""A quiz whose key is a column or a format needs a yes."""
 
 from __future__ import annotations
 
@@ -82,15 +82,11 @@ def test_other_emphasis_is_no_key(text: str) -> None:
     assert doubt_inside("notes.md", text.encode()) == ""
 
 
-async def test_an_upload_that_fills_in_a_material_is_asked_about(chat: Chats) -> None:
-    grace = await chat("grace")
-    questions = [f"How fast is train {at} on its way to town {at}?" for at in range(9)]
-    blank = grace.attach("trains.md", "\n\n".join(questions).encode())
-    filled = grace.attach("speed.md", " It does forty miles an hour.\n\n".join(questions).encode())
-    await grace.run("upload", file=(blank,), title="Trains", notify=False)
-    assert await doubts_about_material(grace, "Speed", filled) == [
-        "speed.md: It may be the solution of M1/trains.md."
-    ]
+def test_a_few_stressed_items_in_a_long_text_and_the_polls_of_a_lecture_are_no_key() -> None:
+    lists = b"Why?\n- **Safety**\n- speed\n\nHow?\n- a term\n- **Votes**\n\n"
+    assert doubt_inside("a.md", lists)
+    assert not doubt_inside("a.md", lists + b"Some text.\n\n" * 40)
+    assert not doubt_inside("lecture3.md", lists)
 
 
 async def test_a_longer_version_of_lecture_notes_is_not_asked_about(chat: Chats) -> None:
