@@ -888,12 +888,14 @@ class _TestKindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_TestKind.Val
     TEST_KIND_XML: _TestKind.ValueType  # 5
     """The command writes JUnit XML."""
     TEST_KIND_SCRIPT: _TestKind.ValueType  # 6
-    """The command prints results as Unity or TAP do, or else its exit status is the only test."""
+    """The command prints results as Unity or TAP do, or else its exit status is the only test. It is never proposed for new tests."""
     TEST_KIND_CLASSROOM: _TestKind.ValueType  # 7
     """The autograding.json of GitHub Classroom."""
     TEST_KIND_GRADESCOPE: _TestKind.ValueType  # 8
     TEST_KIND_NBGRADER: _TestKind.ValueType  # 9
     TEST_KIND_OTTER: _TestKind.ValueType  # 10
+    TEST_KIND_REPORT: _TestKind.ValueType  # 11
+    """The command reports its results, as Jest, Catch2, Unity and TAP do, or prints a total. Its exit status alone earns nothing."""
 
 class TestKind(_TestKind, metaclass=_TestKindEnumTypeWrapper): ...
 
@@ -907,12 +909,14 @@ TEST_KIND_JUNIT: TestKind.ValueType  # 4
 TEST_KIND_XML: TestKind.ValueType  # 5
 """The command writes JUnit XML."""
 TEST_KIND_SCRIPT: TestKind.ValueType  # 6
-"""The command prints results as Unity or TAP do, or else its exit status is the only test."""
+"""The command prints results as Unity or TAP do, or else its exit status is the only test. It is never proposed for new tests."""
 TEST_KIND_CLASSROOM: TestKind.ValueType  # 7
 """The autograding.json of GitHub Classroom."""
 TEST_KIND_GRADESCOPE: TestKind.ValueType  # 8
 TEST_KIND_NBGRADER: TestKind.ValueType  # 9
 TEST_KIND_OTTER: TestKind.ValueType  # 10
+TEST_KIND_REPORT: TestKind.ValueType  # 11
+"""The command reports its results, as Jest, Catch2, Unity and TAP do, or prints a total. Its exit status alone earns nothing."""
 Global___TestKind: _TypeAlias = TestKind  # noqa: Y015
 
 class _SetupCheck:
@@ -12273,7 +12277,7 @@ class TestReport(_message.Message):
     score: _builtins.int
     """A score for the whole run, instead of the sum of the tests. Only for staff, because it can include hidden tests."""
     output: _builtins.str
-    """A text about the whole run."""
+    """A text about the whole run. With a `failure`, a runner puts TestRun.failure_reason here."""
     visibility: Global___TestVisibility.ValueType
     """Of `output`, `findings` and `exceeded`, and of the tests that have none."""
     stdout: _builtins.str
@@ -12338,6 +12342,7 @@ class TestRun(_message.Message):
     EARNED_FIELD_NUMBER: _builtins.int
     OUTDATED_FIELD_NUMBER: _builtins.int
     RUNS_LEFT_FIELD_NUMBER: _builtins.int
+    FAILURE_REASON_FIELD_NUMBER: _builtins.int
     submission_id: _builtins.str
     assignment_id: _builtins.str
     assignment_title: _builtins.str
@@ -12352,6 +12357,8 @@ class TestRun(_message.Message):
     """Only for staff: it is the result of earlier tests or settings."""
     runs_left: _builtins.int
     """Only in the response to a submission, if there is a limit: how many more are tested at once."""
+    failure_reason: _builtins.str
+    """Why the run has failed, if its student may know that: a word of protos/shared/failure_reasons.py, such as "damaged_notebook"."""
     @_builtins.property
     def starts_at(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
@@ -12376,10 +12383,11 @@ class TestRun(_message.Message):
         earned: _builtins.int | None = ...,
         outdated: _builtins.bool = ...,
         runs_left: _builtins.int | None = ...,
+        failure_reason: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_earned", b"_earned", "_runs_left", b"_runs_left", "earned", b"earned", "finished_at", b"finished_at", "report", b"report", "runs_left", b"runs_left", "starts_at", b"starts_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_earned", b"_earned", "_runs_left", b"_runs_left", "assignment_id", b"assignment_id", "assignment_title", b"assignment_title", "attempt", b"attempt", "earned", b"earned", "finished_at", b"finished_at", "outdated", b"outdated", "report", b"report", "runs_left", b"runs_left", "starts_at", b"starts_at", "state", b"state", "student", b"student", "student_name", b"student_name", "submission_id", b"submission_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_earned", b"_earned", "_runs_left", b"_runs_left", "assignment_id", b"assignment_id", "assignment_title", b"assignment_title", "attempt", b"attempt", "earned", b"earned", "failure_reason", b"failure_reason", "finished_at", b"finished_at", "outdated", b"outdated", "report", b"report", "runs_left", b"runs_left", "starts_at", b"starts_at", "state", b"state", "student", b"student", "student_name", b"student_name", "submission_id", b"submission_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__earned: _TypeAlias = _typing.Literal["earned"]  # noqa: Y015
     _WhichOneofArgType__earned: _TypeAlias = _typing.Literal["_earned", b"_earned"]  # noqa: Y015

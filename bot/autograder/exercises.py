@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import re
 from collections.abc import Sequence
 
 from bot.chat import Chat
@@ -27,6 +28,7 @@ _CONFINED = N_(
 _SEPARATED = N_("Hidden tests run separately. A student's program can forge all results.")
 _MIXED = N_("Some hidden tests share a file with visible ones. What both use, such as setUp, stays readable.")
 _OPEN = N_("A student's program can read and show all tests and their data, and forge results.")
+_EARLY_EXIT = N_("Work that ends the tests early with status 0 can get all points.")
 _TOOLS: dict[TestKind | None, str] = {TestKind.NBGRADER: "nbgrader", TestKind.OTTER: "otter"}
 _SCORES = {
     TestKind.DOCTEST: N_("Each example in the docstrings of your files counts the same. No other tests run."),
@@ -39,9 +41,9 @@ _SCORES = {
     ),
     TestKind.OUTPUT: N_("Each test counts the same."),
     TestKind.XML: N_("Each test counts the same."),
-    TestKind.SCRIPT: N_(
-        "The score or the results that the command prints count, or else its exit status. "
-        "If I do not understand them, the work waits for you."
+    TestKind.REPORT: N_(
+        "Points need a complete report: that of Jest, Catch2, Unity or TAP, or a total such as Score: 7/10. "
+        "If your tests have only an exit status, as with assert or diff, set kind=script."
     ),
     TestKind.NBGRADER: N_(
         "Only test cells give points, which are not scaled up. Leave points for other cells with criterion=."
@@ -84,6 +86,7 @@ def score_lines(settings: AutograderSettings) -> list[str]:
     return [
         *_unread_lines(exercise.unread_file, exercise.kind),
         *([str(_SCORES[exercise.kind])] if exercise.kind in _SCORES else []),
+        *([str(_EARLY_EXIT)] if exercise.kind in (TestKind.SCRIPT, TestKind.CLASSROOM) else []),
         *(
             [_("Commands that install something, such as pip install, are skipped.")]
             * (exercise.kind is TestKind.CLASSROOM)
@@ -125,6 +128,8 @@ def access_lines(settings: AutograderSettings) -> list[str]:
 def unfit_environment(settings: AutograderSettings, existing: Sequence[TestEnvironment]) -> str:
     """Names the environments that have the tool for these tests, if the chosen one is not among them."""
     tool = _TOOLS.get(settings.exercise.kind if settings.exercise else None)
+    if settings.exercise and re.match(r"(?:npx )?jest\b|npm test$", settings.exercise.command):
+        tool = "jest"
     fitting = [each.id for each in existing if tool and tool in each.description]
     if not fitting or settings.environment in fitting:
         return ""

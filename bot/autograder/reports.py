@@ -90,7 +90,12 @@ def summary(report: TestReport) -> list[Content]:
         _row(each, _beginning(translated_message(each.message) or each.output) if each is explained else ())
         for each in listed
     ]
-    return [*remarks(report), *first_rows(rows, TESTS_SHOWN), *_beginning(report.output)]
+    return [*remarks(report), *first_rows(rows, TESTS_SHOWN), *_beginning(_message(report))]
+
+
+def _message(report: TestReport) -> str:
+    """In a failure, this field has only the code of the reason that the student reads."""
+    return "" if report.failure else report.output
 
 
 def failed_tests(report: TestReport, count: int) -> list[Content]:
@@ -113,7 +118,7 @@ def short_name(name: str) -> str:
 def entries(report: TestReport, *, for_staff: bool) -> list[Entry]:
     """Everything in the report. Staff also read which tests students do not see yet."""
     has_scores = any(each.max_score not in {0, SCORE_UNIT} for each in report.tests)
-    found = [Entry(_("Message of the tests"), _texts(report.output))] if report.output.strip() else []
+    found = [Entry(_("Message of the tests"), texts)] if (texts := _texts(_message(report))) else []
     for test in report.tests:
         score = f"{format_score(test.score)} / {format_score(test.max_score)}"
         is_adjustment = test.score and not test.max_score

@@ -10,17 +10,35 @@ from bot.chat import Chat
 from bot.client import Assignment, Submission, TestReport, TestRun, TestRunState
 from bot.core.blocks import facts, in_panel
 from bot.core.dates import Calendar
-from bot.core.i18n import _, ngettext
+from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Document, OutgoingFile, Reply, Role
 from bot.core.richtext import Content, lines
 from bot.replies import button, card
 from bot.replies.grade_lines import out_of
+from protos.shared.failure_reasons import FailureReason
 
 TESTS = "tests"
 """The value of `about=` with which /submissions shows the report."""
 WHOLE_CHARACTERS_MAX = 3_000
 """A longer report comes as a file, so that it fits one message in Telegram."""
 FAILURES_ON_CARD = 3
+
+_REASONS = {
+    FailureReason.INCOMPLETE_REPORT.value: N_(
+        "The tests ended without all their results. Check whether your program exits while it is tested."
+    ),
+    FailureReason.MISSING_LIBRARY.value: N_("A library or tool is not installed where the tests run."),
+    FailureReason.MISSING_NOTEBOOK.value: N_(
+        "A notebook is missing. Hand it in as an .ipynb file with its original name."
+    ),
+    FailureReason.DAMAGED_NOTEBOOK.value: N_(
+        "Your notebook is damaged, or given cells were copied or deleted. "
+        "You can put your answers into a fresh copy and hand that in."
+    ),
+    FailureReason.UNFINISHED_NOTEBOOK.value: N_(
+        "Your notebook did not run to its end. To check it, restart the kernel and run all cells."
+    ),
+}
 
 
 def report_button(submission_id: str, label: str = "") -> Button:
@@ -50,7 +68,10 @@ def waiting_lines(run: TestRun, calendar: Calendar, *, for_staff: bool) -> list[
         case TestRunState.FAILED if for_staff:
             return [_("The run has failed, so the work has no points yet.")]
         case TestRunState.FAILED:
-            return [_("The tests gave no result. Your work is handed in, and your instructors are told.")]
+            return [
+                _("The tests gave no result. Your work is handed in, and your instructors are told."),
+                *([str(_REASONS[run.failure_reason])] if run.failure_reason in _REASONS else []),
+            ]
     return []
 
 

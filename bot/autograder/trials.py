@@ -6,12 +6,13 @@ from bot.autograder import reports
 from bot.autograder.options import NONE, format_score
 from bot.autograder.overview import COMMAND, REPORT, SET, TRY, accept_button, action_button
 from bot.autograder.runs import report_card
-from bot.client import SetupCheck, TestReport, TestStatus, Trial
+from bot.client import SetupCheck, TestKind, TestReport, TestStatus, Trial
 from bot.core import phrases
 from bot.core.i18n import _, unless_zero
 from bot.core.messages import Button, Document, Reply
 from bot.core.richtext import Content, bold
 from bot.replies import button
+from protos.shared.failure_reasons import FailureReason
 
 
 def trial_title(trial: Trial) -> str:
@@ -25,8 +26,14 @@ def trial_title(trial: Trial) -> str:
     return _("Trial for {assignment}", assignment=assignment)
 
 
+def _lacks_report(trial: Trial) -> bool:
+    """Tests that print no report for the solution can give points only by their exit status."""
+    needs_report = trial.settings.exercise and trial.settings.exercise.kind is TestKind.REPORT
+    return bool(needs_report and trial.report and trial.report.output == FailureReason.INCOMPLETE_REPORT)
+
+
 def _question(trial: Trial) -> list[str]:
-    if not trial.needs_decision:
+    if not trial.needs_decision or _lacks_report(trial):
         return []
     cause = _(
         "Starter files should not pass. Either they are your solution, or the tests accept unfinished work."
@@ -109,7 +116,9 @@ def use_buttons(trial: Trial) -> list[Button]:
     """Without an assignment, the bot asks for one."""
     if trial.needs_decision:
         return [
-            accept_button(trial.assignment_id),
+            action_button(_("Count the exit status"), trial.assignment_id, "kind=script")
+            if _lacks_report(trial)
+            else accept_button(trial.assignment_id),
             action_button(_("Replace the tests"), trial.assignment_id, SET),
         ]
     if trial.earned is None or trial.setup_check:

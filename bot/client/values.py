@@ -1329,6 +1329,7 @@ class TestKind(Enum):
     GRADESCOPE = "gradescope"
     NBGRADER = "nbgrader"
     OTTER = "otter"
+    REPORT = "report"
 
 
 class TestLayout(Enum):
@@ -1367,6 +1368,7 @@ class TestRun:
     earned: int | None = None
     outdated: bool = False
     runs_left: int | None = None
+    failure_reason: str = ""
 
 
 class TestRunState(Enum):

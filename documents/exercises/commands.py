@@ -7,7 +7,7 @@ import shlex
 from collections.abc import Sequence
 from typing import Final
 
-from documents.exercises import cases, roles
+from documents.exercises import cases, frameworks, roles
 from documents.exercises.student_files import is_grader
 from documents.exercises.trees import CODE, SOURCES, Files, folder_of, name_of, stem_of, text_of
 
@@ -44,7 +44,7 @@ def program_command(tree: Files, files: Sequence[str]) -> str:
     return shlex.join([interpreter, main]) if interpreter else ""
 
 
-def _native_command(main: str, sources: Sequence[str], tree: Files, program: str) -> str:
+def _native_command(main: str, sources: Sequence[str], tree: Files, program: str, level: str = "-O2") -> str:
     code = b"".join(tree[path] for path in roles.own_files(tree, CODE))
     included = {name_of(text_of(each)) for each in re.findall(rb'#include *"([^"\n]+)', code)}
     parts = [path for path in sources if path.endswith(_NATIVE) and not _MAIN.search(tree.get(path, b""))]
@@ -53,7 +53,7 @@ def _native_command(main: str, sources: Sequence[str], tree: Files, program: str
         {f"-I{path.rpartition('/')[0] or '.'}" for path in roles.own_files(tree, (".h", ".hpp"))}
     )
     compiler = "gcc" if all(path.endswith(".c") for path in linked) else "g++"
-    return f"{shlex.join([compiler, '-O2', *folders, '-o', program, *linked, '-lm'])} && ./{program}"
+    return f"{shlex.join([compiler, level, *folders, '-o', program, *linked, '-lm'])} && ./{program}"
 
 
 def _java_command(main: str, tree: Files, options: str = "") -> str:
@@ -81,7 +81,22 @@ def command_of_tests(tree: Files, files: Sequence[str]) -> str:
         return f"{'make && ' if '' in makefiles else ''}bash {scripts[0]}"
     if len(programs) == 1 and (command := _make_command(makefile, [re.escape(programs[0])], programs)):
         return enter + command
+    if frameworks.jest_tests(tree):
+        return frameworks.jest_command(tree)
+    if tests := frameworks.catch_tests(tree):
+        return _catch_command(list(tests), tree, files)
     return _driver_command(drivers[0], tree, files) if len(drivers) == 1 else ""
+
+
+def _catch_command(tests: Sequence[str], tree: Files, files: Sequence[str]) -> str:
+    """With optimizations, Catch2 takes much longer to compile. Version 3 is a source file or a library."""
+    sources = roles.own_files(tree, _NATIVE)
+    mains = [path for path in sources if path in tests or frameworks.is_catch_library(path)]
+    main = max(mains, key=lambda path: bool(_MAIN.search(tree[path])))
+    command = _native_command(main, [*sources, *files], tree, "run-tests", "-O0")
+    is_library = any(b"<catch2/catch_" in tree[path] for path in tests)
+    is_given = any(map(frameworks.is_catch_library, tree))
+    return command.replace(" -lm ", " -lCatch2Main -lCatch2 ") if is_library and not is_given else command
 
 
 def _drivers(tree: Files) -> list[str]:

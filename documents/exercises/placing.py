@@ -23,6 +23,7 @@ from documents.exercises.trees import (
 
 _RENAMING: Final = re.compile(r"(?: ?\(\d+\)| \d+|(?: -)? (?:copy|kopie))(?=\.)|(?<=\.)(\w+)\.(?:txt|\1)$")
 """Browsers, file managers and editors add this to a name."""
+_NOTEBOOK: Final = re.compile(r"\.ipynb(?:\.json)?$")
 
 
 @dataclass
@@ -60,6 +61,7 @@ def place(
         best = [path for path, fit in fits.items() if fit == max(fits.values())]
         if len(best) == 1:
             candidates[best[0]].append((origin, content))
+    _add_renamed_notebook(sent, candidates)
     for path, versions in candidates.items():
         if versions:
             origin, content = max(reversed(versions), key=lambda each: _fit(each[0], path))
@@ -73,6 +75,17 @@ def place(
         work.files[required[0]] = text.encode()
     work.missing = [path for path in (required if work.files else student_files) if path not in work.files]
     return work
+
+
+def _add_renamed_notebook(
+    sent: Sequence[tuple[str, bytes]], candidates: dict[str, list[tuple[str, bytes]]]
+) -> None:
+    """If one notebook is missing and one is left over, they are the same. No code imports it by its name."""
+    placed = {origin for versions in candidates.values() for origin, _content in versions}
+    spare = [each for each in sent if each[0] not in placed and _NOTEBOOK.search(original_name(each[0]))]
+    missing = [path for path, versions in candidates.items() if path.endswith(".ipynb") and not versions]
+    if len(spare) == len(missing) == 1:
+        candidates[missing[0]] = spare
 
 
 def _all_files(

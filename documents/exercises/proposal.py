@@ -6,7 +6,16 @@ import re
 from itertools import takewhile
 from typing import Final, TypeAlias
 
-from documents.exercises import access, cases, github, hidden_tests, notebooks, roles, student_files
+from documents.exercises import (
+    access,
+    cases,
+    frameworks,
+    github,
+    hidden_tests,
+    notebooks,
+    roles,
+    student_files,
+)
 from documents.exercises.chosen_tests import authors_command, chosen_tests, with_chosen_tests
 from documents.exercises.commands import command_of_tests, program_command, started_program
 from documents.exercises.trees import (
@@ -28,6 +37,7 @@ from protos.limits import STUDENT_FILES_MAX
 Kind: TypeAlias = lms.TestKind.ValueType
 
 NOTEBOOKS: Final = (lms.TEST_KIND_NBGRADER, lms.TEST_KIND_OTTER)
+_OWN_COMMANDS: Final = (lms.TEST_KIND_REPORT, lms.TEST_KIND_SCRIPT)
 _WRITES_XML: Final = re.compile(rb"(?i)xml|junit|<testcase|\bmvn|gradle")
 _OF_A_PROJECT: Final = ("readme.md", "makefile", "pom.xml", "build.gradle", "pyproject.toml")
 _FOLDERS_SHOWN: Final = 30
@@ -62,7 +72,7 @@ def _exercise(archive: Files, root: str, settings: lms.AutograderSettings) -> lm
     if kind == lms.TEST_KIND_PYTEST:
         command = command or authors_command(tree)
         tree = with_chosen_tests(tree, command)
-    elif kind == lms.TEST_KIND_SCRIPT:
+    elif kind in _OWN_COMMANDS:
         command = command or command_of_tests(tree, ())
     files = _typed_files(
         settings.hand_in, root, {} if kind in (*NOTEBOOKS, lms.TEST_KIND_GRADESCOPE) else tree
@@ -81,7 +91,7 @@ def _exercise(archive: Files, root: str, settings: lms.AutograderSettings) -> lm
         exercise.test_files.extend(
             sorted(chosen_tests(tree, command) or roles.python_tests(tree))[:STUDENT_FILES_MAX]
         )
-    elif kind in (lms.TEST_KIND_SCRIPT, lms.TEST_KIND_XML):
+    elif kind in (*_OWN_COMMANDS, lms.TEST_KIND_XML):
         exercise.command = settings.command or command_of_tests(tree, files)
     starter, solution = starter_of(whole, exercise), solution_of(whole, exercise)
     if not solution and all(path in solved and not student_files.is_stub(whole[path]) for path in starter):
@@ -169,24 +179,25 @@ def _root(archive: Files, settings: lms.AutograderSettings) -> str:
         for path in roles.python_tests(archive)
         for module in roles.python_imports(archive[path])
     )
-    return "" if top in ("test/", "tests/", "src/", "source/", ".github/") or is_named or is_imported else top
+    is_usual = top in ("test/", "tests/", "__tests__/", "src/", "source/", ".github/")
+    return "" if is_usual or is_named or is_imported else top
 
 
 def _possible_kinds(tree: Files, command: str) -> list[Kind]:
     """The likeliest kind comes first."""
     python, java, pairs = roles.python_tests(tree), roles.java_tests(tree), cases.file_cases(tree)
     if command:
-        scripts = (tree[path] for path in tree if path.endswith((*CODE, ".sh", "akefile", ".ini", ".toml")))
         is_program = not re.search(r"test|check|grade|diff", command.rpartition("&&")[2], re.IGNORECASE)
         likely = {
-            lms.TEST_KIND_XML: any(map(_WRITES_XML.search, (command.encode(), *scripts))),
+            lms.TEST_KIND_XML: _writes_junit_xml(tree, command),
             lms.TEST_KIND_OUTPUT: pairs and is_program,
+            lms.TEST_KIND_REPORT: True,
             lms.TEST_KIND_SCRIPT: True,
         }
         kinds = sorted(likely, key=lambda kind: not likely[kind])
         kinds[:0] = [lms.TEST_KIND_PYTEST] if chosen_tests(tree, command) else []
         return [kind for kind in kinds if pairs or kind != lms.TEST_KIND_OUTPUT]
-    steps = github.classroom_cases(tree)
+    steps, command = github.classroom_cases(tree), command_of_tests(tree, ())
     needs_network = any(re.search("gradle|mvn", each.before + each.command) for each in steps)
     has_functions = any(b"def test" in tree[path] for path in python)
     has_doctests = any(b">>> " in tree[path] for path in roles.own_files(tree, ".py"))
@@ -199,12 +210,22 @@ def _possible_kinds(tree: Files, command: str) -> list[Kind]:
         (lms.TEST_KIND_PYTEST, has_functions),
         (lms.TEST_KIND_OUTPUT, len(pairs) > 1),
         (lms.TEST_KIND_DOCTEST, has_doctests or doctest_texts(tree)),
-        (lms.TEST_KIND_SCRIPT, command_of_tests(tree, ())),
+        (lms.TEST_KIND_REPORT, command),
+        (lms.TEST_KIND_SCRIPT, command),
         (lms.TEST_KIND_OUTPUT, pairs),
         (lms.TEST_KIND_PYTEST, python),
         (lms.TEST_KIND_CLASSROOM, steps),
     )
     return [kind for kind, evidence in found if evidence]
+
+
+def _writes_junit_xml(tree: Files, command: str) -> bool:
+    """Catch2 has another kind of XML too, and its own source names both."""
+    paths = (path for path in tree if path.endswith((*CODE, ".sh", "akefile", ".ini", ".toml")))
+    texts = [command.encode(), *(tree[path] for path in paths if not frameworks.is_catch_library(path))]
+    if frameworks.catch_tests(tree):
+        return any(b"junit" in each.lower() for each in texts)
+    return any(map(_WRITES_XML.search, texts))
 
 
 def _typed_files(words: str, root: str, tree: Files) -> list[str]:

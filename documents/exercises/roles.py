@@ -23,6 +23,7 @@ from protos.shared.pytest_files import PYTEST_FILE
 _TEST: Final = re.compile(
     r"(?:^|/)(?i:(?:\w{1,20}[_-])?(?:unit)?test(?:s|ing|cases|[_-]\w{1,20})?)/"
     r"|(?:^|/)(?:[Tt]ests?[_.A-Z0-9-][^/]*|conftest\.py)$|(?:[_.-]t|T)est(?:s|er)?\.\w+$"
+    r"|(?:^|/)__tests__/|\.spec\.[cm]?[jt]sx?$"
 )
 _SOLVED: Final = r"(?:(?:model|sample|reference)[_-]?)?(?:solutions?|soln?|solved|reference|answers?)"
 _SOLUTION_FOLDER: Final = re.compile(rf"(?:^|/)(?:[._]?{_SOLVED}|\.meta|accepted)/", re.IGNORECASE)
@@ -261,4 +262,4 @@ def _references(path: str, content: bytes) -> set[str]:
         return quoted | {module + end for module in modules for end in (".py", "/__init__.py")}
     if path.endswith(HEADERS):
         return quoted | {stem_of(path) + suffix for suffix in (".c", ".cc", ".cpp")}
-    return quoted | {f"{each}.js" for each in quoted}
+    return quoted | {each + suffix for each in quoted for suffix in (".js", ".ts")}

@@ -5,10 +5,21 @@ from __future__ import annotations
 import re
 import sys
 from collections.abc import Collection, Iterable
+from posixpath import normpath
 from typing import Final
 
-from documents.exercises import roles
-from documents.exercises.trees import CODE, HEADERS, SOURCES, Files, folder_of, name_of, stem_of, text_of
+from documents.exercises import frameworks, roles
+from documents.exercises.trees import (
+    CODE,
+    HEADERS,
+    SOURCES,
+    Files,
+    folder_of,
+    name_of,
+    stem_of,
+    suffix_of,
+    text_of,
+)
 
 _STUB: Final = re.compile(
     rb"TODO|FIXME|NotImplemented|UnsupportedOperationException|^[ \t]+(?:pass|\.\.\.)[ \t]*$"
@@ -25,6 +36,7 @@ _SOURCE_NAME: Final = re.compile(
     r"(?<![\w./*$%{}-])(?:\./)?(\w[\w/-]{0,200}\.(?:py|c|cc|cpp|java|js))(?![\w.])"
 )
 _HANDED_OUT: Final = re.compile(r"(?i)(?:^|/)(?:starter|skeleton|template|stub|handout)(?:s|[_-]?code)?/")
+_RELATIVE_IMPORT: Final = re.compile(r"""(?:from |require\()["'](\.\.?/[\w./-]{1,200})["']""")
 _TRACED_TESTS_MAX: Final = 30
 LIBRARIES: Final = frozenset(
     re.findall(
@@ -74,6 +86,8 @@ def for_java(tree: Files, solutions: Files) -> list[str]:
 
 
 def for_commands(commands: Collection[str], tree: Files, solutions: Files) -> list[str]:
+    if (tests := frameworks.jest_tests(tree)) and (files := _for_jest(tests, tree, solutions)):
+        return files
     scripts = [each.encode() for each in commands]
     scripts += [content for path, content in tree.items() if path.lower() == "makefile"]
     if absent := named_in(scripts, tree):
@@ -92,7 +106,19 @@ def for_commands(commands: Collection[str], tree: Files, solutions: Files) -> li
     solved = {roles.unsolved_name(path) for path in _programs(solutions, SOURCES)}
     is_c = any(path.endswith(".c") for path in tests)
     declared = [f"{path[:-2]}.c" for path in present if is_c and path.endswith(".h")]
+    declared += present if frameworks.catch_tests(tree) else []  # C++ can have all its code in headers
     return sorted(evident or _absent_classes(tests, tree) or (solved if len(solved) == 1 else declared))
+
+
+def _for_jest(tests: Collection[str], tree: Files, solutions: Files) -> list[str]:
+    present = sorted(filter(_is_program, roles.used_by(tests, tree)))
+    imported = {
+        normpath(folder_of(path) + module) + ("" if suffix_of(module) else suffix_of(path))
+        for path in tests
+        for module in _RELATIVE_IMPORT.findall(text_of(tree[path]))
+    }
+    absent = [path for path in imported - tree.keys() if _is_program(path) and not path.startswith(".")]
+    return _for_all_tests(present, tests, tree, solutions) or present or sorted(absent)
 
 
 def for_gradescope(tree: Files) -> list[str]:
@@ -139,7 +165,7 @@ def _programs(tree: Files, suffixes: str | tuple[str, ...]) -> list[str]:
 
 
 def _subjects(tests: Iterable[str]) -> set[str]:
-    return {re.sub(r"^tests?[_-]?|[_-]?tests?$", "", stem_of(path).lower()) for path in tests}
+    return {re.sub(r"^tests?[_-]?|[_.-]?tests?$|\.spec$", "", stem_of(path).lower()) for path in tests}
 
 
 def _evident(paths: Collection[str], tests: Iterable[str], tree: Files, solutions: Files) -> list[str]:

@@ -34,7 +34,8 @@ python3 -V 2>/dev/null
 python3 -I -c 'import importlib.util as u
 for name in ("pytest", "gradescope_utils", "numpy", "pandas", "nbgrader", "otter"):
     u.find_spec(name) and print(name)' 2>/dev/null
-for name in gcc g++ make javac mvn node go rustc ghc Rscript; do type $name &>/dev/null && echo $name; done
+for name in gcc g++ make javac mvn node jest go rustc ghc Rscript
+do type $name &>/dev/null && echo $name; done
 """
 
 

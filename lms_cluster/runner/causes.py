@@ -13,6 +13,7 @@ from documents.exercises.trees import SOURCES, Files
 from lms_cluster.runner.inputs import Suite
 from lms_cluster.runner.reports import BrokenTests, failed_step, finding
 from protos import lms_pb2 as lms
+from protos.shared.failure_reasons import FailureReason
 
 _NO_MODULE: Final = re.compile(r"No module named '(\w{1,100})'")
 _COMPILER_ERROR: Final = re.compile(
@@ -45,7 +46,8 @@ def require_modules(report: lms.TestReport, suite: Suite, submission: Files) -> 
     for name in sorted(missing & suite.imports - suite.subjects):
         if not suite.mentions(f"{name}.py") and any(_is_needed(path, suite) for path in submission):
             raise BrokenTests(
-                f"The tests import {name}, which neither the environment nor the submission has."
+                f"The tests import {name}, which neither the environment nor the submission has.",
+                FailureReason.MISSING_LIBRARY,
             )
 
 
@@ -99,7 +101,9 @@ def require_programs(errors: str, suite: Suite, submission: Files, further: Coll
     names |= suite.programs.intersection(_NOT_OPENED.findall(errors))
     for name in sorted(names)[:_PATHS_MAX]:
         if suite.mentions(name) and not any(name.encode() in content for content in submission.values()):
-            raise BrokenTests(f"The tests start {name}, which the environment does not have.")
+            raise BrokenTests(
+                f"The tests start {name}, which the environment does not have.", FailureReason.MISSING_LIBRARY
+            )
 
 
 def require_unpacked(suite: Suite, submission: Files) -> None:

@@ -26,6 +26,7 @@ from lms_cluster.runner.inputs import Suite
 from lms_cluster.runner.kinds.workspace import Stopped, Workspace
 from lms_cluster.runner.reports import BrokenTests
 from protos import lms_pb2 as lms
+from protos.shared.failure_reasons import FailureReason
 
 _NOT_STARTED: Final = re.compile(
     r"make(?:\[\d+\])?: ([\w+-]{1,100}): (?:No such file|Command not found)"
@@ -177,7 +178,8 @@ def require_modules(errors: str, space: Workspace) -> None:
     if names := missing & (needed | LIBRARIES):
         raise BrokenTests(
             f"The tests import {min(names)}, which the environment does not have. "
-            "Ask the operator for it. If students write it, add its file to hand_in."
+            "Ask the operator for it. If students write it, add its file to hand_in.",
+            FailureReason.MISSING_LIBRARY,
         )
 
 

@@ -28,7 +28,13 @@ class Environment:
 
     @property
     def search_path(self) -> str:
-        return ":".join([*(str(folder / "bin") for folder in self.folders), *_SYSTEM_PATH])
+        of_npm = [str(self.node_modules / ".bin")] if self.node_modules else []
+        return ":".join([*(str(folder / "bin") for folder in self.folders), *of_npm, *_SYSTEM_PATH])
+
+    @property
+    def node_modules(self) -> Path | None:
+        """Returns the packages of the first folder in which npm has installed any."""
+        return next((path for folder in self.folders if (path := folder / "node_modules").is_dir()), None)
 
     @property
     def pythons(self) -> list[Path]:

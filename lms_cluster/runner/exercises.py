@@ -38,6 +38,7 @@ _KINDS: Final[Mapping[int, Callable[[Workspace], lms.TestReport]]] = {
     lms.TEST_KIND_CLASSROOM: outputs.run_classroom,
     lms.TEST_KIND_JUNIT: java.run_junit,
     lms.TEST_KIND_XML: commands.run_xml,
+    lms.TEST_KIND_REPORT: scripts.run_report,
     lms.TEST_KIND_SCRIPT: scripts.run_script,
     lms.TEST_KIND_NBGRADER: notebooks.run_nbgrader,
     lms.TEST_KIND_OTTER: notebooks.run_otter,
@@ -72,6 +73,8 @@ def report_of(
         raise BrokenTests("The runner does not know this kind of tests. Ask the operator to upgrade it.")
     sent = ", ".join(sorted([*work.origins.values(), *work.others])) or "-"
     missing = [finding(lms.RUN_FINDING_KIND_MISSING_FILE, path, sent) for path in work.missing]
+    if exercise.kind in proposal.NOTEBOOKS:
+        notebooks.require_found(work)
     if not work.files:
         causes.require_unpacked(Suite({}), work.others)
         report = failed_step("Files", missing[0])

@@ -171,7 +171,7 @@ def read_results(
     elements: list[Element] = []
     suite_names: dict[Element, str] = {}
     for content in reports:
-        root = _parsed(content)
+        root = parsed_xml(content)
         elements += _without_teardowns(root.iter("testcase"))
         suite_names |= {child: each.get("name", "") for each in root.iter("testsuite") for child in each}
         require_few_enough(len(elements))
@@ -197,7 +197,8 @@ def _without_teardowns(elements: Iterable[Element]) -> Iterator[Element]:
         previous = key
 
 
-def _parsed(content: bytes) -> Element:
+def parsed_xml(content: bytes) -> Element:
+    """Raises BrokenTests."""
     # Test programs copy control characters and invalid bytes into their XML, which no parser accepts.
     text = re.sub(r"&#(?:x0*1?[0-9a-fA-F]|0*(?:[12]?\d|3[01]));", _control_character, plain(content))
     if "<!ENTITY" in text and "<!DOCTYPE" in text:

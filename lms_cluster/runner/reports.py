@@ -14,6 +14,7 @@ from protos.limits import (
     TEST_NAME_CHARACTERS_MAX,
     TEST_OUTPUT_CHARACTERS_MAX,
 )
+from protos.shared.failure_reasons import FailureReason
 
 _MESSAGE_LINES_MAX: Final = 8
 _LAST_LINES: Final = 3
@@ -28,6 +29,10 @@ _NOT_TEXT: Final = re.compile(
 
 class BrokenTests(Exception):
     """The run has no result, and the submission is not known to be the cause. The message is for staff."""
+
+    def __init__(self, message: str, reason: FailureReason | None = None) -> None:
+        super().__init__(message)
+        self.reason = reason
 
 
 def plain(text: str | bytes) -> str:
@@ -46,6 +51,13 @@ def case(name: str, status: lms.TestStatus.ValueType, message: str = "", output:
         message="\n".join(plain(message).strip().split("\n", _MESSAGE_LINES_MAX)[:_MESSAGE_LINES_MAX]),
         output=plain(output).strip("\n"),
     )
+
+
+def total(name: str, reached: float, most: float, output: str = "") -> lms.TestCase:
+    """Returns one test that stands for several."""
+    test = case(name, lms.TEST_STATUS_PASSED if reached == most else lms.TEST_STATUS_FAILED, output=output)
+    test.score, test.max_score = round(reached * SCORE_UNIT), round(most * SCORE_UNIT)
+    return test
 
 
 def finding(kind: lms.RunFindingKind.ValueType, name: str = "", text: str = "") -> lms.RunFinding:
@@ -70,7 +82,9 @@ def failure(kind: lms.RunFailure.ValueType, detail: str) -> lms.TestReport:
 
 def broken(error: BrokenTests, printed: str) -> lms.TestReport:
     last_lines = "\n".join(printed.strip().splitlines()[-_LAST_LINES:])
-    return failure(lms.RUN_FAILURE_TESTS, f"{error}\n{last_lines}".strip())
+    report = failure(lms.RUN_FAILURE_TESTS, f"{error}\n{last_lines}".strip())
+    report.output = error.reason or ""
+    return report
 
 
 def shorten_names(report: lms.TestReport) -> None:

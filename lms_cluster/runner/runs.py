@@ -25,6 +25,7 @@ from lms_cluster.runner.reports import BrokenTests, broken, failed_step, failure
 from lms_cluster.runner.sandbox import Outcome, Sandbox, SandboxError, Task
 from protos import lms_pb2 as lms
 from protos.runner_pb2 import Run
+from protos.shared.failure_reasons import FailureReason
 
 _ARCHIVE_FAULTS: Final = {
     Fault.ENCRYPTED: "has a password",
@@ -40,7 +41,7 @@ def report_of(run: Run, contents: Mapping[str, bytes], sandbox: Sandbox, cancell
     try:
         report = _report(run, contents, sandbox, cancelled)
     except BrokenTests as error:
-        report = failure(lms.RUN_FAILURE_TESTS, str(error))
+        report = broken(error, "")
     except ArchiveError as error:
         report = failure(lms.RUN_FAILURE_TESTS, _in_words(error))
     except SandboxError as error:
@@ -187,4 +188,7 @@ def _read(settings: lms.AutograderSettings, outcome: Outcome, ignored: set[str])
     if reports := junit.reports_among(outcome.results):
         return junit.read_results(reports, ignored)
     wanted = "JUnit XML" if settings.command else "results.json"
-    raise BrokenTests(f"The tests ended with status {outcome.exit_status} and wrote no {wanted}.")
+    raise BrokenTests(
+        f"The tests ended with status {outcome.exit_status} and wrote no {wanted}.",
+        FailureReason.INCOMPLETE_REPORT,
+    )

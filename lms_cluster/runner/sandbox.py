@@ -201,6 +201,8 @@ class Sandbox:
             command += ["--symlink", target, link]
         for path, source in sources.items():
             command += ["--ro-bind", str(source), str(path)]
+        if packages := self.environment.node_modules:  # Node.js looks in all folders above a program
+            command += ["--symlink", str(packages), "/node_modules"]
         search_path = f"{java_memory.FOLDER}:{self.environment.search_path}"
         variables = {**_VARIABLES, "PATH": search_path, **self.environment.variables}
         for name, value in variables.items():

@@ -21,6 +21,21 @@ PAIR = {"1.in": "", "1.out": ""}
 @pytest.mark.parametrize(
     ("tree", "given", "kind", "files", "command"),
     [
+        ({"__tests__/a.js": "expect(require('../src/hw'))"}, {}, "REPORT", "src/hw.js", "jest --config {}"),
+        (
+            {"tests.cpp": '#include "catch.hpp"', "catch.hpp": "junit", "a.cpp": ""},
+            {"command": "make"},
+            "REPORT",
+            "a.cpp",
+            "make",
+        ),
+        (
+            {"tests.cpp": "#include <catch2/catch_all.hpp>", "a.hpp": "int a;"},
+            {},
+            "REPORT",
+            "a.hpp",
+            "g++ -O0 -I. -o run-tests tests.cpp -lCatch2Main -lCatch2 && ./run-tests",
+        ),
         ({"test_math.py": TEST}, {}, "PYTEST", "hw.py", ""),
         (
             {"r/tests/test_a.py": TEST, "r/src/hw.py": "x", "r/solution/hw.py": "y"},
@@ -47,7 +62,7 @@ PAIR = {"1.in": "", "1.out": ""}
         (
             {"Makefile": "test: a.c\n\tcc -o $@ test.c a.c", "test.c": MAIN},
             {},
-            "SCRIPT",
+            "REPORT",
             "a.c",
             "make test && ./test",
         ),
@@ -56,13 +71,13 @@ PAIR = {"1.in": "", "1.out": ""}
         (
             {"a/a.c": "x", "a/grader.py": "x", "a/drive.c": 'puts("A test failed");', "b/b.c": "// TODO"},
             {"command": "cd a && make"},
-            "SCRIPT",
+            "REPORT",
             "a/a.c",
             "cd a && make",
         ),
-        ({"test_a.py": TEST}, {"command": "pytest -k f"}, "SCRIPT", "hw.py", "pytest -k f"),
+        ({"test_a.py": TEST}, {"command": "pytest -k f"}, "REPORT", "hw.py", "pytest -k f"),
         ({"a.py": "x"}, {}, "UNSPECIFIED", "", ""),
-        ({"Makefile": "check: all", "test.c": MAIN, "a.h": "int f();"}, {}, "SCRIPT", "a.c", "make check"),
+        ({"Makefile": "check: all", "test.c": MAIN, "a.h": "int f();"}, {}, "REPORT", "a.c", "make check"),
         (
             {**EXTRA, "test_hidden.py": TEST, "tox.ini": "testpaths = a"},
             {},
@@ -82,18 +97,18 @@ PAIR = {"1.in": "", "1.out": ""}
             "pytest a/test_a.py",
         ),
         ({"check_a.py": TEST, "tox.ini": "python_files = check_*.py"}, {}, "PYTEST", "hw.py", ""),
-        ({"test_a.py": "import hw\nassert hw.f()"}, {}, "SCRIPT", "hw.py", "PYTHONPATH=. python3 test_a.py"),
+        ({"test_a.py": "import hw\nassert hw.f()"}, {}, "REPORT", "hw.py", "PYTHONPATH=. python3 test_a.py"),
         (
             {"c/Makefile": "test_a: test_a.c a.c", "c/test_a.c": MAIN, "c/a.c": "", "README": ""},
             {},
-            "SCRIPT",
+            "REPORT",
             "c/a.c",
             "cd c && make test_a && ./test_a",
         ),
         (
             {"ATester.java": "void main() { assert A.f(); }", "A.java": ""},
             {},
-            "SCRIPT",
+            "REPORT",
             "A.java",
             "javac -d . $(find . -name '*.java') && java -ea ATester",
         ),

@@ -198,6 +198,12 @@ PATHS = (
 
 RESULTS_JSON = """{"output": "<p>a &lt; b</p>", "output_format": "html", "visibility": "hidden", "tests": [
 {"name": "sum", "number": "1.1", "score": 0.5, "max_score": 2, "output": "Test Failed: 1 != 2"}]}"""
+JEST_JSON = """{"testResults": [{"name": "a.test.js", "message": "", "assertionResults": [
+{"fullName": "a", "status": "failed", "failureMessages": ["Expected: 1"]}]}]}"""
+CATCH_XML = """<Catch><TestCase name="a"><Expression success="false"><Original>f()</Original></Expression>
+<OverallResult success="false"/></TestCase></Catch>"""
+GRADED_NOTEBOOK = """{"cells": [{"cell_type": "code", "source": ["# BEGIN HIDDEN TESTS", "assert f()"],
+"metadata": {"nbgrader": {"grade": true, "grade_id": "a"}}}]}"""
 JUNIT_XML = """<?xml version="1.0"?><testsuite><testcase classname="A" name="sum">
 <failure message="1 != 2&#10;">trace &#x1b;</failure></testcase><testcase><skipped/></testcase></testsuite>"""
 PYTEST_EVENTS = """["collected", "a.py::sum", "", ""]

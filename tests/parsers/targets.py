@@ -50,6 +50,7 @@ from lms_cluster.api.autograder_archives import archive_of
 from lms_cluster.classroom.invitations.introductions import read_introduction
 from lms_cluster.mail.replies import Reply
 from lms_cluster.runner import gradescope, junit
+from lms_cluster.runner.kinds import frameworks, notebook_repair
 from lms_cluster.runner.plain_pytest import Progress
 from lms_cluster.runner.reports import BrokenTests
 from protos.limits import INTRODUCTION_CHARACTERS_MAX, QUESTION_CHARACTERS_MAX
@@ -143,7 +144,15 @@ def _as_exercise(content: bytes) -> None:
 
 
 def _as_sources(content: bytes) -> None:
-    for name in ("test_a.py", "ATest.java", "Makefile", "run_autograder", CLASSROOM_FILE):
+    for name in (
+        "test_a.py",
+        "ATest.java",
+        "a.test.js",
+        "test.cpp",
+        "Makefile",
+        "run_autograder",
+        CLASSROOM_FILE,
+    ):
         propose({name: content, "a.c": content}, AutograderSettings())
 
 
@@ -227,6 +236,13 @@ PARSERS = (
     Parser("commented-words", _words_as_pdf, ["Größe (∀ε) 😀\n\tकम 缺少 증명\nحالة"], str),
     Parser("results-gradescope", gradescope.read_results, [samples.RESULTS_JSON]),
     Parser("results-junit", lambda content: junit.read_results([content]), [samples.JUNIT_XML]),
+    Parser("results-jest", frameworks.jest_results, [samples.JEST_JSON]),
+    Parser("results-catch", frameworks.catch_results, [samples.CATCH_XML]),
+    Parser(
+        "notebook-repair",
+        partial(notebook_repair.repaired, "a.ipynb", samples.GRADED_NOTEBOOK.encode()),
+        [samples.GRADED_NOTEBOOK],
+    ),
     Parser("results-pytest", lambda content: Progress.read(content).report(1), [samples.PYTEST_EVENTS]),
     _typed("rubric", assignment_rules.rubric, "clarity:8, the proof:12"),
     _typed("penalty", assignment_rules.late, "10%/day"),

@@ -7,7 +7,12 @@ from functools import cache, partial
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.autograding.points import can_count
 from lms_cluster.classroom.autograding.queue import runs
-from lms_cluster.classroom.autograding.visibility import is_over_for_class, published_among, shown_report
+from lms_cluster.classroom.autograding.visibility import (
+    failure_reason,
+    is_over_for_class,
+    published_among,
+    shown_report,
+)
 from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.names import shown_names
 from lms_cluster.classroom.operations import collection
@@ -57,6 +62,8 @@ def find_test_runs(search: Search) -> list[lms.Item]:
         )
         if run.state == lms.TEST_RUN_STATE_DEFERRED:
             run.starts_at.CopyFrom(timestamp(row.slot_ms))
+        if run.state == lms.TEST_RUN_STATE_FAILED:
+            run.failure_reason = failure_reason(lms.TestReport.FromString(row.failure))
         if not search.own:
             _describe_for_staff(run, row, autograder)
         elif row.finished_ms:

@@ -12,6 +12,7 @@ from lms_cluster.classroom.standing.grade_versions import is_newest
 from protos import lms_pb2 as lms
 from protos.limits import SUBMISSION_DELAY_MAX_MS
 from protos.shared.deadlines import last_ms
+from protos.shared.failure_reasons import FailureReason
 from storage.state.models.assignments import Assignment
 from storage.state.models.autograding import SubmissionRun
 from storage.state.models.grading import GradeVersion
@@ -47,6 +48,11 @@ def shown_report(
     if is_shown(report.stdout_visibility or lms.TEST_VISIBILITY_HIDDEN):
         shown.stdout = report.stdout
     return shown
+
+
+def failure_reason(report: lms.TestReport) -> str:
+    """Returns all that a student learns from the report of a failure."""
+    return report.output if report.failure and report.output in set(FailureReason) else ""
 
 
 def end_ms(dates: DueDates) -> int:

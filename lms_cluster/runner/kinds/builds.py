@@ -12,6 +12,7 @@ from documents.exercises.trees import HEADERS, Files, folder_of, name_of, text_o
 from lms_cluster.runner.kinds.workspace import Workspace
 from lms_cluster.runner.reports import BrokenTests, case, finding, plain
 from protos import lms_pb2 as lms
+from protos.shared.failure_reasons import FailureReason
 
 _ERROR: Final = re.compile(
     r"^(?:\[ERROR\] )?(?P<path>[^\s:]{1,1000}):\[?(?P<line>\d{1,5})"
@@ -118,7 +119,10 @@ def _require_library(error: str, space: Workspace) -> None:
         is_students = name_of(name) in own or name.replace(".", "/") in own
         given = (*space.provided.values(), *space.starter.values())
         if not is_students and any(name.encode() in content for content in given):
-            raise BrokenTests(f"The tests need {name}, which neither they nor the environment have.")
+            raise BrokenTests(
+                f"The tests need {name}, which neither they nor the environment have.",
+                FailureReason.MISSING_LIBRARY,
+            )
 
 
 def _wrong_packages(space: Workspace) -> list[str]:

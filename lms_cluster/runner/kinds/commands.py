@@ -8,6 +8,7 @@ from lms_cluster.runner.kinds.builds import failed_build
 from lms_cluster.runner.kinds.workspace import Workspace
 from lms_cluster.runner.reports import BrokenTests, failed_step
 from protos import lms_pb2 as lms
+from protos.shared.failure_reasons import FailureReason
 
 
 def run_xml(space: Workspace) -> lms.TestReport:
@@ -24,5 +25,6 @@ def run_xml(space: Workspace) -> lms.TestReport:
         return report
     raise BrokenTests(
         f"The tests ended with status {outcome.exit_status} and wrote no JUnit XML. "
-        "If they never do, set kind=script."
+        "If they never do, set kind=report.",
+        FailureReason.INCOMPLETE_REPORT,
     )

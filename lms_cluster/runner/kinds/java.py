@@ -13,6 +13,7 @@ from lms_cluster.runner.kinds.builds import failed_build
 from lms_cluster.runner.kinds.workspace import Workspace
 from lms_cluster.runner.reports import BrokenTests
 from protos import lms_pb2 as lms
+from protos.shared.failure_reasons import FailureReason
 
 _SCRIPT: Final = r"""
 shopt -s nullglob
@@ -52,13 +53,17 @@ def run_junit(space: Workspace) -> lms.TestReport:
     if _STARTED.encode() not in outcome.output:
         if outcome.exit_status == _NOT_INSTALLED:
             raise BrokenTests(
-                "The environment lacks Java or JUnit. Ask the operator to install default-jdk and junit5."
+                "The environment lacks Java or JUnit. Ask the operator to install default-jdk and junit5.",
+                FailureReason.MISSING_LIBRARY,
             )
         if not (report := failed_build(outcome.output, space)):
             raise BrokenTests("javac has failed.")
         return report
     if not (written := junit.reports_among(outcome.results)) or b"Test run finished" not in outcome.output:
-        raise BrokenTests("JUnit has not reported any test. The program may have called System.exit.")
+        raise BrokenTests(
+            "JUnit has not reported any test. The program may have called System.exit.",
+            FailureReason.INCOMPLETE_REPORT,
+        )
     report = junit.read_results(written, separator="::")
     for test in report.tests:
         test.output = _FOREIGN_FRAME.sub("", test.output).strip()

@@ -4,21 +4,25 @@ from __future__ import annotations
 
 import json
 import shlex
+from dataclasses import replace
 from typing import Final
 
 from documents.exercises import notebooks
+from documents.exercises.placing import Work
 from documents.exercises.roles import own_files
-from documents.exercises.trees import Files, below, folder_of, name_of, unpacked
+from documents.exercises.trees import Files, below, folder_of, name_of, stem_of, unpacked
 from lms_cluster.runner import gradescope
+from lms_cluster.runner.kinds.notebook_repair import Repair, repaired, with_python_kernel
 from lms_cluster.runner.kinds.workspace import Workspace
 from lms_cluster.runner.reports import BrokenTests
 from protos import lms_pb2 as lms
+from protos.shared.failure_reasons import FailureReason
 
 _NBGRADER: Final = """
 mkdir -p /tmp/course/submitted/student/task && cp -- *.ipynb "$_" && cd /tmp/course
 nbgrader generate_assignment task || { nbgrader update . && nbgrader generate_assignment task --force; }
 cp release/task/*.ipynb source/task  # the program must not find the solution
-nbgrader autograde task || { nbgrader update submitted && nbgrader autograde task --force; }
+nbgrader autograde task
 python3 -I - >/autograder/results/results.json <<'END'
 import json
 from nbgrader.api import Gradebook
@@ -30,6 +34,8 @@ for notebook in book.find_submission("task", "student").notebooks:
         test = {"name": f"{notebook.name}::{grade.name}", "score": grade.score, "max_score": grade.max_score}
         if grade.name in by_hand or not grade.max_score:
             continue
+        if grade.auto_score is None:
+            raise SystemExit(f"The test {grade.name} has not run.")
         if "HIDDEN TESTS" in sources[grade.name]:
             test["visibility"] = "after_published"
         tests.append(test)
@@ -41,8 +47,19 @@ _OTTER: Final = """
 otter run --no-logo --autograder /tmp/autograder.zip --output-dir /autograder/results ./{notebook}
 """
 _NOT_INSTALLED: Final = 127
+_DAMAGE_SHOWN: Final = 5
 _SCALED: Final = ("points_possible", "pdf", "token")
 """The nodes scale the score, and a run can neither export nor upload a PDF."""
+
+
+def require_found(work: Work) -> None:
+    """Raises BrokenTests if a missing notebook may have been handed in under another name or format."""
+    missing = [path for path in work.missing if path.endswith(".ipynb")]
+    if missing and (not work.files or any(b'"cell_type"' in each for each in work.others.values())):
+        raise BrokenTests(
+            f"The work has no {missing[0]}. Ask the student for it, or grade the work yourself.",
+            FailureReason.MISSING_NOTEBOOK,
+        )
 
 
 def run_nbgrader(space: Workspace) -> lms.TestReport:
@@ -53,9 +70,27 @@ def run_nbgrader(space: Workspace) -> lms.TestReport:
         raise BrokenTests("The notebooks must be in one folder. Send only that of this assignment.")
     task = _data(below(min(folders), space.provided)) | {name_of(p): space.provided[p] for p in sources}
     files = {f"/tmp/course/source/task/{path}": content for path, content in task.items()}  # noqa: S108
-    report = _results(space, "nbgrader", _NBGRADER, files)
-    report.is_whole = all(name_of(path) in space.work for path in sources)
+    names = sorted(space.work.keys() & map(name_of, sources))
+    repairs = {name: repaired(name, task[name], space.work[name]) for name in names}
+    work = {**space.work, **{name: each.content for name, each in repairs.items()}}
+    report = _results(replace(space, work=work), "nbgrader", _NBGRADER, files)
+    for name, repair in repairs.items():
+        _require_harmless(name, repair, report)
+    report.is_whole = len(names) == len(sources)
     return report
+
+
+def _require_harmless(name: str, repair: Repair, report: lms.TestReport) -> None:
+    """Raises BrokenTests if a damaged notebook gets no points, or may have lost some by its damage."""
+    start = f"{stem_of(name)}::"
+    tests = [test for test in report.tests if test.name.startswith(start)]
+    failed = {test.name.removeprefix(start) for test in tests if test.score < test.max_score}
+    if failed & repair.doubtful or (failed and repair.damage and not any(test.score for test in tests)):
+        raise BrokenTests(
+            f"{name} fails {len(failed)} of {len(tests)} tests, perhaps because of damaged cells: "
+            f"{', '.join(repair.damage[:_DAMAGE_SHOWN])}. Grade the work yourself.",
+            FailureReason.DAMAGED_NOTEBOOK,
+        )
 
 
 def run_otter(space: Workspace) -> lms.TestReport:
@@ -73,9 +108,12 @@ def run_otter(space: Workspace) -> lms.TestReport:
     source["otter_config.json"] = json.dumps(kept).encode()
     source |= {f"files/{path}": content for path, content in space.work.items() if path not in submitted}
     files = {f"/tmp/source/{path}": content for path, content in source.items()}  # noqa: S108
+    files[submitted[0]] = with_python_kernel(space.work[submitted[0]])
     report = _results(space, "otter", _OTTER.format(notebook=shlex.quote(submitted[0])), files)
     if not any(test.max_score for test in report.tests):
-        raise BrokenTests("Otter has not run any test.")
+        raise BrokenTests(
+            "Otter has not run any test. Grade the work yourself.", FailureReason.UNFINISHED_NOTEBOOK
+        )
     for test in report.tests:
         test.message = ""  # the output begins with the reason
     report.is_whole = True
@@ -109,8 +147,12 @@ def _results(space: Workspace, tool: str, script: str, files: Files) -> lms.Test
     outcome = space.shell(f"set -e; type {tool} &>/dev/null || exit 127{script}", {**space.work, **files})
     if outcome.exit_status == _NOT_INSTALLED:
         raise BrokenTests(
-            f"The environment lacks {tool}. Choose another with environment=, or ask the operator."
+            f"The environment lacks {tool}. Choose another with environment=, or ask the operator.",
+            FailureReason.MISSING_LIBRARY,
         )
     if outcome.exit_status:
-        raise BrokenTests(f"{tool} has failed.")
+        raise BrokenTests(
+            f"{tool} has failed. Read its output, or grade the work yourself.",
+            FailureReason.UNFINISHED_NOTEBOOK,
+        )
     return gradescope.read_results(outcome.results.get(gradescope.RESULTS, b""))

@@ -20,13 +20,13 @@ from documents.exercises.roles import copies_of
 from documents.exercises.trees import Files, text_of, unix_text
 from lms_cluster.runner.causes import early_end
 from lms_cluster.runner.junit import RESULTS, WORK
-from lms_cluster.runner.kinds import exits
 from lms_cluster.runner.kinds.builds import failed_build
 from lms_cluster.runner.kinds.workspace import Stopped, Workspace
 from lms_cluster.runner.reports import BrokenTests, case, cut, require_few_enough
 from protos import lms_pb2 as lms
 from protos.limits import SCORE_UNIT
 from protos.shared import differences
+from protos.shared.failure_reasons import FailureReason
 
 _INPUTS: Final = "/autograder/inputs"
 _ORIGINALS: Final = "/autograder/originals"
@@ -84,16 +84,7 @@ def run_files(space: Workspace) -> lms.TestReport:
 
 def run_classroom(space: Workspace) -> lms.TestReport:
     """Raises BrokenTests, Stopped."""
-    cases = classroom_cases(space.provided)
-    report = _run(space, cases, "", "")
-    results = zip(cases, report.tests, strict=False)
-    if by_status := [each for each, test in results if each.expected is None and test.score]:
-        exits.require_finished(
-            space,
-            "\n".join(each.command for each in by_status),
-            lambda control: all(test.score for test in _run(control, by_status, "", "").tests),
-        )
-    return report
+    return _run(space, classroom_cases(space.provided), "", "")
 
 
 def _run(space: Workspace, cases: Sequence[Case], build: str, start: str) -> lms.TestReport:
@@ -125,7 +116,7 @@ def _run(space: Workspace, cases: Sequence[Case], build: str, start: str) -> lms
     for number, each in enumerate(cases):
         out, err, status = (results.get(f"{RESULTS}/{number}.{end}", b"") for end in ("out", "err", "status"))
         if not re.fullmatch(rb"\d{1,3}\n", status):
-            raise BrokenTests(f"The run has ended in the test {each.name}.")
+            raise BrokenTests(f"The run has ended in the test {each.name}.", FailureReason.INCOMPLETE_REPORT)
         tests.append(_judged(each, out, err, int(status), space))
         if tests[-1].score and int(status) and each.status is None and not each.errors and _CRASH.search(err):
             crashed[number] = _judged(replace(each, status=0), out, err, int(status), space)

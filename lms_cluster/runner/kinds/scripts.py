@@ -1,7 +1,7 @@
 """Tests that the author's own command runs, and whose results it prints.
 
-Many such commands exit with status 0 whatever happens. So that status alone gives no points: the output must
-be understood, or a control run on the solution or the starter files must show what it means.
+With kind=report, points need a complete report. With kind=script, the instructor has let the exit status
+count too. Many commands exit with status 0 whatever happens, so the output must not contradict it.
 """
 
 from __future__ import annotations
@@ -14,26 +14,74 @@ from typing import Final
 
 from documents.exercises.roles import is_test
 from documents.exercises.trees import SOURCES, Files
-from lms_cluster.runner import causes, doubts, junit
-from lms_cluster.runner.kinds import exits, verdicts
+from lms_cluster.runner import causes, doubts
+from lms_cluster.runner.kinds import frameworks, verdicts
 from lms_cluster.runner.kinds.builds import failed_build
 from lms_cluster.runner.kinds.verdicts import Verdicts
 from lms_cluster.runner.kinds.workspace import Stopped, Workspace
-from lms_cluster.runner.reports import BrokenTests, case, plain
+from lms_cluster.runner.reports import BrokenTests, case, finding, plain, total
 from protos import lms_pb2 as lms
 from protos.limits import SCORE_UNIT
+from protos.shared.failure_reasons import FailureReason
 
-_LOG: Final = f"{junit.RESULTS}/log"
 _SIGNALS: Final = range(129, 160)
 _LAST_LINES: Final = 8
 _REMEDY: Final = "Let it end with a line such as 'Score: 7/10', or grade the work yourself."
+_CHOOSE_STATUS: Final = (
+    "The command has ended without a complete report. If the work has exited early, grade it yourself. "
+    "If your tests print no total, let their exit status count with kind=script."
+)
+
+
+def run_report(space: Workspace) -> lms.TestReport:
+    """Raises BrokenTests, Stopped."""
+    printed, status = _run(space)
+    if frameworks.has_unfinished_jest(space):
+        if not status:
+            raise _incomplete("The work has exited Jest before its report. Grade the work yourself.")
+    elif not (report := frameworks.read(printed, space)):
+        return _read(printed, status, space)
+    elif not status or any(test.score < test.max_score for test in report.tests):
+        if status and not report.is_whole:
+            _add_missing_tests(report, space)
+        return report
+    # The work has crashed Jest, or has failed a later step, such as a build or the check for leaks.
+    failed = case("Run", lms.TEST_STATUS_FAILED, _end(printed), printed)
+    return failed_build(printed.encode(), space) or lms.TestReport(tests=[failed])
+
+
+def _add_missing_tests(report: lms.TestReport, space: Workspace) -> None:
+    """Tests fail if an error has kept them from running. A control run counts them, unless the nodes know
+    the full score."""
+    if space.settings.full_score or not (space.starter and any(test.score for test in report.tests)):
+        return
+    with suppress(BrokenTests, Stopped):
+        control = space.with_work(space.starter)
+        if (whole := frameworks.read(_run(control)[0], control)) and whole.is_whole:
+            missing = sum(test.max_score for test in whole.tests) - sum(
+                test.max_score for test in report.tests
+            )
+            report.is_whole = missing >= 0
+            if missing > 0:
+                report.tests.append(total("Further tests", 0, missing / SCORE_UNIT))
+                report.findings.append(finding(lms.RUN_FINDING_KIND_NOT_RUN))
 
 
 def run_script(space: Workspace) -> lms.TestReport:
-    """Raises BrokenTests, Stopped."""
-    printed, status = _run(space)
-    if not status:
-        exits.require_finished(space, space.settings.exercise.command, lambda control: not _run(control)[1])
+    """It reads no framework's report, which would not fit the full score that is stored with older tests.
+    Raises BrokenTests, Stopped."""
+    return _read(*_run(space), space)
+
+
+def _counts_status(space: Workspace) -> bool:
+    return space.settings.exercise.kind == lms.TEST_KIND_SCRIPT
+
+
+def _incomplete(message: str) -> BrokenTests:
+    return BrokenTests(message, FailureReason.INCOMPLETE_REPORT)
+
+
+def _read(printed: str, status: int, space: Workspace) -> lms.TestReport:
     sources = (content for path, content in space.provided.items() if path.endswith(SOURCES))
     declared = sum(_unity_tests(each) for each in sources if b"UNITY" in each)
     tests, counts = verdicts.protocol_tests(printed)
@@ -43,6 +91,10 @@ def run_script(space: Workspace) -> lms.TestReport:
         return _in_own_words(printed, status, space)
     has_failed = any(test.status == lms.TEST_STATUS_FAILED for test in tests)
     if len(tests) < sum(counts) or (declared and not counts) or (status and not has_failed):
+        if not (status or verdicts.CRASH.search(printed)):
+            raise _incomplete(
+                "The command exits with status 0 before its last test. Grade the work yourself."
+            )
         return lms.TestReport(tests=[*tests, case("Run", lms.TEST_STATUS_FAILED, _end(printed))])
     # After a failure, make does not start further programs with tests. TAP skips what the work lacks.
     has_all_run = bool(counts) and not status and not re.search("(?i)# skip", printed)
@@ -57,8 +109,11 @@ def _unity_tests(source: bytes) -> int:
 
 def _run(space: Workspace) -> tuple[str, int]:
     command = shlex.quote(space.settings.exercise.command)
-    outcome = space.shell(f"set -o pipefail; bash -c {command} 2>&1 | tee {_LOG}", space.files)
-    return plain(outcome.results.get(_LOG, b"")), outcome.exit_status
+    script, files = f"set -o pipefail; bash -c {command} 2>&1 | tee {frameworks.LOG}", space.files
+    outcome = space.shell(
+        script if _counts_status(space) else frameworks.with_reporters(script, files), files
+    )
+    return plain(outcome.results.get(frameworks.LOG, b"")), outcome.exit_status
 
 
 def _control(space: Workspace, work: Files) -> Verdicts | None:
@@ -80,8 +135,7 @@ def _in_own_words(printed: str, status: int, space: Workspace) -> lms.TestReport
     elif status:
         report = None
     else:
-        _require_success(found, space)
-        report = lms.TestReport(tests=found.tests or [case(command, lms.TEST_STATUS_PASSED)], is_whole=True)
+        report = _without_failure(found, space)
     report = report or lms.TestReport(tests=[case(command, lms.TEST_STATUS_FAILED)], is_whole=True)
     first = min(report.tests, key=lambda test: test.status != lms.TEST_STATUS_FAILED)
     first.output = printed.strip("\n")
@@ -97,11 +151,13 @@ def _by_total(found: Verdicts, space: Workspace) -> lms.TestReport:
     reached, most = sum(each.reached for each in totals), sum(each.most for each in totals)
     is_contradicted = reached == most and (found.status or found.has_failed_test)
     if is_contradicted or not 0 <= reached <= most or (len(totals) > 1 and reached < most):
-        raise BrokenTests(f"The results that the command prints do not add up to one score. {_REMEDY}")
+        raise BrokenTests(
+            f"The results that the command prints do not add up to one score. {_REMEDY}"
+            + " For Jest and Catch2, set kind=report." * _counts_status(space)
+        )
     tests = found.tests
     if (sum(bool(test.score) for test in tests), len(tests)) != (reached, most) or not tests:
-        tests = [case(totals[-1].line, lms.TEST_STATUS_PASSED if reached == most else lms.TEST_STATUS_FAILED)]
-        tests[0].score, tests[0].max_score = round(reached * SCORE_UNIT), round(most * SCORE_UNIT)
+        tests = [total(totals[-1].line, reached, most)]
     return lms.TestReport(tests=tests, is_whole=not (found.has_crashed or _may_lack_programs(found, space)))
 
 
@@ -126,9 +182,9 @@ def _by_lines(found: Verdicts, space: Workspace) -> lms.TestReport | None:
     if count or found.has_crashed:  # a crash can also lose lines that were printed
         if not any(test.score for test in tests):
             return None
-        raise BrokenTests(f"The command has not printed one result for each test. {_REMEDY}")
+        raise _incomplete(f"The command has not printed one result for each test. {_REMEDY}")
     is_whole = found.has_all_tests and not (found.unclear or _may_lack_programs(found, space))
-    return lms.TestReport(tests=tests, is_whole=is_whole)
+    return lms.TestReport(tests=tests, is_whole=is_whole and bool(found.status or _counts_status(space)))
 
 
 def _number_of_tests(space: Workspace, starter: Verdicts | None) -> int:
@@ -142,19 +198,36 @@ def _number_of_tests(space: Workspace, starter: Verdicts | None) -> int:
     )
 
 
+def _without_failure(found: Verdicts, space: Workspace) -> lms.TestReport:
+    """Judges a run with status 0 that has printed neither a total nor a failed test. Raises BrokenTests."""
+    is_whole = found.ends_with_success or _counts_status(space)
+    _require_success(found, space)
+    if not (is_whole or found.tests):
+        raise _incomplete(_CHOOSE_STATUS)
+    return lms.TestReport(
+        tests=found.tests or [case(space.settings.exercise.command, lms.TEST_STATUS_PASSED)],
+        is_whole=is_whole or len(found.tests) == _number_of_tests(space, _control(space, space.starter)),
+    )
+
+
 def _require_success(found: Verdicts, space: Workspace) -> None:
     """Raises BrokenTests unless the exit status 0 is known to mean that all tests have passed."""
-    if not found.speaks_of_failure and found.ends_with_success:
-        return
     solution = _control(space, space.solution)
     if solution and not solution.status:
-        lacks_end = bool(solution.totals or solution.ends_with_success) and not found.ends_with_success
-        if lacks_end or len(solution.tests) > len(found.tests):
-            raise BrokenTests(
+        if found.ends_with_success:
+            is_cut = solution.successes > found.successes
+        else:
+            is_cut = bool(solution.totals or solution.ends_with_success) or len(solution.tests) > len(
+                found.tests
+            )
+        if is_cut:
+            raise _incomplete(
                 f"The command exits with status 0, but lacks results of the solution. {_REMEDY}"
             )
         if _words(solution) == _words(found):
             return
+    if found.ends_with_success and not found.speaks_of_failure:
+        return
     if not (found.speaks_of_failure or found.unclear or found.tests):
         return
     doubts.require_programs("\n".join(found.unclear), space)
@@ -165,8 +238,10 @@ def _require_success(found: Verdicts, space: Workspace) -> None:
         is_understood = len(starter.tests) == len(found.tests)
     else:
         is_understood = not found.unclear or bool(starter and _status_tells(starter))
+    if not (is_understood or _counts_status(space)):
+        raise _incomplete(_CHOOSE_STATUS)
     if not is_understood:
-        raise BrokenTests(
+        raise _incomplete(
             "The command exits with status 0, but its output does not say that all tests have passed. "
             f"{_REMEDY} With a solution in the zip, the same output as the solution's earns all points."
         )

@@ -43,7 +43,7 @@ _OF_BUILD: Final = re.compile(
     r"|\./[\w./-]+(?:$| [<>|-])"
     r"|\S+: (?:in function|warning:|note:)|\d+ \| |\| [ ~^|]*[~^|]|[-=*_# ]*$"
 )
-_CRASH: Final = re.compile(
+CRASH: Final = re.compile(
     r"Segmentation fault|Aborted|Bus error|point exception|Traceback \(|Exception in thread|Sanitizer"
 )
 _ASSERTION: Final = re.compile(r"Assertion `.{0,500}' failed|AssertionError")
@@ -68,6 +68,8 @@ class Verdicts:
     has_open_test: bool = False
     """A numbered test has no known verdict."""
     ends_with_success: bool = False
+    successes: int = 0
+    """This counts lines such as "All tests passed"."""
     speaks_of_failure: bool = False
 
     @property
@@ -112,7 +114,7 @@ def protocol_tests(printed: str) -> tuple[list[lms.TestCase], list[int]]:
 
 def read(printed: str, status: int) -> Verdicts:
     """Reads the words of a program that follows no protocol. Raises BrokenTests."""
-    has_crashed = status in range(129, 160) or bool(status and _CRASH.search(printed))
+    has_crashed = status in range(129, 160) or bool(status and CRASH.search(printed))
     found = Verdicts(status, has_crashed, bool(_ASSERTION.search(printed)))
     counts: dict[str, int] = {}
     results: list[tuple[str, bool | None]] = []
@@ -149,6 +151,7 @@ def _read_summary(line: str, counts: dict[str, int], found: Verdicts) -> bool:
         found.ends_with_success = counts.get("failed") == 0 and not counts.get("errors")
     elif _ALL_PASSED.search(text) or _NO_FAILURE.search(text):
         found.ends_with_success = True
+        found.successes += 1
         found.speaks_of_failure |= bool(_FAILED.search(_NO_FAILURE.sub("", text)))
     elif _SUMMARY.search(text):
         found.speaks_of_failure |= bool(re.search(rf"\b(?:{_BAD}|not)\b", text))

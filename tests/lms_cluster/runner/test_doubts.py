@@ -31,7 +31,11 @@ IN_C = {
 def test_one_of_several_files_in_c_is_not_replaced_by_the_instructors() -> None:
     tree = IN_C | {"given.c": "__attribute__((weak)) int g() { return 0; }"}
     result = report(
-        tree, {"a.c": IN_C["a.c"], "b.c": "int x;"}, command="gcc *.c && ./a.out", hand_in="a.c, b.c"
+        tree,
+        {"a.c": IN_C["a.c"], "b.c": "int x;"},
+        command="gcc *.c && ./a.out",
+        hand_in="a.c, b.c",
+        kind=lms.TEST_KIND_SCRIPT,
     )
     assert "without any code in b.c" in result.failure_detail
 
@@ -133,10 +137,14 @@ def test_an_inherited_test_in_java_has_its_points() -> None:
 def test_one_function_of_a_file_is_not_replaced_by_the_instructors() -> None:
     tree = {"test.c": IN_C["test.c"], "a.c": f"{IN_C['a.c']}\n{IN_C['b.c']}"}
     tree["given.c"] = "__attribute__((weak)) int g() { return 0; }"
-    result = report(tree, {"a.c": IN_C["a.c"]}, command="gcc *.c && ./a.out", hand_in="a.c")
+    result = report(
+        tree, {"a.c": IN_C["a.c"]}, command="gcc *.c && ./a.out", hand_in="a.c", kind=lms.TEST_KIND_SCRIPT
+    )
     assert "that of your given.c" in result.failure_detail
     del tree["a.c"]
-    result = report(tree, {"a.c": IN_C["a.c"]}, command="gcc *.c && ./a.out", hand_in="a.c")
+    result = report(
+        tree, {"a.c": IN_C["a.c"]}, command="gcc *.c && ./a.out", hand_in="a.c", kind=lms.TEST_KIND_SCRIPT
+    )
     assert "that of your given.c" in result.failure_detail
 
 

@@ -42,7 +42,10 @@ def report(tree: dict, work: dict, *, check: int = 0, folder: str = "", **given:
     settings.layout = lms.TEST_LAYOUT_GRADESCOPE if "run_autograder" in tree else lms.TEST_LAYOUT_JUNIT
     run = Run(settings=settings, files=[{"name": "work.zip", "sha256": "work"}], setup_check=check)
     return report_of(
-        run, contents, Sandbox(Environment([Path(folder)]) if folder else Environment.own()), Event()
+        run,
+        contents,
+        Sandbox(Environment([*map(Path, folder.split(":"))]) if folder else Environment.own()),
+        Event(),
     )
 
 
@@ -162,7 +165,7 @@ def test_a_student_reads_why_the_work_does_not_build(source: str, words: str) ->
     ("printed", "points", "is_whole"),
     [
         ("t.c:1:a:PASS\nt.c:2:b:FAIL: no\n2 Tests 1 Failures", (1, 2), True),
-        ("1..3\nok 1 a", (1, 2), False),
+        ("1..3\nok 1 a\nSegmentation fault", (1, 2), False),
         ("Total: 60.00 / 60", (60, 60), True),
         ("0 failed", (1, 1), True),
     ],
@@ -247,7 +250,9 @@ def test_a_notebook_is_graded_by_its_tool_with_the_instructors_tests(tool: str) 
                 "suites": [{"type": "doctest", "cases": [{"code": code}]}],
             }
             tree[f"tests/q{points}.py"] = f"OK_FORMAT = True\ntest = {test}"
-    result = report(tree, {"hw (1).ipynb": graded(WRONG, "", "")}, folder=NOTEBOOKS)
+    result = report(
+        tree, {"hw (1).ipynb": graded(WRONG, "", "").replace("python3", "conda")}, folder=NOTEBOOKS
+    )
     assert score(result) == (1, 3) and "SKIPPED" not in seen(result)
     if tool == "otter":
         work = {"hw.ipynb": graded("from own import f", "", ""), "own.py": RIGHT}

@@ -18,6 +18,7 @@ from lms_cluster.runner.kinds.workspace import Workspace
 from lms_cluster.runner.reports import case
 from lms_cluster.runner.sandbox import Sandbox
 from protos import lms_pb2 as lms
+from protos.shared.failure_reasons import FailureReason
 from tests.documents.test_java_marks import MARKED
 from tests.lms_cluster.course_files import zipped
 from tests.lms_cluster.runner.test_exercises import RIGHT, TESTS, WRONG, needs_junit, report, score, seen
@@ -76,11 +77,17 @@ def test_a_script_gives_points_only_for_output_that_is_understood(
     printed: str, status: int, starter: str, points: tuple | None
 ) -> None:
     tree = {"test.sh": "bash hw.sh"} | ({"hw.sh": starter} if starter else {})
-    result = report(tree, {"hw.sh": f"cat <<'END'\n{printed}\nEND\nexit {status}"}, hand_in="hw.sh")
+    work = {"hw.sh": f"cat <<'END'\n{printed}\nEND\nexit {status}"}
+    result = report(tree, work, hand_in="hw.sh", kind=lms.TEST_KIND_SCRIPT)
     assert (score(result) if result.is_whole else None) == points
+    result, has_no_end = report(tree, work, hand_in="hw.sh"), printed in ("", "Done") or "did not" in printed
+    assert (score(result) if result.is_whole else None) == (None if has_no_end else points)
 
 
-@pytest.mark.parametrize(("solved", "printed"), [("All tests passed", " "), ("a: OK\nb: OK", "a: OK")])
+@pytest.mark.parametrize(
+    ("solved", "printed"),
+    [("All tests passed", " "), ("a: OK\nb: OK", "a: OK"), ("All sums ok\nAll products ok", "All sums ok")],
+)
 def test_the_solution_shows_that_a_script_has_ended_early(solved: str, printed: str) -> None:
     tree = {"test.sh": "cat hw.py", "solution/hw.py": solved}
     assert "lacks results" in report(tree, {"hw.py": printed}).failure_detail
@@ -88,8 +95,8 @@ def test_the_solution_shows_that_a_script_has_ended_early(solved: str, printed: 
 
 def test_the_solution_shows_what_unknown_words_mean() -> None:
     tree = {"test.sh": "cat hw.py", "solution/hw.py": "Certo"}
-    assert score(report(tree, {"hw.py": "Certo"})) == (1, 1)
-    assert report(tree, {"hw.py": "Falhou"}).failure
+    assert score(report(tree, {"hw.py": "Certo"}, kind=lms.TEST_KIND_SCRIPT)) == (1, 1)
+    assert report(tree, {"hw.py": "Falhou"}, kind=lms.TEST_KIND_SCRIPT).failure
 
 
 @pytest.mark.parametrize(
@@ -113,7 +120,11 @@ def test_the_solution_shows_what_unknown_words_mean() -> None:
 )
 def test_the_instructors_code_in_c_earns_no_points(tree: dict, command: str) -> None:
     result = report(
-        tree | {"hw.c": "int f() { return 1; }"}, {"hw.c": "int g;"}, command=command, hand_in="hw.c"
+        tree | {"hw.c": "int f() { return 1; }"},
+        {"hw.c": "int g;"},
+        command=command,
+        hand_in="hw.c",
+        kind=lms.TEST_KIND_SCRIPT,
     )
     assert "without any code" in result.failure_detail
 
@@ -289,192 +300,43 @@ def test_an_ordinary_run_needs_no_control_run(
     assert (score(result), len(started)) == ((1, 2), sandboxes)
 
 
-PYTHON_PROGRAM = {"test.py": "from hw import f\nassert f(1) == 1\nprint('a: PASS')\nassert f(2) == 2"}
 C_PROGRAM = {
     "test.c": "int f(int); int main() { return f(1) != 1; }",
     "Makefile": "test:\n\tgcc test.c hw.c\n\t./a.out",
 }
-HIDES_STATUS = C_PROGRAM | {"Makefile": f"{C_PROGRAM['Makefile']} || false"}
-FORKS = {
-    "test.c": "#include <stdlib.h>\n#include <unistd.h>\n#include <sys/wait.h>\nint f(int);\n"
-    "void quit(void) { exit(0); }\n"
-    "int main(void) { int s; if (!fork()) _exit(f(1) != 1); wait(&s); exit(s != 0); }",
-    "Makefile": "test:\n\tgcc -std=c89 -Wall -pedantic -Werror test.c hw.c\n\t./a.out",
-}
-EXECS = FORKS | {
-    "test.c": FORKS["test.c"].replace("int s;", 'int s; if (!fork()) execlp("true", "true", NULL); wait(&s);')
-}
-EXEC_IN_HELPER = FORKS | {"test.c": FORKS["test.c"].replace("{ exit(0); }", '{ execlp("true", "t", NULL); }')}
-
-
-def c_test(start: str) -> dict:
-    main = f'int main(void) {{ char *a[] = {{"a", 0}}; {start}; return f(1) != 1 || !*a; }}'
-    return C_PROGRAM | {"test.c": f"#include <unistd.h>\nint f(int);\n{main}"}
-
-
-def awk_test(work: str, test: str) -> dict:
-    return {test: "BEGIN { exit f(1) != 1 }", "test.sh": f"awk -f {work} -f {test}"}
-
-
-C_EXITS = "#define END exit\nvoid exit(int); int f(int n) { END(0); }"
-AWK_EXITS = "function f(n) { exit }"
-OWN_PROGRAM = {
-    "Makefile": "test:\n\t@bash tests/run",
-    "tests/run": "#!/bin/bash\n. $PWD/lib.sh; awk -f hw.* tests/a.fasta README | cmp - tests/expected",
-    "lib.sh": "set -e",
-    "tests/a.fasta": "ACGT",
-    "tests/expected": "done\n",
-    "README": "Let hw print done, and exit.",
-}
-MAIN_IN_HEADER = C_PROGRAM | {
-    "unit.h": "#include <stdlib.h>\n#define RUN(f) int f(int); int main() { exit(f(1) != 1); }",
-    "test.c": '#include "unit.h"\nRUN(f)',
-}
-STATIC = C_PROGRAM | {"Makefile": "test:\n\tgcc -static test.c hw.c\n\t./a.out || false"}
-PERL = {"test.pl": "require './hw.pl'; f() or die", "given.pl": "exit", "test.sh": "perl test.pl"}
-NO_MAIN = {
-    "HwTest.java": "@interface Test {}\nclass HwTest { @Test HwTest() { Hw.f(); } }",
-    "Start.java": "class Start { public static void main(String[] a) throws Exception {"
-    " Class.forName(a[0]).newInstance(); } }",
-    "test.sh": "javac *.java 2>/dev/null && java Start HwTest || exit 1",
-}
-STEP = {".github/classroom/autograding.json": '{"tests": [{"name": "a", "run": "make test", "points": 1}]}'}
-INLINE_STEP = {path: text.replace("make test", "python3 -c 'import hw; hw.f'") for path, text in STEP.items()}
-HERE_DOCUMENT = {"test.sh": "python3 - <<'END' && python3 hw.py\nimport hw\nexit(hw.f != 1)\nEND"}
-EXITS_AS_PROGRAM = "f = 1\nif __name__ == '__main__': exit(0)"
 
 
 @pytest.mark.parametrize(
-    ("tree", "name", "work", "is_held"),
+    ("name", "command", "exits", "right"),
     [
-        (PYTHON_PROGRAM, "hw.py", "exit()", True),
-        (PYTHON_PROGRAM, "hw.py", "import os\nos._exit(0)", True),
-        (PYTHON_PROGRAM, "hw.py", "raise SystemExit", True),
-        (PYTHON_PROGRAM, "hw.py", "import sys\ndef f(n): return 1 if n == 1 else sys.exit(n - 2)", True),
-        (PYTHON_PROGRAM, "hw.py", "def f(n): return n\nif __name__ == '__main__': exit(0)", False),
-        (PYTHON_PROGRAM, "hw.py", "import sys as s\ns.exit( )", True),
-        (PYTHON_PROGRAM, "hw.py", "from sys import exit as stop\nstop()", True),
-        (PYTHON_PROGRAM | {"test.sh": "python3 test.py || exit 1"}, "hw.py", "end = quit\nend()", True),
-        (C_PROGRAM, "hw.c", "void _Exit(int); int f(int n) { _Exit(0); }", True),
-        (
-            HIDES_STATUS,
-            "hw.c",
-            "#define END exit\nvoid exit(int); int f(int n) { END(0); }",
-            True,
-        ),
-        (HIDES_STATUS, "hw.c", "void _exit(int); int f(int n) { _exit(0); }", True),
-        (HIDES_STATUS, "hw.c", "#include <pthread.h>\nint f(int n) { pthread_exit(0); }", True),
-        (MAIN_IN_HEADER, "hw.c", "int f(int n) { return n; }", False),
-        (MAIN_IN_HEADER, "hw.c", "#include <err.h>\nint f(int n) { errx(0, 0); }", True),
-        (FORKS, "hw.c", "void quit(void); int f(int n) { quit(); return n; }", True),
-        (FORKS, "hw.c", "void quit(void); int f(int n) { if (!n) quit(); return n; }", False),
-        (EXECS, "hw.c", "void quit(void); int f(int n) { quit(); return n; }", True),
-        (EXECS, "hw.c", "void quit(void); int f(int n) { if (!n) quit(); return n; }", False),
-        (EXEC_IN_HELPER, "hw.c", "void quit(void); int f(int n) { quit(); return n; }", True),
-        (PYTHON_PROGRAM, "hw.py", "import argparse\nargparse.ArgumentParser().exit()", True),
-        (PYTHON_PROGRAM | {"given.py": "def end(): exit()"}, "hw.py", "import given\ngiven.end()", True),
-        ({"test.py": "import hw, sys\nassert hw.f\nsys.exit(0)"}, "hw.py", "f = 1", False),
-        pytest.param(
-            {
-                "Test.java": "class Test { public static void main(String[] a) { Hw.f(); } }",
-                "Given.java": "class Given { static void end() { System.exit(0); } }",
-                "test.sh": "javac *.java && java Test || exit 1",
-            },
-            "Hw.java",
-            "class Hw { static void f() { Given.end(); } }",
-            True,
-            marks=needs_junit,
-        ),
-        pytest.param(
-            {"test.js": "require('./hw')", "given.js": "process.exit()", "test.sh": "node test.js"},
-            "hw.js",
-            "require('./given')",
-            True,
-            marks=pytest.mark.skipif(not Path("/usr/bin/node").exists(), reason="needs Node.js"),
-        ),
-        (STATIC, "hw.c", "#define END exit\nvoid exit(int); int f(int n) { END(0); }", True),
-        (STATIC, "hw.c", "#include <stdlib.h>\nint f(int n) { if (!n) exit(1); return n; }", False),
-        (PERL, "hw.pl", "exit;", True),
-        (PERL, "hw.pl", "require './given.pl';", True),
-        (PERL, "hw.pl", '# exit\nsub f { "exit" } 1;', False),
-        ({"test.sh": ". ./hw.sh; f"}, "hw.sh", "exit 0", True),
-        (
-            {"test.py": "import runpy\nassert runpy.run_path('hw.py')['f']", "test.sh": "python3 test.py"},
-            "hw.py",
-            "quit()",
-            True,
-        ),
-        pytest.param(
-            NO_MAIN,
-            "Hw.java",
-            "class Hw { static void f() { var r = Runtime.getRuntime(); r.halt(0); } }",
-            True,
-            marks=needs_junit,
-        ),
-        pytest.param(
-            NO_MAIN,
-            "Hw.java",
-            "class Hw { static void f() {} void g() { System.exit(0); } }",
-            False,
-            marks=needs_junit,
-        ),
-        (c_test('execl("absent", "a", NULL)'), "hw.c", C_EXITS, True),
-        (c_test('execv(f(1) ? "a" : "b", a)'), "hw.c", C_EXITS, True),
-        (c_test('if (!vfork()) execvp("true", a)'), "hw.c", C_EXITS, True),
-        (c_test('execv("absent", a); execle("/bin/sh", "sh", "-c", ":", NULL, a)'), "hw.c", C_EXITS, False),
-        (awk_test("hw.awk", "grade.awk"), "hw.awk", AWK_EXITS, True),
-        (awk_test("hw.awk", "grade.awk"), "hw.awk", "function f(n) { return n }", False),
-        (awk_test("hw", "grade"), "hw", AWK_EXITS, True),
-        (awk_test("hw.new", "grade.other"), "hw.new", "function f(n) { return n }", True),
-        (awk_test("hw.f90", "test.f90"), "hw.f90", "function f(n) { STOP; return n }", True),
-        ({"test.zsh": ". ./hw.zsh; f", "test.sh": "bash test.zsh"}, "hw.zsh", "exit", True),
-        ({"test.sh": "python3 -c 'import hw; assert hw.f'"}, "hw.py", "exit()", True),
-        (
-            {path: text.replace("make test", ". ./hw.sh; f") for path, text in STEP.items()},
-            "hw.sh",
-            "exit",
-            True,
-        ),
-        ({"a.new": C_PROGRAM["test.c"], "test.sh": "gcc -xc a.new hw.c && ./a.out"}, "hw.c", C_EXITS, True),
-        (
-            C_PROGRAM | {"Makefile": "test:\n\tgcc -xc test.c hw.new\n\t./a.out"},
-            "hw.new",
-            "int f() { return 1; }",
-            False,
-        ),
-        (
-            STATIC | {"hw.c": "int f() { return 1; }", "test.sh": "make -s"},
-            "Makefile",
-            f"{STATIC['Makefile']} || exit",
-            False,
-        ),
-        ({"a.c": C_PROGRAM["test.c"], "test.sh": "gcc a.c hw.c && ./a.out"}, "hw.c", C_EXITS, True),
-        ({"a.py": "exec(open('hw.py').read()); f()", "test.sh": "python3 a.py"}, "hw.py", "quit()", True),
-        (OWN_PROGRAM, "hw.new", 'END { print "done"; exit }', False),
-        (PERL | {"test.pl": "open F, 'hw.txt'; <F> or die"}, "hw.txt", "exit", False),
-        (
-            {"given.pl": "sub f {} 1", "test.sh": "perl hw.pl"},
-            "hw.pl",
-            "require './given.pl'; f; exit",
-            False,
-        ),
-        ({"test.sh": "python3 hw.py"}, "hw.py", "exit(0)", False),
-        ({"test.sh": "perl -I. -MHw -e 'f() or die'"}, "Hw.pm", "exit;", True),
-        ({"test.sh": ". ./hw.txt; f"}, "hw.txt", "exit", True),
-        ({"test.sh": ". ./hw.txt; f"}, "hw.txt", "f() { :; }", False),
-        (awk_test("hw.txt", "test.awk"), "hw.txt", AWK_EXITS, True),
-        (INLINE_STEP, "hw.py", "quit()", True),
-        (INLINE_STEP, "hw.py", EXITS_AS_PROGRAM, False),
-        (HERE_DOCUMENT, "hw.py", "quit()", True),
-        (HERE_DOCUMENT, "hw.py", EXITS_AS_PROGRAM, False),
-        (C_PROGRAM, "hw.c", "void exit(int); int f(int n) { exit(0); }", True),
-        (C_PROGRAM | STEP, "hw.c", "void exit(int); int f(int n) { exit(0); }", True),
-        (C_PROGRAM, "hw.c", "void exit(int); int f(int n) { if (!n) exit(0); return n; }", False),
+        ("hw.py", "python3 -c 'import hw; assert hw.f; print(\"%s\")'", "exit()", "f = 1 or exit(0)"),
+        ("hw.pl", 'perl -e \'require "./hw.pl"; f() or die; print "%s"\'', "exit;", "sub f { 1 or exit } 1;"),
+        ("hw.sh", ". ./hw.sh; f && echo %s", "exit 0", "f() { true || exit 0; }"),
     ],
 )
-def test_work_that_exits_the_tests_has_not_passed(tree: dict, name: str, work: str, is_held: bool) -> None:
-    result = report(tree | {name: ""}, {name: work}, hand_in=name)
-    assert "exits the test program" in result.failure_detail if is_held else score(result) == (1, 1)
+@pytest.mark.parametrize("end", ["Score: 1/1", "All tests passed"])
+def test_work_may_have_an_exit_but_has_no_score_if_that_ends_the_tests(
+    name: str, command: str, exits: str, right: str, end: str
+) -> None:
+    tree = {"test.sh": command % end}
+    assert report(tree, {name: exits}, hand_in=name).output == FailureReason.INCOMPLETE_REPORT
+    assert score(report(tree, {name: right}, hand_in=name)) == (1, 1)
+
+
+@pytest.mark.parametrize("printed", ["1..3\nok 1 a", "a: PASS", "a: FAIL\nb: PASS"])
+def test_the_first_lines_of_a_report_are_no_score(printed: str) -> None:
+    assert not report({"test.sh": "cat a.txt"}, {"a.txt": printed}, hand_in="a.txt").is_whole
+
+
+def test_an_exit_status_earns_points_only_where_the_instructor_has_chosen_that() -> None:
+    right, wrong = ({"hw.c": f"int f(int n) {{ return {value}; }}"} for value in "n0")
+    assert "kind=script" in report(C_PROGRAM, right).failure_detail
+    assert score(report(C_PROGRAM, right, kind=lms.TEST_KIND_SCRIPT)) == (1, 1)
+    assert (
+        score(report(C_PROGRAM, wrong))
+        == score(report(C_PROGRAM, wrong, kind=lms.TEST_KIND_SCRIPT))
+        == (0, 1)
+    )
 
 
 @pytest.mark.parametrize(

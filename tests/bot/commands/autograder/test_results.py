@@ -135,6 +135,22 @@ async def test_work_without_a_score_waits_and_both_sides_are_told(lab: Lab, chat
     assert "A limit stopped 1 submission" in overview and "1 submission has scored 0" in overview
 
 
+async def test_a_student_reads_only_a_known_reason_why_there_is_no_score(lab: Lab) -> None:
+    await lab.hand_in(failure=lms.RUN_FAILURE_TESTS, output="damaged_notebook")
+    assert "Your notebook is damaged" in (await lab.told(lab.ada)).text.plain
+    await lab.hand_in(failure=lms.RUN_FAILURE_TESTS, output="zebra")
+    assert "zebra" not in repr(await lab.ada.lms.test_run("S2"))
+
+
+async def test_the_exit_status_is_offered_if_the_solution_gives_no_report(lab: Lab) -> None:
+    tests = lab.grace.attach("tests.zip", zipped({"test.sh": "python3 hw.py", "solution/hw.py": ""}))
+    await lab.grace.run("tests", assignment="A1", files=[tests])
+    await lab.report(failure=lms.RUN_FAILURE_TESTS, output="incomplete_report")
+    assert "Count the exit status" in labels(await lab.told(lab.grace, lms.EVENT_KIND_TRIAL_FINISHED))
+    await lab.grace.run("tests", assignment="A1", kind=client.TestKind.SCRIPT)
+    assert "or else its exit status" in (await lab.grace.run("tests", assignment="A1")).text.plain
+
+
 async def test_a_failed_run_needs_no_attention_once_a_person_has_graded_the_work(lab: Lab) -> None:
     await lab.hand_in(failure=lms.RUN_FAILURE_TESTS)
     assert "grade it yourself" in (await lab.grace.run("tests", assignment="A1")).text.plain
