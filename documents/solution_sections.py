@@ -159,10 +159,10 @@ def _answers_tasks(lines: Sequence[Line], at: int, rest: str) -> bool:
     """Whether a heading in the plural belongs to tasks, unlike the "Solutions" of chemistry or of a problem.
     The bare word must follow its task directly, or head a numbered list."""
     heading = lines[at].text.lower()
-    if "answers" in heading:
-        return True
     below = [Line(rest, 0, ""), *lines[at + 1 : at + 1 + NEAR_LINES]]
     is_list = any(_ITEM.match(each.text) or _is_exercise(each) for each in below)
+    if "answers" in heading:
+        return is_list or ":" not in heading
     is_bare = heading.partition(":")[0].strip("0123456789. ") == "solutions"
     above = lines[max(0, at - (NEAR_LINES if is_bare and not is_list else SPACE_LINES_MAX)) : at]
     return any(

@@ -82,6 +82,7 @@ def test_solutions_are_found_after_a_lesson(name: str, text: str, heading: str) 
         f"{SHEET}## Solutions\n\nSalt dissolves in water.",
         f"{LESSON}### Exercise\nAdd.\n#### Solution\nFour.",
         LESSON + "Which holds?\n\nAnswer: b\n\n" * 2 + LESSON,
+        f"{LESSON}Question: Which line fits?\n\nAnswers:\n\n- The nearest.",
         f"{LESSON}## Example\nAdd.\n### Solution\nFour.",
         f"{LESSON}Question 1: Why?\n\nAnswer 1: Because.",
         f"{SHEET}Example 2\nAdd.\nSolution\nFour.",
