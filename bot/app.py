@@ -200,7 +200,8 @@ async def run_console(config: Config, state: Path, options: ConsoleOptions) -> i
     Raises LmsError if the user cannot be signed in, and StoreUnreadable.
     """
     chat = options.user or DEFAULT_CHAT
-    interactive = sys.stdin.isatty() and sys.stdout.isatty() and not options.json
+    at_terminal = sys.stdin.isatty() and not options.json
+    interactive = at_terminal and sys.stdout.isatty()
     styled = interactive and not options.plain
     language = options.language if interactive else ""
     output = Output(None)
@@ -238,6 +239,7 @@ async def run_console(config: Config, state: Path, options: ConsoleOptions) -> i
                 completions=completions,
                 language=language,
                 languages=languages,
+                at_terminal=at_terminal,
             )
             adapter.on_saved = store.keep_download
             await run_adapter(

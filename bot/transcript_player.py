@@ -192,7 +192,10 @@ class ScriptAdapter(local.LocalAdapter):
         if group:
             incoming = replace(incoming, private=False, group=group, sender=person)
             self._group_speakers[group] = speaker
-        await self._handle(self._with_content(incoming, action))
+        if self._messages[incoming.chat].script.skips(action):
+            self._player.remark("skipped: there is nothing to confirm")
+        else:
+            await self._handle(self._with_content(incoming, action))
 
     def _with_content(self, incoming: Incoming, action: Action) -> Incoming:
         """Raises TranscriptFailed."""

@@ -14,6 +14,7 @@ from contextlib import suppress
 from itertools import count
 from pathlib import Path
 
+from bot.adapters.earlier_scripts import EarlierScript, renamed_button
 from bot.core.i18n import _, megabytes
 from bot.core.messages import (
     FILE_BYTES_MAX,
@@ -117,21 +118,25 @@ class RecentMessages:
         self._buttons: deque[Button] = deque(maxlen=MESSAGES_MAX)
         self._messages: deque[tuple[str, str]] = deque(maxlen=MESSAGES_MAX)
         """Ids and texts, the newest last."""
+        self.script = EarlierScript()
 
     def add(self, message: str, reply: Reply) -> None:
         buttons = [button for row in reply.buttons for button in row]
         if not is_notification(reply):
+            self.script.note(reply)
             self._numbered = buttons or self._numbered
             self._choices = [] if reply.free_text else buttons
         self._buttons.extend(buttons)
         self._messages.append((message, reply.text.plain))
 
     def button(self, press: Press) -> Button | None:
+        if confirmation := self.script.confirmation(press.button):
+            return confirmation
         labelled = next((each for each in reversed(self._buttons) if each.label == press.button), None)
         if labelled is not None:
             return labelled
         index = press.chosen(button.label for button in self._numbered)
-        return None if index is None else self._numbered[index]
+        return renamed_button(press.button, self._buttons) if index is None else self._numbered[index]
 
     def chosen(self, line: str) -> Button | None:
         """The button that the user chooses by typing only its number."""

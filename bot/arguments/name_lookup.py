@@ -178,7 +178,8 @@ class NameLookup:
         if asked := chat.name_question(arg):
             is_open = len(after) < len(asked.after)  # the rest of a list
         else:
-            is_open = chat.incoming.view is not None and username in _WORD_IN_LIST.findall(chat.incoming.text)
+            is_typed = not (chat.incoming.may_be_program or chat.incoming.pressed_on)
+            is_open = is_typed and username in _WORD_IN_LIST.findall(chat.incoming.text)
         if not is_open or people.harmless or self._command.always_confirms:
             return
         if people.several:  # one read for the whole list

@@ -531,6 +531,7 @@ class Calls:
                 # For example, its files are not uploaded yet.
                 if error.code != "UNAVAILABLE":
                     await self._effects(request)
+                    raise
             raise EndOfRehearsal
         consent = CONSENT.get() or Consent()
         try:

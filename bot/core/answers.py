@@ -12,7 +12,7 @@ from bot.core.command import AMEND, AMENDMENTS, Arg, BadValue, Command
 from bot.core.conversation import ChatConversation
 from bot.core.dialog_runner import DialogRunner
 from bot.core.drafts import Drafts, without_last
-from bot.core.effects import digest_in
+from bot.core.effects import STAMP, digest_in
 from bot.core.grader_words import DEDUCTION, is_for_bot
 from bot.core.i18n import N_, _
 from bot.core.naming import UnclearName
@@ -146,6 +146,14 @@ class AnswerHandler:
             self._runner.forms.reject(steps.files_arg(command), None, file_error)
         elif self._incoming.from_form and (files := steps.files_arg(command)):
             dialog = replace(dialog, files_done=bool(dialog.files) or not files.required)
+        elif (
+            command.always_confirms
+            and dialog.files
+            and not command.collects
+            and steps.has_text(command, dialog)
+        ):
+            # The card takes more files. A script answers the question for them.
+            dialog = replace(dialog, files_done=dialog.files_done or not self._incoming.may_be_program)
         error = "\n".join(dict.fromkeys(why for why, _arg in errors))
         again = errors[0][1] if errors else None
         text = next((dialog.words.get(arg.name) for arg in command.args if arg.rest), None)
@@ -165,7 +173,7 @@ class AnswerHandler:
         elif kind == "pick" and draft_questions.is_answer(rest):
             await self._runner.advance(draft_questions.answered(Drafts(self._conversation), dialog, rest))
         elif kind == "pick":
-            place, _colon, value = rest.partition(":")
+            place, _colon, value = STAMP.sub("", rest).partition(":")
             await self.pick(dialog, place, value)
         elif kind == "done":
             await self.files_done(dialog)

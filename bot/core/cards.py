@@ -23,10 +23,11 @@ from bot.core.effects import (
     collecting_previews,
     remember,
     shown_effects,
+    with_digest,
 )
-from bot.core.errors import LmsError
+from bot.core.errors import BadArgument, LmsError
 from bot.core.i18n import AnyText, LazyText, _, decimal
-from bot.core.messages import FileUnavailable, Reply
+from bot.core.messages import Button, FileUnavailable, Reply
 from bot.core.rehearsal import ReadOnlyChat, rehearse
 from bot.core.richtext import Content, bold, lines, plain
 from bot.core.score_changes import describe_score_changes
@@ -59,6 +60,12 @@ class Drawn:
     label: LazyText | None = None
     """Of the button that confirms."""
     previews: tuple[Preview, ...] = ()
+    is_own: bool = False
+    """Whether the card is the command's, and not only that of a plain message."""
+    rejected: BadArgument | None = None
+    """The argument that the command would ask for after the press."""
+    only_raises_scores: bool = False
+    """Whether a typed command has this card only because scores change, and none of them falls."""
 
 
 class Cards:
@@ -67,12 +74,7 @@ class Cards:
         self._secrets = secrets
 
     async def draw(self, command: Command, dialog: Dialog, refusal: Refusal | None = None) -> Drawn:
-        self._conversation.dry_run = True
-        try:
-            with using(CONSENT, Consent(refused_request=steps.refused_request(dialog))):
-                drawn = await self._with_previews(command, dialog)
-        finally:
-            self._conversation.dry_run = False
+        drawn = await self._dry_run(command, dialog)
         preview = Preview.sum_of(drawn.previews)
         if (
             refusal
@@ -95,7 +97,27 @@ class Cards:
             why = self._difference(dialog.effects or 0, preview, refusal.why)
             card = replace(card, text=lines(why, card.text), refused=True, brief=None)
         shown = replace(drawn.dialog, effects=remember(preview), asks_about_effects=drawn.card is None)
-        return replace(drawn, dialog=shown, card=card)
+        is_typed = drawn.card is None and dialog.effects is None
+        return replace(drawn, dialog=shown, card=card, only_raises_scores=is_typed and _only_raises(preview))
+
+    async def around(self, question: Reply, command: Command, answered: Dialog) -> tuple[Reply, int] | None:
+        """Puts the card and the effects into a question whose choices confirm (Arg.decides). `answered` has
+        the first choice. Returns also the digest of the effects, or None if the card has to come later."""
+        is_script = self._conversation.incoming.may_be_program
+        if is_script and not answered.intent:
+            return None
+        drawn = await self._dry_run(command, replace(answered, asks_about_effects=True, effects=0))
+        # A script that answers the question has not agreed to a warning.
+        if drawn.rejected or (is_script and drawn.is_own):
+            return None
+        preview, card = Preview.sum_of(drawn.previews), drawn.card
+        digest = remember(preview)
+        question = question.changing_buttons(
+            lambda each: with_digest(each.dangerous if card and card.is_dangerous else each, digest)
+        )
+        above = [*([card.text] if card else []), *self._effect_lines(preview, are_described=True)]
+        cancel = ((Button(_("Cancel"), f"cancel:{steps.tag(answered)}"),),) if card else ()
+        return replace(question, text=lines(*above, question.text), buttons=question.buttons + cancel), digest
 
     async def keep_time(self, command: Command, drawn: Drawn, *, is_pressed: bool) -> Drawn:
         """For a draft that has changed since its press. The nodes believe the bot's time only for minutes,
@@ -119,6 +141,14 @@ class Cards:
         # Without `effects`, the whole card is shown.
         return await self.draw(command, replace(draft, effects=None))
 
+    async def _dry_run(self, command: Command, dialog: Dialog) -> Drawn:
+        self._conversation.dry_run = True
+        try:
+            with using(CONSENT, Consent(refused_request=steps.refused_request(dialog))):
+                return await self._with_previews(command, dialog)
+        finally:
+            self._conversation.dry_run = False
+
     async def _with_previews(self, command: Command, dialog: Dialog) -> Drawn:
         drawn = await self._own_card(command, dialog)
         has_classroom = self._conversation.registry.services is not None
@@ -126,11 +156,12 @@ class Cards:
             return drawn
         chat: Any = ReadOnlyChat(self._conversation)
         values = steps.values(command, drawn.dialog, self._secrets)
-        previews = await rehearse(lambda: command.run(chat, values))
+        rejected: list[BadArgument] = []
+        previews = await rehearse(lambda: command.run(chat, values), rejected)
         if any(not each.listed for preview in previews for each in preview.effects):
             # The card describes these effects itself, so what it has read must not be older than they are.
             drawn = await self._own_card(command, dialog)
-        return replace(drawn, previews=tuple(previews))
+        return replace(drawn, previews=tuple(previews), rejected=next(iter(rejected), None))
 
     async def _own_card(self, command: Command, dialog: Dialog) -> Drawn:
         values = steps.values(command, dialog, self._secrets)
@@ -148,21 +179,29 @@ class Cards:
             # The card of a grade is only about its files.
             if reader and command.grades and (understood := await reader.card(self._conversation, dialog)):
                 card = replace(understood, text=lines(understood.text, card.text), brief=None)
-            return Drawn(dialog, card, command.confirm_label, tuple(previews))
+            return Drawn(dialog, card, command.confirm_label, tuple(previews), is_own=True)
         return Drawn(
             dialog, await reader.card(self._conversation, dialog) if reader else None, None, tuple(previews)
         )
 
     def _with_effects(self, command: Command, card: Reply | None, preview: Preview) -> Reply:
         """Without a card of the command, all effects are listed."""
-        listed = [each for each in preview.effects if each.listed or not (card or each.reason in _SCORES)]
+        added = self._effect_lines(preview, are_described=card is not None)
         if card is None and preview.scores:
             card = Reply(plain(_("{command} also changes scores. Continue?", command=f"/{command.name}")))
         elif card is None:
             card = Reply(bold(_("Continue with {command}?", command=f"/{command.name}")))
-        added = [*self._listed(listed[:EFFECTS_SHOWN]), *phrases.and_more(len(listed) - EFFECTS_SHOWN)]
-        added += describe_score_changes(preview.scores)
         return replace(card, text=lines(card.text, *added)) if added else card
+
+    def _effect_lines(self, preview: Preview, *, are_described: bool) -> list[Content]:
+        listed = [
+            each for each in preview.effects if each.listed or not (are_described or each.reason in _SCORES)
+        ]
+        return [
+            *self._listed(listed[:EFFECTS_SHOWN]),
+            *phrases.and_more(len(listed) - EFFECTS_SHOWN),
+            *describe_score_changes(preview.scores),
+        ]
 
     def _listed(self, effects: Sequence[Effect]) -> Sequence[Content]:
         """A page shows the grades that students get as a table."""
@@ -192,3 +231,12 @@ class Cards:
         if before is not None and now.digests < before and not otherwise:
             return _("Nothing was saved, because a part of what you saw no longer applies.")
         return str(otherwise) or _("Something has changed meanwhile, so nothing was saved.")
+
+
+def _only_raises(preview: Preview) -> bool:
+    changes = [each for scores in preview.scores for each in scores.changes]
+    return (
+        0 < len(changes) == sum(scores.count for scores in preview.scores)
+        and all(each.score >= each.score_before and each.maximum == each.maximum_before for each in changes)
+        and not any(each.listed for each in preview.effects)
+    )

@@ -114,7 +114,8 @@ class Dialog:
     effects: int | None = 0
     """The digest of the effects that its card or button has shown. None if it was typed and has no card."""
     asks_about_effects: bool = False
-    """The command has no card of its own, but got one because of its effects."""
+    """The command has no card of its own, but got one because of its effects. With `asking`: the question
+    includes the card."""
     refused: str = ""
     """The request that was refused for a second look, and digests of the parts of its input."""
     first_sent: float = 0.0
@@ -168,6 +169,11 @@ class Dialog:
     """The time zone of the dates in `words`. Empty if the command takes none."""
     on_yes: str = ""
     """A "yes" gives this value to `asking`. It is stored because the choices can change meanwhile."""
+
+    @property
+    def asks_on_card(self) -> bool:
+        """Whether a choice for the open question also confirms the command (Arg.decides)."""
+        return bool(self.asking) and self.asks_about_effects and self.effects is not None
 
     @property
     def is_offer(self) -> bool:

@@ -486,7 +486,7 @@ class Arg:
     """The question for the next part of the value; None if it is complete, or not asked for in parts."""
     after_files: bool = False
     """Optional, but `parts` may ask for it when all files and required values are there."""
-    known: Callable[[Conversation[Any]], Awaitable[str | None]] | None = None
+    known: Callable[[Conversation[Any], Values], Awaitable[str | None]] | None = None
     """Returns the value if the bot need not ask for it, else None."""
     check: Check | None = None
     """Checks the value with the classroom as soon as it is given, before the user sends files. Raises
@@ -510,8 +510,12 @@ class Arg:
     """Only if the kind of its field follows neither from `parse` nor from the fields above."""
     none_word: str = ""
     """The word that removes a stored value. A form sends it for a field that was emptied."""
-    takes_yes: bool = False
-    """A typed "yes" presses the button of its question, if that has only one choice."""
+    former_value: str = ""
+    """The choice that an earlier release made without asking. A script that does not answer gets it."""
+    decides: bool = False
+    """Each choice says what will be saved, as "Publish silently" does. If nothing else is missing, its
+    question includes the card, and a choice confirms that. A typed "yes" presses an only choice.
+    The command's card must have no `prepared` input."""
 
     @property
     def declared_input(self) -> Input:

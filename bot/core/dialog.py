@@ -125,6 +125,13 @@ def without_rejected(dialog: Dialog, arg: Arg) -> Dialog:
     return without(dialog, arg)
 
 
+def without_card(dialog: Dialog) -> Dialog:
+    """Ends a question that includes the card, so that no answer confirms it."""
+    if not dialog.asks_on_card:
+        return dialog
+    return replace(dialog, asking="", on_yes="", asks_about_effects=False, effects=None)
+
+
 def with_name_question(dialog: Dialog, arg: Arg, question: NameQuestion | None) -> Dialog:
     """A question takes the place of the argument's value."""
     others = tuple(each for each in dialog.unclear if each.arg != arg.name)

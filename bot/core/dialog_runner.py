@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from bot.core import dialog as steps
 from bot.core import draft_questions, unknown_options
-from bot.core.cards import Cards, Refusal
+from bot.core.cards import Cards, Drawn, Refusal
 from bot.core.chat_state import Dialog, count_wrong_password
 from bot.core.command import (
     AMEND,
@@ -34,14 +34,14 @@ from bot.core.dialog_dates import in_chat_zone
 from bot.core.draft_versions import with_version
 from bot.core.drafts import DRAFTS_MAX, OUT_OF_SIGHT, Drafts, item_of, removal_buttons
 from bot.core.drafts import LIFETIME_SECONDS as DRAFT_SECONDS
-from bot.core.effects import CONSENT, Consent, EffectsChanged, with_digest
+from bot.core.effects import CONSENT, Consent, EffectsChanged, digest_in, with_digest
 from bot.core.errors import LmsError, NotSignedIn
 from bot.core.forms import Forms, has_form, rejected_fields
 from bot.core.i18n import N_, AnyText, LazyText, _, duration, ngettext
 from bot.core.messages import Button, FileUnavailable, Reply, Role, StreamedReply
 from bot.core.naming import UnclearName
 from bot.core.phrases import shorten
-from bot.core.questions import Questions, keep_part, only_choice
+from bot.core.questions import Questions, choice_data, choice_values, keep_part
 from bot.core.richtext import Text, lines, plain
 from bot.core.score_changes import (
     collecting_scores,
@@ -90,6 +90,7 @@ class DialogRunner:
         """Whether a BadValue that ends the command is shown to the user. Otherwise it is raised."""
         self._without_card = ""
         """The request id of the dialog that counts as confirmed because it has no card."""
+        self._dropped_questions = 0
         self.offers: Sequence[Button] = ()
         """The other meanings of a plain message. They are shown below whatever its command replies."""
 
@@ -181,8 +182,7 @@ class DialogRunner:
                 question = draft_questions.whether_to_join(command, dialog, other)
                 await self._ask_first(replace(dialog, confirmed=False), question, error)
                 return
-            arg = steps.earliest(command, arg, steps.next_missing(command, dialog, self._secrets))
-            arg = await self._questions.incomplete(command, dialog, arg) or arg
+            arg = await self._next_question(command, dialog, arg)
             arg, error = (arg, error) if arg or error else self.forms.next_rejected(command, dialog)
             if arg is not None:
                 await self._ask(command, dialog, arg, error, given)
@@ -208,6 +208,20 @@ class DialogRunner:
             # A bug in a command must not end the bot.
             log.exception("/%s failed (ref %s)", command.name, _reference(dialog))
             await self._report_bug(dialog)
+
+    async def _next_question(self, command: Command, dialog: Dialog, again: Arg | None = None) -> Arg | None:
+        arg = steps.earliest(command, again, steps.next_missing(command, dialog, self._secrets))
+        arg = await self._questions.incomplete(command, dialog, arg) or arg
+        if (
+            arg
+            and arg.decides
+            and dialog.intent
+            and not (again or self._conversation.incoming.may_be_program)
+        ):
+            # It comes last, so that it can include the card.
+            args = tuple(replace(each, required=False) if each is arg else each for each in command.args)
+            return await self._next_question(replace(command, args=args), dialog) or arg
+        return arg
 
     async def show_again(self, dialog: Dialog, why: str) -> None:
         """Shows the open card below the reason. The command does not run, but a hand-in keeps its time."""
@@ -268,7 +282,19 @@ class DialogRunner:
         else:
             if meant is not arg and not command.collects:
                 await self.send(_got_text(word))
+            if dialog.asks_on_card:
+                filled = self._decided(filled, is_answer=meant is arg)
             await self.advance(filled, given=(meant,))
+
+    def _decided(self, dialog: Dialog, *, is_answer: bool) -> Dialog:
+        """Several choices need a press, because a typed "no" could also be meant for the card."""
+        incoming = self._conversation.incoming
+        dialog = replace(dialog, asks_about_effects=False)
+        if not is_answer or incoming.files or not (incoming.press or dialog.on_yes):
+            return replace(dialog, effects=None)
+        self._dropped_questions = _former_cards(dialog)
+        effects = digest_in(incoming.press) if incoming.press else dialog.effects
+        return replace(dialog, confirmed=True, effects=effects)
 
     async def accepts(self, dialog: Dialog, arg: Arg, line: str) -> bool:
         """Whether the line can be the answer to the question for `arg`. True if that is unknown."""
@@ -323,9 +349,12 @@ class DialogRunner:
         given: Sequence[Arg] = (),
         *,
         repeats_question: bool = True,
+        refused: bool = True,
     ) -> None:
         unclear = steps.name_question(dialog, arg)
-        known = await arg.known(self._conversation) if arg.known and not (error or unclear) else None
+        known = None
+        if arg.known and not (error or unclear):
+            known = await arg.known(self._conversation, steps.values(command, dialog, self._secrets))
         if known is not None:
             await self.advance(steps.fill(dialog, arg, known, self._secrets))
             return
@@ -346,9 +375,10 @@ class DialogRunner:
             )
             await self.refuse(f"{error}\n{cancelled}")
             return
-        dialog = replace(dialog, asking=arg.name, refusals=invalid, effects=None)
+        dialog = replace(steps.without_card(dialog), asking=arg.name, refusals=invalid, effects=None)
         buttons, others = await self._questions.buttons(command, dialog, arg, self._now)
-        dialog = replace(dialog, on_yes=only_choice(buttons) if arg.takes_yes else "")
+        choices = choice_values(buttons) if arg.decides else []
+        dialog = replace(dialog, on_yes=choices[0] if len(choices) == 1 else "")
         prompt = await self._questions.prompt(command, dialog, arg, given)
         question = lines(prompt, *others)
         if error:
@@ -360,12 +390,41 @@ class DialogRunner:
         if command.collects and not arg.files:
             question = lines(question, *_collected(command, dialog))
         await self.suspended.drop()
-        reply = Reply(question, buttons, secret_next=arg.secret, free_text=arg.rest, refused=bool(error))
+        reply = Reply(
+            question, buttons, secret_next=arg.secret, free_text=arg.rest, refused=refused and bool(error)
+        )
+        if arg.former_value and not (error or unclear):
+            reply = replace(reply, if_unanswered=choice_data(command, dialog, arg, arg.former_value))
+        if choices:
+            dialog, reply = await self._with_card(command, dialog, reply, arg, choices[0])
         # Before the card, these words matter where the user can still send them, or repeat them: "lost 3".
         has_number = any(map(str.isdigit, "".join(dialog.unused)))
-        shows_unused = arg.rest or arg.files or command.grades or has_number
+        shows_unused = arg.rest or arg.files or command.grades or has_number or dialog.asks_on_card
         reply = _with_unused(reply, dialog) if shows_unused else reply
         await self._open(dialog, await self.forms.for_question(command, dialog, reply, prompt, error))
+
+    async def _with_card(
+        self, command: Command, dialog: Dialog, question: Reply, arg: Arg, choice: str
+    ) -> tuple[Dialog, Reply]:
+        """Makes the last question the card too. A form would hide the card, and has its own button."""
+        answered = steps.fill(dialog, arg, choice, {})
+        is_field = arg.label and command.has_form and self._conversation.adapter.capabilities.draws_forms
+        if is_field or await self._next_question(command, answered):
+            return dialog, question
+        shown = await Cards(self._conversation, self._secrets).around(question, command, answered)
+        if shown is None:
+            return dialog, question
+        card, digest = shown
+        return replace(dialog, effects=digest, asks_about_effects=True), replace(card, dropped_questions=1)
+
+    def _question_before(self, command: Command, drawn: Drawn) -> Arg | None:
+        """Returns the argument that the command would ask for after its card."""
+        arg = command.arg(min(drawn.rejected.violations)) if drawn.rejected else None
+        if arg is None or arg.secret or arg.files:
+            return None
+        if self._conversation.incoming.may_be_program:  # it answers in the order of its release
+            return arg if arg.decides and not drawn.is_own else None
+        return arg if arg.decides or not drawn.dialog.files else None  # a rehearsal reads no files
 
     async def _ask_first(self, dialog: Dialog, question: Reply, error: AnyText) -> None:
         if error:
@@ -404,8 +463,15 @@ class DialogRunner:
                 # The refusal has noted only the PDF with all photos.
                 kept = await cards.keep_time(command, drawn, is_pressed=True)
                 drawn = replace(drawn, dialog=replace(drawn.dialog, refused=kept.dialog.refused))
-        if drawn.card is not None:
-            await self._show_card(command, drawn.card, drawn.dialog, error, drawn.label)
+        if drawn.rejected and (arg := self._question_before(command, drawn)):
+            why = f"{error}\n{drawn.rejected.message}".strip()
+            self.forms.reject(arg, dialog.words.get(arg.name), why)
+            is_error = bool(error) or not arg.decides
+            await self._ask(
+                command, replace(steps.ask_again(dialog, arg), refusals=0), arg, why, refused=is_error
+            )
+        elif drawn.card is not None:
+            await self._show_card(command, drawn.card, drawn, error)
         elif self._conversation.incoming.absence:
             # Nobody has confirmed the earlier card. Its buttons work again.
             self._store(dialog)
@@ -414,17 +480,20 @@ class DialogRunner:
             if PREPARED in dialog.words:
                 self._conversation.save_repeatable(self._with_send_times(dialog))
             self._without_card = dialog.request_id
+            if dialog.files:  # earlier releases had more doubts about files
+                self._dropped_questions = _former_cards(dialog)
             await self.advance(dialog, error or (refusal.why if refusal else ""))
 
-    async def _show_card(
-        self, command: Command, card: Reply, dialog: Dialog, error: AnyText, confirm_label: LazyText | None
-    ) -> None:
-        confirm = Button(str(confirm_label or _("Confirm")), f"confirm:{steps.tag(dialog)}")
+    async def _show_card(self, command: Command, card: Reply, drawn: Drawn, error: AnyText) -> None:
+        dialog = drawn.dialog
+        confirm = Button(str(drawn.label or _("Confirm")), f"confirm:{steps.tag(dialog)}")
         confirm = confirm.dangerous if command.is_dangerous or card.is_dangerous else confirm.primary
         answers = (
             with_digest(with_version(confirm, dialog), dialog.effects or 0),
             with_version(Button(_("Cancel"), f"cancel:{steps.tag(dialog)}"), dialog),
         )
+        if drawn.only_raises_scores:
+            card = replace(card, if_unanswered=answers[0].data)
         removals = removal_buttons(command, dialog) if command.collects else ()
         removals = tuple(with_version(each, dialog) for each in removals)
         card = card.changing_buttons(lambda button: _with_tag(button, dialog))
@@ -535,6 +604,7 @@ class DialogRunner:
                 await self._conversation.send(Reply(plain(line)))
         if isinstance(reply, Reply):
             reply = with_score_changes(reply, changes, for_staff=is_staff)
+            reply = replace(reply, dropped_questions=self._dropped_questions) if reply.saved else reply
             await self._show(dialog, await self.forms.for_result(command, dialog, reply))
         else:
             await self._conversation.send(self._stream_with_offers(reply) if self.offers else reply)
@@ -716,6 +786,11 @@ def buttons_for(registry: Registry, names: Iterable[str], roles: frozenset[Role]
 
 def _has_card(command: Command, dialog: Dialog) -> bool:
     return bool(command.confirm or dialog.intent or dialog.asks_about_effects)
+
+
+def _former_cards(dialog: Dialog) -> int:
+    """Up to 0.6.0, a card came both before and after "Overwrite it?"."""
+    return 2 if dialog.on_yes else 1
 
 
 def _with_unused(reply: Reply, dialog: Dialog) -> Reply:

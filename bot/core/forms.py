@@ -269,7 +269,7 @@ class Forms:
         value = given.get(arg.name, stored) if rejected is None or rejected.word is None else rejected.word
         if arg.known and not value:
             with suppress(LmsError):
-                value = await arg.known(self._conversation) or ""
+                value = await arg.known(self._conversation, values) or ""
         error = _at_field(arg, rejected.why) if rejected else unclear.text if unclear else ""
         if self._conversation.incoming.from_form and arg.required and not error:
             is_missing = not (dialog.files if arg.files else value)

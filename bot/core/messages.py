@@ -147,6 +147,8 @@ class Incoming:
     """It was written before the last reply appeared, as the lines of a script are."""
     draws_blocks: bool = False
     """The sender is a page that shows the fields of blocks."""
+    at_terminal: bool = False
+    """It was typed at a terminal, and the replies are not JSON."""
     entered_at: float = 0.0
     """Of a field that saves by itself: when the user last changed it, as far as the bot believes that."""
     typed_at: float = 0.0
@@ -181,8 +183,9 @@ class Incoming:
 
     @property
     def may_be_program(self) -> bool:
-        """Programs that were written for an earlier release cannot answer a question that was added since."""
-        return self.adapter in {"console", "script", "web"} and not self.draws_blocks
+        """Whether a script may have sent this, and not a person. A script answers by position, so it gets no
+        question that its release lacked, unless the result would be wrong."""
+        return self.adapter in {"console", "script", "web"} and not (self.draws_blocks or self.at_terminal)
 
     @property
     def ends_with_question_mark(self) -> bool:
@@ -342,6 +345,11 @@ class Reply:
     """The user's input is stored on a majority of the nodes."""
     entry: int = 0
     """The index of that write in the replicated log, for programs. People do not see it."""
+    dropped_questions: int = 0
+    """How many more confirmations an earlier release may have asked for. A script still answers them."""
+    if_unanswered: str = ""
+    """Of a question that an earlier release did not ask: the data of the button that does what that release
+    did. The console presses it for a script that goes on without an answer."""
     on_reply: str = ""
     """The command that a reply to this message starts, as button data. The reply's text is its last
     argument."""

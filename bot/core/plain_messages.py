@@ -202,6 +202,8 @@ class PlainMessages:
             self.guesses.offer_help(await self.read(line))
         is_press = is_button_word(line) or (asked is None and confirms(line, command))
         is_plain = not (self._incoming.files or dialog.doubtful or is_press)
+        if is_plain and asked and await self._is_about_card(dialog, asked, line):
+            dialog, asked = steps.without_card(dialog), None
         best = await self.read(line, dialog) if is_plain and not (asked and asked.secret) else None
         is_yes_or_no = (confirms(line, command) or cancels(line)) and not self._incoming.files
         decides = is_yes_or_no or (best is not None and _surely_cancels(best))
@@ -216,6 +218,14 @@ class PlainMessages:
                 await self.answers.add_paragraph(steps.without_prepared(dialog), text, line)
         else:
             await self._follow_during(dialog, line, best)
+
+    async def _is_about_card(self, dialog: Dialog, asked: Arg, line: str) -> bool:
+        """Whether the line may correct the card that the question includes, as "no, 14" does."""
+        if not (dialog.asks_on_card and dialog.intent) or confirms(
+            line, self._registry.commands[dialog.command]
+        ):
+            return False
+        return not (any(map(str.isalpha, line)) and await self.runner.accepts(dialog, asked, line))
 
     def _question_before_deciding(self, dialog: Dialog) -> str:
         """What to ask if a "yes" or "no" may not be meant for the card: it may answer what the bot has said

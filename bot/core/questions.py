@@ -108,7 +108,7 @@ class Questions:
             if arg.check is not None:  # After a mistyped answer, the question stays open.
                 await arg.check(self._conversation, arg.parse(value))
             return arg, value
-        if arg.takes_yes and confirms(line, command):
+        if arg.decides and confirms(line, command) and not arg.takes(line):
             if not dialog.on_yes:
                 raise BadValue(_("Please choose a button first."))
             return arg, dialog.on_yes
@@ -131,7 +131,7 @@ class Questions:
             given = steps.values(command, dialog, self._secrets)
             named = _named(await arg.choices(self._conversation, given), line)
         if len(named) == 1:
-            return arg, dialog.on_yes if arg.takes_yes and dialog.on_yes else named[0].value
+            return arg, dialog.on_yes if arg.decides and dialog.on_yes else named[0].value
         text = steps.missing_text(command, dialog) if may_be_text and not named else None
         try:
             with_id = await self._conversation.with_ids(command, arg, line)
@@ -170,15 +170,18 @@ def _done_button(command: Command, dialog: Dialog, arg: Arg) -> tuple[tuple[Butt
 def _choice_buttons(
     command: Command, dialog: Dialog, arg: Arg, choices: Sequence[Choice]
 ) -> tuple[tuple[Button, ...], ...]:
-    start = f"pick:{steps.tag(dialog)}:{command.args.index(arg)}"
-    buttons = [Button(label(choice.label), f"{start}:{choice.value}") for choice in choices]
+    buttons = [
+        Button(label(choice.label), choice_data(command, dialog, arg, choice.value)) for choice in choices
+    ]
     return tuple((button,) for button in buttons if len(button.data.encode()) <= BUTTON_BYTES_MAX)
 
 
-def only_choice(rows: Sequence[Sequence[Button]]) -> str:
-    """Returns the value of a question's only choice. It is empty if there are several choices, or none."""
-    values = [each.data.split(":", 3)[3] for row in rows for each in row if each.data.startswith("pick:")]
-    return values[0] if len(values) == 1 else ""
+def choice_data(command: Command, dialog: Dialog, arg: Arg, value: str) -> str:
+    return f"pick:{steps.tag(dialog)}:{command.args.index(arg)}:{value}"
+
+
+def choice_values(rows: Sequence[Sequence[Button]]) -> list[str]:
+    return [each.data.split(":", 3)[3] for row in rows for each in row if each.data.startswith("pick:")]
 
 
 def _named(choices: Sequence[Choice], line: str) -> list[Choice]:

@@ -13,7 +13,7 @@ from typing import Any
 from bot.core.command import BadValue
 from bot.core.context import using
 from bot.core.effects import CONSENT, Consent, EffectsChanged, Preview, collecting_previews
-from bot.core.errors import LmsError
+from bot.core.errors import BadArgument, LmsError
 
 REHEARSING: ContextVar[bool] = ContextVar("rehearsing", default=False)
 
@@ -45,8 +45,11 @@ class ReadOnlyChat:
         raise EndOfRehearsal
 
 
-async def rehearse(run: Callable[[], Awaitable[object]]) -> list[Preview]:
-    """Returns nothing if `run` reaches no write. Its errors are left to the real run."""
+async def rehearse(
+    run: Callable[[], Awaitable[object]], rejected: list[BadArgument] | None = None
+) -> list[Preview]:
+    """Returns nothing if `run` reaches no write. `rejected` gets an argument that it would ask for again.
+    Other errors are left to the real run."""
     with (
         using(REHEARSING, True),
         using(CONSENT, Consent()),
@@ -57,4 +60,7 @@ async def rehearse(run: Callable[[], Awaitable[object]]) -> list[Preview]:
             await run()
         except EffectsChanged as several:
             return [several.preview]
+        except BadArgument as bad:
+            if rejected is not None:
+                rejected.append(bad)
     return previews

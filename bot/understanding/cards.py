@@ -33,7 +33,7 @@ async def plain_card(chat: Chat, dialog: Dialog, intent: Intent | None) -> Reply
     details: list[Text | str] = []
     for arg in command.args:
         word = dialog.words.get(arg.name)
-        if not word or word == implied.get(arg.name):
+        if not word or word == implied.get(arg.name) or (dialog.asks_on_card and arg.name == dialog.asking):
             continue
         if arg.rest:
             details.append(quote(phrases.excerpt(word, TEXT_CHARACTERS_MAX)))

@@ -12,6 +12,7 @@ import pytest
 import pytest_asyncio
 
 from tests.bot.terminal import TerminalProcess
+from tests.bot.test_pipe import Pipe
 from tests.solo.classroom import SoloClassroom, seated
 from tests.world import PEOPLE, sign_in
 
@@ -186,3 +187,29 @@ async def _until(holds: Callable[[], bool]) -> None:
     async with asyncio.timeout(30):
         while not holds():  # noqa: ASYNC110
             await asyncio.sleep(0.01)
+
+
+@pytest.mark.parametrize(
+    ("lines", "question", "result"),
+    [
+        ("/gradebook moodle", "draft", ".csv"),
+        ("/pending\n:press Release 1 grade of Essay", "Release 1 grade of Essay?", "Released 1 grade"),
+        ("/grade Essay linus 5", "Linus Pauling", "Graded Linus"),
+    ],
+    ids=["drafts in an export", "scores before a release", "namesakes"],
+)
+async def test_a_person_gets_the_safety_question_that_a_script_does_not(
+    desk: Desk, classroom: SoloClassroom, tmp_path: Path, lines: str, question: str, result: str
+) -> None:
+    classroom.seat("pauling", "Linus Pauling", "student", "correct horse")
+    pipe = Pipe(classroom, tmp_path / "piped")
+    await pipe.console(
+        "/login grace\ncorrect horse grace\n/newassignment Essay 9 +7d Go.\nyes\n/grade A1 ada 7\n"
+    )
+    async with desk.terminal(columns=200) as terminal:
+        await log_in(terminal, "grace")
+        terminal.type(lines.replace("\n", "\r") + "\r")
+        await terminal.shows(question)
+        await terminal.prompts("you>")
+    assert result not in terminal.written
+    assert result in (await pipe.console(f"{lines}\n")).replies

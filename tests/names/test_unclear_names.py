@@ -167,7 +167,6 @@ async def test_a_person_who_types_a_username_is_asked_about_namesakes(
     await grace.say("ben", view=view)
     await grace.say("/grade A1 bstone 9", view=view)
     assert await grades(grace) == {"ben": "Fine", "bstone": ""}
-    assert "Graded Ben Cho's" in await grace.say("/grade A2 ben 12")  # a script
 
 
 @pytest.mark.parametrize("answer", ["Ben Stone", "A1 bstone"])

@@ -20,7 +20,7 @@ from bot.adapters.console.input import (
     file_line,
     paths_of_files,
 )
-from bot.adapters.console.output import PrintedReply, Printer, SavedFile, beginning, render
+from bot.adapters.console.output import JsonPrinter, PrintedReply, Printer, SavedFile, beginning, render
 from bot.core.completion import Suggestion
 from bot.core.i18n import _, set_language
 from bot.core.messages import ChatGone, FileUnavailable, Handler, Incoming, OutgoingFile, Reply, StreamedReply
@@ -56,6 +56,7 @@ class ConsoleAdapter(local.LocalAdapter):
     completions: Completions = no_completions
     language: str = ""
     languages: Languages = lambda chat: ()
+    at_terminal: bool = False
 
     def __post_init__(self) -> None:
         super().__init__()
@@ -86,13 +87,29 @@ class ConsoleAdapter(local.LocalAdapter):
             draft = file_line(paths_of_files(offered))
             try:
                 line = await self.lines.read(self.chat, question is not None, self._suggestions, draft)
+                if not self._has_read():
+                    await self._answer_for_script(handle, parse_action(line.strip()))
                 incoming = (
                     self._parse(line, offered) if question is None else self._parse_answer(line, question)
                 )
-            except (EndOfInput, ChatGone):
+            except EndOfInput:
+                for chat in list(self._messages):
+                    self.chat = chat
+                    await self._answer_for_script(handle, None)
                 return
-            if incoming is not None:
+            except ChatGone:
+                return
+            if incoming is not None and not (self.strict and self.refused):
                 await self._handle(handle, replace(incoming, typed_ahead=self.lines.typed_ahead))
+
+    async def _answer_for_script(self, handle: Handler, following: Action | None) -> None:
+        press = self._messages[self.chat].script.missing_press(following)
+        if press and (incoming := self._incoming()).may_be_program:
+            await self._handle(handle, replace(incoming, press=press))
+
+    def _has_read(self) -> bool:
+        """Whether a program has waited for the reply in JSON before it wrote the last line."""
+        return isinstance(self.printer, JsonPrinter) and not self.lines.typed_ahead
 
     def _use_language(self) -> None:
         """Sets the language of the console's own messages."""
@@ -117,6 +134,9 @@ class ConsoleAdapter(local.LocalAdapter):
             return None
         word, _space, rest = line.strip().partition(" ")
         parsed = parse_action(line.strip())
+        if self._is_surplus(parsed):
+            self._remark(_("Skipped “{answer}”: there is nothing to confirm.", answer=line.strip()))
+            return None
         match parsed:
             case Line() if word == ":as" and _NAME.fullmatch(rest.strip()):
                 self.chat = rest.strip()
@@ -134,6 +154,10 @@ class ConsoleAdapter(local.LocalAdapter):
             case _:
                 return self._with_content(self._incoming(), parsed)
         return None
+
+    def _is_surplus(self, action: Action) -> bool:
+        script = self._messages[self.chat].script
+        return script.skips(action, has_read=self._has_read()) and self._incoming().may_be_program
 
     def _typed(self, line: str, offered: str) -> Incoming | None:
         """At a prompt, a number presses a button, and a path offers to send the file; the `offered` path
@@ -205,7 +229,9 @@ class ConsoleAdapter(local.LocalAdapter):
         return replace(incoming, text=parsed.caption, files=files)
 
     def _incoming(self) -> Incoming:
-        return Incoming(self.name, self.chat, self._new_id(), language=self.language)
+        return Incoming(
+            self.name, self.chat, self._new_id(), language=self.language, at_terminal=self.at_terminal
+        )
 
     async def _suggestions(self, line: str) -> Sequence[Suggestion]:
         if line.startswith(":"):

@@ -327,7 +327,7 @@ async def _continue_last_chat(chat: Chat, session: Session) -> str:
     return max(reversed(ended), key=lambda each: each.used_at).cursor or session.first_cursor
 
 
-async def _no_password_yet(chat: Chat) -> str | None:
+async def _no_password_yet(chat: Chat, values: Values) -> str | None:
     """Raises BadValue, so that nobody types a password that the nodes will refuse."""
     user = await chat.lms.account()
     if not provider.may_have_password(chat, user):
@@ -385,12 +385,13 @@ def _has_other_way(chat: Chat, user: User) -> bool:
 
 
 async def _warn_without_password(chat: Chat, values: Values) -> Reply | None:
-    """In a browser, one tap in the header signs out, and people do that as a matter of course."""
+    """People sign out as a matter of course."""
     if chat.incoming.was_offline:
         return None  # The next person at the computer would get the question, and the account.
+    can_answer = chat.has_history or not chat.incoming.may_be_program
     with suppress(LmsError, TimeoutError):
         async with asyncio.timeout(ACCOUNT_SECONDS):
-            user = await chat.lms.account() if chat.has_history and chat.signed_in else None
+            user = await chat.lms.account() if can_answer and chat.signed_in else None
             if user is not None and user.without_password and not _has_other_way(chat, user):
                 password = [menu_button("password")] if _needs_password(chat, user) else []
                 return card(
@@ -407,7 +408,7 @@ async def _warn_without_password(chat: Chat, values: Values) -> Reply | None:
     "/logout",
     SIGNED_IN,
     confirm=_warn_without_password,
-    confirms=N_("In a browser, it asks first if you have no password."),
+    confirms=N_("Asks first if you have no password."),
     confirm_label=N_("Sign out"),
     label=N_("Sign out"),
 )

@@ -50,7 +50,7 @@ def _day(calendar: Calendar, name: str, prompt: LazyText, label: LazyText) -> Ar
     return replace(date, parse=calendar.parse_any, known=known, input=Input(Kind.DAY))
 
 
-async def _known_start(chat: Chat) -> str | None:
+async def _known_start(chat: Chat, values: Values) -> str | None:
     current = await _current(chat)
     if current is None or current.starts is None:
         return None

@@ -208,17 +208,19 @@ class VersionArgument:
 
     def arg(self) -> Arg:
         parse = parse_versions if self.for_teams else parse_version
-        return Option(self.name, self.prompt, parse=parse, choices=self._newest, takes_yes=True)
+        return Option(self.name, self.prompt, parse=parse, choices=self._newest, decides=True)
 
     async def conflict(self, error: LmsError, chat: Chat, values: Values) -> LmsError:
         """Turns an edit conflict into an invalid value of this argument: the bot asks for it again and keeps
         the others."""
         if error.code != "ABORTED":
             return error
+        # A script's "yes" to the card of a sentence must not replace the grade of a colleague or a team.
+        needs_own_answer = chat.dry_run and chat.incoming.may_be_program
         if team := await self._team(chat, values):
-            return BadArgument(self.name, describe_grades(team))
+            return error if needs_own_answer else BadArgument(self.name, describe_grades(team))
         current = await self.grade(chat, values)
-        if current is None:
+        if current is None or (needs_own_answer and current.grader != (await chat.lms.account()).name):
             return error
         # The grader gave the points. Somebody else may have written the feedback.
         points, when = grade_points(current), chat.calendar.absolute(current.graded_at)
@@ -278,6 +280,11 @@ _VERSION_FOR_FEEDBACK = VersionArgument(
 _CONFIRMS_FILES = N_("Asks for confirmation if a file has hidden parts.")
 
 
+async def _attachments(chat: Chat, values: Values) -> Sequence[File]:
+    """A preview has none, because the nodes would miss the files before they report a conflict."""
+    return () if chat.dry_run else await upload_files(chat, values["files"])
+
+
 async def _preview_files(chat: Chat, values: Values) -> Reply | None:
     hidden = await hidden_in_attachments(chat, values["files"], is_feedback=True)
     return card(_("Attach these files unchanged?"), *hidden) if hidden else None
@@ -307,7 +314,7 @@ async def _preview_files(chat: Chat, values: Values) -> Reply | None:
 async def give_feedback(chat: Chat, values: Values) -> Reply:
     if not values["text"] and not values["files"]:
         raise BadFiles(_("Please send your feedback as text or files."))
-    files = await upload_files(chat, values["files"])
+    files = await _attachments(chat, values)
     try:
         receipt = await _save_feedback(chat, values, files)
     except LmsError as error:
@@ -472,7 +479,7 @@ async def give_grade(chat: Chat, values: Values) -> Reply:
     work = values["submission"]
     await check_work(chat, work)
     given = await scored(chat, work, values["points"], values["feedback"] or "")
-    files = await upload_files(chat, values["files"])
+    files = await _attachments(chat, values)
     try:
         # The typed versions, not the current ones: a retry must send the same request.
         version, replaced = await replaced_grades(chat, work, values["replaces"])

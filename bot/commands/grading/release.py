@@ -115,6 +115,13 @@ def _unsaved(chat: Chat, preview: Preview) -> list[str]:
     ]
 
 
+async def _only_one_with_drafts(chat: Chat, values: Values) -> str | None:
+    if chat.incoming.may_be_program or values["count"] is not None:  # with a count, no card follows
+        return None
+    found = [each.id for each in await chat.lms.assignments() if each.drafts and not each.withdrawn]
+    return found[0] if len(found) == 1 else None
+
+
 async def _assignment_choices(chat: Chat, values: Values) -> list[Choice]:
     """All assignments with their number of draft grades. Of many, only those with drafts get buttons."""
     assignments = await chat.lms.assignments()
@@ -146,6 +153,7 @@ async def _assignment_choices(chat: Chat, values: Values) -> list[Choice]:
         N_("Which assignment or submission?"),
         parse=arguments.item_id("A", "S"),
         choices=_assignment_choices,
+        known=_only_one_with_drafts,
     ),
     arguments.number_option("count", N_("How many grades do you expect to release?")),
     _VERSION.arg(),

@@ -13,7 +13,7 @@ from bot.arguments import spelling
 from bot.arguments.titles import id_of, items_of
 from bot.arguments.weeks import week_named
 from bot.chat import Chat
-from bot.client import File, LmsError, Material, NewMaterial, Receipt
+from bot.client import File, LmsError, Material, NewMaterial, Part, Receipt
 from bot.commands.assignments.student_view import PREVIEW, preview_button, preview_material
 from bot.commands.materials import router
 from bot.commands.materials.overview import course_list, material_row, search_field, topic_list, week_list
@@ -252,6 +252,13 @@ def _details(chat: Chat, material: Material, *, is_attached: bool = False) -> li
 _NOTIFY_CHOICES = arguments.fixed_choices({"yes": N_("Publish and notify"), "no": N_("Publish silently")})
 
 
+async def _without_students(chat: Chat, values: Values) -> str | None:
+    """Nobody is asked whether to notify an empty class."""
+    if chat.incoming.may_be_program or values["at"]:
+        return None
+    return None if (await chat.lms.enabled_users(Role.STUDENT.value, Part(0, 1))).total else "yes"
+
+
 async def preview_upload(chat: Chat, values: Values) -> Reply | None:
     new = await uploaded_material(chat, File(name=values["file"][0].name), values)
     is_chosen = bool(values["title"] or values["replaces"])
@@ -281,6 +288,8 @@ async def preview_upload(chat: Chat, values: Values) -> Reply | None:
         parse=arguments.yes_or_no,
         named=True,
         choices=_NOTIFY_CHOICES,
+        known=_without_students,
+        decides=True,
         label=N_("Notify the students?"),
     ),
     arguments.yes_no_option(

@@ -78,6 +78,7 @@ REPLACES = Option(
     choices=_choices,
     parts=_question,
     after_files=True,
+    former_value="no",
     label=N_("New version of"),
 )
 """The id of the replaced material; empty for a new one."""

@@ -315,7 +315,7 @@ def _mark_of_grade(word: str) -> tuple[str, str]:
     return arguments.item_id("A")(assignment), DEDUCTION.parse(mark)
 
 
-async def _known_recipient(chat: Chat) -> str | None:
+async def _known_recipient(chat: Chat, values: Values) -> str | None:
     return Recipient.TUTOR.value if chat.role is Role.GROUP else None
 
 

@@ -117,7 +117,7 @@ async def _choices(chat: Chat, values: Values) -> list[Choice]:
     return arguments.item_choices(await _quizzes(chat), _("There are no quizzes yet."))
 
 
-async def _only_one(chat: Chat) -> str | None:
+async def _only_one(chat: Chat, values: Values) -> str | None:
     quizzes = await _quizzes(chat)
     return quizzes[0].id if len(quizzes) == 1 else None
 
@@ -778,8 +778,8 @@ def _ask(
         introduction = lines(introduction, in_a_row(_("Your answer:"), given_answer(question, given)))
         if question.essay:
             introduction = lines(introduction, _("A message is added to it. To begin again, press “Clear”."))
-    # Scripts rely on a reply being the whole essay.
-    may_go_on = question.essay and (is_chosen or chat.incoming.adapter not in {"console", "script"})
+    # Console scripts rely on a reply being the whole essay.
+    may_go_on = question.essay and (is_chosen or chat.has_history or not chat.incoming.may_be_program)
     choices = () if question.choose_all or question.items else choice_buttons(question, answer)
     ways, poll = (
         review.ways_from(assignment, quiz, place, is_chosen=is_chosen),

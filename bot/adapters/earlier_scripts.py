@@ -1,0 +1,106 @@
+"""Keeps console scripts and transcripts of earlier releases working. They answer questions that are gone,
+leave newer ones unanswered, and press buttons by former labels."""
+
+from __future__ import annotations
+
+import re
+from collections import deque
+from collections.abc import Reversible
+
+from bot.core.dispatcher import parse_command
+from bot.core.messages import Button, Reply
+from bot.core.vocabulary import CONFIRM_WORDS
+from bot.transcript import Action, Line, Press, SendFiles
+
+# These labels are what the releases showed, so they do not follow the catalog.
+_CONFIRM = frozenset({"Confirm", "Bestätigen"})
+_DONE = frozenset({"Done", "Fertig"})
+_PUBLISH_ANYWAY = frozenset({"Publish anyway", "Trotzdem veröffentlichen"})
+_ANYWAY = _PUBLISH_ANYWAY | {"Send anyway", "Trotzdem senden"}
+_YES = CONFIRM_WORDS | {each.lower() for each in _ANYWAY}
+
+_ID = r"(?P<id>[AMNQRS]\d+)"
+_OPENS = r"(assignments|materials|submissions|questions|faq|gaps|regrades|announcements|news|grades):{id}"
+_PICKS = r"pick:\w+:\d+:{id}"
+_FORMER_LABELS = {
+    rf"(Open|All of) {_ID}": _OPENS,
+    rf"{_ID} öffnen": _OPENS,
+    rf"{_ID}: .+": f"{_OPENS}|{_PICKS}",
+    rf"(Replaces|Ersetzt) {_ID}": _PICKS,
+    rf"Grade {_ID}": "grade:{id}",
+    rf"Answer {_ID}": "answer:{id}",
+    rf"Release \d+ grades? of {_ID}": r"release:{id}(:~.+)?",
+    rf"Join the team for {_ID}": r"team:{id}:join(:~.+)?",
+    "Grade in a row": r"gradenext(:A\d+)?",
+    "Answer": r"resolve:R\d+:close=no",
+    "Put into the FAQ": r"publish:Q\d+",
+}
+"""The data of the button that had each label."""
+
+
+def renamed_button(label: str, recent: Reversible[Button]) -> Button | None:
+    for former, data in _FORMER_LABELS.items():
+        if match := re.fullmatch(former, label):
+            wanted = re.compile(data.format_map(match.groupdict()))
+            return next((each for each in reversed(recent) if wanted.fullmatch(each.data)), None)
+    return None
+
+
+class EarlierScript:
+    """Reads a script's answer to the last reply of a chat."""
+
+    def __init__(self) -> None:
+        self._buttons: dict[str, Button] = {}
+        self._answered: set[str] = set()
+        """The labels of the question before the last reply, if it had only one choice."""
+        self._dropped = 0
+        self._refused = False
+        self._if_unanswered = ""
+        self._actions: deque[Action] = deque(maxlen=3)
+
+    def note(self, reply: Reply) -> None:
+        choices = self._with("pick:")
+        self._answered = {choices[0].label} if len(choices) == 1 else set()
+        self._buttons = {each.label: each for row in reply.buttons for each in row}
+        self._dropped, self._refused = reply.dropped_questions, reply.refused
+        self._if_unanswered = reply.if_unanswered
+
+    def missing_press(self, action: Action | None) -> str:
+        """Returns the data of a button to press first, if the script goes on to its next command, or ends."""
+        call = parse_command(action.text.strip()) if isinstance(action, Line) else None
+        goes_on = action is None or isinstance(action, SendFiles) or (call and call.name != "cancel")
+        return self._if_unanswered if goes_on else ""
+
+    def confirmation(self, label: str) -> Button | None:
+        """Returns the button of the open card, if that once had this label. "Confirm" passes no warning."""
+        if label in _ANYWAY or (label in _CONFIRM and _PUBLISH_ANYWAY.isdisjoint(self._buttons)):
+            return next(iter(self._with("confirm:")), None)
+        return None
+
+    def skips(self, action: Action, *, has_read: bool = False) -> bool:
+        """Whether it agrees to a question that was not asked. A program that `has_read` the reply means the
+        button whose number it sends."""
+        label = action.button if isinstance(action, Press) else ""
+        self._actions.append(action)
+        if label in self._buttons or self._refused:
+            return False
+        if self._with("confirm:"):
+            return label in _DONE
+        is_yes = isinstance(action, Line) and action.text.strip().lower() in _YES
+        by_position = (is_yes or (label == "1" and not has_read)) and not self._with("pick:")
+        if self._has_changed_grade() and (by_position or label.startswith("Overwrite ")):
+            return not self._with("pick:")
+        if label in _ANYWAY or (self._dropped > 0 and (by_position or label in _CONFIRM | self._answered)):
+            self._dropped -= 1
+            return True
+        return False
+
+    def _has_changed_grade(self) -> bool:
+        """Up to 0.5.0, "Overwrite it?" followed that button and the points."""
+        match list(self._actions):
+            case [Press(label), Line(points), _]:
+                return label.startswith("Change the grade") and points[:1].isdigit()
+        return False
+
+    def _with(self, kind: str) -> list[Button]:
+        return [each for each in self._buttons.values() if each.data.startswith(kind)]

@@ -1,0 +1,109 @@
+"""Scripts that were written for earlier releases, through a pipe."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.bot.test_pipe import Pipe
+from tests.solo.classroom import seated
+from tests.transcripts.plays import FOLDER
+
+pytestmark = pytest.mark.slow
+
+ESSAY = f":file {FOLDER}/files/essay.md"
+HANDED_IN = (
+    "/newassignment Essay 20 +7d Write. | :press Confirm | :as ada | /login ada | correct horse ada"
+    " | /submit A1 Mine. | :press Hand in | :as grace"
+)
+GRADED = f"{HANDED_IN} | /grade S1 17"
+CHANGE = "give ada 15 points for Essay"
+CONTESTED = f"{GRADED} | /release S1 | :as ada | /regrade A1 See page 2. | :as grace"
+
+
+@pytest.fixture
+def run(tmp_path):
+    async def run(script, *, is_strict=True):
+        lines = ["/login grace", "correct horse grace", *script.split(" | "), ""]
+        async with seated() as classroom:
+            options = ["--user", "grace", *(["--strict"] if is_strict else [])]
+            ended = await Pipe(classroom, tmp_path).console("\n".join(lines), *options)
+        assert ended.status == 0, ended.replies
+        return ended.replies
+
+    return run
+
+
+@pytest.mark.parametrize(
+    "answers",
+    [
+        ":press Confirm | :press Overwrite 17 / 20 by Grace | :press Confirm",
+        ":press 1 | :press 1 | :press 1",
+        "yes | yes | yes",
+        "yes | :press Overwrite 17 / 20 by Grace | :press 1",
+    ],
+)
+async def test_three_answers_change_a_grade_and_release_nothing(run, answers):
+    replies = await run(f"{GRADED} | {CHANGE} | {answers} | /submissions S1")
+    assert "15 / 20, by Grace, draft" in replies
+    assert replies.count("Skipped") == 2
+
+
+async def test_a_fourth_press_is_for_the_result(run):
+    assert "Released the grade" in await run(f"{GRADED} | {CHANGE}" + " | :press 1" * 4)
+
+
+async def test_one_blind_yes_overwrites_no_colleagues_grade(run):
+    script = f"{GRADED} | :as alan | /login alan | correct horse alan | {CHANGE} | yes | /submissions S1"
+    assert "17 / 20, by Grace, draft" in await run(script, is_strict=False)
+
+
+@pytest.mark.parametrize("answer", [":press Publish anyway", ":press Confirm", ":press 1", "yes"])
+async def test_an_answer_about_a_file_that_raises_no_question_is_skipped(run, answer):
+    replies = await run(f"{ESSAY} /upload Notes notify=no | {answer}")
+    assert "Published Notes" in replies
+    assert replies.strip().endswith(f"Skipped “{answer}”: there is nothing to confirm.")
+
+
+@pytest.mark.parametrize("following", ["", " | /materials", " | :quit"])
+async def test_a_file_name_can_be_used_again_without_an_answer(run, following):
+    replies = await run(f"{ESSAY} /upload One notify=no | {ESSAY} /upload Two notify=no{following}")
+    assert "Published Two" in replies
+
+
+@pytest.mark.parametrize(
+    ("answer", "result"), [(":press Replaces M1", "Updated Two"), ("/cancel", "Cancelled")]
+)
+async def test_a_script_can_still_answer_whether_it_replaces(run, answer, result):
+    replies = await run(f"{ESSAY} /upload One notify=no | {ESSAY} /upload Two notify=no | {answer}")
+    assert result in replies
+    assert "Published Two" not in replies
+
+
+async def test_a_script_that_only_chooses_to_notify_publishes_no_solution(run):
+    replies = await run(f'{HANDED_IN} | {ESSAY} /upload "Essay: solutions" | :press 1 | /materials')
+    assert "There are no materials yet." in replies
+    assert "Published Essay: solutions" not in replies
+
+
+@pytest.mark.parametrize(
+    ("script", "result"),
+    [
+        (
+            f"{HANDED_IN} | :as ada | {ESSAY} /submit A1 | :press Done | :press Confirm",
+            "Handed in Essay, attempt 2",
+        ),
+        (f"{HANDED_IN} | /pending | :press Open S1 | :press Grade S1 | 18", "Graded Ada's Essay: 18 / 20"),
+        (f"{HANDED_IN} | /pending A1 | :press Grade in a row | 18", "Graded Ada's Essay: 18 / 20"),
+        (f"{GRADED} | /pending | :press Release 1 grade of A1", "Released 1 grade"),
+        (f"{CONTESTED} | /regrades | :press 1 | :press Answer | Where?", "Answered the request"),
+    ],
+    ids=["hand-in", "ids", "in a row", "release", "regrade"],
+)
+async def test_former_labels_press_their_buttons(run, script, result):
+    assert result in await run(script, is_strict=False)
+
+
+@pytest.mark.parametrize("answer", [":press 1", ":press Overwrite 17 / 20 by Grace"])
+async def test_the_answer_after_change_the_grade_releases_nothing(run, answer):
+    script = f"{HANDED_IN} | /gradenext A1 | 17 | :press Change the grade of Ada | 18 | {answer}"
+    assert "18 / 20, by Grace, draft" in await run(f"{script} | /submissions S1")

@@ -1,0 +1,121 @@
+"""One decision needs one press: the sentence, the command's question and the effects are on one card."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+
+from bot.core.conversation import ChatConversation
+from bot.core.dialog import INSTEAD
+from tests.cards.course import mid_term
+from tests.cards.scenes import scenes
+
+pytestmark = pytest.mark.slow
+
+GRADED = "ada: /submit A7 Mine. | [Hand in]\ngrace: /grade S6 4\nalan: /pending"
+SCRIPTS = {name: each.script for name, each in scenes().items() if each.button == "confirm:"} | {
+    "grade, own": "grace: /grade S5 1",
+    "grade, colleague's": "alan: /grade S5 1",
+    "grade, with a warning": "alan: marked.tex /grade S5 1 See. | [Done]",
+    "grade, team": "linus: final.txt /submit A3 | [Hand in]\ngrace: /grade S6 9\nalan: /grade S6 10",
+    "feedback, replaced": "alan: /feedback S2 Better.",
+    "release, other version": "grace: /release S5 version=v1",
+    "upload, notify": "grace: final.txt /upload Notes",
+    "upload, solution": 'grace: final.txt /upload "Proofs: solutions"',
+    "newassignment, with a file": "grace: final.txt /newassignment Report 10 +7d Write it.",
+}
+
+
+def answers(reply):
+    return [
+        each for row in reply.buttons for each in row if each.data.startswith(("confirm:", "pick:", "done:"))
+    ]
+
+
+@pytest.mark.parametrize("is_sentence", [False, True], ids=["typed", "sentence"])
+@pytest.mark.parametrize("name", SCRIPTS)
+async def test_no_command_asks_again_after_a_press(name, is_sentence, monkeypatch):
+    """Many commands have no sentence, so the last command gets the intent that a sentence would give it."""
+    new_dialog, last_call = ChatConversation.new_dialog, SCRIPTS[name].rpartition(" /")[2].partition(" | ")[0]
+
+    def as_sentence(chat, *arguments):
+        dialog = new_dialog(chat, *arguments)
+        is_last = chat.incoming.text == f"/{last_call}" and dialog.command == name.partition(",")[0]
+        return replace(dialog, intent=INSTEAD) if is_last else dialog
+
+    async with mid_term() as course:
+        if is_sentence:
+            monkeypatch.setattr(ChatConversation, "new_dialog", as_sentence)
+        card = (await course.play(SCRIPTS[name]))[-1]
+        before = course.rows()
+        reply = (await course.press(course.place.said[-1][0], answers(card)[0]))[-1]
+        assert not (reply.refused or answers(reply)), reply.text.plain
+        assert course.change_since(before) or name == "reveal"
+
+
+async def test_the_card_of_a_sentence_shows_the_new_grade_and_the_colleagues():
+    async with mid_term() as course:
+        await course.play(GRADED)
+        before = course.rows()
+        (card,) = await course.play("alan: give ada 2 points for Diary")
+        assert "Points: 2\nThis grade is now 4 / 5, by Grace" in card.text.plain
+        assert [each.label for row in card.buttons for each in row][:2] == [
+            "Overwrite 4 / 5 by Grace",
+            "Cancel",
+        ]
+        assert not (card.refused or course.change_since(before))
+
+        (card,) = await course.play("grace: /grade S6 5 replaces=v1\nalan: [Overwrite]")
+        assert "This grade is now 5 / 5, by Grace" in card.text.plain
+        assert "Graded Ada's Diary: 2 / 5" in (await course.play("alan: yes"))[-1].text.plain
+
+
+@pytest.mark.parametrize("line", ["no", "5", "hmm", "no, 3 points", "final.txt yes", "/pending | yes"])
+async def test_no_other_line_below_that_card_overwrites(line):
+    async with mid_term() as course:
+        await course.play(GRADED)
+        before = course.rows()
+        await course.play(f"alan: give ada 2 points for Diary | {line}")
+        assert not course.change_since(before)
+
+
+async def test_that_card_can_be_corrected():
+    async with mid_term() as course:
+        await course.play(GRADED)
+        (reply,) = await course.play("alan: give ada 2 points for Diary | no, 3 points | [Overwrite]")
+        assert "Graded Ada's Diary: 3 / 5" in reply.text.plain
+
+
+@pytest.mark.parametrize("word", ["yes", "no"])
+async def test_a_word_about_notifications_passes_no_warning(word):
+    async with mid_term() as course:
+        before = course.rows()
+        (card,) = await course.play('grace: final.txt /upload "Proofs: solutions"')
+        assert "may be the solution of “Proofs”" in card.text.plain
+        await course.play(f"grace: {word}")
+        assert not course.change_since(before)
+
+
+@pytest.mark.parametrize(
+    "script",
+    [
+        "grace: upload a material | final.txt | [Publish silently]",
+        "grace: raft.md | [Upload a material] | [Replaces] | [Publish and notify]",
+        f"{GRADED} | give ada 9 points for Diary | 2 | [Overwrite]",
+        "grace: /release S1 | /release S5 | /release | [Release]",
+        "root: /newterm Spring 2027-02-15 | 2026-10-12 | [Confirm]\ngrace: final.txt /upload Notes",
+    ],
+    ids=["file", "replacement", "points", "only one with drafts", "nobody to notify"],
+)
+async def test_only_open_questions_are_asked_and_they_precede_the_card(script):
+    async with mid_term() as course:
+        assert (await course.play(script))[-1].saved
+
+
+async def test_a_script_need_not_confirm_that_a_score_rises():
+    async with mid_term() as course:
+        await course.play("linus: /submit A1 Late. | [Hand in]\ngrace: /grade S6 9")
+        await course.play('grace: /extend A1 Lab "2026-11-19 12:00" | [Confirm]')
+        (card,) = await course.play("grace: /sections Lab add=linus")
+        assert card.if_unanswered == answers(card)[0].data
