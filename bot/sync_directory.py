@@ -22,7 +22,7 @@ from bot.core.references import plain_titles
 from bot.core.score_changes import collecting_scores, describe_score_changes
 from bot.course_folder.answers import LIST, Answer, Target, Verb, has_numbers, with_answer
 from bot.course_folder.export import exported_files
-from bot.course_folder.folder import Folder, read_directory
+from bot.course_folder.folder import Folder, read_archive, read_directory
 from bot.course_folder.lines import Section, Step
 from bot.course_folder.plan import carry_out, plan_for
 from bot.course_folder.progress import Progress
@@ -96,6 +96,8 @@ def _read(root: Path, *, export: bool) -> Folder | None:
     """Reads the folder. For an export, only checks it. Raises ConfigError, BadFiles, OSError."""
     if export and root.exists() and any(not each.name.startswith(".") for each in root.iterdir()):
         raise ConfigError(f"{root} is not empty; export into a new folder")
+    if not export and root.is_file() and root.suffix.lower() in {".imscc", ".mbz"}:
+        return read_archive(root.name, root.read_bytes())
     if not export and not root.is_dir():
         raise ConfigError(f"{root} is not a folder")
     return None if export else read_directory(root)
@@ -128,7 +130,7 @@ class _Review:
         summary = summarize(self.plan, self._targets, as_options=not self._asks)
         everything = describe(all_lines(self.plan), self._targets if self._asks else ())
         if in_full:
-            _show([*everything, *self._effects])
+            _show([*self.plan.contents.exports, *everything, *self._effects])
             return
         is_cut = not set(describe(self.plan.lines(), self._targets if self._asks else ())) <= set(summary)
         more = f"{LIST}: show every file" if self._asks else "--list: show every file"
@@ -165,10 +167,6 @@ async def _sync(folder: Folder, arguments: argparse.Namespace, lms: LmsClient, c
             raise ConfigError("--answer needs a path or a title, because numbers differ from run to run")
         await review.answer(line)
     review.show(in_full=arguments.list)
-    if not (asks or arguments.yes) and review.plan.choices.is_unasked:
-        _show(
-            ["These are the answers of a first --yes. In a terminal, sync asks, and suggests fewer folders."]
-        )
     has_choices = review.plan.answers or any(line.key for line in review.plan.lines())
     if has_choices and not (arguments.yes or arguments.dry_run or await review.is_confirmed()):
         print("Nothing was changed." + ("" if sys.stdin.isatty() else " Without a terminal, add --yes."))

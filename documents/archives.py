@@ -7,6 +7,7 @@ that declares one kilobyte. So a lint rule bans it elsewhere, with the libraries
 from __future__ import annotations
 
 import copy
+import gzip
 import io
 import math
 import re
@@ -27,7 +28,9 @@ READINGS_MAX = 5
 """A library may read its copy so many times. A document can refer to one large part again and again."""
 DEPTH_MAX = 3
 """How deeply archives may be nested. No code opens deeper ones."""
+GZIP_SIGNATURE = b"\x1f\x8b"
 
+_TAR_BLOCK = 512
 _ZIPPED = (".zip", ".docx", ".pptx", ".xlsx", ".odt", ".odp", ".epub")
 _XML_START = re.compile(rb"[\xef\xbb\xbf\xfe\xff\0\s]{0,100}<")
 """The start of XML, after a byte order mark or blanks."""
@@ -170,6 +173,29 @@ def has_member(content: bytes, path: str) -> bool:
         return path in _opened(content).namelist()
     except ArchiveError:
         return False
+
+
+def zip_of_tar(content: bytes, bytes_max: int, required: str) -> bytes:
+    """Repacks the plain files of a gzipped tar that has the file `required`. It reads only the short paths
+    that Moodle writes: `tarfile` has no limits for extended headers and sparse files. Raises ArchiveError."""
+    packed, paths = io.BytesIO(), set()
+    with _reporting_damage(), gzip.open(io.BytesIO(content)) as tar, zipfile.ZipFile(packed, "w") as target:
+        while (header := tar.read(_TAR_BLOCK)).strip(b"\0"):
+            path = header[:100].partition(b"\0")[0].decode(errors="replace").removeprefix("./")
+            size = int(header[124:136].strip(b"\0 "), 8)
+            if not 0 <= size <= bytes_max - tar.tell():
+                raise ArchiveError(Fault.TOO_LARGE)
+            data = tar.read(size)
+            tar.read(-size % _TAR_BLOCK)
+            if header[156:157] in {b"0", b"\0"} and path and path not in paths:
+                paths.add(path)
+                target.writestr(zipfile.ZipInfo(path), data)
+            if len(paths) > MEMBERS_MAX:
+                raise ArchiveError(Fault.TOO_MANY_MEMBERS)
+        tar.read(bytes_max)  # gzip compares its checksum at the end
+    if required not in paths:
+        raise ArchiveError(Fault.DAMAGED)
+    return packed.getvalue()
 
 
 class _CountedFile(io.BytesIO):

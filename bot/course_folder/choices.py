@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Collection, Iterable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date
 from enum import StrEnum
 from functools import cached_property
@@ -20,6 +20,7 @@ from bot.client import FileDecision, Origin
 from bot.course_folder.answers import Answer, Verb
 from bot.course_folder.folder import Folder, FolderFile
 from bot.course_folder.kinds import SIDE_KINDS, Kind, is_common, is_for_figures, kind_of
+from bot.course_folder.names import is_syllabus
 from bot.course_folder.suggestions import is_about_the_course, is_for_staff, suggested_kinds
 from protos.limits import PATH_CHARACTERS_MAX
 
@@ -41,7 +42,7 @@ class Choice(StrEnum):
     WEEKLY = "weekly"
     """A number in the path counts as a week too."""
     UNASKED = "unasked"
-    """As PUBLISH, but by a first `--yes` or an earlier release."""
+    """As PUBLISH, but stored without a question by an earlier release."""
     UNCHOSEN = "unchosen"
     """Private, except for the files that the course has already."""
     PRIVATE = "private"
@@ -59,9 +60,9 @@ class Group:
     kind: Kind
     has_weeks: bool
     is_usual: bool
-    """Whether a first sync that asks nothing publishes it."""
+    """Whether it is suggested beside a course file. Earlier releases published it without a choice."""
     is_about_course: bool
-    """At the top, files such as the syllabus do not share a choice with the others."""
+    """A syllabus, and similar files at the top, do not share a choice with the files beside them."""
 
     @property
     def key(self) -> str:
@@ -86,7 +87,12 @@ def _group_of(path: PurePosixPath, folder: Folder) -> Group:
     is_usual = is_in_place and is_common(path) and kind is not Kind.SOURCE
     suffixes = path.suffixes[-2:] if path.suffix.lower() in _COMPRESSED else [path.suffix]
     ending = "".join(suffixes).lower() or f"/{path.name}"
-    is_about_course = path.parent == TOP and not folder.course_file and is_about_the_course(path, kind)
+    is_readme = str(path).lower() == "readme.md"
+    is_about_course = is_readme or (
+        (path.parent == TOP or is_syllabus(path)) and is_about_the_course(path, kind)
+    )
+    is_about_course = is_about_course and not folder.course_file and (path.parent == TOP or not has_weeks)
+    ending = f"/{path.name}" if is_readme else ending
     return Group(_with_any_week(path.parent), ending, kind, has_weeks, is_usual, is_about_course)
 
 
@@ -101,7 +107,7 @@ class Choices:
         asks: bool,
     ) -> None:
         """`asks`: somebody sees the questions, and takes the suggested answers by confirming."""
-        self.asks = asks
+        self._asks = asks
         self.groups: dict[Group, list[FolderFile]] = {}
         self.open: dict[Group, bool] = {}
         """The groups to ask about, and whether students get them if nothing is typed."""
@@ -110,8 +116,8 @@ class Choices:
         self._folder = folder
         self._answers = answers
         self._records = {each.path: each.content for each in records}
-        self._origins = [each for each in origins if each.path]
-        self._contents = {each.content for each in self._origins}
+        self.origins = [each for each in origins if each.path]
+        self._contents = {each.content for each in self.origins}
         self._chosen: dict[Group, Choice] = {}
         self._groups: dict[PurePosixPath, Group] = {}
         self._synced: set[PurePosixPath] = set()
@@ -130,35 +136,38 @@ class Choices:
                 self._groups[file.path] = group
                 self.groups.setdefault(group, []).append(file)
         # A file with an entry or an answer of its own says nothing about the files beside it.
-        materials = {each.path for each in self._origins if each.item_id.startswith(("M", "P"))}
+        materials = {each.path for each in self.origins if each.item_id.startswith(("M", "P"))}
         self._synced = {
             path
             for path, group in self._groups.items()
             if group.is_usual and str(path) in materials and str(path) not in self._records
         }
-        stored = {group: self._records.get(group.key) for group in self.groups}
+        stored = {group: self._stored(group) for group in self.groups}
         is_from_earlier_release = not any(path.startswith("/") for path in self._records)
-        is_known = any(PurePosixPath(each.path) in self._folder.files for each in self._origins)
+        is_known = any(PurePosixPath(each.path) in self._folder.files for each in self.origins)
         is_known = is_known or any(stored.values()) or bool(self._moved_in)
         # Nobody checks what a script takes, so it has only one first sync.
-        is_first = not is_known and (self.asks or is_from_earlier_release)
-        suggested = self._suggested() if is_first and self.asks else set()
+        is_first = not is_known and (self._asks or is_from_earlier_release)
+        suggested = self._suggested() | self._exported() if is_first else set()
         for group, members in self.groups.items():
             synced = [file.path in self._synced for file in members]
             if stored[group] in list(Choice):
                 self._chosen[group] = Choice(stored[group] or "")
             elif is_from_earlier_release and any(synced):
                 self._chosen[group] = Choice.UNASKED
-            elif is_first and not self.asks and group.is_usual:
-                self._chosen[group], self.open[group] = Choice.UNASKED, True
             elif not all(
                 each or str(file.path) in self._records for each, file in zip(synced, members, strict=True)
             ):
                 self.open[group] = group in suggested
-                if self.asks:
+                if self._asks or group in suggested:
                     self._chosen[group] = Choice.PUBLISH if group in suggested else Choice.UNCHOSEN
         self._apply_answers()
         self._settle_folders()
+
+    def _stored(self, group: Group) -> str | None:
+        """A syllabus in a folder follows that folder until it has a choice of its own."""
+        beside = group if group.folder == TOP else replace(group, is_about_course=False)
+        return self._records.get(group.key) or self._records.get(beside.key)
 
     def _suggested(self) -> set[Group]:
         folders: dict[PurePosixPath, dict[PurePosixPath, Kind]] = {}
@@ -176,9 +185,18 @@ class Choices:
         # Code and tables at the top belong to the course only if its lessons are there.
         if len(folders) == 1:
             kinds[TOP] = set(Kind) - SIDE_KINDS
-        elif any(group.is_about_course and group.kind is Kind.NOTEBOOK for group in self.groups):
+        elif any(
+            group.folder == TOP and group.is_about_course and group.kind is Kind.NOTEBOOK
+            for group in self.groups
+        ):
             kinds[TOP] |= {Kind.NOTEBOOK, Kind.CODE, Kind.DATA}
+        kinds.setdefault(TOP, set()).add(Kind.PDF)
         return {group for group in self.groups if group.is_about_course or group.kind in kinds[group.folder]}
+
+    def _exported(self) -> set[Group]:
+        """An export inside a folder is often that of an earlier term, so it must come alone."""
+        is_export = all(file.platform for files in self.groups.values() for file in files)
+        return set(self.groups) if is_export else set()
 
     def _apply_answers(self) -> None:
         by_key = {group.key: group for group in self.groups}
@@ -236,15 +254,6 @@ class Choices:
                 return is_private
         return False
 
-    @property
-    def is_unasked(self) -> bool:
-        """Whether this run chooses folders without a question."""
-        return any(self.choice(group) is Choice.UNASKED for group in self.open)
-
-    def is_reviewed(self, path: PurePosixPath) -> bool:
-        """Whether somebody has chosen the file's folder, or can now be asked about a new file there."""
-        return self.of(path) is not Choice.UNASKED or (self.asks and path not in self._synced)
-
     def has_published(self, file: FolderFile) -> bool:
         return file.sha256 in self._contents
 
@@ -269,7 +278,7 @@ class Choices:
     @cached_property
     def _moved_in(self) -> list[Group]:
         """The groups in the folders that have a synced file under a new path."""
-        gone = {each.content for each in self._origins if PurePosixPath(each.path) not in self._folder.files}
+        gone = {each.content for each in self.origins if PurePosixPath(each.path) not in self._folder.files}
         files = self._folder.files
         folders = {
             group.folder for path, group in self._groups.items() if gone and files[path].sha256 in gone

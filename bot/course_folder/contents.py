@@ -25,6 +25,7 @@ from bot.course_folder.folder_assignments import AssignmentReader, FolderAssignm
 from bot.course_folder.folder_materials import FolderMaterial, read_materials
 from bot.course_folder.folder_syllabus import SYLLABUS_KEYS, FolderSyllabus, read_syllabus
 from bot.course_folder.folder_tests import secret_tests
+from bot.course_folder.platforms import with_exports_read
 from bot.course_folder.screening import Screening
 from protos.limits import TEXT_CHARACTERS_MAX
 
@@ -52,6 +53,8 @@ class Contents:
     weeks: Weeks
     draft: str
     """A course.toml to suggest, if the folder needs one."""
+    exports: Sequence[str]
+    """Says what is taken from an export of Canvas or Moodle."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,8 +80,10 @@ def read_contents(
     asks: bool = False,
 ) -> Contents:
     """Raises BadFiles, which names all problems with their files and lines."""
+    folder, exports = with_exports_read(folder)
     if not folder.files:
-        raise BadFiles(_("The folder has no files."))
+        why = _("It has no pages or files.") if exports else _("The folder has no files.")
+        raise BadFiles(" ".join([*exports, why]))
     problems = Problems()
     file = CourseFile(folder.course_file, problems)
     file.top.allow((*_KEYS, *SYLLABUS_KEYS))
@@ -134,7 +139,8 @@ def read_contents(
         choices,
         embedder,
         weeks,
-        draft.text(weeks.start),
+        "" if exports else draft.text(weeks.start),
+        exports,
     )
 
 

@@ -14,10 +14,11 @@ from pathlib import PurePosixPath
 
 from bot.arguments.weeks import task_number, week_in
 from bot.core.i18n import _
-from bot.course_folder.coursework import is_named_as_graded
 from bot.course_folder.folder import Folder
-from bot.course_folder.held_back import any_of, has_quiz_answers, is_private, words_of
 from bot.course_folder.kinds import Kind, kind_of
+from bot.course_folder.names import any_of, is_private, words_of
+from bot.course_folder.places import is_named_as_graded
+from bot.course_folder.staff_files import has_quiz_answers
 from bot.course_folder.suggestions import generated_sites
 from protos.shared.pytest_files import PYTEST_FILE
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import hashlib
 import re
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import datetime
@@ -21,7 +21,7 @@ from bot.core.command import BadValue
 from bot.core.i18n import _
 from bot.course_folder.choices import Choices
 from bot.course_folder.folder import Folder, FolderFile
-from bot.course_folder.held_back import is_private, solutions_by_links
+from bot.course_folder.names import Meant, is_private, meant_by
 from bot.course_folder.screening import Screening
 from bot.reading.blocks import Block, Kind, missing_files
 from bot.reading.reading import (
@@ -35,13 +35,14 @@ from bot.reading.reading import (
     shown_text,
 )
 from documents.addresses import FIGURES, find_by_path, is_picture, path_key
-from documents.formats import format_of
+from documents.formats import Format, format_of
 from protos.limits import EMBEDDED_FILES_MAX, FILE_BYTES_MAX
 
 _NAME = re.compile(r"[\w.+-]+")
 _INCLUDING = re.compile(
     r"include(?:_relative)?\}? |:load:|\bchild ?[=:]|include_?graphics|!\[|\{(?:figure|image)\}"
 )
+_LINK = re.compile(r"(?<!!)\[([^\[\]]*+)\]\(([^()\s#]++)\)")
 _INPUT = re.compile(r"\\(?:input|include|subfile)\{([^{}]*+)\}")
 _OTHER_TEXTS = frozenset({".txt", ".rst", ".gift", ".xml", ".lyx", ".typ", ".org", ".adoc", ".toml"})
 
@@ -96,7 +97,7 @@ class Embedder:
                 for each in self._collect(Embedded(""), str(file.path), read, lambda _file: True).files:
                     self.shown_in.setdefault(each.path, file.path)
         self._find_names(whole)
-        self._called_solutions = solutions_by_links(self._files.values())
+        self._called_solutions = dict(self._linked_as_solutions())
         screening.suspicions |= self._called_solutions
 
     def for_file(self, path: str, name: str, content: bytes, week: int | None, opens: datetime) -> Embedded:
@@ -185,6 +186,14 @@ class Embedder:
         is_hidden = self._choices.hides(file.path, PurePosixPath(page))
         unusual = _("It is not chosen for students.") if is_hidden else ""
         return self._screening.admits(file, is_meant=False, unusual=unusual)
+
+    def _linked_as_solutions(self) -> Iterator[tuple[PurePosixPath, str]]:
+        """The label of a link is another name of its file."""
+        for page in (each for each in self._files.values() if format_of(each.path.name) is Format.MARKDOWN):
+            for label, address in _LINK.findall(page.read().decode(errors="replace")):
+                file = find_by_path(address, (), str(page.path), self._files)
+                if file and meant_by(label) is Meant.SOLUTIONS:
+                    yield file.path, _("{page} links to it as a solution.", page=str(page.path))
 
     def _find_names(self, whole: Folder) -> None:
         """Holds back the files that only hidden parts and private texts use. It compares only file names, so

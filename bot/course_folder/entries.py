@@ -129,6 +129,7 @@ def default_title(file: FolderFile) -> str:
             title = split_heading(student_text(text_of(file)))[0]
     if format_ is Format.CODE:
         title = title_of(file.path.name)
+    title = file.title or title
     if not title:
         week = next((part for part in file.path.parent.parts if week_in(PurePosixPath(part)) is not None), "")
         title = f"{readable(week).partition(':')[0]}: {readable(file.path.stem)}".removeprefix(": ")

@@ -21,6 +21,7 @@ from documents.archives import MEMBERS_MAX
 from protos.limits import PATH_CHARACTERS_MAX
 
 COURSE_FILE = "course.toml"
+MOODLE_INDEX = "moodle_backup.xml"
 _COURSE_FILES = (COURSE_FILE, f"{COURSE_FILE}.txt")
 """Notepad adds the second ending."""
 _AUXILIARY_FOLDER = re.compile(r"\..*|__MACOSX|__pycache__|node_modules|venv", re.IGNORECASE)
@@ -40,6 +41,10 @@ class FolderFile:
     """The path within the course's folder."""
     size: int
     read: Callable[[], bytes]
+    platform: str = ""
+    """Canvas or Moodle, if the file comes from an export. The next fields say how it appears there."""
+    title: str = ""
+    is_hidden: bool = False
 
     @cached_property
     def sha256(self) -> str:
@@ -123,7 +128,7 @@ def read_directory(root: Path) -> Folder:
 
 def read_archive(name: str, content: bytes) -> Folder:
     """Raises BadFiles."""
-    archive = ReceivedArchive(name, content)
+    archive = ReceivedArchive(name, content, tar_with=MOODLE_INDEX)
     archive.check_inner_archives()
     packed = {
         PurePosixPath(*file.folders, file.name): file
@@ -157,5 +162,6 @@ def _root(paths: list[PurePosixPath]) -> PurePosixPath:
 
 
 def natural_order(path: str) -> list[str]:
-    """A sort key by which week2 comes before week10."""
-    return [part.zfill(12) if part.isdigit() else part for part in re.split(r"(\d+)", path.casefold())]
+    """A sort key by which week2 comes before week10, and "Lecture-3" before "Lecture 10"."""
+    parts = re.split(r"(\d+)", path.casefold())
+    return [*(part.zfill(12) if part.isdigit() else part.rstrip(" _-") for part in parts), "", path]

@@ -18,7 +18,6 @@ from bot.core.messages import file_too_large
 from bot.core.phrases import quoted
 from bot.course_folder.chosen_tasks import ChosenTask
 from bot.course_folder.course_file import ENTRIES_MAX, CourseFile, Table, text_of, too_many_entries
-from bot.course_folder.coursework import is_coursework, not_understood
 from bot.course_folder.entries import (
     by_file,
     default_title,
@@ -35,8 +34,8 @@ from bot.course_folder.entries import (
 )
 from bot.course_folder.folder import Folder, FolderFile
 from bot.course_folder.folder_tests import TEST_KEYS, FolderTests, tests_of
-from bot.course_folder.held_back import is_private
 from bot.course_folder.kinds import kind_of
+from bot.course_folder.names import is_private
 from bot.course_folder.screening import Screening, is_meant_by
 from bot.course_folder.staff_files import personal_or_secret
 from bot.quiz_formats.quiz_files import XML_BYTES_MAX, read_quiz_file
@@ -132,8 +131,8 @@ class AssignmentReader:
             return None
         self._ids[task.entry_id] = str(source.path)
         self.screening.tasks.append(source)
-        if self.screening.lacks_yes(source) and (why := self._doubt_about_task(source)):
-            self.screening.hold_task(source, why)
+        if old is None and source.size <= FILE_BYTES_MAX:
+            self.screening.brought_along[source.path] = personal_or_secret(source, kind_of(source.path, ()))
         if not (0 < source.size <= FILE_BYTES_MAX and self._admits(source, is_meant=False)):
             return None
         week = week_in(source.path)
@@ -154,17 +153,6 @@ class AssignmentReader:
         return FolderAssignment(
             content, attachments, source, str(source.path), task.entry_id, None, week, remarks=remarks
         )
-
-    def _doubt_about_task(self, task: FolderFile) -> str:
-        """To make a file an assignment releases nothing that would be held back as a material."""
-        beside = [
-            file
-            for path, file in self.folder.files.items()
-            if path.parent == task.path.parent and 0 < file.size <= FILE_BYTES_MAX
-        ]
-        is_declared = self.screening.is_decided(str(task.path)) or not is_coursework(task.path)
-        doubts = not_understood(beside, {}, self.screening.suspected(beside), [task] if is_declared else [])
-        return personal_or_secret(task, kind_of(task.path, self.folder.files)) or doubts.get(task.path, "")
 
     def _opening(self, week: int | None, due: datetime) -> datetime | None:
         """Raises BadValue."""

@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections import Counter
-from collections.abc import Collection, Iterable
+from collections.abc import Collection
 from dataclasses import dataclass
 from datetime import datetime
 from pathlib import PurePosixPath
@@ -16,11 +15,9 @@ from bot.core.i18n import _
 from bot.core.messages import file_too_large
 from bot.course_folder.choices import MATERIALS, Choice, Choices
 from bot.course_folder.course_file import CourseFile, Table
-from bot.course_folder.coursework import not_understood
 from bot.course_folder.embedding import Embedder
 from bot.course_folder.entries import (
     by_file,
-    default_title,
     described,
     id_of,
     named_by,
@@ -29,13 +26,13 @@ from bot.course_folder.entries import (
     week_of,
 )
 from bot.course_folder.folder import Folder, FolderFile
-from bot.course_folder.held_back import is_solution
 from bot.course_folder.kinds import is_common, is_for_figures, kind_of
+from bot.course_folder.names import is_solution
 from bot.course_folder.screening import Screening, is_meant_by, names_exactly
 from bot.course_folder.staff_files import personal_or_secret
-from bot.reading.reading import shown_text
+from bot.course_folder.suggestions import readme_as_syllabus
+from bot.course_folder.titles import titles_of
 from documents.addresses import is_picture
-from documents.formats import Format, format_of
 from protos.limits import FILE_BYTES_MAX, TITLE_CHARACTERS_MAX
 
 _KEYS = ("file", "id", "title", "topic", "week", "opens", "tutor", "notify")
@@ -48,9 +45,6 @@ _OF_PAGE = re.compile(r"(.+?)(?:_files|-Dateien|\.fld)/.*\.(?:s?css|m?js|map|dow
 """Browsers and editors save the styles, scripts and fonts of slides.html in slides_files."""
 _OF_RENDERING = re.compile(r"(.*?)(?:libs/.*\.(?:s?css|m?js|map|woff2?|[ot]tf|eot)|[^/]*\.s?css)")
 """The themes beside a source of R Markdown or Quarto, and the libraries that its slides share."""
-_LATEX_TITLE = re.compile(r"\\(?:sub)?title(?:\[[^\[\]]*+\])?\{((?:[^{}]|\{[^{}]*+\}){1,500})\}")
-_LATEX_STYLE = re.compile(r"\\(?:text(?:bf|it|sc|sf|tt)|emph|bf(?:series)?|(?i:large|huge))\b|[{}]|\\(?=&)")
-_PROGRAMS = frozenset({Format.CODE, Format.NOTEBOOK})
 _JEKYLL_LAYOUT = frozenset({"_includes", "_layouts", "_sass", "css", "fonts"})
 
 
@@ -74,19 +68,24 @@ def read_materials(
     entries, meant = by_file(folder, tables), named_by(folder, tables, is_meant_by)
     candidates = _candidates(folder, tables, embedder, screening, choices)
     screening.examine(source for source, why in candidates.items() if not why and source.path not in meant)
-    materials, titles = [], _latex_titles(source for source, why in candidates.items() if not why)
+    admitted = [
+        source
+        for source, why in candidates.items()
+        if screening.admits(source, is_meant=source.path in meant, unusual=why)
+    ]
+    held = [source for source in candidates if str(source.path) in screening.held_back]
+    materials, titles = [], titles_of(admitted, held, choices.origins)
     ids: dict[str, str] = {}
-    for source, why in candidates.items():
-        if screening.admits(source, is_meant=source.path in meant, unusual=why):
-            entry = entries.get(source.path, Table({}, {"": 1}, file.top.problems))
-            if source.path in meant and is_solution(str(source.path)):
-                # Otherwise it would open together with its task.
-                entry.require("opens")
-            title = entry.get("title", one_line) or titles.get(source) or default_title(source)
-            week = _week(source.path, entry, choices.of(source.path))
-            entry_id = id_of(entry, str(source.path), ids)
-            opens = opening_of(entry, week, weeks)
-            materials.append(FolderMaterial(source, _content(source, title, entry), opens, entry_id, week))
+    for source in admitted:
+        entry = entries.get(source.path, Table({}, {"": 1}, file.top.problems))
+        if source.path in meant and is_solution(str(source.path)):
+            # Otherwise it would open together with its task.
+            entry.require("opens")
+        title = entry.get("title", one_line) or titles[source]
+        week = _week(source.path, entry, choices.of(source.path))
+        entry_id = id_of(entry, str(source.path), ids)
+        opens = opening_of(entry, week, weeks)
+        materials.append(FolderMaterial(source, _content(source, title, entry), opens, entry_id, week))
     return materials
 
 
@@ -111,7 +110,7 @@ def _candidates(
             screening.leave_out(path, why)
         elif path in named:
             candidates[source] = ""
-        elif _ABOUT_THE_FOLDER.fullmatch(str(path).lower()):
+        elif _ABOUT_THE_FOLDER.fullmatch(str(path).lower()) and not readme_as_syllabus(source, folder):
             candidates[source] = _("It may be about the folder, not the course.")
         elif path not in of_named_kind and (why := _part_of_something(path, folder, embedder, rendered)):
             candidates[source] = why
@@ -140,16 +139,24 @@ def _check_new(
 ) -> None:
     """Notes the doubts about new files that only the choice of their folder would publish."""
     new = [file for file in chosen if not choices.has_published(file)]
-    asked = [file for file in chosen if choices.asks or choices.is_reviewed(file.path)]
-    asked += screening.tasks  # they name their data
-    unproven = not_understood(asked, embedder.shown_in, screening.suspected(asked)) if new else {}
-    unproven = {path: why for path, why in unproven.items() if choices.is_reviewed(path)}
     for file in new:
         if why := personal_or_secret(file, kind_of(file.path, folder.files)):
             screening.brought_along[file.path] = why
-        # The author of a course file has arranged the texts for students, but may have worked in a program.
-        elif file.path in unproven and (not folder.course_file or format_of(file.path.name) in _PROGRAMS):
-            screening.unproven[file.path] = unproven[file.path]
+    # The place of a file is settled once the course has it, and an export says itself what students get.
+    places, synced = screening.places, {each.path for each in choices.origins}
+    unsettled = [file.path for file in new if str(file.path) not in synced and not file.platform]
+    held = {path: why for path in unsettled if (why := places.why_held(path))}
+    offered = {*embedder.assignment_paths, *(file.path for file in chosen)}
+    tasks = [
+        folder.files[path]
+        for path in places.tasks & offered
+        if held and not _size_problem(folder.files[path])
+    ]
+    suspected = screening.suspected(tasks)
+    needed = places.referred_to(
+        held, (each for each in tasks if each.path not in suspected), embedder.shown_in
+    )
+    screening.beside_tasks |= {path: why for path, why in held.items() if path not in needed}
 
 
 def _week(path: PurePosixPath, entry: Table, choice: Choice) -> int | None:
@@ -190,20 +197,6 @@ def _size_problem(source: FolderFile) -> str:
 def _is_jekyll_layout(path: PurePosixPath, folder: Folder) -> bool:
     folders = (each for each in path.parents if each.name in _JEKYLL_LAYOUT)
     return any(each.with_name("_config.yml") in folder.files for each in folders)
-
-
-def _latex_titles(files: Iterable[FolderFile]) -> dict[FolderFile, str]:
-    r"""The \title and \subtitle of each LaTeX file, unless they need other commands. A title that several
-    files share is that of the course, and is left out."""
-    titles = {}
-    for file in files:
-        if format_of(file.path.name) is Format.LATEX:
-            source = ": ".join(_LATEX_TITLE.findall(shown_text(file.path.name, file.read())))
-            title = " ".join(_LATEX_STYLE.sub("", re.sub(r"\\\\|~", " ", source)).split())
-            if not re.search(r"[\\$#%\[]", title):
-                titles[file] = title.strip(": ")[:TITLE_CHARACTERS_MAX]
-    uses = Counter(titles.values())
-    return {file: title for file, title in titles.items() if uses[title] == 1}
 
 
 def _content(source: FolderFile, title: str, entry: Table) -> NewMaterial:

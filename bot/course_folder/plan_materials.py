@@ -15,18 +15,18 @@ from bot.core.phrases import quoted, title_among
 from bot.core.rehearsal import REHEARSING
 from bot.course_folder.answers import Verb
 from bot.course_folder.embedding import Embedded
-from bot.course_folder.first_pages import first_pages
+from bot.course_folder.file_checks import scans_among
 from bot.course_folder.folder import FolderFile
 from bot.course_folder.folder_materials import FolderMaterial
-from bot.course_folder.held_back import is_named_as_solution
 from bot.course_folder.lines import Section, Step
+from bot.course_folder.names import is_named_as_solution
 from bot.course_folder.origins import Entry, Item, Settings, digest, opening
 from bot.course_folder.plan_schedule import cancellation, cancelled_items, describe_move
 from bot.course_folder.steps import Plan, overwritten, section_of_missing
 from bot.files.archives import portable_name
 from bot.files.hidden_parts import removed_from_file
 from bot.reading.reading import WITH_PICTURES
-from documents.formats import Format, format_of
+from documents.formats import format_of
 
 _LABELS = {
     "title": N_("Title"),
@@ -254,12 +254,12 @@ async def _placement(lms: LmsClient, old: _Existing) -> Placement:
 
 def _notes(files: Sequence[FolderFile]) -> dict[FolderFile, list[str]]:
     """Says what students and the tutor do not get of each file."""
-    texts = first_pages([file for file in files if format_of(file.path.name) is Format.PDF])
+    scans = scans_among(files)
     notes = {}
     for file in files:
         if format_of(file.path.name) is None:
             notes[file] = [_("only for download: the tutor cannot read it")]
-        elif file.path in texts and not texts[file.path].strip():
+        elif file.path in scans:
             notes[file] = [_("looks like a scan, which the tutor cannot read")]
         elif removed := removed_from_file(file.path.name, file.read()):
             notes[file] = [removed]

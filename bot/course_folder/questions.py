@@ -77,9 +77,9 @@ def _name_of(doubt: Doubt, count: int) -> str:
             "{count} files may be solutions, exams or for staff",
             count,
         ),
-        Doubt.UNPROVEN: ngettext(
-            "{count} file among the tasks does not look like a task",
-            "{count} files among the tasks do not look like tasks",
+        Doubt.BESIDE_TASK: ngettext(
+            "{count} file is beside a task that does not hand it out",
+            "{count} files are beside tasks that do not hand them out",
             count,
         ),
         Doubt.INSIDE: ngettext(

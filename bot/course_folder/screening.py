@@ -10,15 +10,16 @@ from pathlib import PurePosixPath
 from bot.client import FileDecision
 from bot.core.i18n import _
 from bot.course_folder.answers import ABOUT_FILES, CHOOSE, Answer, Verb
-from bot.course_folder.first_pages import MARKUP_BYTES_MAX, doubts_inside
+from bot.course_folder.file_checks import MARKUP_BYTES_MAX, doubts_inside
 from bot.course_folder.folder import Folder, FolderFile
-from bot.course_folder.held_back import (
+from bot.course_folder.lines import Line, Section
+from bot.course_folder.names import (
     is_private,
     is_solution,
-    reasons_in_content,
-    reasons_to_hold_back,
+    reasons_in_names,
 )
-from bot.course_folder.lines import Line, Section
+from bot.course_folder.places import Places
+from bot.course_folder.staff_files import marked_for_staff
 from bot.files.doubtful_parts import explained, hidden_by_other_files
 from documents.doubts import Cause, doubts_in
 from documents.doubts import Doubt as InnerDoubt
@@ -29,7 +30,7 @@ class Doubt(StrEnum):
     """Files with different doubts never share a question. The values are the keys of these questions."""
 
     FOR_STAFF = "/doubtful"
-    UNPROVEN = "/unproven"
+    BESIDE_TASK = "/unproven"
     INSIDE = "/unclear"
 
 
@@ -45,8 +46,8 @@ class Screening:
         """Doubts that come from other files."""
         self.brought_along: dict[PurePosixPath, str] = {}
         """Doubts about files in chosen folders. They remain if a text includes the file."""
-        self.unproven: dict[PurePosixPath, str] = {}
-        """Why files among coursework are neither a task nor something that a task needs."""
+        self.beside_tasks: dict[PurePosixPath, str] = {}
+        """The reason for each file that the rule of place holds back."""
         self.in_course: set[str] = set()
         """The SHA-256 of the files that the course has already. Their inside is not asked about again."""
         self.scheduled: set[tuple[str, str]] = set()
@@ -56,6 +57,8 @@ class Screening:
         self.tasks: list[FolderFile] = []
         """The files that an answer has made assignments."""
         self.paths = folder.files.keys()
+        self.places = Places(self.paths)
+        self._by_name = reasons_in_names(self.paths)
         self.ticked: set[str] = set()
         """The files that are chosen one by one. They are screened like those of a chosen folder."""
         self._inside: dict[PurePosixPath, list[InnerDoubt]] = {}
@@ -74,8 +77,6 @@ class Screening:
                 self.ticked.add(path)
                 if path in self._decisions and not self._decisions[path].publish:
                     del self._decisions[path]
-        self._passed_on: dict[str, FileDecision] = {}
-        """The decisions that were made for an earlier content of their files."""
         self._new_doubts = self._check_edits(files)
         self._private = {each.content: each.path for each in self._decisions.values() if not each.publish}
 
@@ -89,26 +90,15 @@ class Screening:
             if path in files and files[path].sha256 != each.content
         }
         published = [file for file, each in edited.items() if each.publish]
-        doubts = reasons_in_content(published)
-        doubts |= {file.path: why for file in published if (why := self._doubt_inside(file))}
+        doubts = {
+            file.path: why
+            for file in published
+            if (why := self._doubt_inside(file) or marked_for_staff(file))
+        }
         for file, each in edited.items():
             if file.path not in doubts:
-                self._passed_on[each.path] = each
                 decisions[each.path] = replace(each, content=file.sha256)
         return doubts
-
-    def lacks_yes(self, file: FolderFile) -> bool:
-        """Whether its content is new to the course, and no answer is about that content."""
-        path = str(file.path)
-        earlier = self._passed_on.get(path)
-        return self._is_new(file) and (earlier.publish if earlier else path not in self._decisions)
-
-    def hold_task(self, file: FolderFile, why: str) -> None:
-        """For a file that `lacks_yes`. A yes to a task does not pass to its solved version."""
-        if earlier := self._passed_on.get(str(file.path)):
-            self._decisions[earlier.path], self._new_doubts[file.path] = earlier, why
-        else:
-            self.unproven[file.path] = why
 
     def keep_secret(self, tests: Iterable[FolderFile]) -> None:
         """A copy of a test in another place waits for an answer."""
@@ -118,7 +108,10 @@ class Screening:
         """Reads many files together, which is faster than one by one in `admits`."""
         new = {file.path: file for file in files if file.path not in self._doubts}
         if new:
-            self._doubts |= dict.fromkeys(new, "") | reasons_to_hold_back(new.values(), self.paths)
+            self._doubts |= {
+                path: _hidden_there(file) or self._by_name.get(path) or marked_for_staff(file)
+                for path, file in new.items()
+            }
             undecided = [file for path, file in new.items() if str(path) not in self._decisions]
             self._inside |= doubts_inside(list(filter(self._is_new, undecided)))
 
@@ -157,7 +150,7 @@ class Screening:
         # A yes to its name must not publish its notes unmentioned.
         path = file.path
         outside = self._doubts[path] or self.brought_along.get(path) or self.suspicions.get(path)
-        outside = outside or self.unproven.get(path)
+        outside = outside or self.beside_tasks.get(path)
         return " ".join(filter(None, [outside, self._doubt_inside(file)]))
 
     def suspected(self, files: Collection[FolderFile]) -> set[PurePosixPath]:
@@ -190,7 +183,7 @@ class Screening:
         """The kind of the first reason for which the line's file is held back."""
         path = PurePosixPath(line.key)
         inside = "" if self._shows_solutions(path) else explained(self._inside.get(path, ()))
-        for doubt, why in ((Doubt.UNPROVEN, self.unproven.get(path)), (Doubt.INSIDE, inside)):
+        for doubt, why in ((Doubt.BESIDE_TASK, self.beside_tasks.get(path)), (Doubt.INSIDE, inside)):
             if why and line.details[0].startswith(why):
                 return doubt
         return Doubt.FOR_STAFF
@@ -213,6 +206,10 @@ class Screening:
             if path not in self._decisions
         ]
         return [*removed, *(each for each in self._decisions.values() if each != self._stored.get(each.path))]
+
+
+def _hidden_there(file: FolderFile) -> str:
+    return _("It is unpublished or hidden in {platform}.", platform=file.platform) if file.is_hidden else ""
 
 
 def _after_moves(stored: dict[str, FileDecision], files: dict[str, FolderFile]) -> dict[str, FileDecision]:

@@ -14,14 +14,14 @@ from bot.core.i18n import _
 from bot.core.messages import FileRef
 from bot.core.phrases import shorten
 from bot.course_folder.folder import FolderFile
-from bot.course_folder.held_back import (
+from bot.course_folder.names import (
     Meant,
-    has_quiz_answers,
     is_solution,
     meant_by,
     reason_in_path,
     words_of,
 )
+from bot.course_folder.staff_files import has_quiz_answers
 from bot.files.doubtful_parts import (
     QUOTE_CHARACTERS_MAX,
     doubt_inside,

@@ -1,4 +1,4 @@
-"""Finds what a folder for students brings along by accident: class lists and passwords."""
+"""Finds what a folder for students brings along by accident: class lists, passwords, drafts and quizzes."""
 
 from __future__ import annotations
 
@@ -6,19 +6,22 @@ import re
 from contextlib import suppress
 
 from bot.core.i18n import _
+from bot.core.phrases import shorten
+from bot.course_folder.file_checks import MARKUP_BYTES_MAX
 from bot.course_folder.folder import FolderFile
-from bot.course_folder.held_back import any_of, words_of
 from bot.course_folder.kinds import Kind
+from bot.course_folder.names import any_of, is_private, is_syllabus, words_of
 from documents.archives import Archive, ArchiveError
 from documents.formats import Format, format_of
 from documents.student_copy import UNPACKED_BYTES_MAX
 from documents.tables.workbook import first_texts
+from protos.limits import FILE_BYTES_MAX
 
 BYTES_READ = 100_000
 COLUMN_WORDS_MAX = 4
 
 _ADDRESSES_MIN = {Kind.DATA: 1, Kind.OTHER: 1, Kind.CODE: 4, Kind.DOCUMENT: 10}
-"""Code names its authors, and a syllabus the staff."""
+"""Code names its authors, and a page the staff."""
 _ADDRESS = re.compile(r"(?<![\w.+-])[\w.+-]{1,64}+@[a-z][\w-]{0,63}+(?:\.[a-z]{2,24}+){1,4}")
 _LIST_NAME = any_of(r"(?:class|student|participant) ?lists?|attendance|enroll?ment list|teilnehme\w+")
 _TABLE_NAME = any_of(r"students|participants|enroll?ment|marks|grade|teams|groups|studierende|punkte")
@@ -33,6 +36,37 @@ _SECRET = re.compile(
     r"|BEGIN [A-Z ]{0,20}PRIVATE KEY",
     re.IGNORECASE,
 )
+_QUIZ_SUFFIXES = frozenset({".txt", ".md", ".gift", ".xml", ".csv"})
+_QUIZ_ANSWER = re.compile(
+    rb"^\* .*\n- |^- .*\n\* |\?\s*+(?:- \[ \].*\n){0,9}- \[x\]|^\*[a-eA-E][.)] |[?.]\r?\n= ?\w"  # choices
+    rb"|^ANSWER: [A-Z]\r?$|\{\s*+[=~][^{}=~]++[=~]|<answer fraction="  # Aiken, GIFT and Moodle's XML
+    rb"|^\[\*\] |^Quiz title:|^\d{1,4}\.\s.*\?\r?\n(?:\*\s{2}|=\s+\[)|^\[matching\]"  # text2qti, and pairs
+    rb"|<questestinterop"  # QTI
+    rb"|\A(?i:\W*+question\b.*[,;]\W?(?:answer|correct|right))",  # a table
+    re.MULTILINE,
+)
+_FRONT_MATTER = re.compile(rb"(?:\xef\xbb\xbf)?(---|\+\+\+)\r?\n(.*?)\n\1", re.DOTALL)
+_DRAFT = re.compile(rb"(?im)^(?:published *+[:=] *+false|draft *+[:=] *+true)")
+
+
+def marked_for_staff(file: FolderFile) -> str:
+    """Returns a sentence for a quiz file, a draft page, and an archive with a doubtful name in it."""
+    format_ = format_of(file.path.name) if file.size <= FILE_BYTES_MAX else None
+    names = []
+    if format_ is Format.ZIP:
+        with suppress(ArchiveError):
+            names = [each.path for each in Archive(file.read(), UNPACKED_BYTES_MAX).members]
+    if has_quiz_answers(file) or "imsmanifest.xml" in names:
+        return _("It looks like a quiz with its answers.")
+    mark = next(filter(is_private, names), "")
+    if format_ in {Format.MARKDOWN, Format.HTML} and (front := _FRONT_MATTER.match(file.read())):
+        mark = b"".join(_DRAFT.findall(front[2])[:1]).decode()
+    return _("It contains “{words}”.", words=shorten(mark, 60)) if mark else ""
+
+
+def has_quiz_answers(file: FolderFile) -> bool:
+    suffix = file.path.suffix.lower() if file.size <= MARKUP_BYTES_MAX else ""
+    return suffix in _QUIZ_SUFFIXES and _QUIZ_ANSWER.search(file.read()) is not None
 
 
 def personal_or_secret(file: FolderFile, kind: Kind) -> str:
@@ -44,7 +78,7 @@ def personal_or_secret(file: FolderFile, kind: Kind) -> str:
         return _("It may contain a password or a key.")
     if _LIST_NAME.search(name) or (is_table and (_TABLE_NAME.search(name) or _has_students(text))):
         return _("It may be a list of students.")
-    if len(set(_ADDRESS.findall(text))) >= _ADDRESSES_MIN.get(kind, 1):
+    if len(set(_ADDRESS.findall(text))) >= _ADDRESSES_MIN.get(kind, 1) and not is_syllabus(file.path):
         return _("It contains email addresses.")
     return ""
 

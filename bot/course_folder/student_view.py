@@ -8,6 +8,7 @@ from bot.core.i18n import _
 from bot.core.messages import OutgoingFile, file_too_large
 from bot.course_folder.entries import described
 from bot.course_folder.folder import Folder
+from bot.course_folder.platforms import with_exports_read
 from bot.files.hidden_parts import removed_from_file
 from documents.errors import CannotCheck
 from documents.formats import format_of
@@ -17,7 +18,7 @@ from protos.limits import FILE_BYTES_MAX
 
 def student_view(folder: Folder, path: str) -> tuple[str, OutgoingFile | None]:
     """What the file loses, and the rest of it; or why students get nothing. Call it in a thread."""
-    file = folder.files.get(PurePosixPath(path))
+    file = with_exports_read(folder)[0].files.get(PurePosixPath(path))
     if file is None:
         return _("There is no file {path}.", path=path), None
     name = file.path.name

@@ -7,9 +7,10 @@ from collections import Counter
 from collections.abc import Collection, Mapping
 from pathlib import PurePosixPath
 
-from bot.course_folder.coursework import holds_tasks, is_for_coursework
-from bot.course_folder.held_back import any_of, is_private, words_of
+from bot.course_folder.folder import Folder, FolderFile
 from bot.course_folder.kinds import SIDE_KINDS, Kind, is_for_data, is_for_figures
+from bot.course_folder.names import any_of, is_private, is_syllabus, words_of
+from bot.course_folder.places import holds_tasks, is_for_coursework
 from documents.solution_sections import TASKS
 
 _FOR_LESSONS = (
@@ -21,10 +22,13 @@ _WITH_CODE = any_of(_FOR_LESSONS)
 """A folder with another name brings no programs, which are often the tools of the staff."""
 _FOR_STUDENTS = any_of(
     _FOR_LESSONS,
-    r"(?:reading|paper|material|resource|dataset|doc|page|post|video)s?",
-    r"data|content|book|syllabus|folien|skript|daten",
+    r"(?:reading|paper|material|resource|dataset|doc|page|post|video|article|(?:text)?book)s?",
+    r"data|content|biblio(?:graphy)?|literature?|references|syllabus|folien|skript|daten",
 )
-_ABOUT_THE_COURSE = any_of(r"\w*syllabus\w*|index|schedule|calendar|overview|welcome|policies|setup")
+_ABOUT_THE_COURSE = any_of(r"index|schedule|calendar|overview|welcome|policies|setup")
+_SYLLABUS_HEADING = re.compile(
+    rb"(?im)^(?:#|\*\*|title:).{0,80}\b(?:syllabus|schedule|office hours|grading)\b"
+)
 _NEUTRAL = frozenset({"src", "source", "site", "www", "public", "static", "assets", "files", "course"})
 """Folders that say nothing about the folders in them."""
 _LESSONS = frozenset({Kind.PDF, Kind.DOCUMENT, Kind.NOTEBOOK})
@@ -95,7 +99,8 @@ def _kinds(
     if not (
         top in courses or top_name in _NEUTRAL or _FOR_STUDENTS.search(top_name) or re.search(r"\d", top_name)
     ):
-        return set()
+        is_chapter_of_site = len(folder.parts) == 1 and folder / "index.md" in files
+        return set(_LESSONS) if is_chapter_of_site else set()
     has_code = holds_tasks(folder) or _WITH_CODE.search(name)
     if has_code or is_named:
         return set(Kind) if has_code else set(Kind) - {Kind.CODE}
@@ -108,6 +113,14 @@ def _kinds(
 
 
 def is_about_the_course(path: PurePosixPath, kind: Kind) -> bool:
-    """Whether a file beside the folders has the name of a lesson, a syllabus or the like."""
+    """Whether a file has the name of a lesson, a syllabus or the like, and is no earlier or private copy."""
     name = words_of(path.stem)
-    return kind in _LESSONS and bool(_FOR_STUDENTS.search(name) or _ABOUT_THE_COURSE.search(name))
+    is_named = is_syllabus(path) or _FOR_STUDENTS.search(name) or _ABOUT_THE_COURSE.search(name)
+    folders = (each for each in path.parent.parts if not each.lower().startswith("admin"))
+    return kind in _LESSONS and bool(is_named) and not is_for_staff(PurePosixPath(*folders))
+
+
+def readme_as_syllabus(file: FolderFile, folder: Folder) -> bool:
+    """Whether it is the README at the top, and has a heading of a syllabus."""
+    is_readme = str(file.path).lower() == "readme.md" and not folder.course_file
+    return is_readme and bool(_SYLLABUS_HEADING.search(file.read()))

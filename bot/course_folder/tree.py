@@ -13,9 +13,9 @@ from bot.core.phrases import shorten
 from bot.core.references import plain_titles
 from bot.course_folder.answers import CHOOSE, Answer, Target, Verb, named_by
 from bot.course_folder.folder import natural_order
-from bot.course_folder.held_back import reason_in_path
 from bot.course_folder.kinds import SIDE_KINDS, Kind, kind_of
 from bot.course_folder.lines import Line, Section
+from bot.course_folder.names import reason_in_path
 from bot.course_folder.steps import Plan
 from bot.course_folder.suggestions import is_for_staff
 

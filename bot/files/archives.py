@@ -16,7 +16,7 @@ from typing import TypeVar
 from bot.core.command import BadFiles
 from bot.core.i18n import _, megabytes
 from bot.core.phrases import shorten
-from documents.archives import MEMBERS_MAX, Archive, ArchiveError, Fault, Member
+from documents.archives import GZIP_SIGNATURE, MEMBERS_MAX, Archive, ArchiveError, Fault, Member, zip_of_tar
 
 ARCHIVE_BYTES_MAX = 48 * 1024 * 1024
 """Telegram accepts files of 50 MB from bots."""
@@ -135,11 +135,16 @@ class ReceivedArchive:
     `files` leaves out those that operating systems add.
     """
 
-    def __init__(self, name: str, content: bytes, only: Callable[[str], bool] | None = None) -> None:
+    def __init__(
+        self, name: str, content: bytes, only: Callable[[str], bool] | None = None, tar_with: str = ""
+    ) -> None:
         """Raises BadFiles also if the archive is encrypted or too large, or has paths that lead out of it.
-        `only` selects files by their path; the others are not checked."""
+        `only` selects files by their path; the others are not checked. A gzipped tar is read too if it has
+        the file `tar_with`."""
         self._name = name
         with self._explained():
+            if tar_with and content.startswith(GZIP_SIGNATURE):
+                content = zip_of_tar(content, UNPACKED_BYTES_MAX, tar_with)
             self._archive = Archive(content, UNPACKED_BYTES_MAX, only)
         self.files: list[PackedFile] = []
         for member in self._archive.members:

@@ -91,12 +91,6 @@ def is_workbook(content: bytes) -> bool:
     return has_member(content, "xl/workbook.xml")
 
 
-def has_formulas(content: bytes, bytes_max: int) -> bool:
-    """Searches without parsing, so it is fast for large files too. Raises ArchiveError."""
-    sheets = Archive(content, bytes_max, only=lambda path: "/worksheets/" in path)
-    return any(re.search(rb"<(?:\w++:)?f[ >]", sheets.read(each)) for each in sheets.members)
-
-
 def first_texts(archive: Archive, bytes_read: int) -> list[str]:
     """The texts that were stored first, also hidden ones, found without parsing. Raises ArchiveError."""
     parts = (path for path in ("xl/sharedStrings.xml", "xl/worksheets/sheet1.xml") if path in archive)

@@ -59,6 +59,7 @@ from protos.shared import names, words
 from protos.shared.code_in_prose import read_code_in_prose
 from protos.shared.person_names import people_called
 from tests.bot.commands.gradebook.test_gradebook import BOOK, NOW
+from tests.bot.course_folder import exports
 from tests.bot.quiz_formats import test_quiz_files as quizzes
 from tests.bot.test_commented_pdf import mark, written
 from tests.documents.reading import extract
@@ -122,6 +123,11 @@ def _hidden(format_: Format, *texts: str) -> Parser:
 def _folder_with(path: str, text: str) -> Parser:
     name = f"folder-{path.rpartition('/')[2]}"
     return Parser(name, _read_folder, [text], lambda changed: zipped(FOLDER | {path: changed}))
+
+
+def _export_with(files: dict[str, str], path: str, pack: Callable[[Any], bytes] = zipped) -> Parser:
+    name = f"export-{path.rpartition('/')[2]}"
+    return Parser(name, _read_folder, [files[path]], lambda changed: pack(files | {path: changed}))
 
 
 def _as_member(path: str) -> Callable[[str], bytes]:
@@ -302,6 +308,10 @@ PARSERS = (
         "exercise-class", _as_class_file, [samples.CLASS_FILE], lambda text: text.encode("latin-1", "replace")
     ),
     Parser("folder-paths", _read_folder, [samples.PATHS], _as_paths),
+    _export_with(exports.canvas(), "course_settings/module_meta.xml"),
+    _export_with(exports.canvas(), "wiki_content/w.html"),
+    _export_with(exports.moodle(), "moodle_backup.xml", exports.tarred),
+    _export_with(exports.moodle(), "files.xml", exports.tarred),
     _folder_with("course.toml", samples.COURSE_FILE),
     _folder_with("week01/homework.md", samples.MARKDOWN),
     _folder_with("week01/sheet.md", samples.EXERCISES),

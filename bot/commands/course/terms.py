@@ -34,7 +34,7 @@ from bot.core.i18n import N_, LazyText, _, ngettext, unless_zero, words_in_all_l
 from bot.core.inputs import Input, Kind
 from bot.core.messages import Reply, Role
 from bot.core.richtext import Content, bold
-from bot.course_folder.held_back import is_named_as_solution
+from bot.course_folder.names import is_named_as_solution
 from bot.replies import button, card, saved_card
 from protos.limits import TITLE_CHARACTERS_MAX
 from protos.shared.name_search import called

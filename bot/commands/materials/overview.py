@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
@@ -21,6 +23,7 @@ from bot.replies import PAGE, PAGE_ITEMS, button, paginate
 
 LONG_PAGE_ITEMS = 20
 """The weeks of a term fit on one page, and so does a week."""
+_CHAPTER = re.compile(r"([^\W\d]*+)\.? ?([0-9]{1,2}(?:\.[0-9]{1,2})*)\b")
 
 
 @dataclass(frozen=True, slots=True)
@@ -155,8 +158,23 @@ def current_week(materials: Sequence[Material], now: datetime) -> tuple[str, lis
 
 
 def _ordered(materials: Sequence[Material]) -> list[Material]:
-    """Sorts by path. Materials from the chat come last, in the order in which they were published."""
-    return sorted(materials, key=lambda each: (not each.placement.path, natural_order(each.placement.path)))
+    """Sorts by path. Materials from the chat come last, in the order in which they were published. Titles
+    such as "Chapter 2" and "Chapter 10" then swap places by their numbers."""
+    ordered = sorted(
+        materials, key=lambda each: (not each.placement.path, natural_order(each.placement.path))
+    )
+    sizes = Counter(each.topic for each in ordered)
+    series: dict[tuple[str, str], list[tuple[list[int], int, Material]]] = {}
+    for place, each in enumerate(ordered):
+        if found := _CHAPTER.match(each.title):
+            # Each chapter may have a folder of its own.
+            topic = each.topic if sizes[each.topic] > 1 else each.topic.rpartition(" / ")[0]
+            number = [int(part) for part in found[2].split(".")]
+            series.setdefault((topic, found[1].casefold()), []).append((number, place, each))
+    for chapters in series.values():
+        for old, new in zip(chapters, sorted(chapters), strict=True):
+            ordered[old[1]] = new[2]
+    return ordered
 
 
 def _group_key(material: Material) -> int | str:

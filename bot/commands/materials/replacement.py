@@ -9,7 +9,7 @@ from bot.client import File, Material, NewMaterial
 from bot.core import phrases
 from bot.core.command import Choice, Option, Part, Values
 from bot.core.i18n import N_, _
-from bot.course_folder.held_back import is_named_as_solution
+from bot.course_folder.names import is_named_as_solution
 from bot.reading.display import published_materials
 
 OFFERED_MAX = 3

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import json
 import random
 import re
 from datetime import timedelta
@@ -30,8 +29,6 @@ from tests.bot.commands.conftest import Clock
 from tests.bot.commands.sync.test_sync import Chats
 from tests.bot.course_folder.syncing import Files, planned, request_id, synced
 from tests.bot.course_folder.test_contents import zipped
-from tests.documents import sample_files
-from tests.lms_cluster import course_files
 from tests.lms_cluster.course_files import word_xml
 from tests.seeds import seeds
 from tests.solo.classroom import SoloClassroom
@@ -135,139 +132,16 @@ def test_a_chosen_folder_brings_its_data_but_no_people_or_passwords(calendar: Ca
     assert (paths_of(contents), set(contents.screening.held_back)) == (set(harmless), set(doubtful))
 
 
-def notebook(*sources: str) -> str:
-    """A source that begins with # is a text."""
-    cells = [{"cell_type": "markdown" if each[:1] == "#" else "code", "source": each} for each in sources]
-    return json.dumps({"cells": [{**each, "metadata": {}} for each in cells]})
-
-
-CODE = "x = count(x)\n" * 20
-TASKS = {
-    "homework/1/task.md": "Plot birds.csv, as in sketch.png. Submit your plot as herons.png.",
-    "homework/1/birds.csv": "1,2",
-    "homework/1/sketch.png": "a sketch",
-    "homework/1/hw1.py": f"import helpers\n{CODE}# TODO",
-    "homework/1/helpers.py": CODE,
-    "homework/hw2.ipynb": notebook("# Exercise 1: Count the birds.", "", "check()"),
-    "homework/hw3.md": "Why?\n" * 9 + "## Solution\n\nYour answer here.",
-}
-NO_TASKS = {
-    "homework/1/herons.png": "what students make",
-    "homework/1/counts.csv": "3,4",
-    "homework/1/score.py": CODE,
-    "homework/4/sketch.png": "that of another task",
-    "homework/4/main.py": f"# TODO: count the birds\n{CODE}",
-    "homework/5/main.c": "int main() {\n  int n = count(birds); // TODO\n}",
-    "homework/4/mine.md": "There are four herons.",
-    "labs/lab5.ipynb": notebook("# Exercise 1: Count the birds.", CODE, ""),
-    "projects/birds.zip": zipped({"count.py": CODE}),
-}
-
-
-async def test_coursework_needs_evidence_of_a_task_except_in_a_first_yes(chat: Chats) -> None:
-    grace = await chat("grace")
-    solved = {"homework/hw6.md": "Why?\n" * 9 + "## Solution\n\n1. Because."}
-    plan = await planned(grace, TASKS | NO_TASKS | solved, asks=True)
-    assert {each.key for each in plan.changes} == set(TASKS)
-    assert set(plan.screening.held_back) == {*NO_TASKS, *solved}
-    unasked = await planned(grace, NO_TASKS)
-    assert {each.key for each in unasked.changes} == {each for each in NO_TASKS if not each.endswith(".csv")}
-
-
-async def test_choosing_a_folder_of_a_first_yes_turns_on_the_rule_for_coursework(chat: Chats) -> None:
-    grace, files = await chat("grace"), {"homework/a.py": "# TODO"}
-    await synced(grace, files)
-    files["homework/b.py"] = CODE
-    assert [each.key for each in (await planned(grace, files)).changes] == ["homework/b.py"]
-    await synced(grace, files, "publish homework/")
-    assert list((await planned(grace, files)).screening.held_back) == ["homework/b.py"]
-
-
-STUB = "def count():\n    pass  # TODO"
-SHEET = "\n".join(f"Explain why heron {n} stands on leg {n + 1}." for n in range(9))
-SOLVED = notebook(f"# Exercise 1\n{SHEET}", CODE)
-SLIDES = '<title>Birds</title><textarea id="source">{}</textarea>'
-
-
-def r_markdown(options: str, code: str = "x <- count(birds)\n") -> str:
-    return f"## Problem 1\n{SHEET}\n```{{r {options}}}\n{code}```\n"
-
-
-@pytest.mark.parametrize(
-    ("harmless", "held"),
-    [
-        # A task asks for the file, although something else seems to need it.
-        (
-            {"a.md": "Given a list, write sort.py. Use the provided io.py.", "io.py": CODE},
-            {"sort.py": CODE},
-        ),
-        (
-            {"a.md": "Implement tree.py using io.py.", "b.py": f"import tree, io\n{STUB}", "io.py": CODE},
-            {"tree.py": CODE},
-        ),
-        ({"a.md": "Submit out.csv.", "b.py": f"OUT = 'out.csv'\n{STUB}"}, {"out.csv": "1,2"}),
-        # A word is no import.
-        (
-            {"birds.py": f"# Keep the score.\n{STUB}", "test_it.py": f"import birds\n{CODE}"},
-            {"score.py": CODE, "v2.py": f"# birds\n{CODE}", "grade.py": f"import birds\n{CODE}"},
-        ),
-        ({"Main.java": "new Bird();\n// TODO\n}", "Bird.java": CODE}, {"Nest.java": CODE}),
-        # What is held back is no evidence.
-        ({"sheet1.md": "Why?"}, {"sheet1s.md": "Why? See b.png.", "b.png": "a plot"}),
-        # Neither is a kind of file.
-        (
-            {"a.md": "Count the birds in b.zip.", "b.zip": zipped({"b.jpg": "a bird"})},
-            {"c.zip": zipped({"page1.jpg": "a scan"})},
-        ),
-        (
-            {"a.xlsx": sample_files.workbook(["nothing 1"])},
-            {"b.xlsx": sample_files.workbook(["nothing =SUM(B:B)"])},
-        ),
-        (
-            {"a.ipynb": notebook("# Run this cell.", CODE)},
-            {"b.ipynb": notebook("# Birds\n1. Write a function that counts.", CODE)},
-        ),
-        (
-            {"a.pptx": course_files.slides(("Why?", ""))},
-            {"b.pptx": course_files.slides(("Why?", ""), ("Answer: So.", ""))},
-        ),
-        # A sheet may have a little code as an example, and cannot have made a file that it does not save.
-        ({"a.Rmd": r_markdown("example, eval=FALSE"), "a.csv": "1,2"}, {}),
-        ({"a.Rmd": r_markdown("eval=FALSE").replace("```{", "For example,\n\n```{")}, {}),
-        ({}, {"a.Rmd": r_markdown("q1, eval=FALSE")}),
-        ({}, {"a.Rmd": r_markdown('q1, fig.cap="An example"')}),
-        ({"a.Rmd": r_markdown("hint", "write.csv (x, name)\n")}, {"b.csv": "1,2"}),
-        # The source of slides has more than they show. Students get it without comments and excluded slides.
-        ({"a.html": SLIDES.format(f"{SHEET}\nNote: Be brief.")}, {}),
-        ({"a.html": SLIDES.format(f"{SHEET}\n&lt;!-- It rests. --&gt;")}, {}),
-        ({"a.html": SLIDES.format(f"{SHEET}\n---\nexclude: true\nIt rests.")}, {}),
-        ({}, {"a.html": SLIDES.format(f"{SHEET}\nNote: It rests.").replace('id="source"', "data-template")}),
-        ({}, {"a.Rmd": r_markdown("plot")}),
-        ({}, {"a.Rmd": r_markdown("example, eval=FALSE", CODE)}),
-        ({"a.Rmd": r_markdown("hint", "write_csv(x, name)\n")}, {"b.csv": "1,2"}),
-        ({"a.Rmd": r_markdown("hint") + "Submit b.csv."}, {"b.csv": "1,2"}),
-        ({"a.html": SLIDES.format(SHEET)}, {"b.html": SLIDES.format("Why?\n\n**Answer:** So.")}),
-        # Copies of a task or a solution.
-        ({"a.md": SHEET}, {"b.md": SHEET + "\nIt rests the other leg." * 9}),
-        ({}, {"a.ipynb": SOLVED, "a.html": SHEET + CODE}),
-        ({}, {"Sheet 1.ipynb": SOLVED, "sheet-1.html": SHEET + CODE}),
-    ],
-)
-def test_what_counts_as_evidence(harmless: Files, held: Files, calendar: Calendar) -> None:
-    contents = suggested({f"labs/{name}": each for name, each in {**harmless, **held}.items()}, calendar)
-    assert paths_of(contents) == {f"labs/{name}" for name in harmless}
-    assert set(contents.screening.held_back) == {f"labs/{name}" for name in held}
-
-
 def test_a_page_that_is_not_published_still_names_solutions(calendar: Calendar) -> None:
     contents = suggested({"README.md": "[Solution](notes/b.md)"} | texts("notes/a.md notes/b.md"), calendar)
     assert (paths_of(contents), set(contents.screening.held_back)) == ({"notes/a.md"}, {"notes/b.md"})
 
 
-async def test_a_yes_to_files_that_are_not_understood_publishes_no_named_solution(chat: Chats) -> None:
-    files = TASKS | NO_TASKS | texts("homework/hw1-key.md homework/hw2-key.md")
-    secret, unproven, *_folders = questions_of(await planned(await chat("grace"), files, asks=True))
-    assert (len(secret.members), set(unproven.members)) == (2, set(NO_TASKS))
+async def test_a_yes_to_files_beside_tasks_publishes_no_named_solution(chat: Chats) -> None:
+    beside = {f"homework/{n}.py": f"x = {n}" for n in range(9)}
+    files = beside | texts("homework/hw1.md homework/hw1-key.md homework/hw2-key.md")
+    secret, by_place, *_folders = questions_of(await planned(await chat("grace"), files, asks=True))
+    assert (len(secret.members), set(by_place.members)) == (2, set(beside))
 
 
 async def test_unknown_folders_are_the_last_to_share_a_question(chat: Chats) -> None:
@@ -286,13 +160,13 @@ async def test_a_question_names_no_whole_folder_if_it_decides_only_a_part(chat: 
 
 
 @pytest.mark.slow
-async def test_a_first_yes_keeps_the_usual_choice_and_adds_only_weeks_to_it(chat: Chats) -> None:
+async def test_a_first_yes_keeps_the_suggested_choice_and_adds_only_weeks_to_it(chat: Chats) -> None:
     grace, ada = await chat("grace"), await chat("ada")
     files = texts("a.md week1/b.md week1/c.csv week1/d.json labs/week2-e.md labs/f.md materials/g.md h.csv")
     files["course.toml"] = START
     for _run in range(2):
         await synced(grace, files)
-        assert await published(ada) == {"a.md", "b.md", "c.csv", "week2-e.md", "g.md"}
+        assert await published(ada) == {"a.md", "b.md", "c.csv", "d.json", "week2-e.md", "g.md"}
     before = await published(ada)
     files |= texts("week2-trees/i.md week2-trees/j.py week2-trees/new/k.md materials/new/l.md")
     await synced(grace, files)
@@ -516,7 +390,7 @@ async def test_a_terminal_asks_and_a_script_does_not(
     for path, text in texts("notes/a.md other/b.md misc/c.md").items():
         (tmp_path / path).parent.mkdir()
         (tmp_path / path).write_text(text)
-    assert "misc/: 1 document → students, now" in await run("--dry-run")
+    assert "misc/: 1 document → private" in await run("--dry-run")
     typed = iter(["list", "publish other", "y"])
     monkeypatch.setattr("sys.stdin.isatty", lambda: True)
     monkeypatch.setattr("builtins.input", lambda _question: next(typed))
@@ -542,10 +416,11 @@ def test_the_themes_of_r_markdown_are_no_materials_but_those_of_a_web_course_are
     assert paths_of(suggested(materials | layout, calendar)) == set(materials)
 
 
-def test_only_a_numbered_lecture_may_answer_its_own_questions(calendar: Calendar) -> None:
+def test_a_lecture_may_answer_its_own_questions_and_a_sheet_may_not(calendar: Calendar) -> None:
     text = "Birds\n\nQuestion 1: Why?\n\nAnswer 1: Because they can."
-    held = ("lectures/birds.md", "lectures/05_exercises.md", "code/05_birds.md")
-    contents = suggested(dict.fromkeys(("lectures/05_birds.md", *held), text), calendar)
-    assert (paths_of(contents), set(contents.screening.held_back)) == ({"lectures/05_birds.md"}, set(held))
-    sheets = {"lectures/05_birds.md": f"Biology\n\nHomework 3\n\n{text}", "lectures/06_activity.md": text}
-    assert set(suggested(sheets, calendar).screening.held_back) == set(sheets)
+    lectures = {"lectures/birds.md", "code/05_birds.md"}
+    contents = suggested(dict.fromkeys((*lectures, "lectures/05_exercises.md"), text), calendar)
+    assert (paths_of(contents), list(contents.screening.held_back)) == (
+        lectures,
+        ["lectures/05_exercises.md"],
+    )

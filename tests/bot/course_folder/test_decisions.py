@@ -82,7 +82,7 @@ async def test_a_page_with_a_part_that_only_its_linked_sheet_hides_is_held_back(
         "a.html": f"{link}<p class=k>42",
         "b.html": f"{link}<p>Why?",
     }
-    assert list((await planned(await chat("grace"), files)).screening.held_back) == ["a.html"]
+    assert list((await planned(await chat("grace"), files, "publish ./")).screening.held_back) == ["a.html"]
 
 
 async def test_a_question_about_an_entry_without_a_file_is_answered_by_its_title(

@@ -9,7 +9,7 @@ from datetime import timedelta
 
 import pytest
 
-from bot.course_folder.held_back import Meant, meant_by
+from bot.course_folder.names import Meant, meant_by
 from bot.course_folder.screening import Doubt
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock

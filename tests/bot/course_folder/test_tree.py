@@ -16,7 +16,7 @@ from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.sync import test_sync
 from tests.bot.commands.sync.test_sync import Chats
 from tests.bot.course_folder.syncing import Files, check_export, planned, request_id, synced
-from tests.bot.course_folder.test_choices import CODE, STUB, published, texts
+from tests.bot.course_folder.test_choices import published, texts
 from tests.bot.course_folder.test_contents import zipped
 
 pytestmark = pytest.mark.slow
@@ -123,15 +123,15 @@ async def test_an_assignment_releases_no_file_that_is_held_back(chat: Chats) -> 
             await planned(grace, files, f"assign {words}")
 
 
-async def test_a_task_that_is_solved_needs_a_yes_also_after_an_edit(chat: Chats) -> None:
+async def test_a_task_that_gains_an_answer_key_needs_a_yes(chat: Chats) -> None:
     grace, ada = await chat("grace"), await chat("ada")
-    line, solved = "assign misc/b.py 10 2026-11-20", {"misc/b.py": CODE}
-    assert states(await planned(grace, solved, line, asks=True)) == {"misc/b.py": "held"}
-    await synced(grace, {"misc/b.py": STUB}, line)
+    line, solved = "assign misc/b.md 10 2026-11-20", {"misc/b.md": "Why?\n\n## Answer key\n\n42"}
+    assert states(await planned(grace, solved, line, asks=True)) == {"misc/b.md": "held"}
+    await synced(grace, {"misc/b.md": "Why?"}, line)
     await synced(grace, solved, withdraw=True)
-    assert (await ada.lms.download("A1"))[1] == STUB.encode()
-    await synced(grace, solved, "publish misc/b.py")
-    assert (await ada.lms.download("A1"))[1] == CODE.encode()
+    assert (await ada.lms.assignment("A1")).instructions == "Why?"
+    await synced(grace, solved, "publish misc/b.md")
+    assert "42" in (await ada.lms.assignment("A1")).instructions
 
 
 async def test_a_task_that_is_moved_and_edited_at_once_is_asked_about(chat: Chats) -> None:

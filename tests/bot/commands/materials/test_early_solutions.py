@@ -16,7 +16,7 @@ from lms_cluster.node.replication import Proposer
 from protos.problems import SOLUTION_WAITS
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
-from tests.bot.course_folder.syncing import planned, request_id, synced
+from tests.bot.course_folder.syncing import planned, request_id
 from tests.raft.runtime.cluster import eventually
 from tests.solo.classroom import SoloClassroom
 
@@ -155,14 +155,3 @@ async def test_a_script_publishes_an_early_solution_only_with_an_answer(grace: C
     assert await script("publish hw1-solutions.md") == []
     files["course.toml"] += 'topic = "Trains"'
     assert await script() == []
-
-
-async def test_a_new_file_among_the_homework_of_a_script_is_held_if_somebody_can_be_asked(
-    grace: Chat,
-) -> None:
-    files = {"homework/hw3/sort.py": "def sort(items):\n    return sorted(items)\n"}
-    await synced(grace, files)
-    files = {path: f"{text}\n" for path, text in files.items()}
-    files["homework/hw3/most.py"] = "def most(items):\n    return max(items)\n"
-    assert not (await planned(grace, files)).screening.held_back
-    assert list((await planned(grace, files, asks=True)).screening.held_back) == ["homework/hw3/most.py"]

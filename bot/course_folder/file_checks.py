@@ -1,4 +1,4 @@
-"""Reads files for the screening: their beginning as students would get it, and their doubts."""
+"""Reads many files of a folder in workers, within one time limit, and caches the results."""
 
 from __future__ import annotations
 
@@ -11,13 +11,13 @@ from pathlib import PurePosixPath
 from typing import Any, TypeVar
 
 from bot.course_folder.folder import FolderFile
+from bot.reading.reading import shown_text
 from documents import worker
 from documents.doubts import Doubt, checked_doubts
 from documents.errors import ExtractionError
 from documents.extraction import beginning, format_named
 from documents.formats import Format, format_of, reader_of
 from documents.student_copy import needs_worker
-from protos.limits import FILE_BYTES_MAX
 from protos.shared.text_caches import text_cache
 
 T = TypeVar("T")
@@ -28,19 +28,20 @@ RESULTS_CACHED = 1000
 FILES_AT_ONCE = worker.BLOCKING_JOBS_MAX // 2
 """The other workers stay free for other chats."""
 MARKUP_BYTES_MAX = 2 * 1024 * 1024
-_WITHOUT_PAGES = frozenset({None, Format.CSV, Format.WORKBOOK, Format.SRT, Format.VTT})
+_MARKUP = frozenset({None, Format.MARKDOWN, Format.LATEX, Format.NOTEBOOK, Format.HTML})
 
 
-def first_pages(files: Sequence[FolderFile], *, whole: bool = False) -> dict[PurePosixPath, str]:
-    """The first text of each file, or the paths in an archive. Files that exceed the limits are left out.
-    `whole` reads far enough for a sheet of tasks with the solutions at its end."""
-    with_pages = [
-        file
-        for file in files
-        if format_of(file.path.name) not in _WITHOUT_PAGES and file.size <= FILE_BYTES_MAX
-    ]
-    unread = {file.path for file in files} - {file.path for file in with_pages}
-    return dict.fromkeys(unread, "") | _results(_whole_text if whole else _first_text, with_pages)
+def texts_of(files: Sequence[FolderFile]) -> dict[PurePosixPath, str]:
+    """Returns each text as students get it, with its links. Files that exceed the limits are left out."""
+    markup = {file for file in files if format_of(file.path.name) in _MARKUP}
+    texts = {file.path: shown_text(file.path.name, file.read())[:MARKUP_BYTES_MAX] for file in markup}
+    return texts | _results(_whole_text, [file for file in files if file not in markup])
+
+
+def scans_among(files: Sequence[FolderFile]) -> set[PurePosixPath]:
+    """Returns the PDFs without any text on their first pages."""
+    texts = _results(_first_text, [file for file in files if format_of(file.path.name) is Format.PDF])
+    return {path for path, text in texts.items() if not text.strip()}
 
 
 def doubts_inside(files: Sequence[FolderFile]) -> dict[PurePosixPath, list[Doubt]]:

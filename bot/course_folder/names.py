@@ -1,0 +1,180 @@
+"""Says whether the name of a file, its folder or a sibling marks it as a solution, an exam or private."""
+
+from __future__ import annotations
+
+import re
+import unicodedata
+from collections.abc import Collection, Mapping
+from enum import IntEnum
+from pathlib import PurePosixPath
+
+from bot.core.i18n import _
+from documents.formats import Format, format_of
+from documents.hidden.conditions import SOLUTION
+from documents.solution_sections import KEYS, TASKS
+
+
+class Meant(IntEnum):
+    """What the instructor knowingly publishes. The solutions of an exam include the exam."""
+
+    NOTHING = 0
+    EXAM = 1
+    SOLUTIONS = 2
+
+
+def any_of(*patterns: str) -> re.Pattern[str]:
+    """Finds whole words in a result of `words_of`."""
+    return re.compile(rf"\b(?:{'|'.join(patterns)})\b")
+
+
+_SOLUTIONS = (
+    r"\w*(?<!\bre)(?<!dis)(?<!superre)solutions?|\w*(?<!auf)loe?sung\w*|solucion(?:es|ario)?|soluzion[ei]"
+    rf"|uitwerking(?:en)?|{KEYS}"
+)
+_SOLUTION_WORDS = rf"(?:{SOLUTION}|{_SOLUTIONS}|lsg)"
+"""The words for it in names: those of markers, and their compounds."""
+_EXAMS = (
+    r"(?:final|midterm|mock|practice|sample|past|old|makeup)?(?:exams?|examen|examination|mid ?terms?)"
+    r"|\w*klausur(?:en)?|prue?fung(?:en)?|tentamen|resit|quiz(?:zes)?|examens|examenes|esam[ei]"
+    # After a noun, "partiel" is an adjective, as in "ordre partiel".
+    r"|(?:^|(?<=\d )|(?<=\bdu )|(?<=\bsujet ))partiels?|partiel(?= (?:du )?\d\d)"
+    r"|controle (?:continu|terminal)|devoir ?surveille|rattrapage|interros?|interrogation ?ecrite"
+)
+_TERM = (
+    r"(?:\d+|[a-dfsvw]|fall|spring|summer|winter|fa|sp|su|ws|ss|practice|sample|mock|makeup|version|paper)"
+)
+
+_WORD = re.compile(r"HW|PS(?!et|ET)|[A-Z]+(?![a-z])|[A-Z]?[a-z]+|\d+")
+_SOLUTION = any_of(
+    _SOLUTION_WORDS,
+    r"solution\w+|\w*solns?|sols?|slns?|\w*answers|ans|solved",
+    rf"{TASKS}(?:sols?|ans|answer|keys?|solved)|(?:sols?|key){TASKS}",
+    rf"(?:{TASKS}|grading|^[aq])(?: \w+)? keys?(?: \d+)?$|^(?:\d+ )?keys?(?: {TASKS})?(?: \d+)?$",
+)
+_NO_SOLUTION = any_of(
+    r"(?:no|without|ohne|your|short) ?(?:sol|ans|lo)\w*|questions? (?:and )?answers?|sol gel",
+    r"(?:answer|solution)s? (?:sheet|template|form|methods?|concepts?|space|chemistry)",
+    r"(?:numerical|analytic\w*|series|general|exact|weak|aqueous|buffer|ideal|optimal|squares) solutions?",
+    rf"solutions? (?:of|to)(?!.*\b(?:{TASKS}|\d+)\b)",
+)
+_EXAM = any_of(_EXAMS, r"past ?papers?|(?:question|test) ?bank|(?:practice|sample|mock)final")
+_EXAM_DOCUMENT = re.compile(
+    rf"(?:[a-z]+ \d\d+ )?(?:{_TERM} )*(?:finals?|test|prelim|(?:mid|mt) \d+)(?: {_TERM})*"
+)
+_ABOUT_EXAMS = any_of(
+    r"\w*review|revision|recap|prep|preparation|info|information|guide|topics|logistics|schedule|dates|policy"
+    r"|policies|rules|tips|faq|syllabus|formulas?|\w*rubric"
+)
+_PRIVATE = any_of(
+    r"grades|gradebook|noten|roster|private?(?! key)|drafts?|autograde[rd]|submissions|confidential"
+    r"|unreleased|unpublished|(?:hidden|secret) ?tests?|tests? hidden|do not \w+"
+    r"|(?:instructor|teacher|staff|ta|tutor)s? (?:only|notes?|guide|version|copy|manual|report)"
+    r"|(?:problem|question|exercise) ideas"
+)
+_PRIVATE_FOLDER = re.compile(r"instructors?|teachers?|hidden|secret|internal|grading|submitted|wip")
+_COMPLETED = re.compile(
+    r"(?:sols?|keys?|ans|(?<=\d)(?:s|l|ms|ml)|completed?|filled|done|finished|worked|answered|master|ref"
+    r"|reference|instructor|teacher|tutor|correct(?:ed|ion)?)$"
+)
+"""What the name of a solution adds to that of its task."""
+_BLANK = ("blank", "empty", "student", "students", "starter", "skeleton", "stub", "template", "nosol")
+"""What the name of a task adds to that of its solution."""
+_COMPLETED_FOLDER = re.compile(r"completed?|finished|done|master|ref|reference")
+
+_SYLLABUS = any_of(r"\w*syllabus\w*|course outline")
+_BACKUPS = frozenset({".bak", ".orig"})
+_TITLE_OF_SOLUTIONS = re.compile(
+    rf"(?:^|\d |\b(?:{TASKS}|{_EXAMS}|with|mit|model|sample|worked) )"
+    rf"(?:{_SOLUTION_WORDS}|sols?|key)(?: \d+)*$"
+    rf"|^(?!answer ){_SOLUTION_WORDS} (?:(?:to|for|of|the|zu[mr]?|d[eu]s?) )*"
+    rf"(?:week|chapter|{TASKS}|{_EXAMS}|(?:td |tp )?\d+)\b|^(?:{KEYS})\b"
+)
+
+
+def meant_by(title: str) -> Meant:
+    """Reads the title of an item. "Sheet 2 (solutions on Friday)" does not announce solutions."""
+    words = _NO_SOLUTION.sub("other", words_of(title))
+    if _TITLE_OF_SOLUTIONS.search(words):
+        return Meant.SOLUTIONS
+    is_exam = _EXAM.search(words) or _EXAM_DOCUMENT.fullmatch(words)
+    return Meant.EXAM if is_exam and not _ABOUT_EXAMS.search(words) else Meant.NOTHING
+
+
+def is_solution(path: str) -> bool:
+    """Whether a name in the path suggests a solution."""
+    return any(_names_solution(words_of(_stem(part))) for part in PurePosixPath(path).parts)
+
+
+def is_named_as_solution(title: str, file_name: str) -> bool:
+    return _names_solution(words_of(title)) or is_solution(file_name)
+
+
+def is_private(path: str) -> bool:
+    """Whether the names in the path suggest that students must not get it by accident."""
+    return bool(reason_in_path(PurePosixPath(path)))
+
+
+def words_of(text: str) -> str:
+    """Turns `HW1_Lösung` into `hw 1 losung`."""
+    letters = re.sub("[\u0300-\u036f]", "", unicodedata.normalize("NFKD", text[:300].replace("¨", "")))
+    return " ".join(_WORD.findall(letters)).lower()
+
+
+def _stem(name: str) -> str:
+    """The name without its ending, unless the ending marks a solution."""
+    return name if name.lower().endswith((".ans", ".soln", ".solution")) else PurePosixPath(name).stem
+
+
+def _names_solution(words: str) -> bool:
+    return bool(_SOLUTION.search(_NO_SOLUTION.sub("other", words)))
+
+
+def reason_in_path(path: PurePosixPath, meant: Meant = Meant.NOTHING) -> str:
+    """A sentence if its name or its folder is doubtful; otherwise empty."""
+    name = words_of(_stem(path.name))
+    is_document = format_of(path.name) not in {None, Format.CODE, Format.CSV, Format.TEXT}
+    may_be_exam = meant < Meant.EXAM and not _ABOUT_EXAMS.search(name)
+    if meant < Meant.SOLUTIONS and _names_solution(name):
+        return _("Its name suggests a solution.")
+    if may_be_exam and (_EXAM.search(name) or (is_document and _EXAM_DOCUMENT.fullmatch(name))):
+        return _("Its name suggests an exam.")
+    if _PRIVATE.search(name) or path.suffix in _BACKUPS:
+        return _("Its name suggests that it is only for staff.")
+    for folder in path.parent.parts:
+        words = words_of(folder)
+        has_exams = _EXAM.search(words) or (is_document and _EXAM_DOCUMENT.fullmatch(words.removesuffix("s")))
+        has_problems = meant < Meant.EXAM and "problems" in name
+        is_exam = has_exams and (may_be_exam or has_problems) and not _ABOUT_EXAMS.search(words)
+        has_solutions = meant < Meant.SOLUTIONS and _names_solution(words)
+        if is_exam or has_solutions or _PRIVATE.search(words) or _PRIVATE_FOLDER.fullmatch(words):
+            return _("It is in the folder “{folder}”.", folder=folder)
+    return ""
+
+
+def reasons_in_names(paths: Collection[PurePosixPath]) -> dict[PurePosixPath, str]:
+    """Returns a sentence for each doubtful one among all paths of a folder."""
+    siblings = {_sibling_key(path): path for path in paths}
+    return {path: why for path in paths if (why := reason_in_path(path) or _by_sibling(path, siblings))}
+
+
+def is_syllabus(path: PurePosixPath) -> bool:
+    return bool(_SYLLABUS.search(words_of(path.stem)))
+
+
+def _sibling_key(path: PurePosixPath) -> str:
+    return f"{path.parent}/{re.sub(r'[-_. ()]', '', path.stem)}".lower()
+
+
+def _by_sibling(path: PurePosixPath, siblings: Mapping[str, PurePosixPath]) -> str:
+    key = _sibling_key(path)
+    tasks = [key + ending for ending in _BLANK]
+    if _COMPLETED.search(key):
+        tasks += [_COMPLETED.sub(ending, key) for ending in ("", *_BLANK)]
+    tasks += [_sibling_key(path.parent / folder / path.name) for folder in ("blank", "student")]
+    if _COMPLETED_FOLDER.fullmatch(path.parent.name.lower()):
+        tasks += [_sibling_key(path.parent.parent / each / path.name) for each in ("", "start", *_BLANK)]
+    for task in filter(None, map(siblings.get, tasks)):
+        # lab1.pdf is the task of lab1_starter.py, not its solution.
+        if task.suffix == path.suffix or _COMPLETED.search(key):
+            return _("It may be the solution of {task}.", task=str(task))
+    return ""

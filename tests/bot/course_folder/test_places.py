@@ -1,0 +1,125 @@
+"""Beside a task, students get only the task and what it refers to. Titles and order of what they get."""
+
+from __future__ import annotations
+
+import pytest
+
+from bot.core.dates import Calendar
+from bot.course_folder.entries import default_title
+from tests.bot.commands.chatting import labels
+from tests.bot.commands.sync.test_sync import Chats
+from tests.bot.course_folder.syncing import planned, synced
+from tests.bot.course_folder.test_choices import paths_of, published, suggested, texts
+from tests.bot.course_folder.test_contents import read
+from tests.bot.course_folder.test_names import pdf
+from tests.bot.course_folder.test_tree import ticked
+
+
+@pytest.mark.parametrize(
+    ("given", "held"),
+    [
+        ("homework/hw7/hw7.md", "R/hw7/README.md R/Homework_07/hw7.md R/hw7/fit.R"),
+        ("homework/7/README.md code/loops.py", "code/hw7/README.md code/hw7.py"),
+        ("homework/5/hw5.md", "homework/5/hw5.py homework/5/hw5.ipynb homework/5/mine.md homework/5/a.png"),
+        ("hw/hw1.md hw/hw1b.md hw/hw1-part-two.md hw/hw1_rubric.md hw/hw10.md", "hw/hw1_wp.md hw/ada_hw1.md"),
+        ("hw/hw2_trees.md hw/README.md", "hw/scan.md hw2_wp.md"),
+        ("labs/birds/birds.md lectures/birds/birds.md", "labs/birds/report.md code/birds/birds.py"),
+        ("labs/Птицы.md labs/trees.md labs/labFish.md labs/fish2.ipynb", "labs/trees.py labs/trees_mine.md"),
+        ("unit3/homework.md unit3/loops.md unit3/demo.py unit3/a.csv", "unit3/homework.py unit3/main.py"),
+        ("hw1/README.md hw1/starter/a.py hw1/data/a.csv hw1/slides.md", "hw1/src/b.py hw1/src/README.md"),
+        ("unit1/exercise1.md unit2/exercise1.md", ""),
+    ],
+)
+def test_the_place_decides_in_the_chat_and_in_a_script(given: str, held: str, calendar: Calendar) -> None:
+    files = {path: f'{{"cells": [], "n": {at}}}' for at, path in enumerate(f"{given} {held}".split())}
+    for contents in suggested(files, calendar), read({f"c/{k}": v for k, v in files.items()}, calendar):
+        assert (paths_of(contents), set(contents.screening.held_back)) == (
+            set(given.split()),
+            set(held.split()),
+        )
+
+
+@pytest.mark.parametrize(
+    ("task", "given", "held"),
+    [
+        ("Plot birds.csv. Submit out.csv. out.csv has two lines.", "birds.csv", "out.csv other.csv"),
+        ("Given a list, write sort.py. Use the provided io.py.", "io.py", "sort.py src/io.py"),
+        ("Implement tree.py using io.py. Test with `python main.py`.", "io.py", "tree.py main.py"),
+        ("See [this](src/a.py) and [that](more.md), then finish b.py.", "src/a.py more.md", "b.py"),
+        ("Count. <!-- [mine](a.py) -->", "", "a.py"),
+        ("Use Python to write a.py, and use pytest to test a.py.", "", "a.py"),
+    ],
+)
+def test_a_task_hands_out_what_it_refers_to(task: str, given: str, held: str, calendar: Calendar) -> None:
+    files = texts(f"{given} {held}") | {"hw1.md": task}
+    contents = suggested({f"hw1/{name}": text for name, text in files.items()}, calendar)
+    assert set(contents.screening.held_back) == {f"hw1/{name}" for name in held.split()}
+    assert paths_of(contents) == {f"hw1/{name}" for name in ["hw1.md", *given.split()]}
+
+
+@pytest.mark.slow
+def test_a_syllabus_and_ordinary_pdfs_pass(calendar: Calendar) -> None:
+    staff = " ".join(f"tutor{n}@example.org" for n in range(12))
+    given = {
+        "README.md": "# Birds\n\n## Grading\n\nTwo exams.",
+        "admin/syllabus.md": f"# Midterm and final\n\n{staff}",
+        "herons.pdf": pdf("Herons"),
+        "books/waders.pdf": pdf("Waders"),
+        "homework/hw1.pdf": pdf("Les oiseaux sont dans birds.csv"),
+        "homework/birds.csv": "1,2",
+        "homework/hw2.pdf": pdf(""),
+    }
+    assert paths_of(suggested(given | texts("admin/rooms.md old/syllabus.md"), calendar)) == set(given)
+
+
+@pytest.mark.slow
+async def test_only_its_own_tick_releases_a_file_beside_a_task(chat: Chats) -> None:
+    grace, ada, files = await chat("grace"), await chat("ada"), texts("hw/hw5.md hw/a.py")
+    assert "beside the task hw/hw5.md" in await synced(grace, files, "publish hw/")
+    assert await published(ada) == {"hw5.md"}
+    await ticked(grace, files, "tick hw/a.py")
+    assert await published(ada) == {"hw5.md", "a.py"}
+
+
+@pytest.mark.slow
+async def test_a_new_task_takes_no_material_away_and_stops_no_update(chat: Chats) -> None:
+    grace = await chat("grace")
+    await synced(grace, texts("unit1/a.md unit1/b.py"))
+    plan = await planned(grace, texts("unit1/a.md unit1/hw1.md unit1/c.py") | {"unit1/b.py": "x = 2"})
+    assert [each.key for each in plan.changes] == ["unit1/b.py", "unit1/hw1.md"]
+    assert (list(plan.screening.held_back), plan.withdrawals) == (["unit1/c.py"], [])
+
+
+def test_titles_tell_materials_apart(calendar: Calendar) -> None:
+    files = texts("unit1/notes.md unit2/notes.md unit2/trees.md unit2/trees.txt")
+    files |= {"unit3/gulls.md": "# Biology\nOne.", "unit3/terns.md": "# Biology\nTwo.", "unit3/z.md": "# Z"}
+    assert [each.content.title for each in suggested(files, calendar).materials] == [
+        *("notes (unit1)", "notes (unit2)", "trees (MD)", "trees (TXT)"),
+        *("Biology (gulls)", "Biology (terns)", "Z"),
+    ]
+
+
+@pytest.mark.slow
+async def test_neither_an_upgrade_nor_another_file_changes_a_title(
+    chat: Chats, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    grace, files = await chat("grace"), {f"notes/{name}.md": f"# Birds\n{name}" for name in ("one", "two")}
+    with monkeypatch.context() as as_earlier_releases:
+        as_earlier_releases.setattr(
+            "bot.course_folder.folder_materials.titles_of",
+            lambda found, *_: {x: default_title(x) for x in found},
+        )
+        await synced(grace, files)
+    third = {"notes/three.md": "# Birds\nthree"}
+    await synced(grace, files | third)
+    await synced(grace, third)
+    assert [each.title for each in await grace.lms.materials()] == ["Birds", "Birds", "Birds (three)"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("names", ["Lecture1 Lecture-2 Lecture_10", "waders gulls auks", "z/z y/y x/x"])
+async def test_students_see_chapters_in_their_order(names: str, chat: Chats) -> None:
+    titles = ["Waders", "Gulls", "Auks"] if "1" in names else ["Chapter 1", "Chapter 2", "Chapter 10"]
+    files = {f"notes/{name}.md": f"# {title}" for name, title in zip(names.split(), titles, strict=True)}
+    await synced(await chat("grace"), files)
+    assert labels(await (await chat("ada")).run("materials"))[:3] == titles
