@@ -44,7 +44,7 @@ _WORD = (
     r"|(?:beispiel|kurz)l(?:ö|oe?)sung(?:en)?"
 )
 _MENTION = re.compile(_WORD)
-_TASK = rf"(?:{EXERCISE}\w*|{TASKS}\d*|chapter|week|unit|activity)"
+_TASK = rf"(?:{EXERCISE}\w*|{TASKS}\d*|q\d+|chapter|week|unit|activity)"
 _NUMBER = r"(?:\d+[a-z]?|[a-z]|[ivx]{2,4})"
 _FILLER = (
     r"(?:appendix|annexe|anhang|part|section|suggested|model|sample|worked|selected|brief|detailed|full|odd"
@@ -105,6 +105,7 @@ _PLACEHOLDER = re.compile(
 )
 _BARE_ANSWER = re.compile(r"(?i)(?:[ (]*(?:[^\W\d_]|-?\d+|true|false|wahr|falsch)\b[).,;]*){1,8}")
 """Such as "42" or "b, d". A lecture explains its answers, and a key only lists them."""
+_LISTED = re.compile(r"answers: \(?[a1][.)] ")
 _FIRST_ITEMS = frozenset("1aAiI")
 _FILLED_BLANK = re.compile(r"_[^\W_][^_]*+_")
 _BLANK = re.compile(r"___|\.{5}|……")
@@ -118,9 +119,10 @@ class Genre(Enum):
 
 
 def genre_of(name: str, lines: Sequence[Line] = ()) -> Genre:
-    """The name of the file decides, then its title, then whether it begins with a task."""
+    """The name of the file decides, then its title, then its folders, then whether it begins with a task."""
     titles = "\n".join(line.text for line in lines[:TITLE_LINES] if len(line.text.split()) < 10)
-    for words in (name, titles):
+    folders, slash, name = name.rpartition("/")
+    for words in (name, titles, (folders + slash).replace("s/", "/")):
         if _SHEET.search(words):
             return Genre.SHEET
         if _LECTURE.search(words):
@@ -177,7 +179,7 @@ def _is_exercise(line: Line) -> bool:
 def _as_heading(line: Line) -> tuple[re.Match[str], str] | None:
     """The words that announce solutions, and the rest of a line such as "Answers: 1 a, 2 c"."""
     text = line.text
-    if not _MENTION.search(text.lower()) or (text[0].islower() and not line.level):
+    if not _MENTION.search(text.lower()) or (text[0].islower() and not (line.level or _LISTED.match(text))):
         return None
     breaks = list(_PARTS.finditer(text))[:3]
     readings = [(text[: each.start()], text[each.end() :]) for each in breaks] + [(text, "")]

@@ -61,12 +61,12 @@ _whole_text = partial(_text, pages=30, characters=100_000)
 
 def _results(job: Callable[[str, bytes], T], files: Sequence[FolderFile]) -> dict[PurePosixPath, T]:
     deadline = time.monotonic() + SECONDS_MAX
-    known = {file: _known(job, file.path.name, file.sha256) for file in files}
+    known = {file: _known(job, str(file.path), file.sha256) for file in files}
 
     def find_out(file: FolderFile) -> None:
         if time.monotonic() < deadline:
             with suppress(ExtractionError):
-                known[file].append(job(file.path.name, file.read()))
+                known[file].append(job(str(file.path), file.read()))
 
     with ThreadPoolExecutor(FILES_AT_ONCE) as threads:
         list(threads.map(find_out, [file for file in files if not known[file]]))

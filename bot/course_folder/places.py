@@ -47,7 +47,7 @@ _DOCUMENTS = frozenset({Kind.PDF, Kind.DOCUMENT, Kind.NOTEBOOK})
 _PROGRAMS = frozenset({Kind.CODE, Kind.NOTEBOOK, Kind.ARCHIVE})
 
 _SENTENCE_END = re.compile(r"\n\s*+\n|[.!?]\s")
-_GIVES = r"\]\(|href=|\b(?:provided?|supplied|download|starter|attached|us(?:e|ing)|load|read)\b"
+_GIVES = r"\]\(|href=|\b(?:provided?|supplied|download|starter|attached|us(?:e|ing)|load|read(?:_\w+)?)\b"
 _ASKS = (
     r"\b(?:submit|save|(?:hand|turn) in|upload|produce|generate|write|implement|create|to_csv|write_csv)\b"
 )

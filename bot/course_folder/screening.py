@@ -170,7 +170,7 @@ class Screening:
         if not self._is_new(file):
             return ""
         if file.path not in self._inside:
-            self._inside[file.path] = doubts_in(file.path.name, file.read())
+            self._inside[file.path] = doubts_in(str(file.path), file.read())
         known = Cause.SOLUTIONS if is_meant and is_solution(str(file.path)) else None
         return explained([each for each in self._inside[file.path] if each.cause is not known])
 

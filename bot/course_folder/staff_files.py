@@ -7,7 +7,7 @@ from contextlib import suppress
 
 from bot.core.i18n import _
 from bot.core.phrases import shorten
-from bot.course_folder.file_checks import MARKUP_BYTES_MAX
+from bot.course_folder.file_checks import MARKUP_BYTES_MAX, texts_of
 from bot.course_folder.folder import FolderFile
 from bot.course_folder.kinds import Kind
 from bot.course_folder.names import any_of, is_private, is_syllabus, words_of
@@ -56,7 +56,12 @@ def marked_for_staff(file: FolderFile) -> str:
     if format_ is Format.ZIP:
         with suppress(ArchiveError):
             names = [each.path for each in Archive(file.read(), UNPACKED_BYTES_MAX).members]
-    if has_quiz_answers(file) or "imsmanifest.xml" in names:
+    text = texts_of([file]).get(file.path, "") if format_ is Format.WORD else ""
+    if (
+        has_quiz_answers(file)
+        or _QUIZ_ANSWER.search(text.encode(errors="replace"))
+        or "imsmanifest.xml" in names
+    ):
         return _("It looks like a quiz with its answers.")
     mark = next(filter(is_private, names), "")
     if format_ in {Format.MARKDOWN, Format.HTML} and (front := _FRONT_MATTER.match(file.read())):

@@ -418,9 +418,11 @@ def test_the_themes_of_r_markdown_are_no_materials_but_those_of_a_web_course_are
 
 def test_a_lecture_may_answer_its_own_questions_and_a_sheet_may_not(calendar: Calendar) -> None:
     text = "Birds\n\nQuestion 1: Why?\n\nAnswer 1: Because they can."
-    lectures = {"lectures/birds.md", "code/05_birds.md"}
+    lectures = {"lectures/birds.md", "lectures/05_birds.md"}
     contents = suggested(dict.fromkeys((*lectures, "lectures/05_exercises.md"), text), calendar)
     assert (paths_of(contents), list(contents.screening.held_back)) == (
         lectures,
         ["lectures/05_exercises.md"],
     )
+    sheets = {"lectures/05_birds.md": f"Biology\n\nHomework 3\n\n{text}", "code/05_birds.md": text}
+    assert set(suggested(sheets, calendar).screening.held_back) == set(sheets)

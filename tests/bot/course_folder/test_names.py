@@ -77,13 +77,15 @@ def test_a_file_that_says_what_it_is_is_held_back() -> None:
         "a.pdf": pdf("Physics 101\nProblem Set 3 Solutions"),
         "c.md": "---\npublished: false\n---\nText",
         "p.md": "+++\ndraft = true\n+++\nText",
-        "e.docx": word_xml("<w:p><w:r><w:t>Answer </w:t><w:t>key</w:t></w:r></w:p>"),
+        "e.docx": word_xml("<w:p><w:r><w:t>Answer </w:t><w:t>key: 42</w:t></w:r></w:p>"),
         "f.zip": zipped({"lab/solution.py": "x"}),
         "l.txt": "What repeats?\n* a loop\n- a name",
         "m.txt": "What repeats?\nA. a loop\nB. a name\nANSWER: A",
         "n.gift": "What repeats? {=a loop ~a name}",
         "hw4.md": "How many?\n\n**answers**: a. 3, b. 7",
         "hw5.md": "How many?\n\nAnswers:\n(a) 3",
+        "hw8.md": "Why?\n\n**Solution to Q3**: Because.",
+        "labs/7/README.md": "Why?\n\nSolution: Because.",
         "hw2.md": "Why?\n\n**Solution:** Because.",
     }
     ordinary = {
