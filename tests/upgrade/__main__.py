@@ -12,6 +12,8 @@ import tempfile
 import tomllib
 from pathlib import Path
 
+from bot.client.node_versions import RELEASE_MIN
+
 HERE = Path(__file__).resolve().parent
 
 
@@ -38,9 +40,9 @@ def main() -> None:
     }
     scripts = {"course": [arguments.seed, arguments.students, arguments.python], "cards": []}
     version = tomllib.loads((release / "pyproject.toml").read_text())["project"]["version"]
-    if [int(part) for part in version.split(".")[:2]] < [0, 5]:
+    if [int(part) for part in version.split(".")[:2]] < [int(part) for part in RELEASE_MIN.split(".")[:2]]:
         del scripts["cards"]
-        print("The cards are left out: they need release 0.5.0 or a later one.")
+        print(f"The cards are left out: the new bot needs nodes of {RELEASE_MIN} or later.")
     for name, options in scripts.items():
         play = [sys.executable, str(HERE / f"{name}.py"), str(folder / name), *map(str, options)]
         if (

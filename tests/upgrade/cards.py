@@ -151,16 +151,14 @@ class Cards:
         print(f"{when}: {len(cards)} cards pressed; shown again: {' '.join(again) or 'none'}")
 
     async def _has_work(self, id_: str) -> bool:
-        page = await self._staff.submissions(id_)  # the client of 0.5.0 returns pages, not lists
-        return [each.text.count(WORK) for each in page.items] == [1]
+        return [each.text.count(WORK) for each in await self._staff.submissions(id_)] == [1]
 
     async def _is_extended(self, student: str, id_: str) -> bool:
         own = self._staff.as_user((await self._staff.login(student, PASSWORD)).token)
         return (await own.assignment(id_)).extended_due == EXTENDED
 
     async def _is_released(self, id_: str) -> bool:
-        page = await self._staff.grades(id_)
-        return [(each.points, each.released) for each in page.items] == [(17, True)]
+        return [(each.points, each.released) for each in await self._staff.grades(id_)] == [(17, True)]
 
     async def _is_changed(self, id_: str) -> bool:
         return (await self._staff.assignment(id_)).points == 30

@@ -14,7 +14,7 @@ import sys
 from collections import Counter
 from pathlib import Path
 
-from mixed_cluster import WAIT_SECONDS, MixedCluster, commands_in, faults_in, upgraded
+from mixed_cluster import HAS_NEW_RULES, WAIT_SECONDS, MixedCluster, commands_in, faults_in, upgraded
 
 from lms_cluster.dev_cluster.cluster import ClusterError, add_node
 from tests.classday import run
@@ -51,7 +51,8 @@ class Upgrade(run.Simulation):
         for _ in range(20):
             await self._write()
         await asyncio.to_thread(self._compare)
-        await self._check_old_node_stays_out()
+        if HAS_NEW_RULES:
+            await self._check_old_node_stays_out()
 
     async def _write(self) -> None:
         for line in ("/announce The lab moves.", "/newassignment Essay 20 +2d Why?"):
@@ -102,7 +103,8 @@ def main(folder: Path, seed: int, students: int, python: str) -> None:
     print(f"{len(commands)} commands of {len(kinds)} kinds, by version of the rules: {dict(versions)}")
     if wrong:
         raise SystemExit("\n".join(f"WRONG {sentence}" for sentence in wrong))
-    print("The hashes stayed equal, the course has the right results, and the old release cannot come back.")
+    print("The hashes stayed equal, and the course has the right results.")
+    print("The old release cannot come back." if HAS_NEW_RULES else "Both releases have the same rules.")
 
 
 if __name__ == "__main__":

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import runpy
 import sys
 from collections.abc import Mapping, Sequence
 from contextlib import closing
@@ -18,6 +19,8 @@ from storage.log.store import SqliteLogStore
 from tests.classday import run
 
 CHECKOUT = Path(__file__).resolve().parents[2]
+NEW_RULES = runpy.run_path(str(CHECKOUT / "lms_cluster/classroom/rules_versions.py"))["RULES_VERSION"]
+HAS_NEW_RULES = NEW_RULES > OLD_RULES
 WAIT_SECONDS = 120.0
 FAULTS = ("history is not the cluster's", "histories_differ", "could not be applied", "data is damaged")
 """In a node's log. A node that differs replaces its data, so equal hashes alone would not show it."""
@@ -57,7 +60,7 @@ def commands_in(folder: Path) -> list[Command]:
 def faults_in(folder: Path) -> list[str]:
     """What the logs of a stopped cluster show to be wrong after its upgrade."""
     wrong = []
-    if commands_in(folder / "n1")[-1].version <= OLD_RULES:
+    if commands_in(folder / "n1")[-1].version < NEW_RULES:
         wrong.append("the cluster still uses the old rules")
     for log in sorted((folder / "run").glob("n*.log")):
         wrong += [f"{log.name}: {fault}" for fault in FAULTS if fault in log.read_text(errors="replace")]
