@@ -8,7 +8,7 @@ import logging
 import shutil
 import sys
 import time
-from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from contextlib import asynccontextmanager, closing
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime
@@ -98,7 +98,6 @@ async def run_adapter(
     absences: Absences | None = None,
     erased: ErasedPeople | None = None,
     clock: Callable[[], float] = time.time,
-    passwords: Mapping[str, str] | None = None,
     with_engine: Callable[[Engine], None] = lambda engine: None,
     keeper: RecordKeeper | None = None,
     after_another: bool = False,
@@ -108,15 +107,13 @@ async def run_adapter(
     With `active_only`, only chats that send a message get notifications: on a console, the other users who
     once signed in would never see theirs. `absences` are those of a service that loses presses of buttons.
     `with_alerts` notifies administrators of problems of the cluster.
-    `passwords` are those with which chats were signed in before. `with_engine` is called first.
+    `with_engine` is called first.
     `keeper` saves the chats in the cluster. `after_another`: another bot has served them until now.
     """
     engine = Engine(adapter, classroom.registry, store, clock)
     engine.moved_at = clock() if after_another else 0.0
     with_engine(engine)
     notifier = Notifier(classroom.client, adapter, store, classroom.shown_answers, classroom.calendar, engine)
-    for chat, password in (passwords or {}).items():
-        engine.passwords.add(chat, password)
     approvals = Approvals(classroom.client, store, engine, classroom.ways)
     active: set[str] = set()
 
@@ -249,7 +246,6 @@ async def run_console(config: Config, state: Path, options: ConsoleOptions) -> i
                 erased=erased,
                 active_only=True,
                 with_alerts=True,
-                passwords={chat: options.password},
                 keeper=RecordKeeper(
                     classroom.client,
                     store,

@@ -71,6 +71,7 @@ TOO_MANY_QUESTIONS = "TOO_MANY_QUESTIONS"
 """The stored outcome of a post: a retry returns the same."""
 
 CHAT_HEADER = "homeroom-chat"
+COMPARE_HEADER = "homeroom-compare-password"
 _DETAILS_KEY = "grpc-status-details-bin"
 _TRANSPORT_FAILURES = frozenset(
     {
@@ -85,9 +86,7 @@ Attempt = Callable[["LmsServiceAsyncStub", float], Awaitable[T]]
 """One attempt: takes a node's stub and a timeout in seconds."""
 RETRY_SECONDS = 10.0
 WORKING_SECONDS = 45.0
-"""Replaces RETRY_SECONDS while a node extracts the text of a file, which takes up to 30 seconds, or
-compares the questions of a lecture with their authors' passwords."""
-_STILL_WORKING = frozenset({"EXTRACTION_RUNNING", "QUESTIONS_WAITING"})
+"""Replaces RETRY_SECONDS while a node extracts the text of a file, which takes up to 30 seconds."""
 CONNECT_SECONDS = 1.0
 STATUS_SECONDS = 1.0
 READ_SECONDS = 3.0
@@ -285,7 +284,7 @@ class Nodes:
                 wait = max(wait, backoff.next_seconds())
             now = time.monotonic()
             first_failure = first_failure or now
-            is_working = refusal is not None and refusal.reason in _STILL_WORKING
+            is_working = refusal is not None and refusal.reason == "EXTRACTION_RUNNING"
             deadline = first_failure + (WORKING_SECONDS if is_working else RETRY_SECONDS)
             if now + wait >= deadline:
                 raise (refusal if refusal and not maybe_saved else exhausted(writes and maybe_saved))
@@ -391,6 +390,7 @@ class Calls:
         self._nodes = Nodes(nodes, Random(), certificate)  # noqa: S311 -- load balancing and jitter, no secrets
         self._token = ""
         self._previews = False
+        self._post_headers: tuple[tuple[str, str], ...] = ()
         self._chat_key = secrets.token_bytes(32)
 
     def as_user(self, token: str) -> Self:
@@ -404,6 +404,13 @@ class Calls:
         """The client whose writes return what they would do, and change nothing."""
         client = copy.copy(self)
         client._previews = True
+        return client
+
+    @property
+    def comparing_password(self) -> Self:
+        """The client whose questions a node refuses if they are the user's password."""
+        client = copy.copy(self)
+        client._post_headers = ((COMPARE_HEADER, "yes"),)
         return client
 
     @property
@@ -593,7 +600,7 @@ class Calls:
                 lambda stub: stub.Post,
                 request,
                 try_seconds or WRITE_SECONDS,
-                self._bearer,
+                self._bearer + self._post_headers,
                 writes=not (request.preview or request.preview_effects),
             )
 

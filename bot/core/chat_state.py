@@ -238,6 +238,9 @@ class ChatState:
     """Nobody can sign in before this time, in seconds since the epoch."""
     secrets_until: float = 0.0
     """Before this time a plain line may be a late answer to a question for a password."""
+    sign_in_until: float = 0.0
+    """A sign-in or a change of the password was begun, so messages are compared with the password until this
+    time. 0 afterwards."""
     language: str = ""
     """The last Incoming.language."""
     settings: Settings = field(default_factory=Settings)

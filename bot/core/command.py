@@ -15,7 +15,6 @@ from typing import TYPE_CHECKING, Any, Protocol, Self, TypeVar
 from bot.core.chat_state import Account, ChatState, Dialog, Prompt, Session, Settings
 from bot.core.i18n import N_, AnyText, LazyText, _, duration
 from bot.core.inputs import Input, Kind, Parser
-from bot.core.known_passwords import KnownPasswords
 from bot.core.messages import (
     FILE_BYTES_MAX,
     PERMISSIONS,
@@ -236,7 +235,9 @@ class Conversation(Protocol[Client_co]):
     def registry(self) -> Registry: ...
 
     @property
-    def passwords(self) -> KnownPasswords: ...
+    def may_get_unseen_password(self) -> bool:
+        """Whether a sign-in was begun shortly before, and the core has no password to compare with."""
+        ...
 
     @property
     def dry_run(self) -> bool:

@@ -305,6 +305,10 @@ class ChatConversation:
         self._forget_passwords()
         self._menu = self.roles
 
+    @property
+    def may_get_unseen_password(self) -> bool:
+        return bool(self.state.sign_in_until) and not self.passwords.has_any(self.incoming.chat)
+
     def _forget_passwords(self) -> None:
         """The next user of a shared browser could test guesses with "That looks like a password"."""
         if self.has_history:

@@ -24,6 +24,7 @@ from bot.core.command import (
     BadValue,
     Command,
     Registry,
+    asks_secret,
     sign_in_first,
     signs_in,
     wrong_role,
@@ -38,6 +39,7 @@ from bot.core.effects import CONSENT, Consent, EffectsChanged, digest_in, with_d
 from bot.core.errors import LmsError, NotSignedIn
 from bot.core.forms import Forms, has_form, rejected_fields
 from bot.core.i18n import N_, AnyText, LazyText, _, duration, ngettext
+from bot.core.known_passwords import COMPARE_SECONDS
 from bot.core.messages import Button, FileUnavailable, Reply, Role, StreamedReply
 from bot.core.naming import UnclearName
 from bot.core.phrases import shorten
@@ -253,6 +255,7 @@ class DialogRunner:
         if arg.secret:
             # If it is rejected, the user may type another one at any time.
             self.expect_secrets(steps.LIFETIME_SECONDS)
+            self._note_sign_in(command)
             steps.keep_unformatted(arg, self._conversation.incoming, self._secrets)
             if self._conversation.incoming.unformatted and not signs_in(command):
                 await self.send(_FORMATTED_PASSWORD)
@@ -768,6 +771,11 @@ class DialogRunner:
         until = self._now + seconds if seconds else 0.0
         self._conversation.state = replace(self._conversation.state, secrets_until=until)
 
+    def _note_sign_in(self, command: Command) -> None:
+        if asks_secret(command):
+            until = self._now + COMPARE_SECONDS
+            self._conversation.state = replace(self._conversation.state, sign_in_until=until)
+
     def _store(self, dialog: Dialog | None) -> None:
         """Make `dialog` the open one."""
         if dialog is not None:
@@ -775,6 +783,7 @@ class DialogRunner:
             dialog = replace(dialog, expires_at=self._now + seconds)
             self._drafts.keep(dialog)
             self._conversation.notified_at = 0.0
+            self._note_sign_in(self._registry.commands[dialog.command])
         self._conversation.state = replace(self._conversation.state, dialog=dialog)
 
 

@@ -135,6 +135,9 @@ class Engine:
             return
         before = of_visitor(before, incoming, self.moved_at)
         before = replace(before, language=incoming.language or before.language)
+        if (incoming.sent_at or self._clock()) >= before.sign_in_until:
+            before = replace(before, sign_in_until=0.0)
+            self.passwords.forget(chat)
         self._last_messages.expire()
         last = self._last_messages.pop(chat, None)
         held = message_to_go_on_with(last, incoming) or self.held_lines.take(incoming, before.token)

@@ -1,4 +1,4 @@
-"""Recognises a password that a chat has used, if it is typed again at the wrong moment."""
+"""Recognises a password that a chat has just used, if it is typed again at the wrong moment."""
 
 from __future__ import annotations
 
@@ -6,6 +6,8 @@ import hmac
 import re
 import secrets
 
+COMPARE_SECONDS = 600.0
+"""After the last step of a sign-in."""
 PASSWORDS_PER_CHAT_MAX = 4
 MASK = "•••"
 """Replaces a password in a text that is kept."""

@@ -263,7 +263,7 @@ class _Message:
         # In a language that it has not learned, the model sees a password, or only the borrowed terms.
         is_unlearned = is_foreign_sentence(text) and language_of(text) != GERMAN
         is_no_secret = (is_unlearned or ends_with_question_mark(text)) and is_no_password(text)
-        is_no_secret |= is_unlearned and self._chat.passwords.has_any(self._chat.incoming.chat)
+        is_no_secret |= is_unlearned and self._chat.signed_in and not self._chat.may_get_unseen_password
         guessed = guess(self._model, sentence, self._allowed - {SECRET} if is_no_secret else self._allowed)
         return self._only_offered(guessed) if is_unlearned and self._has_tutor else guessed
 
@@ -297,9 +297,7 @@ class _Message:
         chat = self._chat
         if has_form_of_password(whole.sentence) or (whole.intent == SECRET and whole.probability >= 0.5):
             return True
-        # The core recognises the passwords that it has seen.
-        is_unknown = chat.incoming.private and not chat.passwords.has_any(chat.incoming.chat)
-        is_doubtful = is_unknown and not whole.is_request
+        is_doubtful = chat.may_get_unseen_password and not whole.is_request
         return is_doubtful and await may_be_passphrase(chat, whole.sentence, self._model.vocabulary)
 
     def _asks_about_missing_work(self, whole: Guess) -> bool:

@@ -8,16 +8,15 @@ from functools import partial
 
 from lms_cluster.api.auth import Caller, PasswordCheck, Passwords, digest, new_token, require_permission
 from lms_cluster.api.limits import Deadline
-from lms_cluster.api.own_passwords import OwnPasswords
 from lms_cluster.classroom.chats.leases import is_bot_known
 from lms_cluster.classroom.mail.links import signs_in_by_mail
 from lms_cluster.classroom.operations import POSTS
 from lms_cluster.classroom.people.accounts import credentials_of, is_connected
 from lms_cluster.classroom.people.authentications import require_recent_sign_in
 from lms_cluster.classroom.people.sign_in_links import LINK_MS, links_in_force, users_without_access
-from lms_cluster.classroom.permissions import Principal, principal_of
+from lms_cluster.classroom.permissions import Principal
 from lms_cluster.classroom.rules_versions import PROOF_VERSION
-from lms_cluster.errors import invalid_field
+from lms_cluster.errors import LmsError, invalid_field, lms_error
 from lms_cluster.node.replication import Proposer, Reader
 from protos import lms_pb2 as lms
 from protos.command_pb2 import (
@@ -29,7 +28,7 @@ from protos.command_pb2 import (
     ResetPassword,
     SetPassword,
 )
-from protos.limits import LINK_CODES_MAX
+from protos.limits import LINK_CODES_MAX, PASSWORD_CHARACTERS_MIN
 from storage.state.history import applied_index
 from storage.state.idempotency import find_outcome
 
@@ -47,9 +46,6 @@ class AccountWrites:
     check: PasswordCheck
     _: KW_ONLY
     has_provider: bool
-
-    def __post_init__(self) -> None:
-        self._own_passwords = OwnPasswords(self.passwords)
 
     async def post(
         self, kind: str, request: lms.PostRequest, token_sha256: bytes, deadline: Deadline
@@ -83,11 +79,21 @@ class AccountWrites:
         return response
 
     async def refuse_own_password(self, text: str, token_sha256: bytes, deadline: Deadline) -> None:
-        """Raises LmsError unless the text is known to differ from its author's password."""
-        await self.reader.barrier(deadline)
-        username = self.reader.read_now(partial(principal_of, token_sha256)).username
+        """Raises LmsError TEXT_IS_PASSWORD. Whoever holds a session could test guesses here, so an account's
+        questions count like the sign-ins from one address. Beyond that limit, they pass uncompared."""
+        username = (await self.reader.principal(token_sha256, deadline)).username
         known = self.reader.read_now(partial(credentials_of, username))
-        await self._own_passwords.refuse(username, known, text, deadline)
+        if not (known and known.password_hash) or len(text) < PASSWORD_CHARACTERS_MIN:
+            return
+        caller = Caller("questions", chat=new_token())
+        try:
+            # Phones capitalise the first letter.
+            for spelling in dict.fromkeys((text, text[0].lower() + text[1:])):
+                if await self.check.matches(username, known, spelling, caller):
+                    raise lms_error("TEXT_IS_PASSWORD")
+        except LmsError as error:
+            if error.reason != "LOCKED":
+                raise
 
     async def _new_user(self, new: lms.NewUser) -> AddUser:
         user = AddUser(username=new.username, display_name=new.display_name, role=new.role)

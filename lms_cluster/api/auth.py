@@ -42,6 +42,7 @@ USERNAME_CHARACTERS_MAX = 64
 LINK_CODE_CHARACTERS_MAX = 64
 NONCE_BYTES = 32
 CHAT_HEADER = "homeroom-chat"
+COMPARE_HEADER = "homeroom-compare-password"
 
 T = TypeVar("T")
 _log = structlog.get_logger(__name__)
@@ -73,6 +74,10 @@ def session_token_sha256(context: Context) -> bytes:
 def optional_token_sha256(context: Context) -> bytes:
     """Empty for a call without a token."""
     return session_token_sha256(context) if _header(context, "authorization") else b""
+
+
+def compares_password(context: Context) -> bool:
+    return bool(_header(context, COMPARE_HEADER))
 
 
 def _header(context: Context, name: str) -> str:
@@ -114,11 +119,8 @@ class Passwords:
             return False
         password_hash = user.password_hash if user and self.allowed_for(user.roles) else ""
         with self._admission.admitted():
-            return await self.has_hash(password, password_hash or self._dummy) and bool(password_hash)
-
-    async def has_hash(self, text: str, password_hash: str) -> bool:
-        """Also recognises a password that may not sign in. The caller must limit its calls at a time."""
-        return await self._in_thread(lambda: self._matches(password_hash, text))
+            matches = await self._in_thread(lambda: self._matches(password_hash or self._dummy, password))
+        return matches and bool(password_hash)
 
     def close(self) -> None:
         self._threads.shutdown(wait=False, cancel_futures=True)

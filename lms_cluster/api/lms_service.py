@@ -5,7 +5,13 @@ from __future__ import annotations
 from collections.abc import AsyncIterator
 from dataclasses import dataclass, replace
 
-from lms_cluster.api.auth import Caller, Sessions, optional_token_sha256, session_token_sha256
+from lms_cluster.api.auth import (
+    Caller,
+    Sessions,
+    compares_password,
+    optional_token_sha256,
+    session_token_sha256,
+)
 from lms_cluster.api.chats import Chats
 from lms_cluster.api.errors import Context, client_streaming, server_streaming, unary
 from lms_cluster.api.events import EventStreams
@@ -181,7 +187,10 @@ class LmsService(LmsServiceServicer):
     async def Post(self, request: lms.PostRequest, context: Context) -> lms.PostResponse:  # noqa: N802
         deadline = _deadline(context, POST_SECONDS)
         with self._admission.admitted():
-            return await self.writes.post(request, session_token_sha256(context), deadline)
+            token_sha256 = session_token_sha256(context)
+            if request.HasField("query") and compares_password(context):
+                await self.writes.accounts.refuse_own_password(request.query.text, token_sha256, deadline)
+            return await self.writes.post(request, token_sha256, deadline)
 
     @unary
     async def Get(self, request: lms.GetRequest, context: Context) -> lms.GetResponse:  # noqa: N802

@@ -94,8 +94,6 @@ class Writes:
         if kind in _WITH_TESTS:
             return await self._post_tests(kind, request, command, deadline)
         await self._require_session(token_sha256, deadline)
-        if kind == "query":
-            await self.accounts.refuse_own_password(request.query.text, token_sha256, deadline)
         if (prepare := POSTS[kind].prepare) is None:
             return await self._propose(kind, request, command, deadline)
         await self.reader.barrier(deadline)

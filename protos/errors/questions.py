@@ -23,8 +23,6 @@ ERRORS = {
     "TUTOR_HINTS_ONLY": (Code.FAILED_PRECONDITION, "The tutor may only say where the answer stands."),
     "TEXT_IS_PASSWORD": (Code.FAILED_PRECONDITION, "That is your password, so it was not saved."),
     "TOO_MANY_QUESTIONS": (Code.RESOURCE_EXHAUSTED, "Too many questions"),
-    "TOO_MANY_TEXTS": (Code.RESOURCE_EXHAUSTED, "Too many questions"),  # before the log, so not stored
-    "QUESTIONS_WAITING": (Code.RESOURCE_EXHAUSTED, "The course servers are busy; nothing was saved."),
     "TOO_MANY_FOLLOW_UPS": (
         Code.FAILED_PRECONDITION,
         "{question} has {max} follow-ups already; ask a new question.",

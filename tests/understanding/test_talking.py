@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 from datetime import timedelta
+from unittest.mock import patch
 
 import pytest
 
+from bot.core.known_passwords import COMPARE_SECONDS, KnownPasswords
+from lms_cluster.api.auth import Passwords
 from tests.bot.place import as_shown
 from tests.understanding.course import Course, Person, password_of
 
@@ -365,6 +368,34 @@ async def test_a_password_that_reads_like_a_question_is_not_stored_after_a_resta
         assert password not in repr(course.store.load("amara")).lower()
     await amara.say("what is a heartbeat")
     assert course.asked == ["what is a heartbeat"]
+
+
+async def test_a_question_is_compared_with_the_password_only_shortly_after_a_sign_in(course: Course) -> None:
+    amara, later = await course.sign_in("amara"), timedelta(seconds=COMPARE_SECONDS)
+
+    async def hashes(question: str = "What is a quorum?") -> tuple[bool, int]:
+        """Whether the bot has made a digest, and the node's number of hashes."""
+        with (
+            patch.object(KnownPasswords, "_digest", autospec=True, side_effect=KnownPasswords._digest) as bot,
+            patch.object(Passwords, "_matches", autospec=True, side_effect=Passwords._matches) as node,
+        ):
+            await amara.say(question)
+        assert course.asked.pop() == question
+        return bot.called, node.call_count
+
+    assert await hashes() == (True, 0)
+    course.clock.time += later
+    assert await hashes() == (False, 0)
+    await amara.say("/login amara")
+    await amara.say("/cancel")
+    course.restart()
+    assert await hashes() == (False, 2)
+    assert (
+        await amara.say(f"/ask tutor {password_of('amara')}") == "That is your password, so it was not saved."
+    )
+    course.clock.time += later
+    for question in ("What is a quorum?", "homomorphism", "выборы лидера и кворум"):
+        assert await hashes(question) == (False, 0)
 
 
 async def test_a_question_in_any_language_reaches_the_tutor_and_a_password_does_not(course: Course) -> None:

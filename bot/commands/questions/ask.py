@@ -16,6 +16,7 @@ from bot.chat import Chat
 from bot.client import (
     PAGE_SIZE,
     File,
+    LmsClient,
     LmsError,
     Part,
     Query,
@@ -375,7 +376,7 @@ async def ask(chat: Chat, values: Values) -> Reply | StreamedReply:
     typed = values["question"]
     if recipient is Recipient.INSTRUCTOR:
         files = await upload_files(chat, values["files"])
-        receipt = await chat.lms.ask(chat.request_id, typed, recipient, private, files=files)
+        receipt = await _asking(chat).ask(chat.request_id, typed, recipient, private, files=files)
         asked = saved_card(
             receipt,
             _("Asked the instructors"),
@@ -387,6 +388,10 @@ async def ask(chat: Chat, values: Values) -> Reply | StreamedReply:
         return replace(asked, on_reply=f"followup:{receipt.item.id}")
     with chat.shown_answers.asking(chat.incoming.chat):
         return await _ask_tutor(chat, values)
+
+
+def _asking(chat: Chat) -> LmsClient:
+    return chat.lms.comparing_password if chat.may_get_unseen_password else chat.lms
 
 
 async def _ask_tutor(chat: Chat, values: Values) -> StreamedReply:
@@ -404,7 +409,7 @@ async def _ask_tutor(chat: Chat, values: Values) -> StreamedReply:
         typed, private = _QUESTION(typed + "".join(map(_code_block, contents))), True
     elif prepared and prepared != _AS_TYPED:
         read = spelling.from_prepared(prepared)
-    receipt = await chat.lms.ask(
+    receipt = await _asking(chat).ask(
         chat.request_id,
         typed,
         Recipient.TUTOR,

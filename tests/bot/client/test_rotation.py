@@ -240,16 +240,6 @@ async def test_a_file_that_is_still_being_read_is_waited_for(
     assert (error.code, str(error.message)) == ("UNAVAILABLE", "a.pdf is still being read.")
 
 
-async def test_a_question_waits_for_its_turn_longer_than_other_writes(
-    nodes: list[ScriptedNode], client: LmsClient, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr(connection, "RETRY_SECONDS", 0.02)
-    waiting = refused(grpc.StatusCode.RESOURCE_EXHAUSTED, "QUESTIONS_WAITING", "Busy.", retry_seconds=0.01)
-    for node in nodes:
-        node.script = [waiting, waiting, waiting, well]
-    assert (await client.as_user("token").announce(ID, "Hello.")).index == 7
-
-
 async def test_too_many_questions_is_an_outcome_that_no_other_try_changes(
     nodes: list[ScriptedNode], client: LmsClient
 ) -> None:

@@ -14,7 +14,6 @@ from bot.core.chat_state import Account, Dialog, Session, Settings
 from bot.core.command import PAST_TERM, BadValue, Card, Command, NoCard, Registry, Values
 from bot.core.errors import LmsError, NotSignedIn
 from bot.core.i18n import AnyText
-from bot.core.known_passwords import KnownPasswords
 from bot.core.messages import Button, FileRef, Incoming, Reply, Role, StreamedReply
 from bot.core.prompts import NOTHING
 from bot.core.richtext import plain
@@ -45,9 +44,8 @@ class Chat:
         self.expected = ""
         self.prompts = (NOTHING,)
         self.opened_id = ""
-        self.was_held = self.hides_names = False
+        self.was_held = self.hides_names = self.may_get_unseen_password = False
         self.left_pieces = ()
-        self.passwords = KnownPasswords()
         self.expire_file = lambda file: None
         self.before_sign_in = lambda: asyncio.sleep(0)
         self.client = registry.services.client
