@@ -10,7 +10,6 @@ from __future__ import annotations
 import asyncio
 import copy
 import hmac
-import logging
 import secrets
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping
@@ -54,8 +53,6 @@ from protos.shared.tls import Certificate, open_channel
 
 if TYPE_CHECKING:
     from protos.lms_pb2_grpc import AdminServiceAsyncStub, LmsServiceAsyncStub
-
-log = logging.getLogger(__name__)
 
 T = TypeVar("T")
 R = TypeVar("R")
@@ -262,7 +259,7 @@ class Nodes:
             except grpc.aio.AioRpcError as failure:
                 error = lms_error(failure)
                 if isinstance(error, NodesOutdated):
-                    log.warning("%s has refused a request: %s", node_id, error)
+                    self.versions.note_refusal(node_id, error)
                     raise (exhausted(maybe_saved=True) if writes and maybe_saved else error) from failure
                 if not is_transient(error) or error.retry_after >= RETRY_SECONDS:
                     no_outcome = error.code in _BEFORE_REQUEST_ID and error.reason != TOO_MANY_QUESTIONS

@@ -40,6 +40,7 @@ class NodeVersions:
         self._addresses = addresses
         self.supported: set[str] = set()
         self.too_old: set[str] = set()
+        self._last_refusals: dict[str, str] = {}
 
     def note(self, node_id: str, rules_version: int) -> None:
         if rules_version >= RULES_VERSION_MIN:
@@ -52,6 +53,12 @@ class NodeVersions:
             self.too_old.add(node_id)
             advice = too_old_for_bot(node_id, RELEASE_MIN).text.english
             log.warning("%s at %s %s", node_id, self._addresses[node_id], advice)
+
+    def note_refusal(self, node_id: str, error: NodesOutdated) -> None:
+        """Logs it once, because work in the background repeats its requests."""
+        if self._last_refusals.get(node_id) != str(error):
+            self._last_refusals[node_id] = str(error)
+            log.warning("%s has refused a request: %s", node_id, error)
 
     @property
     def are_all_too_old(self) -> bool:

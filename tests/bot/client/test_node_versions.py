@@ -71,7 +71,7 @@ async def test_a_node_that_was_down_at_the_start_is_checked_when_it_answers(
 
 @pytest.mark.parametrize("refusal", REFUSALS)
 async def test_a_write_is_never_sent_again_without_its_digest(
-    nodes: list[ScriptedNode], client: LmsClient, refusal: Answer
+    nodes: list[ScriptedNode], client: LmsClient, refusal: Answer, caplog: pytest.LogCaptureFixture
 ) -> None:
     for node in nodes:
         node.script = [refusal]
@@ -79,6 +79,8 @@ async def test_a_write_is_never_sent_again_without_its_digest(
         error = await refusal_of_a_write(client)
     assert (error.code, error.message) == ("UNAVAILABLE", UPGRADE_FIRST)
     assert [each.effects_digest for each in requests(nodes)] == [7]
+    await refusal_of_a_write(client)
+    assert caplog.text.count("has refused a request") == 1
 
 
 async def test_a_refusal_does_not_deny_an_attempt_that_may_be_saved(
