@@ -288,12 +288,15 @@ def test_the_text_of_a_scan_and_overlapping_shapes_pass(page):
     assert doubts_and_notes("sheet.pdf", content) == []
 
 
-def test_a_sentence_that_an_animation_uncovers_passes():
+@pytest.mark.parametrize("moves_cover", [True, False])
+def test_a_covered_sentence_passes_if_an_animation_uncovers_it(moves_cover):
     def change(slide):
         add_text(slide.shapes, text=SENTENCE)
-        slide.element.append(etree.fromstring(f'<timing><spTgt spid="{add_box(slide).shape_id}"/></timing>'))
+        cover, other = add_box(slide), add_box(slide, left=5)
+        moved = cover if moves_cover else other
+        slide.element.append(etree.fromstring(f'<timing><spTgt spid="{moved.shape_id}"/></timing>'))
 
-    assert doubts_and_notes("a.pptx", slide_with(change)) == []
+    assert bool(doubt_inside("a.pptx", slide_with(change))) != moves_cover
 
 
 @pytest.mark.parametrize(
@@ -392,3 +395,8 @@ def test_a_part_that_another_file_of_an_archive_hides_needs_a_yes(files):
     page, other = files
     assert re.fullmatch(f"{page}: .*later.* which {other} hides.", doubt_inside("a.zip", zipped(files)))
     assert doubt_inside("a.zip", zipped(files | {other: r"\newenvironment{later}{}{}"})) == ""
+
+
+def test_the_flat_minus_of_a_formula_does_not_make_its_number_tiny():
+    number = f"1 g {drawn_pdf.text(72, 100, '-')} {drawn_pdf.text(76, 100, '2')}"
+    assert doubts_and_notes("sheet.pdf", drawn_pdf.document(SCAN.replace("FF>", "00>") + number)) == []

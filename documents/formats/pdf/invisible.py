@@ -215,7 +215,8 @@ def _in_blank_places(page: PdfPage, number: int, suspects: Sequence[_Object]) ->
             first, boxes = own[min(own)], map(characters.get_charbox, own)
             box = _around(corner for each in boxes for corner in (each[:2], each[2:]))
             is_page_number = word[0] == str(number) and box[3] < MARGIN_SHARE * page.get_height()
-            if not is_page_number and _size(_common(box, first.box)) and (_is_tiny(first) or is_blank(box)):
+            is_tiny = any(text[at].isalnum() and _is_tiny(own[at]) for at in own)  # a minus is flat too
+            if not is_page_number and _size(_common(box, first.box)) and (is_tiny or is_blank(box)):
                 hidden.append("".join(text[at] for at in own))
         if hidden:
             yield _Line(" ".join(hidden), "".join(line[0].split()))

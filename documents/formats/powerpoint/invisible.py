@@ -32,12 +32,12 @@ def invisible_parts(deck: Deck) -> Iterator[str]:
     frame = [] if size is None else [int(size.get(side)) for side in ("cx", "cy")]
     for _number, part in deck.shown_slides():
         slide = _Slide(part)
-        # An animation can move a shape onto the slide, or uncover it.
-        is_still = part.root.find("{*}timing//{*}spTgt") is None
         for shape in part.root.iter("{*}sp", "{*}graphicFrame"):
             spans = zip(slide.spans(shape), frame, strict=False)
             is_beside = any(end < 0 or start > side for (start, end), side in spans)
-            is_hidden = is_still and (is_beside or (_has_text(shape) and slide.is_covered(shape)))
+            is_hidden = slide.is_still(shape) and (
+                is_beside or (_has_text(shape) and slide.is_covered(shape))
+            )
             for paragraph in shape.iter("{*}p"):
                 runs = (run for run in paragraph.iter("{*}r") if is_hidden or slide.is_invisible(run, shape))
                 yield "".join(run.findtext("{*}t", "") for run in runs)
@@ -55,6 +55,12 @@ class _Slide:
         design = [each for layer in shapes[:0:-1] for each in layer if each.find(PLACEHOLDER) is None]
         self._drawn = [*design, *shapes[0]]
         self._below = cache(lambda shape: list(self._fills_below(shape)))
+        self._animated = {each.get("spid") for each in part.root.iter("{*}spTgt")}
+
+    def is_still(self, shape: etree._Element) -> bool:
+        """An animation can move a shape onto the slide, or show it before its cover."""
+        groups = (shape, *shape.iterancestors("{*}grpSp"))
+        return self._animated.isdisjoint(x.get("id") for each in groups for x in each.iterfind("*/{*}cNvPr"))
 
     def is_invisible(self, run: etree._Element, shape: etree._Element) -> bool:
         """A colour that a placeholder or a table inherits from the design is taken as visible."""
@@ -73,7 +79,7 @@ class _Slide:
             not _is_clear(fill) and fill.find("*/{*}alpha") is None
             for other in self._drawn[self._drawn.index(shape) + 1 :]
             if other.find(_BOX) is not None and name_of(other) == "sp" and not _has_text(other)
-            if covers(self.spans(other), self.spans(shape))
+            if covers(self.spans(other), self.spans(shape)) and self.is_still(other)
             for fill in self._fill(other)
         )
 
