@@ -164,7 +164,7 @@ def _answers_tasks(lines: Sequence[Line], at: int, rest: str) -> bool:
     below = [Line(rest, 0, ""), *lines[at + 1 : at + 1 + NEAR_LINES]]
     is_list = any(_ITEM.match(each.text) or _is_exercise(each) for each in below)
     if "answers" in heading:
-        return is_list or ":" not in heading
+        return is_list or rest[:1].isdigit() or ":" not in heading
     is_bare = heading.partition(":")[0].strip("0123456789. ") == "solutions"
     above = lines[max(0, at - (NEAR_LINES if is_bare and not is_list else SPACE_LINES_MAX)) : at]
     return any(
