@@ -13,6 +13,7 @@ from bot.client import Assignment
 from bot.core.i18n import _
 from bot.core.messages import FileRef
 from bot.core.phrases import shorten
+from bot.core.rehearsal import REHEARSING
 from bot.course_folder.folder import FolderFile
 from bot.course_folder.names import (
     Meant,
@@ -52,6 +53,8 @@ async def doubts_about_material(
 
 async def notes_about_material(chat: Chat, title: str, file: FileRef) -> list[str]:
     """Returns a line about the parts that need no yes, if the file has any. Raises FileUnavailable."""
+    if REHEARSING.get():
+        return []
     content, is_task = await chat.fetch(file), genre_of(title) is Genre.SHEET
     found = await asyncio.to_thread(_inspected, file.name, content, is_task)
     notes = [each for each in found if not stops_chosen_file(each)]

@@ -35,7 +35,7 @@ from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, OutgoingFile, Reply, Role
 from bot.core.richtext import Content, italic
-from bot.course_folder.sent_files import doubts_about_material
+from bot.course_folder.sent_files import doubts_about_material, notes_about_material
 from bot.files.hidden_parts import removed_from_stored
 from bot.reading.blocks import Block, missing_files
 from bot.reading.display import Display, material_document
@@ -316,8 +316,9 @@ async def upload(chat: Chat, values: Values) -> Reply:
         raise BadValue(_("A new version cannot be scheduled. Leave out at= or replaces=."))
     (file,) = await upload_files(chat, values["file"])
     new = await uploaded_material(chat, file, values)
+    notes = await notes_about_material(chat, new.title, values["file"][0])
     if values["at"]:
-        return await _schedule(chat, new, values["at"])
+        return await _schedule(chat, new, values["at"], notes)
     if values["replaces"]:
         receipt = await chat.lms.replace_material(chat.request_id, values["replaces"], new)
     else:
@@ -329,6 +330,7 @@ async def upload(chat: Chat, values: Values) -> Reply:
         _upload_headline(material, replaces=bool(values["replaces"]), silent=new.silent),
         *_details(chat, material),
         *removed,
+        *notes,
         *await _missing_file_lines(chat, material),
         *_unread_file_lines(receipt),
         buttons=[
@@ -339,13 +341,14 @@ async def upload(chat: Chat, values: Values) -> Reply:
     )
 
 
-async def _schedule(chat: Chat, new: NewMaterial, at: datetime) -> Reply:
+async def _schedule(chat: Chat, new: NewMaterial, at: datetime, notes: Sequence[str]) -> Reply:
     receipt = await chat.lms.schedule_material(chat.request_id, at, new)
     return scheduled_card(
         chat,
         receipt,
         *([str(_ONLY_FOR_DOWNLOAD)] if receipt.without_text else []),
         *await removed_from_stored(chat, receipt.item.id, new.file),
+        *notes,
         *_unread_file_lines(receipt),
     )
 

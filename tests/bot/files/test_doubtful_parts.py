@@ -20,6 +20,7 @@ from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 from tests.bot.course_folder.syncing import planned, synced
 from tests.lms_cluster.course_files import pdf, word_xml, zipped
+from tests.lms_cluster.course_files import slides as deck_of
 
 UNCLEAR = "{% if site.solutions and a %}42{% endif %}"
 
@@ -201,3 +202,23 @@ async def test_a_title_or_an_assignment_makes_a_file_a_sheet(
         "newassignment", title="Speed", points=5, due=clock() + timedelta(2), files=(file,)
     )
     assert "a.md: Its section “Solution: very fast”" in card.text.plain
+
+
+@pytest.mark.slow
+async def test_a_skipped_slide_and_an_old_format_are_published_with_a_note(
+    chat: Callable[[str], Awaitable[Chat]], clock: Clock
+) -> None:
+    grace = await chat("grace")
+    deck = pptx.Presentation(io.BytesIO(deck_of(("Speed", "Trains are fast."), ("Spare", "So is a zebra."))))
+    deck.slides[1].element.set("show", "0")
+    deck.save(saved := io.BytesIO())
+    notes = {
+        "Students also get: hidden slides.": grace.attach("a.pptx", saved.getvalue()),
+        "I cannot check it": grace.attach("b.ppt", b"\xd0\xcf\x11\xe0"),
+    }
+    for note, file in notes.items():
+        assert await doubts_about_material(grace, "Speed", file) == []
+        for at in (None, clock() + timedelta(2)):
+            assert note in (await grace.run("upload", file=(file,), notify=False, at=at)).text.plain
+    text = str((await grace.lms.material("M1")).text)
+    assert ("Trains" in text, "zebra" in text) == (True, False)
