@@ -6,7 +6,8 @@ from __future__ import annotations
 import asyncio
 import json
 import ssl
-from typing import Any, Final
+from email.utils import parsedate_to_datetime
+from typing import Any, Final, NamedTuple
 from urllib.parse import urlsplit
 
 import httpx
@@ -18,6 +19,14 @@ RESPONSE_BYTES_MAX: Final = 256 * 1024
 
 class NoResponse(Exception):
     """The message names the address and the reason. It has no secret, nor the address of the proxy."""
+
+
+class Response(NamedTuple):
+    status: int
+    content: object
+    """None unless it is JSON."""
+    sent_at: float | None
+    """The header Date: the time by the server's clock."""
 
 
 class OutsideClient:
@@ -34,8 +43,8 @@ class OutsideClient:
         if self._http is not None:
             await self._http.aclose()
 
-    async def json(self, method: str, url: str, **options: Any) -> tuple[int, object]:
-        """The status and the content, which is None unless it is JSON. Raises NoResponse."""
+    async def json(self, method: str, url: str, **options: Any) -> Response:
+        """Raises NoResponse."""
         body = bytearray()
         try:
             async with (
@@ -55,9 +64,14 @@ class OutsideClient:
                 raise NoResponse(f"{url} has a certificate that this machine does not trust") from None
             raise NoResponse(f"{url} cannot be reached") from None
         try:
-            return response.status_code, json.loads(body)
+            content = json.loads(body)
         except (ValueError, RecursionError):
-            return response.status_code, None
+            content = None
+        try:
+            sent_at = parsedate_to_datetime(response.headers.get("Date", "")).timestamp()
+        except (ValueError, OverflowError):
+            sent_at = None
+        return Response(response.status_code, content, sent_at)
 
     def _client(self, url: str) -> httpx.AsyncClient:
         """Created on first use, so that a node starts in spite of a wrong proxy setting."""

@@ -824,7 +824,7 @@ class ProviderIdentity(_message.Message):
     authenticated_ms: _builtins.int
     """The claim auth_time; 0 if the provider does not tell."""
     issued_ms: _builtins.int
-    """The claim iat, which shows how far the provider's clock is off."""
+    """When the ID token was issued, which shows how far the provider's clock is off."""
     stated_address: _builtins.str
     """The claim email in lower case, verified or not. It and the name may be empty."""
     display_name: _builtins.str

@@ -20,6 +20,7 @@ from lms_cluster.classroom.invitations.introductions import Introduction
 from lms_cluster.classroom.invitations.join_requests import join_statuses
 from lms_cluster.classroom.invitations.provider_sign_in import checked_user
 from lms_cluster.classroom.operations import COMMANDS
+from lms_cluster.classroom.people.authentications import require_own_authentication
 from lms_cluster.classroom.people.provider_accounts import connected_user
 from lms_cluster.classroom.people.reconnection import count_locked_out
 from lms_cluster.classroom.permissions import principal_of
@@ -134,7 +135,7 @@ class ProviderSignIn:
     def _command(
         self, attempt: Attempt, claims: Claims, config: SignInConfig, token_sha256: bytes
     ) -> Command:
-        """Raises LmsError for a sign-in that apply would refuse, and at the limit."""
+        """Raises LmsError for a sign-in that apply would refuse, an old authentication, and at the limit."""
         identity, version = identity_in(claims, config), self._proposer.rules_version()
         if version >= PROOF_VERSION:
             identity.MergeFrom(details_in(claims, config))
@@ -151,11 +152,14 @@ class ProviderSignIn:
             _log.warning("the provider has not sent the claim; check claim and scopes", claim=config.claim)
             raise lms_error("CLAIM_MISSING", claim=config.claim)
         try:
-            self._reader.read_now(partial(checked_user, identity, version, self._reader.now_ms()))
+            user = self._reader.read_now(partial(checked_user, identity, version, self._reader.now_ms()))
         except LmsError as error:
             if error.reason == "SUBJECT_CHANGED":
                 self._changed[identity.profile_sha256] = identity.subject_sha256, self._reader.now_ms()
             raise
+        if user and identity.authenticated_ms:
+            # Apply knows only of sign-outs here, but another site may have left the provider's session open.
+            require_own_authentication(identity, self._reader.now_ms())
         request = AskToJoin(token_sha256=token_sha256)
         request.introduction = introduction_in(claims, config)
         request.display_name = name_in(claims) or request.introduction[:DISPLAY_NAME_CHARACTERS_MAX].strip()

@@ -13,6 +13,8 @@ from protos.limits import DISPLAY_NAME_CHARACTERS_MAX, EMAIL_CHARACTERS_MAX, INT
 
 Claims = Mapping[str, object]
 GOOGLE = "https://accounts.google.com"
+ISSUED_AT = "homeroom_issued_at"
+"""The node adds this to the claims: when the ID token was really issued, by the provider's clock."""
 
 
 def identity_in(claims: Claims, config: SignInConfig) -> ProviderIdentity:
@@ -58,7 +60,7 @@ def details_in(claims: Claims, config: SignInConfig) -> ProviderIdentity:
     return ProviderIdentity(
         profile_sha256=profile_in(claims, config),
         authenticated_ms=authentication_ms(claims, config),
-        issued_ms=int(cast("float", claims["iat"]) * 1000),
+        issued_ms=int(cast("float", claims[ISSUED_AT]) * 1000),
         addresses=[each for each in vouched if "@" in each],
         stated_address=email,
         display_name=name_in(claims),

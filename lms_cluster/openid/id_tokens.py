@@ -86,6 +86,12 @@ def verified_claims(
     return claims
 
 
+def time_of_issue(iat: float, sent_at: float) -> float:
+    """Entra ID dates iat five minutes back, but not auth_time, so an old authentication would look new. A
+    plausible iat goes before the time of the response, which may be that of a proxy's clock."""
+    return iat if iat >= sent_at - LEEWAY_SECONDS else sent_at
+
+
 def _signed_claims(token: str, keys: list[Key]) -> dict[str, Any]:
     """Tries each key, because a token need not name one."""
     registry = JWSRegistry(algorithms=ALGORITHMS, strict_check_header=False)

@@ -14,8 +14,8 @@ from joserfc.jwk import Key
 
 from lms_cluster.config import RosterField, SignInConfig, is_provider_url
 from lms_cluster.openid.attempt import Attempt, ProviderError
-from lms_cluster.openid.claims import GOOGLE, Claims, name_in
-from lms_cluster.openid.id_tokens import ALGORITHMS, UnknownKey, signing_keys, verified_claims
+from lms_cluster.openid.claims import GOOGLE, ISSUED_AT, Claims, name_in
+from lms_cluster.openid.id_tokens import ALGORITHMS, UnknownKey, signing_keys, time_of_issue, verified_claims
 from lms_cluster.outside_http import NoResponse, OutsideClient
 from protos.shared.web_addresses import is_loopback
 
@@ -114,7 +114,7 @@ class Provider:
         if "code" not in response:
             raise ProviderError(f"the response has no code: {_error_code(response) or 'no reason'}")
         try:
-            tokens = await self.exchange(response["code"], attempt)
+            tokens, sent_at = await self.exchange(response["code"], attempt)
         except Refused as refused:
             self.refuses_client |= refused.is_about_client
             raise
@@ -127,6 +127,7 @@ class Provider:
         except UnknownKey:
             metadata = await self.metadata(outdated=metadata)
             claims = verified_claims(token, metadata.keys, config, attempt.nonce, now)
+        claims[ISSUED_AT] = time_of_issue(claims["iat"], sent_at or now)
         has_claim = config.claim in claims
         # The name and the address tell a person from a namesake.
         lacks_address = "email" in config.scopes and "email" not in claims
@@ -140,7 +141,8 @@ class Provider:
                 return claims  # the provider may sign its UserInfo, or offer none to this client
             raise
 
-    async def exchange(self, code: str, attempt: Attempt) -> Json:
+    async def exchange(self, code: str, attempt: Attempt) -> tuple[Json, float | None]:
+        """The tokens, and the time of the response by the provider's clock."""
         metadata, client_id = await self.metadata(), self._config.client_id
         url = metadata.document["token_endpoint"]
         form = {
@@ -151,16 +153,16 @@ class Provider:
         }
         if metadata.lacks("token_endpoint_auth_methods_supported", "client_secret_basic"):
             form |= {"client_id": client_id, "client_secret": self._secret}
-            return await self._json("POST", url, data=form)
+            return await self._request("POST", url, data=form)
         credentials = quote_plus(client_id), quote_plus(self._secret)
-        return await self._json("POST", url, data=form, auth=credentials)
+        return await self._request("POST", url, data=form, auth=credentials)
 
     async def _with_user_info(self, claims: Json, metadata: Metadata, access_token: object) -> Claims:
         """Shibboleth and others leave the claims of scopes out of the ID token."""
         if not (isinstance(access_token, str) and _ACCESS_TOKEN.fullmatch(access_token)):
             raise ProviderError("the token endpoint has sent no access token")
         bearer = {"Authorization": f"Bearer {access_token}"}
-        info = await self._json("GET", metadata.document["userinfo_endpoint"], headers=bearer)
+        info = await self._get(metadata.document["userinfo_endpoint"], headers=bearer)
         if info.get("sub") != claims["sub"]:
             raise ProviderError("UserInfo is about another subject than the ID token")
         # An address counts as verified only by the source that names it.
@@ -184,7 +186,7 @@ class Provider:
 
     async def _discover(self) -> Metadata:
         issuer = self._config.issuer
-        document = await self._json("GET", f"{issuer.rstrip('/')}/.well-known/openid-configuration")
+        document = await self._get(f"{issuer.rstrip('/')}/.well-known/openid-configuration")
         if document.get("issuer") != issuer:
             named = repr(document.get("issuer"))[:200]
             raise ProviderError(f"the provider calls itself {named}; issuer must be exactly the same")
@@ -193,23 +195,26 @@ class Provider:
             url = document.get(name)
             if not (isinstance(url, str) and is_provider_url(url, allows_local=self._is_local)):
                 raise ProviderError(f"the provider's {name} is not an https address")
-        metadata = Metadata(document, signing_keys(await self._json("GET", document["jwks_uri"])))
+        metadata = Metadata(document, signing_keys(await self._get(document["jwks_uri"])))
         if not metadata.keys or metadata.lacks("id_token_signing_alg_values_supported", *ALGORITHMS):
             raise ProviderError("the provider has no public key for signatures; choose RS256 with 2048 bits")
         if metadata.lacks("code_challenge_methods_supported", "S256"):
             raise ProviderError("the provider does not offer PKCE with S256")
         return metadata
 
-    async def _json(self, method: str, url: str, **options: Any) -> Json:
+    async def _get(self, url: str, **options: Any) -> Json:
+        return (await self._request("GET", url, **options))[0]
+
+    async def _request(self, method: str, url: str, **options: Any) -> tuple[Json, float | None]:
         try:
-            status, content = await self._http.json(method, url, **options)
+            status, content, sent_at = await self._http.json(method, url, **options)
         except NoResponse as error:
             raise ProviderError(str(error)) from None
         if status != 200:
             raise Refused(url, status, _error_code(content) if isinstance(content, dict) else "")
         if not isinstance(content, dict):
             raise ProviderError(f"the response of {url} is not a JSON object")
-        return content
+        return content, sent_at
 
 
 def _with_query(endpoint: str, parameters: Mapping[str, str]) -> str:

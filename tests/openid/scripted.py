@@ -10,6 +10,7 @@ from collections import Counter
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, field, replace
+from email.utils import formatdate
 from hashlib import sha256
 from pathlib import Path
 from typing import Any
@@ -81,14 +82,25 @@ class ScriptedProvider:
         self.discovery: Json = {}
         """Replaces fields of the discovery document."""
         self.user_info: Json = {}
+        self.seconds_ahead = 0
+        self.is_entra = False
+        """Entra ID dates iat and nbf five minutes back. With max_age=0, its token expires at once:
+        https://github.com/keycloak/keycloak/issues/46078"""
+        self.date: str | None = None
+        """Replaces the header Date of the token endpoint."""
         self.before_token: Callable[[], Awaitable[object]] | None = None
         self.requests: Counter[str] = Counter()
         self._grants: dict[str, tuple[dict[str, str], str]] = {}
 
+    def now(self) -> int:
+        return int(time.time()) + self.seconds_ahead
+
     def authorize(self, url: str, claims: Json, sign: Signer | None = None) -> dict[str, str]:
         """The response for somebody who signs in at this address. A claim that is None is left out."""
-        asked, now, code = parameters_of(url), int(time.time()), secrets.token_hex(8)
+        asked, now, code = parameters_of(url), self.now(), secrets.token_hex(8)
         usual = {"iss": self.issuer, "aud": CLIENT_ID, "iat": now, "exp": now + 3600, "nonce": asked["nonce"]}
+        if self.is_entra:
+            usual |= {"iat": now - 300, "nbf": now - 300, "exp": now}
         claims = {name: value for name, value in (usual | claims).items() if value is not None}
         self._grants[code] = asked, (sign or signed_by(self.key))(claims)
         return {"code": code, "state": asked["state"], "iss": self.issuer}
@@ -136,7 +148,8 @@ class ScriptedProvider:
             return web.json_response({"error": "invalid_grant"}, status=400)
         if self.before_token:
             await self.before_token()
-        return web.json_response({"id_token": token, "access_token": "access", "token_type": "Bearer"})
+        tokens = {"id_token": token, "access_token": "access", "token_type": "Bearer"}
+        return web.json_response(tokens, headers={"Date": self.date or formatdate(self.now(), usegmt=True)})
 
 
 @asynccontextmanager

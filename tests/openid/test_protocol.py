@@ -6,6 +6,7 @@ import asyncio
 import secrets
 import time
 from dataclasses import replace
+from datetime import UTC, datetime
 from pathlib import Path
 
 import pytest
@@ -351,3 +352,44 @@ async def test_the_page_for_signing_out_is_the_operators_or_a_valid_one_of_the_p
 
 def test_google_is_not_expected_to_authenticate_anew(tmp_path: Path) -> None:
     assert authentication_ms({"auth_time": 5}, sign_in_config(tmp_path, **GOOGLE)) == 0
+
+
+@pytest.mark.parametrize("is_entra", [False, True])
+@pytest.mark.parametrize(("seconds_ahead", "date"), [(-90, None), (0, None), (90, None), (0, "no date")])
+async def test_only_an_authentication_after_the_press_opens_an_account(
+    provider: ScriptedProvider, classroom: SoloClassroom, is_entra: bool, seconds_ahead: int, date: str | None
+) -> None:
+    provider.is_entra, provider.seconds_ahead, provider.date = is_entra, seconds_ahead, date
+
+    async def visit(age: int, client: LmsClient = classroom.client, name: str = "ada") -> Return:
+        secret = secrets.token_hex(32)
+        url = await client.begin_provider_sign_in(secret)
+        return Return(secret, provider.authorize(url, person(name, auth_time=provider.now() - age)))
+
+    for age in 30, 240, 3600:
+        assert (await refusal(classroom, await visit(age)))[0] == "NOT_AUTHENTICATED_ANEW"
+    assert (await (await visit(0)).finish(classroom.client)).status.session.user.username == "ada"
+
+    linus = classroom.client.as_user(classroom.open_session("linus"))
+    with pytest.raises(LmsError, match="has not asked who you are"):
+        await (await visit(30, linus, "linus")).finish(linus)
+    assert (await (await visit(0, linus, "linus")).finish(linus)).connected
+
+
+@pytest.mark.parametrize("is_entra", [False, True])
+@pytest.mark.parametrize("signs_out", [False, True])
+async def test_a_session_that_another_site_left_at_the_provider_opens_no_connected_account(
+    provider: ScriptedProvider, tmp_path: Path, is_entra: bool, signs_out: bool
+) -> None:
+    provider.is_entra = is_entra
+    config = sign_in_config(tmp_path, provider.issuer)
+    async with seated(lambda: datetime.fromtimestamp(provider.now(), UTC), sign_in=config) as classroom:
+        client = classroom.client
+        first = await provider.sign_in(client, ADA | {"auth_time": provider.now()})
+        provider.seconds_ahead = 60
+        if signs_out:
+            await client.as_user(first.status.session.token).logout()
+        provider.seconds_ahead = 70
+        old = await provider.visit(client, ADA | {"auth_time": provider.now() - 40})
+        assert (await refusal(classroom, old))[0] == "NOT_AUTHENTICATED_ANEW"
+        assert (await provider.sign_in(client, ADA | {"auth_time": provider.now()})).status.session
