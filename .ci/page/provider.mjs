@@ -17,5 +17,13 @@ provider.use(async (context, next) => {
   await next();
   if (typeof context.body === "string") context.body = context.body.replace(/@import url\(.*?\);/g, "");
 });
+// As in Keycloak, a second person in an open session ends on an error page, and is not sent back.
+provider.use(async (context, next) => {
+  const id = context.path.match(/^\/auth\/(.+)/)?.[1];
+  const { session, result } = (id && (await provider.Interaction.find(id))) ?? {};
+  if (!session || !result?.login || session.accountId === result.login.accountId) return next();
+  context.status = 400;
+  context.body = `Already authenticated as different user ${session.accountId}.`;
+});
 provider.listen(Number(port), "127.0.0.1", () => console.log("listening"));
 process.stdin.on("end", () => process.exit()).resume();

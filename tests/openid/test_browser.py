@@ -38,13 +38,21 @@ class Campus:
     config: SignInConfig
     client: LmsClient
 
-    async def at_provider(self, tab: Tab, label: str, username: str) -> None:
-        """Presses the button, and fills in the provider's forms."""
-        tab.failures_allowed = "401|404"
+    async def authenticate(self, tab: Tab, label: str, username: str) -> None:
+        tab.failures_allowed = "400|401|404"
         await tab.button(label).click()
         await tab.page.locator("[name=login]").fill(username)
         await tab.page.locator("[name=password]").fill("any")
         await tab.page.get_by_role("button", name="Sign-in").click()
+
+    async def sign_out_there(self, tab: Tab) -> None:
+        await tab.button("Sign out of Example University").click()
+        await tab.page.get_by_role("button", name="Yes, sign me out").click()
+        await expect(tab.page.get_by_role("heading", name="Sign-out Success")).to_be_visible()
+
+    async def at_provider(self, tab: Tab, label: str, username: str) -> None:
+        """Presses the button, and fills in the provider's forms."""
+        await self.authenticate(tab, label, username)
         await tab.page.get_by_role("button", name="Continue").click()
         await expect(tab.box).to_be_visible()
         tab.problems[:] = [each for each in tab.problems if f"a request to {self.config.issuer}/" not in each]
@@ -97,10 +105,30 @@ async def test_a_student_signs_in_and_links_telegram_and_the_next_person_is_aske
 
         await tab.page.locator(".header").get_by_role("button", name="Sign out").click()
         await tab.shows("still open")
+        await campus.sign_out_there(tab)
+        await tab.page.goto(url)
         await campus.at_provider(tab, SIGN_IN, "barbara")
         await tab.shows("Your request has the number J1")
         root = campus.client.as_user(await sign_in(campus.client, "root"))
         assert (await root.join_request("J1")).introduction == "barbara Example (barbara)"
+
+
+async def test_a_second_person_whom_the_provider_refuses_finds_its_sign_out(campus: Campus) -> None:
+    url = campus.config.redirect_uri
+    async with opened(campus.browser, url) as tab:
+        await campus.at_provider(tab, SIGN_IN, "ada")
+        await tab.shows("Signed in as ada")
+        of_provider = await tab.page.context.cookies(campus.config.issuer)
+    async with opened(campus.browser, url, storage_state={"cookies": of_provider}, **PHONE) as tab:
+        await campus.authenticate(tab, SIGN_IN, "edsger")
+        await expect(tab.page.get_by_text("different user ada")).to_be_visible()
+        await tab.page.goto(url)
+        await expect(tab.page.locator(".titles")).to_contain_text("Not signed in")
+        await tab.screenshot("provider-welcome")
+        await campus.sign_out_there(tab)
+        await tab.page.goto(url)
+        await campus.at_provider(tab, SIGN_IN, "edsger")
+        await expect(tab.page.locator(".titles")).to_contain_text("Signed in as edsger")
 
 
 @pytest.mark.long
@@ -122,9 +150,7 @@ async def test_the_next_person_does_not_get_in_after_the_browser_was_closed(camp
         await tab.page.goto((await asked.value).url.replace("prompt=login&max_age=0", "max_age=3600"))
         await tab.shows("has not asked who you are")
         await tab.screenshot("provider-not-asked")
-        await tab.button("Sign out of Example University").click()
-        await tab.page.get_by_role("button", name="Yes, sign me out").click()
-        await expect(tab.page.get_by_role("heading", name="Sign-out Success")).to_be_visible()
+        await campus.sign_out_there(tab)
         await tab.page.goto(f"{url}#grades")
         await campus.at_provider(tab, SIGN_IN, "edsger")
         await tab.shows("You have no grades yet.")

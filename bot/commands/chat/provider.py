@@ -42,6 +42,11 @@ def sign_out_button(chat: Chat) -> Button:
     return Button(_("Sign out of {provider}", provider=chat.ways.provider), SIGN_OUT)
 
 
+def leave_buttons(chat: Chat) -> list[Button]:
+    """For the welcome. Keycloak refuses a second person in an open session, and does not send them back."""
+    return [sign_out_button(chat)] if chat.has_history else []
+
+
 def account_buttons(chat: Chat, user: User) -> list[Button]:
     is_guest = not (user.connected or may_have_password(chat, user))
     # With the argument's name, because the page opens Telegram for the shorter form.
@@ -56,7 +61,10 @@ def account_buttons(chat: Chat, user: User) -> list[Button]:
 def how_to_sign_in(chat: Chat) -> list[Text | str]:
     """For somebody who is not signed in, in a course with a provider."""
     if chat.has_history:
-        return [_("This chat is the course's classroom. Sign in with your university account.")]
+        return [
+            _("This chat is the course's classroom. Sign in with your university account."),
+            _("If the university shows somebody else's name, come back and sign them out first."),
+        ]
     words = _(
         "To get in, sign in with {provider} in a browser, and type /whoami link there:",
         provider=chat.ways.provider,

@@ -169,7 +169,7 @@ async def start(chat: Chat, values: Values) -> Reply:
             return waiting_card(chat, status.id, welcome)
     buttons = [*mail_buttons(chat), *first_steps(roles)] if roles == NOT_SIGNED_IN else first_steps(roles)
     if roles == NOT_SIGNED_IN and chat.ways.provider:
-        buttons = [*_ways_in(chat), menu_button("help")]
+        buttons = [*_ways_in(chat), menu_button("help"), *provider.leave_buttons(chat)]
         return card(welcome, *provider.how_to_sign_in(chat), buttons=buttons, menu=roles)
     if roles == GROUP:
         buttons = [*buttons, Button(_("Open the private chat"), "start", Opens.PRIVATE)]
