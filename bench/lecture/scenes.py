@@ -45,8 +45,8 @@ MEANWHILE = (
 
 
 def _receiving(name: str, students: Sequence[Student], expected: str) -> Scripts:
-    """A notification for all of them, which is caused now."""
-    return {each: [Step(name, 0.0, lambda: None, expected)] for each in students}
+    """A notification for all of them."""
+    return {each: [Step(name, 0.0, None, expected)] for each in students}
 
 
 async def _confirmed(hall: Hall, command: str, card: str, *parts: Scripts) -> Waits:

@@ -53,7 +53,8 @@ class Step:
     name: str
     pause: float
     """In seconds: after the reply to the step before, or after the scene began."""
-    act: Callable[[], object]
+    act: Callable[[], object] | None
+    """None waits for a notification, which may have arrived before the step begins."""
     expected: str
     """A regular expression that the reply contains."""
     patience: float | None = None
@@ -101,6 +102,8 @@ class Student:
         """Returns the wait in seconds. Raises NoReply."""
         await asyncio.sleep(step.pause)
         known, began = len(self.shown), time.monotonic()
+        if step.act is None:
+            return max(0.0, await self.sees(step.expected) - began)
         step.act()
         if step.patience is not None:
             with suppress(TimeoutError):

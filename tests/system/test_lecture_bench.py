@@ -2,13 +2,19 @@
 
 from __future__ import annotations
 
+import asyncio
 import subprocess
 import sys
+from pathlib import Path
 
 import pytest
 
+from bench.lecture.hall import open_hall
 from bench.lecture.least import least_waits
+from bench.lecture.scenes import quiz
 from bench.lecture.students import Step, Student
+from bench.lecture.web import Web
+from bot.client import LmsClient
 from tests.bot.telegram.people import Person
 from tests.bot.telegram.server import BotApiServer
 
@@ -26,3 +32,22 @@ def test_the_least_waits_are_those_of_thirty_messages_in_any_second() -> None:
 def test_a_small_hall_loses_nothing(service: list[str]) -> None:
     scenes = ["--invitation", "--quiz", "--deadline", "--rush", "--announcement"]
     subprocess.run([sys.executable, "-m", "bench.lecture", "--students", "10", *service, *scenes], check=True)
+
+
+@pytest.mark.long
+async def test_the_quiz_goes_on_if_its_notification_overtakes_the_response_to_the_write(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    add_quiz = LmsClient.add_quiz
+
+    async def with_late_response(*arguments):
+        created = await add_quiz(*arguments)
+        async with asyncio.timeout(60):
+            while not hall.students[0].count("New quiz"):  # noqa: ASYNC110 -- `sees` would mark it as read
+                await asyncio.sleep(0.01)
+        return created
+
+    async with open_hall(tmp_path, Web(), 3, 1, signed_in=True, with_tutor=False) as hall:
+        monkeypatch.setattr(LmsClient, "add_quiz", with_late_response)
+        assert not (await quiz(hall)).faults
+        assert {each.count("New quiz") for each in hall.everybody} == {1}

@@ -395,3 +395,26 @@ async def test_a_roster_is_kept_only_while_its_card_is_open(room: Room) -> None:
         assert reply in text_of(await root.press(label))
         await room.pass_days(0)
         assert room.stored_markers() == set()
+
+
+@pytest.mark.slow
+async def test_each_page_gets_each_notification_once_however_it_listens(room: Room) -> None:
+    grace = await room.open("grace")
+    waiting, reloading, absent = pages = [await room.open(name) for name in ("ada", "linus", "edsger")]
+    titles = [f"Round{letter}" for letter in "abcdef"]
+
+    async def publish() -> None:
+        for title in titles:
+            await grace.say(f"/newquiz {title} +1h", files=[await grace.upload("q.txt", b"Who?\n= leader")])
+            await grace.press("Confirm")
+
+    async def reload() -> None:
+        for title in titles:
+            await reloading.load()
+            await reloading.shows(title)
+
+    await asyncio.gather(publish(), waiting.shows(titles[-1]), reload())
+    await absent.shows(titles[-1])
+    for page in pages:
+        news = [text for text in page.texts if "New quiz" in text]
+        assert [title for text in news for title in titles if title in text] == titles
