@@ -97,3 +97,17 @@ export async function exchange(path, { body, signal } = {}) {
 export async function request(path, options) {
   return (await exchange(path, options)).body;
 }
+
+/** @type {Promise<unknown>} */
+let importing = Promise.resolve();
+
+/**
+ * Safari before 27 fails if a module with a top-level await is imported twice at once (WebKit bug 242740).
+ * @template Module
+ * @param {() => Promise<Module>} load
+ */
+export function importInTurn(load) {
+  const loaded = importing.then(load, load);
+  importing = loaded;
+  return loaded;
+}

@@ -16,7 +16,7 @@ import { spokenText } from "./spans.js";
 import { useChanges, useStore } from "./store.js";
 import { _ } from "./texts.js";
 import { html, render, useLayoutEffect, useState } from "./ui.js";
-import { keepUnsent } from "./unsent.js";
+import { keepUnsent, StorageWarning } from "./unsent.js";
 
 const ANNOUNCED_MAX = 5;
 const KEYBOARD_PIXELS_MIN = 150;
@@ -103,7 +103,7 @@ function Connection() {
   const hint = pageVersion !== loadedVersion && _("Homeroom was updated. Please reload this page.");
   const text =
     failure?.isOutage && !failure.retryAfter ? _("No connection. Trying again…") : (failure?.message ?? hint);
-  return html`<div role="status">${text && html`<p class="banner">${text}</p>`}</div>`;
+  return html`<div role="status">${text && html`<p class="banner">${text}</p>`}<${StorageWarning} /></div>`;
 }
 
 /** For screen readers. If the list were the live region, they would also read older messages as these load. */

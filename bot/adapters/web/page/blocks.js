@@ -1,5 +1,6 @@
 // The blocks of a reply: text, lists, facts and tables. Those with fields load their own module.
 
+import { importInTurn } from "./api.js";
 import { icon } from "./icons.js";
 import { commandLine } from "./outbox.js";
 import { Spans, table, tappable } from "./spans.js";
@@ -51,7 +52,7 @@ export function Blocks({ blocks, controls }) {
 function Loaded({ block, controls }) {
   const [state, setState] = useState(components[block.kind] ? "loaded" : "loading");
   useEffect(() => {
-    MODULES[block.kind]().then(
+    importInTurn(MODULES[block.kind]).then(
       (module) => {
         components[block.kind] = /** @type {Function} */ (module[block.kind]);
         setState("loaded");

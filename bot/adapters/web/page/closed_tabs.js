@@ -14,6 +14,7 @@ import { forgetOtherFiles, keepFile } from "./kept_files.js";
  * @property {import("./filled.js").Filled[]} [forms]
  * @property {import("./saves.js").Save[]} [saves]
  * @property {import("./desk/typed.js").Typed[]} [atDesk]
+ * @property {import("./filled.js").Ticked | null} [folder]
  *
  * @typedef {object} Copy
  * @property {string} name in localStorage
@@ -37,8 +38,11 @@ navigator.locks?.request(TAB, () => new Promise(() => {})).catch(() => {});
 
 /** The owner for whom this tab has stored a copy. */
 let copiedFor = "";
-/** @type {string[]} */
-let fileKeys = [];
+/**
+ * By the key of each file of the copy: whether its content is stored.
+ * @type {Map<string, Promise<boolean> | boolean>}
+ */
+let keptFiles = new Map();
 /** Keeps the writes in order. */
 let writing = Promise.resolve(true);
 
@@ -55,15 +59,21 @@ export async function saveCopy(unsent, keys, isClosed) {
     if (unsent?.owner !== copiedFor) localStorage.removeItem(TAB);
     const written = unsent !== null && write(TAB, unsent, keys, isClosed);
     copiedFor = unsent?.owner ?? "";
-    const [before, files] = [fileKeys, unsent ? filesOf(unsent) : []];
-    fileKeys = files.map(({ key }) => key);
-    for (const { key, file } of files)
-      if (file && !before.includes(key)) void keepFile(key, file, neededFiles);
-    if (before.some((key) => !fileKeys.includes(key))) deleteCopies(() => false);
-    return written;
+    const [before, files] = [keptFiles, unsent ? filesOf(unsent) : []];
+    keptFiles = new Map(
+      files.map(({ key, file }) => [key, before.get(key) ?? (!file || keepFile(key, file, neededFiles))]),
+    );
+    if ([...before.keys()].some((key) => !keptFiles.has(key))) deleteCopies(() => false);
+    const onlyHere = files.filter(({ state }) => !state.id && !state.error);
+    return (await Promise.all([written, ...onlyHere.map(({ key }) => keptFiles.get(key))])).every(Boolean);
   } catch {
     return false; // the browser's storage is turned off or full
   }
+}
+
+/** Lets the next `saveCopy` store the files again for which that has failed. */
+export async function forgetFailedFiles() {
+  for (const [key, isKept] of keptFiles) if (!(await isKept)) keptFiles.delete(key);
 }
 
 /**

@@ -18,6 +18,17 @@ const FORMS_MAX = 8;
 
 export const filled = new Store({ forms: /** @type {Filled[]} */ ([]) });
 
+/**
+ * The choices in the tree of /sync. They outlast their message, because the bot may show the same card again.
+ * @typedef {object} Ticked
+ * @property {string} tree what they are about
+ * @property {[string, boolean][]} folders
+ * @property {[string, [number, boolean]][]} files
+ * @property {string} start
+ */
+
+export const ticked = new Store({ folder: /** @type {Ticked | null} */ (null) });
+
 /** @param {Filled[]} added */
 export function keepFilled(added) {
   const others = filled.state.forms.filter(({ tag }) => !added.some((each) => each.tag === tag));

@@ -2,12 +2,13 @@
 
 import { Listing } from "./blocks.js";
 import { chat, subjectOf } from "./chat.js";
+import { ticked } from "./filled.js";
 import { entriesOf, isChecked, isTicked, NO_TICKS, tickLines, withFile, withFolder } from "./folder_ticks.js";
 import { icon } from "./icons.js";
 import { editedCards } from "./outbox.js";
 import { openPanel, side } from "./side.js";
 import { Spans } from "./spans.js";
-import { Store, useStore } from "./store.js";
+import { useStore } from "./store.js";
 import { _ } from "./texts.js";
 import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from "./ui.js";
 import { loadStyles } from "./viewer/styles.js";
@@ -48,9 +49,6 @@ const POINTS_MAX = 1000;
 const PARTS = "parts";
 const TONES = { new: "new", changed: "new", published: "good", held: "warning", private: "" };
 
-/** They outlast their message, because the bot may show the same card again. `tree` is what they are about. */
-const unapplied = new Store({ tree: "", ticks: NO_TICKS, start: "" });
-
 const stateNames = () => ({
   held: _("Held"),
   new: _("New"),
@@ -63,8 +61,10 @@ const stateNames = () => ({
 export function FolderTree({ block, controls }) {
   const { files, root } = useMemo(() => entriesOf(block.files), [block.files]);
   const tree = useMemo(() => JSON.stringify([block.version, block.files]), [block.version, block.files]);
-  const edits = useStore(unapplied);
-  const { ticks, start } = edits.tree === tree ? edits : { ticks: NO_TICKS, start: "" };
+  const { folder } = useStore(ticked);
+  const edits = folder?.tree === tree ? folder : null;
+  const ticks = edits ? { folders: edits.folders, files: new Map(edits.files) } : NO_TICKS;
+  const start = edits?.start ?? "";
   const [filter, setFilter] = useState("");
   const [words, setWords] = useState("");
   const frame = useRef(/** @type {HTMLElement | null} */ (null));
@@ -75,8 +75,11 @@ export function FolderTree({ block, controls }) {
     files.filter((file) => isChecked(file, ticks) !== isTicked(file)).length + Number(hasNewStart);
   const pending = count > 0 ? [...tickLines(ticks), ...(hasNewStart ? [`start ${start}`] : [])] : [];
 
-  /** @param {Partial<typeof edits>} changes */
-  const edit = (changes) => isBusy || unapplied.set({ tree, ticks, start, ...changes });
+  /** @param {{ticks?: Ticks, start?: string}} changes */
+  function edit(changes) {
+    const { folders, files } = changes.ticks ?? ticks;
+    if (!isBusy) ticked.set({ folder: { tree, folders, files: [...files], start: changes.start ?? start } });
+  }
   /** @param {string[]} lines */
   const amend = (lines) =>
     controls.press(`${block.replaces[0].data.split(":", 2).join(":")}:${lines.join("\n")}`);
@@ -172,21 +175,15 @@ export function FolderTree({ block, controls }) {
 }
 
 /**
- * Keeps a typed line or a reload from dropping the ticks: a file that was unticked would be published.
+ * Keeps a typed line from dropping the ticks: a file that was unticked would be published.
  * @param {boolean} isEdited
  * @param {number} id of the message
  */
 function useUnapplied(isEdited, id) {
   useLayoutEffect(() => {
     if (!isEdited) return;
-    /** @param {Event} event */
-    const warn = (event) => event.preventDefault();
     editedCards.add(id);
-    addEventListener("beforeunload", warn);
-    return () => {
-      editedCards.delete(id);
-      removeEventListener("beforeunload", warn);
-    };
+    return () => void editedCards.delete(id);
   }, [isEdited, id]);
 }
 

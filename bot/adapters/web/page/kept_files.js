@@ -5,41 +5,55 @@ import { chat } from "./chat.js";
 import { decrypt, encrypt } from "./encryption.js";
 
 const NAME = `homeroom:${location.pathname}`;
+const TRANSACTION_MS_MAX = 30_000;
 
-/** @type {Promise<IDBDatabase> | null} */
-let database = null;
+/** @type {Promise<unknown>} */
+let queue = Promise.resolve();
 
 /**
+ * Each transaction has a connection of its own, because iOS closes those of a page in the background.
  * @template Result
- * @param {IDBRequest<Result>} request
+ * @param {(files: IDBObjectStore) => IDBRequest<Result>} request
  * @returns {Promise<Result>}
  */
-function resultOf(request) {
+function transact(request) {
   return new Promise((resolve, reject) => {
-    request.onsuccess = () => resolve(request.result);
-    request.onerror = () => reject(request.error);
+    setTimeout(reject, TRANSACTION_MS_MAX);
+    const opening = indexedDB.open(NAME);
+    opening.onupgradeneeded = () => opening.result.createObjectStore("files");
+    opening.onerror = reject;
+    opening.onsuccess = () => {
+      try {
+        const transaction = opening.result.transaction("files", "readwrite");
+        const made = request(transaction.objectStore("files"));
+        transaction.oncomplete = () => resolve(made.result);
+        transaction.onabort = reject;
+      } catch (error) {
+        reject(error);
+      }
+      opening.result.close(); // waits for the transaction
+    };
   });
 }
 
 /**
- * Requests run in the order of the calls. Resolves to undefined if the storage is turned off or full.
+ * Requests run in the order of the calls, and get a second try. Resolves to undefined if the storage is turned
+ * off or full.
  * @template Result
  * @param {(files: IDBObjectStore) => IDBRequest<Result>} request
  */
-async function run(request) {
-  try {
-    if (!database) {
-      const opening = indexedDB.open(NAME);
-      opening.onupgradeneeded = () => opening.result.createObjectStore("files");
-      database = resultOf(opening);
-    }
-    return await resultOf(request((await database).transaction("files", "readwrite").objectStore("files")));
-  } catch {
-    return undefined;
-  }
+function run(request) {
+  const attempt = () => transact(request);
+  const result = queue
+    .then(attempt)
+    .catch(attempt)
+    .catch(() => undefined);
+  queue = result;
+  return result;
 }
 
 /**
+ * Resolves to whether it is stored.
  * @param {string} key
  * @param {File} file
  * @param {() => string[]} needed as for `forgetOtherFiles`
@@ -47,9 +61,11 @@ async function run(request) {
 export async function keepFile(key, file, needed) {
   try {
     const content = await encrypt(chat.state, await file.arrayBuffer());
-    if (needed().includes(key)) await run((files) => files.put({ type: file.type, content }, key));
+    return (
+      needed().includes(key) && key === (await run((files) => files.put({ type: file.type, content }, key)))
+    );
   } catch {
-    // The upload reports a file that cannot be read.
+    return false; // the upload reports a file that cannot be read
   }
 }
 

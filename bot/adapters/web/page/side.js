@@ -1,5 +1,6 @@
 // The place of the document panel: beside the chat on a wide screen, and over it on a narrow one.
 
+import { importInTurn } from "./api.js";
 import { chat, subjectOf } from "./chat.js";
 import { focusChat } from "./focus.js";
 import { addressOf, navigation, setCovered } from "./navigation.js";
@@ -90,7 +91,10 @@ function closeOnEscape() {
 export function Side({ subject, opener, modal }) {
   const frame = useRef(/** @type {HTMLElement | null} */ (null));
   const [viewer, setViewer] = useState(/** @type {{Panel: Function} | "failed" | null} */ (null));
-  useEffect(() => void import("./viewer/panel.js").then(setViewer, () => setViewer("failed")), []);
+  useEffect(
+    () => void importInTurn(() => import("./viewer/panel.js")).then(setViewer, () => setViewer("failed")),
+    [],
+  );
   useLayoutEffect(closeOnEscape, []);
   useLayoutEffect(() => {
     if (opener || modal) frame.current?.focus();

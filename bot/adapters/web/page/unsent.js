@@ -3,15 +3,25 @@
 
 import { randomId } from "./api.js";
 import { chat } from "./chat.js";
-import { copies, deleteCopies, leftCopies, saveCopy, setAside, TAB } from "./closed_tabs.js";
+import {
+  copies,
+  deleteCopies,
+  forgetFailedFiles,
+  leftCopies,
+  saveCopy,
+  setAside,
+  TAB,
+} from "./closed_tabs.js";
 import { keepTyped, typed, typedAt } from "./desk/typed.js";
 import { discardDraft, draft, EMPTY, isEmpty } from "./draft.js";
 import { decryptJson } from "./encryption.js";
-import { asMessage, discardFilled, filled, formsIn, keepFilled } from "./filled.js";
-import { isSignOut, mayHoldCredentials, outbox, replaceItems, unsentChecks } from "./outbox.js";
+import { asMessage, discardFilled, filled, formsIn, keepFilled, ticked } from "./filled.js";
+import { editedCards, isSignOut, mayHoldCredentials, outbox, replaceItems, unsentChecks } from "./outbox.js";
 import { isUnderWay, replaceSaves, resumeSaves, saves, takeOrphans } from "./saves.js";
+import { Store, useStore } from "./store.js";
 import { _ } from "./texts.js";
-import { Upload } from "./uploads.js";
+import { html } from "./ui.js";
+import { Upload, uploads } from "./uploads.js";
 import { packed, unpacked } from "./versions.js";
 
 /** @import { Unsent } from "./closed_tabs.js" */
@@ -36,6 +46,14 @@ let reloaded = "";
  * @type {(Content & {user: string, storageKey?: string}) | null}
  */
 let interrupted = null;
+
+const storage = new Store({ hasFailed: false });
+
+/** iOS closes a page without `beforeunload`, so the user must know beforehand. */
+export function StorageWarning() {
+  const text = _("Keep this page open: your browser cannot store unsent work.");
+  return useStore(storage).hasFailed && html`<p class="banner">${text}</p>`;
+}
 
 /** Whether this tab or another one has something of the user that the server lacks. */
 function hasUnsentWork() {
@@ -70,6 +88,7 @@ export function keepUnsent() {
       const left = changeOwner(before.user);
       const { forms } = filled.state;
       const atDesk = typed.state.entries;
+      ticked.set({ folder: null });
       typed.set({ entries: [] });
       discardFilled(() => true);
       if (user === before.user || !wasSignedOut(before)) {
@@ -102,13 +121,17 @@ export function keepUnsent() {
   });
   filled.subscribe(save);
   typed.subscribe(save);
+  ticked.subscribe(save);
+  chat.subscribe((before) => ticked.state.folder && chat.state.messages !== before.messages && save());
+  uploads.subscribe(save);
+  document.addEventListener("visibilitychange", () => void forgetFailedFiles().then(save));
   addEventListener("blur", () => {
     if (outbox.state.items.length === 0) draftIsOlder = !isEmpty(draft.state);
   });
   for (const type of ["pagehide", "pageshow"]) {
     addEventListener(type, () => {
       isClosed = type === "pagehide";
-      save(); // with the ids of the uploads that have ended meanwhile
+      save();
     });
   }
   addEventListener("beforeunload", (event) => {
@@ -118,7 +141,9 @@ export function keepUnsent() {
     const isAtRisk =
       isWaiting ||
       isSaving ||
-      (!isSaved && (!isEmpty(draft.state) || filled.state.forms.length + typed.state.entries.length > 0));
+      (!isSaved &&
+        (!isEmpty(draft.state) ||
+          filled.state.forms.length + typed.state.entries.length + editedCards.size > 0));
     if (isAtRisk || files.some(({ state }) => !state.id && !state.error)) event.preventDefault();
   });
 }
@@ -271,6 +296,14 @@ function resume(content) {
   draftIsOlder = true;
 }
 
+function offersTree() {
+  return chat.state.messages.some(
+    ({ blocks, buttons }) =>
+      buttons.some((row) => row.some(({ data }) => data.startsWith("amend:"))) &&
+      blocks?.some(({ kind }) => kind === "FolderTree"),
+  );
+}
+
 function save() {
   const { loaded, user, owner, sessionKey } = chat.state;
   if (!loaded) return;
@@ -279,15 +312,21 @@ function save() {
   const { forms } = filled.state;
   const unsaved = packed(saves.state.items.filter(({ isRead }) => !isRead));
   const atDesk = typed.state.entries;
-  const hasUnsent = user && (text || [files, items, forms, unsaved, atDesk].some((each) => each.length > 0));
+  const folder = offersTree() ? ticked.state.folder : null;
+  const hasUnsent =
+    user && (text || folder || [files, items, forms, unsaved, atDesk].some((each) => each.length > 0));
   const unsent = hasUnsent
-    ? { owner, draft: { text, files, replyTo, view }, items, forms, saves: unsaved, atDesk }
+    ? { owner, draft: { text, files, replyTo, view }, items, forms, saves: unsaved, atDesk, folder }
     : null;
   isSaved = false;
   const saving = saveCopy(sessionKey && !items.some(isSignOut) ? unsent : null, chat.state, isClosed);
   lastSaving = saving;
   void saving.then((isStored) => {
-    isSaved = isStored && saving === lastSaving;
+    if (saving !== lastSaving) return;
+    isSaved = isStored;
+    const hasFailed =
+      !isStored && unsent !== null && !items.some(isSignOut) && (folder !== null || hasUnsentWork());
+    if (hasFailed !== storage.state.hasFailed) storage.set({ hasFailed });
   });
   try {
     if (unsent) sessionStorage.setItem(KEY, JSON.stringify({ tab: TAB }));
@@ -324,6 +363,7 @@ async function settleCopies() {
     /** @type {import("./desk/typed.js").Typed[]} */
     const atDesk = unsent.atDesk ?? [];
     keepTyped(...atDesk.filter(({ key }) => !typedAt(key)));
+    if (unsent.folder && !ticked.state.folder) ticked.set({ folder: unsent.folder });
     unsent.saves = unpacked(unsent.saves ?? []);
     resumeSaves(isSameSession ? unsent.saves : unsent.saves.filter(isUnderWay));
     if (tab === TAB) resume(unsent.draft);

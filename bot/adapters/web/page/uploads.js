@@ -12,6 +12,8 @@ const FAILURES_MAX = 4;
 
 /** @typedef {{name: string, size: number, id: string, key?: string, photo?: boolean}} SavedUpload */
 
+export const uploads = new Store({ ended: 0 });
+
 /** @type {Promise<unknown>} */
 let queue = Promise.resolve();
 
@@ -47,6 +49,7 @@ export class Upload extends Store {
       this.file ??= await keptFile(this.key, this.name);
       if (this.file) await this.#upload(this.file);
       else this.set({ error: _("The upload was interrupted. Attach the file again.") });
+      uploads.set({ ended: uploads.state.ended + 1 });
     });
     queue = this.settled;
   }

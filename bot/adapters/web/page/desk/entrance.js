@@ -1,5 +1,6 @@
 // Opens the desk, and loads its modules when it is first shown.
 
+import { importInTurn } from "../api.js";
 import { chat } from "../chat.js";
 import { focusChat } from "../focus.js";
 import { CHAT, DESK, go, navigation, redirect } from "../navigation.js";
@@ -100,7 +101,7 @@ export function followDesk() {
 export function LoadedDesk() {
   const [module, setModule] = useState(/** @type {{Screen: Function} | "failed" | null} */ (null));
   useEffect(() => {
-    import("./screen.js").then(setModule, () => setModule("failed"));
+    importInTurn(() => import("./screen.js")).then(setModule, () => setModule("failed"));
     return () => queueMicrotask(focusChat);
   }, []);
   if (module && module !== "failed") return html`<${module.Screen} />`;

@@ -8,6 +8,7 @@ import { Spans } from "../spans.js";
 import { useStore } from "../store.js";
 import { _ } from "../texts.js";
 import { html, useEffect, useLayoutEffect, useMemo, useState } from "../ui.js";
+import { StorageWarning } from "../unsent.js";
 import { Scroller } from "../viewer/parts.js";
 import { TOP } from "../viewer/position.js";
 import { loadStyles } from "../viewer/styles.js";
@@ -104,7 +105,7 @@ export function Screen() {
   return html`
     <div class="desk" onClick=${onClick}>
       <${Header} desk=${desk} onExplain=${() => setExplains(true)} />
-      <div role="status">${(isWaiting || failure) && html`<p class="banner">${_("No connection. Trying again…")}</p>`}</div>
+      <div class="desk-banners" role="status">${(isWaiting || failure) && html`<p class="banner">${_("No connection. Trying again…")}</p>`}<${StorageWarning} /></div>
       ${work ? html`<${Piece} desk=${desk} work=${work} isFolded=${isFolded} onFold=${setFolded} />` : html`<${End} desk=${desk} />`}
       ${explains && html`<${Dialog} title=${_("Keys")} onClose=${() => setExplains(false)}><${KeyTable} /><//>`}
       ${question && html`<${Question} ...${question} />`}
