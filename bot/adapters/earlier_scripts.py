@@ -16,21 +16,22 @@ from bot.transcript import Action, Line, Press, SendFiles
 _CONFIRM = frozenset({"Confirm", "Bestätigen"})
 _DONE = frozenset({"Done", "Fertig"})
 _PUBLISH_ANYWAY = frozenset({"Publish anyway", "Trotzdem veröffentlichen"})
-_ANYWAY = _PUBLISH_ANYWAY | {"Send anyway", "Trotzdem senden"}
+_SEND_ANYWAY = frozenset({"Send anyway", "Trotzdem senden"})
+_ANYWAY = _PUBLISH_ANYWAY | _SEND_ANYWAY
 _YES = CONFIRM_WORDS | {each.lower() for each in _ANYWAY}
 
 _ID = r"(?P<id>[AMNQRS]\d+)"
 _OPENS = r"(assignments|materials|submissions|questions|faq|gaps|regrades|announcements|news|grades):{id}"
 _PICKS = r"pick:\w+:\d+:{id}"
 _FORMER_LABELS = {
-    rf"(Open|All of) {_ID}": _OPENS,
+    rf"Open {_ID}": _OPENS,
     rf"{_ID} öffnen": _OPENS,
     rf"{_ID}: .+": f"{_OPENS}|{_PICKS}",
     rf"(Replaces|Ersetzt) {_ID}": _PICKS,
     rf"Grade {_ID}": "grade:{id}",
     rf"Answer {_ID}": "answer:{id}",
     rf"Release \d+ grades? of {_ID}": r"release:{id}(:~.+)?",
-    rf"Join the team for {_ID}": r"team:{id}:join(:~.+)?",
+    "Make a sign-in link": r"pick:\w+:\d+:-",
     "Grade in a row": r"gradenext(:A\d+)?",
     "Answer": r"resolve:R\d+:close=no",
     "Put into the FAQ": r"publish:Q\d+",
@@ -53,6 +54,8 @@ class EarlierScript:
         self._buttons: dict[str, Button] = {}
         self._answered: set[str] = set()
         """The labels of the question before the last reply, if it had only one choice."""
+        self._card: Button | None = None
+        """The button of the last card, until something is saved."""
         self._dropped = 0
         self._refused = False
         self._if_unanswered = ""
@@ -62,6 +65,7 @@ class EarlierScript:
         choices = self._with("pick:")
         self._answered = {choices[0].label} if len(choices) == 1 else set()
         self._buttons = {each.label: each for row in reply.buttons for each in row}
+        self._card = next(iter(self._with("confirm:")), None if reply.saved else self._card)
         self._dropped, self._refused = reply.dropped_questions, reply.refused
         self._if_unanswered = reply.if_unanswered
 
@@ -73,7 +77,9 @@ class EarlierScript:
 
     def confirmation(self, label: str) -> Button | None:
         """Returns the button of the open card, if that once had this label. "Confirm" passes no warning."""
-        if label in _ANYWAY or (label in _CONFIRM and _PUBLISH_ANYWAY.isdisjoint(self._buttons)):
+        if label in _SEND_ANYWAY:
+            return self._card
+        if label in _PUBLISH_ANYWAY or (label in _CONFIRM and _PUBLISH_ANYWAY.isdisjoint(self._buttons)):
             return next(iter(self._with("confirm:")), None)
         return None
 
@@ -90,10 +96,10 @@ class EarlierScript:
         by_position = (is_yes or (label == "1" and not has_read)) and not self._with("pick:")
         if self._has_changed_grade() and (by_position or label.startswith("Overwrite ")):
             return not self._with("pick:")
-        if label in _ANYWAY or (self._dropped > 0 and (by_position or label in _CONFIRM | self._answered)):
+        if self._dropped > 0 and (by_position or label in _CONFIRM | _PUBLISH_ANYWAY | self._answered):
             self._dropped -= 1
             return True
-        return False
+        return label in _SEND_ANYWAY and self._card is None
 
     def _has_changed_grade(self) -> bool:
         """Up to 0.5.0, "Overwrite it?" followed that button and the points."""

@@ -107,3 +107,8 @@ async def test_former_labels_press_their_buttons(run, script, result):
 async def test_the_answer_after_change_the_grade_releases_nothing(run, answer):
     script = f"{HANDED_IN} | /gradenext A1 | 17 | :press Change the grade of Ada | 18 | {answer}"
     assert "18 / 20, by Grace, draft" in await run(f"{script} | /submissions S1")
+
+
+async def test_an_answer_is_not_skipped_while_its_card_is_open_further_up(run):
+    script = f"{HANDED_IN} | :as ada | {ESSAY} /ask instructor Is this enough? | /faq | :press Send anyway"
+    assert "Asked the instructors" in await run(script)
