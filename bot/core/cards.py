@@ -115,9 +115,11 @@ class Cards:
         question = question.changing_buttons(
             lambda each: with_digest(each.dangerous if card and card.is_dangerous else each, digest)
         )
-        above = [*([card.text] if card else []), *self._effect_lines(preview, are_described=True)]
-        cancel = ((Button(_("Cancel"), f"cancel:{steps.tag(answered)}"),),) if card else ()
-        return replace(question, text=lines(*above, question.text), buttons=question.buttons + cancel), digest
+        effects = self._effect_lines(preview, are_described=True)
+        if card is None:
+            return replace(question, text=lines(question.text, *effects)), digest
+        buttons = (*question.buttons, (Button(_("Cancel"), f"cancel:{steps.tag(answered)}"),))
+        return replace(question, text=lines(card.text, *effects, question.text), buttons=buttons), digest
 
     async def keep_time(self, command: Command, drawn: Drawn, *, is_pressed: bool) -> Drawn:
         """For a draft that has changed since its press. The nodes believe the bot's time only for minutes,
