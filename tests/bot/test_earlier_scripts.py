@@ -112,3 +112,11 @@ async def test_the_answer_after_change_the_grade_releases_nothing(run, answer):
 async def test_an_answer_is_not_skipped_while_its_card_is_open_further_up(run):
     script = f"{HANDED_IN} | :as ada | {ESSAY} /ask instructor Is this enough? | /faq | :press Send anyway"
     assert "Asked the instructors" in await run(script)
+
+
+@pytest.mark.parametrize("start", ["/upload Notes", "| :press Upload a material"])
+async def test_no_answer_about_notifications_and_no_confirm_publishes_a_key(run, start):
+    script = f":file {FOLDER}/files/raft-quiz.txt {start} | :press 1 | :press Confirm | /materials"
+    replies = await run(script, is_strict=False)
+    assert "Publish anyway" in replies
+    assert "Published" not in replies

@@ -48,7 +48,7 @@ def _archive(files):
 FILES = {
     "raft.md": b"# Raft\n\nA leader is elected by a majority of the servers.\n",
     "newer.md": b"# Raft\n\nA leader needs the votes of most servers.\n",
-    "doubtful.doc": b"An old format, which can hide parts.",
+    "doubtful.txt": b"Who votes?\n- the client\n* a server\n\nWho leads?\n* one\n- all\n",
     "marked.tex": rb"Why? \begin{solution}Votes.\end{solution}",
     "rough.txt": b"rough",
     "final.txt": b"final",

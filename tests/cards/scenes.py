@@ -30,7 +30,7 @@ MORE_POINTS = "alan: /changeassignment A2 rubric clarity:10,proof:20 | [Confirm]
 TEAM_WORK = "linus: final.txt /submit A3 | [Hand in]"
 
 SCENES = {
-    "upload": Scene("grace: doubtful.doc /upload replaces=M1 notify=no", NEW_FILE, "newer.md"),
+    "upload": Scene("grace: doubtful.txt /upload replaces=M1 notify=no", NEW_FILE, "newer.md"),
     "withdrawmaterial": Scene("grace: /withdrawmaterial M1", NEW_FILE, "newer.md"),
     "announce, own section": Scene("tess: /announce Hello.", "alan: /sections Hall move=tess", "Hall"),
     "announce, outstanding": Scene(

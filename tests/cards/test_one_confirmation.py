@@ -22,6 +22,7 @@ SCRIPTS = {name: each.script for name, each in scenes().items() if each.button =
     "feedback, replaced": "alan: /feedback S2 Better.",
     "release, other version": "grace: /release S5 version=v1",
     "upload, notify": "grace: final.txt /upload Notes",
+    "upload, with a warning": "grace: doubtful.txt /upload Notes",
     "upload, solution": 'grace: final.txt /upload "Proofs: solutions"',
     "newassignment, with a file": "grace: final.txt /newassignment Report 10 +7d Write it.",
 }
