@@ -12,7 +12,7 @@ from bot.adapters.telegram.api_calls import html, sendable
 from bot.core.richtext import Style, Text, split, units
 
 MESSAGE_UNITS_MAX = 4096
-ENTITIES_MAX = MessageLimit.MESSAGE_ENTITIES
+ENTITIES_MAX: int = MessageLimit.MESSAGE_ENTITIES
 """Telegram ignores further entities without an error, so a spoiler among them would be readable."""
 
 _LINKED = re.compile(r"https?://|(?<![\w/])/[a-z]|@\w")
