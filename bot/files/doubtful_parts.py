@@ -94,6 +94,4 @@ def _sentence(doubt: Doubt) -> str:  # noqa: PLR0911 -- one for each cause
         case Cause.SOLUTIONS:
             return _about_solutions(doubt, words)
         case Cause.HISTORY:
-            if doubt.is_note:
-                return _("Students also get: {parts}.", parts=parts)
             return _("Students would also get its folder .git, with all earlier versions of the files.")
