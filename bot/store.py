@@ -181,6 +181,8 @@ INSERT INTO identity VALUES (lower(hex(randomblob(8))));
     # The documents also have new fields, which earlier releases cannot read.
     "CREATE TABLE replaced_cluster (address TEXT NOT NULL, number TEXT NOT NULL, proof TEXT NOT NULL);"
     "CREATE TABLE unended_session (adapter TEXT NOT NULL, token TEXT PRIMARY KEY)",
+    # Only the documents change: a chat has `sign_in_until`, and a dialog's question can include its card.
+    "",
 )
 """The first one upgrades a file from _SCHEMA_VERSION to the next version, and so on."""
 
