@@ -81,14 +81,14 @@ class BaseModel(Model):
     def get(cls, *query: Any, **filters: Any) -> Self:
         """Looks a primary key up with a cached statement. Peewee calls this for `get_by_id` and
         `get_or_none`, and whenever code follows a foreign key, as in `submission.assignment`."""
-        key = cls._meta.primary_key
+        key: Any = cls._meta.primary_key
         match query:
             case [Expression(lhs=column, op=OP.EQ, rhs=int() | str() as value)] if (
                 column is key and not filters
             ):
-                row: Self | None = _select_by_key(cls).row(column.db_value(value))
+                row: Self | None = _select_by_key(cls).row(key.db_value(value))
                 if row is None:
-                    raise cls.DoesNotExist(f"no {cls.__name__} has this key")
+                    raise cls.DoesNotExist(f"no {cls.__name__} has this key")  # type: ignore[attr-defined]
                 return row
         return super().get(*query, **filters)
 
