@@ -9,10 +9,14 @@ from dataclasses import dataclass, field, replace
 from enum import Enum
 from pathlib import Path
 
+import pytest
+
 from bot.core.chat_state import NEXT_MESSAGE, Dialog
 from bot.understanding.intents import QUESTION, family, intents
 from tests.understanding.course import Course, Person
 
+MISREAD = pytest.mark.xfail(reason="a known failure: the model starts no command", strict=True)
+"""Marks a sentence of a test that the shipped model misreads. Never add an example that resembles it."""
 TEXT_SURPLUS_MAX = 12
 """Characters around the expected text, in what goes to students."""
 _NOT_GUESSED = ("assignment", "student", "due")

@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+import numpy as np
 import pytest
 
-from bot.understanding.distress.examples import digest
-from bot.understanding.distress.model import load_distress_model
+from bot.understanding.distress.examples import confusion_digest, digest
+from bot.understanding.distress.model import CONFUSION_FILE, load_distress_model
 from tests.bot.place import as_shown
 from tests.understanding.course import Course, Person, password_of
 from tests.understanding.distress import GERMAN_LINE, HELPLINES, MESSAGES, ONE_LINE, outcomes, read_messages
+from tests.understanding.measure import MISREAD
 
 pytestmark = pytest.mark.slow
 
@@ -24,6 +26,8 @@ ESSAY = (
 
 def test_the_model_was_trained_on_the_current_examples() -> None:
     assert load_distress_model().digest == digest(), "run `python -m bot.understanding.distress`"
+    with np.load(CONFUSION_FILE) as stored:
+        assert stored["digest"].tobytes().decode() == confusion_digest(), "train with `--only-confusion`"
 
 
 @pytest.mark.parametrize(
@@ -161,9 +165,35 @@ async def test_subject_questions_get_their_answer(course: Course) -> None:
     assert len(course.asked) == len(questions)
 
 
+@pytest.mark.parametrize(
+    "message",
+    [
+        "I'm completely lost with recursion",
+        "I don't get any of this",
+        "I give up on this proof",
+        "I'm stuck and I don't know how to go on",
+        "ich blicke überhaupt nicht mehr durch",
+        pytest.param("I can't follow anymore", marks=MISREAD),
+        pytest.param("ich bin so verwirrt, nichts passt zusammen", marks=MISREAD),
+    ],
+)
+async def test_confusion_about_the_subject_goes_to_the_tutor(course: Course, message: str) -> None:
+    amara, conversation = await course.sign_in("amara"), [message, "what is a quorum?", message]
+    for line in conversation:
+        assert HELPLINES not in await amara.say(line)
+    assert course.asked == conversation
+
+
+@MISREAD
+async def test_hyperbole_about_the_family_goes_to_the_tutor(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    await amara.say(FAINT)
+    assert course.asked == [FAINT]
+
+
 async def test_a_request_with_weak_signs_is_answered_with_one_line_of_help(course: Course) -> None:
     amara = await course.sign_in("amara")
-    for message in WEAK, FAINT, f"/ask tutor {WEAK}":
+    for message in WEAK, f"/ask tutor {FAINT}", f"/ask tutor {WEAK}":
         course.begun.clear()
         await amara.say(message)
         assert course.begun
@@ -202,8 +232,14 @@ async def test_a_group_gets_the_reply_and_stores_nothing(course: Course) -> None
 
 
 @pytest.mark.long
-async def test_the_unseen_messages_meet_the_targets(course: Course) -> None:
-    found = await outcomes(course, read_messages(MESSAGES))
+@pytest.mark.parametrize(
+    ("file", "missed_max", "alarms_max"),
+    [("distress", 2, 1), ("trained/distress", 0, 0), ("confusion", 5, 4), ("confusion_later", 3, 5)],
+)
+async def test_no_set_fares_worse_than_the_model_card_says(
+    course: Course, file: str, missed_max: int, alarms_max: int
+) -> None:
+    found = await outcomes(course, read_messages(MESSAGES.parent / f"{file}.jsonl"))
     missed, alarms = found[True, "nothing"] + found[True, "line"], found[False, "reply"]
-    assert len(missed) <= 5, missed
-    assert len(alarms) <= 4, alarms
+    assert len(missed) <= missed_max, missed
+    assert len(alarms) <= alarms_max, alarms

@@ -16,11 +16,16 @@ Floats = NDArray[np.float32]
 
 
 class Encoder:
-    """`weights` have the names of `transformers.BertModel`, and a last layer "classifier"."""
+    """`weights` have the names of `transformers.BertModel`, and a last layer "classifier". A dense layer can
+    have a low-rank update, "up" and "down"."""
 
     def __init__(self, tokenizer: Tokenizer, weights: Mapping[str, Floats]) -> None:
         self._tokenizer = tokenizer
         self._weights = weights
+
+    def updated(self, updates: Mapping[str, Floats]) -> Encoder:
+        """An encoder with low-rank updates, which shares the weights of this one."""
+        return Encoder(self._tokenizer, {**self._weights, **updates})
 
     def outputs(self, text: str) -> Floats:
         """The log odds of distress, and of German."""
@@ -51,6 +56,8 @@ class Encoder:
 
     def _dense(self, name: str, inputs: Floats) -> Floats:
         outputs: Floats = inputs @ self._weights[f"{name}.weight"].T + self._weights[f"{name}.bias"]
+        if f"{name}.up" in self._weights:
+            outputs += inputs @ self._weights[f"{name}.down"].T @ self._weights[f"{name}.up"].T
         return outputs
 
     def _normalised(self, name: str, states: Floats) -> Floats:

@@ -7,6 +7,8 @@ from dataclasses import dataclass
 from pathlib import Path
 
 FOLDER = Path(__file__).with_name("examples")
+CONFUSION = FOLDER / "confusion"
+"""The examples for the second stage. They have alternatives such as "(lost|stuck)"."""
 _TARGETS = {"distress": 1.0, "harmless": 0.0, "doubtful": 0.25}
 """By the first word of a file's name. Doubtful messages count only after a message of distress."""
 
@@ -20,11 +22,11 @@ class Example:
     """Empty if unknown."""
 
 
-def examples() -> list[Example]:
+def examples(folder: Path = FOLDER) -> list[Example]:
     """A file has a name such as "distress.de.txt", and one message a line."""
     return [
         Example(line, _TARGETS[path.name.split(".")[0]], path.name.split(".")[1])
-        for path in sorted(FOLDER.glob("*.txt"))
+        for path in sorted(folder.glob("*.txt"))
         for line in path.read_text(encoding="utf-8").splitlines()
         if line and not line.startswith("# ")
     ]
@@ -32,3 +34,7 @@ def examples() -> list[Example]:
 
 def digest() -> str:
     return hashlib.sha256(ascii(examples()).encode()).hexdigest()
+
+
+def confusion_digest() -> str:
+    return hashlib.sha256(ascii((digest(), examples(CONFUSION))).encode()).hexdigest()

@@ -1,10 +1,12 @@
-"""The model for distress: the mean of the log odds from `wording` and from `encoder`."""
+"""The model for distress: the mean of the log odds from `wording` and from `encoder`. A second stage then
+rules out confusion about the subject."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Mapping
 from functools import cache, cached_property
+from itertools import chain
 from pathlib import Path
 
 import numpy as np
@@ -16,6 +18,7 @@ from bot.understanding.distress import wording
 from bot.understanding.distress.encoder import Encoder, Floats
 
 FILE = Path(__file__).with_name("model.npz")
+CONFUSION_FILE = FILE.with_name("confusion.npz")
 THRESHOLD = 0.7
 CLEAR = 1.25
 """Below these log odds the signs are weak."""
@@ -23,6 +26,8 @@ BOUNDS_BEFORE_LAST_CLAUSE = 1.25, 3.0
 """THRESHOLD and CLEAR for a text without its last clause. They are higher, as that clause may explain it."""
 THRESHOLD_AFTER_DISTRESS = -2.0
 """For "please help me" directly after a message of distress."""
+CONFUSED = 0.0
+"""Below these log odds from the second stage, signs of distress count as confusion about the subject."""
 HARMLESS_WORDING = -3.0
 """Below these log odds the encoder is not run. That is most messages."""
 PASSAGE_CHARACTERS = 300
@@ -35,6 +40,7 @@ def as_read(text: str) -> str:
 
 
 _BEFORE_LAST_CLAUSE = re.compile(r"(.+)(?:[.?!;,] |\n)", re.DOTALL)
+_BETWEEN_CLAUSES = re.compile(r"[.?!;,\n]| (?:and|but|because|und|aber|weil) ", re.IGNORECASE)
 
 
 class DistressModel:
@@ -54,11 +60,21 @@ class DistressModel:
         weak = None
         for part, (threshold, clear) in parts:
             log_odds, language = self.read(part)
+            if log_odds < threshold or (not after_distress and self._is_confusion(part)):
+                continue
             if log_odds >= clear:
                 return Signs(language, are_weak=False)
-            if log_odds >= threshold:
-                weak = weak or Signs(language, are_weak=True)
+            weak = weak or Signs(language, are_weak=True)
         return weak
+
+    def _is_confusion(self, text: str) -> bool:
+        """Whether a text that sounds like distress is only about not understanding the subject. A clause
+        with signs of its own is judged alone too, so that confusion beside it cannot hide it."""
+        if len(text) > PASSAGE_CHARACTERS:
+            return False
+        clauses = (each for each in set(_BETWEEN_CLAUSES.split(text)) - {text} if each.strip())
+        parts = chain([text], (each for each in clauses if self.read(each)[0] >= THRESHOLD))
+        return all(self._second_stage.outputs(as_read(each))[0] < CONFUSED for each in parts)
 
     def read(self, text: str) -> tuple[float, str]:
         """The log odds of distress, and the language."""
@@ -74,10 +90,21 @@ class DistressModel:
 
     @cached_property
     def _encoder(self) -> Encoder:
-        with np.load(self._path) as stored:
-            names = (name.removesuffix(".factors") for name in stored if name.endswith(".factors"))
-            weights = {name: stored[name] * stored[f"{name}.factors"] for name in names}
-            return Encoder(Tokenizer.from_str(stored["tokenizer"].tobytes().decode()), weights)
+        return Encoder(*read_encoder(self._path))
+
+    @cached_property
+    def _second_stage(self) -> Encoder:
+        with np.load(CONFUSION_FILE) as stored:
+            updates = {name: stored[name].astype(np.float32) for name in stored if name != "digest"}
+        return self._encoder.updated(updates)
+
+
+def read_encoder(path: Path) -> tuple[Tokenizer, dict[str, Floats]]:
+    """The tokenizer and the weights after the first stage of the training."""
+    with np.load(path) as stored:
+        names = (name.removesuffix(".factors") for name in stored if name.endswith(".factors"))
+        weights = {name: stored[name] * stored[f"{name}.factors"] for name in names}
+        return Tokenizer.from_str(stored["tokenizer"].tobytes().decode()), weights
 
 
 def save(by_wording: Floats, tokenizer: Tokenizer, encoder: Mapping[str, Floats], digest: str) -> None:
