@@ -113,10 +113,10 @@ async def test_the_measure_is_strict_about_commands_and_values(course: Course) -
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("file", ["development.jsonl", "unseen.jsonl"])
+@pytest.mark.parametrize("file", ["development.jsonl", "requests.jsonl", "trained/requests.jsonl"])
 async def test_only_the_known_messages_are_misunderstood(course: Course, file: str) -> None:
     """A new model changes a few of them. Then update known_failures.json and docs/evaluation.md."""
     known = json.loads(MESSAGES.with_name("known_failures.json").read_text(encoding="utf-8"))
-    results = await play(course, read_cases(MESSAGES.with_name(file)))
+    results = await play(course, read_cases(MESSAGES.parent / file))
     failures = [each for each in results if each.outcome is not Outcome.RIGHT]
     assert {each.case.message: each.outcome.value for each in failures} == known[file]
