@@ -93,17 +93,13 @@ def doubts_in(name: str, content: bytes) -> list[Doubt]:
 def doubts_and_notes(name: str, content: bytes, *, is_task: bool = False) -> list[Doubt]:
     """`is_task`: the file is a sheet of tasks, whatever it is called. Call it in a thread."""
     try:
-        return _inspected(name, content, is_task=is_task)
+        return checked_doubts(name, content, is_task=is_task)
     except ExtractionError:
         return [Doubt(Cause.UNCHECKED)]
 
 
-def checked_doubts(name: str, content: bytes) -> list[Doubt]:
-    """Raises ExtractionError if the file exceeds a limit, which can also be due to a busy machine."""
-    return [each for each in _inspected(name, content, is_task=False) if not each.is_note]
-
-
-def _inspected(name: str, content: bytes, *, is_task: bool) -> list[Doubt]:
+def checked_doubts(name: str, content: bytes, *, is_task: bool = False) -> list[Doubt]:
+    """Includes the notes. Raises ExtractionError at a limit, which can also be due to a busy machine."""
     if name.lower().endswith(_DATA):
         return []
     job, reader = partial(_Inspection(is_task=is_task).doubts, name, content), _reader_of_unseen(name)

@@ -80,7 +80,8 @@ _PLURAL = re.compile(r"(?:s|en|[ae]r(?<!answer)|ni|ste|nia|ы|ия|答案)$")
 _NAMES_TASK = re.compile(rf"\b{_TASK}\b")
 _SHEET = re.compile(
     r"(?<![a-z])(?:hw|homework|p?sheet|worksheet|pset|problem.?set|assignment|quiz|exam|lab|td|blatt"
-    rf"|instructions)(?![a-z])|{EXERCISE}|arbeitsblatt",
+    r"|(?:tut|tutorial|disc|discussion|recitation|practical|problems|ps)(?=[ _-]?\d)"
+    rf"|(?<=\d[ _-])problems|instructions)(?![a-z])|{EXERCISE}|arbeitsblatt",
     re.IGNORECASE,
 )
 _LECTURE = re.compile(

@@ -46,7 +46,15 @@ def scans_among(files: Sequence[FolderFile]) -> set[PurePosixPath]:
 
 def doubts_inside(files: Sequence[FolderFile]) -> dict[PurePosixPath, list[Doubt]]:
     """Lacks the files that exceed the limits."""
-    return _results(checked_doubts, files)
+    results = _results(checked_doubts, files).items()
+    return {path: [each for each in found if not each.is_note] for path, found in results}
+
+
+def notes_on_slides(files: Sequence[FolderFile]) -> dict[PurePosixPath, list[Doubt]]:
+    """Returns the parts of each deck that need no yes, such as its hidden slides."""
+    decks = [file for file in files if format_of(file.path.name) in {Format.SLIDES, Format.PRESENTATION}]
+    results = _results(checked_doubts, decks).items()
+    return {path: [each for each in found if each.is_note] for path, found in results}
 
 
 def _text(name: str, content: bytes, pages: int, characters: int) -> str:

@@ -47,11 +47,14 @@ _DOCUMENTS = frozenset({Kind.PDF, Kind.DOCUMENT, Kind.NOTEBOOK})
 _PROGRAMS = frozenset({Kind.CODE, Kind.NOTEBOOK, Kind.ARCHIVE})
 
 _SENTENCE_END = re.compile(r"\n\s*+\n|[.!?]\s")
-_GIVES = r"\]\(|href=|\b(?:provided?|supplied|download|starter|attached|us(?:e|ing)|load|read(?:_\w+)?)\b"
+_GIVES = r"\]\(|href=|\b(?:provided|we provide|supplied|download|starter|attached)\b"
+_USES = r"\b(?:us(?:e|ing)|load|read(?:_\w+)?)\b"
+_OBJECT = re.compile(r"the|this|and|(?:file|script|module|notebook|template)s?|.*[./].*")
+"""The words between "use" and the last file that it is about."""
 _ASKS = (
     r"\b(?:submit|save|(?:hand|turn) in|upload|produce|generate|write|implement|create|to_csv|write_csv)\b"
 )
-_TOKEN = re.compile(rf"(?P<gives>{_GIVES})|(?P<asks>{_ASKS})|[\w+-]++(?>(?:\.[\w+-]++)*)/?")
+_TOKEN = re.compile(rf"(?P<gives>{_GIVES})|(?P<uses>{_USES})|(?P<asks>{_ASKS})|[\w+-]++(?>(?:\.[\w+-]++)*)/?")
 
 
 class Places:
@@ -128,15 +131,18 @@ class Places:
 
 def _names_in(text: str) -> tuple[set[str], set[str]]:
     """Returns the words that follow a link or a word such as "provided", and all words except those that
-    follow one such as "submit"."""
+    follow one such as "submit". "Use io.py" gives a file, and "Use a loop in sum.py" only names one."""
     words: dict[str | None, set[str]] = defaultdict(set)
     for sentence in _SENTENCE_END.split(unquote(text).casefold().replace("\\_", "_")):
         verb = None
         for token in _TOKEN.finditer(sentence):
             verb = token.lastgroup or verb
+            if verb == "uses" and not (token.lastgroup or _OBJECT.fullmatch(token[0])):
+                verb = "needs"
             words[verb].add(token[0])
-            verb = None if verb == "gives" and sentence.startswith(")", token.end()) else verb
-    return words["gives"] - words["asks"], words["gives"] | (words[None] - words["asks"])
+            verb = None if verb != "asks" and sentence.startswith(")", token.end()) else verb
+    given = words["gives"] | words["uses"]
+    return given - words["asks"], given | words["needs"] | (words[None] - words["asks"])
 
 
 def _task_name(path: PurePosixPath) -> str:

@@ -15,7 +15,7 @@ from bot.core.phrases import quoted, title_among
 from bot.core.rehearsal import REHEARSING
 from bot.course_folder.answers import Verb
 from bot.course_folder.embedding import Embedded
-from bot.course_folder.file_checks import scans_among
+from bot.course_folder.file_checks import notes_on_slides, scans_among
 from bot.course_folder.folder import FolderFile
 from bot.course_folder.folder_materials import FolderMaterial
 from bot.course_folder.lines import Section, Step
@@ -24,6 +24,7 @@ from bot.course_folder.origins import Entry, Item, Settings, digest, opening
 from bot.course_folder.plan_schedule import cancellation, cancelled_items, describe_move
 from bot.course_folder.steps import Plan, overwritten, section_of_missing
 from bot.files.archives import portable_name
+from bot.files.doubtful_parts import explained
 from bot.files.hidden_parts import removed_from_file
 from bot.reading.reading import WITH_PICTURES
 from documents.formats import format_of
@@ -253,14 +254,16 @@ async def _placement(lms: LmsClient, old: _Existing) -> Placement:
 
 
 def _notes(files: Sequence[FolderFile]) -> dict[FolderFile, list[str]]:
-    """Says what students and the tutor do not get of each file."""
-    scans = scans_among(files)
+    """Says what students and the tutor do not get of each file, and what slides bring along."""
+    scans, in_slides = scans_among(files), notes_on_slides(files)
     notes = {}
     for file in files:
         if format_of(file.path.name) is None:
             notes[file] = [_("only for download: the tutor cannot read it")]
         elif file.path in scans:
             notes[file] = [_("looks like a scan, which the tutor cannot read")]
+        elif in_slides.get(file.path):
+            notes[file] = [explained(in_slides[file.path])]
         elif removed := removed_from_file(file.path.name, file.read()):
             notes[file] = [removed]
     return notes

@@ -13,11 +13,7 @@ from bot.course_folder.answers import ABOUT_FILES, CHOOSE, Answer, Verb
 from bot.course_folder.file_checks import MARKUP_BYTES_MAX, doubts_inside
 from bot.course_folder.folder import Folder, FolderFile
 from bot.course_folder.lines import Line, Section
-from bot.course_folder.names import (
-    is_private,
-    is_solution,
-    reasons_in_names,
-)
+from bot.course_folder.names import is_private, is_solution, reasons_in_names
 from bot.course_folder.places import Places
 from bot.course_folder.staff_files import marked_for_staff
 from bot.files.doubtful_parts import explained, hidden_by_other_files

@@ -15,13 +15,7 @@ from bot.core.messages import FileRef
 from bot.core.phrases import shorten
 from bot.core.rehearsal import REHEARSING
 from bot.course_folder.folder import FolderFile
-from bot.course_folder.names import (
-    Meant,
-    is_solution,
-    meant_by,
-    reason_in_path,
-    words_of,
-)
+from bot.course_folder.names import Meant, any_of, is_solution, meant_by, reason_in_path, words_of
 from bot.course_folder.staff_files import has_quiz_answers
 from bot.files.doubtful_parts import (
     QUOTE_CHARACTERS_MAX,
@@ -34,11 +28,13 @@ from documents.archives import Archive, ArchiveError
 from documents.doubts import Cause, Doubt, doubts_and_notes
 from documents.errors import CannotCheck
 from documents.formats import Format, format_of
-from documents.solution_sections import Genre, genre_of
+from documents.hidden.conditions import SOLUTION
+from documents.solution_sections import TASKS, Genre, genre_of
 from documents.student_copy import student_file
 from protos.shared.text_caches import text_cache
 
 FILES_CACHED = 2
+_AFTER_TASK = any_of(rf"(?:{TASKS}|week)(?: \d+)* (?:{SOLUTION}|sols?|solns?)")
 
 
 async def doubts_about_material(
@@ -131,10 +127,11 @@ def _sign_in(name: str, content: bytes, meant: Meant) -> str:
 
 def _announces_solutions(path: PurePosixPath) -> bool:
     """Such as "trees_answers", unlike the subjects "Acids and solutions" and "Solutions for cities"."""
-    *_others, before, last = ["", "", *words_of(path.stem).split()]
+    words = words_of(path.stem)
+    *_others, before, last = ["", "", *words.split()]
     is_label = is_solution(last + path.suffix) and before not in {"and", "of", "in"}
     is_of_tasks = genre_of(path.name) is Genre.SHEET or meant_by(path.stem) is Meant.SOLUTIONS
-    return is_solution(path.name) and (is_label or is_of_tasks)
+    return is_solution(path.name) and (is_label or is_of_tasks or bool(_AFTER_TASK.search(words)))
 
 
 def _sign_among_members(content: bytes, meant: Meant) -> str:

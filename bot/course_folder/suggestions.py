@@ -20,12 +20,17 @@ _FOR_LESSONS = (
 )
 _WITH_CODE = any_of(_FOR_LESSONS)
 """A folder with another name brings no programs, which are often the tools of the staff."""
-_FOR_STUDENTS = any_of(
-    _FOR_LESSONS,
-    r"(?:reading|paper|material|resource|dataset|doc|page|post|video|article|(?:text)?book)s?",
-    r"data|content|biblio(?:graphy)?|literature?|references|syllabus|folien|skript|daten",
+_MATERIALS = (
+    r"(?:reading|paper|material|resource|dataset|doc|page|post|video)s?"
+    r"|data|content|book|syllabus|folien|skript|daten"
 )
-_ABOUT_THE_COURSE = any_of(r"index|schedule|calendar|overview|welcome|policies|setup")
+_FOR_STUDENTS = any_of(
+    _FOR_LESSONS, _MATERIALS, r"articles?|(?:text)?books?|biblio(?:graphy)?|literature?|references"
+)
+_ABOUT_THE_COURSE = any_of(
+    _FOR_LESSONS, _MATERIALS, "index|schedule|calendar|overview|welcome|policies|setup"
+)
+"""Stored choices depend on these words: a new one would give a private file the choice of the syllabus."""
 _SYLLABUS_HEADING = re.compile(
     rb"(?im)^(?:#|\*\*|title:).{0,80}\b(?:syllabus|schedule|office hours|grading)\b"
 )
@@ -114,8 +119,7 @@ def _kinds(
 
 def is_about_the_course(path: PurePosixPath, kind: Kind) -> bool:
     """Whether a file has the name of a lesson, a syllabus or the like, and is no earlier or private copy."""
-    name = words_of(path.stem)
-    is_named = is_syllabus(path) or _FOR_STUDENTS.search(name) or _ABOUT_THE_COURSE.search(name)
+    is_named = is_syllabus(path) or _ABOUT_THE_COURSE.search(words_of(path.stem))
     folders = (each for each in path.parent.parts if not each.lower().startswith("admin"))
     return kind in _LESSONS and bool(is_named) and not is_for_staff(PurePosixPath(*folders))
 

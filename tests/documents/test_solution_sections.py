@@ -161,3 +161,10 @@ def test_a_document_that_is_not_read_to_its_end_is_a_doubt(monkeypatch: pytest.M
 def test_several_bare_answers_are_a_key_although_nothing_is_called_a_task(label, answers, is_key):
     text = "".join(f"Which holds for hashes?\n\n{label}: {each}\n\n" for each in answers)
     assert [each.cause for each in doubts_in("hashes.md", text.encode())] == [Cause.SOLUTIONS] * is_key
+
+
+def test_the_numbered_sheet_of_a_tutorial_is_a_sheet() -> None:
+    text = "1. How many legs has a heron?\n\nSolution: It has two."
+    sheets = ["tut1.md", "Tutorial 2.md", "disc03.md", "recitation-4.md", "ps5.md", "chapter6_problems.md"]
+    others = ["python_tutorial.md", "lecture7_hard_problems.md", "maps8.md"]
+    assert [name for name in sheets + others if heading_in(name, text)] == sheets

@@ -46,6 +46,9 @@ def test_the_place_decides_in_the_chat_and_in_a_script(given: str, held: str, ca
         ("Given a list, write sort.py. Use the provided io.py.", "io.py", "sort.py src/io.py"),
         ("Implement tree.py using io.py. Test with `python main.py`.", "io.py", "tree.py main.py"),
         ("See [this](src/a.py) and [that](more.md), then finish b.py.", "src/a.py more.md", "b.py"),
+        ("Use a loop in a.py. Run it using `python b.py`. Provide the sum in c.py.", "", "a.py b.py c.py"),
+        ("Write a program using the birds in a.csv, and call it a.py.", "a.csv", "a.py"),
+        ("Use the files `a.py` and src/b.py to finish c.py.", "a.py src/b.py", "c.py"),
         ("Count. <!-- [mine](a.py) -->", "", "a.py"),
         ("Use Python to write a.py, and use pytest to test a.py.", "", "a.py"),
     ],
@@ -123,3 +126,11 @@ async def test_students_see_chapters_in_their_order(names: str, chat: Chats) -> 
     files = {f"notes/{name}.md": f"# {title}" for name, title in zip(names.split(), titles, strict=True)}
     await synced(await chat("grace"), files)
     assert labels(await (await chat("ada")).run("materials"))[:3] == titles
+
+
+@pytest.mark.slow
+async def test_a_book_at_the_top_does_not_get_the_choice_of_the_syllabus(chat: Chats) -> None:
+    grace, files = await chat("grace"), texts("syllabus.md rooms.md notes/a.md")
+    await synced(grace, files)
+    await synced(grace, files | texts("textbook.md references.md schedule.md"))
+    assert await published(await chat("ada")) == {"syllabus.md", "schedule.md", "a.md"}

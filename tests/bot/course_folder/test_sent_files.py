@@ -76,6 +76,8 @@ async def test_a_title_is_a_yes_only_to_what_it_announces(chat: Chats) -> None:
     assert not await asks("Last year's exam", "a.md", b"# Midterm\nWhy?")
     assert not await asks("Speed", "a.md", b"# Midterm\nWhy?")
     assert await asks(None, "trees_answers.md", b"Oak")
+    for name in ("midterm_solutions_v2.md", "final-2019-answers-A.md", "week3_sol_updated.md"):
+        assert await asks(None, name, b"Oak")
     assert not await asks(None, "Acids and solutions.md", b"Salt")
     assert not await asks(None, "Solutions for cities.md", b"Trams")
     assert await asks(

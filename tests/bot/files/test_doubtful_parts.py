@@ -222,3 +222,6 @@ async def test_a_skipped_slide_and_an_old_format_are_published_with_a_note(
             assert note in (await grace.run("upload", file=(file,), notify=False, at=at)).text.plain
     text = str((await grace.lms.material("M1")).text)
     assert ("Trains" in text, "zebra" in text) == (True, False)
+    assert "Students also get: hidden slides." in await synced(
+        grace, {"lectures/c.pptx": saved.getvalue() + b"\0"}
+    )
