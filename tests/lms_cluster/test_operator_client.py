@@ -11,6 +11,7 @@ import pytest
 
 from bot.client import LmsClient, LmsError
 from lms_cluster import operator_client
+from lms_cluster.classroom.rules_versions import RULES_VERSION
 from lms_cluster.operator_client import OperationRefused, OperatorClient
 from protos import lms_pb2 as lms
 from protos.lms_pb2_grpc import AdminServiceServicer, add_AdminServiceServicer_to_server
@@ -49,6 +50,11 @@ class ScriptedAdmin(AdminServiceServicer):
     async def _play(self, context: Context) -> None:
         self.calls += 1
         await self.script[min(self.calls, len(self.script)) - 1](context)
+
+    async def GetClusterStatus(  # noqa: N802
+        self, request: lms.GetClusterStatusRequest, context: Context
+    ) -> lms.GetClusterStatusResponse:
+        return lms.GetClusterStatusResponse(rules_version=RULES_VERSION)
 
     async def ChangeMembership(  # noqa: N802
         self, request: lms.ChangeMembershipRequest, context: Context

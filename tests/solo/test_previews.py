@@ -35,7 +35,7 @@ async def test_nobody_learns_who_asked_or_tries_a_quiz_answer_without_a_trace() 
         ):
             request = lms.PostRequest(request_id="the-preview", preview=True, **data)
             with pytest.raises(LmsError) as refused:
-                await user._send(request, [], None)
+                await user._send(request, None)
             assert list(refused.value.violations) == ["preview"]
             request.preview_effects = True
-            assert await user._send(request, [], None) == lms.PostResponse(preview={})
+            assert await user._send(request, None) == lms.PostResponse(preview={})

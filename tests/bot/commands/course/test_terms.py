@@ -77,10 +77,10 @@ async def test_the_next_term_knows_when_the_last_one_started(chat: Chats, calend
     grace = await chat("grace")
     known = next(arg.known for arg in grace.command("newterm").args if arg.name == "began")
     assert known is not None
-    assert await known(grace) is None
+    assert await known(grace, {}) is None
     await start(grace, await card(grace, calendar, "2027-02-15"))
     with using_time_zone("America/Los_Angeles"):
-        assert await known(grace) == "2027-02-15"
+        assert await known(grace, {}) == "2027-02-15"
 
 
 async def test_a_term_cannot_start_in_the_same_week(chat: Chats, calendar: Calendar) -> None:

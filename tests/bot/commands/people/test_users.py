@@ -151,10 +151,10 @@ async def test_a_user_without_a_password_is_asked_only_for_a_new_one(chat: Chats
     await dora.run("start", code=link_in(await root.run("linkcode", who=("dora",))))
     old, _ = registry.commands["password"].args
     assert old.known is not None
-    assert await old.known(dora) == ""
+    assert await old.known(dora, {}) == ""
     assert "no password yet" in (await root.run("users", who="dora")).text.plain
     await dora.run("password", old_password="", new_password="dora chooses this")
-    assert await old.known(dora) is None
+    assert await old.known(dora, {}) is None
     assert "no password yet" not in (await root.run("users", who="dora")).text.plain
 
 
