@@ -5,15 +5,16 @@ from __future__ import annotations
 
 import re
 from collections import deque
-from collections.abc import Reversible
+from collections.abc import Reversible, Sequence
 
 from bot.core.dispatcher import parse_command
 from bot.core.messages import Button, Reply
-from bot.core.vocabulary import CONFIRM_WORDS
+from bot.core.vocabulary import CONFIRM_WORDS, cancels
 from bot.transcript import Action, Line, Press, SendFiles
 
 # These labels are what the releases showed, so they do not follow the catalog.
 _CONFIRM = frozenset({"Confirm", "Bestätigen"})
+_CANCEL = frozenset({"Cancel", "Abbrechen"})
 _DONE = frozenset({"Done", "Fertig"})
 _PUBLISH_ANYWAY = frozenset({"Publish anyway", "Trotzdem veröffentlichen"})
 _SEND_ANYWAY = frozenset({"Send anyway", "Trotzdem senden"})
@@ -32,6 +33,8 @@ _FORMER_LABELS = {
     rf"Answer {_ID}": "answer:{id}",
     rf"Release \d+ grades? of {_ID}": r"release:{id}(:~.+)?",
     "Make a sign-in link": r"pick:\w+:\d+:-",
+    "Make their sign-in links": "linkcode:newcomers",
+    "Take out of the FAQ": r"publish:Q\d+:faq=no",
     "Grade in a row": r"gradenext(:A\d+)?",
     "Answer": r"resolve:R\d+:close=no",
     "Put into the FAQ": r"publish:Q\d+",
@@ -40,6 +43,9 @@ _FORMER_LABELS = {
 
 
 def renamed_button(label: str, recent: Reversible[Button]) -> Button | None:
+    if re.fullmatch(rf"Join the team for {_ID}", label):  # the data names only the team
+        teams = {each.data.split(":")[1]: each for each in recent if re.match(r"team:\w+:join", each.data)}
+        return teams.popitem()[1] if len(teams) == 1 else None
     for former, data in _FORMER_LABELS.items():
         if match := re.fullmatch(former, label):
             wanted = re.compile(data.format_map(match.groupdict()))
@@ -47,8 +53,30 @@ def renamed_button(label: str, recent: Reversible[Button]) -> Button | None:
     return None
 
 
+def declines(action: Action) -> bool:
+    """Whether it says no to a card. /cancel is less clear: scripts also send it after a result."""
+    return _label(action) in _CANCEL or (isinstance(action, Line) and cancels(action.text.strip()))
+
+
+def _agrees(action: Action) -> bool:
+    return _is_yes(action) or _label(action) in _CONFIRM | {"1"}
+
+
+def _is_yes(action: Action) -> bool:
+    return isinstance(action, Line) and action.text.strip().lower() in _YES
+
+
+def _label(action: Action) -> str:
+    return action.button if isinstance(action, Press) else ""
+
+
+def _command(action: Action) -> str:
+    call = parse_command(action.text.strip()) if isinstance(action, Line) else None
+    return call.name if call else ""
+
+
 class EarlierScript:
-    """Reads a script's answer to the last reply of a chat."""
+    """Reads a script's answer to the last reply of a chat. `waiting` are its next lines."""
 
     def __init__(self) -> None:
         self._buttons: dict[str, Button] = {}
@@ -59,6 +87,9 @@ class EarlierScript:
         self._dropped = 0
         self._refused = False
         self._if_unanswered = ""
+        self.last_press = ""
+        """The data of a button to press if the script ends here."""
+        self._taken_back = 0
         self._actions: deque[Action] = deque(maxlen=3)
 
     def note(self, reply: Reply) -> None:
@@ -68,12 +99,15 @@ class EarlierScript:
         self._card = next(iter(self._with("confirm:")), None if reply.saved else self._card)
         self._dropped, self._refused = reply.dropped_questions, reply.refused
         self._if_unanswered = reply.if_unanswered
+        self.last_press = reply.if_unanswered if reply.is_answer_clear else ""
 
-    def missing_press(self, action: Action | None) -> str:
-        """Returns the data of a button to press first, if the script goes on to its next command, or ends."""
-        call = parse_command(action.text.strip()) if isinstance(action, Line) else None
-        goes_on = action is None or isinstance(action, SendFiles) or (call and call.name != "cancel")
-        return self._if_unanswered if goes_on else ""
+    def missing_press(self, action: Action, waiting: Sequence[Action]) -> str:
+        """Returns the data of a button to press first, if the script goes on and does not come back."""
+        if not (isinstance(action, SendFiles) or _command(action)):
+            return ""
+        answer = next((each for each in (action, *waiting) if _command(each) in {"", "cancel"}), action)
+        chooses = _label(answer) in {each.label for each in self._with("pick:")}
+        return "" if chooses or declines(answer) or _command(answer) == "cancel" else self._if_unanswered
 
     def confirmation(self, label: str) -> Button | None:
         """Returns the button of the open card, if that once had this label. "Confirm" passes no warning."""
@@ -83,23 +117,44 @@ class EarlierScript:
             return next(iter(self._with("confirm:")), None)
         return None
 
-    def skips(self, action: Action, *, has_read: bool = False) -> bool:
+    def skips(self, action: Action, waiting: Sequence[Action] = (), *, has_read: bool = False) -> bool:
         """Whether it agrees to a question that was not asked. A program that `has_read` the reply means the
         button whose number it sends."""
-        label = action.button if isinstance(action, Press) else ""
+        label = _label(action)
         self._actions.append(action)
+        self._taken_back = self._taken_back or self._answers_before_cancel([action, *waiting])
+        if self._taken_back:
+            self._taken_back -= 1
+            return True
         if label in self._buttons or self._refused:
             return False
         if self._with("confirm:"):
             return label in _DONE
-        is_yes = isinstance(action, Line) and action.text.strip().lower() in _YES
-        by_position = (is_yes or (label == "1" and not has_read)) and not self._with("pick:")
+        by_position = (_is_yes(action) or (label == "1" and not has_read)) and not self._with("pick:")
         if self._has_changed_grade() and (by_position or label.startswith("Overwrite ")):
             return not self._with("pick:")
+        by_position = by_position and (label != "1" or self._releases_first())
         if self._dropped > 0 and (by_position or label in _CONFIRM | _PUBLISH_ANYWAY | self._answered):
             self._dropped -= 1
             return True
         return label in _SEND_ANYWAY and self._card is None
+
+    def _answers_before_cancel(self, actions: Sequence[Action]) -> int:
+        """Up to 0.6.0, a script could cancel a changed grade with its second or third answer. If the question
+        came as a refusal, the first has been given."""
+        choices = {each.label for each in self._with("pick:")}
+        if not (self._dropped > 0 and choices and (self._refused or _agrees(actions[0]))):
+            return 0
+        for count, each in enumerate(actions[: 2 if self._refused else 3]):
+            if declines(each) or _command(each) == "cancel" or _label(each) == "2":
+                return count
+            if not (_agrees(each) or _label(each) in choices):
+                break
+        return 0
+
+    def _releases_first(self) -> bool:
+        """The first button of a grade cannot be undone. Those of other results only show something."""
+        return any(each.data.startswith("release:") for each in list(self._buttons.values())[:1])
 
     def _has_changed_grade(self) -> bool:
         """Up to 0.5.0, "Overwrite it?" followed that button and the points."""

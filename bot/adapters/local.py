@@ -116,8 +116,8 @@ class RecentMessages:
         self._choices: list[Button] = []
         """The buttons of the last reply, unless that asks for a text."""
         self._buttons: deque[Button] = deque(maxlen=MESSAGES_MAX)
-        self._messages: deque[tuple[str, str]] = deque(maxlen=MESSAGES_MAX)
-        """Ids and texts, the newest last."""
+        self._messages: deque[tuple[str, str, str]] = deque(maxlen=MESSAGES_MAX)
+        """Ids, texts and Reply.on_reply, the newest last."""
         self.script = EarlierScript()
 
     def add(self, message: str, reply: Reply) -> None:
@@ -127,7 +127,7 @@ class RecentMessages:
             self._numbered = buttons or self._numbered
             self._choices = [] if reply.free_text else buttons
         self._buttons.extend(buttons)
-        self._messages.append((message, reply.text.plain))
+        self._messages.append((message, reply.text.plain, reply.on_reply))
 
     def button(self, press: Press) -> Button | None:
         if confirmation := self.script.confirmation(press.button):
@@ -144,9 +144,11 @@ class RecentMessages:
         return None if index is None else self._choices[index]
 
     def replied_to(self, reply: ReplyTo) -> tuple[str, str] | None:
-        """The id and the text of the message."""
-        index = reply.meant(text for _id, text in self._messages)
-        return None if index is None else self._messages[index]
+        """The id and the text of the message. "Q3" also finds a message about Q3 that lacks the id."""
+        index = reply.meant(
+            reply.words if reply.words in call.split(":")[1:2] else text for _id, text, call in self._messages
+        )
+        return None if index is None else self._messages[index][:2]
 
     def labels(self) -> list[str]:
         """The labels of all buttons, the newest first."""

@@ -104,7 +104,7 @@ class Cards:
         """Puts the card and the effects into a question whose choices confirm (Arg.decides). `answered` has
         the first choice. Returns also the digest of the effects, or None if the card has to come later."""
         is_script = self._conversation.incoming.may_be_program
-        if is_script and not answered.intent:
+        if is_script and not (answered.intent and answered.on_yes):
             return None
         drawn = await self._dry_run(command, replace(answered, asks_about_effects=True, effects=0))
         # A script that answers the question has not agreed to a warning.

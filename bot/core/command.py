@@ -513,6 +513,8 @@ class Arg:
     """The word that removes a stored value. A form sends it for a field that was emptied."""
     former_value: str = ""
     """The choice that an earlier release made without asking. A script that does not answer gets it."""
+    means_former: Callable[[Conversation[Any], Values], Awaitable[bool]] | None = None
+    """Whether the other values imply `former_value`."""
     decides: bool = False
     """Each choice says what will be saved, as "Publish silently" does. If nothing else is missing, its
     question includes the card, and a choice confirms that. A typed "yes" presses an only choice.

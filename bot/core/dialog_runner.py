@@ -217,7 +217,7 @@ class DialogRunner:
         if (
             arg
             and arg.decides
-            and dialog.intent
+            and (dialog.intent or (dialog.files and not self._conversation.adapter.capabilities.draws_forms))
             and not (again or self._conversation.incoming.may_be_program)
         ):
             # It comes last, so that it can include the card.
@@ -396,8 +396,12 @@ class DialogRunner:
         reply = Reply(
             question, buttons, secret_next=arg.secret, free_text=arg.rest, refused=refused and bool(error)
         )
-        if arg.former_value and not (error or unclear):
-            reply = replace(reply, if_unanswered=choice_data(command, dialog, arg, arg.former_value))
+        if arg.means_former and self._conversation.incoming.may_be_program and not (error or unclear):
+            is_clear = await arg.means_former(
+                self._conversation, steps.values(command, dialog, self._secrets)
+            )
+            former = choice_data(command, dialog, arg, arg.former_value)
+            reply = replace(reply, if_unanswered=former, is_answer_clear=is_clear)
         if choices:
             dialog, reply = await self._with_card(command, dialog, reply, arg, choices[0])
         # Before the card, these words matter where the user can still send them, or repeat them: "lost 3".
@@ -475,6 +479,10 @@ class DialogRunner:
             )
         elif drawn.card is not None:
             await self._show_card(command, drawn.card, drawn, error)
+        elif dialog.files and self._conversation.incoming.is_declined_next:
+            # The script relies on a question that an earlier release asked about its files.
+            card = Reply(plain(_("Continue with {command}?", command=f"/{command.name}")))
+            await self._show_card(command, card, drawn, error)
         elif self._conversation.incoming.absence:
             # Nobody has confirmed the earlier card. Its buttons work again.
             self._store(dialog)

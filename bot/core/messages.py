@@ -145,6 +145,8 @@ class Incoming:
     question only after a tap."""
     typed_ahead: bool = False
     """It was written before the last reply appeared, as the lines of a script are."""
+    is_declined_next: bool = False
+    """The script's next line says no to a card."""
     draws_blocks: bool = False
     """The sender is a page that shows the fields of blocks."""
     at_terminal: bool = False
@@ -350,6 +352,8 @@ class Reply:
     if_unanswered: str = ""
     """Of a question that an earlier release did not ask: the data of the button that does what that release
     did. The console presses it for a script that goes on without an answer."""
+    is_answer_clear: bool = False
+    """The console presses `if_unanswered` even for a script that ends here."""
     on_reply: str = ""
     """The command that a reply to this message starts, as button data. The reply's text is its last
     argument."""

@@ -386,6 +386,12 @@ class PlainMessages:
             await self.starter.start(_call_with_caption(commands[0], caption), expired)
         elif expired:
             await self.runner.refuse(EXPIRED)
+        elif (
+            reading
+            and any(_may_mean(reading, each) for each in commands)
+            and reading.others[0].probability > 1 / 2
+        ):
+            await self.starter.start_reading(reading.others[0], None)  # the file settles the doubt
         elif commands:
             await self.guesses.ask_what_files_are_for(commands)
         else:

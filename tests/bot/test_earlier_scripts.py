@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from tests.bot.test_pipe import Pipe
@@ -17,14 +19,18 @@ HANDED_IN = (
 )
 GRADED = f"{HANDED_IN} | /grade S1 17"
 CHANGE = "give ada 15 points for Essay"
+ALAN = ":as alan | /login alan | correct horse alan"
+ANSWERED = f'{HANDED_IN} | :as ada | /ask instructor Which room? | :as grace | /inbox | :reply "Q1" Room 4.'
 CONTESTED = f"{GRADED} | /release S1 | :as ada | /regrade A1 See page 2. | :as grace"
 
 
 @pytest.fixture
 def run(tmp_path):
-    async def run(script, *, is_strict=True):
+    async def run(script, *, is_strict=True, colleague=None):
         lines = ["/login grace", "correct horse grace", *script.split(" | "), ""]
         async with seated() as classroom:
+            if colleague:
+                classroom.seat("other", colleague, "instructor", "correct horse other")
             options = ["--user", "grace", *(["--strict"] if is_strict else [])]
             ended = await Pipe(classroom, tmp_path).console("\n".join(lines), *options)
         assert ended.status == 0, ended.replies
@@ -57,7 +63,7 @@ async def test_one_blind_yes_overwrites_no_colleagues_grade(run):
     assert "17 / 20, by Grace, draft" in await run(script, is_strict=False)
 
 
-@pytest.mark.parametrize("answer", [":press Publish anyway", ":press Confirm", ":press 1", "yes"])
+@pytest.mark.parametrize("answer", [":press Publish anyway", ":press Confirm", "yes"])
 async def test_an_answer_about_a_file_that_raises_no_question_is_skipped(run, answer):
     replies = await run(f"{ESSAY} /upload Notes notify=no | {answer}")
     assert "Published Notes" in replies
@@ -71,7 +77,13 @@ async def test_a_file_name_can_be_used_again_without_an_answer(run, following):
 
 
 @pytest.mark.parametrize(
-    ("answer", "result"), [(":press Replaces M1", "Updated Two"), ("/cancel", "Cancelled")]
+    ("answer", "result"),
+    [
+        (":press Replaces M1", "Updated Two"),
+        ("/cancel", "Cancelled"),
+        ("/materials | /cancel", "Cancelled"),
+        ("/materials | :press Replaces One", "Updated Two"),
+    ],
 )
 async def test_a_script_can_still_answer_whether_it_replaces(run, answer, result):
     replies = await run(f"{ESSAY} /upload One notify=no | {ESSAY} /upload Two notify=no | {answer}")
@@ -96,8 +108,10 @@ async def test_a_script_that_only_chooses_to_notify_publishes_no_solution(run):
         (f"{HANDED_IN} | /pending A1 | :press Grade in a row | 18", "Graded Ada's Essay: 18 / 20"),
         (f"{GRADED} | /pending | :press Release 1 grade of A1", "Released 1 grade"),
         (f"{CONTESTED} | /regrades | :press 1 | :press Answer | Where?", "Answered the request"),
+        (ANSWERED, "Sent your answer"),
+        (f"{ANSWERED} | :press Put into the FAQ | yes | :press Take out of the FAQ", "no longer in the FAQ"),
     ],
-    ids=["hand-in", "ids", "in a row", "release", "regrade"],
+    ids=["hand-in", "ids", "in a row", "release", "regrade", "reply", "FAQ"],
 )
 async def test_former_labels_press_their_buttons(run, script, result):
     assert result in await run(script, is_strict=False)
@@ -120,3 +134,61 @@ async def test_no_answer_about_notifications_and_no_confirm_publishes_a_key(run,
     replies = await run(script, is_strict=False)
     assert "Publish anyway" in replies
     assert "Published" not in replies
+
+
+@pytest.mark.parametrize("grader", [":as grace", ALAN], ids=["own", "colleague's"])
+@pytest.mark.parametrize(
+    ("answers", "points"),
+    [
+        ("yes | /cancel", 17),
+        ("yes | yes | no", 17),
+        (":press 1 | :press 1 | :press 2", 17),
+        (":press Confirm | :press Overwrite 17 / 20 by Grace | :press Cancel", 17),
+        ("yes | yes | yes | /cancel", 15),
+    ],
+)
+async def test_each_of_the_three_answers_can_cancel_a_changed_grade(run, grader, answers, points):
+    replies = await run(f"{GRADED} | {grader} | {CHANGE} | {answers} | /submissions S1", is_strict=False)
+    assert re.findall(r"(\d+) / 20, by \w+, draft", replies) == [str(points)]
+
+
+@pytest.mark.parametrize("then", ["", ":as root | /login root | correct horse root | /disable other | yes"])
+async def test_the_grade_of_a_namesake_is_not_ones_own(run, then):
+    graded = f"{HANDED_IN} | :as other | /login other | correct horse other | /grade S1 17 | {then}"
+    replies = await run(f"{graded} | :as grace | {CHANGE} | yes", is_strict=False, colleague="Grace")
+    assert ("Disabled" in replies) == bool(then)
+    assert "Overwrite 17 / 20" in replies
+    assert "15 / 20" not in replies
+
+
+@pytest.mark.parametrize(
+    "script",
+    [
+        "/upload Notes notify=no | :press Cancel",
+        "/upload Notes | :press Publish silently | no",
+        "| :press Upload a material | :press 1 | /cancel",
+    ],
+)
+async def test_a_declined_upload_is_not_published(run, script):
+    assert "There are no materials yet." in await run(f"{ESSAY} {script} | /materials")
+
+
+@pytest.mark.parametrize("line", [":press 1", "/cancel"])
+async def test_a_line_that_can_follow_the_result_of_an_upload_is_for_that(run, line):
+    replies = await run(f"{ESSAY} /upload Notes notify=no | {line}", is_strict=False)
+    assert "Published Notes" in replies
+    assert "Skipped" not in replies
+
+
+async def test_an_answer_about_an_attachment_releases_no_grade(run):
+    script = f"{HANDED_IN} | {ESSAY} /grade S1 17 See. | :press Done | :press 1 | /submissions S1"
+    assert "17 / 20, by Grace, draft" in await run(script)
+
+
+@pytest.mark.parametrize("title", ["", "One"])
+async def test_a_second_run_can_say_what_an_upload_replaces(tmp_path, title):
+    async with seated() as classroom:
+        pipe = Pipe(classroom, tmp_path)
+        await pipe.console(f"/login grace\ncorrect horse grace\n{ESSAY} /upload One notify=no\n")
+        assert "Published" not in (await pipe.console(f"{ESSAY} /upload {title} notify=no\n")).replies
+        assert "Updated One" in (await pipe.console("M1\n")).replies

@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 import pytest_asyncio
 
+from tests.bot.commands.conftest import Clock
 from tests.bot.terminal import TerminalProcess
 from tests.bot.test_pipe import Pipe
 from tests.solo.classroom import SoloClassroom, seated
@@ -213,3 +214,60 @@ async def test_a_person_gets_the_safety_question_that_a_script_does_not(
         await terminal.prompts("you>")
     assert result not in terminal.written
     assert result in (await pipe.console(f"{lines}\n")).replies
+
+
+GRACE = ":as grace\n/login grace\ncorrect horse grace\n"
+ADA = ":as ada\n/login ada\ncorrect horse ada\n"
+
+
+async def test_a_person_without_a_password_is_asked_before_signing_out(
+    desk: Desk, classroom: SoloClassroom
+) -> None:
+    pipe = Pipe(classroom, desk.state)
+    added = await pipe.console(":as root\n/login root\ncorrect horse root\n/adduser bo student Bo\n-\n")
+    (code,) = re.findall(r"start[ =]([\w-]{43})", added.replies)
+    await pipe.console(f"/start {code}\n")
+    async with desk.terminal() as terminal:
+        await terminal.prompts("you>")
+        terminal.type("/logout\r")
+        await terminal.shows("Sign out without a password?")
+        terminal.type("no\r")
+        await terminal.shows("Cancelled")
+    assert "signed out" in (await pipe.console("/logout\n", "--strict")).replies.lower()
+
+
+async def test_a_persons_essay_can_have_several_messages(
+    desk: Desk, classroom: SoloClassroom, tmp_path: Path
+) -> None:
+    (tmp_path / "quiz.txt").write_text("Why vote? (5 points)\n[essay]\n\nWho leads?\n* one\n- all\n")
+    script = f"{GRACE}:file {tmp_path}/quiz.txt /newquiz Votes +7d\nyes\n{ADA}/quiz A1\n:reply To agree.\n"
+    assert (
+        "Who leads?"
+        in (await Pipe(classroom, tmp_path / "piped").console(script)).replies.split("Welcome, Ada")[1]
+    )
+    async with desk.terminal(columns=200) as terminal:
+        await log_in(terminal, "linus")
+        terminal.type("/quiz A1\r:reply To agree.\r")
+        await terminal.shows("Remove “To agree.”")
+        terminal.type(":reply And to last.\r")
+        await terminal.shows("Remove “And to last.”")
+    assert "Who leads?" not in terminal.written
+
+
+async def test_a_person_is_told_of_work_that_came_after_its_solution(tmp_path: Path) -> None:
+    clock = Clock()
+    clock.pass_by(datetime.now(UTC) - clock())
+    (tmp_path / "key.md").write_text("Three of five.")
+    async with seated(clock) as classroom:
+        pipe = Pipe(classroom, tmp_path / "piped")
+        await pipe.console(f"{GRACE}/newassignment Essay 9 +1d Go.\nyes\n")
+        clock.pass_by(timedelta(days=3))
+        await pipe.console(
+            f':as grace\n:file {tmp_path}/key.md /upload "Essay: solutions" notify=no\n'
+            f"{ADA}/submit A1 Three.\n:press Hand in\n:as grace\n/grade S1 9\n"
+        )
+        async with Desk(classroom.address, tmp_path / "state").terminal(columns=200) as terminal:
+            await log_in(terminal, "grace")
+            terminal.type("/release S1\r")
+            await terminal.shows("may have come after its solution")
+        assert "Released the grade" in (await pipe.console(":as grace\n/release S1\n")).replies

@@ -102,21 +102,54 @@ async def test_a_word_about_notifications_passes_no_warning(word):
     "script",
     [
         "grace: upload a material | final.txt | [Publish silently]",
+        "grace: final.txt upload this | [Publish silently]",
         "grace: raft.md | [Upload a material] | [Replaces] | [Publish and notify]",
+        "grace: doubtful.txt /upload Raft | [Replaces] | [Publish and notify]",
         f"{GRADED} | give ada 9 points for Diary | 2 | [Overwrite]",
         "grace: /release S1 | /release S5 | /release | [Release]",
         "root: /newterm Spring 2027-02-15 | 2026-10-12 | [Confirm]\ngrace: final.txt /upload Notes",
     ],
-    ids=["file", "replacement", "points", "only one with drafts", "nobody to notify"],
+    ids=[
+        "file",
+        "caption",
+        "replacement",
+        "with a warning",
+        "points",
+        "only one with drafts",
+        "nobody to notify",
+    ],
 )
 async def test_only_open_questions_are_asked_and_they_precede_the_card(script):
     async with mid_term() as course:
         assert (await course.play(script))[-1].saved
 
 
-async def test_a_script_need_not_confirm_that_a_score_rises():
+async def test_a_script_that_goes_on_must_confirm_only_that_a_score_falls():
     async with mid_term() as course:
         await course.play("linus: /submit A1 Late. | [Hand in]\ngrace: /grade S6 9")
         await course.play('grace: /extend A1 Lab "2026-11-19 12:00" | [Confirm]')
         (card,) = await course.play("grace: /sections Lab add=linus")
         assert card.if_unanswered == answers(card)[0].data
+        assert not card.is_answer_clear
+
+        (card,) = await course.play("grace: [Confirm] | /sections Lab remove=linus")
+        assert "also changes scores" in card.text.plain
+        assert not card.if_unanswered
+
+
+@pytest.mark.parametrize(
+    ("title", "is_published"),
+    [
+        ("Solution concepts 2", True),
+        ("Solutions and mixtures", True),
+        ("Answers to your questions", True),
+        ("Lecture 4: Keys", True),
+        ("Solutions", False),
+        ("Solution methods: answer key", False),
+        ("Proofs: solution methods", False),
+    ],
+)
+async def test_a_title_with_an_everyday_word_needs_no_yes_while_work_is_open(title, is_published):
+    async with mid_term() as course:
+        (reply,) = await course.play(f'grace: final.txt /upload "{title}" notify=no')
+        assert reply.saved == is_published

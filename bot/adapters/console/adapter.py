@@ -21,6 +21,7 @@ from bot.adapters.console.input import (
     paths_of_files,
 )
 from bot.adapters.console.output import JsonPrinter, PrintedReply, Printer, SavedFile, beginning, render
+from bot.adapters.earlier_scripts import declines
 from bot.core.completion import Suggestion
 from bot.core.i18n import _, set_language
 from bot.core.messages import ChatGone, FileUnavailable, Handler, Incoming, OutgoingFile, Reply, StreamedReply
@@ -66,6 +67,7 @@ class ConsoleAdapter(local.LocalAdapter):
         """The path that the user typed, while the prompt offers to send the file."""
         self._asked_secret: dict[str, Reply] = {}
         """The question for a password that each chat has to answer next."""
+        self._waiting: list[Action] = []
         self.refused = False
         """Whether there was an error."""
 
@@ -87,23 +89,23 @@ class ConsoleAdapter(local.LocalAdapter):
             draft = file_line(paths_of_files(offered))
             try:
                 line = await self.lines.read(self.chat, question is not None, self._suggestions, draft)
+                self._waiting = [parse_action(each) for each in self.lines.waiting()]
                 if not self._has_read():
-                    await self._answer_for_script(handle, parse_action(line.strip()))
+                    script, action = self._messages[self.chat].script, parse_action(line.strip())
+                    await self._press_for_script(handle, script.missing_press(action, self._waiting))
                 incoming = (
                     self._parse(line, offered) if question is None else self._parse_answer(line, question)
                 )
             except EndOfInput:
-                for chat in list(self._messages):
-                    self.chat = chat
-                    await self._answer_for_script(handle, None)
+                await self._press_for_script(handle, self._messages[self.chat].script.last_press)
                 return
             except ChatGone:
                 return
             if incoming is not None and not (self.strict and self.refused):
+                incoming = replace(incoming, is_declined_next=any(map(declines, self._waiting[:1])))
                 await self._handle(handle, replace(incoming, typed_ahead=self.lines.typed_ahead))
 
-    async def _answer_for_script(self, handle: Handler, following: Action | None) -> None:
-        press = self._messages[self.chat].script.missing_press(following)
+    async def _press_for_script(self, handle: Handler, press: str) -> None:
         if press and (incoming := self._incoming()).may_be_program:
             await self._handle(handle, replace(incoming, press=press))
 
@@ -157,7 +159,9 @@ class ConsoleAdapter(local.LocalAdapter):
 
     def _is_surplus(self, action: Action) -> bool:
         script = self._messages[self.chat].script
-        return script.skips(action, has_read=self._has_read()) and self._incoming().may_be_program
+        return (
+            script.skips(action, self._waiting, has_read=self._has_read()) and self._incoming().may_be_program
+        )
 
     def _typed(self, line: str, offered: str) -> Incoming | None:
         """At a prompt, a number presses a button, and a path offers to send the file; the `offered` path

@@ -220,7 +220,9 @@ class VersionArgument:
         if team := await self._team(chat, values):
             return error if needs_own_answer else BadArgument(self.name, describe_grades(team))
         current = await self.grade(chat, values)
-        if current is None or (needs_own_answer and current.grader != (await chat.lms.account()).name):
+        if current is None:
+            return error
+        if needs_own_answer and {current.grader, *current.other_graders} != {(await chat.lms.account()).name}:
             return error
         # The grader gave the points. Somebody else may have written the feedback.
         points, when = grade_points(current), chat.calendar.absolute(current.graded_at)

@@ -71,6 +71,11 @@ async def _matching(chat: Chat, values: Values) -> list[Material]:
     return found[:OFFERED_MAX]
 
 
+async def _has_own_title(chat: Chat, values: Values) -> bool:
+    titles = {each.title.casefold() for each in await published_materials(chat)}
+    return bool(values["title"]) and values["title"].casefold() not in titles
+
+
 REPLACES = Option(
     "replaces",
     N_("Which material does it replace? Its title, or no."),
@@ -79,6 +84,7 @@ REPLACES = Option(
     parts=_question,
     after_files=True,
     former_value="no",
+    means_former=_has_own_title,
     label=N_("New version of"),
 )
 """The id of the replaced material; empty for a new one."""

@@ -17,6 +17,10 @@ from storage.state.models.assignments import Assignment, AssignmentVersion
 _WORD: Final = rf"(?:{KEYS}|{SOLUTION}|sols?|lsg|keys?)"
 _NAMED: Final = re.compile(rf"(?<![a-z]){_WORD}(?![a-z])")
 _OF_A_TASK: Final = re.compile(rf"(?:^|\d ){_WORD}$|^(?:{SOLUTION})\b.*\d$|\b(?:{KEYS})\b")
+_EVERYDAY: Final = re.compile(
+    r"\bsolution (?:method|concept|space|chemistry)|\bsolutions and (?:mixtures|solubility)"
+    r"|\banswers to (?:your|common|frequent\w*(?: asked)?) questions|\blecture \d+ keys$"
+)
 _FILLERS: Final = frozenset({"the", "to", "of", "for", "with", "zu", "zum", "zur", "mit", "sample", "model"})
 _SHORT_FORMS: Final = {"hw": "homework", "ps": "problem set", "pset": "problem set", "ex": "exercise"}
 _NUMBER_OF_TASK: Final = re.compile(r"(?<!week )(?<!woche )\b\d{1,2}\b")
@@ -33,7 +37,8 @@ def solved_assignments(material: lms.NewMaterial, time_ms: int) -> list[Assignme
     if len(named) > 1 and not re.search(r"\d", names[0]):
         # "Homework solutions" does not mean every homework of the term.
         named = _guessed(names[1], named, time_ms) or named
-    if material.unquotable or any(map(_OF_A_TASK.search, names)):
+    telling = [name for name in names if _NAMED.search(_EVERYDAY.sub("", name))]
+    if any(material.unquotable or _OF_A_TASK.search(name) for name in telling):
         return named or _guessed(names[0], assignments, time_ms)
     # "Buffer solutions" is the subject of "Lab 3: Buffer solutions".
     return [each for each in named if not _NAMED.search(_words(each.title))]
