@@ -257,15 +257,16 @@ async def test_a_persons_essay_can_have_several_messages(
 async def test_a_person_is_told_of_work_that_came_after_its_solution(tmp_path: Path) -> None:
     clock = Clock()
     clock.pass_by(datetime.now(UTC) - clock())
-    (tmp_path / "key.md").write_text("Three of five.")
+    (tmp_path / "essay.md").write_text("Three of five.")
     async with seated(clock) as classroom:
         pipe = Pipe(classroom, tmp_path / "piped")
         await pipe.console(f"{GRACE}/newassignment Essay 9 +1d Go.\nyes\n")
         clock.pass_by(timedelta(days=3))
-        await pipe.console(
-            f':as grace\n:file {tmp_path}/key.md /upload "Essay: solutions" notify=no\n'
+        graded = await pipe.console(
+            f':as grace\n:file {tmp_path}/essay.md /upload "Essay: solutions" notify=no\n'
             f"{ADA}/submit A1 Three.\n:press Hand in\n:as grace\n/grade S1 9\n"
         )
+        assert "Published Essay: solutions" in graded.replies
         async with Desk(classroom.address, tmp_path / "state").terminal(columns=200) as terminal:
             await log_in(terminal, "grace")
             terminal.type("/release S1\r")

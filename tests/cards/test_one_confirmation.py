@@ -6,6 +6,7 @@ from dataclasses import replace
 
 import pytest
 
+from bot.core.cards import Cards
 from bot.core.conversation import ChatConversation
 from bot.core.dialog import INSTEAD
 from tests.cards.course import mid_term
@@ -124,7 +125,7 @@ async def test_only_open_questions_are_asked_and_they_precede_the_card(script):
         assert (await course.play(script))[-1].saved
 
 
-async def test_a_script_that_goes_on_must_confirm_only_that_a_score_falls():
+async def test_a_script_that_goes_on_need_not_confirm_that_a_score_rises():
     async with mid_term() as course:
         await course.play("linus: /submit A1 Late. | [Hand in]\ngrace: /grade S6 9")
         await course.play('grace: /extend A1 Lab "2026-11-19 12:00" | [Confirm]')
@@ -132,9 +133,21 @@ async def test_a_script_that_goes_on_must_confirm_only_that_a_score_falls():
         assert card.if_unanswered == answers(card)[0].data
         assert not card.is_answer_clear
 
-        (card,) = await course.play("grace: [Confirm] | /sections Lab remove=linus")
+
+@pytest.mark.parametrize(("percent", "is_confirmed"), [(5, True), (50, False)])
+async def test_no_falling_score_is_confirmed_for_a_script(percent, is_confirmed, monkeypatch):
+    """A changed penalty stands in for a command that has no card of its own."""
+    own_card = Cards._own_card
+
+    async def without_card(*arguments):
+        return replace(await own_card(*arguments), card=None)
+
+    async with mid_term() as course:
+        await course.play("linus: /submit A1 Late. | [Hand in]\ngrace: /grade S6 10")
+        monkeypatch.setattr(Cards, "_own_card", without_card)
+        (card,) = await course.play(f"grace: /changeassignment A1 late {percent}%/day")
         assert "also changes scores" in card.text.plain
-        assert not card.if_unanswered
+        assert bool(card.if_unanswered) == is_confirmed
 
 
 @pytest.mark.parametrize(
