@@ -94,7 +94,8 @@ _TITLE_OF_SOLUTIONS = re.compile(
 def meant_by(title: str) -> Meant:
     """Reads the title of an item. "Sheet 2 (solutions on Friday)" does not announce solutions."""
     words = _NO_SOLUTION.sub("other", words_of(title))
-    if _TITLE_OF_SOLUTIONS.search(words):
+    label = words_of(re.split("[:(]", title)[-1])
+    if _TITLE_OF_SOLUTIONS.search(words) or re.fullmatch(_SOLUTION_WORDS, label):
         return Meant.SOLUTIONS
     is_exam = _EXAM.search(words) or _EXAM_DOCUMENT.fullmatch(words)
     return Meant.EXAM if is_exam and not _ABOUT_EXAMS.search(words) else Meant.NOTHING

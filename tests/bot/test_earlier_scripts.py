@@ -192,3 +192,9 @@ async def test_a_second_run_can_say_what_an_upload_replaces(tmp_path, title):
         await pipe.console(f"/login grace\ncorrect horse grace\n{ESSAY} /upload One notify=no\n")
         assert "Published" not in (await pipe.console(f"{ESSAY} /upload {title} notify=no\n")).replies
         assert "Updated One" in (await pipe.console("M1\n")).replies
+
+
+@pytest.mark.parametrize("title", ["Essay: solutions", "Essay (answers)"])
+async def test_a_file_may_be_named_as_the_solution_that_its_title_announces(run, tmp_path, title):
+    (tmp_path / "key.md").write_text("Three of five.")
+    assert f"Published {title}" in await run(f':file {tmp_path}/key.md /upload "{title}" notify=no')
