@@ -888,7 +888,9 @@ class _TestKindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_TestKind.Val
     TEST_KIND_XML: _TestKind.ValueType  # 5
     """The command writes JUnit XML."""
     TEST_KIND_SCRIPT: _TestKind.ValueType  # 6
-    """The command prints results as Unity or TAP do, or else its exit status is the only test. It is never proposed for new tests."""
+    """As TEST_KIND_REPORT, with scores on the scale of 0.6.0, which proposed this kind. If AutograderSettings.kind chooses it, the exit
+    status counts where there is no report.
+    """
     TEST_KIND_CLASSROOM: _TestKind.ValueType  # 7
     """The autograding.json of GitHub Classroom."""
     TEST_KIND_GRADESCOPE: _TestKind.ValueType  # 8
@@ -909,7 +911,9 @@ TEST_KIND_JUNIT: TestKind.ValueType  # 4
 TEST_KIND_XML: TestKind.ValueType  # 5
 """The command writes JUnit XML."""
 TEST_KIND_SCRIPT: TestKind.ValueType  # 6
-"""The command prints results as Unity or TAP do, or else its exit status is the only test. It is never proposed for new tests."""
+"""As TEST_KIND_REPORT, with scores on the scale of 0.6.0, which proposed this kind. If AutograderSettings.kind chooses it, the exit
+status counts where there is no report.
+"""
 TEST_KIND_CLASSROOM: TestKind.ValueType  # 7
 """The autograding.json of GitHub Classroom."""
 TEST_KIND_GRADESCOPE: TestKind.ValueType  # 8
@@ -11989,6 +11993,7 @@ class Autograder(_message.Message):
     FAILED_CHECKS_FIELD_NUMBER: _builtins.int
     AFTER_SHOWN_IDS_FIELD_NUMBER: _builtins.int
     MAY_HAVE_SHOWN_TESTS_FIELD_NUMBER: _builtins.int
+    LACKS_REPORT_FIELD_NUMBER: _builtins.int
     assignment_title: _builtins.str
     points: _builtins.int
     """The points that the tests can give: those of the criterion, or of the assignment."""
@@ -12015,6 +12020,8 @@ class Autograder(_message.Message):
     """Submissions whose result waits for the staff, because it would replace a person's grade of another attempt, and the first 20."""
     may_have_shown_tests: _builtins.bool
     """Only in a read by id. The cut-off or a release may have shown tests that students did not see at first."""
+    lacks_report: _builtins.bool
+    """Only in a read by id or an event. One of `failed_ids` has only an exit status, which counts with the kind TEST_KIND_SCRIPT."""
     @_builtins.property
     def settings(self) -> Global___AutograderSettings:
         """The layout, the environment and all limits are set."""
@@ -12069,10 +12076,11 @@ class Autograder(_message.Message):
         failed_checks: _abc.Iterable[Global___SetupCheck.ValueType] | None = ...,
         after_shown_ids: _abc.Iterable[_builtins.str] | None = ...,
         may_have_shown_tests: _builtins.bool = ...,
+        lacks_report: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["rerun", b"rerun", "settings", b"settings"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["after_shown_ids", b"after_shown_ids", "assignment_title", b"assignment_title", "environment_exists", b"environment_exists", "failed", b"failed", "failed_checks", b"failed_checks", "failed_ids", b"failed_ids", "failed_tests", b"failed_tests", "full_score", b"full_score", "has_setup_script", b"has_setup_script", "held", b"held", "held_ids", b"held_ids", "may_have_shown_tests", b"may_have_shown_tests", "no_runner", b"no_runner", "outdated", b"outdated", "points", b"points", "rerun", b"rerun", "settings", b"settings", "stopped", b"stopped", "stopped_ids", b"stopped_ids", "tested", b"tested", "waiting", b"waiting", "without_full_score", b"without_full_score", "zeros_wait", b"zeros_wait"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["after_shown_ids", b"after_shown_ids", "assignment_title", b"assignment_title", "environment_exists", b"environment_exists", "failed", b"failed", "failed_checks", b"failed_checks", "failed_ids", b"failed_ids", "failed_tests", b"failed_tests", "full_score", b"full_score", "has_setup_script", b"has_setup_script", "held", b"held", "held_ids", b"held_ids", "lacks_report", b"lacks_report", "may_have_shown_tests", b"may_have_shown_tests", "no_runner", b"no_runner", "outdated", b"outdated", "points", b"points", "rerun", b"rerun", "settings", b"settings", "stopped", b"stopped", "stopped_ids", b"stopped_ids", "tested", b"tested", "waiting", b"waiting", "without_full_score", b"without_full_score", "zeros_wait", b"zeros_wait"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

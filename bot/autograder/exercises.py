@@ -80,13 +80,19 @@ def weight_lines(settings: AutograderSettings) -> list[str]:
     return [_("These tests all count the same, even with @weight. To use weights, set hand_in= in /tests.")]
 
 
+def kind_of(settings: AutograderSettings) -> TestKind | None:
+    """Returns the kind by whose rules the tests give points. 0.6.0 has stored `script` without a choice."""
+    kind = settings.exercise.kind if settings.exercise else None
+    return TestKind.REPORT if kind is TestKind.SCRIPT and not settings.kind else kind
+
+
 def score_lines(settings: AutograderSettings) -> list[str]:
-    if (exercise := settings.exercise) is None or exercise.kind is None:
+    if (exercise := settings.exercise) is None or (kind := kind_of(settings)) is None:
         return []
     return [
         *_unread_lines(exercise.unread_file, exercise.kind),
-        *([str(_SCORES[exercise.kind])] if exercise.kind in _SCORES else []),
-        *([str(_EARLY_EXIT)] if exercise.kind in (TestKind.SCRIPT, TestKind.CLASSROOM) else []),
+        *([str(_SCORES[kind])] if kind in _SCORES else []),
+        *([str(_EARLY_EXIT)] if kind in (TestKind.SCRIPT, TestKind.CLASSROOM) else []),
         *(
             [_("Commands that install something, such as pip install, are skipped.")]
             * (exercise.kind is TestKind.CLASSROOM)

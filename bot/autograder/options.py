@@ -7,6 +7,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from bot import arguments
+from bot.autograder.exercises import kind_of
 from bot.client import (
     AutograderSettings,
     Exercise,
@@ -252,9 +253,9 @@ def describe(
 
 
 def _layout(settings: AutograderSettings) -> list[tuple[str, str]]:
-    if (exercise := settings.exercise) and exercise.kind:
+    if (exercise := settings.exercise) and (kind := kind_of(settings)):
         rows = [
-            (_("Layout"), str(_KINDS[exercise.kind])),
+            (_("Layout"), str(_KINDS[kind])),
             (_("Folder of the exercise"), settings.folder),
             (_("Students hand in"), ", ".join(exercise.student_files)),
             (_("Command"), exercise.command),

@@ -37,6 +37,10 @@ def accept_button(assignment_id: str) -> Button:
     return action_button(_("Let the tests count"), assignment_id, ACCEPT)
 
 
+def status_button(assignment_id: str, *words: str) -> Button:
+    return action_button(_("Count the exit status"), assignment_id, "kind=script", *words)
+
+
 def failed_check_lines(tests: Autograder) -> list[str]:
     sentences = {
         SetupCheck.STARTER: _(
@@ -97,6 +101,10 @@ def blocked_lines(tests: Autograder) -> list[str]:
         "The runs of {count} submissions gave no result. Correct the tests, or grade them yourself.",
         tests.failed,
     )
+    if tests.lacks_report:
+        lines.append(
+            _("A run ended with status 0 and no report. If your tests print no total, count the exit status.")
+        )
     lines += unless_zero(
         "{count} submission has scored 0, which counts once these tests have given points to any "
         "work. Try them on a solution.",
@@ -153,7 +161,9 @@ def shown_tests_lines(ids: Sequence[str]) -> list[str]:
 def blocked_buttons(tests: Autograder) -> list[Button]:
     ids = [*tests.failed_ids, *tests.stopped_ids, *tests.held_ids][:BLOCKED_BUTTONS_MAX]
     accept = [accept_button(tests.id)] if tests.failed_checks else []
-    return accept + [report_button(each, _("Report: {work}", work=phrases.item_label(each))) for each in ids]
+    status = [status_button(tests.id)] if tests.lacks_report else []
+    reports = [report_button(each, _("Report: {work}", work=phrases.item_label(each))) for each in ids]
+    return [*status, *accept, *reports]
 
 
 def changed_line(rerun: Rerun) -> str:

@@ -24,6 +24,9 @@ WHOLE_CHARACTERS_MAX = 3_000
 FAILURES_ON_CARD = 3
 
 _REASONS = {
+    FailureReason.NO_REPORT.value: N_(
+        "The tests ended without a report. Either they print none, or your program has ended them."
+    ),
     FailureReason.INCOMPLETE_REPORT.value: N_(
         "The tests ended without all their results. Check whether your program exits while it is tested."
     ),

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from bot.autograder import reports
 from bot.autograder.options import NONE, format_score
-from bot.autograder.overview import COMMAND, REPORT, SET, TRY, accept_button, action_button
+from bot.autograder.overview import COMMAND, REPORT, SET, TRY, accept_button, action_button, status_button
 from bot.autograder.runs import report_card
-from bot.client import SetupCheck, TestKind, TestReport, TestStatus, Trial
+from bot.client import SetupCheck, TestReport, TestStatus, Trial
 from bot.core import phrases
 from bot.core.i18n import _, unless_zero
 from bot.core.messages import Button, Document, Reply
@@ -28,8 +28,7 @@ def trial_title(trial: Trial) -> str:
 
 def _lacks_report(trial: Trial) -> bool:
     """Tests that print no report for the solution can give points only by their exit status."""
-    needs_report = trial.settings.exercise and trial.settings.exercise.kind is TestKind.REPORT
-    return bool(needs_report and trial.report and trial.report.output == FailureReason.INCOMPLETE_REPORT)
+    return bool(trial.report and trial.report.failure and trial.report.output == FailureReason.NO_REPORT)
 
 
 def _question(trial: Trial) -> list[str]:
@@ -116,11 +115,13 @@ def use_buttons(trial: Trial) -> list[Button]:
     """Without an assignment, the bot asks for one."""
     if trial.needs_decision:
         return [
-            action_button(_("Count the exit status"), trial.assignment_id, "kind=script")
+            status_button(trial.assignment_id)
             if _lacks_report(trial)
             else accept_button(trial.assignment_id),
             action_button(_("Replace the tests"), trial.assignment_id, SET),
         ]
+    if _lacks_report(trial) and trial.assignment_id and not trial.setup_check:
+        return [status_button(trial.assignment_id, f"trial={trial.id}")]
     if trial.earned is None or trial.setup_check:
         return []
     assignment = [trial.assignment_id] if trial.assignment_id else []

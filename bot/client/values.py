@@ -8,7 +8,6 @@ from enum import Enum
 from typing import TYPE_CHECKING
 
 from bot.core.i18n import LazyText
-from bot.core.score_changes import ScoreChanges
 
 if TYPE_CHECKING:
     from bot.client.derived import (
@@ -320,6 +319,7 @@ class Autograder:
     failed_checks: tuple[SetupCheck, ...] = ()
     after_shown_ids: tuple[str, ...] = ()
     may_have_shown_tests: bool = False
+    lacks_report: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

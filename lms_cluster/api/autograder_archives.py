@@ -40,10 +40,6 @@ def stored_archive(request: lms.NewAutograder | lms.NewTrial) -> TestArchive:
         archive.exercise.CopyFrom(propose(unpacked(content, UNPACKED_BYTES_MAX, READ_BYTES_MAX), settings))
     except ArchiveError:
         return TestArchive()
-    # Up to 0.6.0, the exit status counted without a setting. A correction of such tests keeps that.
-    counts_status = stored and stored.exercise.kind == lms.TEST_KIND_SCRIPT and not stored.kind
-    if counts_status and archive.exercise.kind == lms.TEST_KIND_REPORT and not settings.kind:
-        archive.exercise.kind = lms.TEST_KIND_SCRIPT
     return archive
 
 

@@ -38,7 +38,7 @@ _KINDS: Final[Mapping[int, Callable[[Workspace], lms.TestReport]]] = {
     lms.TEST_KIND_CLASSROOM: outputs.run_classroom,
     lms.TEST_KIND_JUNIT: java.run_junit,
     lms.TEST_KIND_XML: commands.run_xml,
-    lms.TEST_KIND_REPORT: scripts.run_report,
+    lms.TEST_KIND_REPORT: scripts.run_script,
     lms.TEST_KIND_SCRIPT: scripts.run_script,
     lms.TEST_KIND_NBGRADER: notebooks.run_nbgrader,
     lms.TEST_KIND_OTTER: notebooks.run_otter,

@@ -4,6 +4,8 @@ from enum import StrEnum
 
 
 class FailureReason(StrEnum):
+    NO_REPORT = "no_report"
+    """The exit status is 0, which the instructor can choose to count."""
     INCOMPLETE_REPORT = "incomplete_report"
     MISSING_LIBRARY = "missing_library"
     MISSING_NOTEBOOK = "missing_notebook"

@@ -195,7 +195,7 @@ async def manage_tests(chat: Chat, values: Values) -> Reply:  # noqa: PLR0911 --
     if action == REPORT:
         return await _trial_report(chat, values["trial"])
     if action == RERUN:
-        return await _rerun(chat, assignment_id)
+        return await _rerun(chat, assignment_id, chat.request_id)
     if action == REMOVE:
         receipt = await chat.lms.remove_autograder(chat.request_id, assignment_id)
         headline = _("Removed the tests of {assignment}", assignment=phrases.item_label(assignment_id))
@@ -258,6 +258,7 @@ async def _settings_question(chat: Chat, values: Values) -> Reply | None:
         *exercises.setup_lines(tests.settings),
         *([] if current and not values["files"] else exercises.check_lines(tests.settings)),
         *overview.outdated_lines(tests),
+        *([_("All work is tested again.")] if _needs_rerun(current, tests) else []),
         buttons=[] if values["trial"] else [_try_first(chat, values, settings, _("Try them first"))],
     )
 
@@ -277,10 +278,19 @@ def _criterion_hint(assignment: Assignment, settings: AutograderSettings) -> lis
     return [_("With criterion= they fill only one part of the rubric: {names}", names=names)]
 
 
+def _needs_rerun(before: AutograderSettings | None, tests: Autograder) -> bool:
+    """The nodes repeat failed runs when the exercise changes. Choosing the kind that 0.6.0 has proposed
+    leaves it as it is. Results of earlier tests are replaced only if the instructor asks for that."""
+    has_other_rules = before and exercises.kind_of(before) != exercises.kind_of(tests.settings)
+    return bool(has_other_rules and tests.failed and not tests.outdated)
+
+
 async def _save(chat: Chat, values: Values) -> Reply:
-    _current, settings = await _settings(chat, values, values["files"])
+    current, settings = await _settings(chat, values, values["files"])
     receipt = await chat.lms.set_autograder(chat.request_id, values["assignment"], settings)
     tests = receipt.item
+    if _needs_rerun(current, tests):
+        return await _rerun(chat, tests.id, f"{chat.request_id}-rerun")
     return saved_card(
         receipt,
         _("Saved the tests of {assignment}", assignment=overview.title(tests)),
@@ -397,8 +407,8 @@ async def _accept(chat: Chat, assignment_id: str) -> Reply:
     )
 
 
-async def _rerun(chat: Chat, assignment_id: str) -> Reply:
-    receipt = await chat.lms.rerun(chat.request_id, assignment_id)
+async def _rerun(chat: Chat, assignment_id: str, request_id: str) -> Reply:
+    receipt = await chat.lms.rerun(request_id, assignment_id)
     tests = receipt.item
     if not (count := tests.rerun.waiting if tests.rerun else 0):
         return saved_card(receipt, _("No submissions yet."))

@@ -25,6 +25,7 @@ from lms_cluster.classroom.standing.stored_grades import grades_of
 from lms_cluster.classroom.submissions.claims import PIECE
 from lms_cluster.classroom.times import timestamp
 from protos import lms_pb2 as lms
+from protos.shared.failure_reasons import FailureReason
 from storage.state.models.assignments import Assignment
 from storage.state.models.autograding import Autograder, SubmissionRun
 from storage.state.models.grading import GradeVersion
@@ -50,6 +51,8 @@ def find_autograders(search: Search) -> list[lms.Item]:
         search.page(Autograder.select(Autograder, Assignment).join(Assignment), Autograder.assignment)
     ):
         items.append(autograder_item(row, row.assignment, RULES_VERSION))
+        if search.keys is not None:
+            items[-1].autograder.lacks_report = _lacks_report(items[-1].autograder)
         if search.in_full:
             items[-1].autograder.failed_tests.extend(_failed_tests(row.assignment))
             items[-1].autograder.after_shown_ids.extend(map(ids.SUBMISSION.id, drafts_after_shown_tests(row)))
@@ -116,6 +119,12 @@ def autograder_item(row: Autograder, assignment: Assignment, rules: int) -> lms.
     data.failed_ids.extend(failed[:IDS_SHOWN])
     data.stopped_ids.extend(stopped[:IDS_SHOWN])
     return lms.Item(id=ids.ASSIGNMENT.id(assignment.number), autograder=data)
+
+
+def _lacks_report(tests: lms.Autograder) -> bool:
+    failed = among(SubmissionRun.submission, [ids.SUBMISSION.number(each) or 0 for each in tests.failed_ids])
+    reports = values(SubmissionRun.select(SubmissionRun.failure).where(failed))
+    return any(lms.TestReport.FromString(each).output == FailureReason.NO_REPORT for each in reports)
 
 
 def _rerun(row: Autograder, assignment: Assignment, held: set[int]) -> lms.Rerun:

@@ -72,16 +72,34 @@ def has_unfinished_jest(space: Workspace) -> bool:
     return not all(_written(_JEST, space))
 
 
+def _after_summaries(printed: str) -> verdicts.Verdicts:
+    end = max((each.end() for each in _SUMMARY.finditer(printed)), default=len(printed))
+    return verdicts.read(re.sub(r"(?m)^(?:assertions|Snapshots):.*", "", printed[end:]), 0)
+
+
+def own_score(printed: str) -> lms.TestReport | None:
+    """Returns the score that the command prints after a framework's summary. Raises BrokenTests."""
+    if (own := _after_summaries(printed).total) and "score" in own.line.lower() and own.reached <= own.most:
+        return lms.TestReport(tests=[total(*own, printed)], is_whole=True)
+    return None
+
+
+def maximum_as_script(printed: str, tests: int) -> int:
+    """Returns the score that 0.6.0 gave for passing all `tests`, or 0 if that is unclear. It took a run of
+    Catch2 as one test, and added Jest's totals unless they were equal."""
+    files = [int(each) for each in re.findall(r"(?m)^Test Suites: .{0,99}\b(\d{1,6}) total$", printed)]
+    if not re.search("(?m)^Tests: ", printed):
+        return 1
+    if len(files) > 1 or re.search("(?m)^Snapshots: +[1-9]", printed):
+        return 0
+    return tests if files == [tests] else tests + sum(files)
+
+
 def read(printed: str, space: Workspace) -> lms.TestReport | None:
     """Returns None if the last run has no summary, or if its command prints further results.
     Raises BrokenTests."""
     summaries = list(_SUMMARY.finditer(printed))
-    rest = re.sub(
-        r"(?m)^(?:assertions|Snapshots):.*", "", printed[summaries[-1].end() :] if summaries else ""
-    )
-    counts, further = _counts(summaries), verdicts.read(rest, 0)
-    if (own := further.total) and "score" in own.line.lower() and own.reached <= own.most:
-        return lms.TestReport(tests=[total(*own, printed)], is_whole=True)
+    counts, further = _counts(summaries), _after_summaries(printed)
     if further.totals or (further.has_failed_test and not counts[lms.TEST_STATUS_FAILED]):
         return None
     files = [tests for each in _written(_JEST, space) for tests in jest_results(each)] if summaries else []

@@ -1,6 +1,6 @@
 """Tests that the author's own command runs, and whose results it prints.
 
-With kind=report, points need a complete report. With kind=script, the instructor has let the exit status
+Points need a complete report, unless the instructor has chosen kind=script, which lets the exit status
 count too. Many commands exit with status 0 whatever happens, so the output must not contradict it.
 """
 
@@ -33,27 +33,27 @@ _CHOOSE_STATUS: Final = (
 )
 
 
-def run_report(space: Workspace) -> lms.TestReport:
+def run_script(space: Workspace) -> lms.TestReport:
     """Raises BrokenTests, Stopped."""
     printed, status = _run(space)
+    own, is_script = frameworks.own_score(printed), space.settings.exercise.kind == lms.TEST_KIND_SCRIPT
     if frameworks.has_unfinished_jest(space):
         if not status:
             raise _incomplete("The work has exited Jest before its report. Grade the work yourself.")
-    elif not (report := frameworks.read(printed, space)):
+    elif not (report := own or frameworks.read(printed, space)):
         return _read(printed, status, space)
     elif not status or any(test.score < test.max_score for test in report.tests):
-        if status and not report.is_whole:
+        if status and not report.is_whole and (is_script or not space.settings.full_score):
             _add_missing_tests(report, space)
-        return report
+        return _on_stored_scale(report, printed, space) if is_script and not own else report
     # The work has crashed Jest, or has failed a later step, such as a build or the check for leaks.
     failed = case("Run", lms.TEST_STATUS_FAILED, _end(printed), printed)
     return failed_build(printed.encode(), space) or lms.TestReport(tests=[failed])
 
 
 def _add_missing_tests(report: lms.TestReport, space: Workspace) -> None:
-    """Tests fail if an error has kept them from running. A control run counts them, unless the nodes know
-    the full score."""
-    if space.settings.full_score or not (space.starter and any(test.score for test in report.tests)):
+    """Tests fail if an error has kept them from running. A control run counts them."""
+    if not (space.starter and any(test.score for test in report.tests)):
         return
     with suppress(BrokenTests, Stopped):
         control = space.with_work(space.starter)
@@ -67,14 +67,30 @@ def _add_missing_tests(report: lms.TestReport, space: Workspace) -> None:
                 report.findings.append(finding(lms.RUN_FINDING_KIND_NOT_RUN))
 
 
-def run_script(space: Workspace) -> lms.TestReport:
-    """It reads no framework's report, which would not fit the full score that is stored with older tests.
-    Raises BrokenTests, Stopped."""
-    return _read(*_run(space), space)
+def _on_stored_scale(report: lms.TestReport, printed: str, space: Workspace) -> lms.TestReport:
+    """The nodes compare the maximum with results and a full score that 0.6.0 may have stored for the same
+    tests. So a framework's report keeps its share, but gets that maximum. Raises BrokenTests."""
+    reached, most = sum(test.score for test in report.tests), sum(test.max_score for test in report.tests)
+    stored = SCORE_UNIT * frameworks.maximum_as_script(printed, most // SCORE_UNIT)
+    if not reached:
+        stored = SCORE_UNIT
+    elif not (report.is_whole and stored and space.settings.full_score in (0, stored)):
+        if reached == most:
+            return _read(printed, 0, space)
+        raise BrokenTests(
+            "This result may not fit the stored full score. Set kind=report full_score=none, which counts "
+            "each test as 1."
+        )
+    for test in (each for each in report.tests if each.max_score):
+        part = stored * test.max_score // most
+        stored, most = stored - part, most - test.max_score
+        test.score, test.max_score = part * test.score // test.max_score, part
+    return report
 
 
 def _counts_status(space: Workspace) -> bool:
-    return space.settings.exercise.kind == lms.TEST_KIND_SCRIPT
+    """The kind of the exercise is no choice, since 0.6.0 has proposed it."""
+    return space.settings.kind == lms.TEST_KIND_SCRIPT
 
 
 def _incomplete(message: str) -> BrokenTests:
@@ -110,9 +126,7 @@ def _unity_tests(source: bytes) -> int:
 def _run(space: Workspace) -> tuple[str, int]:
     command = shlex.quote(space.settings.exercise.command)
     script, files = f"set -o pipefail; bash -c {command} 2>&1 | tee {frameworks.LOG}", space.files
-    outcome = space.shell(
-        script if _counts_status(space) else frameworks.with_reporters(script, files), files
-    )
+    outcome = space.shell(frameworks.with_reporters(script, files), files)
     return plain(outcome.results.get(frameworks.LOG, b"")), outcome.exit_status
 
 
@@ -151,10 +165,7 @@ def _by_total(found: Verdicts, space: Workspace) -> lms.TestReport:
     reached, most = sum(each.reached for each in totals), sum(each.most for each in totals)
     is_contradicted = reached == most and (found.status or found.has_failed_test)
     if is_contradicted or not 0 <= reached <= most or (len(totals) > 1 and reached < most):
-        raise BrokenTests(
-            f"The results that the command prints do not add up to one score. {_REMEDY}"
-            + " For Jest and Catch2, set kind=report." * _counts_status(space)
-        )
+        raise BrokenTests(f"The results that the command prints do not add up to one score. {_REMEDY}")
     tests = found.tests
     if (sum(bool(test.score) for test in tests), len(tests)) != (reached, most) or not tests:
         tests = [total(totals[-1].line, reached, most)]
@@ -183,8 +194,10 @@ def _by_lines(found: Verdicts, space: Workspace) -> lms.TestReport | None:
         if not any(test.score for test in tests):
             return None
         raise _incomplete(f"The command has not printed one result for each test. {_REMEDY}")
+    if not (found.status or _counts_status(space) or len(tests) * SCORE_UNIT == space.settings.full_score):
+        raise BrokenTests(_CHOOSE_STATUS, FailureReason.NO_REPORT)
     is_whole = found.has_all_tests and not (found.unclear or _may_lack_programs(found, space))
-    return lms.TestReport(tests=tests, is_whole=is_whole and bool(found.status or _counts_status(space)))
+    return lms.TestReport(tests=tests, is_whole=is_whole)
 
 
 def _number_of_tests(space: Workspace, starter: Verdicts | None) -> int:
@@ -200,14 +213,14 @@ def _number_of_tests(space: Workspace, starter: Verdicts | None) -> int:
 
 def _without_failure(found: Verdicts, space: Workspace) -> lms.TestReport:
     """Judges a run with status 0 that has printed neither a total nor a failed test. Raises BrokenTests."""
-    is_whole = found.ends_with_success or _counts_status(space)
     _require_success(found, space)
-    if not (is_whole or found.tests):
-        raise _incomplete(_CHOOSE_STATUS)
-    return lms.TestReport(
-        tests=found.tests or [case(space.settings.exercise.command, lms.TEST_STATUS_PASSED)],
-        is_whole=is_whole or len(found.tests) == _number_of_tests(space, _control(space, space.starter)),
-    )
+    if not (found.ends_with_success or _counts_status(space)):
+        # A silent assert can follow the last line, unless the program is known to print its failures.
+        starter = _control(space, space.starter) if found.tests else None
+        if not (starter and starter.has_all_tests and len(starter.tests) == len(found.tests)):
+            raise BrokenTests(_CHOOSE_STATUS, FailureReason.NO_REPORT)
+    passed = case(space.settings.exercise.command, lms.TEST_STATUS_PASSED)
+    return lms.TestReport(tests=found.tests or [passed], is_whole=True)
 
 
 def _require_success(found: Verdicts, space: Workspace) -> None:
@@ -238,8 +251,6 @@ def _require_success(found: Verdicts, space: Workspace) -> None:
         is_understood = len(starter.tests) == len(found.tests)
     else:
         is_understood = not found.unclear or bool(starter and _status_tells(starter))
-    if not (is_understood or _counts_status(space)):
-        raise _incomplete(_CHOOSE_STATUS)
     if not is_understood:
         raise _incomplete(
             "The command exits with status 0, but its output does not say that all tests have passed. "

@@ -33,12 +33,16 @@ needs_junit = pytest.mark.skipif(
 )
 
 
-def report(tree: dict, work: dict, *, check: int = 0, folder: str = "", **given: object) -> lms.TestReport:
+def report(
+    tree: dict, work: dict, *, check: int = 0, folder: str = "", stored: bool = False, **given: object
+) -> lms.TestReport:
     require_sandbox()
     contents = {"tests": zipped(tree), "work": zipped(work)}
     limits = RUN_LIMITS_DEFAULT | {"seconds": 600}
     settings = lms.AutograderSettings(tests={"sha256": "tests"}, limits=limits, **given)
     settings.exercise.CopyFrom(propose(unpacked(contents["tests"]), settings))
+    if stored:  # as 0.6.0 has proposed it
+        settings.exercise.kind = lms.TEST_KIND_SCRIPT
     settings.layout = lms.TEST_LAYOUT_GRADESCOPE if "run_autograder" in tree else lms.TEST_LAYOUT_JUNIT
     run = Run(settings=settings, files=[{"name": "work.zip", "sha256": "work"}], setup_check=check)
     return report_of(

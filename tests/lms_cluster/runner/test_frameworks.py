@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from protos import lms_pb2 as lms
+from protos.limits import SCORE_UNIT
 from protos.shared.failure_reasons import FailureReason
 from tests.bot.web.browser.tabs import require
 from tests.lms_cluster.runner.test_exercises import report, score, seen
@@ -99,6 +100,25 @@ def test_a_summary_counts_tests_and_not_files_or_assertions(printed: str, status
     )
 
 
-def test_a_stored_script_keeps_the_scale_of_its_full_score() -> None:
-    work = {"a.txt": "All tests passed (9 assertions in 4 test cases)"}
-    assert score(report({"test.sh": "cat a.txt"}, work, hand_in="a.txt", kind=lms.TEST_KIND_SCRIPT)) == (1, 1)
+@pytest.mark.parametrize(
+    ("printed", "full", "points"),
+    [
+        ("All tests passed (9 assertions in 4 test cases)", 0, (1, 1)),
+        ("test cases: 4 | 3 passed | 1 failed", 1, (0.75, 1)),
+        ("test cases: 4 | 4 failed", 1, (0, 1)),
+        ("test cases: 4 | 3 passed | 1 failed\nScore: 9/10", 10, (9, 10)),
+        ("Test Suites: 1 passed, 1 total\nTests: 4 passed, 4 total", 5, (5, 5)),
+        ("Test Suites: 1 passed, 1 total\nTests: 4 passed, 4 total", 4, (5, 5)),
+        ("Tests: 3 passed, 1 failed, 4 total", 4, (3, 4)),
+        ("Test Suites: 2 passed, 2 total\nTests: 2 passed, 2 total", 0, (2, 2)),
+        ("Test Suites: 1 failed, 1 total\nTests: 1 failed, 3 passed, 4 total", 0, (3.75, 5)),
+        ("Test Suites: 1 failed, 1 total\nTests: 1 failed, 3 passed, 4 total", 4, None),
+    ],
+)
+def test_stored_tests_keep_the_scale_of_their_full_score(
+    printed: str, full: int, points: tuple | None
+) -> None:
+    tree, work = {"test.sh": "cat a.txt"}, {"a.txt": printed}
+    result = report(tree, work, stored=True, hand_in="a.txt", full_score=full * SCORE_UNIT)
+    tests = [(each.score / SCORE_UNIT, each.max_score / SCORE_UNIT) for each in result.tests]
+    assert tests == [points] if points else "kind=report" in result.failure_detail

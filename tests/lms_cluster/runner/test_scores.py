@@ -319,18 +319,29 @@ def test_work_may_have_an_exit_but_has_no_score_if_that_ends_the_tests(
     name: str, command: str, exits: str, right: str, end: str
 ) -> None:
     tree = {"test.sh": command % end}
-    assert report(tree, {name: exits}, hand_in=name).output == FailureReason.INCOMPLETE_REPORT
+    assert report(tree, {name: exits}, hand_in=name).output == FailureReason.NO_REPORT
     assert score(report(tree, {name: right}, hand_in=name)) == (1, 1)
 
 
 @pytest.mark.parametrize("printed", ["1..3\nok 1 a", "a: PASS", "a: FAIL\nb: PASS"])
 def test_the_first_lines_of_a_report_are_no_score(printed: str) -> None:
-    assert not report({"test.sh": "cat a.txt"}, {"a.txt": printed}, hand_in="a.txt").is_whole
+    assert report({"test.sh": "cat a.txt"}, {"a.txt": printed}, hand_in="a.txt").failure
+
+
+def test_passed_lines_are_a_report_only_if_the_starter_shows_that_failures_are_printed() -> None:
+    tree = {"hw.py": "def f(n): pass", "solution/hw.py": "f = abs"}
+    silent = {"test.py": "from hw import f\nassert f(1) == 1\nprint('a: PASS')\nassert f(2) == 2"}
+    exits = {"hw.py": "def f(n): return 1 if n == 1 else exit()"}
+    assert report(tree | silent, exits).output == FailureReason.NO_REPORT
+    tree["test.py"] = "from hw import f\nfor n in 1, 2: print(n, 'PASS' if f(n) == n else 'FAIL')"
+    assert report(tree, exits, command="python3 test.py").output == FailureReason.INCOMPLETE_REPORT
+    assert score(report(tree, {"hw.py": "f = int"}, command="python3 test.py")) == (2, 2)
 
 
 def test_an_exit_status_earns_points_only_where_the_instructor_has_chosen_that() -> None:
     right, wrong = ({"hw.c": f"int f(int n) {{ return {value}; }}"} for value in "n0")
     assert "kind=script" in report(C_PROGRAM, right).failure_detail
+    assert report(C_PROGRAM, right, stored=True).output == FailureReason.NO_REPORT
     assert score(report(C_PROGRAM, right, kind=lms.TEST_KIND_SCRIPT)) == (1, 1)
     assert (
         score(report(C_PROGRAM, wrong))

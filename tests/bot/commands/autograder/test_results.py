@@ -19,6 +19,7 @@ from bot.core.errors import BadArgument
 from bot.core.messages import FileRef, Reply
 from bot.core.richtext import Style
 from bot.notifications import AWAITED_SECONDS, is_awaited, notification
+from lms_cluster.api import autograder_archives
 from protos import lms_pb2 as lms
 from tests.bot.commands.autograder.lab import add_tests, case
 from tests.bot.commands.chatting import Chat, labels
@@ -145,10 +146,28 @@ async def test_a_student_reads_only_a_known_reason_why_there_is_no_score(lab: La
 async def test_the_exit_status_is_offered_if_the_solution_gives_no_report(lab: Lab) -> None:
     tests = lab.grace.attach("tests.zip", zipped({"test.sh": "python3 hw.py", "solution/hw.py": ""}))
     await lab.grace.run("tests", assignment="A1", files=[tests])
-    await lab.report(failure=lms.RUN_FAILURE_TESTS, output="incomplete_report")
+    await lab.report(failure=lms.RUN_FAILURE_TESTS, output="no_report")
     assert "Count the exit status" in labels(await lab.told(lab.grace, lms.EVENT_KIND_TRIAL_FINISHED))
     await lab.grace.run("tests", assignment="A1", kind=client.TestKind.SCRIPT)
     assert "or else its exit status" in (await lab.grace.run("tests", assignment="A1")).text.plain
+
+
+@pytest.mark.parametrize("proposed", [lms.TEST_KIND_SCRIPT, lms.TEST_KIND_REPORT], ids=["by 0.6.0", "new"])
+async def test_waiting_work_is_tested_once_the_exit_status_counts(
+    lab: Lab, proposed: int, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(
+        autograder_archives,
+        "propose",
+        lambda _tree, settings: lms.Exercise(kind=settings.kind or proposed, student_files=["hw.py"]),
+    )
+    await lab.grace.run("tests", assignment="A1", files=[lab.grace.attach("t.zip", zipped({"test.sh": ""}))])
+    await lab.hand_in(failure=lms.RUN_FAILURE_TESTS, output="no_report")
+    assert "Count the exit status" in labels(await lab.told(lab.grace, lms.EVENT_KIND_TESTS_BLOCKED))
+    assert "a command that reports" in (await lab.grace.run("tests", assignment="A1")).text.plain
+    await lab.grace.run("tests", assignment="A1", kind=client.TestKind.SCRIPT)
+    tests = await lab.grace.lms.autograder("A1")
+    assert (tests.waiting, tests.failed, tests.lacks_report) == (1, 0, False)
 
 
 async def test_a_failed_run_needs_no_attention_once_a_person_has_graded_the_work(lab: Lab) -> None:

@@ -6,14 +6,12 @@ from typing import Any
 
 import pytest
 
-from lms_cluster.api.autograder_archives import stored_archive
 from lms_cluster.classroom.autograding.reports import points_for, score_of
 from lms_cluster.classroom.autograding.trials import TRIALS_KEPT
 from protos import lms_pb2 as lms
 from protos.limits import SCORE_UNIT
 from tests.lms_cluster.classroom.autograding.lab import DAY_MS, HOUR_MS, PYTEST, RUBRIC, Lab, passing
 from tests.lms_cluster.course import Course, at
-from tests.lms_cluster.course_files import zipped
 
 GRADESCOPE, JUNIT = lms.TEST_LAYOUT_GRADESCOPE, lms.TEST_LAYOUT_JUNIT
 THIRD = {"score": 333_333, "max_score": 333_333}
@@ -388,16 +386,6 @@ def with_checked_exercise(course: Course, solution: lms.TestReport) -> Lab:
     lab.set_tests(tried=False)
     lab.finish(*lab.waiting(), solution)
     return lab
-
-
-def test_corrected_tests_of_an_earlier_release_still_count_the_exit_status(course: Course) -> None:
-    with_checked_exercise(course, passing(1, 1))
-    settings = {"tests": course.upload("grace", zipped({"test.sh": "gcc a.c"}), "tests.zip"), "exercise": {}}
-    with course.classroom.reading():
-        old, new = (
-            stored_archive(lms.NewAutograder(assignment_id=each, settings=settings)) for each in ("A1", "A2")
-        )
-    assert (old.exercise.kind, new.exercise.kind) == (lms.TEST_KIND_SCRIPT, lms.TEST_KIND_REPORT)
 
 
 def accepting(settings: lms.AutograderSettings, *checks: int) -> dict:
