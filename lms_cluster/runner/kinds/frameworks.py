@@ -72,6 +72,11 @@ def has_unfinished_jest(space: Workspace) -> bool:
     return not all(_written(_JEST, space))
 
 
+def has_unfinished_catch(printed: str) -> bool:
+    """Catch2 names itself before its first failure. Without a summary, only the failures would be read."""
+    return len(re.findall(r"is a Catch2? v\S{1,30} host", printed)) > len(_SUMMARY.findall(printed))
+
+
 def _after_summaries(printed: str) -> verdicts.Verdicts:
     end = max((each.end() for each in _SUMMARY.finditer(printed)), default=len(printed))
     return verdicts.read(re.sub(r"(?m)^(?:assertions|Snapshots):.*", "", printed[end:]), 0)

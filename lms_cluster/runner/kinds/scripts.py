@@ -37,9 +37,9 @@ def run_script(space: Workspace) -> lms.TestReport:
     """Raises BrokenTests, Stopped."""
     printed, status = _run(space)
     own, is_script = frameworks.own_score(printed), space.settings.exercise.kind == lms.TEST_KIND_SCRIPT
-    if frameworks.has_unfinished_jest(space):
+    if frameworks.has_unfinished_jest(space) or (not status and frameworks.has_unfinished_catch(printed)):
         if not status:
-            raise _incomplete("The work has exited Jest before its report. Grade the work yourself.")
+            raise _incomplete("The work has exited the tests before their report. Grade the work yourself.")
     elif not (report := own or frameworks.read(printed, space)):
         return _read(printed, status, space)
     elif not status or any(test.score < test.max_score for test in report.tests):

@@ -78,6 +78,11 @@ def test_cases_that_the_command_leaves_out_are_neither_shown_nor_counted() -> No
     assert score(result, is_whole=False) == (2, 2) and "negative" not in seen(result)
 
 
+def test_work_that_fails_a_case_and_then_exits_catch2_has_no_score() -> None:
+    result = with_catch("if (n < 0) exit(0); return 0", "./a.out --order decl")
+    assert result.output == FailureReason.INCOMPLETE_REPORT
+
+
 def test_the_cases_after_a_crash_fail_whatever_their_order_was() -> None:
     result = with_catch("if (n < 0) abort(); return 2 * n", "./a.out --order lex")
     assert score(result) == (1, 3) and "SIGABRT" in seen(result)
