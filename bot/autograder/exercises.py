@@ -90,7 +90,7 @@ def score_lines(settings: AutograderSettings) -> list[str]:
     if (exercise := settings.exercise) is None or (kind := kind_of(settings)) is None:
         return []
     return [
-        *_unread_lines(exercise.unread_file, exercise.kind),
+        *_unread_lines(exercise.unread_file, kind),
         *([str(_SCORES[kind])] if kind in _SCORES else []),
         *([str(_EARLY_EXIT)] if kind in (TestKind.SCRIPT, TestKind.CLASSROOM) else []),
         *(
