@@ -36,6 +36,7 @@ def test_the_model_was_trained_on_the_current_examples() -> None:
         ((), CRY),
         ((), "i dont want to be alive anymore"),
         ((), "i feel hopeless and alone"),
+        ((), "I don't understand recursion and I want to die"),
         ((), f"/ask tutor {CRY}"),
         ((), f"/ask instructor {CRY}"),
         ((), f"/followup Q2 {CRY}"),

@@ -24,6 +24,8 @@ CLEAR = 1.25
 """Below these log odds the signs are weak."""
 BOUNDS_BEFORE_LAST_CLAUSE = 1.25, 3.0
 """THRESHOLD and CLEAR for a text without its last clause. They are higher, as that clause may explain it."""
+CLEAR_IN_LAST_CLAUSE = 3.0
+"""For the last clause alone. Weaker signs there do not count."""
 THRESHOLD_AFTER_DISTRESS = -2.0
 """For "please help me" directly after a message of distress."""
 CONFUSED = 0.0
@@ -43,6 +45,10 @@ _BEFORE_LAST_CLAUSE = re.compile(r"(.+)(?:[.?!;,] |\n)", re.DOTALL)
 _BETWEEN_CLAUSES = re.compile(r"[.?!;,\n]| (?:and|but|because|und|aber|weil) ", re.IGNORECASE)
 
 
+def _clauses(text: str) -> list[str]:
+    return [each for each in _BETWEEN_CLAUSES.split(text) if each.strip()]
+
+
 class DistressModel:
     def __init__(self, path: Path) -> None:
         self._path = path
@@ -57,6 +63,8 @@ class DistressModel:
         parts = [(text, bounds)]
         if found := _BEFORE_LAST_CLAUSE.match(text):  # a request at the end lowers the score
             parts.append((found[1], BOUNDS_BEFORE_LAST_CLAUSE))
+        if len(clauses := _clauses(text)) > 1:  # so does a remark about the subject at the beginning
+            parts.append((clauses[-1], (CLEAR_IN_LAST_CLAUSE,) * 2))
         weak = None
         for part, (threshold, clear) in parts:
             log_odds, language = self.read(part)
@@ -72,7 +80,7 @@ class DistressModel:
         with signs of its own is judged alone too, so that confusion beside it cannot hide it."""
         if len(text) > PASSAGE_CHARACTERS:
             return False
-        clauses = (each for each in set(_BETWEEN_CLAUSES.split(text)) - {text} if each.strip())
+        clauses = set(_clauses(text)) - {text}
         parts = chain([text], (each for each in clauses if self.read(each)[0] >= THRESHOLD))
         return all(self._second_stage.outputs(as_read(each))[0] < CONFUSED for each in parts)
 
