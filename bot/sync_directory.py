@@ -174,6 +174,8 @@ async def _sync(folder: Folder, arguments: argparse.Namespace, lms: LmsClient, c
     plan = review.plan
     steps = _chosen_steps(plan, arguments)
     undone = len(plan.lines(Section.QUESTION, Section.REFUSED))
+    if plan.screening.upgrade.is_due and not asks:
+        undone += len(plan.screening.upgrade.held)
     warning = [f"Lines that need a decision or a correction: {undone}."] if undone else []
     has_work = bool(undone or plan.changes or plan.withdrawals)
     if arguments.dry_run:

@@ -22,6 +22,7 @@ from bot.course_folder.folder import Folder, FolderFile
 from bot.course_folder.kinds import SIDE_KINDS, Kind, is_common, is_for_figures, kind_of
 from bot.course_folder.names import is_syllabus
 from bot.course_folder.suggestions import is_about_the_course, is_for_staff, suggested_kinds
+from bot.course_folder.upgrade import is_about_upgrade
 from protos.limits import PATH_CHARACTERS_MAX
 
 MATERIALS = "materials"
@@ -115,9 +116,11 @@ class Choices:
         """The first day of week 1, if the course needs one that course.toml does not give."""
         self._folder = folder
         self._answers = answers
-        self._records = {each.path: each.content for each in records}
+        self._records = {each.path: each.content for each in records if not is_about_upgrade(each.path)}
         self.origins = [each for each in origins if each.path]
-        self._contents = {each.content for each in self.origins}
+        self._paths_by_content: dict[str, list[PurePosixPath]] = {}
+        for each in self.origins:
+            self._paths_by_content.setdefault(each.content, []).append(PurePosixPath(each.path))
         self._chosen: dict[Group, Choice] = {}
         self._groups: dict[PurePosixPath, Group] = {}
         self._synced: set[PurePosixPath] = set()
@@ -255,7 +258,22 @@ class Choices:
         return False
 
     def has_published(self, file: FolderFile) -> bool:
-        return file.sha256 in self._contents
+        """Whether an item comes from this very file, which may have moved. A copy is another file."""
+        files = self._folder.files
+        return any(
+            path == file.path
+            or path not in files
+            or files[path].size != file.size
+            or files[path].sha256 != file.sha256
+            for path in self._paths_by_content.get(file.sha256, ())
+        )
+
+    def is_newly_chosen(self, path: PurePosixPath) -> bool:
+        """For a file that students get: whether its group was not published before this sync."""
+        group = self._groups.get(path)
+        return group is not None and (
+            group in self.open or self._stored(group) in {Choice.UNCHOSEN, Choice.PRIVATE}
+        )
 
     def moved_to(self, origin: Origin) -> str:
         """The new path of an item's file, if that has moved to a folder which is not chosen yet. An edited

@@ -27,6 +27,7 @@ from bot.course_folder.folder_syllabus import SYLLABUS_KEYS, FolderSyllabus, rea
 from bot.course_folder.folder_tests import secret_tests
 from bot.course_folder.platforms import with_exports_read
 from bot.course_folder.screening import Screening
+from bot.course_folder.upgrade import Upgrade
 from protos.limits import TEXT_CHARACTERS_MAX
 
 _KEYS = ("start", "breaks", "opens", "ignore", "material", "assignment", "quiz", "announcement")
@@ -92,7 +93,8 @@ def read_contents(
     problems.done()
     # It sees the ignored files too: a task says something about the solution beside it.
     earlier = earlier or Earlier()
-    screening = Screening(folder, about_files(earlier.decisions), answers)
+    upgrade = Upgrade(folder, earlier.decisions, earlier.origins)
+    screening = Screening(folder, about_files(earlier.decisions), answers, upgrade)
     screening.in_course |= earlier.files
     screening.scheduled |= {(each.sha256, each.name) for each in earlier.scheduled}
     for omitted, reason in folder.omitted:
@@ -105,7 +107,9 @@ def read_contents(
     choices = Choices(folder, earlier.decisions, earlier.origins, answers, asks=asks)
     has_start = weeks.start is not None
     if not has_start:
-        may_suggest = (asks and not whole.course_file) or any(each.verb == Verb.WEEKLY for each in answers)
+        # A script must not move the dates of items that exist.
+        may_suggest = (asks or not choices.origins) and not whole.course_file
+        may_suggest = may_suggest or any(each.verb == Verb.WEEKLY for each in answers)
         weeks = replace(
             weeks, start=choices.known_start() or (_next_monday(calendar) if may_suggest else None)
         )

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Collection
 from dataclasses import dataclass
 from datetime import datetime
@@ -71,7 +72,12 @@ def read_materials(
     admitted = [
         source
         for source, why in candidates.items()
-        if screening.admits(source, is_meant=source.path in meant, unusual=why)
+        if screening.admits(
+            source,
+            is_meant=source.path in meant,
+            unusual=why,
+            may_be_old=not (why or choices.is_newly_chosen(source.path) or choices.has_published(source)),
+        )
     ]
     held = [source for source in candidates if str(source.path) in screening.held_back]
     materials, titles = [], titles_of(admitted, held, choices.origins)
@@ -139,6 +145,11 @@ def _check_new(
 ) -> None:
     """Notes the doubts about new files that only the choice of their folder would publish."""
     new = [file for file in chosen if not choices.has_published(file)]
+    offered = {*embedder.assignment_paths, *(file.path for file in chosen)}
+    contents = Counter(
+        file.sha256 for path, file in folder.files.items() if path in offered and not _size_problem(file)
+    )
+    screening.copies |= {file.path for file in new if contents[file.sha256] > 1}
     for file in new:
         if why := personal_or_secret(file, kind_of(file.path, folder.files)):
             screening.brought_along[file.path] = why
@@ -146,7 +157,6 @@ def _check_new(
     places, synced = screening.places, {each.path for each in choices.origins}
     unsettled = [file.path for file in new if str(file.path) not in synced and not file.platform]
     held = {path: why for path in unsettled if (why := places.why_held(path))}
-    offered = {*embedder.assignment_paths, *(file.path for file in chosen)}
     tasks = [
         folder.files[path]
         for path in places.tasks & offered

@@ -10,6 +10,7 @@ from itertools import pairwise
 from pathlib import PurePosixPath
 from urllib.parse import unquote
 
+from bot.arguments.weeks import week_in
 from bot.core.i18n import _
 from bot.course_folder.file_checks import texts_of
 from bot.course_folder.folder import FolderFile
@@ -78,8 +79,10 @@ class Places:
         self._by_folder = {path.parent: path for path in reversed(found) if path in self.tasks}
 
     def _is_elsewhere(self, path: PurePosixPath) -> bool:
-        """Whether another folder has the task with this name."""
+        """Whether another folder has the task with this name. Each week may count its exercises anew."""
         task = self._by_name.get(self._names[path], path)
+        if self._names[path].startswith("ex ") and len({week_in(task), week_in(path)} - {None}) > 1:
+            return False
         return task.parent != path.parent and _rank(task) < _rank(path)
 
     def why_held(self, path: PurePosixPath) -> str:

@@ -87,6 +87,11 @@ def _name_of(doubt: Doubt, count: int) -> str:
             "{count} files have parts that may not be for students",
             count,
         ),
+        Doubt.UPGRADE: ngettext(
+            "{count} file may have been held back before the upgrade",
+            "{count} files may have been held back before the upgrade",
+            count,
+        ),
     }[doubt]
 
 

@@ -16,6 +16,7 @@ from bot.course_folder.lines import Line, Section
 from bot.course_folder.names import is_private, is_solution, reasons_in_names
 from bot.course_folder.places import Places
 from bot.course_folder.staff_files import marked_for_staff
+from bot.course_folder.upgrade import Upgrade
 from bot.files.doubtful_parts import explained, hidden_by_other_files
 from documents.doubts import Cause, doubts_in
 from documents.doubts import Doubt as InnerDoubt
@@ -28,10 +29,14 @@ class Doubt(StrEnum):
     FOR_STAFF = "/doubtful"
     BESIDE_TASK = "/unproven"
     INSIDE = "/unclear"
+    UPGRADE = "/earlier"
 
 
 class Screening:
-    def __init__(self, folder: Folder, stored: Iterable[FileDecision], answers: Iterable[Answer]) -> None:
+    def __init__(
+        self, folder: Folder, stored: Iterable[FileDecision], answers: Iterable[Answer], upgrade: Upgrade
+    ) -> None:
+        self.upgrade = upgrade
         self.lines: dict[str, Line] = {}
         """What students do not get, by its path or place."""
         self.held_back: dict[str, str] = {}
@@ -46,6 +51,8 @@ class Screening:
         """The reason for each file that the rule of place holds back."""
         self.in_course: set[str] = set()
         """The SHA-256 of the files that the course has already. Their inside is not asked about again."""
+        self.copies: set[PurePosixPath] = set()
+        """New materials that equal another file. They are screened even if the course has that one."""
         self.scheduled: set[tuple[str, str]] = set()
         """The SHA-256 and the name of each scheduled file. A copy with another name could appear earlier."""
         self.parts: set[PurePosixPath] = set()
@@ -111,9 +118,12 @@ class Screening:
             undecided = [file for path, file in new.items() if str(path) not in self._decisions]
             self._inside |= doubts_inside(list(filter(self._is_new, undecided)))
 
-    def admits(self, file: FolderFile, *, is_meant: bool, unusual: str = "") -> bool:
+    def admits(
+        self, file: FolderFile, *, is_meant: bool, unusual: str = "", may_be_old: bool = False
+    ) -> bool:
         """Whether students get the file; if not, it gets a line with the reason. `is_meant`: course.toml asks
-        for this very file. `unusual`: why such a file is not published by default."""
+        for this very file. `unusual`: why such a file is not published by default. `may_be_old`: an earlier
+        release may have held it back as a material."""
         path = str(file.path)
         self.screened.append(path)
         if file.path in self._new_doubts and (not is_meant or self._doubt_inside(file, is_meant=True)):
@@ -127,6 +137,8 @@ class Screening:
             section, reason = Section.HELD_BACK, self._doubt_inside(file, is_meant=True)
         else:
             section, reason = Section.HELD_BACK, self.doubt_about(file)
+            if not reason and may_be_old and self._is_new(file) and self.upgrade.holds(file):
+                reason = _("It may have been held back before Homeroom was upgraded. Check it once.")
         if reason:
             self.lines[path] = Line(section, path, [reason], path, ABOUT_FILES)
         if reason and section is Section.HELD_BACK:
@@ -171,6 +183,8 @@ class Screening:
         return explained([each for each in self._inside[file.path] if each.cause is not known])
 
     def _is_new(self, file: FolderFile) -> bool:
+        if file.path in self.copies:
+            return True
         if file.size > FILE_BYTES_MAX or file.sha256 in self.in_course:
             return False
         return (file.sha256, file.path.name) not in self.scheduled
@@ -178,6 +192,8 @@ class Screening:
     def doubt_of(self, line: Line) -> Doubt:
         """The kind of the first reason for which the line's file is held back."""
         path = PurePosixPath(line.key)
+        if path in self.upgrade.held:
+            return Doubt.UPGRADE
         inside = "" if self._shows_solutions(path) else explained(self._inside.get(path, ()))
         for doubt, why in ((Doubt.BESIDE_TASK, self.beside_tasks.get(path)), (Doubt.INSIDE, inside)):
             if why and line.details[0].startswith(why):

@@ -71,7 +71,7 @@ class Plan:
 
     def records(self) -> list[FileDecision]:
         """The changes of the stored answers about files and folders."""
-        return [*self.choices.records(), *self.screening.records()]
+        return [*self.choices.records(), *self.screening.records(), *self.screening.upgrade.records()]
 
     async def add(self, step: Step, preview: StepPreview | None = None) -> bool:
         """Adds the step, unless the user skips it or the nodes would refuse it. Returns whether it did."""

@@ -27,6 +27,8 @@ _MATERIALS = (
 _FOR_STUDENTS = any_of(
     _FOR_LESSONS, _MATERIALS, r"articles?|(?:text)?books?|biblio(?:graphy)?|literature?|references"
 )
+_AIDS = re.compile(r"help|cheat ?sheets?|how ?tos?")
+"""A top folder with such a name is sorted by tool or subject, so its folders can have any name."""
 _ABOUT_THE_COURSE = any_of(
     _FOR_LESSONS, _MATERIALS, "index|schedule|calendar|overview|welcome|policies|setup"
 )
@@ -86,7 +88,7 @@ def suggested_kinds(
 def _kinds(
     folder: PurePosixPath, files: Mapping[PurePosixPath, Kind], courses: set[PurePosixPath]
 ) -> set[Kind]:
-    """Each folder needs a reason of its own, so none comes along with the folder around it."""
+    """Each folder needs a reason of its own, except in a top folder such as `help`."""
     name = words_of(folder.name)
     is_named = bool(_FOR_STUDENTS.search(name))
     if is_for_staff(folder) or (is_for_figures(PurePosixPath(folder.name)) and not is_named):
@@ -105,7 +107,7 @@ def _kinds(
         top in courses or top_name in _NEUTRAL or _FOR_STUDENTS.search(top_name) or re.search(r"\d", top_name)
     ):
         is_chapter_of_site = len(folder.parts) == 1 and folder / "index.md" in files
-        return set(_LESSONS) if is_chapter_of_site else set()
+        return set(_LESSONS) if is_chapter_of_site or _AIDS.fullmatch(top_name) else set()
     has_code = holds_tasks(folder) or _WITH_CODE.search(name)
     if has_code or is_named:
         return set(Kind) if has_code else set(Kind) - {Kind.CODE}

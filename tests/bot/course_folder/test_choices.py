@@ -99,12 +99,12 @@ async def test_nothing_outside_a_chosen_folder_and_kind_is_published(seed: int, 
 def test_only_folders_with_the_names_of_course_materials_are_suggested(calendar: Calendar) -> None:
     for_students = texts(
         "syllabus.md lectures/a.md lectures/data/u.item lectures/b.json psets/p1.md notes/n.pdf "
-        "03_trees/a.py Regression/lecture2.md data/birds.csv models/week1/a.stan"
+        "03_trees/a.py Regression/lecture2.md data/birds.csv models/week1/a.stan help/git/a.md"
     )
     others = texts(
         "mine.txt run.py class.csv lectures/old/a.md lectures/run.log lectures/figs/a.pdf notes/n.tex "
         "lectures/extras/a.md psets/grading/a.py scripts/check_hw1.py misc/a.md 2019/lectures/a.md "
-        "exams/a.md psets/misc/a.md"
+        "exams/a.md psets/misc/a.md help/staff/a.md"
     )
     assert paths_of(suggested(for_students | others, calendar)) == set(for_students)
 
@@ -188,7 +188,7 @@ async def test_what_an_earlier_release_published_counts_as_chosen(
         patched.setattr("bot.course_folder.choices.Choices.records", lambda _self: [])
         plan = await planned(grace, files, "publish more/d.md")
         await carry_out(plan, plan.changes, request_id())
-    assert [each.path for each in await grace.lms.file_decisions()] == ["more/d.md"]
+    assert [each.path for each in await grace.lms.file_decisions()] == ["more/d.md", "/upgraded"]
     assert "not in the folder" not in await synced(grace, files | texts("week2/g.md week2/h.py all/new/i.py"))
     assert await published(ada) == {"a.md", "b.md", "d.md", "f.md", "g.md", "i.py"}
 

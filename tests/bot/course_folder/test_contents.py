@@ -217,7 +217,10 @@ def test_a_problem_is_named_with_its_file_and_line(text: str, problem: str, cale
 
 def test_weeks_without_a_start_are_not_published_at_once(calendar: Calendar) -> None:
     with pytest.raises(BadFiles, match="start = "):
-        read({"week2/notes.md": "Text"}, calendar)
+        read({"course.toml": "# Birds", "week1/a.md": "A."}, calendar)
+    contents = read({"week1/a.md": "A.", "week2/b.md": "B."}, calendar)
+    assert contents.choices.start.weekday() == 0
+    assert [each.opens > calendar.now() for each in contents.materials] == [True, True]
 
 
 @pytest.mark.slow

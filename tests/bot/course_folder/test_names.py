@@ -13,6 +13,7 @@ from matplotlib.figure import Figure
 from bot.course_folder.folder import Folder, FolderFile
 from bot.course_folder.names import is_private
 from bot.course_folder.screening import Screening
+from bot.course_folder.upgrade import Upgrade
 from tests.bot.course_folder.test_contents import zipped
 from tests.lms_cluster.course_files import word_xml
 
@@ -40,7 +41,7 @@ def reasons(contents: Mapping[str, str | bytes]) -> dict[str, str]:
         )
         for path, each in contents.items()
     ]
-    screening = Screening(Folder(files), (), ())
+    screening = Screening(Folder(files), (), (), Upgrade(Folder(files), (), ()))
     return {str(file.path): why for file in files if (why := screening.doubt_about(file))}
 
 

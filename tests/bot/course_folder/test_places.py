@@ -28,6 +28,8 @@ from tests.bot.course_folder.test_tree import ticked
         ("unit3/homework.md unit3/loops.md unit3/demo.py unit3/a.csv", "unit3/homework.py unit3/main.py"),
         ("hw1/README.md hw1/starter/a.py hw1/data/a.csv hw1/slides.md", "hw1/src/b.py hw1/src/README.md"),
         ("unit1/exercise1.md unit2/exercise1.md", ""),
+        ("week2/ex1.md week3/exercises/ex1.md", "week3/ex1.md week2/ex1.py"),
+        ("week2/homework/hw1.md", "week3/hw1.md"),
     ],
 )
 def test_the_place_decides_in_the_chat_and_in_a_script(given: str, held: str, calendar: Calendar) -> None:

@@ -1,0 +1,55 @@
+"""A file that is held back stays so in the next sync, also after an upgrade."""
+
+from __future__ import annotations
+
+import pytest
+
+from bot.course_folder.plan import carry_out
+from tests.bot.commands.sync.test_sync import Chats
+from tests.bot.course_folder.syncing import planned, request_id, synced
+from tests.bot.course_folder.test_choices import START, published, texts
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.mark.parametrize(
+    ("original", "copy", "text"),
+    [
+        ("homework/02/hw02.md", "homework/Ada/02/Homework2.md", "Count."),
+        ("data/a.csv", "homework/02/a.csv", "1,2"),
+        ("notes/a.md", "notes/b.md", "Birds\n\n## Solution to exercise 1\n\nFour."),
+        ("notes/a.md", "notes/exercises.md", "Birds\n\nQuestion 1: Why?\n\nAnswer 1: Because they can."),
+        ("code/a.py", "code/b.py", 'TOKEN = "made-up-0123456789"'),
+    ],
+)
+async def test_a_second_sync_of_an_unchanged_folder_publishes_nothing(
+    original: str, copy: str, text: str, chat: Chats
+) -> None:
+    grace, files = await chat("grace"), texts("syllabus.md") | {original: text, copy: text}
+    await synced(grace, files, f"publish {original}", asks=True)
+    for asks in (True, False):
+        plan = await planned(grace, files, asks=asks)
+        assert (plan.changes, list(plan.screening.held_back)) == ([], [copy])
+
+
+async def test_what_an_earlier_release_may_have_held_waits_for_an_answer(
+    chat: Chats, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    grace, ada = await chat("grace"), await chat("ada")
+    files = texts("week1/a.md week1/hw1.Rmd misc/b.md") | {"course.toml": START}
+    with monkeypatch.context() as as_earlier_releases:
+        as_earlier_releases.setattr("bot.course_folder.upgrade.Upgrade.records", lambda _self: [])
+        await synced(grace, files)
+    held = {"week1/hw1.Rmd": "It is 4.", "week3/week3.md": "# Midterm", "week3/hw2.Rmd": "It is 5."}
+    files |= held | {"week1/a.md": "Corrected."}
+    plan = await planned(grace, files, "publish misc/")
+    assert {each.key for each in plan.changes} == {"week1/a.md", "misc/b.md"}
+    await carry_out(plan, plan.changes, request_id())
+    assert (await planned(grace, files)).screening.held_back.keys() == held.keys()
+
+    files["week4/moved.md"] = files.pop("week3/week3.md")
+    files |= texts("week3/hw2.Rmd week4/c.md")
+    await synced(grace, files, withdraw=True)
+    assert await published(ada) == {"a.md", "hw1.Rmd", "b.md", "c.md"}
+    await synced(grace, files, "publish week4/moved.md")
+    assert await published(ada) == {"a.md", "hw1.Rmd", "b.md", "c.md", "moved.md"}
