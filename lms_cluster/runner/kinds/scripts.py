@@ -42,13 +42,20 @@ def run_script(space: Workspace) -> lms.TestReport:
             raise _incomplete("The work has exited the tests before their report. Grade the work yourself.")
     elif not (report := own or frameworks.read(printed, space)):
         return _read(printed, status, space)
-    elif not status or any(test.score < test.max_score for test in report.tests):
+    elif not status or _explains_failure(report, printed, space):
         if status and not report.is_whole and (is_script or not space.settings.full_score):
             _add_missing_tests(report, space)
         return _on_stored_scale(report, printed, space) if is_script and not own else report
     # The work has crashed Jest, or has failed a later step, such as a build or the check for leaks.
     failed = case("Run", lms.TEST_STATUS_FAILED, _end(printed), printed)
     return failed_build(printed.encode(), space) or lms.TestReport(tests=[failed])
+
+
+def _explains_failure(report: lms.TestReport, printed: str, space: Workspace) -> bool:
+    """Jest's threshold for coverage is no test, so it counts only where the exit status does."""
+    if re.search("(?m)^Jest: .{0,300}threshold", printed) and not _counts_status(space):
+        return True
+    return any(test.score < test.max_score for test in report.tests)
 
 
 def _add_missing_tests(report: lms.TestReport, space: Workspace) -> None:

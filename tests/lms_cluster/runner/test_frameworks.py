@@ -61,6 +61,13 @@ def test_all_tests_of_a_file_that_jest_cannot_load_fail() -> None:
     assert score(result) == (3, 6) and "SyntaxError" in seen(result)
 
 
+def test_a_missed_threshold_for_coverage_costs_no_points() -> None:
+    package = '{"scripts": {"test": "jest --coverage"}, '
+    package += '"jest": {"coverageThreshold": {"global": {"branches": 99}}}}'
+    work = {"hw.js": "module.exports = (n) => n > 9 ? n + n : 2 * n"}
+    assert score(with_jest({"package.json": package}, work)) == (3, 3)
+
+
 def test_work_that_exits_jest_gets_no_points() -> None:
     assert with_jest({}, {"hw.js": "process.exit(0)"}).output == FailureReason.INCOMPLETE_REPORT
     assert score(with_jest({}, {"hw.js": "process.exit(1)"})) == (0, 1)
