@@ -6,12 +6,22 @@ import re
 import string
 import unicodedata
 from collections.abc import Awaitable, Callable, Iterable, Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from typing import Any, TypeVar
 
 from bot.client import Assignment, Material, Recipient
 from bot.core import phrases
-from bot.core.command import Arg, BadFiles, BadValue, Choice, NotThisArgument, Option, Values
+from bot.core.command import (
+    Arg,
+    BadFiles,
+    BadValue,
+    Choice,
+    Choices,
+    Conversation,
+    NotThisArgument,
+    Option,
+    Values,
+)
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, LazyText, _, words_in_all_languages
 from bot.core.inputs import Input, Kind, Parser
@@ -278,6 +288,18 @@ def item_choices(items: Iterable[Assignment | Material], if_none: str) -> list[C
     if choices := [Choice(each.id, phrases.item_label(each.id, each.title), date) for each, date in dated]:
         return choices
     raise BadValue(if_none)
+
+
+def only_choice(choices: Choices) -> Callable[[Conversation[Any], Values], Awaitable[str | None]]:
+    """Returns an Arg.known that spares people a question with one choice. The next reply must name it."""
+
+    async def known(chat: Conversation[Any], values: Values) -> str | None:
+        with suppress(BadValue):
+            if not chat.incoming.may_be_program and len(found := await choices(chat, values)) == 1:
+                return found[0].value
+        return None
+
+    return known
 
 
 @contextmanager

@@ -95,6 +95,11 @@ def trial_lines(trial: Trial) -> list[Content]:
                 "{count} tests are skipped, and do not count.",
                 skipped,
             ),
+            *(
+                [_("To count all, remove marks such as TEST_IGNORE or skip, and send the tests again.")]
+                if skipped
+                else []
+            ),
             *([] if reports.all_pass(report) else details(report)),
             *_question(trial),
         ]

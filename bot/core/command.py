@@ -509,6 +509,8 @@ class Arg:
     """Below the label. Default for typed values: the prompt after its question."""
     input: Input | None = None
     """Only if the kind of its field follows neither from `parse` nor from the fields above."""
+    preset: str = ""
+    """The value with which its field begins."""
     none_word: str = ""
     """The word that removes a stored value. A form sends it for a field that was emptied."""
     former_value: str = ""
@@ -817,7 +819,17 @@ def wrong_role(command: Command, roles: frozenset[Role]) -> str:
             permission=min(each.value for each in needed),
         )
     people = [str(name) for role, name in _ROLES.items() if role in command.roles]
-    return _("Only {people} can use {command}.", people=_(" and ").join(people), command=f"/{command.name}")
+    refusal = _(
+        "Only {people} can use {command}.", people=_(" and ").join(people), command=f"/{command.name}"
+    )
+    if needs_teaching(command, roles):
+        return f"{refusal} " + _("To become an instructor as well, type /teach.")
+    return refusal
+
+
+def needs_teaching(command: Command, roles: frozenset[Role]) -> bool:
+    """Whether an administrator can use the command only after /teach."""
+    return roles == ADMINISTRATORS and Role.INSTRUCTOR in command.roles and not roles & command.roles
 
 
 def too_many_words(surplus: str, example: str) -> str:

@@ -32,7 +32,7 @@ from bot.core.effects import digest_in
 from bot.core.errors import NotSignedIn
 from bot.core.i18n import AnyText, _
 from bot.core.known_passwords import KnownPasswords
-from bot.core.last_message import DISTRESS_INTENT, GO_ON, Distress, Held, LastMessage
+from bot.core.last_message import DISTRESS_INTENT, GO_ON, AwaitedFiles, Distress, Held, LastMessage
 from bot.core.messages import (
     NOTIFICATION_MARK,
     Adapter,
@@ -514,6 +514,8 @@ class ChatConversation:
                 self.unfinished[messages] = reply
             if reply.on_reply:
                 self.on_reply.update(dict.fromkeys(messages, reply.on_reply))
+            if reply.on_files and not (self.to_remember or self.incoming.may_be_program):
+                self.to_remember = AwaitedFiles(reply.on_files)
             if reply.next_message is not None:
                 self.on_reply[NEXT_MESSAGE] = reply.next_message
                 is_question = reply.next_message and (reply.buttons or reply.poll)

@@ -394,7 +394,12 @@ class DialogRunner:
             question = lines(question, *_collected(command, dialog))
         await self.suspended.drop()
         reply = Reply(
-            question, buttons, secret_next=arg.secret, free_text=arg.rest, refused=refused and bool(error)
+            question,
+            buttons,
+            secret_next=arg.secret,
+            free_text=arg.rest,
+            asks_for_files=arg.files,
+            refused=refused and bool(error),
         )
         if arg.means_former and self._conversation.incoming.may_be_program and not (error or unclear):
             is_clear = await arg.means_former(

@@ -270,6 +270,8 @@ class Forms:
         if arg.known and not value:
             with suppress(LmsError):
                 value = await arg.known(self._conversation, values) or ""
+        if not (value or self._conversation.incoming.from_form):
+            value = arg.preset
         error = _at_field(arg, rejected.why) if rejected else unclear.text if unclear else ""
         if self._conversation.incoming.from_form and arg.required and not error:
             is_missing = not (dialog.files if arg.files else value)

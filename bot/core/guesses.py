@@ -14,6 +14,7 @@ from bot.core.dialog_runner import DialogRunner, buttons_for
 from bot.core.drafts import item_of
 from bot.core.i18n import N_, _, ngettext
 from bot.core.known_passwords import MASK
+from bot.core.last_message import AwaitedFiles
 from bot.core.messages import PERMISSIONS, Button, Reply
 from bot.core.phrases import shorten
 from bot.core.richtext import plain
@@ -73,7 +74,8 @@ class Guesses:
         await self._starter.start_reading(reading, expired, suffix)
         self._runner.offers = []
         after = conversation.state.dialog
-        if after is None and reading.sense is Sense.COMMAND and reading.intent:
+        is_done = after is None and not isinstance(conversation.to_remember, AwaitedFiles)
+        if is_done and reading.sense is Sense.COMMAND and reading.intent:
             conversation.to_remember = replace(reading, rest=None)
         return after is not None and (before is None or after.request_id != before.request_id)
 

@@ -45,7 +45,14 @@ class Held:
     held: Incoming
 
 
-LastMessage = Distress | Held | Reading
+@dataclass(frozen=True, slots=True)
+class AwaitedFiles:
+    """The reply to the last message had this Reply.on_files."""
+
+    call: str
+
+
+LastMessage = Distress | Held | AwaitedFiles | Reading
 """A reading is that of a plain message whose command has shown something."""
 
 

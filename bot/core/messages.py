@@ -339,6 +339,10 @@ class Reply:
     cannot become one without."""
     free_text: bool = False
     """The answer can be any text, so the console does not read a number as that of a button."""
+    asks_for_files: bool = False
+    """The console sends a typed path as a file at once."""
+    on_files: str = ""
+    """The command that gets the files of a person's next message, as button data."""
     menu: frozenset[Role] | None = None
     """Show the command menu of these roles from now on."""
     refused: bool = False

@@ -17,6 +17,7 @@ from bot.core.drafts import OUT_OF_SIGHT, Drafts
 from bot.core.errors import LmsError
 from bot.core.guesses import Guesses
 from bot.core.i18n import N_, _
+from bot.core.last_message import AwaitedFiles
 from bot.core.parser import Call
 from bot.core.prompts import DATE_STEP_SECONDS
 from bot.core.starter import CommandStarter
@@ -376,6 +377,10 @@ class PlainMessages:
         commands, reading = self._commands_with_files(), await self.read(caption)
         if reading and any(each.name == reading.command for each in commands):
             await self.starter.start_reading(reading, expired)
+        elif isinstance(last := self.conversation.last, AwaitedFiles) and not caption:
+            await self.starter.start(
+                parser.parse_button(last.call, self._registry.arg_names(last.call)), expired
+            )
         elif len(commands) == 1 and await self._only_names_item(commands[0], caption):
             await self.starter.start(Call(commands[0].name, caption), expired)
         elif (

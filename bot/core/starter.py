@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from contextlib import suppress
 from dataclasses import replace
 
 from bot.core import command as commands
@@ -15,6 +16,7 @@ from bot.core.conversation import ChatConversation
 from bot.core.dialog_runner import DialogRunner
 from bot.core.draft_versions import version_of
 from bot.core.drafts import Drafts
+from bot.core.errors import LmsError
 from bot.core.i18n import _
 from bot.core.parser import Arguments, Call
 from bot.core.understanding import Reading
@@ -35,6 +37,9 @@ class CommandStarter:
 
     async def start(self, call: Call, expired: Dialog | None = None, *, may_keep_text: bool = True) -> None:
         command = self._commands[call.name]
+        if commands.needs_teaching(command, self._conversation.roles):
+            with suppress(LmsError):  # no event reports a /teach in another chat
+                self._conversation.change_role(await self._conversation.lms.account())
         given = await self._conversation.arguments(command, call.body)
         for arg in command.args:
             if may_keep_text and arg.hides_passwords and arg.name in given.words:

@@ -117,6 +117,18 @@ async def test_tab_completes_commands_and_what_their_arguments_may_be(
         await terminal.shows("Handed in Quorums")
 
 
+async def test_a_path_is_sent_at_once_only_if_the_bot_asks_for_a_file(desk: Desk, tmp_path: Path) -> None:
+    (path := tmp_path / "raft.md").write_text("A leader is elected.")
+    async with desk.terminal() as terminal:
+        await log_in(terminal, "grace")
+        terminal.type("/upload notify=no\r")
+        await terminal.shows("Please send the file")
+        terminal.type(f"{path}\r")
+        await terminal.shows("Upload another")
+        terminal.type(f"{path}\r")
+        await terminal.shows("Press Enter to send raft.md")
+
+
 async def test_ctrl_c_drops_a_line_and_ends_the_wait_for_an_answer(desk: Desk) -> None:
     async with desk.terminal() as terminal:
         await log_in(terminal, "ada")

@@ -67,6 +67,8 @@ class ConsoleAdapter(local.LocalAdapter):
         """The path that the user typed, while the prompt offers to send the file."""
         self._asked_secret: dict[str, Reply] = {}
         """The question for a password that each chat has to answer next."""
+        self._asked_for_files: dict[str, bool] = {}
+        """Whether the last reply in each chat asks for files."""
         self._waiting: list[Action] = []
         self.refused = False
         """Whether there was an error."""
@@ -165,12 +167,14 @@ class ConsoleAdapter(local.LocalAdapter):
 
     def _typed(self, line: str, offered: str) -> Incoming | None:
         """At a prompt, a number presses a button, and a path offers to send the file; the `offered` path
-        again is a text. A pipe sends every line as it is."""
+        again is a text. A requested file is sent at once. A pipe sends every line as it is."""
         if self.lines.interactive:
             button = self._messages[self.chat].chosen(line)
             if button is not None:
                 return replace(self._incoming(), press=button.data)
             paths = paths_of_files(line) if line != offered else []
+            if paths and self.at_terminal and self._asked_for_files.get(self.chat):
+                return self._with_content(self._incoming(), parse_action(file_line(paths).strip()))
             if paths:
                 self._offered = line
                 self._remark(
@@ -283,6 +287,7 @@ class ConsoleAdapter(local.LocalAdapter):
         self.refused = self.refused or reply.refused
         message = self._new_id()
         self._messages[chat].add(message, reply)
+        self._asked_for_files[chat] = reply.asks_for_files
         if reply.secret_next:
             self._asked_secret[chat] = reply
         files = tuple([await self._save(chat, file) for file in reply.files])

@@ -399,7 +399,10 @@ async def assignment_choices(chat: Chat, values: Values) -> list[Choice]:
     return arguments.item_choices((each for each in found if not each.withdrawn), why_none)
 
 
-CHOSEN_ASSIGNMENT = replace(ASSIGNMENT, choices=assignment_choices)
+CHOSEN_ASSIGNMENT = replace(
+    ASSIGNMENT, choices=assignment_choices, known=arguments.only_choice(assignment_choices)
+)
+"""A command whose next reply does not name the assignment must remove `known`."""
 
 
 def _urgency(assignment: Assignment) -> tuple[int, float]:

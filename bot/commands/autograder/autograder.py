@@ -64,11 +64,22 @@ def _assignment_or_none(word: str) -> str:
     return NONE if word.strip().lower() in NONE_WORDS else ASSIGNMENT.parse(word)
 
 
+async def _for_programs(chat: Chat) -> list[Assignment]:
+    listed = await chat.lms.assignments(counts=False)
+    return [each for each in listed if not (each.withdrawn or each.questions or each.rules.on_paper)]
+
+
+async def _only_assignment(chat: Chat, values: Values) -> str | None:
+    """If it has tests already, or if tests are tried, they may be for one that is not published yet."""
+    if chat.incoming.may_be_program or values["action"] or values["trial"]:
+        return None
+    found = await _for_programs(chat)
+    return found[0].id if len(found) == 1 and not found[0].autograded else None
+
+
 async def _assignment_choices(chat: Chat, values: Values) -> list[Choice]:
     """The newest assignments for which programs can be handed in."""
-    listed = await chat.lms.assignments(counts=False)
-    fitting = [each for each in listed if not (each.withdrawn or each.questions or each.rules.on_paper)]
-    choices = [Choice(each.id, each.label) for each in fitting]
+    choices = [Choice(each.id, each.label) for each in await _for_programs(chat)]
     if values["trial"] and not choices:
         raise BadValue(_("Publish the assignment with /newassignment. Then choose this button again."))
     return [*choices[1 - CHOICES_MAX :], *([] if values["trial"] else [Choice(NONE, _("Not published yet"))])]
@@ -131,11 +142,8 @@ async def preview_tests(chat: Chat, values: Values) -> Reply | None:
         return None
     tests = await _existing(chat, values["assignment"])
     if action == RERUN:
-        return card(
-            _("Test all work for {assignment} again?", assignment=overview.title(tests)),
-            _("New points are drafts: a released grade stays until you release it again."),
-            _("A grade that a person gave stays."),
-        )
+        question = _("Test all work for {assignment} again?", assignment=overview.title(tests))
+        return card(question, *_rerun_lines()) if chat.incoming.may_be_program else None
     return card(
         _("Remove the tests of {assignment}?", assignment=overview.title(tests)),
         _("Their reports are deleted. Grades stay."),
@@ -147,7 +155,13 @@ async def preview_tests(chat: Chat, values: Values) -> Reply | None:
     N_("test the programs that students hand in"),
     EXAMPLE,
     MAY_ASSIGN,
-    replace(ASSIGNMENT, parse=_assignment_or_none, choices=_assignment_choices, check=_check_assignment),
+    replace(
+        ASSIGNMENT,
+        parse=_assignment_or_none,
+        choices=_assignment_choices,
+        known=_only_assignment,
+        check=_check_assignment,
+    ),
     Arg(
         "action",
         N_("What do you want to do? set, try, accept, rerun, changes, report, download or remove."),
@@ -180,7 +194,7 @@ async def preview_tests(chat: Chat, values: Values) -> Reply | None:
     ),
     present=_present,
     confirm=preview_tests,
-    confirms=N_("Asks for confirmation before it changes or runs anything."),
+    confirms=N_("Asks for confirmation before it changes or tries tests."),
     lists=("assignments",),
     label=N_("Tests"),
 )
@@ -211,11 +225,13 @@ async def manage_tests(chat: Chat, values: Values) -> Reply:  # noqa: PLR0911 --
 
 async def _overview(chat: Chat, assignment: Assignment) -> Reply:
     if not assignment.autograded:
-        return card(
+        add = action_button(_("Add tests"), assignment.id, SET).primary
+        reply = card(
             _("{assignment} has no tests.", assignment=assignment.label),
             _("Send a zip of the exercise's repository as it is, or only the files of its tests."),
-            buttons=[action_button(_("Add tests"), assignment.id, SET).primary],
+            buttons=[add, action_button(_("For an unpublished assignment"), NONE)],
         )
+        return replace(reply, asks_for_files=True, on_files=add.data)
     tests = await chat.lms.autograder(assignment.id)
     changes = [action_button(_("Changes of the last rerun"), tests.id, CHANGES)] if tests.rerun else []
     return card(
@@ -407,6 +423,13 @@ async def _accept(chat: Chat, assignment_id: str) -> Reply:
     )
 
 
+def _rerun_lines() -> list[str]:
+    return [
+        _("New points are drafts: a released grade stays until you release it again."),
+        _("A grade that a person gave stays."),
+    ]
+
+
 async def _rerun(chat: Chat, assignment_id: str, request_id: str) -> Reply:
     receipt = await chat.lms.rerun(request_id, assignment_id)
     tests = receipt.item
@@ -416,6 +439,7 @@ async def _rerun(chat: Chat, assignment_id: str, request_id: str) -> Reply:
         receipt,
         ngettext("Testing {count} submission again", "Testing {count} submissions again", count),
         _("I will tell you whose points change."),
+        *_rerun_lines(),
     )
 
 

@@ -290,6 +290,7 @@ async def preview_upload(chat: Chat, values: Values) -> Reply | None:
         choices=_NOTIFY_CHOICES,
         known=_without_students,
         decides=True,
+        preset="yes",
         label=N_("Notify the students?"),
     ),
     arguments.yes_no_option(
@@ -306,7 +307,10 @@ async def preview_upload(chat: Chat, values: Values) -> Reply | None:
         hint=N_("Such as a PDF, Word or text file, of at most 20 MB."),
     ),
     confirm=preview_upload,
-    confirms=N_("Asks first if the file has notes, comments or parts that may be solutions."),
+    confirms=N_(
+        "Removes marked solutions from the students' copy without asking. "
+        "Asks first if it finds hidden text or solutions that it cannot remove."
+    ),
     confirm_label=N_("Publish anyway"),
     submit_label=N_("Publish"),
     label=N_("Upload a material"),

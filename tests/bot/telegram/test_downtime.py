@@ -219,8 +219,7 @@ async def test_work_that_was_sent_before_the_cut_off_is_held_for_an_instructor(
     ada.send_photo(b"my solution")
     world.ahead += 4 * HOUR
     async with world.bot(client) as bot:
-        card = await ada.hears("Which assignment?")
-        await bot.handled(ada.tap(card, "Essay"))
+        card = await ada.hears("Hand in Essay")
         assert "Essay has closed, but you sent this before" in card.text
         await bot.handled(ada.tap(card, "Hand in"))
         assert "counts only if an instructor accepts it" in card.text

@@ -103,7 +103,7 @@ async def test_an_edited_draft_is_handed_in_as_typed(
 ) -> None:
     assignment = await set_assignment(grace)
     await enter(ada, "ada")
-    ada.say("/submit")
+    ada.say("/submit A987")
     await ada.hears("Which assignment?")
     ada.say(f"`{assignment}`")
     sent = ada.say("x**2 + y**3")

@@ -143,6 +143,13 @@ async def test_a_student_reads_only_a_known_reason_why_there_is_no_score(lab: La
     assert "zebra" not in repr(await lab.ada.lms.test_run("S2"))
 
 
+async def test_the_notice_of_skipped_tests_names_the_remedy(lab: Lab) -> None:
+    tests = lab.grace.attach("tests.zip", zipped({"test.sh": "python3 hw.py", "solution/hw.py": ""}))
+    await lab.grace.run("tests", assignment="A1", files=[tests])
+    await lab.report(case("first", passes=True), lms.TestCase(name="later", status=lms.TEST_STATUS_SKIPPED))
+    assert "remove marks such as" in (await lab.told(lab.grace, lms.EVENT_KIND_TRIAL_FINISHED)).text.plain
+
+
 async def test_the_exit_status_is_offered_if_the_solution_gives_no_report(lab: Lab) -> None:
     tests = lab.grace.attach("tests.zip", zipped({"test.sh": "python3 hw.py", "solution/hw.py": ""}))
     await lab.grace.run("tests", assignment="A1", files=[tests])

@@ -68,6 +68,8 @@ async def chats(
 
 
 async def test_a_text_is_kept_before_the_assignment_is_chosen(chats: Chats) -> None:
+    await chats.say("grace", "/newassignment Clocks 20 +7d Why?")
+    await chats.say("grace", "yes")
     await chats.say("ada", "", "essay.md")
     (asked,) = await chats.say("ada", "A majority votes.")
     assert asked.startswith("Which assignment? 1 file so far I have your text: “A majority votes.”.")

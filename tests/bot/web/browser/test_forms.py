@@ -185,3 +185,14 @@ async def test_the_upload_form_asks_before_it_publishes_an_early_solution(site) 
     await grace.press("Publish", "may be the solution of “Sheet 8”")
     await grace.screenshot("form-early-solution-phone")
     await grace.press("Confirm", "Published Sheet 8 solutions")
+
+
+async def test_the_upload_form_needs_only_a_file(site) -> None:
+    grace = await site.open("grace")
+    form = grace.history.locator("form").last
+    await grace.say("/upload", "Publish a material")
+    file = {"name": "raft.md", "mimeType": "text/markdown", "buffer": b"A leader is elected."}
+    async with grace.page.expect_response("**/api/uploads?*"):
+        await form.locator("input[type=file]").set_input_files(file)
+    await grace.screenshot("form-upload")
+    await grace.press("Publish", "Upload another")

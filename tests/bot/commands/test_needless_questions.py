@@ -1,0 +1,73 @@
+"""People are not asked what has only one answer. Scripts are, because they answer by position."""
+
+from __future__ import annotations
+
+from datetime import UTC, datetime
+
+import pytest
+import pytest_asyncio
+
+from bot.core.messages import Incoming
+from tests.cards.course import Course
+
+pytestmark = pytest.mark.slow
+
+TESTED = "grace: test_leap.py /tests Leap | [Confirm]\nada: final.txt /submit Leap | [Hand in]"
+LINES = ["ada: /submit", "ada: final.txt"] + [
+    f"grace: /{name}"
+    for name in ("tests", "stats", "outstanding", "missing", "download", "deductions", "withdrawassignment")
+]
+
+
+@pytest_asyncio.fixture
+async def say(classroom):
+    course = Course(classroom, lambda: datetime.now(UTC))
+
+    async def say(script):
+        return (await course.play(script))[-1].text.plain
+
+    await say(
+        "grace: /newassignment Leap 12 +7d Write it. | [Confirm]\nlinus: /submit Leap Mine. | [Hand in]"
+    )
+    yield say
+    course.store.close()
+
+
+@pytest.mark.parametrize("line", LINES)
+async def test_the_only_assignment_is_named_and_not_asked_for(say, line):
+    reply = await say(line)
+    assert "Leap" in reply and "Which" not in reply
+
+
+async def test_one_of_two_assignments_is_asked_for(say):
+    await say("grace: /newassignment Sums 12 +7d Add. | [Confirm]")
+    for line in LINES:
+        assert "Which assignment?" in await say(line)
+
+
+async def test_scripts_keep_their_questions(say, monkeypatch):
+    monkeypatch.setattr(Incoming, "may_be_program", True)
+    for line in LINES:
+        assert "Which assignment?" in await say(line)
+    assert "What is this file for?" in await say("grace: /cancel | /tests Leap | test_leap.py")
+    assert "again?" in await say(f"{TESTED}\ngrace: /tests Leap rerun")
+
+
+async def test_only_the_next_message_is_taken_for_the_tests(say):
+    assert "What is this file for?" in await say("grace: /tests | /assignments | test_leap.py")
+    assert "Test all work for Leap with these tests?" in await say("grace: /tests | test_leap.py")
+
+
+async def test_tests_can_be_for_an_unpublished_assignment(say):
+    assert "Nothing is published" in await say("grace: /tests | [For an unpublished] | test_leap.py")
+    assert "Which assignment?" in await say(f"{TESTED}\ngrace: /tests")
+
+
+async def test_a_rerun_starts_at_once(say):
+    assert "Testing 2 submissions again" in await say(f"{TESTED}\ngrace: /tests Leap rerun")
+
+
+async def test_an_administrator_is_pointed_to_teach_which_counts_in_every_chat(say):
+    assert "/teach" in await say("root: /newassignment")
+    assert "/teach" not in await say("root: /submit") + await say("ada: /newassignment")
+    assert "What is the title" in await say("root.2: /teach | [confirm:]\nroot: /newassignment")
