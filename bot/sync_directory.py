@@ -28,7 +28,7 @@ from bot.course_folder.plan import carry_out, plan_for
 from bot.course_folder.progress import Progress
 from bot.course_folder.report import all_lines, describe, describe_outcome, targets_of
 from bot.course_folder.steps import Plan
-from bot.course_folder.summary import summarize
+from bot.course_folder.summary import about_notebooks, about_start, summarize
 
 _YES = frozenset({"y", "yes"})
 _WITHDRAWING = {
@@ -130,7 +130,8 @@ class _Review:
         summary = summarize(self.plan, self._targets, as_options=not self._asks)
         everything = describe(all_lines(self.plan), self._targets if self._asks else ())
         if in_full:
-            _show([*self.plan.contents.exports, *everything, *self._effects])
+            hints = [*about_start(self.plan, as_options=not self._asks), *about_notebooks(self.plan)]
+            _show([*self.plan.contents.exports, *everything, *hints, *self._effects])
             return
         is_cut = not set(describe(self.plan.lines(), self._targets if self._asks else ())) <= set(summary)
         more = f"{LIST}: show every file" if self._asks else "--list: show every file"

@@ -465,6 +465,8 @@ class Arg:
     """Larger for files that the command reads and does not store."""
     sent_together: bool = False
     """All files come in one message, so the bot does not wait for more."""
+    own_endings: tuple[str, ...] = ()
+    """A file with such an ending starts this command if it is sent without words."""
     unasked: bool = False
     """Optional files that the bot does not ask for."""
     asked_for: Callable[[Mapping[str, str]], AnyText] | None = None

@@ -375,6 +375,10 @@ class PlainMessages:
     async def _files(self, caption: str, expired: Dialog | None) -> None:
         """Files are for the command that the caption asks for, or else for the only one that takes files."""
         commands, reading = self._commands_with_files(), await self.read(caption)
+        if not caption and len(self._incoming.files) == 1:
+            name = self._incoming.files[0].name.lower()
+            owners = [each for each in commands if any(name.endswith(arg.own_endings) for arg in each.args)]
+            commands = owners or commands
         if reading and any(each.name == reading.command for each in commands):
             await self.starter.start_reading(reading, expired)
         elif isinstance(last := self.conversation.last, AwaitedFiles) and not caption:

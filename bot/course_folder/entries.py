@@ -26,6 +26,7 @@ from documents.student_copy import student_text
 from protos.limits import TITLE_CHARACTERS_MAX
 
 _CONTROL = re.compile(r"[\x00-\x1f\x7f\u2028\u2029]")
+_HTML = re.compile(r"(`[^`]*+`)|</?(?:a|b|i|em|strong|span|font|center|div|img|code|su[bp])(?:\s[^<>]*+)?/?>")
 _UNDERLINE = re.compile(r"=+[ \t]*(?:\n|$)")
 _MEDIA_TYPES = mimetypes.MimeTypes()
 """Python's built-in media types, which are the same on every machine."""
@@ -111,6 +112,12 @@ def opening_of(table: Table, week: int | None, weeks: Weeks) -> datetime | None:
 
 def split_heading(text: str) -> tuple[str, str]:
     """The title with which a Markdown text begins, if any, and the rest."""
+    title, rest = _split_heading(text)
+    # Without an end tag or an attribute, a tag is the subject, as in "The <div> element".
+    return (_HTML.sub(r"\1", title).strip() if "</" in title or '="' in title else title), rest
+
+
+def _split_heading(text: str) -> tuple[str, str]:
     title, text = text_files.split_front_matter(text)
     if title:
         return title, text

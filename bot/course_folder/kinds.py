@@ -28,6 +28,8 @@ class Kind(Enum):
 
 SIDE_KINDS = frozenset({Kind.SOURCE, Kind.OTHER})
 """They do not come with their folder, and have questions of their own."""
+SOLVED_IN_PLACE = frozenset({".ipynb", ".rmd", ".qmd"})
+"""The endings of tasks whose answers are written into the same file."""
 
 _RECORDINGS = ".mp3 .m4a .wav .ogg .opus .flac .mp4 .m4v .mov .webm .mkv"
 _TABLES = ".csv .xlsx .tsv .dat .npy .npz .mat .rds .rda .rdata .sav .dta .parquet .h5"

@@ -11,8 +11,9 @@ from bot.core.i18n import _
 from bot.core.phrases import and_more
 from bot.course_folder.answers import Target, Verb
 from bot.course_folder.choices import Choice, Group
+from bot.course_folder.kinds import SOLVED_IN_PLACE
 from bot.course_folder.lines import Line, Section
-from bot.course_folder.questions import questions_of
+from bot.course_folder.questions import few_names, questions_of
 from bot.course_folder.report import describe_answers, example, heading, in_words, marks_of
 from bot.course_folder.steps import Plan
 
@@ -35,6 +36,7 @@ def summarize(plan: Plan, targets: Sequence[Target], *, as_options: bool = False
         for line in lines:
             asked += [in_words(line, marks), *_examples(plan, line)]
     hints = _about_weeks(plan, questions, targets, as_options=as_options)
+    hints += about_notebooks(plan)
     if examples := describe_answers(plan, targets, as_options=as_options):
         typed = (
             _("To decide a line, add for example:") if as_options else _("Before you confirm, you can type:")
@@ -95,19 +97,32 @@ def to_schedule(plan: Plan, questions: Sequence[Line]) -> list[Line]:
     return [line for line in questions if line.members and published.issuperset(line.members)]
 
 
+def about_notebooks(plan: Plan) -> list[str]:
+    """A reminder if students get a new task of a kind that people solve in its own file."""
+    tasks = {str(path) for path in plan.screening.places.tasks if path.suffix.lower() in SOLVED_IN_PLACE}
+    new = [line.key for line in plan.lines(Section.PUBLISH, Section.SCHEDULE) if line.key in tasks]
+    hint = _("Students get these tasks with any answers that are filled in: {names}", names=few_names(new))
+    return [hint] if new else []
+
+
 def opens_at_once(plan: Plan) -> bool:
     has_dates = plan.contents.assignments or any(each.opens for each in plan.contents.materials)
     return not has_dates and len(plan.lines(Section.PUBLISH)) > 1
 
 
+def about_start(plan: Plan, *, as_options: bool) -> list[str]:
+    if not (plan.choices.start and plan.lines(Section.PUBLISH, Section.SCHEDULE)):
+        return []
+    day = plan.choices.start.isoformat()
+    how = example(Verb.START, day, as_options=as_options)
+    return [_("Week 1 begins on {day}. For another day: {answer}", day=day, answer=how)]
+
+
 def _about_weeks(
     plan: Plan, questions: Sequence[Line], targets: Sequence[Target], *, as_options: bool
 ) -> list[str]:
-    if start := plan.choices.start:
-        if not plan.lines(Section.PUBLISH, Section.SCHEDULE):
-            return []
-        how = example(Verb.START, start.isoformat(), as_options=as_options)
-        return [_("Week 1 begins on {day}. For another day: {answer}", day=start.isoformat(), answer=how)]
+    if plan.choices.start:
+        return about_start(plan, as_options=as_options)
     if not opens_at_once(plan):
         return []
     numbers = {each.key: each.number for each in targets}

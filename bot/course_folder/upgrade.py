@@ -11,11 +11,11 @@ from pathlib import PurePosixPath
 
 from bot.client import FileDecision, Origin
 from bot.course_folder.folder import Folder, FolderFile
+from bot.course_folder.kinds import SOLVED_IN_PLACE
 from bot.course_folder.origins import digest
 
 UPGRADED = "/upgraded"
 """The record of a course that needs no such sync. The path of each hold's record begins with it."""
-_SOLVED_IN_PLACE = frozenset({".ipynb", ".rmd", ".qmd"})
 
 
 class Upgrade:
@@ -33,7 +33,7 @@ class Upgrade:
             is_held = _key(file.path) in self._stored or file.sha256 in self._stored.values()
         else:
             is_edit = file.path in self._synced or file.path.name in self._moved
-            is_held = not is_edit or file.path.suffix.lower() in _SOLVED_IN_PLACE
+            is_held = not is_edit or file.path.suffix.lower() in SOLVED_IN_PLACE
         if is_held:
             self.held[file.path] = file.sha256
         return is_held

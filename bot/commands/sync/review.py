@@ -17,7 +17,7 @@ from bot.course_folder.origins import digest
 from bot.course_folder.questions import questions_of
 from bot.course_folder.report import all_lines, heading
 from bot.course_folder.steps import Plan
-from bot.course_folder.summary import opens_at_once, summarize, to_schedule
+from bot.course_folder.summary import about_notebooks, opens_at_once, summarize, to_schedule
 from bot.course_folder.tree import TreeFile, is_in_tree, tree_of
 
 LEFT_OUT_LISTED_MAX = 5
@@ -110,7 +110,7 @@ def review_of(plan: Plan, targets: Sequence[Target], scores: Sequence[str]) -> R
         files=files,
         notes=_listed([line for line in plan.lines() if not is_in_tree(line, paths)], ()),
         asked=[line.key for line in questions if line.section is Section.QUESTION],
-        hints=[*plan.contents.exports, *hints, *separate],
+        hints=[*plan.contents.exports, *hints, *about_notebooks(plan), *separate],
         start=plan.choices.start.isoformat() if plan.choices.start else "",
         draft=draft,
         scores=[*map(plain_titles, scores)],

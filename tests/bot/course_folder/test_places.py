@@ -6,6 +6,7 @@ import pytest
 
 from bot.core.dates import Calendar
 from bot.course_folder.entries import default_title
+from bot.course_folder.summary import summarize
 from tests.bot.commands.chatting import labels
 from tests.bot.commands.sync.test_sync import Chats
 from tests.bot.course_folder.syncing import planned, synced
@@ -93,6 +94,20 @@ async def test_a_new_task_takes_no_material_away_and_stops_no_update(chat: Chats
     plan = await planned(grace, texts("unit1/a.md unit1/hw1.md unit1/c.py") | {"unit1/b.py": "x = 2"})
     assert [each.key for each in plan.changes] == ["unit1/b.py", "unit1/hw1.md"]
     assert (list(plan.screening.held_back), plan.withdrawals) == (["unit1/c.py"], [])
+
+
+async def test_the_preview_names_the_tasks_that_may_be_filled_in(chat: Chats) -> None:
+    plan = await planned(await chat("grace"), texts("hw/hw1.Rmd hw/hw2.md notes/a.Rmd"))
+    assert "Students get these tasks with any answers that are filled in: hw/hw1.Rmd" in summarize(
+        plan, [], as_options=True
+    )
+
+
+def test_a_title_has_html_only_as_its_subject(calendar: Calendar) -> None:
+    kept = ["The <div> element", "`<b>a</b>`", "List<T>"]
+    headings = ['<a name="top"></a>Start', "<b>Big</b> birds", *kept]
+    contents = suggested({f"notes/{at}.md": f"# {each}" for at, each in enumerate(headings)}, calendar)
+    assert [each.content.title for each in contents.materials] == ["Start", "Big birds", *kept]
 
 
 def test_titles_tell_materials_apart(calendar: Calendar) -> None:

@@ -14,6 +14,8 @@ import { beginView } from "./view.js";
  * @property {import("./view.js").View} [view]
  */
 
+const STUDENT_FILE_BYTES_MAX = 20 * 2 ** 20;
+
 /** @type {Content} */
 export const EMPTY = { text: "", files: [], replyTo: null, view: undefined };
 
@@ -63,7 +65,10 @@ export function withinLimits(files, attached, filesMax = Number.POSITIVE_INFINIT
   function problemOf({ name, size }) {
     if (size === 0) return _("{file} is empty.", { file: name });
     if (size <= limits.fileBytes) return "";
-    return _("{name} is too large: the limit is {size}.", { name, size: fileSize(limits.fileBytes) });
+    const why = _("{name} is too large: the limit is {size}.", { name, size: fileSize(limits.fileBytes) });
+    if (limits.fileBytes <= STUDENT_FILE_BYTES_MAX || !/\.(zip|imscc|mbz)$/i.test(name)) return why;
+    const next = _("If it is your course, unpack it and run this in a terminal: homeroom sync FOLDER");
+    return `${why} ${next}`;
   }
   return {
     fitting: files.filter((file) => !problemOf(file)),

@@ -304,3 +304,16 @@ async def test_a_card_shows_its_points_in_a_translated_page_and_after_an_arabic_
     await expect(grace.button("Save 7")).to_be_visible()
     await expect(shown.locator(".spans")).to_contain_text("\u200e: 7 / 20")
     await expect(shown.locator(".spans")).to_have_attribute("dir", "ltr")
+
+
+@pytest.mark.parametrize(("user", "end"), [("grace", "homeroom sync FOLDER"), ("ada", "20 MB.")])
+async def test_only_staff_are_told_how_to_sync_a_zip_that_is_too_large(site, user: str, end: str) -> None:
+    tab = await site.open(user)
+    await tab.box.evaluate(
+        """(box) => {
+            const dataTransfer = new DataTransfer();
+            dataTransfer.items.add(new File([new Uint8Array(101 * 2 ** 20)], "course.zip"));
+            box.dispatchEvent(new DragEvent("drop", {bubbles: true, cancelable: true, dataTransfer}));
+        }"""
+    )
+    assert (await tab.page.locator(".problem", has_text="too large").inner_text()).endswith(end)
