@@ -123,6 +123,8 @@ class Places:
             given, named = _names_in(text)
             for path in (*near[task.parent], *near[self._names[task]]):
                 is_of_task = self._names[path] in {"", self._names[task]} or not self._names[task]
+                if not path.is_relative_to(task.parent) and task.with_name(path.name) in self._names:
+                    continue  # the task means the file beside it
                 # A task also names the program and the report that students must write.
                 is_work = kind_of(path, ()) in _PROGRAMS | _DOCUMENTS and path.suffix != ".txt"
                 is_clear = path.parent == task.parent or f"{path.parent.name.casefold()}/" in named
@@ -190,13 +192,16 @@ def _extends(name: str, others: Collection[str]) -> bool:
     return any(base in others and not _PART.search(added) for base, added in pairs)
 
 
-def _rank(path: PurePosixPath) -> tuple[bool, bool, int]:
+def _rank(path: PurePosixPath) -> tuple[bool, bool, int, bool]:
     """Of two folders with a task of the same name, the one with the lower rank has the task."""
     folders = _folders(path.parent)
     homes = [
         at for at, name in enumerate(folders) if _TASK_FOLDER.search(name) and not _NUMBERED.search(name)
     ]
-    return not homes, not _TASK_FILE.search(words_of(path.stem)), len(folders) - max(homes, default=0)
+    depth = len(folders) - max(homes, default=0)
+    # homework/02 goes before homework/Ada.
+    has_other_name = bool(homes) and not _NO_TITLE.search(folders[-1])
+    return not homes, not _TASK_FILE.search(words_of(path.stem)), depth, has_other_name
 
 
 def _is_handed_out(path: PurePosixPath) -> bool:

@@ -30,6 +30,7 @@ from tests.bot.course_folder.test_tree import ticked
         ("hw1/README.md hw1/starter/a.py hw1/data/a.csv hw1/slides.md", "hw1/src/b.py hw1/src/README.md"),
         ("unit1/exercise1.md unit2/exercise1.md", ""),
         ("week2/ex1.md week3/exercises/ex1.md", "week3/ex1.md week2/ex1.py"),
+        ("homework/02/hw02.md homework/trees/hw3.md", "homework/Ada/hw02.md homework/Ben/BenHW2.md"),
         ("week2/homework/hw1.md", "week3/hw1.md"),
     ],
 )
@@ -94,6 +95,11 @@ async def test_a_new_task_takes_no_material_away_and_stops_no_update(chat: Chats
     plan = await planned(grace, texts("unit1/a.md unit1/hw1.md unit1/c.py") | {"unit1/b.py": "x = 2"})
     assert [each.key for each in plan.changes] == ["unit1/b.py", "unit1/hw1.md"]
     assert (list(plan.screening.held_back), plan.withdrawals) == (["unit1/c.py"], [])
+
+
+def test_a_task_hands_out_its_own_data_and_not_a_namesake(calendar: Calendar) -> None:
+    files = texts("homework/01/a.csv homework/Ada/hw1/a.csv") | {"homework/01/hw1.md": "Plot a.csv."}
+    assert list(suggested(files, calendar).screening.held_back) == ["homework/Ada/hw1/a.csv"]
 
 
 async def test_the_preview_names_the_tasks_that_may_be_filled_in(chat: Chats) -> None:
