@@ -78,7 +78,6 @@ async def test_another_chat_of_the_account_follows_with_whoami(speaker: Speaker)
     await speaker.sign_in("root", "root's laptop")
     await speaker.say("/teach")
     await speaker.say("yes")
-    assert "Only instructors" in (await speaker.say("/pending", "root's laptop")).text.plain
     assert (await speaker.say("/whoami", "root's laptop")).menu == BOTH
     assert "Only instructors" not in (await speaker.say("/pending", "root's laptop")).text.plain
 
