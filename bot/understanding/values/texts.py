@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from dataclasses import replace
+from itertools import pairwise
 
 from bot.understanding.address import end_of_address, latest_start_of_comment, start_of_comment
 from bot.understanding.intents import Template
@@ -11,6 +12,7 @@ from bot.understanding.mentions import Kind
 from bot.understanding.model import Model
 from bot.understanding.sentence import Sentence
 from bot.understanding.values.source import Source, likeliest, value
+from protos.shared.names_nouns import NOUNS
 from protos.shared.words import folded
 
 SENT_TEXTS = frozenset({"text", "letter", "comment", "work"})
@@ -28,7 +30,18 @@ def text_place(model: Model, sentence: Sentence, intent: str, template: Template
     place = range(0) if names.isdisjoint(_FOUND_BY_MODEL) else model.text_place(sentence, intent)
     if "comment" in names and (latest := latest_start_of_comment(sentence, has_points="points" in names)):
         return range(min(latest, place.start) if place else latest, len(sentence.text))
-    return place
+    return place or (_noun_as_title(sentence) if "title" in names else place)
+
+
+def _noun_as_title(sentence: Sentence) -> range:
+    """The model reads no capitals, so it takes the title in "new homework Lab report" for a kind of work."""
+    title = range(0)
+    for before, word in pairwise(sentence.tokens):
+        if before.text in NOUNS and word.text in NOUNS and (title or sentence.text[word.start].isupper()):
+            title = range(title.start or word.start, word.end)
+        elif title:
+            break
+    return title
 
 
 @value

@@ -170,6 +170,17 @@ async def test_every_field_of_every_form_comes_back_with_its_words(room) -> None
         await page.say("/cancel")
 
 
+async def test_a_kind_of_work_is_the_title_only_with_a_capital(room) -> None:
+    grace = await room.open("grace")
+    for words, title in (
+        ("assignment Lab report", "Lab report"),
+        ("task Project", "Project"),
+        ("homework assignment", None),
+    ):
+        assert column(await grace.say(f"create a new {words}, 10 points"), "value").get("title") == title
+        await grace.say("/cancel")
+
+
 async def test_all_errors_come_back_at_their_fields_with_the_words_and_files(room, monkeypatch) -> None:
     grace = await room.open("grace")
     monkeypatch.setattr(dialog, "LIFETIME_SECONDS", -60.0)  # each dialog has expired before its answer
