@@ -315,7 +315,8 @@ class AssignmentReader:
         self.used.add(file.path)
         is_unusual = file is self.folder.course_file or self.folder.is_auxiliary(file.path)
         unusual = _("Files of this kind are not published by default.") if is_unusual and not is_meant else ""
-        return self.screening.admits(file, is_meant=is_meant, unusual=unusual)
+        may_be_old = str(file.path) not in self.screening.ticked
+        return self.screening.admits(file, is_meant=is_meant, unusual=unusual, may_be_old=may_be_old)
 
 
 def _is_among(file: FolderFile, attached: Sequence[File], namesakes: int) -> bool:

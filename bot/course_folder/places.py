@@ -48,7 +48,7 @@ _DOCUMENTS = frozenset({Kind.PDF, Kind.DOCUMENT, Kind.NOTEBOOK})
 _PROGRAMS = frozenset({Kind.CODE, Kind.NOTEBOOK, Kind.ARCHIVE})
 
 _SENTENCE_END = re.compile(r"\n\s*+\n|[.!?]\s")
-_GIVES = r"\]\(|href=|\b(?:provided|we provide|supplied|download|starter|attached)\b"
+_GIVES = r"\]\(|href=|\b(?:provided|we\sprovide|supplied|download|starter|attached)\b"
 _USES = r"\b(?:us(?:e|ing)|load|read(?:_\w+)?)\b"
 _OBJECT = re.compile(r"the|this|and|(?:file|script|module|notebook|template)s?|.*[./].*")
 """The words between "use" and the last file that it is about."""

@@ -123,7 +123,7 @@ class Screening:
     ) -> bool:
         """Whether students get the file; if not, it gets a line with the reason. `is_meant`: course.toml asks
         for this very file. `unusual`: why such a file is not published by default. `may_be_old`: an earlier
-        release may have held it back as a material."""
+        release may have held it back."""
         path = str(file.path)
         self.screened.append(path)
         if file.path in self._new_doubts and (not is_meant or self._doubt_inside(file, is_meant=True)):

@@ -53,3 +53,17 @@ async def test_what_an_earlier_release_may_have_held_waits_for_an_answer(
     assert await published(ada) == {"a.md", "hw1.Rmd", "b.md", "c.md"}
     await synced(grace, files, "publish week4/moved.md")
     assert await published(ada) == {"a.md", "hw1.Rmd", "b.md", "c.md", "moved.md"}
+
+
+@pytest.mark.parametrize("task", ["task.md", "task.Rmd"])
+async def test_after_an_upgrade_only_the_new_files_of_an_assignment_wait(
+    task: str, chat: Chats, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    entry = f'\n[[assignment]]\nfile = "week*/{task}"\nfiles = "*.py"\npoints = 5\ndue = "fri 18:00"\n'
+    grace, files = await chat("grace"), texts(f"week9/{task} week9/a.py") | {"course.toml": START + entry}
+    with monkeypatch.context() as as_earlier_releases:
+        as_earlier_releases.setattr("bot.course_folder.upgrade.Upgrade.records", lambda _self: [])
+        await synced(grace, files)
+    assert len(await grace.lms.assignments()) == 1
+    plan = await planned(grace, files | texts("week9/b.py"))
+    assert (plan.changes, list(plan.screening.held_back)) == ([], ["week9/b.py"])
