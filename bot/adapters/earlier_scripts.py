@@ -75,6 +75,13 @@ def _command(action: Action) -> str:
     return call.name if call else ""
 
 
+def _is_look_up(action: Action) -> bool:
+    """A command with arguments may have a card of its own, which a later "no" answers."""
+    return (
+        isinstance(action, Line) and _command(action) not in {"", "cancel"} and " " not in action.text.strip()
+    )
+
+
 class EarlierScript:
     """Reads a script's answer to the last reply of a chat. `waiting` are its next lines."""
 
@@ -105,7 +112,7 @@ class EarlierScript:
         """Returns the data of a button to press first, if the script goes on and does not come back."""
         if not (isinstance(action, SendFiles) or _command(action)):
             return ""
-        answer = next((each for each in (action, *waiting) if _command(each) in {"", "cancel"}), action)
+        answer = next((each for each in (action, *waiting) if not _is_look_up(each)), action)
         chooses = _label(answer) in {each.label for each in self._with("pick:")}
         return "" if chooses or declines(answer) or _command(answer) == "cancel" else self._if_unanswered
 

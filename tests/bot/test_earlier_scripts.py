@@ -70,7 +70,9 @@ async def test_an_answer_about_a_file_that_raises_no_question_is_skipped(run, an
     assert replies.strip().endswith(f"Skipped “{answer}”: there is nothing to confirm.")
 
 
-@pytest.mark.parametrize("following", ["", " | /materials", " | :quit"])
+@pytest.mark.parametrize(
+    "following", ["", " | /materials", " | :quit", " | :as ada", " | /announce Hi. | no"]
+)
 async def test_a_file_name_can_be_used_again_without_an_answer(run, following):
     replies = await run(f"{ESSAY} /upload One notify=no | {ESSAY} /upload Two notify=no{following}")
     assert "Published Two" in replies

@@ -99,7 +99,9 @@ class ConsoleAdapter(local.LocalAdapter):
                     self._parse(line, offered) if question is None else self._parse_answer(line, question)
                 )
             except EndOfInput:
-                await self._press_for_script(handle, self._messages[self.chat].script.last_press)
+                for chat, messages in list(self._messages.items()):
+                    self.chat = chat
+                    await self._press_for_script(handle, messages.script.last_press)
                 return
             except ChatGone:
                 return
