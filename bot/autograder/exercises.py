@@ -134,7 +134,7 @@ def access_lines(settings: AutograderSettings) -> list[str]:
 def unfit_environment(settings: AutograderSettings, existing: Sequence[TestEnvironment]) -> str:
     """Names the environments that have the tool for these tests, if the chosen one is not among them."""
     tool = _TOOLS.get(settings.exercise.kind if settings.exercise else None)
-    if settings.exercise and re.match(r"(?:npx )?jest\b|npm test$", settings.exercise.command):
+    if settings.exercise and re.match(r"(?:npx )?jest\b|npm\s+test$", settings.exercise.command):
         tool = "jest"
     fitting = [each.id for each in existing if tool and tool in each.description]
     if not fitting or settings.environment in fitting:

@@ -257,6 +257,7 @@ class PlainMessages:
         # A sentence or a long text can be a part of the work even before its assignment is chosen.
         may_be_work = line.endswith(".") or not (is_short(line) or self._incoming.ends_with_question_mark)
         is_prose = command.collects and best.sense is Sense.COMMAND and may_be_work
+        may_be_points = bool(asked and asked.takes_all) and line[:1].isdigit()
         if _surely_cancels(best) and may_interpret:
             await self.runner.cancel(dialog)
         elif is_doubtful and asked and asked.rest and not (may_interpret or command.collects):
@@ -278,7 +279,9 @@ class PlainMessages:
             await self.answers.handle(dialog, line)
         elif asked and await self.answers.takes_with_remark(dialog, asked, line):
             return
-        elif is_prose or best.command == command.name or (asked and _may_mean(best, command)):
+        elif (
+            is_prose or may_be_points or best.command == command.name or (asked and _may_mean(best, command))
+        ):
             await self.answers.handle(dialog, line)
         elif self._stands_alone(best, line, steps.missing_text(command, dialog) is not None):
             await self.guesses.follow(best)

@@ -252,6 +252,7 @@ NOT_SHOWN = {
 OF_CANVAS = {"SIS User ID", "SIS Login ID", "Points Possible", "Current Score", "Current Grade"}
 IN_FILES = {
     "(read only)",
+    '<meta charset="utf-8">\n',
     "ID number",
     "Email address",
     "Full name",

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import pytest
 
-from bot.adapters.telegram import api_calls, incoming, replies
+from bot.adapters.telegram import api_calls, incoming, pieces
 from bot.core.command import EVERYONE, Arg, Command, Conversation, Registry, Values
 from bot.core.errors import LmsError
 from bot.core.i18n import N_
@@ -53,7 +53,7 @@ def forgetful(text: Text, units_max: int) -> list[Text]:
     [
         (api_calls, "html", unescaped, "was refused"),
         (api_calls, "html", unstyled, "other words are bold"),
-        (replies, "split", forgetful, "Telegram shows other words"),
+        (pieces, "split", forgetful, "Telegram shows other words"),
     ],
     ids=["not escaped", "not styled", "cut off"],
 )

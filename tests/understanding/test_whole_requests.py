@@ -169,7 +169,7 @@ async def test_a_difference_is_not_the_points(course: Course, message: str, poin
     await staff.say(message)
     dialog = staff.state.dialog
     assert dialog.words.get("points", dialog.words.get("value")) == points
-    assert bool(dialog.asking) == (points is None)
+    assert (bool(dialog.asking) and not dialog.asks_on_card) == (points is None)
 
 
 async def test_a_request_after_a_grade_is_no_feedback(course: Course) -> None:
