@@ -15,6 +15,7 @@ import time
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping
 from contextlib import AbstractAsyncContextManager, AsyncExitStack, asynccontextmanager
 from datetime import UTC
+from functools import cache
 from random import Random
 from typing import TYPE_CHECKING, Any, Self, TypeVar, cast
 from uuid import uuid4
@@ -618,9 +619,14 @@ class Calls:
 
 def post_request(request_id: str, new: Message, field: str = "") -> lms_pb2.PostRequest:
     """Puts `new` into the field of its type. `field` is needed only if the request has several such."""
+    return lms_pb2.PostRequest(request_id=request_id, **cast(Any, {_field_for(new.DESCRIPTOR, field): new}))
+
+
+@cache
+def _field_for(message: object, field: str) -> str:
     data = lms_pb2.PostRequest.DESCRIPTOR.oneofs_by_name["data"].fields
-    (name,) = [each.name for each in data if each.message_type == new.DESCRIPTOR and field in {"", each.name}]
-    return lms_pb2.PostRequest(request_id=request_id, **cast(Any, {name: new}))
+    (name,) = [each.name for each in data if each.message_type == message and field in {"", each.name}]
+    return str(name)
 
 
 def receipt(response: lms_pb2.PostResponse, item: T) -> Receipt[T]:

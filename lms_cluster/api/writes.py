@@ -43,6 +43,8 @@ HOUR_MS = 3_600_000
 NOTHING_EXTRACTED = Extracted([], [], 0)
 _WITH_TEXT = ("material", "material_version", "scheduled_material")
 _WITH_TESTS = ("autograder", "trial")
+_OF_QUIZ = ("quiz_answer", "quiz_hand_in")
+_WITH_HOURLY_LIMIT = ("submission", "team_submission", *_OF_QUIZ)
 
 
 @dataclass(eq=False, repr=False)
@@ -138,8 +140,8 @@ class Writes:
             await self._compare_here(command, request.effects_digest, deadline)
         if request.keep_scores and self._has_preview(kind):
             command.keep_scores = self.proposer.rules_version() >= STANDING_VERSION
-        if self._has_hourly_limit(kind, request):
-            with self._below_limit(request.request_id, command.token_sha256):
+        if kind in _WITH_HOURLY_LIMIT:
+            with self._below_limit(kind, request, command.token_sha256):
                 return await self.proposer.propose(command, deadline)
         return await self.proposer.propose(command, deadline)
 
@@ -149,23 +151,23 @@ class Writes:
         compared.MergeFrom(command)
         await self.previews.run(compared, deadline)
 
-    def _has_hourly_limit(self, kind: str, request: lms.PostRequest) -> bool:
-        """A quiz with a limited number of attempts must not wait for the end of the hour."""
-        if kind not in {"quiz_answer", "quiz_hand_in"}:
-            return kind in {"submission", "team_submission"}
-        return self.reader.read_now(lambda: has_unlimited_attempts(getattr(request, kind).assignment_id))
-
     @contextmanager
-    def _below_limit(self, request_id: str, token_sha256: bytes) -> Iterator[None]:
+    def _below_limit(self, kind: str, request: lms.PostRequest, token_sha256: bytes) -> Iterator[None]:
         """Raises LmsError SUBMISSIONS_PER_HOUR, but not for a repeated request, which is already stored."""
         now_ms = self.reader.now_ms()
 
-        def view() -> tuple[str, bool, list[int]]:
+        def view() -> tuple[str, bool, list[int]] | None:
+            # A quiz with a limited number of attempts must not wait for the end of the hour.
+            if kind in _OF_QUIZ and not has_unlimited_attempts(getattr(request, kind).assignment_id):
+                return None
             username = principal_of(token_sha256).username
             times = submission_times(username, now_ms - HOUR_MS)
-            return username, has_stored_outcome(username, request_id), times
+            return username, has_stored_outcome(username, request.request_id), times
 
-        username, is_retry, times = self.reader.read_now(view)
+        if (earlier := self.reader.read_now(view)) is None:
+            yield
+            return
+        username, is_retry, times = earlier
         limit = self.submissions_per_hour
         times += [now_ms] * self._submitting[username]
         if not is_retry and len(times) >= limit:

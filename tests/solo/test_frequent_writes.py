@@ -29,8 +29,8 @@ pytestmark = pytest.mark.slow
 RUN_AND_BUILT = {
     "announcement": (14, 0),
     "hand-in": (65, 0),
-    "quiz answer": (32, 0),
-    "last quiz answer": (64, 0),
+    "quiz answer": (29, 0),
+    "last quiz answer": (61, 0),
     "grade": (33, 0),
 }
 
