@@ -93,6 +93,11 @@ async def test_a_script_can_still_answer_whether_it_replaces(run, answer, result
     assert "Published Two" not in replies
 
 
+async def test_a_script_is_asked_about_notifying_before_replacing(run):
+    answers = ":press Publish and notify | :press Replaces One"
+    assert "Updated Two" in await run(f"{ESSAY} /upload One notify=no | {ESSAY} /upload Two | {answers}")
+
+
 async def test_a_script_that_only_chooses_to_notify_publishes_no_solution(run):
     replies = await run(f'{HANDED_IN} | {ESSAY} /upload "Essay: solutions" | :press 1 | /materials')
     assert "There are no materials yet." in replies
