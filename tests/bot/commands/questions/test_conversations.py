@@ -115,7 +115,7 @@ async def test_only_code_can_be_handed_in_from_the_tutors_reply(tmp_path: Path, 
         assert ("Hand in this code" in labels) == (text == CODE)
         if text == CODE:
             await everybody.press("ada", "Hand in this code")
-            await everybody.press("ada", "Loaves")
+            assert "Hand in Loaves" in last_reply(everybody, "ada")
             assert not await alan.submissions()
             await everybody.press("ada", "Hand in")
             assert (await alan.submission("S1")).text == CODE

@@ -178,7 +178,7 @@ async def test_every_kind_of_screen_is_accessible_and_fits(site, device) -> None
 
     await tab.attach("proof.png", picture(), "image/png")
     await tab.say("/submit " + "long" * 30, "longlong")
-    await tab.shows("Hand in Majority")
+    await tab.shows("Majority abgeben" if "locale" in device else "Hand in Majority")
     await tab.attach(f"a_{'very_' * 10}long_name.py", PROGRAM)
     await tab.box.fill("/")
     await expect(page.get_by_role("listbox")).to_be_visible()
