@@ -1117,16 +1117,23 @@ class PutChunk(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 
     DATA_FIELD_NUMBER: _builtins.int
+    FILE_SHA256_FIELD_NUMBER: _builtins.int
+    PLACE_FIELD_NUMBER: _builtins.int
     data: _builtins.bytes
     """At most 256 KiB, identified by its SHA-256."""
+    file_sha256: _builtins.str
+    """The file that is being uploaded, and the chunk's place in it from 0, so that the upload can continue after an interruption."""
+    place: _builtins.int
     def __init__(
         self,
         *,
         data: _builtins.bytes = ...,
+        file_sha256: _builtins.str = ...,
+        place: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["data", b"data", "file_sha256", b"file_sha256", "place", b"place"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -9419,10 +9419,13 @@ class UploadHeader(_message.Message):
     MEDIA_TYPE_FIELD_NUMBER: _builtins.int
     SIZE_FIELD_NUMBER: _builtins.int
     SHA256_FIELD_NUMBER: _builtins.int
+    OFFSET_FIELD_NUMBER: _builtins.int
     name: _builtins.str
     media_type: _builtins.str
     size: _builtins.int
     sha256: _builtins.str
+    offset: _builtins.int
+    """The content that follows begins here: 0, or the offset from CheckUpload. After FILE_INCOMPLETE or a wrong digest, begin at 0."""
     def __init__(
         self,
         *,
@@ -9430,14 +9433,61 @@ class UploadHeader(_message.Message):
         media_type: _builtins.str = ...,
         size: _builtins.int = ...,
         sha256: _builtins.str = ...,
+        offset: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["media_type", b"media_type", "name", b"name", "sha256", b"sha256", "size", b"size"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["media_type", b"media_type", "name", b"name", "offset", b"offset", "sha256", b"sha256", "size", b"size"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___UploadHeader: _TypeAlias = UploadHeader  # noqa: Y015
+
+@_typing.final
+class CheckUploadRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    HEADER_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> Global___UploadHeader:
+        """Without a size, only the limit is returned. Without a digest, the offset is 0."""
+
+    def __init__(
+        self,
+        *,
+        header: Global___UploadHeader | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___CheckUploadRequest: _TypeAlias = CheckUploadRequest  # noqa: Y015
+
+@_typing.final
+class CheckUploadResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    BYTES_MAX_FIELD_NUMBER: _builtins.int
+    OFFSET_FIELD_NUMBER: _builtins.int
+    bytes_max: _builtins.int
+    """The largest file that the caller may upload."""
+    offset: _builtins.int
+    """So many bytes of this file have arrived from the caller, on any node. If it is the size, Upload needs only the header."""
+    def __init__(
+        self,
+        *,
+        bytes_max: _builtins.int = ...,
+        offset: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["bytes_max", b"bytes_max", "offset", b"offset"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___CheckUploadResponse: _TypeAlias = CheckUploadResponse  # noqa: Y015
 
 @_typing.final
 class UploadRequest(_message.Message):
@@ -9496,6 +9546,8 @@ class DownloadRequest(_message.Message):
     OWN_DATA_FIELD_NUMBER: _builtins.int
     AS_STUDENT_FIELD_NUMBER: _builtins.int
     PAGE_FIELD_NUMBER: _builtins.int
+    OFFSET_FIELD_NUMBER: _builtins.int
+    LENGTH_FIELD_NUMBER: _builtins.int
     item_id: _builtins.str
     """The item with the file: a material, an assignment, a question, or a submission (also for feedback files)."""
     sha256: _builtins.str
@@ -9510,6 +9562,11 @@ class DownloadRequest(_message.Message):
     """For staff: the file as students get it. They get files of materials and assignments without the parts that the author's tools hide,
     so the digest and size in the response can differ from those in the staff's item.
     """
+    offset: _builtins.int
+    """Only so many bytes from this offset; the length 0 means all the rest. The response describes the whole file. Nodes of 0.6.0 and
+    earlier send all of it.
+    """
+    length: _builtins.int
     @_builtins.property
     def page(self) -> Global___QuotedPage:
         """For a material that is a PDF: one page as a JPEG, instead of the file. Nodes of 0.3.0 and earlier send the file."""
@@ -9522,10 +9579,12 @@ class DownloadRequest(_message.Message):
         own_data: _builtins.bool = ...,
         as_student: _builtins.bool = ...,
         page: Global___QuotedPage | None = ...,
+        offset: _builtins.int = ...,
+        length: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["page", b"page"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["as_student", b"as_student", "item_id", b"item_id", "own_data", b"own_data", "page", b"page", "sha256", b"sha256"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["as_student", b"as_student", "item_id", b"item_id", "length", b"length", "offset", b"offset", "own_data", b"own_data", "page", b"page", "sha256", b"sha256"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -10419,6 +10478,7 @@ class GetClusterStatusResponse(_message.Message):
     CLUSTER_NUMBERS_FIELD_NUMBER: _builtins.int
     RESTORED_FIELD_NUMBER: _builtins.int
     REPLACED_NUMBERS_FIELD_NUMBER: _builtins.int
+    REWRITING_FIELD_NUMBER: _builtins.int
     node_id: _builtins.str
     role: Global___NodeRole.ValueType
     term: _builtins.int
@@ -10453,6 +10513,8 @@ class GetClusterStatusResponse(_message.Message):
     """When people were last erased, in Unix milliseconds; 0 if never. Clients then delete what they have stored about them."""
     restored: _builtins.bool
     """The cluster began with a backup or a recovery. Ids and cursors from a cluster with other numbers may mean something else here."""
+    rewriting: _builtins.bool
+    """The node rewrites a database, or is about to. The others wait for their turn."""
     @_builtins.property
     def peers(self) -> _containers.RepeatedCompositeFieldContainer[Global___PeerStatus]:
         """Only set by the leader."""
@@ -10532,10 +10594,11 @@ class GetClusterStatusResponse(_message.Message):
         cluster_numbers: _abc.Iterable[_builtins.str] | None = ...,
         restored: _builtins.bool = ...,
         replaced_numbers: _abc.Mapping[_builtins.str, _builtins.str] | None = ...,
+        rewriting: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["backups", b"backups", "membership", b"membership"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["alarm_texts", b"alarm_texts", "alarms", b"alarms", "applied_index", b"applied_index", "backups", b"backups", "clock_ms", b"clock_ms", "cluster_numbers", b"cluster_numbers", "commit_index", b"commit_index", "disk_free", b"disk_free", "elections", b"elections", "first_index", b"first_index", "last_erasure_ms", b"last_erasure_ms", "last_index", b"last_index", "leader_id", b"leader_id", "membership", b"membership", "node_id", b"node_id", "peers", b"peers", "pending_queries", b"pending_queries", "problems", b"problems", "replaced_numbers", b"replaced_numbers", "restored", b"restored", "role", b"role", "rules_version", b"rules_version", "state_hash", b"state_hash", "synced", b"synced", "term", b"term", "tutor_generates", b"tutor_generates", "tutor_model", b"tutor_model", "tutor_queue", b"tutor_queue", "tutor_queue_limit", b"tutor_queue_limit", "tutor_reachable", b"tutor_reachable", "tutor_writer", b"tutor_writer", "tutor_writer_percent", b"tutor_writer_percent", "tutors", b"tutors", "users", b"users"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["alarm_texts", b"alarm_texts", "alarms", b"alarms", "applied_index", b"applied_index", "backups", b"backups", "clock_ms", b"clock_ms", "cluster_numbers", b"cluster_numbers", "commit_index", b"commit_index", "disk_free", b"disk_free", "elections", b"elections", "first_index", b"first_index", "last_erasure_ms", b"last_erasure_ms", "last_index", b"last_index", "leader_id", b"leader_id", "membership", b"membership", "node_id", b"node_id", "peers", b"peers", "pending_queries", b"pending_queries", "problems", b"problems", "replaced_numbers", b"replaced_numbers", "restored", b"restored", "rewriting", b"rewriting", "role", b"role", "rules_version", b"rules_version", "state_hash", b"state_hash", "synced", b"synced", "term", b"term", "tutor_generates", b"tutor_generates", "tutor_model", b"tutor_model", "tutor_queue", b"tutor_queue", "tutor_queue_limit", b"tutor_queue_limit", "tutor_reachable", b"tutor_reachable", "tutor_writer", b"tutor_writer", "tutor_writer_percent", b"tutor_writer_percent", "tutors", b"tutors", "users", b"users"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -10754,6 +10817,56 @@ class BackupTimes(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___BackupTimes: _TypeAlias = BackupTimes  # noqa: Y015
+
+@_typing.final
+class ReadChunksRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SHA256_FIELD_NUMBER: _builtins.int
+    OWN_COPIES_ONLY_FIELD_NUMBER: _builtins.int
+    own_copies_only: _builtins.bool
+    """Otherwise the node gets what it lacks from wherever it can."""
+    @_builtins.property
+    def sha256(self) -> _containers.RepeatedScalarFieldContainer[_builtins.bytes]:
+        """At most 256."""
+
+    def __init__(
+        self,
+        *,
+        sha256: _abc.Iterable[_builtins.bytes] | None = ...,
+        own_copies_only: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["own_copies_only", b"own_copies_only", "sha256", b"sha256"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ReadChunksRequest: _TypeAlias = ReadChunksRequest  # noqa: Y015
+
+@_typing.final
+class ReadChunksResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    DATA_FIELD_NUMBER: _builtins.int
+    UNKNOWN_FIELD_NUMBER: _builtins.int
+    data: _builtins.bytes
+    """Empty if the node cannot read the chunk."""
+    unknown: _builtins.bool
+    """The node's state has no such chunk: it was deleted, or the node is behind."""
+    def __init__(
+        self,
+        *,
+        data: _builtins.bytes = ...,
+        unknown: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["data", b"data", "unknown", b"unknown"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ReadChunksResponse: _TypeAlias = ReadChunksResponse  # noqa: Y015
 
 @_typing.final
 class ConfirmBackupRequest(_message.Message):

@@ -69,6 +69,11 @@ class LmsServiceStub:
                 request_serializer=protos_dot_lms__pb2.UploadRequest.SerializeToString,
                 response_deserializer=protos_dot_lms__pb2.UploadResponse.FromString,
                 _registered_method=True)
+        self.CheckUpload = channel.unary_unary(
+                '/lms.v1.LmsService/CheckUpload',
+                request_serializer=protos_dot_lms__pb2.CheckUploadRequest.SerializeToString,
+                response_deserializer=protos_dot_lms__pb2.CheckUploadResponse.FromString,
+                _registered_method=True)
         self.Download = channel.unary_stream(
                 '/lms.v1.LmsService/Download',
                 request_serializer=protos_dot_lms__pb2.DownloadRequest.SerializeToString,
@@ -181,6 +186,13 @@ class LmsServiceServicer:
 
     def Upload(self, request_iterator, context):
         """Stores a file on a majority of the nodes. A post by the same user can then refer to it.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def CheckUpload(self, request, context):
+        """Refuses what Upload would refuse, before any content is sent, and says where an interrupted upload continues.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -313,6 +325,11 @@ def add_LmsServiceServicer_to_server(servicer, server):
                     servicer.Upload,
                     request_deserializer=protos_dot_lms__pb2.UploadRequest.FromString,
                     response_serializer=protos_dot_lms__pb2.UploadResponse.SerializeToString,
+            ),
+            'CheckUpload': grpc.unary_unary_rpc_method_handler(
+                    servicer.CheckUpload,
+                    request_deserializer=protos_dot_lms__pb2.CheckUploadRequest.FromString,
+                    response_serializer=protos_dot_lms__pb2.CheckUploadResponse.SerializeToString,
             ),
             'Download': grpc.unary_stream_rpc_method_handler(
                     servicer.Download,
@@ -569,6 +586,33 @@ class LmsService:
             '/lms.v1.LmsService/Upload',
             protos_dot_lms__pb2.UploadRequest.SerializeToString,
             protos_dot_lms__pb2.UploadResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def CheckUpload(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/lms.v1.LmsService/CheckUpload',
+            protos_dot_lms__pb2.CheckUploadRequest.SerializeToString,
+            protos_dot_lms__pb2.CheckUploadResponse.FromString,
             options,
             channel_credentials,
             insecure,
@@ -970,6 +1014,11 @@ class AdminServiceStub:
                 request_serializer=protos_dot_lms__pb2.BackupRequest.SerializeToString,
                 response_deserializer=protos_dot_lms__pb2.BackupResponse.FromString,
                 _registered_method=True)
+        self.ReadChunks = channel.unary_stream(
+                '/lms.v1.AdminService/ReadChunks',
+                request_serializer=protos_dot_lms__pb2.ReadChunksRequest.SerializeToString,
+                response_deserializer=protos_dot_lms__pb2.ReadChunksResponse.FromString,
+                _registered_method=True)
         self.ConfirmBackup = channel.unary_unary(
                 '/lms.v1.AdminService/ConfirmBackup',
                 request_serializer=protos_dot_lms__pb2.ConfirmBackupRequest.SerializeToString,
@@ -1069,6 +1118,13 @@ class AdminServiceServicer:
 
     def Backup(self, request, context):
         """A consistent copy of the node's applied state. The node keeps running.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def ReadChunks(self, request, context):
+        """Parts of files, for other nodes and for backups. Needs the cluster secret. One response for each digest, in order.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -1187,6 +1243,11 @@ def add_AdminServiceServicer_to_server(servicer, server):
                     servicer.Backup,
                     request_deserializer=protos_dot_lms__pb2.BackupRequest.FromString,
                     response_serializer=protos_dot_lms__pb2.BackupResponse.SerializeToString,
+            ),
+            'ReadChunks': grpc.unary_stream_rpc_method_handler(
+                    servicer.ReadChunks,
+                    request_deserializer=protos_dot_lms__pb2.ReadChunksRequest.FromString,
+                    response_serializer=protos_dot_lms__pb2.ReadChunksResponse.SerializeToString,
             ),
             'ConfirmBackup': grpc.unary_unary_rpc_method_handler(
                     servicer.ConfirmBackup,
@@ -1389,6 +1450,33 @@ class AdminService:
             '/lms.v1.AdminService/Backup',
             protos_dot_lms__pb2.BackupRequest.SerializeToString,
             protos_dot_lms__pb2.BackupResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def ReadChunks(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_stream(
+            request,
+            target,
+            '/lms.v1.AdminService/ReadChunks',
+            protos_dot_lms__pb2.ReadChunksRequest.SerializeToString,
+            protos_dot_lms__pb2.ReadChunksResponse.FromString,
             options,
             channel_credentials,
             insecure,

@@ -47,6 +47,8 @@ class LmsServiceStub:
     Get: _grpc.UnaryUnaryMultiCallable[_lms_pb2.GetRequest, _lms_pb2.GetResponse]
     Upload: _grpc.StreamUnaryMultiCallable[_lms_pb2.UploadRequest, _lms_pb2.UploadResponse]
     """Stores a file on a majority of the nodes. A post by the same user can then refer to it."""
+    CheckUpload: _grpc.UnaryUnaryMultiCallable[_lms_pb2.CheckUploadRequest, _lms_pb2.CheckUploadResponse]
+    """Refuses what Upload would refuse, before any content is sent, and says where an interrupted upload continues."""
     Download: _grpc.UnaryStreamMultiCallable[_lms_pb2.DownloadRequest, _lms_pb2.DownloadResponse]
     Watch: _grpc.UnaryStreamMultiCallable[_lms_pb2.WatchRequest, _lms_pb2.WatchResponse]
     """Streams the caller's events, from a cursor on. Any node can continue the stream."""
@@ -89,6 +91,8 @@ class LmsServiceAsyncStub(LmsServiceStub):
     Get: _aio.UnaryUnaryMultiCallable[_lms_pb2.GetRequest, _lms_pb2.GetResponse]  # type: ignore[assignment]
     Upload: _aio.StreamUnaryMultiCallable[_lms_pb2.UploadRequest, _lms_pb2.UploadResponse]  # type: ignore[assignment]
     """Stores a file on a majority of the nodes. A post by the same user can then refer to it."""
+    CheckUpload: _aio.UnaryUnaryMultiCallable[_lms_pb2.CheckUploadRequest, _lms_pb2.CheckUploadResponse]  # type: ignore[assignment]
+    """Refuses what Upload would refuse, before any content is sent, and says where an interrupted upload continues."""
     Download: _aio.UnaryStreamMultiCallable[_lms_pb2.DownloadRequest, _lms_pb2.DownloadResponse]  # type: ignore[assignment]
     Watch: _aio.UnaryStreamMultiCallable[_lms_pb2.WatchRequest, _lms_pb2.WatchResponse]  # type: ignore[assignment]
     """Streams the caller's events, from a cursor on. Any node can continue the stream."""
@@ -170,6 +174,14 @@ class LmsServiceServicer(metaclass=_abc_1.ABCMeta):
         context: _ServicerContext,
     ) -> _typing.Union[_lms_pb2.UploadResponse, _abc.Awaitable[_lms_pb2.UploadResponse]]:
         """Stores a file on a majority of the nodes. A post by the same user can then refer to it."""
+
+    @_abc_1.abstractmethod
+    def CheckUpload(
+        self,
+        request: _lms_pb2.CheckUploadRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lms_pb2.CheckUploadResponse, _abc.Awaitable[_lms_pb2.CheckUploadResponse]]:
+        """Refuses what Upload would refuse, before any content is sent, and says where an interrupted upload continues."""
 
     @_abc_1.abstractmethod
     def Download(
@@ -297,6 +309,8 @@ class AdminServiceStub:
     """Only on the leader. Returns when another node leads."""
     Backup: _grpc.UnaryStreamMultiCallable[_lms_pb2.BackupRequest, _lms_pb2.BackupResponse]
     """A consistent copy of the node's applied state. The node keeps running."""
+    ReadChunks: _grpc.UnaryStreamMultiCallable[_lms_pb2.ReadChunksRequest, _lms_pb2.ReadChunksResponse]
+    """Parts of files, for other nodes and for backups. Needs the cluster secret. One response for each digest, in order."""
     ConfirmBackup: _grpc.UnaryUnaryMultiCallable[_lms_pb2.ConfirmBackupRequest, _lms_pb2.ConfirmBackupResponse]
     """The caller has stored the result of Backup. The nodes report a problem after two days without a backup."""
     SaveBackup: _grpc.UnaryUnaryMultiCallable[_lms_pb2.SaveBackupRequest, _lms_pb2.SaveBackupResponse]
@@ -346,6 +360,8 @@ class AdminServiceAsyncStub(AdminServiceStub):
     """Only on the leader. Returns when another node leads."""
     Backup: _aio.UnaryStreamMultiCallable[_lms_pb2.BackupRequest, _lms_pb2.BackupResponse]  # type: ignore[assignment]
     """A consistent copy of the node's applied state. The node keeps running."""
+    ReadChunks: _aio.UnaryStreamMultiCallable[_lms_pb2.ReadChunksRequest, _lms_pb2.ReadChunksResponse]  # type: ignore[assignment]
+    """Parts of files, for other nodes and for backups. Needs the cluster secret. One response for each digest, in order."""
     ConfirmBackup: _aio.UnaryUnaryMultiCallable[_lms_pb2.ConfirmBackupRequest, _lms_pb2.ConfirmBackupResponse]  # type: ignore[assignment]
     """The caller has stored the result of Backup. The nodes report a problem after two days without a backup."""
     SaveBackup: _aio.UnaryUnaryMultiCallable[_lms_pb2.SaveBackupRequest, _lms_pb2.SaveBackupResponse]  # type: ignore[assignment]
@@ -422,6 +438,14 @@ class AdminServiceServicer(metaclass=_abc_1.ABCMeta):
         context: _ServicerContext,
     ) -> _typing.Union[_abc.Iterator[_lms_pb2.BackupResponse], _abc.AsyncIterator[_lms_pb2.BackupResponse]]:
         """A consistent copy of the node's applied state. The node keeps running."""
+
+    @_abc_1.abstractmethod
+    def ReadChunks(
+        self,
+        request: _lms_pb2.ReadChunksRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_abc.Iterator[_lms_pb2.ReadChunksResponse], _abc.AsyncIterator[_lms_pb2.ReadChunksResponse]]:
+        """Parts of files, for other nodes and for backups. Needs the cluster secret. One response for each digest, in order."""
 
     @_abc_1.abstractmethod
     def ConfirmBackup(

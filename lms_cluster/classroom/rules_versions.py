@@ -7,7 +7,8 @@ SECOND_RULES_VERSION: Final = 8  # release 0.2.0
 THIRD_RULES_VERSION: Final = 9  # release 0.3.0
 FOURTH_RULES_VERSION: Final = 10  # release 0.4.0
 FIFTH_RULES_VERSION: Final = 11  # release 0.5.0
-RULES_VERSION: Final = 12  # release 0.6.0
+SIXTH_RULES_VERSION: Final = 12  # release 0.6.0
+RULES_VERSION: Final = 13
 """The newest version. The first change of the rules after a release increases it, so that old entries are
 replayed by the old rules. A new command or field is such a change: it is proposed only when all nodes know
 it."""
@@ -138,3 +139,6 @@ SCRIPTS_VERSION: Final = 12
 """Passages follow the words and sentences of Arabic, of Indic scripts and of scripts without spaces."""
 PRIVATE_TURNS_VERSION: Final = 12
 """A later turn is private even if its conversation has ended while the tutor answered, as with a new term."""
+
+LARGE_FILES_VERSION: Final = 13
+"""A file can have more than 20 MB, and an interrupted upload can continue."""
