@@ -29,6 +29,10 @@ _SEPARATED = N_("Hidden tests run separately. A student's program can forge all 
 _MIXED = N_("Some hidden tests share a file with visible ones. What both use, such as setUp, stays readable.")
 _OPEN = N_("A student's program can read and show all tests and their data, and forge results.")
 _EARLY_EXIT = N_("Work that ends the tests early with status 0 can get all points.")
+_STEP_NEEDS_REPORT = N_(
+    "A step without an expected output must report that its tests have passed. "
+    "If the status 0 is enough, as with assert or diff, set kind=classroom."
+)
 _TOOLS: dict[TestKind | None, str] = {TestKind.NBGRADER: "nbgrader", TestKind.OTTER: "otter"}
 _SCORES = {
     TestKind.DOCTEST: N_("Each example in the docstrings of your files counts the same. No other tests run."),
@@ -36,9 +40,7 @@ _SCORES = {
         "Each test counts the same. If @GradedTest or several steps of GitHub Classroom give points, only "
         "these count. Maven and Gradle do not run."
     ),
-    TestKind.CLASSROOM: N_(
-        "Each step gives all its points or none. Without an expected output, the exit status 0 is enough."
-    ),
+    TestKind.CLASSROOM: N_("Each step gives all its points or none."),
     TestKind.OUTPUT: N_("Each test counts the same."),
     TestKind.XML: N_("Each test counts the same."),
     TestKind.REPORT: N_(
@@ -86,13 +88,19 @@ def kind_of(settings: AutograderSettings) -> TestKind | None:
     return TestKind.REPORT if kind is TestKind.SCRIPT and not settings.kind else kind
 
 
+def counts_status(settings: AutograderSettings) -> bool:
+    """Whether the instructor has chosen a kind in which an exit status alone earns points."""
+    return settings.kind in (TestKind.SCRIPT, TestKind.CLASSROOM)
+
+
 def score_lines(settings: AutograderSettings) -> list[str]:
     if (exercise := settings.exercise) is None or (kind := kind_of(settings)) is None:
         return []
     return [
         *_unread_lines(exercise.unread_file, kind),
         *([str(_SCORES[kind])] if kind in _SCORES else []),
-        *([str(_EARLY_EXIT)] if kind in (TestKind.SCRIPT, TestKind.CLASSROOM) else []),
+        *([str(_EARLY_EXIT)] if counts_status(settings) else []),
+        *([str(_STEP_NEEDS_REPORT)] if kind is TestKind.CLASSROOM and not counts_status(settings) else []),
         *(
             [_("Commands that install something, such as pip install, are skipped.")]
             * (exercise.kind is TestKind.CLASSROOM)

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from bot.autograder.exercises import kind_of
 from bot.autograder.runs import report_button
-from bot.client import Autograder, Rerun, RerunChange, SetupCheck
+from bot.client import Autograder, AutograderSettings, Rerun, RerunChange, SetupCheck, TestKind
 from bot.core import phrases
 from bot.core.blocks import Badge, Row
 from bot.core.i18n import _, ngettext, unless_zero
@@ -37,8 +38,9 @@ def accept_button(assignment_id: str) -> Button:
     return action_button(_("Let the tests count"), assignment_id, ACCEPT)
 
 
-def status_button(assignment_id: str, *words: str) -> Button:
-    return action_button(_("Count the exit status"), assignment_id, "kind=script", *words)
+def status_button(assignment_id: str, settings: AutograderSettings, *words: str) -> Button:
+    kind = "classroom" if kind_of(settings) is TestKind.CLASSROOM else "script"
+    return action_button(_("Count the exit status"), assignment_id, f"kind={kind}", *words)
 
 
 def failed_check_lines(tests: Autograder) -> list[str]:
@@ -161,7 +163,7 @@ def shown_tests_lines(ids: Sequence[str]) -> list[str]:
 def blocked_buttons(tests: Autograder) -> list[Button]:
     ids = [*tests.failed_ids, *tests.stopped_ids, *tests.held_ids][:BLOCKED_BUTTONS_MAX]
     accept = [accept_button(tests.id)] if tests.failed_checks else []
-    status = [status_button(tests.id)] if tests.lacks_report else []
+    status = [status_button(tests.id, tests.settings)] if tests.lacks_report else []
     reports = [report_button(each, _("Report: {work}", work=phrases.item_label(each))) for each in ids]
     return [*status, *accept, *reports]
 

@@ -120,13 +120,13 @@ def use_buttons(trial: Trial) -> list[Button]:
     """Without an assignment, the bot asks for one."""
     if trial.needs_decision:
         return [
-            status_button(trial.assignment_id)
+            status_button(trial.assignment_id, trial.settings)
             if _lacks_report(trial)
             else accept_button(trial.assignment_id),
             action_button(_("Replace the tests"), trial.assignment_id, SET),
         ]
     if _lacks_report(trial) and trial.assignment_id and not trial.setup_check:
-        return [status_button(trial.assignment_id, f"trial={trial.id}")]
+        return [status_button(trial.assignment_id, trial.settings, f"trial={trial.id}")]
     if trial.earned is None or trial.setup_check:
         return []
     assignment = [trial.assignment_id] if trial.assignment_id else []

@@ -297,7 +297,7 @@ def _criterion_hint(assignment: Assignment, settings: AutograderSettings) -> lis
 def _needs_rerun(before: AutograderSettings | None, tests: Autograder) -> bool:
     """The nodes repeat failed runs when the exercise changes. Choosing the kind that 0.6.0 has proposed
     leaves it as it is. Results of earlier tests are replaced only if the instructor asks for that."""
-    has_other_rules = before and exercises.kind_of(before) != exercises.kind_of(tests.settings)
+    has_other_rules = before and exercises.counts_status(before) != exercises.counts_status(tests.settings)
     return bool(has_other_rules and tests.failed and not tests.outdated)
 
 

@@ -52,6 +52,11 @@ _SUMMARY: Final = re.compile(
     r"|All tests passed \(\d+ assertions? in (\d{1,6}) test cases?\))$",
     re.MULTILINE,
 )
+_PYTHON_SUCCESS: Final = re.compile(
+    r"^(?:=* ?\d{1,6} passed(?:, \d{1,6} \w+){0,5} in \d|Ran [1-9]\d{0,5} tests? in \S+\n\nOK\b)",
+    re.MULTILINE,
+)
+"""The summaries of pytest and unittest."""
 _COUNT: Final = re.compile(r"(\d{1,6}) (passed|failed as expected|failed|skipped|todo)")
 _CATCH_CRASH: Final = re.compile(r"(?:due to a fatal error condition:|<FatalErrorCondition .{0,300}>)\s+(.*)")
 _STATUSES: Final = {
@@ -87,6 +92,21 @@ def own_score(printed: str) -> lms.TestReport | None:
     if (own := _after_summaries(printed).total) and "score" in own.line.lower() and own.reached <= own.most:
         return lms.TestReport(tests=[total(*own, printed)], is_whole=True)
     return None
+
+
+def reports_success(printed: str) -> bool:
+    """Tells whether tests have run to their summary, and none has failed. Raises BrokenTests."""
+    if counts := _counts(list(_SUMMARY.finditer(printed))):
+        return bool(counts[lms.TEST_STATUS_PASSED]) and not counts[lms.TEST_STATUS_FAILED]
+    if _PYTHON_SUCCESS.search(printed):
+        return True
+    tests, announced = verdicts.protocol_tests(printed)
+    if tests:
+        return len(tests) == sum(announced) and all(each.status != lms.TEST_STATUS_FAILED for each in tests)
+    found = verdicts.read(printed, 0)
+    return (
+        all(each.reached == each.most for each in found.totals) if found.totals else found.ends_with_success
+    )
 
 
 def maximum_as_script(printed: str, tests: int) -> int:

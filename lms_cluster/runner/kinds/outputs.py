@@ -20,9 +20,10 @@ from documents.exercises.roles import copies_of
 from documents.exercises.trees import Files, text_of, unix_text
 from lms_cluster.runner.causes import early_end
 from lms_cluster.runner.junit import RESULTS, WORK
+from lms_cluster.runner.kinds import frameworks
 from lms_cluster.runner.kinds.builds import failed_build
 from lms_cluster.runner.kinds.workspace import Stopped, Workspace
-from lms_cluster.runner.reports import BrokenTests, case, cut, require_few_enough
+from lms_cluster.runner.reports import BrokenTests, case, cut, plain, require_few_enough
 from protos import lms_pb2 as lms
 from protos.limits import SCORE_UNIT
 from protos.shared import differences
@@ -84,10 +85,13 @@ def run_files(space: Workspace) -> lms.TestReport:
 
 def run_classroom(space: Workspace) -> lms.TestReport:
     """Raises BrokenTests, Stopped."""
-    return _run(space, classroom_cases(space.provided), "", "")
+    steps = classroom_cases(space.provided)
+    return _run(space, steps, "", "", counts_status=space.settings.kind == lms.TEST_KIND_CLASSROOM)
 
 
-def _run(space: Workspace, cases: Sequence[Case], build: str, start: str) -> lms.TestReport:
+def _run(
+    space: Workspace, cases: Sequence[Case], build: str, start: str, *, counts_status: bool = True
+) -> lms.TestReport:
     require_few_enough(len(cases))
     answers = {path for each in cases for path in each.answer_files}
     answers |= copies_of(answers, space.provided).difference(*(each.input_files for each in cases))
@@ -118,12 +122,25 @@ def _run(space: Workspace, cases: Sequence[Case], build: str, start: str) -> lms
         if not re.fullmatch(rb"\d{1,3}\n", status):
             raise BrokenTests(f"The run has ended in the test {each.name}.", FailureReason.INCOMPLETE_REPORT)
         tests.append(_judged(each, out, err, int(status), space))
+        if tests[-1].score and each.expected is None and not counts_status:
+            _require_report(each, out, err)
         if tests[-1].score and int(status) and each.status is None and not each.errors and _CRASH.search(err):
             crashed[number] = _judged(replace(each, status=0), out, err, int(status), space)
     if crashed:
         for number in crashed.keys() - _intended_errors(space, cases, build, start):
             tests[number] = crashed[number]
     return lms.TestReport(tests=tests, is_whole=True)
+
+
+def _require_report(step: Case, *streams: bytes) -> None:
+    """Work that exits the tests early has the status 0 too. Raises BrokenTests."""
+    if not any(frameworks.reports_success(plain(each)) for each in streams):
+        raise BrokenTests(
+            f"The step {step.name} has ended with status 0, but does not report that its tests have passed. "
+            "If the work has exited early, grade it yourself. If the step prints no total, let its exit "
+            "status count with kind=classroom.",
+            FailureReason.NO_REPORT,
+        )
 
 
 def _intended_errors(space: Workspace, cases: Sequence[Case], build: str, start: str) -> set[int]:

@@ -270,7 +270,10 @@ def test_a_stub_that_keeps_the_tests_from_loading_fails_them() -> None:
 @pytest.mark.parametrize("command", ["python3 hw.py", "python3 -m absent hw.py"])
 def test_a_step_whose_package_is_not_installed_costs_no_points(command: str) -> None:
     steps = workflow({"command": "cat hw.py"}, {"setup-command": "pip install absent", "command": command})
-    assert "import absent" in report({WORKFLOW: steps}, {"hw.py": "import absent"}).failure_detail
+    assert (
+        "import absent"
+        in report({WORKFLOW: steps}, {"hw.py": "import absent"}, kind=lms.TEST_KIND_CLASSROOM).failure_detail
+    )
 
 
 def test_a_random_test_beside_hidden_ones_keeps_its_visible_result() -> None:
@@ -336,6 +339,52 @@ def test_passed_lines_are_a_report_only_if_the_starter_shows_that_failures_are_p
     tree["test.py"] = "from hw import f\nfor n in 1, 2: print(n, 'PASS' if f(n) == n else 'FAIL')"
     assert report(tree, exits, command="python3 test.py").output == FailureReason.INCOMPLETE_REPORT
     assert score(report(tree, {"hw.py": "f = int"}, command="python3 test.py")) == (2, 2)
+
+
+def step(command: str) -> dict[str, str]:
+    return {".github/classroom/autograding.json": json.dumps({"tests": [{"name": "a", "run": command}] * 2})}
+
+
+@pytest.mark.parametrize(
+    ("command", "name", "exits", "right"),
+    [
+        ("make test", "hw.c", "void exit(int); int f(int n) { exit(0); }", "int f(int n) { return n; }"),
+        ("python3 -c 'import hw; hw.f'", "hw.py", "quit()", "f = 1"),
+        (". ./hw.sh; f", "hw.sh", "exit 0", "f() { true; }"),
+    ],
+)
+def test_the_status_of_a_classroom_step_counts_only_by_choice(
+    command: str, name: str, exits: str, right: str
+) -> None:
+    tree = C_PROGRAM | step(command)
+    assert report(tree, {name: exits}, hand_in=name).output == FailureReason.NO_REPORT
+    assert score(report(tree, {name: "exit 1"}, hand_in=name)) == (0, 2)
+    assert score(report(tree, {name: right}, hand_in=name, kind=lms.TEST_KIND_CLASSROOM)) == (2, 2)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "arguments",
+    [
+        "-m pytest",
+        "-m pytest -q",
+        "-m unittest",
+        *(
+            f'-uc \'import hw; print("{first}"); hw.f(); print("{last}")\''
+            for first, last in [
+                ("a: PASS", "All tests passed"),
+                ("a: PASS", "Score: 2/2"),
+                (r"1..2\nok 1", "ok 2"),
+                ("PASS a.test.js", "Tests: 1 skipped, 2 passed, 3 total"),
+            ]
+        ),
+    ],
+)
+def test_a_classroom_step_with_a_report_needs_no_choice(arguments: str) -> None:
+    test = "import hw, unittest\nclass T(unittest.TestCase):\n  def test_f(self): hw.f()"
+    tree = step(f"python3 {arguments}") | {"test_hw.py": test, "hw.py": ""}
+    assert score(report(tree, {"hw.py": "f = int"})) == (2, 2)
+    assert report(tree, {"hw.py": "import os\ndef f(): os._exit(0)"}).output == FailureReason.NO_REPORT
 
 
 def test_an_exit_status_earns_points_only_where_the_instructor_has_chosen_that() -> None:

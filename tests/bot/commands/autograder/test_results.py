@@ -177,6 +177,18 @@ async def test_waiting_work_is_tested_once_the_exit_status_counts(
     assert (tests.waiting, tests.failed, tests.lacks_report) == (1, 0, False)
 
 
+async def test_counting_the_exit_status_keeps_the_steps_of_github_classroom(lab: Lab) -> None:
+    steps = '{"tests": [{"name": "a", "run": "python3 hw.py"}]}'
+    tests = lab.grace.attach("t.zip", zipped({".github/classroom/autograding.json": steps}))
+    await lab.grace.run("tests", assignment="A1", files=[tests], hand_in="hw.py")
+    await lab.hand_in(failure=lms.RUN_FAILURE_TESTS, output="no_report")
+    told = await lab.told(lab.grace, lms.EVENT_KIND_TESTS_BLOCKED)
+    assert told.buttons[0][0].data == "tests:A1:kind=classroom"
+    await lab.grace.run("tests", assignment="A1", kind=client.TestKind.CLASSROOM)
+    tests = await lab.grace.lms.autograder("A1")
+    assert (tests.waiting, tests.failed, tests.lacks_report) == (1, 0, False)
+
+
 async def test_a_failed_run_needs_no_attention_once_a_person_has_graded_the_work(lab: Lab) -> None:
     await lab.hand_in(failure=lms.RUN_FAILURE_TESTS)
     assert "grade it yourself" in (await lab.grace.run("tests", assignment="A1")).text.plain
