@@ -30,22 +30,14 @@ from lms_cluster.config import (
 from lms_cluster.lmsctl import nginx, prometheus
 from lms_cluster.lmsctl.certificates import TLS_FOLDER, authority_key_file, write_certificates
 from lms_cluster.lmsctl.cluster import CommandFailed
-from lms_cluster.lmsctl.deploy.machines import (
-    DEPLOY_FILE,
-    FOLDER,
-    HTTPS_FILES,
-    NGINX_FILE,
-    on_loopback,
-    web_file,
-)
+from lms_cluster.lmsctl.deploy.installation import Installation
+from lms_cluster.lmsctl.deploy.machines import DEPLOY_FILE, HTTPS_FILES, NGINX_FILE, on_loopback, web_file
 from protos.shared.host_ports import host_of, is_address, port_of
 from protos.shared.web_addresses import is_loopback
 
 NODE_PORT: Final = 50051
 TUTOR_PORT: Final = 50060
 WEB_PORT: Final = 8080
-DATA: Final = "/var/lib/homeroom"
-BIN: Final = "/opt/homeroom/bin"
 TEMPLATES: Final = Path(__file__).parent / "templates"
 """Services for systemd, the same for Docker, and the settings of nginx."""
 _NEXT_STEPS: Final = """\
@@ -100,8 +92,15 @@ def add_commands(areas: argparse._SubParsersAction[argparse.ArgumentParser]) -> 
     )
     command.add_argument("--url", default="", help="the address of the web chat that users open")
     command.add_argument("--time-zone", default=local_time_zone(), help="of the course (%(default)s)")
-    command.add_argument("--data", default=DATA, metavar="DIR", help="for the nodes' data (%(default)s)")
-    command.add_argument("--bin", default=BIN, metavar="DIR", help="where the programs are (%(default)s)")
+    command.add_argument(
+        "--name", default="", help="for a further course on the same machines: install it as homeroom_NAME"
+    )
+    command.add_argument(
+        "--port-offset", type=int, default=0, metavar="N", help="add N to the default ports, for example 100"
+    )
+    usual = Installation()
+    command.add_argument("--data", metavar="DIR", help=f"for the nodes' data ({usual.default_data})")
+    command.add_argument("--bin", metavar="DIR", help=f"where the programs are ({usual.default_programs})")
     command.add_argument(
         "--metrics", type=int, metavar="PORT", help="let the nodes serve metrics for Prometheus at this port"
     )
@@ -114,19 +113,23 @@ def add_commands(areas: argparse._SubParsersAction[argparse.ArgumentParser]) -> 
 def _prepare(arguments: argparse.Namespace) -> None:
     """Raises CommandFailed, ConfigError, OSError."""
     folder: Path = arguments.folder
+    installation, offset = Installation(arguments.name), arguments.port_offset
+    arguments.data = installation.default_data if arguments.data is None else arguments.data
+    arguments.bin = arguments.bin or installation.default_programs
     if not _PLAIN_PATH.fullmatch(arguments.bin) or arguments.bin.startswith(("/home/", "/root/")):
         raise CommandFailed(
             f"--bin {arguments.bin}: expected an absolute path outside of /home, without spaces"
         )
-    nodes = _nodes(arguments.node)
-    tutors = [_with_port(each, TUTOR_PORT) for each in arguments.tutor]
-    webs = _web_addresses(arguments.web, arguments.url, [*nodes.values(), *tutors])
+    nodes = _nodes(arguments.node, NODE_PORT + offset)
+    tutors = [_with_port(each, TUTOR_PORT + offset) for each in arguments.tutor]
+    webs = _web_addresses(arguments.web, WEB_PORT + offset, arguments.url, [*nodes.values(), *tutors])
     if len(webs) > 1 and arguments.no_tls:
         raise CommandFailed("two machines with --web pass passwords to each other, so leave out --no-tls")
-    unusable = _why_services_cannot_use(arguments.data)
+    unusable = _why_services_cannot_use(arguments.data, installation)
     if unusable and not all(is_loopback(host_of(address)) for address in nodes.values()):
         raise CommandFailed(
-            f"--data {arguments.data}: the services {unusable}. Choose a folder such as {DATA}"
+            f"--data {arguments.data}: the services {unusable}. "
+            f"Choose a folder such as {installation.default_data}"
         )
     metrics = {} if arguments.metrics is None else _metrics_addresses(nodes, arguments.metrics)
     try:
@@ -162,10 +165,10 @@ def _prepare(arguments: argparse.Namespace) -> None:
     if unusable:
         print(_TRIAL_STEPS.format(folder=folder, why=unusable, first=next(iter(nodes))))
     else:
-        _write_services(arguments, tutors, tls, nodes)
+        _write_services(arguments, installation, tutors, tls, nodes)
         if webs:
-            _write_web(folder, webs, config.web_url)
-        settings = {"bin": arguments.bin, "data": arguments.data, "web": webs}
+            _write_web(folder, webs, config.web_url, installation)
+        settings = {"name": installation.name, "bin": arguments.bin, "data": arguments.data, "web": webs}
         (folder / DEPLOY_FILE).write_text(tomli_w.dumps(settings), encoding="utf-8")
         https = _HTTPS_STEP if webs else ""
         print(_NEXT_STEPS.format(folder=folder, https=https, lmsctl=sys.argv[0], rules=prometheus.RULES_FILE))
@@ -176,22 +179,30 @@ def _prepare(arguments: argparse.Namespace) -> None:
 
 
 def _write_services(
-    arguments: argparse.Namespace, tutors: Sequence[str], tls: str, nodes: Mapping[str, str]
+    arguments: argparse.Namespace,
+    installation: Installation,
+    tutors: Sequence[str],
+    tls: str,
+    nodes: Mapping[str, str],
 ) -> None:
     """Writes the files for systemd and Docker. Raises OSError."""
     folder: Path = arguments.folder
     values = {"bin": arguments.bin, "data": arguments.data, "first": next(iter(nodes))}
+    values |= {"prefix": installation.prefix, "label": f"Homeroom {installation.name}".strip()}
+    # By default, Compose names the volumes after the folder, which may have the same name for two courses.
+    values["project"] = f"name: {installation.prefix}\n\n" if installation.name else ""
     values["runner_options"] = f"--nodes {','.join(nodes.values())}" + (
-        f" --tls {FOLDER}-runner" if tls else ""
+        f" --tls {installation.folder}-runner" if tls else ""
     )
 
     def write(template: str, name: str, **further: str) -> None:
-        _fill(template, folder / name, folder=FOLDER, **values, **further)
+        target = folder / name.replace("homeroom", installation.prefix)
+        _fill(template, target, folder=installation.folder, **values, **further)
 
     containers = []
     for name, address in tutor_names(tutors).items():
         host, _, port = address.rpartition(":")
-        options = f"--host {host} --port {port}" + (f" --tls {FOLDER}/{tls}" if tls else "")
+        options = f"--host {host} --port {port}" + (f" --tls {installation.folder}/{tls}" if tls else "")
         write(_TUTOR_UNIT, f"homeroom-{name}.service", tutor_options=options)
         containers.append(_TUTOR_CONTAINER.format(name=name, options=options))
     for template in sorted(TEMPLATES.iterdir()):
@@ -199,13 +210,13 @@ def _write_services(
             write(template.name, template.name, tutors="\n".join(containers))
 
 
-def _write_web(folder: Path, addresses: Sequence[str], url: str) -> None:
+def _write_web(folder: Path, addresses: Sequence[str], url: str, installation: Installation) -> None:
     """Raises OSError."""
     for address in addresses:
         (folder / web_file(address)).write_text(
             f"WEB_OPTIONS=--listen {on_loopback(address)}\n", encoding="utf-8"
         )
-    _fill(NGINX_FILE, folder / NGINX_FILE, **nginx.template_values(addresses, url))
+    _fill(NGINX_FILE, folder / NGINX_FILE, **nginx.template_values(addresses, url, installation))
 
 
 def _fill(template: str, target: Path, **values: str) -> None:
@@ -213,9 +224,9 @@ def _fill(template: str, target: Path, **values: str) -> None:
     target.write_text(text.substitute(values), encoding="utf-8")
 
 
-def _web_addresses(words: Sequence[str], url: str, in_use: Sequence[str]) -> list[str]:
+def _web_addresses(words: Sequence[str], port: int, url: str, in_use: Sequence[str]) -> list[str]:
     """Raises CommandFailed."""
-    addresses = [_with_port(each, WEB_PORT) for each in words]
+    addresses = [_with_port(each, port) for each in words]
     if addresses and not url.startswith("https://"):
         raise CommandFailed("--web needs the address that users open, as in --url https://class.example.org/")
     # nginx takes turns among several standby processes, which would split a browser's history.
@@ -231,14 +242,14 @@ def _web_addresses(words: Sequence[str], url: str, in_use: Sequence[str]) -> lis
     return addresses
 
 
-def _why_services_cannot_use(data: str) -> str:
+def _why_services_cannot_use(data: str, installation: Installation) -> str:
     """The reason, as the end of a sentence. Empty if the services can write to this folder."""
     if not _PLAIN_PATH.fullmatch(data):
         return "need an absolute path for the data, of letters, digits and . _ + @ -"
     path = PurePosixPath(posixpath.normpath("/" + data.lstrip("/")))
     if str(path) in _SHARED:
         return "need a folder of their own for the data"
-    hidden = [folder for folder in (*_HIDDEN, FOLDER) if path.is_relative_to(folder)]
+    hidden = [folder for folder in (*_HIDDEN, installation.folder) if path.is_relative_to(folder)]
     return f"cannot keep data in {hidden[0]}" if hidden else ""
 
 
@@ -253,7 +264,7 @@ def _metrics_addresses(nodes: Mapping[str, str], port: int) -> dict[str, str]:
     return addresses
 
 
-def _nodes(words: list[str]) -> Mapping[str, str]:
+def _nodes(words: list[str], port: int) -> Mapping[str, str]:
     """Raises CommandFailed."""
     nodes = {}
     for word in words:
@@ -262,7 +273,7 @@ def _nodes(words: list[str]) -> Mapping[str, str]:
             raise CommandFailed(f"--node {word}: expected ID=IP or ID=IP:PORT, for example n1=10.0.0.1")
         if node_id in nodes:
             raise CommandFailed(f"--node {node_id} is given twice")
-        nodes[node_id] = _with_port(address, NODE_PORT)
+        nodes[node_id] = _with_port(address, port)
     return nodes
 
 

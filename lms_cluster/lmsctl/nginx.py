@@ -8,11 +8,12 @@ from typing import Final
 from urllib.parse import urlsplit
 
 from lms_cluster.lmsctl.certificates import TLS_FOLDER
-from lms_cluster.lmsctl.deploy.machines import FOLDER, HTTPS_FOLDER, on_loopback
+from lms_cluster.lmsctl.deploy.installation import Installation
+from lms_cluster.lmsctl.deploy.machines import on_loopback
 from protos.shared.host_ports import port_of
 
 _TO_RELAY: Final = """\
-        proxy_pass https://homeroom;
+        proxy_pass https://{prefix};
         proxy_ssl_certificate {tls}/client.crt;
         proxy_ssl_certificate_key {tls}/client.key;
         proxy_ssl_trusted_certificate {tls}/ca.crt;
@@ -54,9 +55,9 @@ def relay_of(address: str) -> str:
     return f"{address.rpartition(':')[0]}:{port_of(address) + 1}"
 
 
-def template_values(addresses: Sequence[str], url: str) -> dict[str, str]:
+def template_values(addresses: Sequence[str], url: str, installation: Installation) -> dict[str, str]:
     """For one or two web chats. Each has its own history, so every nginx prefers the same one."""
-    parts, tls = urlsplit(url), f"{FOLDER}/{TLS_FOLDER}"
+    parts, prefix, tls = urlsplit(url), installation.prefix, f"{installation.folder}/{TLS_FOLDER}"
     hosts = ("", "[::]:") if any(address.startswith("[") for address in addresses) else ("",)
 
     def listen(port: int) -> str:
@@ -64,16 +65,16 @@ def template_values(addresses: Sequence[str], url: str) -> dict[str, str]:
 
     if len(addresses) == 1:
         upstreams = [f"server {on_loopback(addresses[0])}"]
-        forward, relays = "        proxy_pass http://homeroom;", ""
+        forward, relays = f"        proxy_pass http://{prefix};", ""
     else:
         first, standby = map(relay_of, addresses)
         upstreams = [
-            "zone homeroom 1m",  # otherwise each worker process chooses a web chat by itself
+            f"zone {prefix} 1m",  # otherwise each worker process chooses a web chat by itself
             f"server {first} max_fails=2 fail_timeout=60s",
             f"server {standby} backup max_fails=0",
             "keepalive 64",
         ]
-        forward = _TO_RELAY.format(tls=tls)
+        forward = _TO_RELAY.format(tls=tls, prefix=prefix)
         relays = "".join(
             _RELAY.format(listen=listen(port_of(relay_of(chat))), tls=tls, chat=chat)
             for chat in dict.fromkeys(map(on_loopback, addresses))
@@ -83,7 +84,8 @@ def template_values(addresses: Sequence[str], url: str) -> dict[str, str]:
         "listen": listen(parts.port or 443),
         "name": parts.hostname or "",
         "path": parts.path,
-        "https": HTTPS_FOLDER,
+        "https": installation.https_folder,
+        "prefix": prefix,
         "forward": forward,
         "relays": relays,
     }

@@ -123,6 +123,7 @@ def server(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> remote.Remote:
     monkeypatch.setenv("TMPDIR", str(tmp_path / "temporary"))
     monkeypatch.setattr(remote.getpass, "getpass", lambda _: "hush sudo")
     monkeypatch.setattr(remote, "CHECKSUMS", str(tmp_path / "checksums"))
+    monkeypatch.setattr(remote, "SETTINGS", str(tmp_path))
     source, secret, settings = (tmp_path / name for name in ("source", "secret", "it's settings"))
     source.write_text("hush")
     secret.write_text("hush")
@@ -134,7 +135,7 @@ def server(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> remote.Remote:
 
 
 def test_secrets_reach_no_command_line_and_leave_no_copy(server: remote.Remote, tmp_path: Path) -> None:
-    assert server.run("inspect") == []
+    assert server.run("inspect") == ["ours"]
     assert "hush" not in (tmp_path / "commands").read_text()
     assert not list((tmp_path / "temporary").iterdir())
 

@@ -68,14 +68,16 @@ def test_a_wrong_list_of_tutors_is_rejected(
 
 
 @pytest.mark.skipif(not shutil.which("systemd-analyze"), reason="needs systemd")
-def test_systemd_accepts_the_services(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.parametrize("course", ["", "fifteen0letters"])
+def test_systemd_accepts_the_services(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, course: str) -> None:
     folder, programs = tmp_path / "cluster", tmp_path / "bin"
     programs.mkdir()
     for name in PROGRAMS:
         (programs / name).touch(mode=0o755)
-    prepare(monkeypatch, folder, *NODES, "--bin", str(programs))
-    (folder / "homeroom-node@.service").rename(folder / "homeroom-node@n1.service")
-    units = sorted(map(str, folder.glob("homeroom-*")))
+    prepare(monkeypatch, folder, *NODES, "--bin", str(programs), "--name", course)
+    (node,) = folder.glob("*-node@.service")
+    node.rename(node.with_stem(f"{node.stem}n1"))
+    units = sorted(map(str, folder.glob("homeroom*")))
     assert len(units) == 7
     done = subprocess.run(["systemd-analyze", "verify", *units], capture_output=True, text=True, check=False)
     assert (done.returncode, done.stderr) == (0, "")
@@ -192,6 +194,8 @@ def test_a_trial_on_this_machine_gets_no_services_that_would_fail(
         ((*NODES, "--web", "10.0.0.1", "--url", "https://a.example/;}"), "must be an address"),
         ((*NODES, "--web", "10.0.0.1:50051", "--url", "https://a.example"), "another port"),
         ((*NODES, "--web", "10.0.0.1", "--web", "10.0.0.1:81", "--url", "https://a.example"), "different"),
+        ((*NODES, "--name", "soils-bot"), "lower-case letters and digits"),
+        ((*NODES, "--port-offset", "20000"), "host:port"),
         (("--node", "10.0.0.1"), "expected ID=IP"),
         (("--node", "n1=10.0.0.1", "--node", "n1=10.0.0.2"), "given twice"),
         (("--node", "n1=10.0.0.1", "--node", "n2=10.0.0.1"), "have the same address"),

@@ -12,7 +12,8 @@ from typing import Final
 
 from lms_cluster.config import CLUSTER_FILE
 from lms_cluster.lmsctl.cluster import CommandFailed
-from lms_cluster.lmsctl.deploy.machines import FOLDER, plan
+from lms_cluster.lmsctl.deploy.machines import plan
+from lms_cluster.lmsctl.deploy.neighbours import refuse_conflicts
 from lms_cluster.lmsctl.deploy.remote import Remote, connect
 
 _CONSTRAINTS: Final = Path("constraints.txt")
@@ -21,7 +22,7 @@ No node has data, so nothing was started. For a new course, deploy again with --
 To continue from a backup, run lmsctl restore for each node, and deploy again."""
 _BOOTSTRAP: Final = """\
 Create the first administrator with:
-  ssh -t {host} sudo -u homeroom {programs}/lmsctl --config {config} bootstrap NAME"""
+  ssh -t {host} sudo -u {user} {programs}/lmsctl --config {config} bootstrap NAME"""
 
 Facts = Mapping[str, Sequence[str]]
 """The output of the step "inspect", by host."""
@@ -39,6 +40,8 @@ def _deploy(arguments: argparse.Namespace) -> None:
     remotes = [connect(machine) for machine in plan(arguments.folder)]
     facts = {remote.machine.host: remote.run("inspect") for remote in remotes}
     refuse_losses(facts, arguments.folder, is_new=arguments.init)
+    for remote in remotes:
+        refuse_conflicts(remote.machine, facts[remote.machine.host])
     _install(remotes, facts)
     first = remotes[0].machine
     if arguments.init:
@@ -54,17 +57,21 @@ def _deploy(arguments: argparse.Namespace) -> None:
         remote.run("start")
     print(state := remotes[0].run("check")[-1])
     if arguments.init:
-        print(_BOOTSTRAP.format(host=first.host, programs=first.programs, config=f"{FOLDER}/{CLUSTER_FILE}"))
+        user, config = first.installation.prefix, f"{first.installation.folder}/{CLUSTER_FILE}"
+        print(_BOOTSTRAP.format(host=first.host, user=user, programs=first.programs, config=config))
     if not state.startswith("HOMEROOM OK"):
         raise CommandFailed("all services have started, but the check has found a problem")
 
 
 def refuse_losses(facts: Facts, folder: Path, *, is_new: bool) -> None:
     """Raises CommandFailed if the deployment could destroy data or settings."""
+    # Only the machines of nodes have the secret, and they get their files first.
+    is_first_attempt = is_new and not any("ours" in lines for lines in facts.values())
     for host, lines in facts.items():
-        if "foreign" in lines:
+        if "foreign" in lines or (is_first_attempt and "deployed" in lines):
             raise CommandFailed(
-                f"{host} has the secret of another cluster than {folder}; nothing was changed"
+                f"{host} has another cluster than {folder} under the same name. For a further course, use "
+                "lmsctl prepare with a new --name and --port-offset; nothing was changed"
             )
         # With `init`, a node that has lost its disk would vote without the writes that it has confirmed.
         if is_new and "data" in lines:

@@ -11,12 +11,10 @@ from typing import Any, Final
 
 from lms_cluster.config import CLUSTER_FILE, load_config, tutor_names
 from lms_cluster.lmsctl.cluster import CommandFailed
+from lms_cluster.lmsctl.deploy.installation import Installation
 from protos.shared.host_ports import host_of, is_address
 from protos.shared.tls import AUTHORITY, CLIENT, TUTOR
 
-FOLDER: Final = "/etc/homeroom"
-"""Where the files are on each machine."""
-HTTPS_FOLDER: Final = "/etc/ssl/homeroom"
 DEPLOY_FILE: Final = "deploy.toml"
 NGINX_FILE: Final = "nginx.conf"
 PROXY_FILE: Final = "proxy.env"
@@ -44,6 +42,7 @@ class Machine:
     """The address at which each unit listens, or an empty text, in the order in which they start."""
     secret_file: str = ""
     """The path of the cluster's secret, if the machine has it."""
+    installation: Installation = field(default_factory=Installation)
 
 
 def on_loopback(address: str) -> str:
@@ -61,11 +60,13 @@ def plan(folder: Path) -> list[Machine]:
     config = load_config(folder / CLUSTER_FILE)
     # Unlike `config`, this still has the relative paths.
     table = tomllib.loads((folder / CLUSTER_FILE).read_text(encoding="utf-8-sig"))
-    programs, data, webs = _read_settings(folder / DEPLOY_FILE)
+    installation, programs, data, webs = _read_settings(folder / DEPLOY_FILE)
+    prefix, target = installation.prefix, installation.folder
     machines: dict[str, Machine] = {}
 
     def give(address: str, units: list[str], certificates: list[str], names: list[str]) -> Machine:
-        machine = machines.setdefault(host_of(address), Machine(host_of(address), programs, data))
+        host = host_of(address)
+        machine = machines.setdefault(host, Machine(host, programs, data, installation=installation))
         if tls := table.get("tls"):
             own = [f"{tls}/{name}.{kind}" for name in certificates for kind in ("crt", "key")]
             names = [*names, f"{tls}/{AUTHORITY}.crt", *own]
@@ -73,33 +74,33 @@ def plan(folder: Path) -> list[Machine]:
             if ".." in name.parts:
                 raise CommandFailed(f"{name} is outside of {folder}. Move it there")
             if not name.is_absolute():  # an absolute path names a file that the machines already have
-                machine.files[f"{FOLDER}/{name}"] = File(folder / name, "homeroom")
+                machine.files[f"{target}/{name}"] = File(folder / name, prefix)
         for unit in units:
             machine.files[f"/etc/systemd/system/{unit}"] = File(folder / unit, mode="644")
         if (folder / PROXY_FILE).exists():
-            machine.files[f"{FOLDER}/{PROXY_FILE}"] = File(folder / PROXY_FILE)
+            machine.files[f"{target}/{PROXY_FILE}"] = File(folder / PROXY_FILE)
         return machine
 
     for node in config.nodes:
         if not node.data.is_relative_to(data):
             raise CommandFailed(f"the data of {node.id} must be in {data}, where its service can write")
-        units = [f"homeroom-{name}.service" for name in ("node@", "backup", "telegram")]
+        units = [f"{prefix}-{name}.service" for name in ("node@", "backup", "telegram")]
         names = [CLUSTER_FILE, *_named_files(table)]
-        machine = give(node.address, [*units, "homeroom-backup.timer"], [node.id, CLIENT], names)
+        machine = give(node.address, [*units, f"{prefix}-backup.timer"], [node.id, CLIENT], names)
         machine.nodes[node.id] = str(node.data)
-        machine.secret_file = str(PurePosixPath(FOLDER, table["secret_file"]))
-        machine.services[f"homeroom-node@{node.id}"] = node.listen or node.address
-    machines[config.nodes[0].host].services["homeroom-backup.timer"] = ""
+        machine.secret_file = str(PurePosixPath(target, table["secret_file"]))
+        machine.services[f"{prefix}-node@{node.id}"] = node.listen or node.address
+    machines[config.nodes[0].host].services[f"{prefix}-backup.timer"] = ""
     for name, address in tutor_names(config.tutors).items():
-        give(address, [f"homeroom-{name}.service"], [TUTOR], []).services[f"homeroom-{name}"] = address
+        give(address, [f"{prefix}-{name}.service"], [TUTOR], []).services[f"{prefix}-{name}"] = address
     for address in webs:
         machine = give(
-            address, ["homeroom-web.service", "homeroom-telegram.service"], [CLIENT], [CLUSTER_FILE]
+            address, [f"{prefix}-web.service", f"{prefix}-telegram.service"], [CLIENT], [CLUSTER_FILE]
         )
-        machine.files[f"{FOLDER}/web.env"] = File(folder / web_file(address))
-        machine.files["/etc/nginx/conf.d/homeroom.conf"] = File(folder / NGINX_FILE, mode="644")
-        machine.files |= {f"{HTTPS_FOLDER}/{name}": File(folder / name) for name in HTTPS_FILES}
-        machine.services |= {"homeroom-web": on_loopback(address), "nginx": ""}
+        machine.files[f"{target}/web.env"] = File(folder / web_file(address))
+        machine.files[installation.nginx_file] = File(folder / NGINX_FILE, mode="644")
+        machine.files |= {f"{installation.https_folder}/{name}": File(folder / name) for name in HTTPS_FILES}
+        machine.services |= {f"{prefix}-web": on_loopback(address), "nginx": ""}
 
     sources = {file.source for machine in machines.values() for file in machine.files.values()}
     if missing := sorted(str(each) for each in sources if not each.is_file() or not each.stat().st_size):
@@ -109,8 +110,8 @@ def plan(folder: Path) -> list[Machine]:
     return list(machines.values())
 
 
-def _read_settings(path: Path) -> tuple[str, str, list[str]]:
-    """The folders of the programs and the data, and the addresses of the web chat. Raises CommandFailed."""
+def _read_settings(path: Path) -> tuple[Installation, str, str, list[str]]:
+    """Also returns the folders of programs and data, and the web chat's addresses. Raises CommandFailed."""
     try:
         table = tomllib.loads(path.read_text(encoding="utf-8-sig"))
     except FileNotFoundError:
@@ -121,7 +122,7 @@ def _read_settings(path: Path) -> tuple[str, str, list[str]]:
         case {"bin": str(programs), "data": str(data), "web": list(webs)} if all(
             is_address(str(each)) for each in webs
         ):
-            return programs, data, webs
+            return Installation(str(table.get("name", ""))), programs, data, webs
     raise CommandFailed(f'{path}: expected the folders bin and data, and web with a list of "host:port"')
 
 

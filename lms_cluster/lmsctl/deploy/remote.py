@@ -15,11 +15,13 @@ from typing import Final
 
 from lms_cluster.config import CLUSTER_FILE
 from lms_cluster.lmsctl.cluster import CommandFailed
-from lms_cluster.lmsctl.deploy.machines import FOLDER, Machine
+from lms_cluster.lmsctl.deploy.machines import Machine
 
 STEPS: Final = Path(__file__).with_name("steps.sh")
-CHECKSUMS: Final = "/var/lib/homeroom-deployed"
+CHECKSUMS: Final = "/var/lib/{prefix}-deployed"
 """On each machine, has the checksums of the files that were copied to it."""
+SETTINGS: Final = "/etc"
+"""Where a machine has the settings of all its courses."""
 STEP_SECONDS: Final = 3600
 _SSH: Final = ("ssh", "-T", "-o", "ConnectTimeout=20", "-o", "ServerAliveInterval=20")
 _UNPACK: Final = 'd=$(mktemp -d) && trap \'rm -rf "$d"\' EXIT && cd "$d" && tar -xmf - && bash steps.sh "$0"'
@@ -89,12 +91,16 @@ def _archive(machine: Machine, packages: Iterable[Path]) -> bytes:
 
 
 def _settings(machine: Machine) -> str:
+    installation = machine.installation
     texts = {
+        "COURSE": installation.prefix,
+        "SETTINGS": SETTINGS,
+        "NGINX_FILE": installation.nginx_file,
         "BIN": machine.programs,
         "DATA": machine.data,
-        "FOLDER": FOLDER,
-        "CONFIG": f"{FOLDER}/{CLUSTER_FILE}",
-        "CHECKSUMS": CHECKSUMS,
+        "FOLDER": installation.folder,
+        "CONFIG": f"{installation.folder}/{CLUSTER_FILE}",
+        "CHECKSUMS": CHECKSUMS.format(prefix=installation.prefix),
         "SECRET_FILE": machine.secret_file,
     }
     lists: dict[str, Iterable[str]] = {

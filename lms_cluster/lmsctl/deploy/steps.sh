@@ -11,12 +11,14 @@ CHECK_SECONDS=30
 # Prints facts about the machine, and changes nothing.
 step_inspect() {
   [ ! -x "$BIN/lmsctl" ] || echo installed
+  [ ! -e "$CHECKSUMS" ] || [ ! -e "$SETTINGS/$COURSE" ] || echo deployed
+  if cmp -s "$SECRET_FILE" "files$SECRET_FILE"; then echo ours; fi
   for each in "${NODE_FOLDERS[@]}"; do
     # A node's first start and a restore create this file. `lmsctl init` does not.
     [ ! -e "$each/classroom.db" ] || echo data
   done
   for each in "${NODES[@]}"; do
-    systemctl is-active --quiet "homeroom-node@$each" || echo stopped
+    systemctl is-active --quiet "$COURSE-node@$each" || echo stopped
   done
   for file in "${FILES[@]}"; do
     if [ ! -e "$file" ] || cmp -s "$file" "files$file"; then
@@ -27,6 +29,7 @@ step_inspect() {
       echo "edited $file"
     fi
   done
+  settings_of_all_courses | sed 's/^/setting /'
 }
 
 step_install() {
@@ -36,12 +39,14 @@ step_install() {
     python3 -m venv "$(dirname "$BIN")"
     "$BIN/pip" install --quiet --constraint constraints.txt ./homeroom-*.whl
   fi
-  [[ " ${SERVICES[*]} " != *" nginx "* ]] || install_nginx
-  id homeroom &>/dev/null || useradd --system --user-group --home-dir "$DATA" homeroom
-  install -d -o homeroom -g homeroom -m 700 "$DATA"
-  install -d -o root -g homeroom -m 750 "$FOLDER"
+  [ ! -e "files$NGINX_FILE" ] || install_nginx
+  id "$COURSE" &>/dev/null || useradd --system --user-group --home-dir "$DATA" "$COURSE"
+  install -d -o "$COURSE" -g "$COURSE" -m 700 "$DATA"
+  install -d -o root -g "$COURSE" -m 750 "$FOLDER"
+  [ ! -e "$NGINX_FILE" ] || cp -p "$NGINX_FILE" earlier.conf
   copy_files
   systemctl daemon-reload
+  [ ! -e "files$NGINX_FILE" ] || nginx -qt || undo_nginx
 } >&2
 
 step_init() {
@@ -52,14 +57,13 @@ step_init() {
 
 step_start() {
   for i in "${!SERVICES[@]}"; do
-    [ "${SERVICES[i]}" != nginx ] || nginx -qt
-    [[ ${SERVICES[i]} != homeroom-node@* ]] || wait_for_other_nodes "${SERVICES[i]#*@}"
+    [[ ${SERVICES[i]} != "$COURSE"-node@* ]] || wait_for_other_nodes "${SERVICES[i]#*@}"
     systemctl enable --quiet "${SERVICES[i]}"
     systemctl reload-or-restart "${SERVICES[i]}"
     [ -z "${ADDRESSES[i]}" ] || wait_for "${SERVICES[i]}" "${ADDRESSES[i]}"
   done
   # The operator decides where this one runs.
-  if systemctl is-active --quiet homeroom-telegram; then systemctl restart homeroom-telegram; fi
+  if systemctl is-active --quiet "$COURSE-telegram"; then systemctl restart "$COURSE-telegram"; fi
 }
 
 step_check() {
@@ -72,8 +76,15 @@ step_check() {
   echo "$line"
 }
 
+# Operators may have put secrets into services and web.env, so only single options leave the machine.
+settings_of_all_courses() {
+  grep -sH '' "$SETTINGS"/homeroom{,_*}/cluster.toml "$SETTINGS"/nginx/conf.d/homeroom{,_*}.conf || true
+  grep -sHoE -e '--(port|listen)[ =]\S+|^ReadWritePaths=.*' \
+    "$SETTINGS"/homeroom{,_*}/web.env "$SETTINGS"/systemd/system/homeroom*.service || true
+}
+
 lmsctl() {
-  (cd / && umask 077 && runuser -u homeroom -- "$BIN/lmsctl" --config "$CONFIG" "$@")
+  (cd / && umask 077 && runuser -u "$COURSE" -- "$BIN/lmsctl" --config "$CONFIG" "$@")
 }
 
 # The file has the format of systemd, in which a password may contain $ or &. So it cannot be sourced.
@@ -97,6 +108,17 @@ install_nginx() {
   grep -q '^\s*worker_rlimit_nofile' /etc/nginx/nginx.conf || sed -i '1i worker_rlimit_nofile 16384;' /etc/nginx/nginx.conf
 }
 
+# With one faulty file, nginx would serve no course after its next start.
+undo_nginx() {
+  rm "$NGINX_FILE"
+  if [ -e earlier.conf ]; then
+    cp -p earlier.conf "$NGINX_FILE"
+    sha256sum "$NGINX_FILE" >>"$CHECKSUMS"
+  fi
+  echo "nginx refuses the new settings, and keeps its earlier ones."
+  return 1
+}
+
 copy_files() {
   # The checksum of a short password would reveal it.
   [ -e "$CHECKSUMS" ] || install -m 600 /dev/null "$CHECKSUMS"
@@ -110,10 +132,10 @@ copy_files() {
 # Only a warning holds a restart back: a classroom that does not work may need it.
 wait_for_other_nodes() {
   local line deadline=$((SECONDS + START_SECONDS))
-  systemctl is-active --quiet "homeroom-node@$1" || return 0
+  systemctl is-active --quiet "$COURSE-node@$1" || return 0
   until line=$(lmsctl check --restart "$1") || [[ $line != "HOMEROOM WARNING"* ]]; do
     if ((SECONDS >= deadline)); then
-      echo "$line. Repair that first, or stop homeroom-node@$1 to accept the pause." >&2
+      echo "$line. Repair that first, or stop $COURSE-node@$1 to accept the pause." >&2
       return 1
     fi
     sleep 2

@@ -22,9 +22,9 @@
 #   docker compose run --rm backup
 # Docker also restarts a node that was removed from the cluster. End it with: docker compose rm --stop node
 
-x-homeroom: &homeroom
+${project}x-homeroom: &homeroom
   build: .
-  image: homeroom
+  image: $prefix
   network_mode: host # the addresses in cluster.toml are those of the machines
   restart: unless-stopped # also after a reboot
   logging: # by default, Docker's logs grow until the disk is full

@@ -1,0 +1,49 @@
+"""The names under which a course is installed. Courses with different names share no user, folder or
+service."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+from typing import Final
+
+from lms_cluster.lmsctl.cluster import CommandFailed
+
+_NAME: Final = re.compile(r"[a-z0-9]{0,15}")
+"""With a hyphen, the course "a-bot" would have a folder of "a". A user's name has at most 31 characters."""
+
+
+@dataclass(frozen=True, slots=True)
+class Installation:
+    name: str = ""
+    """One course on a machine needs no name."""
+
+    def __post_init__(self) -> None:
+        if not _NAME.fullmatch(self.name):
+            raise CommandFailed(f"the name {self.name!r} must have at most 15 lower-case letters and digits")
+
+    @property
+    def prefix(self) -> str:
+        """The user, and the start of all other names. The underscore sorts its file for nginx after
+        homeroom.conf, whose course thus keeps the requests without a known host name."""
+        return f"homeroom_{self.name}" if self.name else "homeroom"
+
+    @property
+    def folder(self) -> str:
+        return f"/etc/{self.prefix}"
+
+    @property
+    def https_folder(self) -> str:
+        return f"/etc/ssl/{self.prefix}"
+
+    @property
+    def nginx_file(self) -> str:
+        return f"/etc/nginx/conf.d/{self.prefix}.conf"
+
+    @property
+    def default_data(self) -> str:
+        return f"/var/lib/{self.prefix}"
+
+    @property
+    def default_programs(self) -> str:
+        return f"/opt/{self.prefix}/bin"
