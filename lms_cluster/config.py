@@ -7,7 +7,9 @@ secret_file = "cluster.secret"    # mode 0600, the same on every node
 tls = "tls"                       # a folder with certificates; false: connections are not encrypted
 plaintext = "accept"              # only while the cluster changes to TLS; see docs/operators/encryption.md
 submissions_per_hour = 30         # optional: of one student
-uploads_per_hour = 250            # optional: of one user, in MB
+uploads_per_hour = 500            # optional: of one user, in MB
+student_file_mb = 100             # optional: the largest file of a student
+staff_file_mb = 1024              # optional: the largest file of the staff
 web_url = "https://class.example.org/"  # optional: the address of the web chat
 telegram_bot = "class_bot"        # optional: its user name, for the button that links Telegram
 
@@ -46,6 +48,7 @@ from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 import tomli_w
 
+from protos.limits import STORED_FILE_BYTES_MAX
 from protos.shared.host_ports import host_of, is_address, port_of
 from protos.shared.mail_addresses import is_mailable
 from protos.shared.tls import CLIENT, Certificate
@@ -108,10 +111,20 @@ class HourlyLimits:
     """What one user can send within an hour."""
 
     submissions: int = 30
-    upload_mb: int = 250
+    upload_mb: int | None = None
+    """None: as much as several of the user's largest files."""
+
+
+@dataclass(frozen=True, slots=True)
+class FileSizes:
+    """The largest files, in MB."""
+
+    student: int = 100
+    staff: int = 1024
 
 
 DEFAULT_LIMITS = HourlyLimits()
+DEFAULT_SIZES = FileSizes()
 
 
 class RosterField(Enum):
@@ -225,6 +238,7 @@ class ClusterConfig:
     """The public address of the web chat, which ends with a slash; empty if unknown."""
     sign_in: SignInConfig | None = None
     mail: MailConfig | None = None
+    file_mb: FileSizes = DEFAULT_SIZES
 
     @property
     def allows_passwords(self) -> bool:
@@ -302,6 +316,8 @@ class _Table:
             "plaintext",
             "submissions_per_hour",
             "uploads_per_hour",
+            "student_file_mb",
+            "staff_file_mb",
             "web_url",
             "telegram_bot",
             "sign_in",
@@ -319,7 +335,7 @@ class _Table:
         secret_file = self._path("secret_file", folder)
         hourly = HourlyLimits(
             self._count("submissions_per_hour", DEFAULT_LIMITS.submissions),
-            self._count("uploads_per_hour", DEFAULT_LIMITS.upload_mb),
+            self._count("uploads_per_hour", 0) if "uploads_per_hour" in self.values else None,
         )
         has_tls = self.values.get("tls", False) is not False
         tls = self._path("tls", folder) if has_tls else None
@@ -335,6 +351,10 @@ class _Table:
             self._plaintext(tls),
             "tls" not in self.values and not all(node.is_local for node in nodes),
             web_url=web_url,
+            file_mb=FileSizes(
+                self._file_mb("student_file_mb", DEFAULT_SIZES.student),
+                self._file_mb("staff_file_mb", DEFAULT_SIZES.staff),
+            ),
             sign_in=sign_in.sign_in(folder, web_url) if (sign_in := self.table("sign_in")) else None,
             mail=mail.mail(folder, self._text("title"), web_url) if (mail := self.table("mail")) else None,
         )
@@ -477,6 +497,11 @@ class _Table:
         value = self.values.get(key, default)
         if type(value) is not int or value < 1:
             raise self._error(key, f"expected a whole number from 1, got {value!r}")
+        return value
+
+    def _file_mb(self, key: str, default: int) -> int:
+        if (value := self._count(key, default)) > STORED_FILE_BYTES_MAX >> 20:
+            raise self._error(key, f"expected at most {STORED_FILE_BYTES_MAX >> 20}, got {value}")
         return value
 
     def _provider_url(self, key: str) -> str:

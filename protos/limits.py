@@ -20,6 +20,10 @@ ANSWERS_MAX: Final = 20
 
 # Files
 FILE_BYTES_MAX: Final = 20 * 1024 * 1024
+"""A file that is held in memory, and every file until all nodes are newer than 0.6.0."""
+STORED_FILE_BYTES_MAX: Final = 4 * 1024**3
+"""The most that the settings can allow. One log entry lists all chunks of a file."""
+CHUNKS_READ_MAX: Final = 256
 FILES_MAX: Final = 10
 """The files in one request."""
 UPLOADS_MAX: Final = 16

@@ -58,6 +58,8 @@ KINDS: Final[Mapping[str, Kind]] = {
     MAIL_UNDELIVERED: Kind(False, 600),
     SOLUTION_WAITS: Kind(False, 30),
     "unsynced": Kind(False, 600),
+    "files_repaired": Kind(False, 30),
+    "converting": Kind(False, 3600),
     "clock_wrong": Kind(False, 30),
     "diverged": Kind(True, 0),
 }

@@ -55,6 +55,16 @@ TEXTS: Mapping[str, str] = {
     ),
     "NOT_REPLICATING": "does not answer the leader",
     "NO_BACKUP": "no backup was made since {date}: run lmsctl backup, or send /backup",
+    "FILES_REPAIRED": "files were missing or damaged, and were copied from other nodes: check this disk",
+    "FILES_DAMAGED": (
+        "files are missing or damaged, and no node that answers has them: start all nodes. The log names "
+        "the files"
+    ),
+    "CONVERTING": "{size} MiB of files are being moved out of classroom.db: {percent} percent done",
+    "NO_ROOM_TO_CONVERT": (
+        "moving the files out of classroom.db needs {size} MiB of free space for a while: make room. Until "
+        "then they stay where they are"
+    ),
     "DISK_LOW": "less than {size} MiB of the disk are free: make room before the node refuses writes",
     "SUBJECTS_CHANGED": (
         "people who cannot sign in because their university account has a new id: {count}. If the "

@@ -11,6 +11,7 @@ from typing import Final
 
 LOG_FILE: Final = "raft.db"
 STATE_FILE: Final = "classroom.db"
+FILES_FOLDER: Final = "files"
 SNAPSHOT_FOLDER: Final = "snapshots"
 
 

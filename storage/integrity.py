@@ -1,8 +1,7 @@
 """Looks for corruption in classroom.db.
 
 on opening         wrong names and types of tables and columns; some lost or misplaced pages
-in the background  all lost or misplaced pages
-on reading         any change of an uploaded file
+in the background  all lost or misplaced pages; any change of an inline chunk
 
 SQLite's pages have no checksums, and Python's driver cannot load the extension that adds them. So some damage
 is not detected here, only by comparing the nodes' state hashes: changed letters or digits in a row, zeros at
@@ -21,16 +20,18 @@ from typing import Final
 from peewee import SQL, fn
 
 from storage.errors import StateCorrupted
-from storage.state.blobs import read_chunk
+from storage.state.blobs import inline_chunks, read_chunk
 from storage.state.connection import BaseModel, CompiledSelect, bound_database
 from storage.state.history import Progress, load_progress
 from storage.state.models import MODELS
-from storage.state.models.files import Chunk
+from storage.state.models.files import Chunk, FileChunk
 from storage.state.models.materials import MaterialText, Passage
 from storage.state.schema import STORED_AS
 
 OPENING_SECONDS: Final = 0.5
 """How long opening the file may look for corruption. The check of a table is not interrupted."""
+_GROWING: Final = (Chunk, FileChunk)
+"""These grow with the size of the files, so only the background checks them."""
 _CHUNKS_A_STEP: Final = 16
 _INDEX_TABLES: Final = tuple(
     f"{index}_{part}"
@@ -38,8 +39,6 @@ _INDEX_TABLES: Final = tuple(
     for part in ("data", "idx", "docsize", "config")
 )
 """The tables that SQLite keeps for the full-text indexes."""
-_MODELS: Final[list[type[BaseModel]]] = sorted(MODELS, key=lambda model: model is Chunk)
-"""Chunks last: they are most of the file, and are verified by their hashes too."""
 
 
 def load_verified_progress() -> Progress:
@@ -59,7 +58,7 @@ def load_verified_progress() -> Progress:
 def verify_quickly() -> None:
     """Check the structure of as many tables as possible in OPENING_SECONDS. Raises StateCorrupted."""
     deadline = time.monotonic() + OPENING_SECONDS
-    for table in (*_INDEX_TABLES, *(model._meta.table_name for model in _MODELS)):
+    for table in (*_INDEX_TABLES, *(model._meta.table_name for model in MODELS if model not in _GROWING)):
         if time.monotonic() > deadline:
             return
         _verify_structure(table)
@@ -71,7 +70,7 @@ def verify_in_steps(reading: Callable[[], AbstractContextManager[None]]) -> Iter
         with reading():
             _verify_structure(table)
         yield
-    for model in _MODELS:
+    for model in MODELS:
         with reading():
             _verify_structure(model._meta.table_name)
             _verify_types(model)
@@ -118,8 +117,7 @@ def _verify_references(table: str) -> None:
 
 
 def _verify_chunks_after(key: bytes) -> bytes | None:
-    query = Chunk.select(Chunk.sha256).where(Chunk.sha256 > key).order_by(Chunk.sha256).limit(_CHUNKS_A_STEP)
-    keys: list[bytes] = [sha256 for (sha256,) in query.tuples().iterator()]
+    keys = list(inline_chunks(key, _CHUNKS_A_STEP))
     for sha256 in keys:
         read_chunk(sha256)
     return keys[-1] if keys else None

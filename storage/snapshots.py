@@ -15,8 +15,8 @@ from __future__ import annotations
 import os
 import sqlite3
 import time
-from collections.abc import Callable
-from contextlib import closing, nullcontext
+from collections.abc import Callable, Iterator
+from contextlib import closing, contextmanager, nullcontext
 from pathlib import Path
 from typing import Final
 
@@ -63,7 +63,7 @@ def read_snapshot(path: Path) -> Snapshot:
         if not has_valid_checksum(path):
             raise SnapshotDamaged(f"{path.name} is not a snapshot, or it is corrupted")
         _bring_up_to_date(path)
-        with closing(_open_immutable(path)) as database, bound_to(database):
+        with reading_snapshot(path):
             for _ in verify_in_steps(nullcontext):
                 pass
             snapshot = load_verified_progress().as_snapshot()
@@ -71,6 +71,13 @@ def read_snapshot(path: Path) -> Snapshot:
     except (OSError, StorageFailed, peewee.PeeweeException, sqlite3.Error) as error:
         raise SnapshotDamaged(f"{path.name} cannot be used: {error}") from error
     return snapshot
+
+
+@contextmanager
+def reading_snapshot(path: Path) -> Iterator[None]:
+    """Run the queries inside on a verified snapshot."""
+    with closing(_open_immutable(path)) as database, bound_to(database):
+        yield
 
 
 def _bring_up_to_date(path: Path) -> None:

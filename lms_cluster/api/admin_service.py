@@ -35,6 +35,7 @@ from lms_cluster.node.health import Alarms, DiskMonitor
 from lms_cluster.node.incidents import read_incidents
 from lms_cluster.node.problems import NodeProblems
 from lms_cluster.node.replication import Proposer, Reader, not_leader_error
+from lms_cluster.node.turns import Turns
 from lms_cluster.tutor_client.client import TutorClient
 from lms_cluster.tutor_client.servers import TutorServer
 from protos import lms_pb2 as lms
@@ -202,6 +203,13 @@ class AdminService(AdminServiceServicer):
         async with aclosing(self.backups.backup(deadline)) as responses:
             async for response in responses:
                 yield response
+
+    @server_streaming
+    def ReadChunks(  # noqa: N802
+        self, request: lms.ReadChunksRequest, context: Context
+    ) -> AsyncIterator[lms.ReadChunksResponse]:
+        self._require_secret(context)
+        return self.reader.contents.serve(request)
 
     @unary
     async def ConfirmBackup(  # noqa: N802
@@ -489,6 +497,7 @@ class ClusterStatus:
     alarms: Alarms
     problems: NodeProblems
     backups: BackupRecord
+    turns: Turns
     clock: Callable[[], float]
 
     def __post_init__(self) -> None:
@@ -535,6 +544,7 @@ class ClusterStatus:
             problems=self.problems.current(),
             backups=self.backups.times,
             last_erasure_ms=erasure.time_ms,
+            rewriting=self.turns.is_claimed,
         )
         if with_state_hash:
             with self._hash_admission.admitted():

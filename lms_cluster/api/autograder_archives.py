@@ -11,7 +11,6 @@ from lms_cluster.classroom import ids
 from protos import lms_pb2 as lms
 from protos.command_pb2 import TestArchive
 from protos.shared.pytest_files import PYTEST_FILE
-from storage.state import blobs
 from storage.state.models.autograding import Autograder, Trial
 
 UNPACKED_BYTES_MAX = 200 * 1024 * 1024
@@ -19,13 +18,9 @@ READ_BYTES_MAX = 16 * 1024 * 1024
 """A proposal knows only the names of further files."""
 
 
-def stored_archive(request: lms.NewAutograder | lms.NewTrial) -> TestArchive:
-    """Apply refuses a file that does not exist."""
+def stored_archive(request: lms.NewAutograder | lms.NewTrial, content: bytes) -> TestArchive:
     settings = lms.AutograderSettings()
     settings.CopyFrom(request.settings)
-    if not blobs.file_exists(settings.tests.sha256):
-        return TestArchive()
-    content = b"".join(blobs.read_file(settings.tests.sha256))
     archive, stored = archive_of(content), _stored_exercise(request)
     if not (settings.HasField("exercise") or settings.hand_in or settings.kind or settings.folder):
         if stored is None:

@@ -1,4 +1,4 @@
-"""Upload and Download: files of up to 20 MB, in chunks through the log, with bounded memory."""
+"""Upload and Download: files in chunks through the log, with bounded memory."""
 
 from __future__ import annotations
 
@@ -17,14 +17,16 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.permissions import Principal, principal_of
 from lms_cluster.classroom.privacy.export import own_data, own_file
 from lms_cluster.classroom.queries import file_of, visible_files
-from lms_cluster.classroom.rules_versions import LAST_CHUNK_VERSION
+from lms_cluster.classroom.rules_versions import LARGE_FILES_VERSION, LAST_CHUNK_VERSION
 from lms_cluster.classroom.validation import Fields
+from lms_cluster.config import ClusterConfig
 from lms_cluster.errors import invalid_field, lms_error, violation
+from lms_cluster.node.contents import READ_AT_ONCE
 from lms_cluster.node.replication import Proposer, Reader
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Command, PutChunk, PutFile
 from protos.limits import FILE_BYTES_MAX, UPLOADS_MAX
-from storage.state.blobs import CHUNK_BYTES_MAX, chunk_keys, read_chunk
+from storage.state.blobs import CHUNK_BYTES_MAX, owned_file_size, uploaded_chunks
 
 CHUNKS_IN_FLIGHT = 4
 """An upload needs about 2 MB of memory."""
@@ -32,6 +34,9 @@ UPLOADS_PER_USER_MAX = 4
 """Concurrent uploads of one user, who must not block those of others."""
 BUSY = "TOO_MANY_UPLOADS"
 MB = 1024 * 1024
+STUDENT_FILES_AN_HOUR = 5
+STAFF_FILES_AN_HOUR = 20
+"""Without the setting `uploads_per_hour`, a user can upload as much as so many of their largest files."""
 SMALL_CHUNK_BYTES = 4 * 1024
 SMALL_CHUNKS_MAX = 1_000
 """Each message costs the node time, however small it is."""
@@ -41,16 +46,30 @@ PART_SECONDS_MAX = 30.0
 
 class FileTransfers:
     def __init__(
-        self, proposer: Proposer, reader: Reader, student_files: StudentFiles, mb_per_hour: int
+        self, proposer: Proposer, reader: Reader, student_files: StudentFiles, config: ClusterConfig
     ) -> None:
         self._proposer = proposer
-        self._mb_per_hour = mb_per_hour
-        self._recent = HourlyUse(mb_per_hour * MB)
+        self._file_mb = sizes = config.file_mb
+        self._of_students = HourlyUse((config.hourly.upload_mb or STUDENT_FILES_AN_HOUR * sizes.student) * MB)
+        self._of_staff = HourlyUse((config.hourly.upload_mb or STAFF_FILES_AN_HOUR * sizes.staff) * MB)
         self._reader = reader
         self._student_files = student_files
         self._pictures = PagePictures(Limits())
         self._uploads = Admission(UPLOADS_MAX, BUSY)
         self._uploads_per_user = Admission(UPLOADS_PER_USER_MAX, BUSY)
+
+    async def check(
+        self, header: lms.UploadHeader, token_sha256: bytes, deadline: Deadline
+    ) -> lms.CheckUploadResponse:
+        """Raises the LmsError with which `upload` would refuse this header."""
+        principal = await self._reader.principal(token_sha256, deadline)
+        response = lms.CheckUploadResponse(bytes_max=self._bytes_max(principal))
+        if header.size:
+            require_size(header.name, header.size, response.bytes_max)
+            response.offset, _ = self._reader.read_now(partial(_arrived, header, principal.username))
+            if response.offset < header.size:
+                self._require_room(self._recent(principal), principal.username, header.size - response.offset)
+        return response
 
     async def upload(
         self, requests: AsyncIterator[lms.UploadRequest], token_sha256: bytes, deadline: Deadline
@@ -59,12 +78,17 @@ class FileTransfers:
         with self._uploads.admitted():
             principal = await self._reader.author(token_sha256, "put_file", deadline)
             with self._uploads_per_user.admitted(principal.username):
-                header = _checked_header(await _next_part(requests, deadline))
-                self._require_below_limit(principal.username, header.size)
-                command = await self._store_chunks(
-                    header, requests, principal.username, token_sha256, deadline
-                )
-                await self._proposer.propose_new(command, token_sha256, deadline)
+                header = _checked_header(await _next_part(requests, deadline), self._bytes_max(principal))
+                earlier = await self._earlier_chunks(header, principal.username, deadline)
+                if header.offset < header.size:
+                    self._require_room(
+                        self._recent(principal), principal.username, header.size - header.offset
+                    )
+                    chunks = _equal_chunks(header, requests, deadline)
+                    command = await self._store_chunks(
+                        header, earlier, chunks, principal, token_sha256, deadline
+                    )
+                    await self._proposer.propose_new(command, token_sha256, deadline)
         file = lms.File(
             sha256=header.sha256, name=header.name, media_type=header.media_type, size=header.size
         )
@@ -76,7 +100,7 @@ class FileTransfers:
         """Streams the file's description, then its content. Raises LmsError."""
         await self._reader.barrier(deadline)
         if request.HasField("page"):
-            for response in _responses(*await self._page_picture(request, token_sha256)):
+            for response in _responses(request, *await self._page_picture(request, token_sha256)):
                 yield response
             return
         if request.own_data and not request.sha256:
@@ -84,19 +108,18 @@ class FileTransfers:
                 lambda: own_data(principal_of(token_sha256), self._reader.now_ms())
             )
             document = lms.File(sha256=sha256(data).hexdigest(), name="data.json", size=len(data))
-            for response in _responses(document, data):
+            for response in _responses(request, document, data):
                 yield response
             return
         file, principal = await self._find(request, token_sha256)
         if not _gets_original(request, principal) and (copy := await self._student_files.copy_of(file)):
             file.sha256, file.size = copy.sha256, len(copy.content)
-            for response in _responses(file, copy.content):
+            for response in _responses(request, file, copy.content):
                 yield response
             return
-        keys = await self._reader.read(partial(chunk_keys, file.sha256))
         yield lms.DownloadResponse(file=file)
-        for key in keys:
-            yield lms.DownloadResponse(chunk=await self._reader.read(partial(read_chunk, key)))
+        async for piece in self._reader.contents.read(file.sha256, request.offset, request.length):
+            yield lms.DownloadResponse(chunk=piece)
 
     async def _find(self, request: lms.DownloadRequest, token_sha256: bytes) -> tuple[lms.File, Principal]:
         """The stored file that the request names, and who asks. Raises LmsError."""
@@ -122,56 +145,104 @@ class FileTransfers:
         if ids.MATERIAL.number(request.item_id) is None:
             raise ids.MATERIAL.unknown(request.item_id)
         file, principal = await self._find(request, token_sha256)
-        content = partial(self._reader.file_content, file.sha256)
+        content = partial(self._reader.contents.whole, file.sha256)
         data = await self._pictures.picture(file, request.page, principal.username, content)
         digest = sha256(data).hexdigest()
         return lms.File(sha256=digest, name="page.jpg", media_type="image/jpeg", size=len(data)), data
 
     def count_small_file(self, username: str) -> None:
         """Counts a file of one chunk that comes with another call. Raises LmsError UPLOADS_PER_HOUR."""
-        self._require_below_limit(username, CHUNK_BYTES_MAX)
-        self._recent.add(username, CHUNK_BYTES_MAX)
+        self._require_room(self._of_students, username, CHUNK_BYTES_MAX)
+        self._of_students.add(username, CHUNK_BYTES_MAX)
 
-    def _require_below_limit(self, username: str, size: int) -> None:
-        """Raises LmsError UPLOADS_PER_HOUR, before the content is sent."""
-        if wait := self._recent.seconds_until(username, max(size, CHUNK_BYTES_MAX)):
-            left = self._recent.left(username) // MB
-            raise lms_error("UPLOADS_PER_HOUR", max=self._mb_per_hour, left=left, retry_seconds=wait)
+    def _recent(self, principal: Principal) -> HourlyUse:
+        return self._of_staff if principal.is_staff else self._of_students
+
+    def _bytes_max(self, principal: Principal) -> int:
+        most = (self._file_mb.staff if principal.is_staff else self._file_mb.student) * MB
+        return most if self._proposer.rules_version() >= LARGE_FILES_VERSION else min(most, FILE_BYTES_MAX)
+
+    def _require_room(self, recent: HourlyUse, username: str, size: int) -> None:
+        """Raises LmsError UPLOADS_PER_HOUR and DISK_ALMOST_FULL, before the content is sent."""
+        if wait := recent.seconds_until(username, max(size, CHUNK_BYTES_MAX)):
+            left = recent.left(username) // MB
+            raise lms_error("UPLOADS_PER_HOUR", max=recent.limit // MB, left=left, retry_seconds=wait)
+        self._proposer.disk.require_room(size)
+
+    async def _earlier_chunks(
+        self, header: lms.UploadHeader, username: str, deadline: Deadline
+    ) -> list[bytes]:
+        """The chunks before the header's offset. Raises LmsError FILE_INCOMPLETE."""
+        if not header.offset:
+            return []
+        await self._reader.barrier(deadline)
+        arrived, keys = self._reader.read_now(partial(_arrived, header, username))
+        keys = keys[: header.offset // CHUNK_BYTES_MAX]
+        if header.offset not in {arrived, len(keys) * CHUNK_BYTES_MAX}:
+            raise lms_error("FILE_INCOMPLETE")
+        return keys
 
     async def _store_chunks(
         self,
         header: lms.UploadHeader,
-        requests: AsyncIterator[lms.UploadRequest],
-        username: str,
+        earlier: list[bytes],
+        chunks: AsyncIterator[bytes],
+        principal: Principal,
         token_sha256: bytes,
         deadline: Deadline,
     ) -> Command:
         """Proposes chunks as they arrive, with at most CHUNKS_IN_FLIGHT unconfirmed. Returns the command that
         completes the file."""
-        whole, left = sha256(), header.size
-        command = Command(put_file=PutFile(sha256=header.sha256, size=header.size))
+        whole, left = sha256(), header.size - header.offset
+        for start in range(0, len(earlier), READ_AT_ONCE):
+            batch = earlier[start : start + READ_AT_ONCE]
+            found = await self._reader.contents.copies(batch)
+            for key in batch:
+                if (data := found.get(key)) is None:
+                    raise lms_error("FILE_INCOMPLETE")
+                whole.update(data)
+        file = PutFile(sha256=header.sha256, size=header.size, chunk_sha256=earlier)
+        version = self._proposer.rules_version()
         window = asyncio.Semaphore(CHUNKS_IN_FLIGHT)
         async with _tasks() as stored:
-            async for piece in _equal_chunks(header, requests, deadline):
+            async for piece in chunks:
                 whole.update(piece)
                 # Every chunk counts fully, since each one is a log entry.
-                self._recent.add(username, CHUNK_BYTES_MAX)
+                self._recent(principal).add(principal.username, CHUNK_BYTES_MAX)
                 left -= len(piece)
-                if not left and self._proposer.rules_version() >= LAST_CHUNK_VERSION:
-                    command.put_file.last_chunk = piece
+                if not left and version >= LAST_CHUNK_VERSION:
+                    file.last_chunk = piece
                     continue
-                command.put_file.chunk_sha256.append(sha256(piece).digest())
+                chunk = PutChunk(data=piece)
+                if version >= LARGE_FILES_VERSION:
+                    chunk.file_sha256, chunk.place = header.sha256, len(file.chunk_sha256)
+                file.chunk_sha256.append(sha256(piece).digest())
                 await window.acquire()
-                task = stored.create_task(self._store_chunk(piece, token_sha256, deadline))
+                task = stored.create_task(self._store_chunk(chunk, token_sha256, deadline))
                 task.add_done_callback(lambda _: window.release())
         if whole.hexdigest() != header.sha256:
             raise invalid_field("sha256", "CONTENT_DIFFERS")
-        return command
+        return Command(put_file=file)
 
-    async def _store_chunk(self, data: bytes, token_sha256: bytes, deadline: Deadline) -> None:
+    async def _store_chunk(self, chunk: PutChunk, token_sha256: bytes, deadline: Deadline) -> None:
         """Proposes known chunks as well. Otherwise the number of log entries, which everybody can see, would
         show whether somebody else has uploaded the same content."""
-        await self._proposer.propose_new(Command(put_chunk=PutChunk(data=data)), token_sha256, deadline)
+        await self._proposer.propose_new(Command(put_chunk=chunk), token_sha256, deadline)
+
+
+def _arrived(header: lms.UploadHeader, username: str) -> tuple[int, list[bytes]]:
+    """The bytes of the file that this user has sent, and their chunks if the file is unfinished."""
+    if owned_file_size(header.sha256, username) == header.size:
+        return header.size, []
+    keys = uploaded_chunks(username, header.sha256)[: (header.size - 1) // CHUNK_BYTES_MAX]
+    return len(keys) * CHUNK_BYTES_MAX, keys
+
+
+def require_size(name: str, size: int, bytes_max: int) -> None:
+    """Raises LmsError FILE_TOO_LARGE."""
+    if size > bytes_max:
+        wrong = violation("file", "FILE_TOO_LARGE", max=bytes_max)
+        raise lms_error("FILE_TOO_LARGE", file=name, mb=bytes_max // MB, violations=[wrong])
 
 
 def _gets_original(request: lms.DownloadRequest, principal: Principal) -> bool:
@@ -180,7 +251,10 @@ def _gets_original(request: lms.DownloadRequest, principal: Principal) -> bool:
     return request.own_data or is_students_work or (principal.is_staff and not request.as_student)
 
 
-def _responses(file: lms.File, content: bytes) -> Iterator[lms.DownloadResponse]:
+def _responses(
+    request: lms.DownloadRequest, file: lms.File, content: bytes
+) -> Iterator[lms.DownloadResponse]:
+    content = content[request.offset : request.offset + (request.length or len(content))]
     yield lms.DownloadResponse(file=file)
     for start in range(0, len(content), CHUNK_BYTES_MAX):
         yield lms.DownloadResponse(chunk=content[start : start + CHUNK_BYTES_MAX])
@@ -207,14 +281,12 @@ async def _next_part(
         raise lms_error("UPLOAD_STALLED") from None
 
 
-def _checked_header(first: lms.UploadRequest | None) -> lms.UploadHeader:
+def _checked_header(first: lms.UploadRequest | None, bytes_max: int) -> lms.UploadHeader:
     """Raises LmsError INVALID_FIELD, or FILE_TOO_LARGE."""
     if first is None or first.WhichOneof("part") != "header":
         raise invalid_field("header", "NO_HEADER")
     header = first.header
-    if header.size > FILE_BYTES_MAX:
-        wrong = violation("file", "FILE_TOO_LARGE", max=FILE_BYTES_MAX)
-        raise lms_error("FILE_TOO_LARGE", file=header.name, violations=[wrong])
+    require_size(header.name, header.size, bytes_max)
     fields = Fields()
     fields.sha256("sha256", header.sha256)
     if not header.size:
@@ -229,7 +301,7 @@ async def _equal_chunks(
     """The content in chunks of the largest size, so that small chunks do not fill the log. Raises
     LmsError."""
     pending = bytearray()
-    received = small = 0
+    received, small = header.offset, 0
     while part := await _next_part(requests, deadline):
         if part.WhichOneof("part") != "chunk":
             raise invalid_field("part", "NOT_A_CHUNK")

@@ -87,7 +87,7 @@ class HourlyUse:
     """How much each user has used within the last hour, on this node."""
 
     def __init__(self, limit: int, clock: Callable[[], float] = time.monotonic) -> None:
-        self._limit = limit
+        self.limit = limit
         self._clock = clock
         self._used = LRUCache[str, deque[tuple[float, int]]](NAMES_MAX)
 
@@ -107,11 +107,11 @@ class HourlyUse:
             used.popleft()
         if not used:
             self._used.pop(username, None)
-        return max(0, self._limit - sum(amount for _, amount in used))
+        return max(0, self.limit - sum(amount for _, amount in used))
 
     def seconds_until(self, username: str, amount: int) -> float:
         """How long the user has to wait until this amount is left; 0 if it is left now."""
-        missing = min(amount, self._limit) - self.left(username)
+        missing = min(amount, self.limit) - self.left(username)
         for at, freed in self._used.get(username, ()):
             if missing <= 0:
                 break

@@ -212,6 +212,14 @@ class LmsService(LmsServiceServicer):
     ) -> lms.UploadResponse:
         return await self.files.upload(requests, session_token_sha256(context), _transfer_deadline(context))
 
+    @unary
+    async def CheckUpload(  # noqa: N802
+        self, request: lms.CheckUploadRequest, context: Context
+    ) -> lms.CheckUploadResponse:
+        return await self.files.check(
+            request.header, session_token_sha256(context), _deadline(context, READ_SECONDS)
+        )
+
     @server_streaming
     def Download(  # noqa: N802
         self, request: lms.DownloadRequest, context: Context

@@ -26,7 +26,6 @@ from protos.command_pb2 import Command, RecordEnvironments, RecordTestResult, Re
 from protos.runner_pb2_grpc import RunnerServiceServicer
 from raft import Role
 from raft.runtime.raft_node import RaftNode
-from storage.state.blobs import chunk_keys, read_chunk
 
 WAIT_SECONDS = 20.0
 CALL_SECONDS = 10.0
@@ -84,13 +83,12 @@ class RunnerService(RunnerServiceServicer):
             )
             if file is None:
                 raise lms_error("NO_SUCH_FILE", item=request.claim)
+            yield lms.DownloadResponse(file=file)
             try:
-                keys = self.reader.read_now(partial(chunk_keys, file.sha256))
-                yield lms.DownloadResponse(file=file)
-                for key in keys:
-                    yield lms.DownloadResponse(chunk=await self.reader.read(partial(read_chunk, key)))
-            except KeyError:  # an erasure has deleted the work
-                raise lms_error("CLAIM_LOST") from None
+                async for piece in self.reader.contents.read(file.sha256):
+                    yield lms.DownloadResponse(chunk=piece)
+            except LmsError as error:  # an erasure can have deleted the work
+                raise lms_error("CLAIM_LOST") if error.reason == "FILE_DELETED" else error from None
 
     @unary
     async def RenewClaim(  # noqa: N802

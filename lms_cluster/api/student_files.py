@@ -110,7 +110,7 @@ class StudentFiles:
 
     async def _copy(self, file: lms.File) -> StudentCopy | None:
         """Raises CannotCheck, and LmsError NODE_BUSY."""
-        content = partial(self._reader.file_content, file.sha256)
+        content = partial(self._reader.contents.whole, file.sha256)
         try:
             copy = await self._copies.copy_of(file.name, file.sha256, content)
         except CannotCheck:
@@ -133,8 +133,7 @@ class StudentFiles:
         return self._pending.get(key)
 
     async def _filter(self, file: lms.File) -> None:
-        # After a KeyError, the file has been deleted meanwhile.
-        with suppress(CannotCheck, LmsError, KeyError):
+        with suppress(CannotCheck, LmsError):
             async with self._small if file.size <= IN_PROCESS_BYTES_MAX else self._large:
                 await self._copy(file)
 

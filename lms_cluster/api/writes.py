@@ -19,6 +19,7 @@ from lms_cluster.api.account_writes import ACCOUNT_POSTS, AccountWrites, has_sto
 from lms_cluster.api.auth import require_permission
 from lms_cluster.api.autograder_archives import stored_archive
 from lms_cluster.api.extractor import Extractor, ExtractorBusy
+from lms_cluster.api.files import require_size
 from lms_cluster.api.limits import Deadline
 from lms_cluster.api.solution_consent import PUBLISHING_POSTS, early_solution
 from lms_cluster.classroom.operations import POSTS
@@ -32,6 +33,7 @@ from lms_cluster.node.purge import STRAGGLER_SECONDS
 from lms_cluster.node.replication import IN_TOUCH_SECONDS, Proposer, Reader
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Command, PublishMaterial
+from protos.limits import FILE_BYTES_MAX
 from storage.state import blobs
 
 SEEN_TOKENS_MAX = 10_000
@@ -226,7 +228,12 @@ class Writes:
             data.settings.ClearField("exercise")  # the card then shows tests as up to 0.5.0
         await self.proposer.require_nodes_for(POSTS[kind], request)
         part.request.CopyFrom(data)
-        part.archive.CopyFrom(await self.reader.read(partial(stored_archive, data)))
+        part.archive.SetInParent()
+        tests = data.settings.tests
+        if size := self.reader.read_now(partial(blobs.file_size, tests.sha256)):  # otherwise apply refuses it
+            require_size(tests.name, size, FILE_BYTES_MAX)
+            content = await self.reader.contents.whole(tests.sha256)
+            part.archive.CopyFrom(await self.reader.read(partial(stored_archive, data, content)))
         if request.preview:
             return await self.previews.run(command, deadline)
         return await self.proposer.propose(command, deadline)
@@ -234,7 +241,7 @@ class Writes:
     async def _extracted(self, file: lms.File, deadline: Deadline) -> Extracted:
         if not self.reader.read_now(lambda: blobs.file_exists(file.sha256)):
             return NOTHING_EXTRACTED  # apply refuses it
-        content = partial(self.reader.file_content, file.sha256)
+        content = partial(self.reader.contents.whole, file.sha256)
         try:
             async with deadline.limit():
                 return await self.extractor.extracted(file.name, file.sha256, content)

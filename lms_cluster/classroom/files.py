@@ -13,6 +13,7 @@ from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.permissions import CLUSTER, EVERYONE, principal_of
 from lms_cluster.classroom.rules_versions import (
     CHUNK_SESSIONS_VERSION,
+    LARGE_FILES_VERSION,
     LAST_CHUNK_VERSION,
     OWN_DIGESTS_VERSION,
 )
@@ -20,7 +21,7 @@ from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import DeleteUploads, PutChunk, PutFile
-from protos.limits import DRAFTS_KEPT_MS, FILE_BYTES_MAX, FILES_MAX
+from protos.limits import DRAFTS_KEPT_MS, FILE_BYTES_MAX, FILES_MAX, STORED_FILE_BYTES_MAX
 from storage.state import blobs
 from storage.state.connection import LIST_PARAMETER, CompiledSelect
 from storage.state.models.assignments import AssignmentFile
@@ -35,17 +36,28 @@ from storage.state.sets import among, values
 EARLIER_FILES_MAX = 50
 """An item lists at most so many files of its earlier versions, the newest ones."""
 DRAFTS_AT_ONCE = 20
+CHUNKS_MAX = 4096
+"""For a file that needs no more, so that nobody uploads it byte by byte."""
 NAME_MAX = 255
 MEDIA_TYPE_MAX = 127
 
 
-@command("put_chunk", roles=CLUSTER, action="store a chunk", label="part of a file arrives", once=False)
+@command(
+    "put_chunk",
+    roles=CLUSTER,
+    action="store a chunk",
+    label="part of a file arrives",
+    once=False,
+    new_fields={"PutChunk.file_sha256": LARGE_FILES_VERSION, "PutChunk.place": LARGE_FILES_VERSION},
+)
 def put_chunk(data: PutChunk, context: ApplyContext) -> lms.PostResponse:
     """A chunk with a token is stored only while that session lasts: an upload must not store data of a person
     after their erasure."""
-    if context.token_sha256 and context.version >= CHUNK_SESSIONS_VERSION:
-        principal_of(context.token_sha256)
-    _store_chunk(data.data)
+    has_session = context.token_sha256 and context.version >= CHUNK_SESSIONS_VERSION
+    uploader = principal_of(context.token_sha256) if has_session else None
+    key = _store_chunk(data.data)
+    if uploader and data.file_sha256:
+        blobs.note_uploaded(uploader.username, data.file_sha256, data.place, key)
     return context.accepted()
 
 
@@ -73,15 +85,15 @@ def _store_chunk(chunk: bytes) -> bytes:
 )
 def put_file(data: PutFile, context: ApplyContext) -> lms.PostResponse:
     """Combines stored chunks into a file. The accepting node has verified the SHA-256 of the whole file."""
-    if data.size > FILE_BYTES_MAX:
+    if data.size > (STORED_FILE_BYTES_MAX if context.version >= LARGE_FILES_VERSION else FILE_BYTES_MAX):
         raise lms_error("TOO_LARGE")
     fields = Fields()
     fields.sha256("sha256", data.sha256)
     if not data.size:
         fields.wrong("file", "EMPTY")
     keys, last_chunk = list(data.chunk_sha256), data.last_chunk
-    if len(keys) + bool(last_chunk) > blobs.CHUNKS_MAX:
-        fields.wrong("file", "TOO_MANY_CHUNKS", max=blobs.CHUNKS_MAX)
+    if len(keys) + bool(last_chunk) > (most := max(CHUNKS_MAX, data.size // blobs.CHUNK_BYTES_MAX + 1)):
+        fields.wrong("file", "TOO_MANY_CHUNKS", max=most)
     fields.done()
     sizes = blobs.chunk_sizes(keys)
     if any(key not in sizes for key in keys):

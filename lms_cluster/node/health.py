@@ -54,6 +54,9 @@ class Alarm(Enum):
     DIVERGED = "diverged"
     CLOCK_WRONG = "clock_wrong"
     TIME_AHEAD = "time_ahead"
+    FILES_REPAIRED = "files_repaired"
+    FILES_DAMAGED = "files_damaged"
+    CONVERTING = "converting"
 
 
 class Alarms:
@@ -175,9 +178,9 @@ class DiskMonitor:
         self.free = measure(folder)
         """The free bytes, as last measured."""
 
-    def require_room(self) -> None:
-        """Raises LmsError DISK_ALMOST_FULL."""
-        if self._alarms.is_active(Alarm.DISK_ALMOST_FULL):
+    def require_room(self, size: int = 0) -> None:
+        """Raises LmsError DISK_ALMOST_FULL, also if `size` more bytes would make it so."""
+        if self._alarms.is_active(Alarm.DISK_ALMOST_FULL) or (size and self.free - size < RESERVE_BYTES):
             raise disk_almost_full()
 
     async def run(self) -> None:

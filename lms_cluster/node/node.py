@@ -40,8 +40,10 @@ from lms_cluster.mail.mailer import Mailer
 from lms_cluster.node.backup_times import BackupRecord
 from lms_cluster.node.clocks import ClockMonitor, StatusClient
 from lms_cluster.node.cluster_rules import ClusterRules
+from lms_cluster.node.contents import Contents, PeerChunks
 from lms_cluster.node.data_dir import JOINING_FILE, DataDir, DataDirError, open_databases
 from lms_cluster.node.fencing import Fence
+from lms_cluster.node.file_upkeep import FileUpkeep
 from lms_cluster.node.health import (
     LMS,
     Alarms,
@@ -61,6 +63,7 @@ from lms_cluster.node.recovery import HistoryChecker, HistoryDiverged, scrub
 from lms_cluster.node.reextractor import Reextractor
 from lms_cluster.node.replication import Proposer, Reader
 from lms_cluster.node.scheduler import ReminderScheduler
+from lms_cluster.node.turns import Turns
 from lms_cluster.node.upload_cleaner import UploadCleaner
 from lms_cluster.operator_client import TRY_SECONDS, OperatorClient
 from lms_cluster.tutor_client.client import TutorClient
@@ -201,7 +204,7 @@ class Node:
             self._store,
             self._classroom,
             self._services.reader,
-            free=lambda: disk.free,
+            self._services.upkeep,
             forget=self._services.forget_erased,
         )
         self._background: dict[str, Callable[[], Awaitable[None]]] = {
@@ -212,6 +215,9 @@ class Node:
             "history": self._ends_with(self._history.run),
             "scrubbing": self._ends_with(partial(scrub, self._classroom)),
             "purge": purger.run,
+            "conversion of files": self._ends_with(self._services.upkeep.convert),
+            "tidying of files": self._ends_with(self._services.upkeep.tidy),
+            "check of files": self._ends_with(self._services.upkeep.check),
             "membership": self._watch_membership,
             "cluster id": self._watch_cluster_id,
             "fence": self._ends_with(self._fence.watch),
@@ -370,7 +376,14 @@ class Services:
         clocks = None
         if peers:
             clocks = ClockMonitor(raft_node, alarms, self._peers.ask, peers, classroom.time_ms, clock)
-        self.reader = Reader(raft_node, classroom, clocks.now if clocks else clock, config.time_zone)
+        self._peer_chunks = PeerChunks(raft_node.node_id, peers or dict, secret, certificate)
+        contents = Contents(classroom, alarms, self._peer_chunks.fetch)
+        self.reader = Reader(
+            raft_node, classroom, clocks.now if clocks else clock, config.time_zone, contents
+        )
+        raft_node.complete_snapshot(contents.complete_snapshot)
+        turns = Turns(raft_node.node_id, peers or dict, self._peers.ask)
+        self.upkeep = FileUpkeep(classroom, self.reader, alarms, turns, lambda: disk.free)
         proposer = Proposer(raft_node, disk, clocks, config.time_zone, rules)
         mailer = Mailer(self.reader, proposer, config.mail)
         self._provider = ProviderSignIn(proposer, self.reader, config.sign_in, clock)
@@ -402,7 +415,7 @@ class Services:
             proposer, self.reader, self._previews, accounts, self._extractor, config.hourly.submissions
         )
         self._student_files = StudentFiles(self.reader)
-        files = FileTransfers(proposer, self.reader, self._student_files, config.hourly.upload_mb)
+        files = FileTransfers(proposer, self.reader, self._student_files, config)
         self._lms = LmsService(
             Sessions(proposer, self.reader, check),
             self._writes,
@@ -429,6 +442,7 @@ class Services:
                 alarms,
                 self.problems,
                 backups,
+                turns,
                 clock,
             ),
             secret,
@@ -475,6 +489,7 @@ class Services:
 
     async def close(self) -> None:
         await self._peers.close()
+        await self._peer_chunks.close()
         await self._provider.close()
         await self._extractor.close()
         await self._student_files.close()

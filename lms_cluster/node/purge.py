@@ -1,7 +1,7 @@
 """Removes the data of erased people from a node's files.
 
-An erasure only changes rows. Their old content is still in the log, in the free pages and write-ahead logs of
-both databases, in snapshots and in quarantined files.
+An erasure only changes rows. Their old content is still in the folder of files, in the log, in the free pages
+and write-ahead logs of both databases, in snapshots and in quarantined files.
 """
 
 from __future__ import annotations
@@ -15,11 +15,10 @@ from typing import Final
 import structlog
 
 from lms_cluster.classroom.people.erased_users import last_erasure
-from lms_cluster.node.health import RESUME_BYTES
+from lms_cluster.node.file_upkeep import FileUpkeep
 from lms_cluster.node.replication import Reader
 from raft import Index
 from raft.runtime.raft_node import RaftNode
-from storage.files import STATE_FILE
 from storage.log.store import SqliteLogStore
 from storage.recovery import delete_quarantines
 from storage.state.classroom import Classroom
@@ -41,7 +40,7 @@ class Purger:
     """Every node purges its own folder when its state has a new erasure, from the log or from a snapshot. An
     interrupted purge starts again.
 
-    `free` returns the free bytes on the disk. `forget` clears what is cached outside the databases.
+    `forget` clears what is cached outside the databases.
     """
 
     folder: Path
@@ -49,8 +48,8 @@ class Purger:
     store: SqliteLogStore
     classroom: Classroom
     reader: Reader
+    upkeep: FileUpkeep
     _: KW_ONLY
-    free: Callable[[], int]
     forget: Callable[[], Awaitable[None]]
 
     async def run(self) -> None:
@@ -67,10 +66,11 @@ class Purger:
     async def _purge(self, erasure: Index) -> bool:
         """Returns False if another erasure has interrupted the purge."""
         await self.forget()
+        await self._purge_files()
         await self._until_done(
-            self._vacuum, "the data or the temporary folder has no room to copy classroom.db"
+            self.upkeep.rewrite_database,
+            "classroom.db is being converted or copied, or the data or the temporary folder is too full",
         )
-        await self._until_done(self.classroom.empty_wal, "a backup or a snapshot is being written")
         await asyncio.to_thread(delete_quarantines, self.folder)
         await self._purge_log()
         _log.info("erased data is purged from this node's files", erasure=erasure)
@@ -79,24 +79,30 @@ class Purger:
             if self._last_erasure() != erasure:
                 return False
         await self.forget()
+        await self._purge_files()
         await self._purge_log()
         return True
 
-    def _vacuum(self) -> bool:
-        needed = 2 * (self.folder / STATE_FILE).stat().st_size + RESUME_BYTES
-        return self.free() >= needed and self.classroom.vacuum()
+    async def _purge_files(self) -> None:
+        await self._until_done(self.upkeep.delete_unneeded, "this node is behind, or classroom.db is busy")
 
     async def _purge_log(self) -> None:
         index = self.classroom.applied().index
-        await asyncio.sleep(SETTLE_SECONDS)
-        await self._until_done(lambda: self.classroom.checkpoint() >= index, "classroom.db is busy")
-        while not await self.raft_node.purge(index, self.store.purge):
-            _log.warning("erased data is not purged yet", why="raft.db is busy, or its disk is full")
-            await asyncio.sleep(POLL_SECONDS)
 
-    async def _until_done(self, step: Callable[[], bool], obstacle: str) -> None:
+        async def is_durable() -> bool:
+            return await asyncio.to_thread(self.classroom.checkpoint) >= index
+
+        async def rewrite_log() -> bool:
+            async with self.upkeep.turns.alone():
+                return await self.raft_node.purge(index, self.store.purge)
+
+        await asyncio.sleep(SETTLE_SECONDS)
+        await self._until_done(is_durable, "classroom.db is busy")
+        await self._until_done(rewrite_log, "raft.db is busy, or its disk is full")
+
+    async def _until_done(self, step: Callable[[], Awaitable[bool]], obstacle: str) -> None:
         pause = POLL_SECONDS
-        while not await asyncio.to_thread(step):
+        while not await step():
             _log.warning("erased data is not purged yet", why=obstacle)
             await asyncio.sleep(pause)
             pause = min(2 * pause, RETRY_SECONDS_MAX)

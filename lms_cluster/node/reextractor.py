@@ -67,7 +67,7 @@ class Reextractor:
         is_shorter = partial(loses_words, material.number, sections)
         if material.extraction >= FILTERED_EXTRACTION and not await self.reader.read(is_shorter):
             return False
-        original = await self.reader.file_content(material.file_id)
+        original = await self.reader.contents.whole(material.file_id)
         try:
             copy = await asyncio.to_thread(student_file, format_of(material.file_name), original)
         except CannotCheck:
@@ -85,7 +85,7 @@ class Reextractor:
 
     async def _sections(self, material: Material) -> list[Section]:
         """Extracts the text of the file. Empty if it cannot be read."""
-        content = partial(self.reader.file_content, material.file_id)
+        content = partial(self.reader.contents.whole, material.file_id)
         for _ in range(SLOW_ATTEMPTS_MAX):
             extractor = Extractor()  # not that of uploads, which must not wait, and remembers failures
             try:

@@ -34,13 +34,13 @@ from lms_cluster.classroom.times import changes_in, instant_ms, utc_offset_chang
 from lms_cluster.errors import LmsError, lms_error, not_leader
 from lms_cluster.node.clocks import ClockMonitor
 from lms_cluster.node.cluster_rules import ClusterRules
+from lms_cluster.node.contents import Contents
 from lms_cluster.node.health import DISK_ALMOST_FULL, DiskMonitor, disk_almost_full
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Command, Outcome
 from protos.shared.deadlines import exact_until
 from raft import Index, NodeId, NotProposed, OutcomeUnknown, ReadUnavailable, Role, Status
 from raft.runtime.raft_node import RaftNode
-from storage.state.blobs import read_file
 from storage.state.classroom import Classroom
 from storage.state.history import applied_index, state_hash
 
@@ -212,13 +212,19 @@ class Reader:
     """Reads the classroom in threads, each read on a consistent snapshot. Call `close` at the end."""
 
     def __init__(
-        self, raft_node: RaftNode, classroom: Classroom, clock: Callable[[], float], time_zone: ZoneInfo
+        self,
+        raft_node: RaftNode,
+        classroom: Classroom,
+        clock: Callable[[], float],
+        time_zone: ZoneInfo,
+        contents: Contents | None = None,
     ) -> None:
         """`clock` returns Unix time in seconds. `time_zone` is that of the course."""
         self._raft_node = raft_node
         self._classroom = classroom
         self._clock = clock
         self.time_zone = time_zone
+        self.contents = contents or Contents(classroom)
         self._threads = ThreadPoolExecutor(THREADS, thread_name_prefix="reader")
         self._in_touch = Deadline.after(0)
 
@@ -253,9 +259,6 @@ class Reader:
             exact_until(exact_until_ms()),
         ):
             return view()
-
-    async def file_content(self, sha256: str) -> bytes:
-        return await self.read(lambda: b"".join(read_file(sha256)))
 
     async def principal(self, token_sha256: bytes, deadline: Deadline) -> Principal:
         """The owner of the token. Raises LmsError SESSION_ENDED and NO_QUORUM."""

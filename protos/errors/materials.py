@@ -5,7 +5,12 @@ from google.rpc.code_pb2 import Code
 ERRORS = {
     # Files and materials
     "TOO_LARGE": (Code.INVALID_ARGUMENT, "A file may have at most 20 MB."),
-    "FILE_TOO_LARGE": (Code.INVALID_ARGUMENT, "{file} is larger than 20 MB, the most a file may have."),
+    "FILE_TOO_LARGE": (Code.INVALID_ARGUMENT, "{file} is larger than {mb} MB, the most a file may have."),
+    "FILE_DELETED": (Code.NOT_FOUND, "The file has just been deleted."),
+    "FILE_DAMAGED": (
+        Code.DATA_LOSS,
+        "The file is damaged on the course servers that are running. The administrators get an alert.",
+    ),
     "TEXT_TOO_LARGE": (Code.INVALID_ARGUMENT, "A material may have at most 2 MiB of text."),
     "FILE_INCOMPLETE": (Code.FAILED_PRECONDITION, "The file is not complete; upload it again."),
     "FILE_SIZE_WRONG": (
@@ -48,7 +53,7 @@ FIELD_ERRORS = {
     # Files
     "NOT_A_FILE_NAME": "must be a file name without a folder",
     "NOT_UPLOADED": "must be a file that you have uploaded",
-    "FILE_TOO_LARGE": "must be at most 20 MB ({max:,} bytes)",
+    "FILE_TOO_LARGE": "must be at most {max:,} bytes",
     "FILE_UNNAMED": "must name one of the {count} files of {item}",
     "TOO_MANY_FILES": "must be at most {max} with those there, you sent {sent}",
     "TOO_MANY_CHUNKS": "must be cut into at most {max:,} chunks",

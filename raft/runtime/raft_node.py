@@ -37,6 +37,7 @@ from raft.runtime.metrics import ClockWatchdog, Metrics
 from raft.runtime.node_task import NodeTask
 from raft.runtime.observer import Observer
 from raft.runtime.pending_requests import Applied, TransferFailed
+from raft.runtime.snapshot_receiver import CompleteSnapshot
 from raft.runtime.transport import SnapshotLimits, Transport
 
 __all__ = ["Applied", "RaftNode", "TransferFailed"]
@@ -232,6 +233,12 @@ class RaftNode:
         """Compact the log up to `index`, which the state contains durably, and delete the files of snapshots.
         Then call `purge_store` between two writes to the log, and return its result. Raises StorageFailed."""
         return await self._task.purge(index, purge_store)
+
+    def complete_snapshot(self, complete: CompleteSnapshot) -> None:
+        """For a state that refers to data outside its snapshots. `complete` gets each verified snapshot
+        before it is installed, makes that data durable here, and yields at least once a minute meanwhile. It
+        raises SnapshotDamaged to get a newer snapshot, or StreamRefused or OSError to try again."""
+        self._task.receiver.complete = complete
 
     def refuse_writes(self, reason: str) -> None:
         """Refuse all proposals for `reason` while this node leads; "" accepts them again. Reads are not

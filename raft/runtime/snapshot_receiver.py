@@ -8,6 +8,7 @@ import os
 import shutil
 from asyncio import Future, TimerHandle
 from collections.abc import AsyncGenerator, AsyncIterator, Callable
+from contextlib import aclosing
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Final, TypeVar
@@ -48,6 +49,7 @@ KEPT_SECONDS: Final = 600.0
 """A partly received snapshot is kept this long."""
 
 Result = TypeVar("Result")
+CompleteSnapshot = Callable[[Path], AsyncGenerator[None, None]]
 
 log = structlog.get_logger("raft.snapshots")
 
@@ -164,6 +166,7 @@ class SnapshotReceiver:
     def __post_init__(self) -> None:
         self._thread = DaemonThread("raft-snapshot-write")
         self._is_closed = False
+        self.complete: CompleteSnapshot | None = None
         self._receiving: SnapshotOffer | None = None
         self.pending_install: PendingInstall | None = None
         """Its file must be kept until `finish`."""
@@ -191,6 +194,10 @@ class SnapshotReceiver:
                 await self._run(file.write, chunk)
                 self.metrics.snapshot_bytes.labels("received").inc(len(chunk.data))
             await self._run(file.verify, self.state_machine)
+            async with aclosing(self._completion(file)) as steps:
+                async for _ in steps:
+                    self._check_current(offer)
+                    yield ResumeAt(offer.size)  # the sender keeps waiting
             self._check_current(offer)
             yield await self._pass_to_node(offer.install, file)
         except StreamRefused as refusal:
@@ -229,6 +236,18 @@ class SnapshotReceiver:
         self._thread.shutdown()
         if self.pending_install is not None:
             self.pending_install.answer.cancel()
+
+    async def _completion(self, file: IncomingFile) -> AsyncGenerator[None, None]:
+        if self.complete is None:
+            return
+        try:
+            async with aclosing(self.complete(file.path)) as steps:
+                async for _ in steps:
+                    yield
+        except SnapshotDamaged:
+            raise StreamRefused(DAMAGED) from None  # the sender makes a newer one
+        except OSError as error:
+            raise StreamRefused(f"write failed: {error.strerror}") from error
 
     def _accept(self, offer: SnapshotOffer) -> None:
         """Make this the snapshot to receive. Raises StreamRefused."""

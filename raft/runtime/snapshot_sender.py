@@ -20,6 +20,7 @@ from raft.runtime.metrics import Metrics
 from raft.runtime.transport import (
     DAMAGED,
     ResumeAt,
+    SnapshotAnswer,
     SnapshotChunk,
     SnapshotLimits,
     SnapshotOffer,
@@ -228,8 +229,10 @@ class SnapshotSender:
             )
             await self._send_chunks(stream, offer, file.path, offset)
             verifying = file.size / INSTALL_BYTES_PER_SECOND_MIN
-            async with asyncio.timeout(INSTALL_SECONDS_MIN + verifying):
-                reply = await stream.receive()
+            reply: SnapshotAnswer = ResumeAt(file.size)
+            while reply == ResumeAt(file.size):  # the receiver still fetches what the snapshot refers to
+                async with asyncio.timeout(INSTALL_SECONDS_MIN + verifying):
+                    reply = await stream.receive()
         except StreamRefused as refusal:
             if refusal.reason == DAMAGED:
                 self._files.retire(file)

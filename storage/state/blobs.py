@@ -1,29 +1,56 @@
-"""Uploaded files, stored by their SHA-256 in chunks of at most 256 KiB."""
+"""Uploaded files, stored by their SHA-256 in chunks of at most 256 KiB.
+
+The rows are in classroom.db, and the contents in the folder of the enclosing `contents_in`. Without one, they
+are inline.
+"""
 
 from __future__ import annotations
 
 import hashlib
 from collections.abc import Iterator, Sequence
+from contextvars import ContextVar
+from dataclasses import dataclass, field
 from functools import reduce
 from operator import and_
 
-from peewee import Expression, fn
+from peewee import SQL, Expression, chunked, fn
 
+from protos.shared.context_values import ContextValue
+from storage.chunk_folder import ChunkFolder
 from storage.errors import StateCorrupted
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect, CompiledStatement, insert_of
 from storage.state.models import references_to
-from storage.state.models.files import Chunk, FileChunk, FileOwner, StoredFile
+from storage.state.models.files import Chunk, FileChunk, FileOwner, StoredFile, UploadedChunk
 from storage.state.sets import insert_rows, values
 
 CHUNK_BYTES_MAX = 256 * 1024
-CHUNKS_MAX = 4096
-"""For each file, so that nobody uploads a file byte by byte."""
+_KEYS_A_STATEMENT = 500
 
 _USES = [column for column in references_to(StoredFile) if column.model not in {FileChunk, FileOwner}]
 """The columns by which items contain files."""
 _insert_chunk = CompiledStatement(insert_of(Chunk).on_conflict_ignore())
 _insert_owner = CompiledStatement(insert_of(FileOwner).on_conflict_ignore())
-_chunk_size = CompiledStatement(Chunk.select(fn.LENGTH(Chunk.data)).where(Chunk.sha256 == PARAMETER))
+_IS_INLINE = fn.LENGTH(Chunk.data) > SQL("0")
+_SIZE = fn.MAX(Chunk.size, fn.LENGTH(Chunk.data))
+_chunk_size = CompiledStatement(Chunk.select(_SIZE).where(Chunk.sha256 == PARAMETER))
+_chunk_data = CompiledStatement(Chunk.select(Chunk.data).where(Chunk.sha256 == PARAMETER))
+_chunks_of_file = CompiledSelect(
+    FileChunk.select(FileChunk.chunk, _SIZE)
+    .join(Chunk)
+    .where(FileChunk.file == PARAMETER)
+    .order_by(FileChunk.place)
+)
+_chunks_between = CompiledSelect(
+    Chunk.select(Chunk.sha256, Chunk.size).where(Chunk.sha256.between(PARAMETER, PARAMETER) & ~_IS_INLINE)
+)
+_OF_UPLOAD = (UploadedChunk.user == PARAMETER) & (UploadedChunk.file_sha256 == PARAMETER)
+_insert_uploaded = CompiledStatement(insert_of(UploadedChunk).on_conflict_replace())
+_delete_uploaded = CompiledStatement(UploadedChunk.delete().where(_OF_UPLOAD))
+_uploaded = CompiledSelect(
+    UploadedChunk.select(UploadedChunk.place, UploadedChunk.chunk)
+    .where(_OF_UPLOAD)
+    .order_by(UploadedChunk.place)
+)
 _file_size = CompiledStatement(StoredFile.select(StoredFile.size).where(StoredFile.sha256 == PARAMETER))
 _owned_size = CompiledSelect(
     StoredFile.select(StoredFile.size)
@@ -40,11 +67,37 @@ _public_digests = CompiledSelect(
 )
 
 
+@dataclass(slots=True)
+class ChunkContents:
+    folder: ChunkFolder
+    new: dict[bytes, bytes] = field(default_factory=dict)
+    """Whoever commits the transaction writes these to the folder first."""
+
+
+_contents: ContextVar[ChunkContents | None] = ContextVar("chunk contents", default=None)
+
+
+def contents_in(folder: ChunkFolder) -> ContextValue[ChunkContents]:
+    return ContextValue(_contents, ChunkContents(folder))
+
+
 def put_chunk(data: bytes) -> bytes:
     """Store a chunk and return its SHA-256. Idempotent."""
     sha256 = hashlib.sha256(data).digest()
-    _insert_chunk.run(sha256, data)
+    if contents := _contents.get():
+        contents.new[sha256] = data
+    _insert_chunk.run(sha256, b"" if contents else data, len(data))
     return sha256
+
+
+def note_uploaded(username: str, sha256: str, place: int, key: bytes) -> None:
+    _insert_uploaded.run(username, sha256, place, key)
+
+
+def uploaded_chunks(username: str, sha256: str) -> list[bytes]:
+    """The chunks of an unfinished upload, up to the first that has not arrived."""
+    rows = enumerate(_uploaded.tuples(username, sha256))
+    return [key for expected, (place, key) in rows if place == expected]
 
 
 def chunk_sizes(chunk_sha256: Sequence[bytes]) -> dict[bytes, int]:
@@ -61,6 +114,8 @@ def put_file(
         places = [(sha256, place, chunk) for place, chunk in enumerate(chunk_sha256)]
         insert_rows([FileChunk.file, FileChunk.place, FileChunk.chunk], places)
     _insert_owner.run(sha256, owner)
+    if len(chunk_sha256) > 1:
+        _delete_uploaded.run(owner, sha256)
 
 
 def unused_files() -> list[str]:
@@ -83,7 +138,12 @@ def delete_unused(files: Sequence[str], chunks: Sequence[bytes]) -> None:
     FileOwner.delete().where(FileOwner.file.in_(deleted)).execute()
     FileChunk.delete().where(FileChunk.file.in_(deleted)).execute()
     StoredFile.delete().where(StoredFile.sha256.in_(deleted)).execute()
-    Chunk.delete().where(Chunk.sha256.in_(candidates) & _is_in_no_file()).execute()
+    for keys in chunked(candidates, _KEYS_A_STATEMENT):
+        is_deleted = Chunk.sha256.in_(keys) & _is_in_no_file()
+        UploadedChunk.delete().where(
+            UploadedChunk.chunk.in_(Chunk.select(Chunk.sha256).where(is_deleted))
+        ).execute()
+        Chunk.delete().where(is_deleted).execute()
 
 
 def _is_unused() -> Expression:
@@ -97,7 +157,13 @@ def _is_in_no_file() -> Expression:
 
 
 def file_exists(sha256: str) -> bool:
-    return _file_size.first(sha256) is not None
+    return file_size(sha256) > 0
+
+
+def file_size(sha256: str) -> int:
+    """0 for an unknown file."""
+    (size,) = _file_size.first(sha256) or (0,)
+    return int(size)
 
 
 def owned_file_size(sha256: str, username: str) -> int | None:
@@ -115,30 +181,61 @@ def public_digests(sha256: Sequence[str]) -> set[str]:
     return {digest for (digest,) in _public_digests.tuples(list(sha256))}
 
 
-def chunk_keys(sha256: str) -> list[bytes]:
-    """The SHA-256 of each chunk, in order. Raises KeyError for an unknown file."""
-    query = FileChunk.select(FileChunk.chunk).where(FileChunk.file == sha256).order_by(FileChunk.place)
-    keys: list[bytes] = values(query)
-    if not keys:
-        raise KeyError(sha256)
-    return keys
+def pieces(sha256: str, offset: int = 0, length: int = 0) -> list[tuple[bytes, slice]] | None:
+    """The chunks of a range of a file, each with its part in the range. The length 0 means all the rest.
+    None for an unknown file."""
+    found, start = [], 0
+    for key, size in _chunks_of_file.tuples(sha256):
+        low, high = max(0, offset - start), min(size, offset + length - start) if length else size
+        if low < high:
+            found.append((key, slice(low, high)))
+        start += size
+    return found if start else None
+
+
+def own_copies(keys: Sequence[bytes]) -> dict[bytes, bytes | None]:
+    """Those of the chunks that have a row, with None if the content is missing or damaged."""
+    found: dict[bytes, bytes | None] = {}
+    contents = _contents.get()
+    for key in keys:
+        if row := _chunk_data.first(key):
+            if row[0] and hashlib.sha256(row[0]).digest() == key:
+                found[key] = row[0]
+            else:
+                found[key] = (contents.new.get(key) or contents.folder.read(key)) if contents else None
+    return found
 
 
 def read_chunk(sha256: bytes) -> bytes:
-    """Raises KeyError for an unknown chunk, StateCorrupted if the data does not match its SHA-256."""
-    data: bytes | None = Chunk.select(Chunk.data).where(Chunk.sha256 == sha256).scalar()
-    if data is None:
-        raise KeyError(sha256.hex())
-    if hashlib.sha256(data).digest() != sha256:
+    """Raises KeyError for an unknown chunk, StateCorrupted if its content is missing or damaged."""
+    if (data := own_copies([sha256])[sha256]) is None:
         raise StateCorrupted(f"chunk {sha256.hex()} is damaged")
     return data
 
 
 def read_file(sha256: str) -> Iterator[bytes]:
-    """The chunks of a file, in order. Raises KeyError for an unknown file.
-
-    Read all of them inside one `reading()`. To send a file over the network, get `chunk_keys` first and read
-    each chunk in its own `reading()`: otherwise a slow receiver keeps a snapshot open.
-    """
-    for key in chunk_keys(sha256):
+    """The chunks of a file, for apply, which cannot wait for a repair. Raises as `read_chunk` does."""
+    if (found := pieces(sha256)) is None:
+        raise KeyError(sha256)
+    for key, _ in found:
         yield read_chunk(key)
+
+
+def chunks_in_folder(shard: int) -> dict[bytes, int]:
+    """The chunks that this subfolder must have, with their sizes."""
+    first = bytes([shard])
+    return dict(_chunks_between.tuples(first, first + b"\xff" * 31))
+
+
+def inline_bytes() -> int:
+    return int(Chunk.select(fn.TOTAL(fn.LENGTH(Chunk.data))).scalar())
+
+
+def inline_chunks(after: bytes, count: int) -> dict[bytes, bytes]:
+    """The next chunks whose contents are inline, in the order of their digests. They are not verified."""
+    rows = Chunk.select(Chunk.sha256, Chunk.data).where((Chunk.sha256 > after) & _IS_INLINE)
+    return dict(rows.order_by(Chunk.sha256).limit(count).tuples().iterator())
+
+
+def drop_inline(keys: Sequence[bytes]) -> None:
+    Chunk.update(size=_SIZE, data=b"").where(Chunk.sha256.in_(keys)).execute()

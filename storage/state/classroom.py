@@ -14,11 +14,19 @@ from peewee import SqliteDatabase
 
 from protos.command_pb2 import Command, Outcome, Refusal
 from raft import Entry, EntryKind, Index, Membership, Snapshot, StorageFailed
+from storage.chunk_folder import SHARDS, ChunkFolder
 from storage.errors import StateCorrupted, is_corruption, is_local_failure, storage_errors
-from storage.files import create_private
+from storage.files import FILES_FOLDER, create_private
 from storage.integrity import load_verified_progress, verify_in_steps, verify_quickly
-from storage.snapshots import finish_replacement, read_snapshot, stage_replacement, write_snapshot
+from storage.snapshots import (
+    finish_replacement,
+    read_snapshot,
+    reading_snapshot,
+    stage_replacement,
+    write_snapshot,
+)
 from storage.sqlite import empty_wal, vacuum
+from storage.state import blobs
 from storage.state.connection import (
     CHECKPOINT_SECONDS_MAX,
     ConnectionPool,
@@ -41,6 +49,7 @@ _log = logging.getLogger(__name__)
 
 _INTERNAL = 13
 """google.rpc.Code."""
+_MOVED_AT_ONCE = 8
 
 
 class _Spoiled(Exception):
@@ -124,11 +133,17 @@ class Classroom:
     _writer: SqliteDatabase
     _readers: ConnectionPool
     _progress: Progress
+    _moved_up_to: bytes | None
+    """The last chunk whose content has left the database. None if all have."""
 
     def __init__(self, path: Path, apply_command: ApplyCommand) -> None:
         """Open the file, or create it. Raises StorageFailed."""
         self.failed_entries = 0
         """How many entries raised an exception in `apply` since the file was opened. Each one is a bug."""
+        self.files = ChunkFolder(path.with_name(FILES_FOLDER))
+        self._expected_index = 0
+        """Of the newest snapshot for which chunks were fetched."""
+        self._deleting = Lock()
         self._path = path
         self._apply_command = apply_command
         self._failure: StorageFailed | None = None
@@ -184,11 +199,13 @@ class Classroom:
     def _apply(self, entries: Sequence[Entry], *, has_savepoints: bool) -> list[bytes]:
         changes = EntryChanges(self._writer, has_savepoints=has_savepoints)
         batch = _Batch(changes, self._apply_command, replace(self._progress))
-        with bound_to(self._writer):
+        with bound_to(self._writer), blobs.contents_in(self.files) as contents:
             with self._writer.atomic("IMMEDIATE"):
                 responses = [batch.apply(entry) for entry in entries]
                 delete_expired_outcomes(batch.progress.log_index)
                 save_progress(batch.progress)
+                if contents.new:
+                    self.files.write(contents.new)
             self._progress = batch.progress
         self.failed_entries += batch.failed_entries
         return responses
@@ -204,7 +221,8 @@ class Classroom:
             changes = EntryChanges(self._writer, has_savepoints=True)
             batch = _Batch(changes, self._apply_command, replace(applied))
             with self._stop_on_failure(), bound_to(self._writer), self._writer.atomic() as transaction:
-                outcome = batch.outcome_of(entry)
+                with blobs.contents_in(self.files):
+                    outcome = batch.outcome_of(entry)
                 transaction.rollback()
         if outcome.HasField("accepted"):
             outcome.accepted.index = applied.log_index
@@ -220,7 +238,7 @@ class Classroom:
         if isinstance(self._failure, StateCorrupted):
             raise StateCorrupted(f"{self._path} is damaged") from self._failure
         try:
-            with self._connection() as reader, bound_to(reader):
+            with self._connection() as reader, bound_to(reader), blobs.contents_in(self.files):
                 reader.execute_sql("BEGIN")
                 try:
                     yield
@@ -287,6 +305,74 @@ class Classroom:
             # Not earlier: SQLite leaves the write-ahead log alone only if the file it belongs to was moved.
             replaced.close()
 
+    def expect_snapshot(self, path: Path) -> dict[bytes, int]:
+        """The chunks that must be written to `files` before this verified snapshot is installed, with their
+        sizes. No chunk is deleted until the state has reached the snapshot. Raises OSError."""
+        lacking: dict[bytes, int] = {}
+        with reading_snapshot(path):
+            with self._log_lock:
+                self._expected_index = max(self._expected_index, load_verified_progress().log_index)
+            for shard in SHARDS:
+                if sizes := blobs.chunks_in_folder(shard):
+                    kept = self.files.keep(shard, set(sizes))
+                    lacking |= {key: size for key, size in sizes.items() if key not in kept}
+        return lacking
+
+    def missing_chunks(self) -> list[bytes]:
+        """The chunks that have a row but no file. Reads no contents. Raises OSError, StorageFailed."""
+        with self.reading():
+            needed = ((shard, blobs.chunks_in_folder(shard).keys()) for shard in SHARDS)
+            return [key for shard, keys in needed if keys for key in keys - self.files.keys(shard)]
+
+    def delete_unneeded_chunks(self) -> bool:
+        """Deletes the files of chunks that have no row, once no power failure can bring the row back. False
+        if it must be repeated. Raises OSError, StorageFailed."""
+        with self._deleting:
+            unneeded: set[bytes] = set()
+            for shard in SHARDS:
+                if not (keys := self.files.keys(shard)):
+                    continue
+                with self._log_lock:  # apply writes a file before its row
+                    if self._progress.log_index < self._expected_index:
+                        return False
+                    with self.reading():
+                        keys.difference_update(blobs.chunks_in_folder(shard))
+                    self.files.mark(keys)
+                unneeded |= keys
+            index = self._progress.log_index
+            if unneeded and self.checkpoint() < index:
+                return False
+            self.files.delete_marked(sorted(unneeded))
+        return True
+
+    @property
+    def may_have_contents(self) -> bool:
+        """Whether `move_some_contents` is unfinished. It begins again after a start and after a snapshot."""
+        return self._moved_up_to is not None
+
+    def move_some_contents(self) -> int:
+        """Moves a few inline chunks to `files`, and returns their bytes. Raises OSError, StorageFailed."""
+        with self._rewriting, self._log_lock, bound_to(self._writer):
+            if self._moved_up_to is None or self._writer.is_closed():
+                return 0
+            with self._stop_on_failure():
+                chunks = blobs.inline_chunks(self._moved_up_to, _MOVED_AT_ONCE)
+            if chunks:
+                self.files.write(chunks)
+                with self._stop_on_failure():
+                    blobs.drop_inline(list(chunks))
+            self._moved_up_to = max(chunks, default=None)
+        return sum(map(len, chunks.values()))
+
+    def used_and_unused_bytes(self) -> tuple[int, int]:
+        """Of the database. `vacuum` copies the first, and frees the second."""
+        with self.reading():
+            size, pages, unused = (
+                bound_database().execute_sql(f"PRAGMA {name}").fetchone()[0]
+                for name in ("page_size", "page_count", "freelist_count")
+            )
+        return size * (pages - unused), size * unused
+
     def verification(self) -> Iterator[None]:
         """Verify the whole state in small steps, one for each iteration. Raises StateCorrupted."""
         return verify_in_steps(self.reading)
@@ -316,6 +402,7 @@ class Classroom:
             writer.close()
             raise
         self._writer = writer
+        self._moved_up_to = b""
         self._readers = ConnectionPool(self._path)
 
     @contextmanager

@@ -24,7 +24,7 @@ from lms_cluster.classroom.submissions.stored_work import load_attempts
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field, lms_error, violation
 from protos import lms_pb2 as lms
-from protos.limits import FILES_MAX, GRADES_MAX, RUBRIC_LINES_MAX, STAGED_GRADES_MAX
+from protos.limits import FILE_BYTES_MAX, FILES_MAX, GRADES_MAX, RUBRIC_LINES_MAX, STAGED_GRADES_MAX
 from storage.state import blobs
 from storage.state.models.assignments import Assignment
 from storage.state.models.grading import FeedbackFile
@@ -83,8 +83,10 @@ def staged_rows(data: lms.NewGradeImport, context: ApplyContext) -> lms.StagedIm
     """Raises LmsError INVALID_FIELD."""
     if data.grades:
         raise invalid_field("grades", "NOT_WITH_STAGED")
-    if blobs.owned_file_size(data.staged_sha256, context.author.username) is None:
+    if (size := blobs.owned_file_size(data.staged_sha256, context.author.username)) is None:
         raise invalid_field("staged_sha256", "NOT_UPLOADED")
+    if size > FILE_BYTES_MAX:
+        raise invalid_field("staged_sha256", "FILE_TOO_LARGE", max=FILE_BYTES_MAX)
     parse = _parse_counting if context.version >= COUNTED_ENTRIES_VERSION else lms.StagedImport.FromString
     try:
         staged = parse(b"".join(blobs.read_file(data.staged_sha256)))

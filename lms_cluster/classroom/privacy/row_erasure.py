@@ -18,7 +18,7 @@ from storage.state import blobs
 from storage.state.connection import BaseModel
 from storage.state.events import Audience
 from storage.state.models.course import TextVersion
-from storage.state.models.files import FileOwner
+from storage.state.models.files import FileOwner, UploadedChunk
 from storage.state.models.grading import Regrade
 from storage.state.models.log import Event
 from storage.state.models.people import User
@@ -130,11 +130,14 @@ def _close_questions() -> None:
 
 
 def _delete_uploads(files: set[str]) -> None:
-    """Deletes those of `files` that no item contains any more. Nobody knows whose data an unfinished upload
-    has, or an instructor's import, so all of these go as well."""
+    """Deletes those of `files` that no item contains any more. Nobody knows whose data the unused or
+    unfinished uploads of the staff have, such as an import, so all of these go as well."""
     of_students = FileOwner.select(FileOwner.file).join(User).where(User.role == lms.ROLE_STUDENT)
     waiting = set(values(of_students)) - files
     unused = [sha256 for sha256 in blobs.unused_files() if sha256 not in waiting]
-    chunks = blobs.unused_chunks()
+    arriving = set(
+        values(UploadedChunk.select(UploadedChunk.chunk).join(User).where(User.role == lms.ROLE_STUDENT))
+    )
+    chunks = [key for key in blobs.unused_chunks() if key not in arriving]
     for start in range(0, max(len(unused), len(chunks)), _AT_ONCE):
         blobs.delete_unused(unused[start : start + _AT_ONCE], chunks[start : start + _AT_ONCE])

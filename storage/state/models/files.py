@@ -21,6 +21,9 @@ from storage.state.personal import Fate, Owned, impersonal, verbatim
 class Chunk(BaseModel):
     sha256 = impersonal(BlobField(primary_key=True))
     data = verbatim(BlobField())
+    """Empty, unless the content is inline: in data of 0.6.0 and earlier, and in a single-file backup."""
+    size = since(12, IntegerField(default=0))
+    """May be 0 while the content is inline."""
 
 
 class StoredFile(BaseModel):
@@ -54,4 +57,20 @@ class FileOwner(BaseModel):
 
     class Meta:
         primary_key = CompositeKey("file", "user")
+        personal = Owned("user", Fate.DELETED, exported=False)
+
+
+class UploadedChunk(BaseModel):
+    """What has arrived of an unfinished upload. Only its own user can continue it."""
+
+    user = ForeignKeyField(User, column_name="username", object_id_name="user_id")
+    user_id: str
+    file_sha256 = impersonal(TextField())
+    place = IntegerField()
+    chunk = ForeignKeyField(Chunk, column_name="chunk_sha256", object_id_name="chunk_id")
+    chunk_id: bytes
+
+    class Meta:
+        since = 12
+        primary_key = CompositeKey("user", "file_sha256", "place")
         personal = Owned("user", Fate.DELETED, exported=False)
