@@ -239,6 +239,7 @@ class Node:
         )
         await self._fence.wait_for_old_leaders()
         self._incidents.add("started")
+        self._raft_node.complete_snapshot(self._services.reader.contents.complete_snapshot)
         await self._raft_node.start()
         await self._health_reporter.look()
         self._tasks = [
@@ -381,7 +382,6 @@ class Services:
         self.reader = Reader(
             raft_node, classroom, clocks.now if clocks else clock, config.time_zone, contents
         )
-        raft_node.complete_snapshot(contents.complete_snapshot)
         turns = Turns(raft_node.node_id, peers or dict, self._peers.ask)
         self.upkeep = FileUpkeep(classroom, self.reader, alarms, turns, lambda: disk.free)
         proposer = Proposer(raft_node, disk, clocks, config.time_zone, rules)
