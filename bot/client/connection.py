@@ -92,6 +92,8 @@ WRITE_SECONDS = 5.0
 UPLOADS_AT_ONCE = UPLOADS_MAX // 2
 """Half of a node's limit, which leaves room for other clients."""
 UPLOAD_TURN_SECONDS = 120.0
+DOWNLOADS_AT_ONCE = 6
+"""Calls for a range of a file. The downloads of a class take turns with them."""
 BACKOFF_SECONDS_MIN = 0.05
 BACKOFF_SECONDS_MAX = 0.8
 PAGE_SIZE = PAGE_SIZE_MAX
@@ -180,14 +182,16 @@ def _status(failure: grpc.aio.AioRpcError) -> status_pb2.Status | None:
 
 
 @asynccontextmanager
-async def _in_turn(share: AbstractAsyncContextManager[None]) -> AsyncIterator[None]:
+async def _in_turn(
+    share: AbstractAsyncContextManager[None], reason: str = TOO_MANY_UPLOADS
+) -> AsyncIterator[None]:
     """Holds the share in the block. Raises LmsError UNAVAILABLE after waiting for UPLOAD_TURN_SECONDS."""
     async with AsyncExitStack() as held:
         try:
             async with asyncio.timeout(UPLOAD_TURN_SECONDS):
                 await held.enter_async_context(share)
         except TimeoutError:
-            raise LmsError("UNAVAILABLE", TOO_MANY_UPLOADS, _(ERRORS[TOO_MANY_UPLOADS][1])) from None
+            raise LmsError("UNAVAILABLE", reason, _(ERRORS[reason][1])) from None
         yield
 
 
@@ -232,6 +236,7 @@ class Nodes:
         """The numbers of clusters that a recovery has replaced, each with the proof for their nodes."""
         self._uploads = asyncio.Semaphore(UPLOADS_AT_ONCE)
         self._memory = MemoryBudget()
+        self._downloads = asyncio.Semaphore(DOWNLOADS_AT_ONCE)
         self._channels: dict[str, grpc.aio.Channel] = {}
         self._stubs: dict[str, LmsServiceAsyncStub] = {}
         self._cluster_numbers: dict[str, frozenset[str]] = {}
@@ -295,6 +300,9 @@ class Nodes:
 
     def room_for(self, size: int) -> AbstractAsyncContextManager[None]:
         return _in_turn(self._memory.reserved(size))
+
+    def download_turn(self) -> AbstractAsyncContextManager[None]:
+        return _in_turn(self._downloads, "NODE_BUSY")
 
     def avoid(self, node_id: str) -> None:
         """Prefer the other nodes from now on."""

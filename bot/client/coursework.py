@@ -10,8 +10,9 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import TYPE_CHECKING
 
-from bot.client.connection import Calls, item_of, post_request, receipt
+from bot.client.connection import item_of, post_request, receipt
 from bot.client.derived import Assignment, AssignmentContent, Progress
+from bot.client.downloads import DownloadCalls
 from bot.client.types import (
     Part,
     Receipt,
@@ -48,9 +49,6 @@ if TYPE_CHECKING:
 UPLOAD_BYTES_MAX = FILE_BYTES_MAX
 CHUNK_BYTES = 256 * 1024
 TRANSFER_SECONDS = 30.0
-PICTURE_SECONDS = 20.0
-"""The quote is shown without its page after this time."""
-
 
 NO_RULES = AssignmentRules()
 
@@ -79,7 +77,7 @@ def encoded_change(
     return to_text(change)
 
 
-class CourseworkCalls(Calls):
+class CourseworkCalls(DownloadCalls):
     async def materials(self, words: str = "", *, limit: int | None = None) -> list[Material]:
         return await self._list(Material, lms_pb2.KIND_MATERIAL, lms_pb2.Filter(words=words), limit)
 
@@ -110,42 +108,6 @@ class CourseworkCalls(Calls):
             with ignoring("FILE_INCOMPLETE"):  # an erasure deletes all unfinished uploads
                 return await self._nodes.call(attempt, TRANSFER_SECONDS)
             return await self._nodes.call(attempt, TRANSFER_SECONDS)
-
-    async def download(
-        self, item_id: str, sha256: str = "", *, as_student: bool = False
-    ) -> tuple[File, bytes]:
-        request = lms_pb2.DownloadRequest(item_id=item_id, sha256=sha256, as_student=as_student)
-        return await self._download(request)
-
-    async def page_picture(self, material_id: str, number: int, quotes: Sequence[str]) -> tuple[File, bytes]:
-        """A page of a PDF with the quotes highlighted."""
-        page = lms_pb2.QuotedPage(number=number, quotes=quotes)
-        return await self._download(lms_pb2.DownloadRequest(item_id=material_id, page=page), PICTURE_SECONDS)
-
-    async def download_size(self, item_id: str, sha256: str = "", *, as_student: bool = False) -> int:
-        """The size of what `download` returns. Does not wait for the content."""
-
-        async def attempt(stub: LmsServiceAsyncStub, seconds: float) -> int:
-            request = lms_pb2.DownloadRequest(item_id=item_id, sha256=sha256, as_student=as_student)
-            call = stub.Download(request, timeout=seconds, metadata=self._bearer)
-            try:
-                return (await anext(aiter(call))).file.size
-            finally:
-                call.cancel()
-
-        return await self._nodes.call(attempt, TRANSFER_SECONDS)
-
-    async def _download(
-        self, request: lms_pb2.DownloadRequest, total_seconds: float = TRANSFER_SECONDS
-    ) -> tuple[File, bytes]:
-        async def attempt(stub: LmsServiceAsyncStub, seconds: float) -> tuple[File, bytes]:
-            call = stub.Download(request, timeout=seconds, metadata=self._bearer)
-            try:
-                return await _received(aiter(call))
-            finally:
-                call.cancel()
-
-        return await self._nodes.call(attempt, total_seconds)
 
     async def add_material(self, request_id: str, content: NewMaterial) -> Receipt[Material]:
         return await self._write_material(Material, request_id, to_message(lms_pb2.NewMaterial, content))
@@ -364,23 +326,3 @@ async def _upload_parts(file: File, content: bytes) -> AsyncIterator[lms_pb2.Upl
     yield lms_pb2.UploadRequest(header=header)
     for start in range(0, len(content), CHUNK_BYTES):
         yield lms_pb2.UploadRequest(chunk=content[start : start + CHUNK_BYTES])
-
-
-async def _received(parts: AsyncIterator[lms_pb2.DownloadResponse]) -> tuple[File, bytes]:
-    """Raises LmsError if the content does not match its header."""
-    file: File | None = None
-    content = bytearray()
-    async for part in parts:
-        if part.WhichOneof("part") == "file":
-            file = file_from(part.file)
-        else:
-            content += part.chunk
-        if file is None or len(content) > min(file.size, UPLOAD_BYTES_MAX):
-            raise _corrupted()
-    if file is None or hashlib.sha256(content).hexdigest() != file.sha256:
-        raise _corrupted()
-    return file, bytes(content)
-
-
-def _corrupted() -> LmsError:
-    return LmsError("DATA_LOSS", "INTERNAL", "The downloaded file is corrupted.")

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
+from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from datetime import datetime
 from enum import Enum
 from typing import Protocol
 
@@ -20,6 +21,8 @@ GRADEBOOK = "gradebook"
 ATTACHED = "attached"
 """Document.item of the reply's first file."""
 
+ATTACHMENT_BYTES_MAX = 50 * 1000 * 1000
+"""Telegram's limit for a file from a bot."""
 BUTTON_BYTES_MAX = 64
 """Telegram's limit for the data of a button."""
 FILE_BYTES_MAX = 20 * 1024 * 1024
@@ -234,8 +237,34 @@ class StoredFile:
     """The arguments with which a file is downloaded from the classroom."""
 
     item: str
+    """Empty for a file of the user's own data."""
     sha256: str = ""
     as_student: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class ArchiveMember:
+    path: str
+    changed_at: datetime
+    content: bytes | StoredFile
+    stored_bytes: int = 0
+
+    @property
+    def size(self) -> int:
+        return len(self.content) if isinstance(self.content, bytes) else self.stored_bytes
+
+
+@dataclass(frozen=True, slots=True)
+class Stream:
+    """Content that is read while it is sent."""
+
+    size: int
+    read: Callable[..., AsyncGenerator[bytes]]
+    """Without arguments it gives all. With a `version`, it also takes a start and an end. Raises LmsError."""
+    version: str = ""
+    """Identifies the content. Of a stored file, it is the digest of what this user gets."""
+    members: tuple[ArchiveMember, ...] = ()
+    """Those of an archive that is packed while it is sent."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -247,12 +276,20 @@ class OutgoingFile:
     """Shown as a picture if possible. The reply's text contains the same information."""
     stored: StoredFile | None = field(default=None, compare=False)
     """Where the classroom has this content. A history then keeps no copy, and downloads it each time."""
-    unread_bytes: int = 0
-    """The size of a stored file whose `content` is empty, because the history does not need it."""
+    stream: Stream | None = field(default=None, compare=False)
+    """It replaces `content`, which is then empty."""
 
     @property
     def size(self) -> int:
-        return len(self.content) or self.unread_bytes
+        return self.stream.size if self.stream else len(self.content)
+
+    async def pieces(self) -> AsyncGenerator[bytes]:
+        """Raises LmsError."""
+        if self.stream is None:
+            yield self.content
+            return
+        async for piece in self.stream.read():
+            yield piece
 
 
 @dataclass(frozen=True, slots=True)
@@ -436,6 +473,8 @@ class Capabilities:
     """Otherwise none are made, which saves reading their choices."""
     syncs_store: bool = False
     """Whether it waits for the store's disk before it acknowledges a message, so that the engine need not."""
+    streams_files: bool = False
+    """Whether it sends files of any size. Otherwise the limit is ATTACHMENT_BYTES_MAX."""
 
 
 class Notifications(Protocol):

@@ -152,9 +152,7 @@ class Display:
         if (found := await self.file(address)) is None:
             return None
         file = await download_file(self._chat, *found, as_student=True)
-        return replace(
-            _as_picture(file.name, file.content), stored=file.stored, unread_bytes=file.unread_bytes
-        )
+        return replace(_as_picture(file.name, file.content), stored=file.stored, stream=file.stream)
 
     async def file(self, address: str, endings: tuple[str, ...] = FIGURES) -> tuple[str, File] | None:
         """An embedded file, an attached one, or that of another material."""

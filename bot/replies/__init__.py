@@ -242,8 +242,7 @@ async def download_file(
     `with_content`."""
     stored = StoredFile(item_id, file.sha256, as_student)
     if chat.has_history and not with_content:
-        size = await chat.lms.download_size(item_id, file.sha256, as_student=as_student)
-        return OutgoingFile(file.name, file.media_type, b"", stored=stored, unread_bytes=size)
+        return replace(await chat.lms.streamed_file(stored), name=file.name, media_type=file.media_type)
     header, content = await chat.lms.download(item_id, file.sha256, as_student=as_student)
     return OutgoingFile(file.name, header.media_type, content, stored=stored)
 
