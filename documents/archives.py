@@ -12,6 +12,7 @@ import io
 import math
 import re
 import stat
+import struct
 import zipfile
 import zlib
 from collections.abc import Callable, Iterator, Mapping
@@ -19,10 +20,15 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from enum import Enum, auto
 from pathlib import PurePosixPath
+from typing import IO, Any, cast
+
+from documents.large_files import BLOCK_BYTES, Content, Output, opened
 
 MEMBERS_MAX = 5_000
 DIRECTORY_BYTES_MAX = 4 * 1024 * 1024
 """The size of an archive's list of members, which takes ten times as much memory."""
+LARGE_DIRECTORY_BYTES_MAX = 16 * 1024 * 1024
+"""That of a large archive in a worker. A set of pictures can have 100,000 files."""
 PROLOGUE_BYTES = 4096
 READINGS_MAX = 5
 """A library may read its copy so many times. A document can refer to one large part again and again."""
@@ -36,6 +42,9 @@ _XML_START = re.compile(rb"[\xef\xbb\xbf\xfe\xff\0\s]{0,100}<")
 """The start of XML, after a byte order mark or blanks."""
 _METHODS = (zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED)
 _ENCRYPTED_FLAG = 1
+_DESCRIPTOR_FLAG = 8
+_LOCAL_HEADER = struct.Struct("<4s22xHH")
+"""The signature, and the lengths of the name and of the extra field."""
 _UTF_8_FLAG = 0x800
 _DAMAGE = (zipfile.BadZipFile, zlib.error, EOFError, OSError, OverflowError, ValueError, NotImplementedError)
 
@@ -76,7 +85,7 @@ class Member:
 class Archive:
     """An archive whose members unpack to at most `bytes_max` together. All methods raise ArchiveError."""
 
-    def __init__(self, content: bytes, bytes_max: int, only: Callable[[str], object] | None = None) -> None:
+    def __init__(self, content: Content, bytes_max: int, only: Callable[[str], object] | None = None) -> None:
         """`only` selects members by their path. The others cannot be read, and count for no limit."""
         self._zip = _opened(content)
         self._bytes_max = bytes_max
@@ -144,7 +153,7 @@ class Archive:
                     size += inner.inner_size(bytes_max - size, depth - 1)
         return size
 
-    def copy_for_library(self, change: Callable[[str, bytes], bytes] | None = None) -> io.BytesIO:
+    def copy_for_library(self, change: Callable[[str, bytes], bytes] | None = None) -> IO[bytes]:
         """The document for a library that opens archives itself: uncompressed, and with empty files instead
         of those that are not XML. `change` gets the path and content of each XML part."""
         packed = io.BytesIO()
@@ -159,12 +168,85 @@ class Archive:
         packed = io.BytesIO()
         with _reporting_damage(), zipfile.ZipFile(packed, "w") as target:
             for member in self._by_path.values():
-                old = self._entries[member.place]
-                new = zipfile.ZipInfo(member.path, old.date_time)
-                new.external_attr, new.create_system = old.external_attr, old.create_system
+                new = _entry_like(self._entries[member.place])
                 content = replaced[member.path] if member.path in replaced else self.read(member)
                 target.writestr(new, content, zipfile.ZIP_DEFLATED)
         return packed.getvalue()
+
+
+def write_copy(content: Content, replaced: Mapping[str, bytes], output: Output) -> None:
+    """Like `Archive.copy_with`, for any size: the other members are copied without unpacking them. Raises
+    ArchiveError."""
+    source, sink = opened(content), _Sink(output)
+    entries = {_path(entry): entry for entry in _opened(content).infolist()}
+    if sum(entry.compress_size for entry in entries.values()) > len(content):
+        raise ArchiveError(Fault.DAMAGED)
+    with _reporting_damage(), zipfile.ZipFile(sink, "w") as target:
+        for path, old in entries.items():
+            new = _entry_like(old)
+            new.header_offset = sink.tell()
+            if path in replaced:
+                # Not compressed, so that all nodes make the same bytes with any version of zlib.
+                new.CRC = zlib.crc32(replaced[path])
+                new.file_size = new.compress_size = len(replaced[path])
+                sink.writelines([new.FileHeader(), replaced[path]])
+            elif old.flag_bits & _ENCRYPTED_FLAG:
+                raise ArchiveError(Fault.ENCRYPTED)
+            else:
+                new.CRC, new.file_size, new.compress_size = old.CRC, old.file_size, old.compress_size
+                new.compress_type, new.flag_bits = old.compress_type, old.flag_bits & ~_DESCRIPTOR_FLAG
+                sink.write(new.FileHeader())
+                sink.writelines(_packed_data(source, old))
+            target.filelist.append(new)
+
+
+def _packed_data(source: IO[bytes], entry: zipfile.ZipInfo) -> Iterator[bytes]:
+    source.seek(entry.header_offset)
+    signature, *lengths = _LOCAL_HEADER.unpack(source.read(_LOCAL_HEADER.size).ljust(_LOCAL_HEADER.size))
+    if signature != b"PK\x03\x04":
+        raise ArchiveError(Fault.DAMAGED)
+    source.seek(sum(lengths), io.SEEK_CUR)
+    left = entry.compress_size
+    while left:
+        if not (piece := source.read(min(left, 8 * BLOCK_BYTES))):
+            raise ArchiveError(Fault.DAMAGED)
+        left -= len(piece)
+        yield piece
+
+
+def _entry_like(old: zipfile.ZipInfo) -> zipfile.ZipInfo:
+    new = zipfile.ZipInfo(_path(old), old.date_time)
+    new.external_attr, new.create_system = old.external_attr, old.create_system
+    return new
+
+
+class _Sink(io.RawIOBase):
+    def __init__(self, output: Output) -> None:
+        self._output = output
+        self._size = 0
+
+    def tell(self) -> int:
+        return self._size
+
+    def write(self, data: Any, /) -> int:
+        self._output.write(data)
+        self._size += len(data)
+        return len(data)
+
+
+def emptied(content: Content, bytes_max: int, is_needed: Callable[[str, int], bool]) -> bytes:
+    """A small archive with the same paths. Only the members that are needed, by their path and size, have
+    their content. The smallest are asked about first. Raises ArchiveError."""
+    entries = {_path(entry): entry.file_size for entry in _opened(content).infolist()}
+    if len(entries) > MEMBERS_MAX:
+        raise ArchiveError(Fault.TOO_MANY_MEMBERS)
+    needed = {path for path in sorted(entries, key=entries.__getitem__) if is_needed(path, entries[path])}
+    archive, packed = Archive(content, bytes_max, only=needed.__contains__), io.BytesIO()
+    members = {member.path: member for member in archive.members}
+    with zipfile.ZipFile(packed, "w") as target:
+        for path in entries:
+            target.writestr(zipfile.ZipInfo(path), archive.read(members[path]) if path in members else b"")
+    return packed.getvalue()
 
 
 def has_member(content: bytes, path: str) -> bool:
@@ -198,29 +280,32 @@ def zip_of_tar(content: bytes, bytes_max: int, required: str) -> bytes:
     return packed.getvalue()
 
 
-class _CountedFile(io.BytesIO):
+class _CountedFile(io.BufferedReader):
     """Raises ArchiveError with `fault` when more than `bytes_left` have been read."""
 
-    def __init__(self, content: bytes, bytes_left: float, fault: Fault) -> None:
-        super().__init__(content)
+    def __init__(self, content: Content, bytes_left: float, fault: Fault) -> None:
+        super().__init__(cast("io.RawIOBase", opened(content)))
+        self._size = len(content)
         self.bytes_left = bytes_left
         self._fault = fault
 
     def read(self, size: int | None = -1, /) -> bytes:
-        piece = super().read(size)
-        self.bytes_left -= len(piece)
+        rest = max(0, self._size - self.tell())
+        size = rest if size is None or size < 0 else min(size, rest)
+        self.bytes_left -= size
         if self.bytes_left < 0:
             raise ArchiveError(self._fault)
-        return piece
+        return super().read(size)
 
 
-def _opened(content: bytes) -> zipfile.ZipFile:
+def _opened(content: Content) -> zipfile.ZipFile:
     # `zipfile` lists all members before anybody can count them.
-    source = _CountedFile(content, DIRECTORY_BYTES_MAX, Fault.TOO_MANY_MEMBERS)
+    bytes_max = DIRECTORY_BYTES_MAX if isinstance(content, bytes) else LARGE_DIRECTORY_BYTES_MAX
+    source = _CountedFile(content, bytes_max, Fault.TOO_MANY_MEMBERS)
     with _reporting_damage():
-        opened = zipfile.ZipFile(source)
+        archive = zipfile.ZipFile(source)
     source.bytes_left = math.inf
-    return opened
+    return archive
 
 
 @contextmanager

@@ -14,10 +14,12 @@ from documents import worker
 from documents.archives import Archive
 from documents.embedded import embedded_data
 from documents.errors import CannotCheck, ExtractionError
+from documents.extraction import in_memory
 from documents.formats import ZIP_SIGNATURE, Format, Reader, format_of, reader_of, readers
 from documents.hidden.conditions import SOLUTION
 from documents.hidden.findings import QUOTE_CHARACTERS_MAX, Findings, Unseen
 from documents.hidden.markers import marker_in_any_text, marker_in_prose
+from documents.large_files import Content, opened
 from documents.model import Block
 from documents.neighbours import Files, hidden_by_neighbours
 from documents.office import UNPACKED_BYTES_MAX
@@ -85,12 +87,12 @@ class Doubt:
     """It is no evidence of a secret, so it needs no yes."""
 
 
-def doubts_in(name: str, content: bytes) -> list[Doubt]:
+def doubts_in(name: str, content: Content) -> list[Doubt]:
     """Call it in a thread."""
     return [each for each in doubts_and_notes(name, content) if not each.is_note]
 
 
-def doubts_and_notes(name: str, content: bytes, *, is_task: bool = False) -> list[Doubt]:
+def doubts_and_notes(name: str, content: Content, *, is_task: bool = False) -> list[Doubt]:
     """`is_task`: the file is a sheet of tasks, whatever it is called. Call it in a thread."""
     try:
         return checked_doubts(name, content, is_task=is_task)
@@ -98,7 +100,7 @@ def doubts_and_notes(name: str, content: bytes, *, is_task: bool = False) -> lis
         return [Doubt(Cause.UNCHECKED)]
 
 
-def checked_doubts(name: str, content: bytes, *, is_task: bool = False) -> list[Doubt]:
+def checked_doubts(name: str, content: Content, *, is_task: bool = False) -> list[Doubt]:
     """Includes the notes. Raises ExtractionError at a limit, which can also be due to a busy machine."""
     if name.lower().endswith(_DATA):
         return []
@@ -177,7 +179,7 @@ class _Inspection:
         self._is_task = is_task
         self._bytes_left = UNPACKED_BYTES_MAX
 
-    def doubts(self, name: str, content: bytes, depth: int = 0) -> list[Doubt]:
+    def doubts(self, name: str, content: Content, depth: int = 0) -> list[Doubt]:
         found: list[Doubt] = []
         try:
             found.extend(self._doubts(name, content, depth))
@@ -187,7 +189,7 @@ class _Inspection:
             found.append(Doubt(Cause.UNCHECKED))
         return found
 
-    def _doubts(self, name: str, content: bytes, depth: int) -> Iterator[Doubt]:
+    def _doubts(self, name: str, content: Content, depth: int) -> Iterator[Doubt]:
         # The nodes filter an editor's backup only inside an archive.
         format_, findings = member_format(name) if depth else format_of(name), Findings()
         if name.lower().endswith(_UNREADABLE):
@@ -197,6 +199,8 @@ class _Inspection:
             yield from self._in_archive(content, depth)
             return
         reader = _reader_of_unseen(name) or (reader_of(format_) if format_ else None)
+        if not isinstance(content, bytes):
+            content = in_memory(reader, content) if reader else opened(content).read(TEXT_BYTES_MAX)
         unseen: list[Unseen | str] = []
         if reader and reader.unseen:
             embedded = embedded_data(content) if content.startswith(ZIP_SIGNATURE) else set()
@@ -222,7 +226,7 @@ class _Inspection:
         yield from _about_unseen(unseen, reader.format, genre) if reader else ()
         yield from _about_solutions(genre, lines, reader, content) if lines else ()
 
-    def _in_archive(self, content: bytes, depth: int) -> Iterator[Doubt]:
+    def _in_archive(self, content: Content, depth: int) -> Iterator[Doubt]:
         if depth == ARCHIVE_DEPTH_MAX:
             raise CannotCheck
         history = set()

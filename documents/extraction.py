@@ -2,16 +2,18 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 
 from documents.addresses import is_picture
-from documents.archives import ArchiveError
+from documents.archives import ArchiveError, emptied
 from documents.errors import CRASHED, TOO_BIG, ExtractionError
-from documents.formats import format_of, reader_of, readers
+from documents.formats import ZIP_SIGNATURE, Format, Reader, format_of, reader_of, readers
+from documents.large_files import PDF_BYTES_MAX, TEXT_FILE_BYTES_MAX, Content, LargeFile, whole
 from documents.layout import arrange
 from documents.model import Block, Element, Section, plain_text, text_of
-from documents.office import extraction_error
+from documents.office import UNPACKED_BYTES_MAX, extraction_error
 from documents.passages import sections_of
 from documents.student_copy import student_file
 from documents.text import clean
@@ -23,6 +25,10 @@ TEXT_BYTES_MAX = 2 * 1024 * 1024
 """The limit for all headings and texts of a file together, in UTF-8."""
 
 SKIPPED_FILES_MAX = 50
+
+_MEDIA = re.compile(
+    r"(?i)(?:^|/)(?:media|pictures|images|audio|video|fonts)/(?!.*\.(?:xml|rels|x?html?|css)$)"
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,7 +49,7 @@ def format_named(name: str) -> str:
     return format_
 
 
-def extracted(format_: str, content: bytes) -> Extracted:
+def extracted(format_: str, content: Content) -> Extracted:
     """The sections that have text, without hidden parts. Run it in a worker. Raises ExtractionError."""
     blocks, reader = read_for_students(format_, content), reader_of(format_)
     found = sections_of(blocks, infer_headings=not reader.has_typed_headings)
@@ -60,11 +66,23 @@ def extracted(format_: str, content: bytes) -> Extracted:
     return Extracted(sections, skipped[:SKIPPED_FILES_MAX], len(skipped))
 
 
-def read_for_students(format_: str, content: bytes) -> Sequence[Block]:
+def in_memory(reader: Reader, content: Content) -> bytes:
+    """What a reader needs of a document. A large office file loses its pictures and recordings, and a large
+    archive all but its paths. Run it in a worker. Raises ExtractionError and ArchiveError."""
+    if isinstance(content, LargeFile) and reader.signature and content.startswith(ZIP_SIGNATURE):
+        is_archive = reader.format is Format.ZIP
+        return emptied(content, UNPACKED_BYTES_MAX, lambda path, _: not (is_archive or _MEDIA.search(path)))
+    return whole(content, PDF_BYTES_MAX if reader.format is Format.PDF else TEXT_FILE_BYTES_MAX)
+
+
+def read_for_students(format_: str, content: Content) -> Sequence[Block]:
     """The blocks of the students' copy. Run it in a worker. Raises ExtractionError."""
     reader = reader_of(format_)
-    reader.check(content)
     try:
+        if isinstance(content, LargeFile) and reader.read_large:
+            return reader.read_large(content)
+        content = in_memory(reader, content)
+        reader.check(content)
         return reader.read(student_file(format_, content).content if reader.without_hidden else content)
     except MemoryError:
         raise ExtractionError(TOO_BIG) from None
@@ -78,11 +96,12 @@ def read_for_students(format_: str, content: bytes) -> Sequence[Block]:
         raise ExtractionError("BROKEN_FILE", format=format_.upper()) from error
 
 
-def beginning(format_: str, content: bytes, pages: int, characters: int) -> str:
+def beginning(format_: str, content: Content, pages: int, characters: int) -> str:
     """The first lines of what students would get, by which a folder is screened. Empty for a broken text
     or PDF. Run it in a worker. Raises ExtractionError."""
     reader = reader_of(format_)
     try:
+        content = in_memory(reader, content)
         shown = student_file(format_, content).content if reader.without_hidden else content
         return plain_text(reader.skim(shown, pages) if reader.skim else reader.read(shown))[:characters]
     except MemoryError:

@@ -12,15 +12,19 @@ from dataclasses import dataclass
 from functools import partial
 
 from documents import text_files, worker
-from documents.archives import Archive, ArchiveError, Fault
+from documents.archives import Archive, ArchiveError, Fault, write_copy
 from documents.errors import CRASHED, CannotCheck, ExtractionError
 from documents.formats import Format, format_of, reader_of
 from documents.hidden.findings import Findings
+from documents.large_files import TEXT_FILE_BYTES_MAX, Content, LargeFile, Output, whole
+from documents.worker.limits import Limits
 from protos.shared.text_caches import text_cache
 
 UNPACKED_BYTES_MAX = 200 * 1024 * 1024
 ARCHIVE_DEPTH_MAX = 3
 TEXTS_CACHED = 512
+LARGE_LIMITS = Limits(wall_seconds=300, cpu_seconds=60)
+"""The copy of an archive of 1 GB mostly waits for its content."""
 
 IN_PROCESS_BYTES_MAX = 32 * 1024
 """Filtering such a short text takes less time than asking a worker."""
@@ -40,7 +44,7 @@ def can_hide_parts(format_: str | None) -> bool:
     return format_ is Format.ZIP or bool(format_ and reader_of(format_).without_hidden)
 
 
-def needs_worker(format_: str | None, content: bytes) -> bool:
+def needs_worker(format_: str | None, content: Content) -> bool:
     return len(content) > IN_PROCESS_BYTES_MAX or bool(format_ and reader_of(format_).signature)
 
 
@@ -62,6 +66,35 @@ def filtered_file(format_: str | None, content: bytes) -> StudentFile:
         return StudentFile(filter_.filtered(format_, content), filter_.findings)
     except (ArchiveError, ValueError, RecursionError) as error:
         raise ExtractionError(CRASHED) from error
+
+
+def write_filtered(format_: str | None, content: Content, output: Output | None) -> Findings:
+    """Writes the students' copy of a file of any size, or nothing if it equals the file. Without `output` it
+    only looks. Run it where `needs_worker` says. Raises ExtractionError."""
+    filter_ = _FileFilter()
+    try:
+        if isinstance(content, LargeFile) and format_ is Format.ZIP and content.startswith(b"PK"):
+            if (changed := filter_.changed_members(content)) and output:
+                write_copy(content, changed, output)
+        else:
+            original = whole(content, TEXT_FILE_BYTES_MAX)
+            if (shown := filter_.filtered(format_, original)) != original and output:
+                output.write(shown)
+    except (ArchiveError, ValueError, RecursionError) as error:
+        raise ExtractionError(CRASHED) from error
+    return filter_.findings
+
+
+def findings_in(format_: str | None, content: Content) -> Findings:
+    """What the students' copy lacks. Call it in a thread. Raises CannotCheck."""
+    if isinstance(content, bytes):
+        return student_file(format_, content).findings
+    if not can_hide_parts(format_):
+        return Findings()
+    try:
+        return worker.run(partial(write_filtered, format_, content, None), LARGE_LIMITS)
+    except ExtractionError as error:
+        raise CannotCheck from error
 
 
 @text_cache(TEXTS_CACHED)
@@ -97,7 +130,8 @@ class _FileFilter:
 
     def filtered(self, format_: str | None, content: bytes, depth: int = 0) -> bytes:
         if format_ is Format.ZIP and content.startswith(b"PK"):
-            return self._archive(content, depth)
+            changed = self.changed_members(content, depth)
+            return self._open(content).copy_with(changed) if changed else content
         if format_ is None or not can_hide_parts(format_):
             return content
         text = _decoded(content)
@@ -105,7 +139,7 @@ class _FileFilter:
         # Chat services refuse an empty file.
         return content if shown == text else (shown or "\n").encode(errors="surrogateescape")
 
-    def _archive(self, content: bytes, depth: int) -> bytes:
+    def changed_members(self, content: Content, depth: int = 0) -> dict[str, bytes]:
         """Filters the files of an archive. Files that cannot have hidden parts are unpacked only if a copy is
         needed, so an archive of data may have any size."""
         if depth == ARCHIVE_DEPTH_MAX:
@@ -114,16 +148,16 @@ class _FileFilter:
             archive = self._open(content, only=lambda path: can_hide_parts(member_format(path)))
         except ArchiveError as error:
             if error.fault is Fault.ENCRYPTED:
-                return content  # its author decides who gets the password
+                return {}  # its author decides who gets the password
             raise
         changed = {}
         for member in archive.members:
             original = archive.read(member)
             if (shown := self.filtered(member_format(member.path), original, depth + 1)) != original:
                 changed[member.path] = shown
-        return self._open(content).copy_with(changed) if changed else content
+        return changed
 
-    def _open(self, content: bytes, only: Callable[[str], bool] | None = None) -> Archive:
+    def _open(self, content: Content, only: Callable[[str], bool] | None = None) -> Archive:
         archive = Archive(content, UNPACKED_BYTES_MAX - self._unpacked_bytes, only)
         self._unpacked_bytes += archive.unpacked_size
         return archive

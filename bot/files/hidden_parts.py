@@ -11,15 +11,16 @@ from bot.core.i18n import _, ngettext
 from documents.errors import CannotCheck
 from documents.formats import format_of
 from documents.hidden.findings import Part
-from documents.student_copy import can_hide_parts, student_file
+from documents.large_files import Content
+from documents.student_copy import can_hide_parts, findings_in
 
 log = logging.getLogger(__name__)
 
 
-def removed_from_file(name: str, content: bytes) -> str:
+def removed_from_file(name: str, content: Content) -> str:
     """A line that names the hidden parts of the file, empty if it has none. Call it in a thread."""
     try:
-        removed = student_file(format_of(name), content).findings.removed
+        removed = findings_in(format_of(name), content).removed
     except CannotCheck:
         return _("Students cannot download it: it is broken or too large to check for solutions")
     parts = [counted_part(part, removed[part]) for part in Part if removed[part]]

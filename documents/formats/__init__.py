@@ -16,6 +16,7 @@ from pkgutil import iter_modules
 
 from documents.errors import ExtractionError
 from documents.hidden.findings import Findings, Unseen
+from documents.large_files import LargeFile
 from documents.model import Block, Element, Styled
 
 PDF_SIGNATURE = b"%PDF-"
@@ -74,6 +75,8 @@ class Reader:
     """The pictures and includes that a text names, for the chat, which shows its extracted text."""
     styled: Callable[[bytes], Iterable[Styled]] | None = None
     """Gives the paragraphs with their formats, which can mark the right answers of a quiz."""
+    read_large: Callable[[LargeFile], Sequence[Block]] | None = None
+    """Replaces `read` for a large file, if the format has a better way than `extraction.in_memory`."""
     has_typed_headings: bool = False
     """Its headings are certain. Otherwise a short line in bold is one too."""
     imports: tuple[str, ...] = ()

@@ -6,10 +6,11 @@ from collections.abc import Callable
 from functools import partial
 from pathlib import PurePosixPath
 
-from documents.archives import Archive
+from documents.archives import Archive, emptied
 from documents.errors import ExtractionError
 from documents.extraction import read_for_students
 from documents.formats import ZIP_SIGNATURE, Format, Reader, format_of, reader_of
+from documents.large_files import MB, LargeFile
 from documents.model import Block, Section, element, numbered_sections
 from documents.office import open_archive
 from documents.passages import sections_of
@@ -17,6 +18,8 @@ from documents.student_copy import UNPACKED_BYTES_MAX
 from documents.text import clean
 
 NAME_CHARACTERS_MAX = 100
+READ_BYTES_MAX = 64 * MB
+"""Of a large archive, the smallest documents are read, up to this size together."""
 
 
 def read_zip(content: bytes) -> list[Block]:
@@ -38,6 +41,20 @@ def read_zip(content: bytes) -> list[Block]:
     if skipped and not found:
         raise ExtractionError("BROKEN_MEMBER", member=skipped[0])
     return [*numbered_sections(found), *(element("skipped", name) for name in skipped)]
+
+
+def _read_large(content: LargeFile) -> list[Block]:
+    room = READ_BYTES_MAX
+
+    def is_read(path: str, size: int) -> bool:
+        nonlocal room
+        format_ = format_of(path)
+        if format_ in {None, Format.ZIP} or (format_ is Format.CSV and size > MB):  # a set of data
+            return False
+        room -= size
+        return room >= 0
+
+    return read_zip(emptied(content, READ_BYTES_MAX, is_read))
 
 
 def _hidden_start(path: PurePosixPath) -> str:
@@ -70,4 +87,4 @@ def _paths(content: bytes, _pages: int) -> list[str]:
     return [f"{member.path}\n" for member in Archive(content, UNPACKED_BYTES_MAX).members]
 
 
-ZIP = Reader(Format.ZIP, (".zip",), read_zip, signature=ZIP_SIGNATURE, skim=_paths)
+ZIP = Reader(Format.ZIP, (".zip",), read_zip, signature=ZIP_SIGNATURE, skim=_paths, read_large=_read_large)

@@ -26,6 +26,7 @@ from pathlib import Path
 from typing import IO, TypeVar, cast
 
 from documents.errors import CRASHED, TOO_BIG, TOO_SLOW, ExtractionError
+from documents.large_files import PART_BYTES_MAX, LargeFile, Output
 from documents.worker.limits import OUT_OF_MEMORY, USUAL_LIMITS, Limits
 from protos.limits import FILE_BYTES_MAX
 
@@ -36,6 +37,8 @@ BLOCKING_JOBS_MAX = 4
 RESPONSE_BYTES_MAX = FILE_BYTES_MAX + 4 * 1024 * 1024
 SIZE = struct.Struct("!I")
 """The start of a job's settings, and of a response."""
+ACCESS = struct.Struct("!BQI")
+"""After the size 0, instead of a response: the number of a LargeFile or an Output, an offset and a length."""
 BY_SIGNAL = 128
 """A worker whose job has died ends with its exit status, or with this plus its signal."""
 _REASONS = {
@@ -57,7 +60,8 @@ _idle: dict[subprocess.Popen[bytes], threading.Timer] = {}
 
 def run(job: partial[T], limits: Limits = USUAL_LIMITS, imports: Sequence[str] = ()) -> T:
     """The result of the job, which consists of plain values, dataclasses and enums. The worker keeps the
-    job's module and `imports` loaded. Call it in a thread. Raises ExtractionError for every failure."""
+    job's module and `imports` loaded. Call it in a thread. Raises ExtractionError for every failure,
+    except that of a LargeFile or an Output in the job."""
     if _in_worker.is_set():
         return job()
     with _turns, _worker() as process:
@@ -125,17 +129,56 @@ def _exchange(process: subprocess.Popen[bytes], job: partial[T], limits: Limits,
         return content
 
     settings = pickle.dumps((limits, [job.func.__module__, *imports]))
-    try:
+    pickler = _JobPickler(jobs)
+    with _reporting_end(process):
         jobs.write(SIZE.pack(len(settings)) + settings)
-        pickle.dump(job, jobs)
-        jobs.flush()
-        result, reason, values = _OnlyValues(io.BytesIO(read(*SIZE.unpack(read(SIZE.size))))).load()
-    except (OSError, EOFError, ValueError, TypeError, pickle.UnpicklingError) as error:
-        _end(process)
-        raise ExtractionError(_REASONS.get(process.returncode, CRASHED)) from error
+        pickler.dump(job)
+    part = b""
+    while True:
+        with _reporting_end(process):
+            jobs.write(part)
+            jobs.flush()
+            if size := SIZE.unpack(read(SIZE.size))[0]:
+                result, reason, values = _OnlyValues(io.BytesIO(read(size))).load()
+                break
+            number, offset, length = ACCESS.unpack(read(ACCESS.size))
+            file = pickler.files[number]
+            if isinstance(file, Output):
+                part = read(length)
+            elif not 0 < length <= min(PART_BYTES_MAX, file.size - offset):
+                raise ValueError("not a part of the file")
+        # A failure of the caller's storage says nothing about the file.
+        if isinstance(file, Output):
+            file.write(part)
+            part = b""
+        elif len(part := file.read(offset, length)) != length:
+            raise OSError("the file has changed while it was read")
     if reason:
         raise ExtractionError(reason, **values)
     return cast("T", result)
+
+
+@contextmanager
+def _reporting_end(process: subprocess.Popen[bytes]) -> Iterator[None]:
+    try:
+        yield
+    except (OSError, EOFError, ValueError, TypeError, IndexError, pickle.UnpicklingError) as error:
+        _end(process)
+        raise ExtractionError(_REASONS.get(process.returncode, CRASHED)) from error
+
+
+class _JobPickler(pickle.Pickler):
+    """Large files and outputs stay in this process. The worker gets their numbers."""
+
+    def __init__(self, jobs: IO[bytes]) -> None:
+        super().__init__(jobs)
+        self.files: list[LargeFile | Output] = []
+
+    def persistent_id(self, value: object) -> tuple[int, int | None] | None:
+        if not isinstance(value, (LargeFile, Output)):
+            return None
+        self.files.append(value)
+        return len(self.files) - 1, value.size if isinstance(value, LargeFile) else None
 
 
 class _OnlyValues(pickle.Unpickler):

@@ -8,11 +8,14 @@ import os
 import pickle
 import signal
 import sys
+from functools import partial
 from importlib import import_module
+from typing import IO
 
 from documents.errors import ExtractionError
 from documents.formats import readers
-from documents.worker import BY_SIGNAL, SIZE, _in_worker
+from documents.large_files import PART_BYTES_MAX, LargeFile, Output
+from documents.worker import ACCESS, BY_SIGNAL, SIZE, _in_worker
 from documents.worker.limits import OUT_OF_MEMORY, Limits, limit_resources
 
 LOADING_SECONDS_MAX = 120
@@ -51,13 +54,40 @@ def _load(modules: list[str]) -> None:
 def _do_job(limits: Limits, responses: int) -> None:
     signal.setitimer(signal.ITIMER_REAL, limits.wall_seconds)
     limit_resources(limits.cpu_seconds, limits.memory_bytes)
-    job = pickle.load(sys.stdin.buffer)  # noqa: S301 (the server wrote it)
-    try:
-        response = pickle.dumps((job(), "", {}))
-    except ExtractionError as error:
-        response = pickle.dumps((None, error.reason, error.values))
     with os.fdopen(responses, "wb") as output:
+        job = _JobUnpickler(output).load()
+        try:
+            response = pickle.dumps((job(), "", {}))
+        except ExtractionError as error:
+            response = pickle.dumps((None, error.reason, error.values))
         output.writelines([SIZE.pack(len(response)), response])
+
+
+class _JobUnpickler(pickle.Unpickler):
+    """Connects the job's large files and outputs to the caller."""
+
+    def __init__(self, output: IO[bytes]) -> None:
+        super().__init__(sys.stdin.buffer)
+        self._output = output
+
+    def persistent_load(self, described: tuple[int, int | None]) -> LargeFile | Output:
+        number, size = described
+        if size is None:
+            return Output(partial(self._write, number))
+        return LargeFile(size, partial(self._read, number))
+
+    def _read(self, number: int, offset: int, length: int) -> bytes:
+        self._output.write(SIZE.pack(0) + ACCESS.pack(number, offset, length))
+        self._output.flush()
+        try:
+            return sys.stdin.buffer.read(length)
+        except MemoryError:
+            os._exit(OUT_OF_MEMORY)  # the part is still in the pipe, and must never be taken for a job
+
+    def _write(self, number: int, data: bytes) -> None:
+        for start in range(0, len(data), PART_BYTES_MAX):
+            part = data[start : start + PART_BYTES_MAX]
+            self._output.writelines([SIZE.pack(0), ACCESS.pack(number, 0, len(part)), part])
 
 
 if __name__ == "__main__":

@@ -80,6 +80,7 @@ FIELD_ERRORS = {
     "TOO_MANY_PAGES": "{file} has more than {max} pages; split it",
     "TOO_MANY_SLIDES": "{file} has more than {max} slides; split it",
     "TOO_MANY_MEMBERS": "{file} holds more than {max} parts; split it",
+    "TOO_LARGE_TO_READ": "{file} is larger than {max} MB, so its text is not read; split it",
     "UNPACKS_TOO_LARGE": "{file} unpacks to more than {max} MB; split it",
     "UNPACKS_TOO_FAR": "{file} unpacks to more than {max} times its size; send another format",
     "XML_ENTITIES": "{file} declares XML entities, which no office program writes; send another format",

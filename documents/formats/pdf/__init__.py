@@ -10,6 +10,7 @@ from itertools import islice
 
 from documents.formats import PDF_SIGNATURE, Format, Reader
 from documents.hidden.findings import Unseen
+from documents.large_files import PDF_BYTES_MAX, Content, require_at_most
 from documents.model import Section, Styled
 from documents.office import signs_in
 
@@ -21,13 +22,14 @@ _SIGNS = {
 OBJECT_BYTES_MAX = 50 * 1024 * 1024
 
 
-def _read(content: bytes) -> list[Section]:
+def _read(content: Content) -> list[Section]:
     from documents.formats.pdf.reader import read_pdf
 
+    require_at_most(content, PDF_BYTES_MAX)
     return read_pdf(content)
 
 
-def draw_page(content: bytes, number: int, quotes: Sequence[str]) -> bytes:
+def draw_page(content: Content, number: int, quotes: Sequence[str]) -> bytes:
     """A JPEG. A job for a worker, which a node can name without loading the libraries."""
     from documents.formats.pdf.page_picture import page_picture
 
@@ -79,6 +81,7 @@ PDF = Reader(
     signature=PDF_SIGNATURE,
     unseen=unseen_parts,
     styled=_styled,
+    read_large=_read,
     skim=_first_pages,
     imports=(f"{__name__}.reader", f"{__name__}.emphasis"),
 )

@@ -16,6 +16,7 @@ from pypdfium2 import PdfPage, raw
 from documents.formats.pdf.characters import read_page
 from documents.formats.pdf.layout import Page, Word
 from documents.formats.pdf.reader import PAGES_MAX, opened_pdf
+from documents.large_files import Content
 from documents.text import clean
 from documents.text_files import without_control_characters
 
@@ -39,7 +40,7 @@ class DrawnPage:
 
 
 def drawn_pages(
-    content: bytes, number: int, quotes: Sequence[str], pixels: int
+    content: Content, number: int, quotes: Sequence[str], pixels: int
 ) -> tuple[list[DrawnPage], int]:
     """A paragraph is cited with the page on which it starts, so this has the next page too, or only that one,
     if the quotes are there. Too high a number gives the last page. Also returns the number of pages. Raises
@@ -61,7 +62,7 @@ def drawn_pages(
     return drawn or [_drawn(document[number - 1], number, [], pixels)], len(document)
 
 
-def page_shapes(content: bytes) -> list[float]:
+def page_shapes(content: Content) -> list[float]:
     """Returns the width of each page as it is drawn, divided by its height. Raises ExtractionError."""
     document, size = opened_pdf(content), raw.FS_SIZEF()
     return [
@@ -72,7 +73,7 @@ def page_shapes(content: bytes) -> list[float]:
     ]
 
 
-def page_picture(content: bytes, number: int, quotes: Sequence[str]) -> bytes:
+def page_picture(content: Content, number: int, quotes: Sequence[str]) -> bytes:
     """The `drawn_pages` as one JPEG. Raises ValueError and ExtractionError."""
     pages, count = drawn_pages(content, max(1, number), quotes, SIDE_PIXELS)
     if not 1 <= number <= count:

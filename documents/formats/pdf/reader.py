@@ -19,6 +19,7 @@ from documents.formats.pdf.hyphens import with_hyphens_resolved
 from documents.formats.pdf.layout import Page, Style
 from documents.formats.pdf.margins import remove_margins
 from documents.formats.pdf.paragraphs import blocks_of
+from documents.large_files import Content, opened
 from documents.model import Section
 
 PAGES_MAX = 2000
@@ -26,17 +27,17 @@ PLAIN_PAGES_IN_TIME = 800
 """So many pages are read well within the time limit. The formulas of a page cost as much as two more."""
 
 
-def opened_pdf(content: bytes) -> PdfDocument:
+def opened_pdf(content: Content) -> PdfDocument:
     """Raises ExtractionError."""
     try:
-        return PdfDocument(content)
+        return PdfDocument(content if isinstance(content, bytes) else opened(content))
     except PdfiumError as error:
         if error.err_code == raw.FPDF_ERR_PASSWORD:
             raise ExtractionError("ENCRYPTED") from None
         raise ExtractionError("BROKEN_FILE", format="PDF") from error
 
 
-def read_pdf(content: bytes) -> list[Section]:
+def read_pdf(content: Content) -> list[Section]:
     """Damaged pages are left out. Raises ExtractionError."""
     document = opened_pdf(content)
     if len(document) > PAGES_MAX:
