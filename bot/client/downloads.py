@@ -5,12 +5,15 @@ from __future__ import annotations
 
 import hashlib
 import time
-from collections.abc import AsyncGenerator, Sequence
+from collections.abc import AsyncGenerator, Awaitable, Callable, Sequence
 from dataclasses import dataclass
 from functools import partial
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, TypeVar
 
-from bot.client.connection import Calls
+import grpc
+
+from bot.client.connection import Calls, lms_error
+from bot.client.node_versions import NodesOutdated
 from bot.client.types import file_from
 from bot.client.values import File
 from bot.core.errors import LmsError
@@ -21,6 +24,8 @@ from protos.limits import FILE_BYTES_MAX
 
 if TYPE_CHECKING:
     from protos.lms_pb2_grpc import LmsServiceAsyncStub
+
+T = TypeVar("T")
 
 CALL_SECONDS = 30.0
 PICTURE_SECONDS = 20.0
@@ -59,14 +64,16 @@ class DownloadCalls(Calls):
     async def describe_file(self, stored: StoredFile) -> File:
         """The digest and the size of what this user gets. Does not wait for the content."""
 
-        async def attempt(stub: LmsServiceAsyncStub, seconds: float) -> File:
-            call = stub.Download(_request(stored, 0, 1), timeout=seconds, metadata=self._bearer)
+        async def attempt(
+            request: lms_pb2.DownloadRequest, stub: LmsServiceAsyncStub, seconds: float
+        ) -> File:
+            call = stub.Download(request, timeout=seconds, metadata=self._bearer)
             try:
                 return file_from((await anext(aiter(call))).file)
             finally:
                 call.cancel()
 
-        return await self._nodes.call(attempt, CALL_SECONDS)
+        return await self._with_range(attempt, stored, 0, 1)
 
     async def streamed_file(self, stored: StoredFile) -> OutgoingFile:
         """A file whose content is read when it is sent."""
@@ -99,13 +106,32 @@ class DownloadCalls(Calls):
         """At least these bytes: a node of 0.6.0 sends the whole file. Raises LmsError, also if the file no
         longer has the digest `sha256`."""
         async with self._nodes.download_turn():
-            attempt = partial(self._receive, _request(stored, offset, length), FILE_BYTES_MAX)
-            file, content = await self._nodes.call(attempt, CALL_SECONDS)
+            receive = partial(self._receive, FILE_BYTES_MAX)
+            file, content = await self._with_range(receive, stored, offset, length)
         if sha256 not in {"", file.sha256}:
             raise changed_meanwhile(file.name)
         if len(content) not in {file.size, min(length, file.size - offset)}:
             raise _corrupted()
         return FileRange(file, 0 if len(content) == file.size else offset, content)
+
+    async def _with_range(
+        self,
+        send: Callable[[lms_pb2.DownloadRequest, LmsServiceAsyncStub, float], Awaitable[T]],
+        stored: StoredFile,
+        offset: int,
+        length: int,
+    ) -> T:
+        """A node of 0.6.0 refuses a range, and has no large files. It is asked for the whole file."""
+
+        async def attempt(stub: LmsServiceAsyncStub, seconds: float) -> T:
+            try:
+                return await send(_request(stored, offset, length), stub, seconds)
+            except grpc.aio.AioRpcError as failure:
+                if not isinstance(lms_error(failure), NodesOutdated):
+                    raise
+            return await send(_request(stored), stub, seconds)
+
+        return await self._nodes.call(attempt, CALL_SECONDS)
 
     async def _download(
         self,
@@ -113,13 +139,13 @@ class DownloadCalls(Calls):
         seconds: float = CALL_SECONDS,
         bytes_max: int = ATTACHMENT_BYTES_MAX,
     ) -> tuple[File, bytes]:
-        file, content = await self._nodes.call(partial(self._receive, request, bytes_max), seconds)
+        file, content = await self._nodes.call(partial(self._receive, bytes_max, request), seconds)
         if hashlib.sha256(content).hexdigest() != file.sha256:
             raise _corrupted()
         return file, content
 
     async def _receive(
-        self, request: lms_pb2.DownloadRequest, bytes_max: int, stub: LmsServiceAsyncStub, seconds: float
+        self, bytes_max: int, request: lms_pb2.DownloadRequest, stub: LmsServiceAsyncStub, seconds: float
     ) -> tuple[File, bytes]:
         file, chunks, size = None, [], 0
         call = stub.Download(request, timeout=seconds, metadata=self._bearer)
