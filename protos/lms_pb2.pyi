@@ -7267,9 +7267,12 @@ class NewFollowUp(_message.Message):
     QUERY_ID_FIELD_NUMBER: _builtins.int
     TEXT_FIELD_NUMBER: _builtins.int
     FILES_FIELD_NUMBER: _builtins.int
+    WITHOUT_EARLIER_FIELD_NUMBER: _builtins.int
     query_id: _builtins.str
     text: _builtins.str
     """May be empty if a question to the tutor is forwarded to the instructors."""
+    without_earlier: _builtins.bool
+    """Takes the question out of its conversation with the tutor, so that the staff get none of the earlier messages."""
     @_builtins.property
     def files(self) -> _containers.RepeatedCompositeFieldContainer[Global___File]:
         """Their content may show who asks: warn the student."""
@@ -7280,10 +7283,11 @@ class NewFollowUp(_message.Message):
         query_id: _builtins.str = ...,
         text: _builtins.str = ...,
         files: _abc.Iterable[Global___File] | None = ...,
+        without_earlier: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["files", b"files", "query_id", b"query_id", "text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["files", b"files", "query_id", b"query_id", "text", b"text", "without_earlier", b"without_earlier"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -7443,17 +7447,21 @@ class NewRating(_message.Message):
 
     QUERY_ID_FIELD_NUMBER: _builtins.int
     RATING_FIELD_NUMBER: _builtins.int
+    WITHOUT_EARLIER_FIELD_NUMBER: _builtins.int
     query_id: _builtins.str
     rating: Global___Rating.ValueType
+    without_earlier: _builtins.bool
+    """Takes the question out of its conversation with the tutor, so that the staff get none of the earlier messages."""
     def __init__(
         self,
         *,
         query_id: _builtins.str = ...,
         rating: Global___Rating.ValueType = ...,
+        without_earlier: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["query_id", b"query_id", "rating", b"rating"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["query_id", b"query_id", "rating", b"rating", "without_earlier", b"without_earlier"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -124,17 +124,31 @@ class QuestionCalls(Calls):
         return await self._write(Query, request_id, new)
 
     async def follow_up(
-        self, request_id: str, query_id: str, text: str, files: Sequence[File] = ()
+        self,
+        request_id: str,
+        query_id: str,
+        text: str,
+        files: Sequence[File] = (),
+        *,
+        without_earlier: bool = False,
     ) -> Receipt[Query]:
         """An empty `text` forwards a question from the tutor to the instructors."""
-        new = lms_pb2.NewFollowUp(query_id=query_id, text=text, files=map(to_file, files))
+        new = lms_pb2.NewFollowUp(
+            query_id=query_id, text=text, files=map(to_file, files), without_earlier=without_earlier
+        )
         return await self._write(Query, request_id, new)
 
     async def resolve(self, request_id: str, query_id: str) -> Receipt[Query]:
         return await self._write(Query, request_id, lms_pb2.NewResolution(query_id=query_id))
 
-    async def rate(self, request_id: str, query_id: str, rating: Rating) -> Receipt[Query]:
-        new = lms_pb2.NewRating(query_id=query_id, rating=lms_pb2.Rating.Value(f"RATING_{rating.name}"))
+    async def rate(
+        self, request_id: str, query_id: str, rating: Rating, *, without_earlier: bool = False
+    ) -> Receipt[Query]:
+        new = lms_pb2.NewRating(
+            query_id=query_id,
+            rating=lms_pb2.Rating.Value(f"RATING_{rating.name}"),
+            without_earlier=without_earlier,
+        )
         return await self._write(Query, request_id, new)
 
     async def answer(

@@ -115,6 +115,7 @@ SCENES = {
         'ada: /moretime A2 "2026-11-14 12:00"', 'ada.2: /moretime A2 "2026-11-18 12:00" | [Send]', "18 Nov"
     ),
     "followup": Scene("ada: rough.txt /followup Q1 And here?"),
+    "rate": Scene("ada: /ask tutor And which majority elects a leader? | /rate Q5 wrong"),
     "answer": Scene("grace: final.txt /answer Q2 Yes.", "alan: /answer Q2 Never.", "Never."),
     "resolve": Scene("grace: /resolve R1", "ada.2: /regrade A6 See page 3.", "See page 3."),
     "publish": Scene("grace: /publish Q3", OTHER_ANSWER, "failed twice"),

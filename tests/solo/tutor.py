@@ -52,7 +52,7 @@ class SoloServer(TutorServer):
 
 
 class SoloTutor(TutorClient):
-    """Reachable while there is a function."""
+    """Reachable while there is a function. For a plain one, "And ...?" is a later turn."""
 
     def __init__(self, tutor: Tutor | None) -> None:
         super().__init__()
@@ -106,6 +106,7 @@ class SoloTutor(TutorClient):
             ],
             model=answer.model,
             mode=_mode(answer),
+            continues=query.startswith("And ") and bool(request.conversation.turns),
             parts=[
                 AnswerPart(
                     question=part.question,

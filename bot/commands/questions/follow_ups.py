@@ -17,6 +17,14 @@ from bot.commands.questions.attachments import (
     file_lines,
     without_text,
 )
+from bot.commands.questions.earlier_messages import (
+    ALONE,
+    WITH_CONVERSATION,
+    alone_button,
+    conversation_card,
+    earlier_lines,
+    own_question,
+)
 from bot.commands.questions.questions import (
     QUESTION_ID,
     WHICH_QUESTION,
@@ -24,7 +32,7 @@ from bot.commands.questions.questions import (
     explaining_not_own,
 )
 from bot.core import phrases
-from bot.core.command import PREPARED, STUDENTS, Arg, BadValue, Card, Choice, Values
+from bot.core.command import PREPARED, STUDENTS, Arg, BadValue, Card, Choice, NoCard, Values
 from bot.core.i18n import N_, _
 from bot.core.messages import FileRef, Reply
 from bot.core.richtext import quote
@@ -32,6 +40,7 @@ from bot.replies import button, card, saved_card, upload_files
 from protos.limits import FILES_MAX, QUESTION_CHARACTERS_MAX
 
 _WITH_EARLIER_FILES, _WITHOUT_EARLIER_FILES = "with_earlier_files", "without_earlier_files"
+_ALONE_WITH_FILES = "alone_with_files"
 """The bases of a follow-up: whether the student has agreed to send the files that the tutor was sent."""
 
 
@@ -68,12 +77,18 @@ async def _files_sent_to_tutor(chat: Chat, values: Values) -> list[FileRef]:
     return files[max(0, excess) :]
 
 
-async def preview_follow_up(chat: Chat, values: Values) -> Card | Reply | None:
-    """Every hand-over passes here, so each of its buttons offers the files that the tutor was sent."""
-    earlier_files = await _files_sent_to_tutor(chat, values)
-    if not (values["files"] or earlier_files):
+async def preview_follow_up(chat: Chat, values: Values) -> Card | NoCard | Reply | None:
+    """Every hand-over passes here, so each of its buttons shows the earlier messages, and offers the files
+    that the tutor was sent."""
+    if (query := await own_question(chat, values["question"])) is None:
         return None
-    query = await chat.lms.query(values["question"])
+    earlier, earlier_files = earlier_lines(query), await _files_sent_to_tutor(chat, values)
+    # The tutor may yet take it for a later turn, whose earlier messages no card has shown.
+    is_waiting = not (query.answers or query.with_instructors)
+    if not (values["files"] or earlier_files):
+        if earlier:
+            return Card(conversation_card(chat, query, values["text"]), WITH_CONVERSATION)
+        return NoCard(ALONE) if is_waiting else None
     words = quote(values["text"] or query.text)
     if query.is_personal:
         readers = personal_threads.readers(asks_for_time=query.time_request is not None)
@@ -81,14 +96,20 @@ async def preview_follow_up(chat: Chat, values: Values) -> Card | Reply | None:
             _("Send this to the instructors under your name?"), words, *file_lines(values["files"]), readers
         )
     without = _("Send only the new attachments") if values["files"] else _("Send without the attachments")
+    with_files, without_files = (
+        (_ALONE_WITH_FILES, ALONE) if is_waiting else (_WITH_EARLIER_FILES, _WITHOUT_EARLIER_FILES)
+    )
     shown = card(
         _("Send this to the instructors without your name?"),
         words,
         *anonymous_file_lines([*earlier_files, *values["files"]]),
-        *((WITH_EARLIER,) if query.continues else ()),
-        buttons=[chat.again(without, _WITHOUT_EARLIER_FILES)] if earlier_files else [],
+        *earlier,
+        buttons=[
+            *([chat.again(without, without_files)] if earlier_files else []),
+            *([alone_button(chat)] if earlier else []),
+        ],
     )
-    return Card(shown, _WITH_EARLIER_FILES if earlier_files else _WITHOUT_EARLIER_FILES)
+    return Card(shown, with_files if earlier_files else without_files)
 
 
 @router.command(
@@ -100,16 +121,19 @@ async def preview_follow_up(chat: Chat, values: Values) -> Card | Reply | None:
     Arg("text", N_("What do you want to add?"), parse=_follow_up_text, rest=True, choices=without_text),
     FILES,
     confirm=preview_follow_up,
-    confirms=N_("Asks for confirmation before it sends files."),
+    confirms=N_("Asks for confirmation before it sends files or earlier messages."),
     confirm_label=N_("Send"),
     lists=("questions", "faq"),
 )
 async def send_follow_up(chat: Chat, values: Values) -> Reply:
-    is_agreed = values.get(PREPARED) == _WITH_EARLIER_FILES
+    is_agreed = values.get(PREPARED) in {_WITH_EARLIER_FILES, _ALONE_WITH_FILES}
+    is_alone = values.get(PREPARED) in {ALONE, _ALONE_WITH_FILES}
     earlier_files = await _files_sent_to_tutor(chat, values) if is_agreed else []
     files = await upload_files(chat, [*earlier_files, *values["files"]])
     async with explaining_not_own(chat, values["question"]):
-        receipt = await chat.lms.follow_up(chat.request_id, values["question"], values["text"], files)
+        receipt = await chat.lms.follow_up(
+            chat.request_id, values["question"], values["text"], files, without_earlier=is_alone
+        )
     if receipt.item.is_personal:
         sent = saved_card(
             receipt,

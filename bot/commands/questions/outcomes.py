@@ -8,6 +8,13 @@ from bot.client import Rating
 from bot.commands.grading.grades import ask_before_closing, open_regrades, reply_to_regrade
 from bot.commands.questions import personal_threads, router
 from bot.commands.questions.ask import WITH_EARLIER, handover_button
+from bot.commands.questions.earlier_messages import (
+    ALONE,
+    WITH_CONVERSATION,
+    conversation_card,
+    earlier_lines,
+    own_question,
+)
 from bot.commands.questions.questions import (
     QUESTION_ID,
     WHICH_QUESTION,
@@ -17,7 +24,7 @@ from bot.commands.questions.questions import (
 )
 from bot.commands.routing import menu_button
 from bot.core import phrases
-from bot.core.command import STAFF, STUDENTS, Arg, BadValue, Choice, Values
+from bot.core.command import PREPARED, STAFF, STUDENTS, Arg, BadValue, Card, Choice, Values
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply, Role
 from bot.core.questions import CHOICES_MAX
@@ -43,6 +50,13 @@ async def _rateable_choices(chat: Chat, values: Values) -> list[Choice]:
     return as_choices([query for query in answered if not query.rating] or answered)
 
 
+async def _preview_rating(chat: Chat, values: Values) -> Card | None:
+    query = await own_question(chat, values["question"]) if values["rating"] is Rating.WRONG else None
+    if query is None or not earlier_lines(query):
+        return None
+    return Card(conversation_card(chat, query), WITH_CONVERSATION)
+
+
 @router.command(
     "rate",
     N_("rate an answer of the tutor"),
@@ -55,11 +69,19 @@ async def _rateable_choices(chat: Chat, values: Values) -> list[Choice]:
         parse=arguments.translated(_RATINGS),
         choices=arguments.fixed_choices({rating.value: label for rating, label in _RATINGS.items()}),
     ),
+    confirm=_preview_rating,
+    confirms=N_("Asks for confirmation before it sends earlier messages."),
+    confirm_label=N_("Send"),
     lists=("questions",),
 )
 async def rate(chat: Chat, values: Values) -> Reply:
     async with explaining_not_own(chat, values["question"]):
-        receipt = await chat.lms.rate(chat.request_id, values["question"], values["rating"])
+        receipt = await chat.lms.rate(
+            chat.request_id,
+            values["question"],
+            values["rating"],
+            without_earlier=values.get(PREPARED) == ALONE,
+        )
     wrong = values["rating"] is Rating.WRONG
     return saved_card(
         receipt,

@@ -331,6 +331,8 @@ def record_tutor_answer(data: RecordTutorAnswer, context: ApplyContext) -> lms.P
     require_current(data.answer)
     if data.about_opened and not query.opened_id:
         raise lms_error("ANSWER_OUTDATED")  # it was passed to the instructors while the tutor read feedback
+    if data.explained and data.continues and query.new_subject:
+        raise lms_error("ANSWER_OUTDATED")  # it has left its conversation, which the model's text may repeat
     if context.version >= PRIVATE_QUESTIONS_VERSION:
         require_current_wording(data.answer)
     place = _next_place(query)

@@ -1,7 +1,7 @@
 """Conversations with the tutor: questions of one student that continue each other.
 
 A later turn would show that it has the same asker as an earlier question. So only the asker sees it, until
-they pass it to the instructors; then the turns before it go along. Only the tutor's answer tells whether a
+they pass it to the instructors; then the turns before it may go along. Only the tutor's answer tells if a
 question is a later turn, so every question is hidden until then. Hiding only those that follow another one
 would show that the asker has asked before.
 """
@@ -68,6 +68,12 @@ def continue_conversation(query: Query, *, is_with_instructors: bool) -> None:
         query.conversation = previous.conversation or previous.number
         query.private, query.asker_only = True, not is_with_instructors
         query.save()
+
+
+def leave_conversation(query: Query) -> None:
+    """Separates the question from the earlier turns, also if the tutor has yet to answer it."""
+    query.conversation, query.new_subject = 0, True
+    query.save()
 
 
 def may_continue(query_id: str) -> bool:

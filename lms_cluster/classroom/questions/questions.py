@@ -24,7 +24,7 @@ from lms_cluster.classroom.past_terms import last_ended_term
 from lms_cluster.classroom.people.accounts import user_item
 from lms_cluster.classroom.permissions import ADMINISTRATOR, GROUP, STAFF, STUDENT
 from lms_cluster.classroom.questions.attachments import attach, thread_files
-from lms_cluster.classroom.questions.conversations import turns_before
+from lms_cluster.classroom.questions.conversations import leave_conversation, turns_before
 from lms_cluster.classroom.questions.gaps import dismiss
 from lms_cluster.classroom.questions.logistics_answers import LogisticsAnswers
 from lms_cluster.classroom.questions.quote_marks import marks_of
@@ -318,7 +318,7 @@ def _opened_id(data: lms.NewQuery, context: ApplyContext) -> str:
     action="follow up on questions",
     label="a student adds to a question",
     audit=AuditPolicy.NAMELESS,
-    new_fields={"NewFollowUp.files": 10},
+    new_fields={"NewFollowUp.files": 10, "NewFollowUp.without_earlier": 13},
 )
 def follow_up(data: lms.NewFollowUp, context: ApplyContext) -> lms.PostResponse:
     """Sends the question to the instructors and reopens it."""
@@ -335,6 +335,8 @@ def follow_up(data: lms.NewFollowUp, context: ApplyContext) -> lms.PostResponse:
         require_below_limit(lms.RECIPIENT_INSTRUCTOR, context, named=query.named)
     if is_about_feedback(query) and not query.answered:
         query.opened_id = ""  # the tutor then answers without the feedback
+    if data.without_earlier:
+        leave_conversation(query)
     show_to_staff(query)
     FollowUp.create(
         query=query,
@@ -391,6 +393,7 @@ def resolve(data: lms.NewResolution, context: ApplyContext) -> lms.PostResponse:
     action="rate answers",
     label="a student rates an answer",
     audit=AuditPolicy.NAMELESS,
+    new_fields={"NewRating.without_earlier": 13},
 )
 def rate(data: lms.NewRating, context: ApplyContext) -> lms.PostResponse:
     """Rates the tutor's answer. "Wrong" reopens the question and notifies the instructors, once until one of
@@ -400,6 +403,8 @@ def rate(data: lms.NewRating, context: ApplyContext) -> lms.PostResponse:
         raise invalid_field("rating", "UNKNOWN_RATING")
     if not _can_be_rated(query, context):
         raise lms_error("NOTHING_TO_RATE", question=ids.QUERY.id(query.number))
+    if data.without_earlier:
+        leave_conversation(query)
     earlier = AnswerRating.get_or_none(AnswerRating.query == query)
     settled = earlier is not None and _settled_since(query, earlier.rated_ms)
     wrong = data.rating == lms.RATING_WRONG

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.client import LmsClient, NewMaterial
+from bot.client import LmsClient, NewMaterial, Recipient
 from bot.core.messages import NOTIFICATION_MARK
 from tests.bot.everybody import NOW, Conversations, bot_of, conversations
 from tests.solo.real_tutor import PAGE, real_tutor
@@ -58,12 +58,45 @@ async def test_a_conversation_goes_on_with_another_bot_and_reaches_the_instructo
             assert "baked at breakfast" in last_reply(everybody, "ada")
             assert "Instructors can read" not in last_reply(everybody, "ada")
             await everybody.press("ada", "Pass this conversation to the instructor")
+            await everybody.say("ada", "yes")
             await everybody.hears("grace", "asks for an instructor")
             notification = everybody.told("grace")[-1].text.plain
             await everybody.say("grace", "/questions Q2")
             for shown in (notification, last_reply(everybody, "grace")):
                 for words in ("what is sourdough", "The tutor: Sourdough is a dough", "example pls"):
                     assert words in shown
+
+
+@pytest.mark.parametrize("command", ['/followup Q2 ""', "/followup Q2 Please help.", "/rate Q2 wrong"])
+@pytest.mark.parametrize("is_alone", [False, True])
+async def test_earlier_messages_reach_the_staff_only_after_the_student_has_seen_them(
+    tmp_path: Path, command: str, is_alone: bool
+) -> None:
+    async with conversations(tmp_path, real_tutor) as everybody:
+        await ask_about_sourdough(everybody)
+        await everybody.say("ada", "/ask tutor why is it sour")
+        await everybody.say("ada", command)
+        assert "what is sourdough" in last_reply(everybody, "ada")
+        alan = await instructor(everybody)
+        assert [each.id for each in await alan.queries()] == ["Q1"]
+        await (
+            everybody.press("ada", "Send without the earlier") if is_alone else everybody.say("ada", "yes")
+        )
+        passed = await alan.query("Q2")
+        assert [turn.text for turn in passed.earlier] == ([] if is_alone else ["what is sourdough"])
+
+
+async def test_a_question_that_is_passed_on_before_its_answer_goes_alone(tmp_path: Path) -> None:
+    async with conversations(tmp_path, real_tutor) as everybody:
+        await ask_about_sourdough(everybody)
+        everybody.classroom.set_tutor(None)
+        client = everybody.classroom.client
+        ada = client.as_user((await client.login("ada", PEOPLE["ada"].password)).token)
+        await ada.ask("ask-early", "why is it sour", Recipient.TUTOR)
+        await everybody.say("ada", '/followup Q2 ""')
+        everybody.classroom.set_tutor(real_tutor)
+        await everybody.hears("ada", "lactic acid")
+        assert not (await (await instructor(everybody)).query("Q2")).earlier
 
 
 async def test_the_same_question_again_gets_neither_the_same_reply_nor_similar_questions(

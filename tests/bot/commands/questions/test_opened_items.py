@@ -93,6 +93,7 @@ async def test_feedback_reaches_no_instructor_under_a_pseudonym(tmp_path: Path) 
         assert "would show who you are" in await reply(everybody, "/cancel", "/rate Q2 wrong")
         await reply(everybody, "/cancel", "/ask tutor what is sourdough", "/ask tutor example pls")
         await everybody.press("ada", "Pass this conversation")
+        await everybody.say("ada", "yes")
         alan = await instructor(everybody)
         read = [await alan.query(each.id) for each in await alan.queries()]
         assert [each.id for each in read] == ["Q1", "Q5", "Q6"]

@@ -1,0 +1,49 @@
+"""Shows a student the earlier messages that would reach the instructors with a question. The tutor only
+guesses which messages belong together, so the student can leave them out."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from bot.chat import Chat
+from bot.client import LmsError, Query, Rating
+from bot.core.i18n import _
+from bot.core.messages import Button, Reply
+from bot.core.richtext import Text, plain, quote
+from bot.replies import card
+
+ALONE, WITH_CONVERSATION = "alone", "with_conversation"
+"""The prepared input of a command that passes a question on."""
+
+
+async def own_question(chat: Chat, query_id: str) -> Query | None:
+    """Returns None if the student has no such question. The write then explains why."""
+    try:
+        return await chat.lms.query(query_id)
+    except LmsError as error:
+        if error.code != "NOT_FOUND":
+            raise
+        return None
+
+
+def earlier_lines(query: Query) -> list[Text]:
+    """Empty if there are no earlier messages, or the instructors have them already or never get them."""
+    is_passed_on = query.with_instructors or query.rating is Rating.WRONG
+    if not query.earlier or is_passed_on or query.is_about_feedback:
+        return []
+    heading = plain(_("They also get these earlier messages, with the tutor's replies:"))
+    return [heading, *(quote(turn.text) for turn in query.earlier)]
+
+
+def alone_button(chat: Chat) -> Button:
+    return chat.again(_("Send without the earlier messages"), ALONE)
+
+
+def conversation_card(chat: Chat, query: Query, added: str = "") -> Reply:
+    shown = card(
+        _("Send this to the instructors without your name?"),
+        *map(quote, filter(None, (query.text, added))),
+        *earlier_lines(query),
+        buttons=[alone_button(chat)],
+    )
+    return replace(shown, is_answer_clear=True)  # scripts for 0.6.0 expect no card
