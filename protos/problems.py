@@ -27,6 +27,7 @@ TUTOR_DOWN: Final = "tutor_down"
 NO_BACKUP: Final = "no_backup"
 CERTIFICATE: Final = "certificate"
 DISK_LOW: Final = "disk_low"
+DISK_FILLING: Final = "disk_filling"
 SIGN_IN: Final = "sign_in"
 SUBJECTS_CHANGED: Final = "subjects_changed"
 MAIL: Final = "mail"
@@ -50,6 +51,7 @@ KINDS: Final[Mapping[str, Kind]] = {
     NO_BACKUP: Kind(False, 30),
     CERTIFICATE: Kind(False, 30),
     DISK_LOW: Kind(False, 30),
+    DISK_FILLING: Kind(False, 600),
     SIGN_IN: Kind(True, 30),
     SUBJECTS_CHANGED: Kind(False, 30),
     MAIL: Kind(False, 120),

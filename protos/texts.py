@@ -66,6 +66,10 @@ TEXTS: Mapping[str, str] = {
         "then they stay where they are"
     ),
     "DISK_LOW": "less than {size} MiB of the disk are free: make room before the node refuses writes",
+    "DISK_FILLING": (
+        "the disk has filled by {used} MiB within two weeks, and only {free} MiB are free: make room before "
+        "the next due date"
+    ),
     "SUBJECTS_CHANGED": (
         "people who cannot sign in because their university account has a new id: {count}. If the "
         "university has changed everybody's id, type /reconnect"

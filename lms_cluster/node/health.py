@@ -18,6 +18,7 @@ from prometheus_client.core import CounterMetricFamily, GaugeMetricFamily, Metri
 from prometheus_client.registry import Collector
 
 from lms_cluster.errors import LmsError, lms_error, translatable
+from lms_cluster.node.disk_growth import DiskGrowth
 from protos.lms_pb2 import Text
 from protos.shared.metrics_endpoint import MetricsEndpoint
 from raft import Role, Status
@@ -177,6 +178,7 @@ class DiskMonitor:
         self._leadership = LeadershipYield(raft_node)
         self.free = measure(folder)
         """The free bytes, as last measured."""
+        self.growth = DiskGrowth(folder)
 
     def require_room(self, size: int = 0) -> None:
         """Raises LmsError DISK_ALMOST_FULL, also if `size` more bytes would make it so."""
@@ -187,6 +189,7 @@ class DiskMonitor:
         while True:
             self.free = await asyncio.to_thread(self._measure, self._folder)
             await self._check()
+            await asyncio.to_thread(self.growth.record, self.free - RESERVE_BYTES, time.time())
             await asyncio.sleep(DISK_SECONDS)
 
     async def _check(self) -> None:

@@ -17,6 +17,7 @@ from protos.lms_pb2 import Problem
 from protos.problems import (
     BACKUP_DAYS,
     DAY_SECONDS,
+    DISK_FILLING,
     DISK_LOW,
     DISK_LOW_BYTES,
     NO_BACKUP,
@@ -69,6 +70,9 @@ class NodeProblems(Collector):
             yield problem(alarm.value, node_id, text)
         if self.disk.free < DISK_LOW_BYTES:
             yield problem(DISK_LOW, node_id, translatable("DISK_LOW", size=DISK_LOW_BYTES >> 20))
+        if self.disk.growth.is_running_out:
+            text = translatable("DISK_FILLING", used=self.disk.growth.used >> 20, free=self.disk.free >> 20)
+            yield problem(DISK_FILLING, node_id, text)
         yield from self.of_sign_in(node_id)
         if self.certificate:
             yield from self.certificate.expiry.problems(node_id, self.clock())
