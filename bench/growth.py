@@ -24,6 +24,7 @@ from zipfile import ZipFile
 
 from bench.cluster import cpu_seconds
 from bench.large_class import ASSIGNMENTS_MIN, OVERDUE, PASSWORD, QUIZ, TEAMWORK, Size, write_class
+from bench.prepared_state import copy_contents
 from bot.adapters.web.viewer.gradebook import gradebook_view
 from bot.app import STORE_FILE, Classroom, open_classroom, run_adapter, sign_in
 from bot.commands.overview.source import begin
@@ -250,6 +251,7 @@ async def measure(size: Size, *, only_lists: bool) -> dict[str, Figures]:
         write_class(folder / "state.backup", size)
         cluster = LocalCluster.create(folder / "cluster", 1)
         shutil.rmtree(cluster.config.node("n1").data)
+        copy_contents(folder / "state.backup", cluster.config.node("n1").data)
         restore_node(cluster.config, "n1", folder / "state.backup")
         store = BotStore(folder / STORE_FILE, ScriptAdapter.name)
         try:

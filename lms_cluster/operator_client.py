@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import secrets
 import time
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager, suppress
 from functools import partial
@@ -38,6 +38,7 @@ CONNECT_SECONDS = 1.0
 STATUS_SECONDS = 2.0
 STATE_HASH_SECONDS = 30.0
 TRY_SECONDS = 5.0
+CHUNKS_SECONDS = 300.0
 RETRY_SECONDS = 30.0
 PAUSE_SECONDS = 0.2
 TRANSIENT = frozenset(
@@ -209,11 +210,27 @@ class OperatorClient:
                 return None
             raise OperationRefused(reason, f"{node_id}: {_details(error)}") from None
 
-    def backup(self, node_id: str, seconds: float) -> Iterator[lms.BackupResponse]:
+    def backup(
+        self, node_id: str, seconds: float, *, database_only: bool = False
+    ) -> Iterator[lms.BackupResponse]:
         """A copy of the node's state, in parts. Raises OperationRefused."""
+        request = lms.BackupRequest(database_only=database_only)
+        with self._calling(node_id) as stub:
+            yield from stub.Backup(request, timeout=seconds, metadata=self._metadata)
+
+    def read_chunks(self, node_id: str, keys: Sequence[bytes]) -> dict[bytes, bytes | None]:
+        """Leaves out unknown chunks, and has None for unreadable ones. Raises OperationRefused."""
+        request = lms.ReadChunksRequest(sha256=keys)
+        with self._calling(node_id) as stub:
+            parts = stub.ReadChunks(request, timeout=CHUNKS_SECONDS, metadata=self._metadata)
+            return {key: part.data or None for key, part in zip(keys, parts, strict=True) if not part.unknown}
+
+    @contextmanager
+    def _calling(self, node_id: str) -> Iterator[AdminServiceStub]:
+        """Turns the failure of a call into OperationRefused."""
         with _stub(self._addresses[node_id], self._certificate) as stub:
             try:
-                yield from stub.Backup(lms.BackupRequest(), timeout=seconds, metadata=self._metadata)
+                yield stub
             except grpc.RpcError as error:
                 reason, _ = _reason_of(error)
                 is_unreachable = error.code() == grpc.StatusCode.UNAVAILABLE and reason == "UNAVAILABLE"

@@ -10910,12 +10910,17 @@ Global___ConfirmBackupResponse: _TypeAlias = ConfirmBackupResponse  # noqa: Y015
 class BackupRequest(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 
+    DATABASE_ONLY_FIELD_NUMBER: _builtins.int
+    database_only: _builtins.bool
+    """The caller gets the contents of the files with ReadChunks. Otherwise the node needs room for a copy of all of them."""
     def __init__(
         self,
+        *,
+        database_only: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["database_only", b"database_only"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

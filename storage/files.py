@@ -26,10 +26,11 @@ def remove(files: Iterable[Path]) -> None:
         file.unlink(missing_ok=True)
 
 
-def remove_older(newest: Path, pattern: str, *, keep: int) -> None:
-    """Delete matching files beside `newest`, the lowest names first, until `keep` are left. `newest` stays
-    whatever its name, which is not the highest after a restore or a wrong clock."""
-    remove(sorted(set(newest.parent.glob(pattern)) - {newest}, reverse=True)[keep - 1 :])
+def older_ones(newest: Path, patterns: Iterable[str], *, keep: int) -> list[Path]:
+    """The matching paths beside `newest` to delete, so that `keep` with the highest names are left. `newest`
+    stays whatever its name, which is not the highest after a restore or a wrong clock."""
+    found = {path for pattern in patterns for path in newest.parent.glob(pattern)}
+    return sorted(found - {newest}, reverse=True)[keep - 1 :]
 
 
 def write_atomically(path: Path, data: bytes, *, mode: int) -> None:

@@ -13,7 +13,9 @@ from typing import Any, Final
 from peewee import DatabaseError, SqliteDatabase
 
 from raft import ClusterId, EntryKind, HardState, Index, Membership, NodeId, Snapshot, Term
-from storage.files import side_files
+from storage.backups.chunk_rows import external_chunks
+from storage.chunk_folder import ChunkFolder
+from storage.files import FILES_FOLDER, side_files
 from storage.log.reader import LogBase, LogHead
 from storage.log.schema import SELECT_ENTRIES, entry_crc
 from storage.sqlite import connection, schema_version
@@ -228,6 +230,23 @@ def _inspect_table(database: SqliteDatabase, table: str) -> tuple[int | None, st
     except _UNREADABLE as error:
         return count, str(error)
     return count, None if found == "ok" else found
+
+
+@dataclass(frozen=True, slots=True)
+class FilesReport:
+    chunks: int
+    size: int
+    damaged: tuple[Path, ...]
+    """Also the missing chunks."""
+
+
+def inspect_files(state: Path) -> FilesReport:
+    """Reads all contents that this sound classroom.db needs in the folder beside it."""
+    with opened_unchanged(state) as database:
+        sizes = external_chunks(database)
+    folder = ChunkFolder(state.with_name(FILES_FOLDER))
+    damaged = tuple(folder.path_of(key) for key in sorted(sizes) if folder.read(key) is None)
+    return FilesReport(len(sizes), sum(sizes.values()), damaged)
 
 
 @contextmanager

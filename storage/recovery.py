@@ -10,14 +10,30 @@ from contextlib import closing
 from dataclasses import replace
 from pathlib import Path
 
-from raft import NO_EVIDENCE, Entry, EntryKind, HardState, Membership, NodeId, Snapshot, SnapshotDamaged
+from peewee import chunked
+
+from raft import (
+    NO_EVIDENCE,
+    Entry,
+    EntryKind,
+    HardState,
+    Membership,
+    NodeId,
+    Snapshot,
+    SnapshotDamaged,
+    StorageFailed,
+)
+from storage.backups.reading import Backup
+from storage.chunk_folder import ChunkFolder
 from storage.errors import storage_errors
-from storage.files import LOG_FILE, SNAPSHOT_FOLDER, STATE_FILE, side_files, sync
+from storage.files import FILES_FOLDER, LOG_FILE, SNAPSHOT_FOLDER, STATE_FILE, side_files, sync
 from storage.integrity import load_verified_progress
 from storage.log.store import SqliteLogStore, new_cluster_id
 from storage.snapshots import finish_replacement, read_snapshot, stage_replacement
 from storage.state.connection import bound_to, open_database
 from storage.state.history import save_progress, state_hash
+
+_CHUNKS_A_WRITE = 256
 
 
 def restore_backup(
@@ -27,10 +43,12 @@ def restore_backup(
     membership: Membership,
     node_id: NodeId = "",
     change: Callable[[], None] = lambda: None,
+    *,
+    accepts_missing: bool = False,
 ) -> Snapshot:
     """Create the log and state of `node_id` from a backup, for a new cluster with the given members. Returns
     the base of the log. `change` writes to the new state before any node can read it. The backup is not
-    changed.
+    changed. With `accepts_missing`, it may lack the contents of files.
 
     After a crash either the node is complete, or the restoration can be repeated. Raises FileExistsError if
     there is a log or a state, SnapshotDamaged, StorageFailed.
@@ -39,16 +57,22 @@ def restore_backup(
         if path.exists():
             raise FileExistsError(f"{path} exists already. Restore a backup into an empty folder")
     copy = state.with_name(state.name + ".restoring")
-    with storage_errors(state):
-        shutil.copyfile(backup, copy)
-        copy.chmod(0o600)
+    source = Backup(backup)
     try:
+        with storage_errors(state):
+            copy.unlink(missing_ok=True)
+            _require_room(state.parent, source.database.stat().st_size)
+            shutil.copyfile(source.database, copy)
+            copy.chmod(0o600)
         base = replace(read_snapshot(copy), membership=membership)
         with storage_errors(state):
+            missing = _restore_contents(source, ChunkFolder(state.with_name(FILES_FOLDER)))
+            if not accepts_missing:
+                source.refuse_missing(missing)
             digest = _prepare(copy, membership, change)
             stage_replacement(copy, state)
     except SnapshotDamaged as damaged:
-        raise SnapshotDamaged(str(damaged).replace(copy.name, "the file")) from damaged
+        raise type(damaged)(str(damaged).replace(copy.name, "the file")) from damaged
     finally:
         copy.unlink(missing_ok=True)
     # The node exists once it has a log. After a crash here, opening the state finishes its installation.
@@ -56,6 +80,26 @@ def restore_backup(
     with storage_errors(state):
         finish_replacement(state)
     return base
+
+
+def _restore_contents(backup: Backup, folder: ChunkFolder) -> list[bytes]:
+    """Returns the chunks that are missing. Those of an earlier attempt count, also from another backup. The
+    node moves inline contents out by itself."""
+    sizes = backup.external_chunks()
+    _require_room(folder.path.parent, sum(sizes[key] for key in sizes if not folder.path_of(key).exists()))
+    missing: list[bytes] = []
+    for keys in chunked(sizes, _CHUNKS_A_WRITE):
+        chunks = {key: data for key in keys if (data := backup.read(key) or folder.read(key))}
+        folder.write(chunks)
+        missing += (key for key in keys if key not in chunks)
+    return missing
+
+
+def _require_room(folder: Path, size: int) -> None:
+    if shutil.disk_usage(folder).free < size:
+        raise StorageFailed(
+            f"{folder} needs {(size >> 20) + 1} MiB of free space. Make room, and restore again"
+        )
 
 
 def _prepare(copy: Path, membership: Membership, change: Callable[[], None]) -> str:
@@ -102,6 +146,7 @@ _QUARANTINE = re.compile(r"damaged-(\d+)")
 def quarantine(folder: Path) -> Path:
     """Move the files of a stopped node into a new folder `damaged-N` inside its data folder, and return that
     folder. An earlier quarantine is deleted, so that the disk does not fill up. Raises OSError.
+    The folder of contents stays: every read verifies them, and the node need not fetch them again.
 
     The log is moved first. Without it the node is a new one, which has no vote until it has caught up; with
     it, everything that the node has acknowledged is still there. So a crash at any point is safe: files that

@@ -34,7 +34,7 @@ T = TypeVar("T")
 STATUS_SECONDS = 2.0
 """Longer than the backoff between two connection attempts, so that a restarted node answers."""
 ATTEMPT_SECONDS = 5.0
-BACKUP_SECONDS = 60.0
+BACKUP_SECONDS = 300.0
 RETRY_SECONDS = 15.0
 PAUSE_SECONDS = 0.2
 TRANSIENT = frozenset(

@@ -200,7 +200,7 @@ class AdminService(AdminServiceServicer):
         self._require_secret(context)
         deadline = Deadline.of(context, default=BACKUP_SECONDS_MAX, at_most=BACKUP_SECONDS_MAX)
         await self.reader.catch_up()
-        async with aclosing(self.backups.backup(deadline)) as responses:
+        async with aclosing(self.backups.backup(deadline, database_only=request.database_only)) as responses:
             async for response in responses:
                 yield response
 
@@ -223,10 +223,12 @@ class AdminService(AdminServiceServicer):
     async def SaveBackup(self, request: lms.SaveBackupRequest, context: Context) -> lms.SaveBackupResponse:  # noqa: N802
         token_sha256, deadline = _token_sha256(context), _deadline(context)
         await require_permission(self.reader, token_sha256, "record_backup", deadline)
-        self.backups.require_room()
+        await self.backups.require_room()
         record = Command(record_backup=RecordBackup(node_id=self._node_id))
         await self.proposer.propose_new(record, token_sha256, deadline)
-        return await self.backups.save(deadline)
+        return await self.backups.save(
+            Deadline.of(context, default=BACKUP_SECONDS_MAX, at_most=BACKUP_SECONDS_MAX)
+        )
 
     # --- runners ---
 

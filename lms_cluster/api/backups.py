@@ -5,19 +5,28 @@ from __future__ import annotations
 import asyncio
 import hashlib
 import secrets
-from collections.abc import AsyncGenerator, AsyncIterator, Callable
+from collections.abc import AsyncGenerator, AsyncIterator, Callable, Mapping, Sequence
 from contextlib import asynccontextmanager
+from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
+from threading import Event
 
 import structlog
 
 from lms_cluster.api.limits import Admission, Deadline
 from lms_cluster.errors import lms_error
 from lms_cluster.node.backup_times import BackupRecord
-from lms_cluster.node.health import RESUME_BYTES
+from lms_cluster.node.contents import Contents
+from lms_cluster.node.health import RESERVE_BYTES, RESUME_BYTES
 from protos import lms_pb2 as lms
-from raft import SnapshotDamaged, StateMachine
-from storage.files import STATE_FILE, remove, remove_older, replace_durably
+from raft import Snapshot, SnapshotDamaged
+from storage.backups.chunk_rows import external_chunks
+from storage.backups.single_file import FilesDamaged, write_single_file
+from storage.backups.source import FilesDeleted
+from storage.files import STATE_FILE, older_ones, remove, replace_durably
+from storage.state.classroom import Classroom
+from storage.state.connection import bound_database
 
 _log = structlog.get_logger(__name__)
 
@@ -28,23 +37,58 @@ KEPT_MAX = 5
 """Older backups are deleted, so that they cannot fill the disk."""
 
 
+@dataclass(eq=False, repr=False)
+class _OwnState:
+    """The source of a backup. It is created on the event loop, and used in a thread."""
+
+    state: Classroom
+    contents: Contents
+    deadline: Deadline
+
+    def __post_init__(self) -> None:
+        self.abandoned = Event()
+        self.snapshot: Snapshot
+        self._loop = asyncio.get_running_loop()
+
+    def write_database(self, path: Path) -> None:
+        self.state.write_snapshot(path)
+        self.snapshot = self.state.read_snapshot(path)
+
+    def read_chunks(self, keys: Sequence[bytes]) -> Mapping[bytes, bytes | None]:
+        if self.abandoned.is_set():
+            raise asyncio.CancelledError
+        reading = asyncio.run_coroutine_threadsafe(self.contents.copies(keys), self._loop)
+        return reading.result(self.deadline.remaining() + 1)  # the call ends first
+
+
 class Backups:
     def __init__(
-        self, node_id: str, folder: Path, state: StateMachine, free: Callable[[], int], record: BackupRecord
+        self,
+        node_id: str,
+        folder: Path,
+        state: Classroom,
+        contents: Contents,
+        free: Callable[[], int],
+        record: BackupRecord,
     ) -> None:
         """Deletes unfinished backups in `folder`. `free` returns the free bytes on its disk."""
         self.record = record
         self._node_id = node_id
         self._folder = folder
         self._state = state
+        self._contents = contents
         self._free = free
         self._admission = Admission(1, "BACKUP_RUNNING", 5.0)
         remove(folder.glob(f"{PREFIX}*"))
 
-    async def backup(self, deadline: Deadline) -> AsyncGenerator[lms.BackupResponse, None]:
-        """Streams the header, then the file. Raises LmsError BACKUP_RUNNING and BACKUP_DAMAGED, TimeoutError,
-        StorageFailed."""
-        async with self._temporary_copy(deadline) as (path, header):
+    async def backup(
+        self, deadline: Deadline, *, database_only: bool
+    ) -> AsyncGenerator[lms.BackupResponse, None]:
+        """Streams the header, then the file. Raises LmsError, StorageFailed."""
+        # The copy must not make the node refuse writes. One that refuses them already can still be saved.
+        reserve = RESERVE_BYTES if self._free() >= RESERVE_BYTES else RESERVE_BYTES // 2
+        await self.require_room(reserve, database_only=database_only)
+        async with self._temporary_copy(deadline, reserve, database_only=database_only) as (path, header):
             yield lms.BackupResponse(header=header)
             with path.open("rb") as file:
                 while chunk := await asyncio.to_thread(file.read, CHUNK_BYTES):
@@ -52,7 +96,7 @@ class Backups:
 
     async def save(self, deadline: Deadline) -> lms.SaveBackupResponse:
         """Saves a backup in KEPT_FOLDER, for `lmsctl restore`. Raises the same errors as `backup`."""
-        async with self._temporary_copy(deadline) as (path, header):
+        async with self._temporary_copy(deadline, RESUME_BYTES, database_only=False) as (path, header):
             kept = await asyncio.to_thread(self._keep, path, header.index)
         self.record.made()
         return lms.SaveBackupResponse(
@@ -64,30 +108,58 @@ class Backups:
             sha256=header.sha256,
         )
 
-    def require_room(self) -> None:
-        """A saved backup must leave enough space for the node to write. Raises LmsError NO_ROOM."""
-        copied = sum(file.stat().st_size for file in self._folder.glob(f"{STATE_FILE}*"))
-        if self._free() < copied + RESUME_BYTES:
+    async def require_room(self, reserve: int = RESUME_BYTES, *, database_only: bool = False) -> None:
+        """A backup must leave enough space for the node to write. Raises LmsError NO_ROOM."""
+        size = sum(file.stat().st_size for file in self._folder.glob(f"{STATE_FILE}*"))
+        if not database_only:
+            size += await asyncio.to_thread(self._size_of_contents)
+        self._require_free(reserve, size)
+
+    def _size_of_contents(self) -> int:
+        with self._state.reading():
+            return sum(external_chunks(bound_database()).values())
+
+    def _require_free(self, reserve: int, size: int) -> None:
+        if self._free() < size + reserve:
             raise lms_error("NO_ROOM", node=self._node_id)
 
     @asynccontextmanager
-    async def _temporary_copy(self, deadline: Deadline) -> AsyncIterator[tuple[Path, lms.BackupHeader]]:
+    async def _temporary_copy(
+        self, deadline: Deadline, reserve: int, *, database_only: bool
+    ) -> AsyncIterator[tuple[Path, lms.BackupHeader]]:
         path = self._folder / f"{PREFIX}{secrets.token_hex(4)}.db"
+        source = _OwnState(self._state, self._contents, deadline)
+        write = partial(self._write_verified, source, path, reserve, database_only=database_only)
         with self._admission.admitted():
             try:
                 async with deadline.limit():
-                    yield path, await asyncio.to_thread(self._write_verified, path)
+                    yield path, await asyncio.to_thread(write)
+            except TimeoutError:
+                raise lms_error("BACKUP_TOO_SLOW") from None
             finally:
-                path.unlink(missing_ok=True)
+                source.abandoned.set()
+                await asyncio.shield(asyncio.to_thread(remove, [path]))  # gigabytes take seconds
 
-    def _write_verified(self, path: Path) -> lms.BackupHeader:
-        """Writes a copy, and reads it as a restore does. Raises LmsError BACKUP_DAMAGED, StorageFailed."""
-        self._state.write_snapshot(path)
+    def _write_verified(
+        self, source: _OwnState, path: Path, reserve: int, *, database_only: bool
+    ) -> lms.BackupHeader:
+        """Raises LmsError, StorageFailed."""
         try:
-            snapshot = self._state.read_snapshot(path)
+            if database_only:
+                source.write_database(path)
+            else:
+                write_single_file(source, path, partial(self._require_free, reserve))
+        except FilesDamaged:
+            raise lms_error("BACKUP_INCOMPLETE") from None
+        except FilesDeleted:
+            raise lms_error("BACKUP_OVERTAKEN") from None
         except SnapshotDamaged as damaged:
             _log.error("a backup failed its verification", why=str(damaged))
             raise lms_error("BACKUP_DAMAGED", node=self._node_id) from damaged
+        finally:
+            if source.abandoned.is_set():  # the call may have ended before the file existed
+                remove([path])
+        snapshot = source.snapshot
         with path.open("rb") as file:
             sha256 = hashlib.file_digest(file, "sha256").digest()
         return lms.BackupHeader(
@@ -100,5 +172,5 @@ class Backups:
         kept = folder / f"classroom-{index:012}.db"
         replace_durably(path, kept)
         kept.chmod(0o600)
-        remove_older(kept, "classroom-*.db", keep=KEPT_MAX)
+        remove(older_ones(kept, ["classroom-*.db"], keep=KEPT_MAX))
         return kept

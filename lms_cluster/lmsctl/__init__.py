@@ -8,6 +8,7 @@ from pathlib import Path
 
 from lms_cluster.config import ConfigError
 from lms_cluster.lmsctl import (
+    backups,
     certificates,
     check,
     classroom,
@@ -28,7 +29,18 @@ def main() -> None:
     parser = argparse.ArgumentParser(prog="lmsctl", description="Manage a classroom's cluster.")
     parser.add_argument("--config", type=Path, default=Path("cluster.toml"), help="cluster.toml by default")
     areas = parser.add_subparsers(required=True, metavar="COMMAND")
-    for group in (new_cluster, deploy, certificates, stopped_node, cluster, check, classroom, runners, watch):
+    for group in (
+        new_cluster,
+        deploy,
+        certificates,
+        stopped_node,
+        cluster,
+        check,
+        classroom,
+        backups,
+        runners,
+        watch,
+    ):
         group.add_commands(areas)
     arguments = parser.parse_args()
     try:

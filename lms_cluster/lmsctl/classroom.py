@@ -1,36 +1,23 @@
-"""`lmsctl bootstrap`, `administrator`, `reset-time`, `backup` and `receipt`: the classroom of a running
-cluster."""
+"""`lmsctl bootstrap`, `administrator`, `reset-time` and `receipt`: the classroom of a running cluster."""
 
 from __future__ import annotations
 
 import argparse
 import getpass
-import hashlib
 import os
 import secrets
-import sys
 import warnings
-from collections.abc import Iterator, Sequence
-from datetime import UTC, datetime
-from functools import partial
-from pathlib import Path
-from typing import IO
+from collections.abc import Sequence
 
 from lms_cluster.api.auth import digest, new_token
 from lms_cluster.config import ClusterConfig, load_config
 from lms_cluster.lmsctl.cluster import CommandFailed
-from lms_cluster.operator_client import OperatorClient, Views, leader_of, operator_client
+from lms_cluster.operator_client import OperatorClient, operator_client
 from protos import lms_pb2 as lms
-from protos.problems import in_english
 from protos.receipts import DIGITS, read_receipt
 from protos.shared.tls import CLIENT
-from storage.files import remove_older, replace_durably
 
 PASSWORD_VARIABLE = "HOMEROOM_ADMIN_PASSWORD"  # noqa: S105 -- the variable's name
-BACKUP_SECONDS = 3600.0
-BACKUPS = "classroom-????????-??????.db"
-"""The names of backups in a folder, in the order of their time."""
-MEBIBYTE = 1 << 20
 
 RESET_MESSAGE = """\
 The password of {user} is no longer valid, and all their sessions have ended. To sign in, they send
@@ -60,17 +47,6 @@ def add_commands(areas: argparse._SubParsersAction[argparse.ArgumentParser]) -> 
         "reset-time", help="set the classroom's time back after a wrong clock has moved it ahead"
     )
     command.set_defaults(run=_reset_time)
-    command = areas.add_parser("backup", aliases=["snapshot"], help="copy the classroom's state into a file")
-    command.add_argument(
-        "file", metavar="FILE", help="a new file, or a folder for files named after the time"
-    )
-    command.add_argument(
-        "--keep", type=int, metavar="N", help="in a folder: delete older backups, so that N are left"
-    )
-    command.add_argument(
-        "--node", metavar="ID", help="the node to copy from; a follower by default, to spare the leader"
-    )
-    command.set_defaults(run=_backup)
     verbs = areas.add_parser("receipt", help="receipts for submissions").add_subparsers(
         required=True, metavar="VERB"
     )
@@ -124,87 +100,6 @@ def _reset_time(arguments: argparse.Namespace) -> None:
     """Raises ConfigError, OperationRefused."""
     done = operator_client(load_config(arguments.config)).reset_time(secrets.token_hex(16))
     print(f"the classroom's time is that of the clocks again, from log entry {done.index} on")
-
-
-def _backup(arguments: argparse.Namespace) -> None:
-    """Raises CommandFailed, OperationRefused, OSError."""
-    config = load_config(arguments.config)
-    file = Path(arguments.file)
-    is_folder = file.is_dir() or arguments.file.endswith("/")
-    if arguments.keep is not None and (not is_folder or arguments.keep < 1):
-        raise CommandFailed("--keep needs a folder, and at least 1")
-    if is_folder:
-        file /= f"classroom-{datetime.now(UTC):%Y%m%d-%H%M%S}.db"
-    if not file.parent.is_dir():
-        raise CommandFailed(f"there is no folder {file.parent}; create it first")
-    if file.exists() or file.is_symlink():  # a link may lead to a disk that is not mounted
-        raise CommandFailed(f"{file} already exists; nothing was changed")
-    client = operator_client(config)
-    node_id = config.node(arguments.node or _source(client)).id
-    header = receive(client.backup(node_id, BACKUP_SECONDS), file)
-    client.confirm_backup()
-    verified = "verified" if header.verified else f"not verified, because {node_id} runs an earlier release"
-    print(f"{file}: the state of {node_id} at index {header.index}, {header.size} bytes, {verified}")
-    if arguments.keep:
-        remove_older(file, BACKUPS, keep=arguments.keep)
-
-
-def receive(parts: Iterator[lms.BackupResponse], path: Path) -> lms.BackupHeader:
-    """Writes the backup to `path`, after it is complete and verified. Raises CommandFailed, OSError."""
-    first = next(parts, None)
-    if first is None or not first.HasField("header"):
-        raise CommandFailed("the node sent no backup")
-    unfinished = path.with_name(path.name + ".unfinished")
-    try:
-        # Only for its owner: backups contain password hashes and homework.
-        with open(unfinished, "wb", opener=partial(os.open, mode=0o600)) as file:
-            _write_chunks(parts, file, first.header)
-        replace_durably(unfinished, path)
-    finally:
-        unfinished.unlink(missing_ok=True)
-    return first.header
-
-
-def _write_chunks(parts: Iterator[lms.BackupResponse], file: IO[bytes], header: lms.BackupHeader) -> None:
-    """Raises CommandFailed if the size or the SHA-256 differs from the header."""
-    sha256 = hashlib.sha256()
-    size = 0
-    for part in parts:
-        file.write(part.chunk)
-        sha256.update(part.chunk)
-        size += len(part.chunk)
-        _show_progress(size, header.size)
-    file.flush()
-    if (size, sha256.digest()) != (header.size, header.sha256):
-        raise CommandFailed("the backup was damaged on the way and was deleted; run the command again")
-
-
-def _show_progress(size: int, total: int) -> None:
-    if sys.stderr.isatty():
-        line = f"{size // MEBIBYTE} of {total // MEBIBYTE} MiB"
-        print(f"\r{line}", end="\n" if size == total else "", file=sys.stderr, flush=True)
-
-
-def _source(client: OperatorClient) -> str:
-    """The id of the node to copy from. Raises CommandFailed if there is none."""
-    views = client.statuses()
-    if node_id := backup_source(views):
-        return node_id
-    raise CommandFailed("; ".join(in_english(client.survey(views).problems)))
-
-
-def backup_source(views: Views) -> str | None:
-    """An up-to-date follower, or else the leader. A node with a critical problem of its own comes last: it
-    may lack room for the copy, or have other data than the cluster."""
-    known = {node_id: view for node_id, view in views.items() if view and view.synced}
-    leader = leader_of(views)
-
-    def fitness(node_id: str) -> tuple[bool, bool, int]:
-        view = known[node_id]
-        is_sound = not any(each.critical and each.subject == node_id for each in view.problems)
-        return is_sound, view is not leader, view.applied_index
-
-    return max(known, key=fitness, default=None)
 
 
 def _verify_receipt(arguments: argparse.Namespace) -> None:

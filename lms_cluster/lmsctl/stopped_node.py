@@ -14,17 +14,20 @@ from google.protobuf.message import DecodeError, Message
 from peewee import DatabaseError
 
 from lms_cluster.config import ClusterConfig, load_config
+from lms_cluster.lmsctl.backups import find_backup
 from lms_cluster.lmsctl.cluster import CommandFailed
 from lms_cluster.node.data_dir import DataDir, init_node, recover_alone, restore_node
 from lms_cluster.operator_client import OperatorClient, leader_of
 from protos.command_pb2 import Command
 from raft import EntryKind, Membership, Snapshot, SnapshotDamaged
-from storage.files import LOG_FILE, STATE_FILE
+from storage.backups.reading import ContentsMissing
+from storage.files import FILES_FOLDER, LOG_FILE, STATE_FILE
 from storage.inspection import (
     FoundEntry,
     LogReport,
     LostEntries,
     StateReport,
+    inspect_files,
     inspect_log,
     inspect_state,
     log_records,
@@ -68,7 +71,10 @@ def add_commands(areas: argparse._SubParsersAction[argparse.ArgumentParser]) -> 
     command = areas.add_parser("init", help="create a new cluster; run this for each node of cluster.toml")
     _add_node_option(command, _init)
     command = areas.add_parser("restore", help="create a new cluster from a backup; run this for each node")
-    command.add_argument("file", type=Path, metavar="FILE")
+    command.add_argument("file", type=Path, metavar="BACKUP", help="its file or its folder")
+    command.add_argument(
+        "--accept-missing-files", action="store_true", help="go on without files that the backup has lost"
+    )
     _add_passwords_option(command)
     _add_node_option(command, _restore)
     command = areas.add_parser("recover", help="continue with one node after a majority is lost for good")
@@ -92,11 +98,21 @@ def _init(arguments: argparse.Namespace) -> None:
 def _restore(arguments: argparse.Namespace) -> None:
     """Raises ConfigError, CommandFailed, DataDirError, StorageFailed, OSError."""
     config = load_config(arguments.config)
-    if not arguments.file.is_file():
-        raise CommandFailed(f"there is no file {arguments.file}; nothing was changed")
+    find_backup(arguments.file)
     passwords = arguments.passwords or _ask_about_passwords()
     try:
-        snapshot = restore_node(config, arguments.node, arguments.file, resets_passwords=passwords == "reset")
+        snapshot = restore_node(
+            config,
+            arguments.node,
+            arguments.file,
+            resets_passwords=passwords == "reset",
+            accepts_missing=arguments.accept_missing_files,
+        )
+    except ContentsMissing as missing:
+        raise CommandFailed(
+            f"{arguments.file} cannot be restored: {missing}. An incremental backup needs its whole folder. "
+            "To restore everything else, add --accept-missing-files"
+        ) from missing
     except SnapshotDamaged as damaged:
         raise CommandFailed(f"{arguments.file} cannot be restored: {damaged}") from damaged
     print(f"{arguments.node} is restored to index {snapshot.index}. {_next_steps(config)}")
@@ -200,6 +216,8 @@ def _inspect(arguments: argparse.Namespace) -> None:
         raise CommandFailed(f"{arguments.folder} has no data of a node")
     with DataDir(arguments.folder):
         damaged = [path.name for path in (log, state) if path.exists() and _show(path, arguments)]
+        if state.exists() and STATE_FILE not in damaged and _show_files(state):
+            damaged.append(f"{FILES_FOLDER}/")
     if damaged:
         raise CommandFailed(f"{' and '.join(damaged)} {'is' if len(damaged) == 1 else 'are'} damaged")
 
@@ -219,6 +237,17 @@ def _show(path: Path, arguments: argparse.Namespace) -> bool:
         return True
     _print(f"{path}", state_lines(state))
     return bool(state.problems) or state.applied is None
+
+
+def _show_files(state: Path) -> bool:
+    """Returns whether contents are missing or damaged."""
+    files = inspect_files(state)
+    lines = [f"{files.chunks} chunks, {files.size} bytes"]
+    lines += [f"MISSING OR DAMAGED: {path}" for path in files.damaged[:LAST_SHOWN]]
+    if len(files.damaged) > LAST_SHOWN:
+        lines.append(f"and {len(files.damaged) - LAST_SHOWN} more")
+    _print(f"{state.with_name(FILES_FOLDER)}", lines)
+    return bool(files.damaged)
 
 
 def log_lines(log: LogReport) -> Iterator[str]:

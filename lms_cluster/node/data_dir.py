@@ -94,13 +94,19 @@ def init_node(config: ClusterConfig, node_id: str) -> None:
 
 
 def restore_node(
-    config: ClusterConfig, node_id: str, backup: Path, *, resets_passwords: bool = False
+    config: ClusterConfig,
+    node_id: str,
+    backup: Path,
+    *,
+    resets_passwords: bool = False,
+    accepts_missing: bool = False,
 ) -> Snapshot:
     """Creates a node of a new cluster with the state of a backup, without its secrets. Every node is restored
     from the same file. Raises SnapshotDamaged, OSError and the errors of `init_node`."""
     with _founding(config, node_id) as folder:
         members, revoke = initial_membership(config), partial(revoke_all, resets_passwords=resets_passwords)
-        return restore_backup(backup, folder / LOG_FILE, folder / STATE_FILE, members, node_id, revoke)
+        log, state = folder / LOG_FILE, folder / STATE_FILE
+        return restore_backup(backup, log, state, members, node_id, revoke, accepts_missing=accepts_missing)
 
 
 def recover_alone(config: ClusterConfig, node_id: str, *, resets_passwords: bool = False) -> Entry:

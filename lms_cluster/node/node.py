@@ -433,7 +433,14 @@ class Services:
             proposer,
             self.reader,
             passwords,
-            Backups(raft_node.status().node_id, folder, classroom, lambda: disk.free, backups),
+            Backups(
+                raft_node.status().node_id,
+                folder,
+                classroom,
+                self.reader.contents,
+                lambda: disk.free,
+                backups,
+            ),
             ClusterStatus(
                 raft_node,
                 self.reader,

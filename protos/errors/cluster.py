@@ -31,6 +31,19 @@ ERRORS = {
         "The backup of {node} failed its verification and was deleted. Make one on another node, and check "
         "the disk of {node}.",
     ),
+    "BACKUP_INCOMPLETE": (
+        Code.DATA_LOSS,
+        "No running node can read one of the files, so no backup was saved. Start all nodes, or save "
+        "everything else with lmsctl backup --incremental.",
+    ),
+    "BACKUP_OVERTAKEN": (
+        Code.FAILED_PRECONDITION,
+        "Files were being deleted during the backup, so it was not saved. Try again later.",
+    ),
+    "BACKUP_TOO_SLOW": (
+        Code.FAILED_PRECONDITION,
+        "The backup took too long and was not saved. An operator can make one with lmsctl backup.",
+    ),
     "NO_ROOM": (
         Code.FAILED_PRECONDITION,
         "The disk of {node} has no room for a backup; nothing was saved.",

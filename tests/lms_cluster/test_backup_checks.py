@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from bot.client import LmsError
-from lms_cluster.lmsctl.classroom import receive
+from lms_cluster.lmsctl.backups import receive
 from lms_cluster.node.backup_times import BackupRecord
 from lms_cluster.operator_client import OperationRefused, OperatorClient
 from protos.problems import NO_BACKUP

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from lms_cluster.lmsctl import cluster
-from lms_cluster.lmsctl.classroom import backup_source
+from lms_cluster.lmsctl.backups import backup_source
 from protos.lms_pb2 import (
     NODE_ROLE_FOLLOWER,
     NODE_ROLE_LEADER,

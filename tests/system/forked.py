@@ -15,7 +15,7 @@ from typing import Self
 from lms_cluster.config import CLUSTER_FILE
 from lms_cluster.dev_cluster.cluster import LocalCluster
 from lms_cluster.dev_cluster.process import Process
-from lms_cluster.lmsctl.classroom import receive
+from lms_cluster.lmsctl.backups import receive
 from lms_cluster.node.data_dir import restore_node
 from lms_cluster.operator_client import OperatorClient
 from raft.runtime.secret import ClusterSecret

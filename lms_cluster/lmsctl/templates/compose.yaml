@@ -70,7 +70,7 @@ $tutors
         required: false
   backup:
     <<: *homeroom
-    command: lmsctl --config $folder/cluster.toml backup --keep 14 /var/lib/homeroom-backups
+    command: lmsctl --config $folder/cluster.toml backup --incremental --keep 14 /var/lib/homeroom-backups
     restart: "no"
     profiles: [backup] # only on request
 
