@@ -13,6 +13,7 @@ from documents.worker.limits import Limits
 from lms_cluster.api.limits import Admission, Deadline, HourlyUse
 from lms_cluster.api.page_pictures import PagePictures
 from lms_cluster.api.student_files import StudentFiles
+from lms_cluster.api.upload_pace import CHUNKS_OF_NODE_MAX, UploadPace
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.permissions import Principal, principal_of
 from lms_cluster.classroom.privacy.export import own_data, own_file
@@ -28,8 +29,6 @@ from protos.command_pb2 import Command, PutChunk, PutFile
 from protos.limits import FILE_BYTES_MAX, UPLOADS_MAX
 from storage.state.blobs import CHUNK_BYTES_MAX, owned_file_size, uploaded_chunks
 
-CHUNKS_IN_FLIGHT = 4
-"""An upload needs about 2 MB of memory."""
 UPLOADS_PER_USER_MAX = 4
 """Concurrent uploads of one user, who must not block those of others."""
 BUSY = "TOO_MANY_UPLOADS"
@@ -55,6 +54,7 @@ class FileTransfers:
         self._reader = reader
         self._student_files = student_files
         self._pictures = PagePictures(Limits())
+        self._slots = asyncio.Semaphore(CHUNKS_OF_NODE_MAX)
         self._uploads = Admission(UPLOADS_MAX, BUSY)
         self._uploads_per_user = Admission(UPLOADS_PER_USER_MAX, BUSY)
 
@@ -191,8 +191,7 @@ class FileTransfers:
         token_sha256: bytes,
         deadline: Deadline,
     ) -> Command:
-        """Proposes chunks as they arrive, with at most CHUNKS_IN_FLIGHT unconfirmed. Returns the command that
-        completes the file."""
+        """Proposes chunks as they arrive. Returns the command that completes the file."""
         whole, left = sha256(), header.size - header.offset
         for start in range(0, len(earlier), READ_AT_ONCE):
             batch = earlier[start : start + READ_AT_ONCE]
@@ -203,7 +202,7 @@ class FileTransfers:
                 whole.update(data)
         file = PutFile(sha256=header.sha256, size=header.size, chunk_sha256=earlier)
         version = self._proposer.rules_version()
-        window = asyncio.Semaphore(CHUNKS_IN_FLIGHT)
+        pace = UploadPace(header.size, self._slots)
         async with _tasks() as stored:
             async for piece in chunks:
                 whole.update(piece)
@@ -217,17 +216,17 @@ class FileTransfers:
                 if version >= LARGE_FILES_VERSION:
                     chunk.file_sha256, chunk.place = header.sha256, len(file.chunk_sha256)
                 file.chunk_sha256.append(sha256(piece).digest())
-                await window.acquire()
-                task = stored.create_task(self._store_chunk(chunk, token_sha256, deadline))
-                task.add_done_callback(lambda _: window.release())
+                await pace.send(stored, partial(self._store_chunk, chunk, token_sha256, deadline))
         if whole.hexdigest() != header.sha256:
             raise invalid_field("sha256", "CONTENT_DIFFERS")
         return Command(put_file=file)
 
-    async def _store_chunk(self, chunk: PutChunk, token_sha256: bytes, deadline: Deadline) -> None:
+    async def _store_chunk(
+        self, chunk: PutChunk, token_sha256: bytes, deadline: Deadline
+    ) -> lms.PostResponse:
         """Proposes known chunks as well. Otherwise the number of log entries, which everybody can see, would
         show whether somebody else has uploaded the same content."""
-        await self._proposer.propose_new(Command(put_chunk=chunk), token_sha256, deadline)
+        return await self._proposer.propose_new(Command(put_chunk=chunk), token_sha256, deadline)
 
 
 def _arrived(header: lms.UploadHeader, username: str) -> tuple[int, list[bytes]]:

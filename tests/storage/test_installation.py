@@ -71,7 +71,10 @@ def test_what_is_installed_is_what_is_read_and_applied_to_from_then_on(
     assert not snapshot.exists()
     with closing(after_a_crash(folder, tmp_path / "crashed")) as again:
         assert (again.applied(), names(again)) == (Snapshot(5, 3, MEMBERS), [*NEW, "dora"])
-    assert {file.stat().st_mode & 0o777 for file in folder.iterdir()} == {0o600}
+    assert {(each.is_dir(), each.stat().st_mode & 0o777) for each in folder.rglob("*")} == {
+        (False, 0o600),
+        (True, 0o700),
+    }
 
 
 def test_a_reading_under_way_finishes_on_the_old_state_and_harms_nothing(

@@ -148,8 +148,8 @@ def test_opening_looks_for_a_bounded_time(path: Path, monkeypatch: pytest.Monkey
     looked: list[str] = []
     monkeypatch.setattr(integrity, "_verify_structure", looked.append)
     opened(path).close()
-    everything = list(looked)
-    assert everything[-1] == "chunk", "the largest table comes last"
+    assert "stored_file" in looked
+    assert not {"chunk", "file_chunk"} & set(looked), "they grow with the files"
     looked.clear()
     monkeypatch.setattr(integrity, "OPENING_SECONDS", -1)
     opened(path).close()

@@ -51,7 +51,7 @@ def test_a_node_whose_files_were_set_aside_begins_as_a_new_one(folder: Path) -> 
     damaged(folder)
     (folder / "lock").touch()
     aside = quarantine(folder)
-    assert {file.name for file in folder.iterdir()} == {"lock", aside.name}
+    assert {file.name for file in folder.iterdir()} == {"lock", "files", aside.name}
     kept = {"raft.db", "raft.db-wal", "classroom.db", "snapshots"}
     assert {file.name for file in aside.iterdir()} == kept
     with closing(SqliteLogStore(folder / "raft.db")) as store:
@@ -64,7 +64,7 @@ def test_only_what_was_set_aside_last_is_kept(folder: Path) -> None:
     for number in (1, 2, 3):
         damaged(folder)
         assert quarantine(folder) == folder / f"damaged-{number}"
-    assert {file.name for file in folder.iterdir()} == {"damaged-3"}
+    assert {file.name for file in folder.iterdir()} == {"files", "damaged-3"}
 
 
 def test_a_crash_while_files_are_set_aside_never_leaves_a_vote_without_its_log(

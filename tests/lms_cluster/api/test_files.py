@@ -13,12 +13,19 @@ from google.protobuf.timestamp_pb2 import Timestamp
 from lms_cluster.api import errors
 from lms_cluster.api.files import UPLOADS_PER_USER_MAX
 from protos.limits import UPLOADS_MAX
-from protos.lms_pb2 import NewAssignment, NewSubmission, UploadHeader, UploadRequest
-from tests.lms_cluster.cluster import CHUNK, NODES, Person, Refusal, RunningCluster, refusal
+from protos.lms_pb2 import (
+    CheckUploadRequest,
+    DownloadRequest,
+    NewAssignment,
+    NewSubmission,
+    UploadHeader,
+    UploadRequest,
+)
+from tests.lms_cluster.cluster import CHUNK, NODES, Person, Refusal, RunningCluster, eventually, refusal
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
-LIMIT = 20 * 1024 * 1024
+LIMIT = 100 * 1024 * 1024
 
 
 def noise(size: int, seed: int = 0) -> bytes:
@@ -41,7 +48,9 @@ async def submitted(grace: Person, ada: Person, *contents: bytes) -> str:
 
 
 @pytest.mark.long
-async def test_twenty_megabytes_come_back_byte_for_byte_from_another_node(grace: Person, ada: Person) -> None:
+async def test_the_largest_file_comes_back_byte_for_byte_from_another_node(
+    grace: Person, ada: Person
+) -> None:
     content = noise(LIMIT)
     work = await submitted(grace, ada, content)
     for node_id in NODES:
@@ -49,11 +58,56 @@ async def test_twenty_megabytes_come_back_byte_for_byte_from_another_node(grace:
         assert (file.size, downloaded == content) == (LIMIT, True)
 
 
-async def test_one_byte_more_is_refused_with_the_limit_named(ada: Person) -> None:
-    refused = await refusal(ada.upload(b"x" * (LIMIT + 1), "n2"))
-    assert (refused.code, refused.reason) == ("INVALID_ARGUMENT", "FILE_TOO_LARGE")
-    assert "20 MB" in refused.message
-    assert "20 MB" in refused.violations["file"]
+async def checked(person, request, node_id="n1"):
+    asked = CheckUploadRequest(header=request.header)
+    return await person.cluster.lms(node_id).CheckUpload(asked, metadata=person.metadata)
+
+
+async def test_one_byte_more_is_refused_before_the_content_with_the_limit_named(grace, ada):
+    for person, mb in ((ada, 100), (grace, 1024)):
+        assert (await checked(person, header(b"", size=mb << 20))).bytes_max == mb << 20
+        larger = header(b"", size=(mb << 20) + 1)
+        for refused in (await refusal(checked(person, larger)), await refusal(person.send([larger], "n2"))):
+            assert (refused.code, refused.reason) == ("INVALID_ARGUMENT", "FILE_TOO_LARGE")
+            assert f"{mb} MB" in refused.message
+            assert f"{mb << 20:,} bytes" in refused.violations["file"]
+
+
+async def test_an_interrupted_upload_continues_on_another_node_and_only_for_its_user(grace, ada):
+    content = noise(3 * CHUNK + 7, seed=90)
+    chunks = [UploadRequest(chunk=content[at : at + CHUNK]) for at in range(0, len(content), CHUNK)]
+    call = ada.cluster.lms("n1").Upload(metadata=ada.metadata)
+    for part in (header(content), *chunks[:2]):
+        await call.write(part)
+
+    async def has_two_chunks():
+        return (await checked(ada, header(content), "n2")).offset == 2 * CHUNK
+
+    await eventually(has_two_chunks)
+    call.cancel()
+    rest = [header(content, offset=2 * CHUNK), *chunks[2:]]
+    assert (await refusal(grace.send(rest))).reason == "FILE_INCOMPLETE"
+    for offset in (1, 3 * CHUNK, len(content), 2**63):
+        assert (await refusal(ada.send([header(content, offset=offset)]))).reason == "FILE_INCOMPLETE"
+    assert "sha256" in (await refusal(ada.send([rest[0], chunks[0], chunks[3]]))).violations
+    file = await ada.send(rest, "n2")
+    assert [(await checked(each, header(content))).offset for each in (ada, grace)] == [len(content), 0]
+    assert await ada.send([header(content, offset=len(content))], "n3") == file
+    assert (await refusal(grace.send([header(content, offset=len(content))]))).reason == "FILE_INCOMPLETE"
+    assert (await grace.download(await submitted(grace, ada, content), "n3"))[1] == content
+
+
+async def test_any_range_of_a_file_can_be_read(grace, ada):
+    content = noise(2 * CHUNK + 7, seed=91)
+    work = await submitted(grace, ada, content)
+    for offset in (0, 1, CHUNK - 1, CHUNK, len(content) - 1, len(content), 2**63):
+        for length in (0, 1, CHUNK, 2**63):
+            request = DownloadRequest(item_id=work, offset=offset, length=length)
+            first, *rest = [
+                each async for each in ada.cluster.lms("n2").Download(request, metadata=ada.metadata)
+            ]
+            assert first.file.size == len(content)
+            assert b"".join(each.chunk for each in rest) == content[offset:][: length or None]
 
 
 async def test_an_empty_file_is_refused(ada: Person) -> None:

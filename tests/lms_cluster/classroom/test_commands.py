@@ -96,8 +96,8 @@ def test_the_last_chunk_can_come_with_its_file(course: Course) -> None:
     assert set(fields(course.refused("ann", put_file=too_long))) == {"chunk"}
 
 
-def test_a_file_has_at_most_twenty_megabytes(course: Course) -> None:
-    refusal = course.refused("ann", put_file=PutFile(sha256="a" * 64, size=20 * 1024 * 1024 + 1))
+def test_a_file_has_at_most_twenty_megabytes_by_the_rules_of_0_6(course: Course) -> None:
+    refusal = course.refused("ann", put_file=PutFile(sha256="a" * 64, size=20 * 1024 * 1024 + 1), version=12)
     assert refusal.reason == "TOO_LARGE"
     assert "20 MB" in refusal.message
 

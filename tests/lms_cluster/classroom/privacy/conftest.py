@@ -127,6 +127,7 @@ def _work(course: Course) -> None:
     course.accepted(HER, save_drafts={"version": 1, "document": "zqxcollected", "files": [drafted.sha256]})
     course.upload("grace", b"zqxuser,15", "staged import")
     course.accepted("", put_chunk=PutChunk(data=b"zqxunfinished"))
+    course.accepted(HER, put_chunk=PutChunk(data=b"zqxinterrupted", file_sha256="a" * 64))
 
 
 def _ask(course: Course) -> None:

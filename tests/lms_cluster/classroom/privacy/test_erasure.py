@@ -13,6 +13,7 @@ from lms_cluster.classroom.privacy.owned_rows import belongs_to, owned_models
 from lms_cluster.classroom.state_machine import apply_command
 from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
+from storage.state import blobs
 from storage.state.classroom import Classroom
 from storage.state.connection import BaseModel
 from storage.state.models import MODELS
@@ -29,6 +30,7 @@ from tests.markers import markers_below, markers_in
 
 
 def left_in_files(course: Course) -> set[str]:
+    assert course.classroom.delete_unneeded_chunks()
     assert course.classroom.vacuum()
     assert course.classroom.empty_wal()
     return {marker for found in markers_below(course.path.parent).values() for marker in found}
@@ -46,6 +48,13 @@ def end_term(course: Course, ended: int = 0) -> None:
 def statistics(course: Course, past_term: int = 0) -> list[lms.Item]:
     found = course.get("grace", lms.KIND_STATISTICS, filter=lms.Filter(past_term=past_term)).items
     return [*found, course.one("grace", lms.KIND_QUIZ, "A3")]
+
+
+def test_the_upload_of_another_student_goes_on(marked: Course) -> None:
+    marked.accepted("ann", put_chunk={"data": b"half a scan", "file_sha256": "a" * 64})
+    erase(marked, HER)
+    with marked.classroom.reading():
+        assert [blobs.read_chunk(key) for key in blobs.uploaded_chunks("ann", "a" * 64)] == [b"half a scan"]
 
 
 def test_every_model_declares_its_personal_data() -> None:
