@@ -12,7 +12,7 @@ from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.people.erased_users import ERASED, erased_usernames
 from lms_cluster.classroom.privacy.owned_rows import belongs_to, file_columns, owned_models
 from lms_cluster.classroom.questions.faq_copies import replace_copies
-from lms_cluster.classroom.rules_versions import PRIVATE_QUESTIONS_VERSION
+from lms_cluster.classroom.rules_versions import LARGE_FILES_VERSION, PRIVATE_QUESTIONS_VERSION
 from protos import lms_pb2 as lms
 from storage.state import blobs
 from storage.state.connection import BaseModel
@@ -65,7 +65,7 @@ def erase_rows(context: ApplyContext) -> list[str]:
                 model.update({text: ERASED}).where(own, text != "").execute()
     _close_questions()
     Regrade.update(resolved=True).where(belongs_to(Regrade, erased_usernames())).execute()
-    _delete_uploads(files)
+    _delete_uploads(files if context.version < LARGE_FILES_VERSION else set())
     return question_ids
 
 
@@ -129,11 +129,11 @@ def _close_questions() -> None:
     Query.update(past_term=NO_TERM).where(own, ~in_faq).execute()
 
 
-def _delete_uploads(files: set[str]) -> None:
-    """Deletes those of `files` that no item contains any more. Nobody knows whose data the unused or
-    unfinished uploads of the staff have, such as an import, so all of these go as well."""
+def _delete_uploads(unprotected: set[str]) -> None:
+    """Deletes the files that no item contains. Nobody knows whose data the unused or unfinished uploads of
+    the staff have, such as an import. Those of remaining students stay, unless they are `unprotected`."""
     of_students = FileOwner.select(FileOwner.file).join(User).where(User.role == lms.ROLE_STUDENT)
-    waiting = set(values(of_students)) - files
+    waiting = set(values(of_students)) - unprotected
     unused = [sha256 for sha256 in blobs.unused_files() if sha256 not in waiting]
     arriving = set(
         values(UploadedChunk.select(UploadedChunk.chunk).join(User).where(User.role == lms.ROLE_STUDENT))
