@@ -43,6 +43,8 @@ FOURTH_STATE_HASH = "4cb1b1324faddecf5454a6bc86b57f405918ed100fc1a1b3d5e4d954154
 """The same for the fourth release."""
 FIFTH_STATE_HASH = "3478b11bd0299e3a85fbdcea0fd55d88d1ec6a584dbfdae271358c495ba3ada8"
 """The same for the fifth release."""
+SIXTH_STATE_HASH = "6e680b89356bc02d0a99294f12628020f010dded2592c830525c9481731e063e"
+"""The same for the sixth release."""
 
 
 def _unpack(release: str, folder: Path) -> None:
@@ -183,6 +185,20 @@ def test_the_fifth_release_has_the_same_state_as_its_migrated_files_and_its_repl
         with classroom.reading():
             unfinished = QuizAnswer.select().where(QuizAnswer.submission.is_null())
             assert {row.given for row in unfinished} == {"1", "They share a server."}
+
+
+@pytest.mark.slow
+def test_the_sixth_release_has_the_same_state_as_its_migrated_files_and_its_replayed_log(
+    tmp_path: Path,
+) -> None:
+    _unpack("rules_12", tmp_path)
+    with (
+        closing(SqliteLogStore(tmp_path / "raft.db")) as log,
+        closing(Classroom(tmp_path / "classroom.db", apply_command)) as classroom,
+        closing(Classroom(tmp_path / "replayed.db", apply_command)) as replayed,
+    ):
+        replayed.apply(log.entries(1, log.last_index() + 1, 1 << 30))
+        assert classroom.state_hash() == replayed.state_hash() == SIXTH_STATE_HASH
 
 
 @pytest.mark.parametrize("release", ["rules_5", "rules_8"])

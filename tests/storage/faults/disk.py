@@ -4,13 +4,14 @@ The disk is a journal of the calls that storage made. Replaying a prefix of it g
 one run of the real code is enough to lose power after every call, and with every seed.
 
 Pending is what came after the file's last sync. A power loss keeps, drops or tears each pending write and
-truncation by itself, in sectors of 512 bytes: so a later write may survive an earlier one. The folder is a
-file of its own: which names stand in it is durable once it is synced.
+truncation by itself, in sectors of 512 bytes: so a later write may survive an earlier one. A folder is a
+file of its own: which names stand in it is durable once it is synced. Names are relative paths, and that of a
+subfolder ends with a slash.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from itertools import count
 from pathlib import Path
@@ -57,7 +58,7 @@ class Named:
 
 @dataclass(frozen=True, slots=True)
 class FolderSynced:
-    pass
+    name: str
 
 
 @dataclass(frozen=True, slots=True)
@@ -130,12 +131,15 @@ class Disk:
         self.journal: list[Call] = []
         self._ids = count()
         self._files: dict[str, FileId] = {}
-        for path in sorted(folder.iterdir()):
-            self.file(path.name)
+        for path in sorted(folder.rglob("*")):
+            self.file(self.name_of(path))
         self.journal += [Synced(file) for file in self._files.values()]
-        self.sync_folder()
+        self.journal += map(FolderSynced, sorted(set(map(_parent, self._files))))
         self._found = len(self.journal)
         """So many calls of the journal say what stood in the folder before."""
+
+    def name_of(self, path: Path) -> str:
+        return "" if path == self.folder else f"{path.relative_to(self.folder)}{'/' * path.is_dir()}"
 
     def file(self, name: str) -> FileId:
         """The file under this name; one made behind the disk's back is as new, its content pending."""
@@ -143,7 +147,7 @@ class Disk:
             path = self.folder / name
             self._files[name] = next(self._ids)
             self.journal.append(Named(name, self._files[name]))
-            if path.exists() and (content := path.read_bytes()):
+            if path.is_file() and (content := path.read_bytes()):
                 self.journal.append(Written(self._files[name], 0, content))
         return self._files[name]
 
@@ -163,8 +167,8 @@ class Disk:
         del self._files[name]
         self.journal.append(Named(new, self._files[new], left=name))
 
-    def sync_folder(self) -> None:
-        self.journal.append(FolderSynced())
+    def sync_folder(self, name: str = "") -> None:
+        self.journal.append(FolderSynced(name))
 
     def promise(self) -> None:
         self.journal.append(Promised())
@@ -173,8 +177,7 @@ class Disk:
         """Of a process that was killed after so many calls: its files, in `folder`, as they were, and pending
         what was pending, for the kernel lives on."""
         state = self.power_loss(calls)
-        for name, content in state.files(NoLoss()).items():
-            (folder / name).write_bytes(content)
+        write_files(state.files(NoLoss()), folder)
         killed = Disk(folder)
         killed.journal = self.journal[: self._found + calls]
         killed._files = state.names(NoLoss())
@@ -220,9 +223,10 @@ class PowerLoss:
                 self._file(file).pending.clear()
             case Named():
                 self._pending_names.append(call)
-            case FolderSynced():
-                self._names = self.names(NoLoss())
-                self._pending_names.clear()
+            case FolderSynced(folder):
+                pending = self._pending_names
+                self._names = self._names_after(each for each in pending if _parent(each.name) == folder)
+                self._pending_names = [each for each in pending if _parent(each.name) != folder]
             case Promised():
                 self.promises += 1
 
@@ -232,10 +236,16 @@ class PowerLoss:
         return {name: bytes(self._file(file).after(loss)) for name, file in sorted(names.items())}
 
     def names(self, loss: Loss) -> dict[str, FileId]:
+        """A lost folder takes its files with it."""
+        names = self._names_after(call for call in self._pending_names if loss.keeps())
+        for name in sorted(names):
+            if _parent(name) and _parent(name) not in names:
+                del names[name]
+        return names
+
+    def _names_after(self, calls: Iterable[Named]) -> dict[str, FileId]:
         names = dict(self._names)
-        for call in self._pending_names:
-            if not loss.keeps():
-                continue
+        for call in calls:
             names.pop(call.left or call.name, None)
             if call.file is not None:
                 names[call.name] = call.file
@@ -243,6 +253,18 @@ class PowerLoss:
 
     def _file(self, file: FileId) -> _File:
         return self._files.setdefault(file, _File())
+
+
+def write_files(files: dict[str, bytes], folder: Path) -> None:
+    for name, content in sorted(files.items()):
+        if name.endswith("/"):
+            (folder / name).mkdir()
+        else:
+            (folder / name).write_bytes(content)
+
+
+def _parent(name: str) -> str:
+    return name[: name.rstrip("/").rfind("/") + 1]
 
 
 def _write(content: bytearray, offset: int, data: bytes) -> None:

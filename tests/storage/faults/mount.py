@@ -31,6 +31,7 @@ def mounted(disk: Disk, checkpoint_pages: int = OFTEN) -> Iterator[FaultyVFS]:
 
     with MonkeyPatch.context() as patch:
         patch.setattr("storage.sqlite.Connection", database)
+        patch.setattr("storage.chunk_folder.SYNCS_AT_ONCE", 1)  # the same journal in every run
         SystemCalls(vfs, patch)
         yield vfs
     vfs.unregister()

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shutil
 from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cache
@@ -12,7 +13,7 @@ from tempfile import TemporaryDirectory
 
 from lms_cluster.classroom.state_machine import apply_command
 from storage.state.classroom import Classroom
-from tests.storage.faults.disk import Disk, Loss, NoLoss, RandomLoss
+from tests.storage.faults.disk import Disk, Loss, NoLoss, RandomLoss, write_files
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,9 +62,7 @@ def empty_state() -> dict[str, bytes]:
 
 def written(files: dict[str, bytes], folder: Path) -> Path:
     """A folder that holds these files and nothing else."""
-    folder.mkdir(exist_ok=True)
-    for left in folder.iterdir():
-        left.unlink()
-    for name, content in files.items():
-        (folder / name).write_bytes(content)
+    shutil.rmtree(folder, ignore_errors=True)
+    folder.mkdir()
+    write_files(files, folder)
     return folder
