@@ -1349,6 +1349,7 @@ class RecordTutorAnswer(_message.Message):
     SLOTS_FIELD_NUMBER: _builtins.int
     ABOUT_OPENED_FIELD_NUMBER: _builtins.int
     EXPLAINED_FIELD_NUMBER: _builtins.int
+    NEXT_STEPS_FIELD_NUMBER: _builtins.int
     query_id: _builtins.str
     continues: _builtins.bool
     """The tutor has read the question as a later turn of the asker's latest conversation."""
@@ -1362,6 +1363,8 @@ class RecordTutorAnswer(_message.Message):
     def slots(self) -> _containers.RepeatedCompositeFieldContainer[_tutor_pb2.ShortAnswerSlot]:
         """The short answers that RecordShortAnswers adds later."""
 
+    @_builtins.property
+    def next_steps(self) -> _containers.RepeatedCompositeFieldContainer[_tutor_pb2.Step]: ...
     def __init__(
         self,
         *,
@@ -1371,10 +1374,11 @@ class RecordTutorAnswer(_message.Message):
         slots: _abc.Iterable[_tutor_pb2.ShortAnswerSlot] | None = ...,
         about_opened: _builtins.bool = ...,
         explained: _builtins.bool = ...,
+        next_steps: _abc.Iterable[_tutor_pb2.Step] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["answer", b"answer"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["about_opened", b"about_opened", "answer", b"answer", "continues", b"continues", "explained", b"explained", "query_id", b"query_id", "slots", b"slots"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["about_opened", b"about_opened", "answer", b"answer", "continues", b"continues", "explained", b"explained", "next_steps", b"next_steps", "query_id", b"query_id", "slots", b"slots"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

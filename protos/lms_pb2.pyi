@@ -515,6 +515,66 @@ TIME_REQUEST_STATE_LAPSED: TimeRequestState.ValueType  # 6
 """The assignment was withdrawn, or its term has ended, before a decision."""
 Global___TimeRequestState: _TypeAlias = TimeRequestState  # noqa: Y015
 
+class _Study:
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
+
+class _StudyEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Study.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
+    STUDY_UNSPECIFIED: _Study.ValueType  # 0
+    STUDY_OUTLINE: _Study.ValueType  # 1
+    """The key sentences of materials."""
+    STUDY_TASK: _Study.ValueType  # 2
+    """The sections that a task of an assignment builds on."""
+    STUDY_UNCLEAR: _Study.ValueType  # 3
+    """The student has not understood. The reply is the first next step that they have not had."""
+    STUDY_BELIEF: _Study.ValueType  # 4
+    """A statement of the student. As a reply: the closest sentences, without a verdict."""
+    STUDY_OWN_RESULT: _Study.ValueType  # 5
+    """The tutor cannot check the student's result, and quotes the method."""
+    STUDY_EXAM: _Study.ValueType  # 6
+    """The tutor cannot know what an exam will ask, and quotes what the course says."""
+    STUDY_EXAMPLE: _Study.ValueType  # 7
+    """Next steps after an answer."""
+    STUDY_OTHER_WORDS: _Study.ValueType  # 8
+    STUDY_DEFINITION: _Study.ValueType  # 9
+    STUDY_SECTION_BEFORE: _Study.ValueType  # 10
+    STUDY_PRACTICE: _Study.ValueType  # 11
+    """Only in replies, without quotes: the student should try a question, or ask a person."""
+    STUDY_PERSON: _Study.ValueType  # 12
+    STUDY_SUPPORTED: _Study.ValueType  # 13
+    """Only in replies: the verdict on a belief."""
+    STUDY_CONTRADICTED: _Study.ValueType  # 14
+
+class Study(_Study, metaclass=_StudyEnumTypeWrapper):
+    """The kinds of messages to the tutor, and of its replies, that are no plain questions and answers."""
+
+STUDY_UNSPECIFIED: Study.ValueType  # 0
+STUDY_OUTLINE: Study.ValueType  # 1
+"""The key sentences of materials."""
+STUDY_TASK: Study.ValueType  # 2
+"""The sections that a task of an assignment builds on."""
+STUDY_UNCLEAR: Study.ValueType  # 3
+"""The student has not understood. The reply is the first next step that they have not had."""
+STUDY_BELIEF: Study.ValueType  # 4
+"""A statement of the student. As a reply: the closest sentences, without a verdict."""
+STUDY_OWN_RESULT: Study.ValueType  # 5
+"""The tutor cannot check the student's result, and quotes the method."""
+STUDY_EXAM: Study.ValueType  # 6
+"""The tutor cannot know what an exam will ask, and quotes what the course says."""
+STUDY_EXAMPLE: Study.ValueType  # 7
+"""Next steps after an answer."""
+STUDY_OTHER_WORDS: Study.ValueType  # 8
+STUDY_DEFINITION: Study.ValueType  # 9
+STUDY_SECTION_BEFORE: Study.ValueType  # 10
+STUDY_PRACTICE: Study.ValueType  # 11
+"""Only in replies, without quotes: the student should try a question, or ask a person."""
+STUDY_PERSON: Study.ValueType  # 12
+STUDY_SUPPORTED: Study.ValueType  # 13
+"""Only in replies: the verdict on a belief."""
+STUDY_CONTRADICTED: Study.ValueType  # 14
+Global___Study: _TypeAlias = Study  # noqa: Y015
+
 class _EventKind:
     ValueType = _typing.NewType("ValueType", _builtins.int)
     V: _TypeAlias = ValueType  # noqa: Y015
@@ -3592,6 +3652,9 @@ class Answer(_message.Message):
     EDITS_FIELD_NUMBER: _builtins.int
     PARTS_FIELD_NUMBER: _builtins.int
     SHORT_ANSWER_PENDING_FIELD_NUMBER: _builtins.int
+    STUDY_FIELD_NUMBER: _builtins.int
+    NEXT_STEPS_FIELD_NUMBER: _builtins.int
+    NEXT_TERM_FIELD_NUMBER: _builtins.int
     FILES_FIELD_NUMBER: _builtins.int
     text: _builtins.str
     author: _builtins.str
@@ -3614,6 +3677,9 @@ class Answer(_message.Message):
     """Outdated answers are not in the FAQ, and cannot be endorsed or published."""
     short_answer_pending: _builtins.bool
     """The tutor may still add short answers to `text` and `parts`. EVENT_KIND_ANSWER_COMPLETED follows."""
+    study: Global___Study.ValueType
+    next_term: _builtins.str
+    """The term that the next step STUDY_DEFINITION explains."""
     @_builtins.property
     def citations(self) -> _containers.RepeatedCompositeFieldContainer[Global___Citation]: ...
     @_builtins.property
@@ -3631,6 +3697,10 @@ class Answer(_message.Message):
         """Only for a message with several questions: the tutor's answer to each. `text` and `citations` have those of all parts in order,
         and `abstained` is set only if it is for every part.
         """
+
+    @_builtins.property
+    def next_steps(self) -> _containers.RepeatedScalarFieldContainer[Global___Study.ValueType]:
+        """At most three. Send one as NewQuery.study, except STUDY_PRACTICE."""
 
     @_builtins.property
     def files(self) -> _containers.RepeatedCompositeFieldContainer[Global___File]:
@@ -3655,11 +3725,14 @@ class Answer(_message.Message):
         edits: _abc.Iterable[Global___TextEdit] | None = ...,
         parts: _abc.Iterable[Global___AnswerPart] | None = ...,
         short_answer_pending: _builtins.bool = ...,
+        study: Global___Study.ValueType = ...,
+        next_steps: _abc.Iterable[Global___Study.ValueType] | None = ...,
+        next_term: _builtins.str = ...,
         files: _abc.Iterable[Global___File] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["answered_at", b"answered_at", "no_assignment", b"no_assignment"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["abstained", b"abstained", "answered_at", b"answered_at", "author", b"author", "by_tutor", b"by_tutor", "citations", b"citations", "correction", b"correction", "edits", b"edits", "endorsed_by", b"endorsed_by", "files", b"files", "generated", b"generated", "hint", b"hint", "model", b"model", "no_assignment", b"no_assignment", "outdated", b"outdated", "parts", b"parts", "short_answer_pending", b"short_answer_pending", "text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["abstained", b"abstained", "answered_at", b"answered_at", "author", b"author", "by_tutor", b"by_tutor", "citations", b"citations", "correction", b"correction", "edits", b"edits", "endorsed_by", b"endorsed_by", "files", b"files", "generated", b"generated", "hint", b"hint", "model", b"model", "next_steps", b"next_steps", "next_term", b"next_term", "no_assignment", b"no_assignment", "outdated", b"outdated", "parts", b"parts", "short_answer_pending", b"short_answer_pending", "study", b"study", "text", b"text"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -3761,6 +3834,7 @@ class Query(_message.Message):
     TIME_REQUEST_FIELD_NUMBER: _builtins.int
     SPELLING_CORRECTED_FIELD_NUMBER: _builtins.int
     ABOUT_ID_FIELD_NUMBER: _builtins.int
+    STUDY_IDS_FIELD_NUMBER: _builtins.int
     FILES_FIELD_NUMBER: _builtins.int
     text: _builtins.str
     """As typed. For a request for more time, an English line that describes the request comes first, for clients that do not know
@@ -3818,6 +3892,10 @@ class Query(_message.Message):
     @_builtins.property
     def time_request(self) -> Global___TimeRequest: ...
     @_builtins.property
+    def study_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """NewQuery.study_ids. Only for the asker."""
+
+    @_builtins.property
     def files(self) -> _containers.RepeatedCompositeFieldContainer[Global___File]:
         """The student's files have neutral names, such as "file-1.py", unless this is a personal message. The FAQ has no files."""
 
@@ -3845,11 +3923,12 @@ class Query(_message.Message):
         time_request: Global___TimeRequest | None = ...,
         spelling_corrected: _builtins.bool = ...,
         about_id: _builtins.str = ...,
+        study_ids: _abc.Iterable[_builtins.str] | None = ...,
         files: _abc.Iterable[Global___File] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["asked_at", b"asked_at", "time_request", b"time_request", "waiting_since", b"waiting_since"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["about_id", b"about_id", "ahead", b"ahead", "answers", b"answers", "asked_at", b"asked_at", "continues", b"continues", "earlier", b"earlier", "files", b"files", "follow_ups", b"follow_ups", "named_students", b"named_students", "own", b"own", "private", b"private", "pseudonym", b"pseudonym", "published", b"published", "rating", b"rating", "recipient", b"recipient", "spelling_corrected", b"spelling_corrected", "state", b"state", "student", b"student", "text", b"text", "time_request", b"time_request", "waiting_since", b"waiting_since", "wording", b"wording"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["about_id", b"about_id", "ahead", b"ahead", "answers", b"answers", "asked_at", b"asked_at", "continues", b"continues", "earlier", b"earlier", "files", b"files", "follow_ups", b"follow_ups", "named_students", b"named_students", "own", b"own", "private", b"private", "pseudonym", b"pseudonym", "published", b"published", "rating", b"rating", "recipient", b"recipient", "spelling_corrected", b"spelling_corrected", "state", b"state", "student", b"student", "study_ids", b"study_ids", "text", b"text", "time_request", b"time_request", "waiting_since", b"waiting_since", "wording", b"wording"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -7123,6 +7202,8 @@ class NewQuery(_message.Message):
     NEW_SUBJECT_FIELD_NUMBER: _builtins.int
     FILES_FIELD_NUMBER: _builtins.int
     QUOTES_GRADE_FIELD_NUMBER: _builtins.int
+    STUDY_FIELD_NUMBER: _builtins.int
+    STUDY_IDS_FIELD_NUMBER: _builtins.int
     text: _builtins.str
     recipient: Global___Recipient.ValueType
     private: _builtins.bool
@@ -7141,9 +7222,15 @@ class NewQuery(_message.Message):
     """For the tutor: the text quotes the grade of the submission in `opened_id`. The tutor answers from the course, and nobody but the
     student ever reads the question.
     """
+    study: Global___Study.ValueType
+    """For the tutor: what the message asks for. `corrected` then has its subject, such as the task or the bare statement."""
     @_builtins.property
     def files(self) -> _containers.RepeatedCompositeFieldContainer[Global___File]:
         """Only for the instructors. Their content may show who asks: warn the student."""
+
+    @_builtins.property
+    def study_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The materials of an outline, the assignment of a task, or the student's question whose answer has offered this next step."""
 
     def __init__(
         self,
@@ -7156,10 +7243,12 @@ class NewQuery(_message.Message):
         new_subject: _builtins.bool = ...,
         files: _abc.Iterable[Global___File] | None = ...,
         quotes_grade: _builtins.bool = ...,
+        study: Global___Study.ValueType = ...,
+        study_ids: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["corrected", b"corrected", "files", b"files", "new_subject", b"new_subject", "opened_id", b"opened_id", "private", b"private", "quotes_grade", b"quotes_grade", "recipient", b"recipient", "text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["corrected", b"corrected", "files", b"files", "new_subject", b"new_subject", "opened_id", b"opened_id", "private", b"private", "quotes_grade", b"quotes_grade", "recipient", b"recipient", "study", b"study", "study_ids", b"study_ids", "text", b"text"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

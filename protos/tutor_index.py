@@ -13,6 +13,7 @@ QUESTIONS_MAX = 1_000
 """The questions that one call compares or groups."""
 QUERY_CHARS_MAX = 2_000
 TURNS_MAX = 12
+NEXT_STEPS_MAX = 3
 CONVERSATION_PASSAGES_MAX = 24
 OPENED_PASSAGES_MAX = 24
 

@@ -19,6 +19,48 @@ else:
 
 DESCRIPTOR: _descriptor.FileDescriptor
 
+class _Study:
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
+
+class _StudyEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Study.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
+    STUDY_UNSPECIFIED: _Study.ValueType  # 0
+    STUDY_OUTLINE: _Study.ValueType  # 1
+    STUDY_TASK: _Study.ValueType  # 2
+    STUDY_UNCLEAR: _Study.ValueType  # 3
+    STUDY_BELIEF: _Study.ValueType  # 4
+    STUDY_OWN_RESULT: _Study.ValueType  # 5
+    STUDY_EXAM: _Study.ValueType  # 6
+    STUDY_EXAMPLE: _Study.ValueType  # 7
+    STUDY_OTHER_WORDS: _Study.ValueType  # 8
+    STUDY_DEFINITION: _Study.ValueType  # 9
+    STUDY_SECTION_BEFORE: _Study.ValueType  # 10
+    STUDY_PRACTICE: _Study.ValueType  # 11
+    STUDY_PERSON: _Study.ValueType  # 12
+    STUDY_SUPPORTED: _Study.ValueType  # 13
+    STUDY_CONTRADICTED: _Study.ValueType  # 14
+
+class Study(_Study, metaclass=_StudyEnumTypeWrapper):
+    """The same values as lms.v1.Study, which describes them."""
+
+STUDY_UNSPECIFIED: Study.ValueType  # 0
+STUDY_OUTLINE: Study.ValueType  # 1
+STUDY_TASK: Study.ValueType  # 2
+STUDY_UNCLEAR: Study.ValueType  # 3
+STUDY_BELIEF: Study.ValueType  # 4
+STUDY_OWN_RESULT: Study.ValueType  # 5
+STUDY_EXAM: Study.ValueType  # 6
+STUDY_EXAMPLE: Study.ValueType  # 7
+STUDY_OTHER_WORDS: Study.ValueType  # 8
+STUDY_DEFINITION: Study.ValueType  # 9
+STUDY_SECTION_BEFORE: Study.ValueType  # 10
+STUDY_PRACTICE: Study.ValueType  # 11
+STUDY_PERSON: Study.ValueType  # 12
+STUDY_SUPPORTED: Study.ValueType  # 13
+STUDY_CONTRADICTED: Study.ValueType  # 14
+Global___Study: _TypeAlias = Study  # noqa: Y015
+
 class _Policy:
     ValueType = _typing.NewType("ValueType", _builtins.int)
     V: _TypeAlias = ValueType  # noqa: Y015
@@ -198,6 +240,37 @@ class Place(_message.Message):
 Global___Place: _TypeAlias = Place  # noqa: Y015
 
 @_typing.final
+class Step(_message.Message):
+    """What the student can read or do next."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    STUDY_FIELD_NUMBER: _builtins.int
+    PLACE_FIELD_NUMBER: _builtins.int
+    TERM_FIELD_NUMBER: _builtins.int
+    study: Global___Study.ValueType
+    term: _builtins.str
+    """For STUDY_DEFINITION."""
+    @_builtins.property
+    def place(self) -> Global___Place:
+        """The text to quote, if the step has one."""
+
+    def __init__(
+        self,
+        *,
+        study: Global___Study.ValueType = ...,
+        place: Global___Place | None = ...,
+        term: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["place", b"place"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["place", b"place", "study", b"study", "term", b"term"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Step: _TypeAlias = Step  # noqa: Y015
+
+@_typing.final
 class Turn(_message.Message):
     """An earlier message of the student, and what the tutor replied."""
 
@@ -207,10 +280,13 @@ class Turn(_message.Message):
     QUOTED_FIELD_NUMBER: _builtins.int
     SURE_FIELD_NUMBER: _builtins.int
     MARKED_FIELD_NUMBER: _builtins.int
+    STUDY_FIELD_NUMBER: _builtins.int
     query: _builtins.str
     """At most 2,000 characters."""
     sure: _builtins.bool
     """The reply was an answer, not passages that may help."""
+    study: Global___Study.ValueType
+    """The kind of the reply."""
     @_builtins.property
     def quoted(self) -> _containers.RepeatedCompositeFieldContainer[Global___Place]:
         """The sources of the reply in their order, at most 20. The tutor knows their text only if the request has their passages."""
@@ -226,10 +302,11 @@ class Turn(_message.Message):
         quoted: _abc.Iterable[Global___Place] | None = ...,
         sure: _builtins.bool = ...,
         marked: _abc.Iterable[Global___Place] | None = ...,
+        study: Global___Study.ValueType = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["marked", b"marked", "query", b"query", "quoted", b"quoted", "sure", b"sure"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["marked", b"marked", "query", b"query", "quoted", b"quoted", "study", b"study", "sure", b"sure"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -409,6 +486,7 @@ class GetLLMAnswerRequest(_message.Message):
     QUOTES_FIRST_FIELD_NUMBER: _builtins.int
     OPENED_FIELD_NUMBER: _builtins.int
     EXPLAINING_FIELD_NUMBER: _builtins.int
+    STEP_FIELD_NUMBER: _builtins.int
     query_id: _builtins.str
     query: _builtins.str
     policy: Global___Policy.ValueType
@@ -428,6 +506,10 @@ class GetLLMAnswerRequest(_message.Message):
     def explaining(self) -> Global___Explaining:
         """Without it, and with POLICY_HINT, the tutor does not explain."""
 
+    @_builtins.property
+    def step(self) -> Global___Step:
+        """What the query asks for, unless it is a plain question. For an outline, the context has only the passages to outline."""
+
     def __init__(
         self,
         *,
@@ -439,10 +521,11 @@ class GetLLMAnswerRequest(_message.Message):
         quotes_first: _builtins.bool = ...,
         opened: Global___Context | None = ...,
         explaining: Global___Explaining | None = ...,
+        step: Global___Step | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["context", b"context", "conversation", b"conversation", "explaining", b"explaining", "opened", b"opened"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["context", b"context", "conversation", b"conversation", "explaining", b"explaining", "opened", b"opened", "step", b"step"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["context", b"context", "conversation", b"conversation", "explaining", b"explaining", "opened", b"opened", "policy", b"policy", "query", b"query", "query_id", b"query_id", "quotes_first", b"quotes_first"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["context", b"context", "conversation", b"conversation", "explaining", b"explaining", "opened", b"opened", "policy", b"policy", "query", b"query", "query_id", b"query_id", "quotes_first", b"quotes_first", "step", b"step"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -465,6 +548,8 @@ class GetLLMAnswerResponse(_message.Message):
     SLOTS_FIELD_NUMBER: _builtins.int
     REFERS_TO_OPENED_FIELD_NUMBER: _builtins.int
     EXPLAINED_FIELD_NUMBER: _builtins.int
+    STUDY_FIELD_NUMBER: _builtins.int
+    NEXT_STEPS_FIELD_NUMBER: _builtins.int
     query_id: _builtins.str
     answer: _builtins.str
     """For a quoted answer: the short answer, if there is one, an empty line, and the quotes."""
@@ -483,6 +568,8 @@ class GetLLMAnswerResponse(_message.Message):
     """The query cannot be understood without the request's `opened`, as in "How long should it be?"."""
     explained: _builtins.bool
     """`answer` is a model's explanation, and the sources are its verified quotes. It may repeat the student's words, so it is not for classmates."""
+    study: Global___Study.ValueType
+    """The kind of the reply, unless it is a plain answer."""
     @_builtins.property
     def sources(self) -> _containers.RepeatedCompositeFieldContainer[Global___Source]: ...
     @_builtins.property
@@ -494,6 +581,10 @@ class GetLLMAnswerResponse(_message.Message):
     @_builtins.property
     def slots(self) -> _containers.RepeatedCompositeFieldContainer[Global___ShortAnswerSlot]:
         """Only with `quotes_first`: the short answers that WriteShortAnswers can add, in the order of `answer`."""
+
+    @_builtins.property
+    def next_steps(self) -> _containers.RepeatedCompositeFieldContainer[Global___Step]:
+        """At most three, of different kinds."""
 
     def __init__(
         self,
@@ -511,10 +602,12 @@ class GetLLMAnswerResponse(_message.Message):
         slots: _abc.Iterable[Global___ShortAnswerSlot] | None = ...,
         refers_to_opened: _builtins.bool = ...,
         explained: _builtins.bool = ...,
+        study: Global___Study.ValueType = ...,
+        next_steps: _abc.Iterable[Global___Step] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer", b"answer", "confidence", b"confidence", "continues", b"continues", "explained", b"explained", "mode", b"mode", "model", b"model", "parts", b"parts", "query_id", b"query_id", "refers_to_opened", b"refers_to_opened", "short_answer", b"short_answer", "slots", b"slots", "sources", b"sources", "wrong_language", b"wrong_language"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer", b"answer", "confidence", b"confidence", "continues", b"continues", "explained", b"explained", "mode", b"mode", "model", b"model", "next_steps", b"next_steps", "parts", b"parts", "query_id", b"query_id", "refers_to_opened", b"refers_to_opened", "short_answer", b"short_answer", "slots", b"slots", "sources", b"sources", "study", b"study", "wrong_language", b"wrong_language"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -679,6 +772,7 @@ class StreamLLMAnswerRequest(_message.Message):
     CONVERSATION_FIELD_NUMBER: _builtins.int
     OPENED_FIELD_NUMBER: _builtins.int
     EXPLAINING_FIELD_NUMBER: _builtins.int
+    STEP_FIELD_NUMBER: _builtins.int
     query_id: _builtins.str
     query: _builtins.str
     policy: Global___Policy.ValueType
@@ -696,6 +790,10 @@ class StreamLLMAnswerRequest(_message.Message):
     def explaining(self) -> Global___Explaining:
         """Without it, and with POLICY_HINT, the tutor does not explain."""
 
+    @_builtins.property
+    def step(self) -> Global___Step:
+        """As in GetLLMAnswerRequest."""
+
     def __init__(
         self,
         *,
@@ -706,10 +804,11 @@ class StreamLLMAnswerRequest(_message.Message):
         conversation: Global___Conversation | None = ...,
         opened: Global___Context | None = ...,
         explaining: Global___Explaining | None = ...,
+        step: Global___Step | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["context", b"context", "conversation", b"conversation", "explaining", b"explaining", "opened", b"opened"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["context", b"context", "conversation", b"conversation", "explaining", b"explaining", "opened", b"opened", "step", b"step"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["context", b"context", "conversation", b"conversation", "explaining", b"explaining", "opened", b"opened", "policy", b"policy", "query", b"query", "query_id", b"query_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["context", b"context", "conversation", b"conversation", "explaining", b"explaining", "opened", b"opened", "policy", b"policy", "query", b"query", "query_id", b"query_id", "step", b"step"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -25,6 +25,25 @@ class Policy(Enum):
     """References only, no quotes."""
 
 
+class Study(Enum):
+    """The kind of a message or a reply that is no plain question or answer. See `Study` in lms.proto."""
+
+    OUTLINE = "outline"
+    TASK = "task"
+    UNCLEAR = "unclear"
+    BELIEF = "belief"
+    OWN_RESULT = "own_result"
+    EXAM = "exam"
+    EXAMPLE = "example"
+    OTHER_WORDS = "other_words"
+    DEFINITION = "definition"
+    SECTION_BEFORE = "section_before"
+    PRACTICE = "practice"
+    PERSON = "person"
+    SUPPORTED = "supported"
+    CONTRADICTED = "contradicted"
+
+
 class QuestionType(Enum):
     """The extent of the answer that a question asks for."""
 
@@ -63,6 +82,16 @@ class Place:
 
 
 @dataclass(frozen=True, slots=True)
+class Step:
+    """What a student asks for, or can ask for next."""
+
+    study: Study
+    place: Place | None = None
+    term: str = ""
+    """The term that a definition explains."""
+
+
+@dataclass(frozen=True, slots=True)
 class Turn:
     """An earlier message of the student, and what the reply has quoted."""
 
@@ -71,6 +100,8 @@ class Turn:
     is_sure: bool
     marked: tuple[Place, ...] = ()
     """The marks in the quotes. A node of an older release sends none."""
+    study: Study | None = None
+    """The kind of the reply."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -108,6 +139,7 @@ class Question:
     """The passages of the item that the student is looking at, in reading order. They may be for this student
     alone."""
     explaining: Explaining | None = None
+    step: Step | None = None
 
     @property
     def quotable(self) -> tuple[Passage, ...]:
@@ -197,3 +229,5 @@ class Answer:
     """The message cannot be understood without the opened item."""
     explained: bool = False
     """A model wrote `text` for this student. The quotes are not part of it."""
+    study: Study | None = None
+    next_steps: tuple[Step, ...] = ()

@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from bot.client.connection import READ_SECONDS, Calls, item_of, post_request, receipt, unexpected_answer
 from bot.client.derived import Answer, Query, User
 from bot.client.types import Part, Receipt, Window, from_message, to_file
-from bot.client.values import CorrectedWord, File, Gap, Rating, Recipient, Tutoring, TutorPolicy
+from bot.client.values import CorrectedWord, File, Gap, Rating, Recipient, Study, Tutoring, TutorPolicy
 from protos import lms_pb2
 
 GAPS_SECONDS = 15.0
@@ -107,6 +107,8 @@ class QuestionCalls(Calls):
         opened_id: str = "",
         new_subject: bool = False,
         quotes_grade: bool = False,
+        study: Study | None = None,
+        study_ids: Sequence[str] = (),
     ) -> Receipt[Query]:
         """`text` is as typed. `corrected` is what the tutor gets instead, and `opened_id` what the student
         is looking at. `new_subject` ends the conversation.
@@ -119,6 +121,8 @@ class QuestionCalls(Calls):
             opened_id=opened_id,
             new_subject=new_subject,
             quotes_grade=quotes_grade,
+            study=lms_pb2.Study.Value(f"STUDY_{study.name}") if study else None,
+            study_ids=study_ids,
             files=map(to_file, files),
         )
         return await self._write(Query, request_id, new)

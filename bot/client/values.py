@@ -8,7 +8,6 @@ from enum import Enum
 from typing import TYPE_CHECKING
 
 from bot.core.i18n import LazyText
-from bot.core.score_changes import ScoreChanges
 
 if TYPE_CHECKING:
     from bot.client.derived import (
@@ -114,6 +113,7 @@ __all__ = [
     "SetupCheck",
     "Share",
     "SpentLateDays",
+    "Study",
     "Submission",
     "TeamMember",
     "Term",
@@ -195,6 +195,9 @@ class AnswerFields:
     edits: tuple[TextEdit, ...] = ()
     parts: tuple[AnswerPart, ...] = ()
     short_answer_pending: bool = False
+    study: Study | None = None
+    next_steps: tuple[Study, ...] = ()
+    next_term: str = ""
     files: tuple[File, ...] = ()
 
 
@@ -948,6 +951,7 @@ class QueryFields:
     time_request: TimeRequest | None = None
     spelling_corrected: bool = False
     about_id: str = ""
+    study_ids: tuple[str, ...] = ()
     files: tuple[File, ...] = ()
 
 
@@ -1224,6 +1228,23 @@ class StatisticsFields:
     pieces: int = 0
     frequent_deductions: tuple[Comment, ...] = ()
     comparisons: tuple[GraderComparison, ...] = ()
+
+
+class Study(Enum):
+    OUTLINE = "outline"
+    TASK = "task"
+    UNCLEAR = "unclear"
+    BELIEF = "belief"
+    OWN_RESULT = "own_result"
+    EXAM = "exam"
+    EXAMPLE = "example"
+    OTHER_WORDS = "other_words"
+    DEFINITION = "definition"
+    SECTION_BEFORE = "section_before"
+    PRACTICE = "practice"
+    PERSON = "person"
+    SUPPORTED = "supported"
+    CONTRADICTED = "contradicted"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

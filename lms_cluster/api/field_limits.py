@@ -26,7 +26,7 @@ CLASS = limits.ROSTER_ROWS_MAX
 _IDS = (
     *("id", "announcement_id", "assignment_id", "assignment_ids", "item_id", "material_id", "query_id"),
     *("regrade_id", "request_id", "scheduled_id", "submission_id", "team_id", "node_id", "node_ids"),
-    *("refused_request_id", "comment_id", "mark_id", "merge_into"),
+    *("refused_request_id", "comment_id", "mark_id", "merge_into", "study_ids"),
     *("opened_id", "dismissed_ids", "same_query_ids", "rejections", "add", "remove", "forget", "promote"),
 )
 _NAMES = (
@@ -117,7 +117,7 @@ _SHORT_LISTS = (
     *("files", "rubric", "deductions", "questions", "choices", "right", "texts", "groups", "letters"),
     "bonuses",
     *("items", "sections", "members", "invited", "replaces", "allow", "forbid", "quotes"),
-    *("open_items", "revisions"),
+    *("open_items", "revisions", "study_ids"),
     *("add_learners", "promote", "remove", "node_ids", "resolved_names"),
 )
 _LONG_LISTS = (

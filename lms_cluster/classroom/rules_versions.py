@@ -142,3 +142,5 @@ PRIVATE_TURNS_VERSION: Final = 12
 
 LARGE_FILES_VERSION: Final = 13
 """A file can have more than 20 MB, and an interrupted upload can continue."""
+STUDY_VERSION: Final = 13
+"""A message to the tutor and its reply can have a kind, and the reply next steps."""

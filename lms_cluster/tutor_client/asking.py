@@ -8,6 +8,7 @@ from lms_cluster.classroom.questions.conversations import conversation_for
 from lms_cluster.classroom.questions.explanations import explaining_for
 from lms_cluster.classroom.questions.opened_items import opened_passages
 from lms_cluster.classroom.questions.quote_marks import MARKS_MAX
+from lms_cluster.classroom.questions.study_passages import study_request
 from lms_cluster.classroom.questions.tutoring import (
     PendingQuery,
     passages_for,
@@ -18,6 +19,7 @@ from lms_cluster.classroom.rules_versions import (
     CONVERSATIONS_VERSION,
     PRIVATE_QUESTIONS_VERSION,
     SHORT_ANSWERS_LATER_VERSION,
+    STUDY_VERSION,
     UNSURE_ANSWERS_VERSION,
 )
 from lms_cluster.tutor_client.client import TutorClient, TutorFailed
@@ -48,6 +50,7 @@ async def ask_tutor(
         if all(each.query_id != query.query_id for each in pending_tutor_queries()):
             return None
         passages = passages_for(query.text, now_ms, meaning)
+        step, passages = study_request(query.query_id, now_ms, passages) if query.study else (None, passages)
         can_continue = rules_version >= CONVERSATIONS_VERSION
         conversation = conversation_for(query.query_id, now_ms, passages) if can_continue else None
         opened = opened_passages(query.query_id, now_ms, passages)
@@ -59,6 +62,7 @@ async def ask_tutor(
             opened=Context(passages=opened) if opened else None,
             policy=POLICY_HINT if tutor_policy() == lms.TUTOR_POLICY_HINT else POLICY_QUOTE,
             conversation=conversation,
+            step=step,
             quotes_first=rules_version >= SHORT_ANSWERS_LATER_VERSION,
             explaining=explaining_for(query.query_id, now_ms) if can_explain else None,
         )
@@ -73,6 +77,8 @@ async def ask_tutor(
     answer = _answer(response)
     if rules_version < UNSURE_ANSWERS_VERSION:
         del answer.parts[:]  # the text has all parts
+    if rules_version >= STUDY_VERSION:
+        answer.study = lms.Study.ValueType(response.study)
     return RecordTutorAnswer(
         query_id=query.query_id,
         answer=answer,
@@ -80,6 +86,7 @@ async def ask_tutor(
         slots=response.slots,
         about_opened=_is_about(list(request.opened.passages), response),
         explained=response.explained,
+        next_steps=response.next_steps if rules_version >= STUDY_VERSION else (),
     )
 
 

@@ -132,7 +132,8 @@ class TutorDispatcher:
         """Records a logistics answer, or leaves the question to the tutor."""
         answer = None
         try:
-            answer = await self.reader.read(partial(answer_logistics, query.text, self.reader.now_ms()))
+            if query.study in (lms.STUDY_UNSPECIFIED, lms.STUDY_BELIEF):
+                answer = await self.reader.read(partial(answer_logistics, query.text, self.reader.now_ms()))
         except Exception as error:  # the other questions must continue
             _log.error("looking up an answer failed", query_id=query.query_id, exc_info=error)
         if answer is None:

@@ -35,6 +35,8 @@ from tutor.types import (
     Policy,
     Question,
     Quote,
+    Step,
+    Study,
     Turn,
 )
 from tutor.wording import expand_shorthand, queries_in
@@ -52,6 +54,7 @@ POLICIES = {
     tutor_pb2.POLICY_QUOTE: Policy.QUOTE,
     tutor_pb2.POLICY_HINT: Policy.HINT,
 }
+STUDIES = {tutor_pb2.Study.Value(f"STUDY_{each.name}"): each for each in Study}
 WRITER_STATES = {each: tutor_pb2.WriterState.Value(f"WRITER_STATE_{each.name}") for each in WriterState}
 
 Request = tutor_pb2.GetLLMAnswerRequest | tutor_pb2.StreamLLMAnswerRequest
@@ -152,13 +155,26 @@ def question(request: Request) -> Question:
                 values(Place, turn.quoted),
                 turn.sure,
                 values(Place, turn.marked),
+                STUDIES.get(turn.study),
             )
             for turn in request.conversation.turns
         ),
         len(request.conversation.passages),
         values(Passage, request.opened.passages),
         _explaining(request) if request.HasField("explaining") else None,
+        _step(request.step),
     )
+
+
+def _step(step: tutor_pb2.Step) -> Step | None:
+    """A kind from a later release counts as a plain question."""
+    if step.study not in STUDIES:
+        return None
+    return Step(STUDIES[step.study], values(Place, [step.place])[0] if step.HasField("place") else None)
+
+
+def _study_number(study: Study | None) -> tutor_pb2.Study.ValueType:
+    return tutor_pb2.Study.Value(f"STUDY_{study.name if study else 'UNSPECIFIED'}")
 
 
 def _explaining(request: Request) -> Explaining:
@@ -188,6 +204,7 @@ def cache_key(request: Request) -> bytes:
         request.context.SerializeToString(deterministic=True),
         request.conversation.SerializeToString(deterministic=True),
         request.opened.SerializeToString(deterministic=True),
+        request.step.SerializeToString(deterministic=True),
         POLICIES[request.policy].value.encode(),
     ):
         digest.update(len(part).to_bytes(8, "big"))
@@ -230,6 +247,15 @@ def response(query_id: str, answer: Answer, question: Question, model: str) -> t
         wrong_language=answer.wrong_language,
         continues=answer.continues,
         explained=answer.explained,
+        study=_study_number(answer.study),
+        next_steps=[
+            tutor_pb2.Step(
+                study=_study_number(each.study),
+                place=tutor_pb2.Place(**asdict(each.place)) if each.place else None,
+                term=each.term,
+            )
+            for each in answer.next_steps
+        ],
         refers_to_opened=answer.refers_to_opened,
         parts=[
             tutor_pb2.AnswerPart(

@@ -17,6 +17,7 @@ from lms_cluster.classroom.questions.conversations import continue_conversation
 from lms_cluster.classroom.questions.faq_copies import quotable_text, replace_copies, require_current_wording
 from lms_cluster.classroom.questions.gaps import named_questions
 from lms_cluster.classroom.questions.logistics_answers import LogisticsAnswers
+from lms_cluster.classroom.questions.next_steps import ABOUT_ITEMS, REPLIES, step_columns
 from lms_cluster.classroom.questions.outdated_answers import (
     is_outdated,
     mark_replaced,
@@ -311,7 +312,11 @@ def correct(data: lms.NewCorrection, context: ApplyContext) -> lms.PostResponse:
         "Answer.files": 10,
         "Answer.parts": 9,
         "Answer.short_answer_pending": 9,
+        "Answer.study": 13,
+        "Answer.next_steps": 13,
+        "Answer.next_term": 13,
         "Citation.marks": 12,
+        "RecordTutorAnswer.next_steps": 13,
         "RecordTutorAnswer.about_opened": 10,
         "RecordTutorAnswer.continues": 9,
         "RecordTutorAnswer.explained": 10,
@@ -346,6 +351,8 @@ def record_tutor_answer(data: RecordTutorAnswer, context: ApplyContext) -> lms.P
         generated=data.answer.generated,
         answered_ms=context.now_ms,
         hint=data.answer.hint,
+        study=data.answer.study if data.answer.study in REPLIES else 0,
+        **step_columns(() if data.about_opened or query.quotes_grade else data.next_steps),
     )
     quote_max = INDEXED_CHARS_MAX if context.version >= MARKED_QUOTES_VERSION else QUOTE_MAX
     for order, citation in enumerate(data.answer.citations[:CITATIONS_MAX]):
@@ -374,7 +381,11 @@ def record_tutor_answer(data: RecordTutorAnswer, context: ApplyContext) -> lms.P
             citation_count=part.citation_count,
         )
     add_slots(query, data.slots)
-    if data.explained or (data.continues and context.version >= PRIVATE_TURNS_VERSION):
+    if (
+        data.explained
+        or query.study in ABOUT_ITEMS
+        or (data.continues and context.version >= PRIVATE_TURNS_VERSION)
+    ):
         query.private = True
     if data.continues:
         continue_conversation(query, is_with_instructors=_is_handed_over(query))

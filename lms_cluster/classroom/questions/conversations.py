@@ -9,6 +9,7 @@ would show that the asker has asked before.
 from __future__ import annotations
 
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.questions.next_steps import offering_question
 from lms_cluster.classroom.questions.quote_marks import MARKS_MAX, marks_of
 from lms_cluster.classroom.questions.tutoring import (
     LOGISTICS_MODEL,
@@ -31,15 +32,19 @@ PASSAGES_BEFORE, PASSAGES_AFTER = 2, 4
 
 def previous_turn(query: Query) -> Query | None:
     """The question that this one may continue: the asker's last one to the tutor, unless the classroom or an
-    instructor has answered it instead. All turns of a conversation have the same opened item, or none."""
-    previous: Query | None = (
+    instructor has answered it instead. All turns of a conversation have the same opened item, or none.
+    A next step continues the answer that has offered it, even after a pause."""
+    offering = offering_question(query)
+    previous: Query | None = offering or (
         Query.select()
         .where((Query.asker == query.asker_id) & (Query.number < query.number))
         .where(Query.recipient == lms.RECIPIENT_TUTOR)
         .order_by(Query.number.desc())
         .first()
     )
-    if previous is None or previous.past_term or query.asked_ms - previous.asked_ms > PAUSE_MS_MAX:
+    if previous is None or previous.past_term:
+        return None
+    if offering is None and query.asked_ms - previous.asked_ms > PAUSE_MS_MAX:
         return None
     if query.new_subject or query.opened_id != previous.opened_id:
         return None
@@ -120,7 +125,13 @@ def _turn(query: Query) -> tutor.Turn:
         for each in cited
     ]
     marked = [place for each in cited for place in _marked_places(each)][:MARKS_MAX]
-    return tutor.Turn(query=query.text_for_tutor, quoted=quoted, marked=marked, sure=not answer.abstained)
+    return tutor.Turn(
+        query=query.text_for_tutor,
+        quoted=quoted,
+        marked=marked,
+        sure=not answer.abstained,
+        study=tutor.Study.ValueType(answer.study),
+    )
 
 
 def _marked_places(citation: AnswerCitation) -> list[tutor.Place]:

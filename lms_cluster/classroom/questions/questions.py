@@ -27,6 +27,7 @@ from lms_cluster.classroom.questions.attachments import attach, thread_files
 from lms_cluster.classroom.questions.conversations import leave_conversation, turns_before
 from lms_cluster.classroom.questions.gaps import dismiss
 from lms_cluster.classroom.questions.logistics_answers import LogisticsAnswers
+from lms_cluster.classroom.questions.next_steps import REQUESTS, next_steps_of
 from lms_cluster.classroom.questions.quote_marks import marks_of
 from lms_cluster.classroom.questions.tutoring import ahead_of, handed_over, tutor_answer, tutor_policy
 from lms_cluster.classroom.questions.visibility import (
@@ -172,12 +173,13 @@ def question_item(row: Query, thread: lms.Query | None = None, own: bool = False
         state=lms.QUERY_STATE_PENDING if request is not None and request.state == WAITING else _state(row),
         pseudonym=shown_name(row.asker) if row.named else pseudonym(row.number),
         student=row.asker_id if row.named else "",
-        spelling_corrected=bool(row.corrected),
+        spelling_corrected=bool(row.corrected) and not row.study,
         asked_at=timestamp(row.asked_ms),
         private=row.private,
         own=own,
         wording=row.wording,
         continues=bool(row.conversation),
+        study_ids=row.study_ids.split() if own else (),
         about_id=row.opened_id if row.quotes_grade or any(each.by_tutor for each in thread.answers) else "",
     )
     data.MergeFrom(thread)
@@ -247,6 +249,9 @@ def _answer_item(row: Answer, citations: Sequence[AnswerCitation]) -> lms.Answer
         correction=row.correction,
         hint=row.hint,
         outdated=lms.Outdated.ValueType(row.outdated),
+        study=lms.Study.ValueType(row.study),
+        next_steps=[lms.Study.ValueType(each.study) for each in next_steps_of(row)],
+        next_term=row.next_term,
     )
 
 
@@ -263,8 +268,10 @@ def _answer_item(row: Answer, citations: Sequence[AnswerCitation]) -> lms.Answer
         "NewQuery.new_subject": 10,
         "NewQuery.files": 10,
         "NewQuery.quotes_grade": 12,
+        "NewQuery.study": 13,
+        "NewQuery.study_ids": 13,
     },
-    optional=("corrected", "opened_id", "new_subject"),
+    optional=("corrected", "opened_id", "new_subject", "study", "study_ids"),
 )
 def ask(data: lms.NewQuery, context: ApplyContext) -> lms.PostResponse:
     fields = Fields()
@@ -288,6 +295,8 @@ def ask(data: lms.NewQuery, context: ApplyContext) -> lms.PostResponse:
         opened_id=_opened_id(data, context),
         new_subject=data.new_subject,
         quotes_grade=data.quotes_grade,
+        study=data.study if data.study in REQUESTS else 0,
+        study_ids=_study_ids(data),
         recipient=data.recipient,
         answered=False,
         delay_reported=False,
@@ -300,6 +309,14 @@ def ask(data: lms.NewQuery, context: ApplyContext) -> lms.PostResponse:
     if data.recipient == lms.RECIPIENT_INSTRUCTOR:
         notify_instructors(lms.EVENT_KIND_QUERY_ASKED, query, context)
     return context.accepted(question_item(query, None if data.files else lms.Query(), own=True))
+
+
+def _study_ids(data: lms.NewQuery) -> str:
+    """Keeps what has the form of an id. The right to read an item is checked when it is used."""
+    kinds = (ids.ASSIGNMENT, ids.MATERIAL, ids.QUERY)
+    return " ".join(
+        kind.id(number) for id_ in data.study_ids for kind in kinds if (number := kind.number(id_))
+    )
 
 
 def _opened_id(data: lms.NewQuery, context: ApplyContext) -> str:

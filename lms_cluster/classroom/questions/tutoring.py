@@ -143,6 +143,8 @@ class PendingQuery:
     delay_reported: bool
     """Whether the asker needs no notice of a delay: they have got one, or have asked the instructors."""
     asker: str
+    study: int = 0
+    """lms.Study."""
 
 
 def pending_tutor_queries() -> list[PendingQuery]:
@@ -151,8 +153,8 @@ def pending_tutor_queries() -> list[PendingQuery]:
     if tutor_policy() == lms.TUTOR_POLICY_OFF:
         return []
     return [
-        PendingQuery(ids.QUERY.id(number), text, asked_ms, bool(no_report), asker)
-        for number, text, asked_ms, no_report, asker in _pending_queries().tuples()
+        PendingQuery(ids.QUERY.id(number), text, asked_ms, bool(no_report), asker, study)
+        for number, text, asked_ms, no_report, asker, study in _pending_queries().tuples()
     ]
 
 
@@ -160,7 +162,7 @@ def pending_tutor_queries() -> list[PendingQuery]:
 def _pending_queries() -> CompiledSelect[Query]:
     no_report = Query.delay_reported | handed_over()
     text = fn.COALESCE(fn.NULLIF(Query.corrected, ""), Query.text)
-    pending = Query.select(Query.number, text, Query.asked_ms, no_report, Query.asker)
+    pending = Query.select(Query.number, text, Query.asked_ms, no_report, Query.asker, Query.study)
     return CompiledSelect(pending.where(_pending()).order_by(Query.number))
 
 

@@ -83,6 +83,10 @@ class Query(BaseModel):
     """It continues no conversation, whatever its words are."""
     quotes_grade = since(11, BooleanField(default=False))
     """Its text has a comment of the grade in `opened_id`, which is therefore never cleared."""
+    study = since(12, IntegerField(default=0))
+    """lms.v1.Study. 0 for a plain question."""
+    study_ids = since(12, impersonal(TextField(default="")))
+    """NewQuery.study_ids, separated by spaces."""
 
     class Meta:
         personal = Owned("asker", Fate.EMPTIED)
@@ -155,6 +159,11 @@ class Answer(BaseModel):
     """Points to the relevant materials without quoting them."""
     outdated = since(7, IntegerField(default=0))
     """lms.v1.Outdated: why the answer is outdated. 0 if it is not."""
+    study = since(12, IntegerField(default=0))
+    """lms.v1.Study. 0 for a plain answer."""
+    next_steps = since(12, impersonal(TextField(default="")))
+    """Their kinds and positions. Only `questions/next_steps.py` knows the format."""
+    next_term = since(12, written(TextField(default="")))
 
     class Meta:
         primary_key = CompositeKey("query", "place")

@@ -1,0 +1,57 @@
+"""Stores the next steps that an answer of the tutor offers, and finds the one that a student has chosen.
+
+A step has only the position of its text, so it shows nothing that the tutor may no longer quote.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.questions.tutoring import tutor_answer
+from protos import lms_pb2 as lms
+from protos import tutor_pb2 as tutor
+from protos.limits import TITLE_CHARACTERS_MAX
+from protos.tutor_index import NEXT_STEPS_MAX
+from storage.state.models.questions import Answer, Query
+
+REQUESTS = range(lms.STUDY_SECTION_BEFORE + 1)
+REPLIES = range(lms.STUDY_CONTRADICTED + 1)
+"""The values of lms.Study that a student can send, and that an answer can have."""
+ABOUT_ITEMS = (lms.STUDY_OUTLINE, lms.STUDY_TASK)
+
+
+def step_columns(steps: Sequence[tutor.Step]) -> dict[str, str]:
+    """Returns the values for the columns of Answer."""
+    kept = [each for each in steps if each.study and each.study in REPLIES][:NEXT_STEPS_MAX]
+    written = (
+        f"{each.study}/{ids.MATERIAL.number(each.place.material_id) or 0}/{each.place.start}/{each.place.end}"
+        for each in kept
+    )
+    term = next((each.term for each in kept if each.term), "")
+    return {"next_steps": " ".join(written), "next_term": term[:TITLE_CHARACTERS_MAX]}
+
+
+def next_steps_of(answer: Answer) -> list[tutor.Step]:
+    steps = []
+    for written in () if answer.outdated else answer.next_steps.split():
+        study, material, start, end = map(int, written.split("/"))
+        place = tutor.Place(material_id=ids.MATERIAL.id(material), start=start, end=end) if material else None
+        steps.append(tutor.Step(study=tutor.Study.ValueType(study), place=place))
+    return steps
+
+
+def offering_question(query: Query) -> Query | None:
+    """Returns the asker's earlier question whose answer has the button that they pressed, if any."""
+    number = ids.QUERY.number(query.study_ids) if query.study_ids else None
+    if number is None or number >= query.number:
+        return None
+    return Query.get_or_none((Query.number == number) & (Query.asker == query.asker_id))
+
+
+def chosen_step(query: Query) -> tutor.Step:
+    """A typed message has no place, nor has a step of an outdated answer. The tutor then chooses one."""
+    earlier = offering_question(query)
+    answer = tutor_answer(earlier) if earlier else None
+    offered = (each for each in (next_steps_of(answer) if answer else ()) if each.study == query.study)
+    return next(offered, tutor.Step(study=tutor.Study.ValueType(query.study)))
