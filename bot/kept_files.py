@@ -15,11 +15,14 @@ from shutil import disk_usage
 from tempfile import SpooledTemporaryFile
 from typing import IO, BinaryIO
 
+from bot.core.file_content import content_at
 from bot.core.messages import FileRef
+from documents.large_files import Content
+from protos.limits import FILES_MAX
 
 USER_BYTES_MAX = 1024 * 1024 * 1024
 USER_FILES_MAX = 500
-"""Beyond these limits, a new file replaces the user's oldest ones."""
+"""Beyond these limits, a new file replaces the user's oldest ones. The files of one message always fit."""
 FREE_BYTES_MIN = 256 * 1024 * 1024
 """The disk keeps so much room for the databases."""
 IN_MEMORY_BYTES_MAX = 64 * 1024
@@ -41,12 +44,12 @@ class KeptFiles:
         """Makes room for the file, and returns the key for `create`. The files `in_use` stay. Raises
         NoRoom."""
         self._folder.mkdir(mode=0o700, exist_ok=True)
-        if disk_usage(self._folder).free - file.size < FREE_BYTES_MIN:
-            raise NoRoom
+        self.require_room(file.size)
         query = "SELECT key, size FROM kept_file WHERE username = ? ORDER BY kept_at"
         sizes: dict[str, int] = dict(self._database.execute(query, (username,)).fetchall())
         unused = (key for key in list(sizes) if key not in in_use)
-        while len(sizes) >= USER_FILES_MAX or sum(sizes.values()) + file.size > USER_BYTES_MAX:
+        bytes_max = max(USER_BYTES_MAX, FILES_MAX * max([file.size, *sizes.values()]))
+        while len(sizes) >= USER_FILES_MAX or sum(sizes.values()) + file.size > bytes_max:
             if (oldest := next(unused, None)) is None:
                 raise NoRoom
             self.remove(oldest)
@@ -58,6 +61,11 @@ class KeptFiles:
         )
         return key
 
+    def require_room(self, size: int) -> None:
+        """Raises NoRoom."""
+        if disk_usage(self._folder).free - size < FREE_BYTES_MIN:
+            raise NoRoom
+
     def create(self, key: str) -> BinaryIO:
         """Opens the new file for writing. It may be called in any thread, as `read`."""
         return os.fdopen(os.open(self._folder / key, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb")
@@ -65,6 +73,21 @@ class KeptFiles:
     def read(self, key: str) -> bytes:
         """Raises FileNotFoundError if the file is no longer kept."""
         return (self._folder / key).read_bytes()
+
+    def append_to(self, key: str) -> BinaryIO:
+        """Opens an unfinished upload. Raises FileNotFoundError."""
+        return os.fdopen(os.open(self._folder / key, os.O_WRONLY | os.O_APPEND), "ab")
+
+    def received(self, key: str) -> int:
+        """How many bytes of the file are there."""
+        try:
+            return (self._folder / key).stat().st_size
+        except FileNotFoundError:
+            return 0
+
+    def content(self, key: str) -> Content:
+        """Raises FileNotFoundError if the file is no longer kept."""
+        return content_at(self._folder / key)
 
     def has(self, key: str) -> bool:
         return self._database.execute("SELECT 1 FROM kept_file WHERE key = ?", (key,)).fetchone() is not None
@@ -92,10 +115,10 @@ class KeptFiles:
     def expire(self, file: FileRef) -> None:
         self._database.execute("UPDATE kept_file SET kept_at = 0 WHERE key = ?", (file.handle,))
 
-    def kept_before(self, seconds: float) -> set[str]:
+    def kept_before(self, seconds: float, bytes_min: int = 0) -> set[str]:
         """The keys of the files from before this time since the epoch."""
-        query = "SELECT key FROM kept_file WHERE adapter = ? AND kept_at < ?"
-        return {key for (key,) in self._database.execute(query, (self._adapter, seconds))}
+        query = "SELECT key FROM kept_file WHERE adapter = ? AND kept_at < ? AND size >= ?"
+        return {key for (key,) in self._database.execute(query, (self._adapter, seconds, bytes_min))}
 
     def keep_only(self, usernames: Collection[str], in_use: Collection[str]) -> None:
         """Forgets the files of everybody else, of all adapters, unless they are in use."""

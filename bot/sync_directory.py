@@ -13,11 +13,15 @@ from functools import partial
 from pathlib import Path
 from zoneinfo import ZoneInfo
 
+from bot.adapters.local import show_in_terminal
 from bot.client import LmsClient, LmsError, Session
+from bot.client.uploads import UPLOAD_PROGRESS
 from bot.config import Config, ConfigError
 from bot.core.command import BadValue
+from bot.core.context import using
 from bot.core.dates import Calendar
 from bot.core.effects import Preview, collecting_previews
+from bot.core.file_content import content_at
 from bot.core.references import plain_titles
 from bot.core.score_changes import collecting_scores, describe_score_changes
 from bot.course_folder.answers import LIST, Answer, Target, Verb, has_numbers, with_answer
@@ -97,7 +101,7 @@ def _read(root: Path, *, export: bool) -> Folder | None:
     if export and root.exists() and any(not each.name.startswith(".") for each in root.iterdir()):
         raise ConfigError(f"{root} is not empty; export into a new folder")
     if not export and root.is_file() and root.suffix.lower() in {".imscc", ".mbz"}:
-        return read_archive(root.name, root.read_bytes())
+        return read_archive(root.name, content_at(root))
     if not export and not root.is_dir():
         raise ConfigError(f"{root} is not a folder")
     return None if export else read_directory(root)
@@ -183,7 +187,7 @@ async def _sync(folder: Folder, arguments: argparse.Namespace, lms: LmsClient, c
         _show(warning if has_work else ["Nothing to change."])
         return 0
     try:
-        with collecting_scores() as scores:
+        with collecting_scores() as scores, using(UPLOAD_PROGRESS, show_in_terminal):
             refusals = await carry_out(
                 plan, steps, secrets.token_hex(16), Progress(_tell), as_shown=not arguments.yes
             )

@@ -23,6 +23,7 @@ from pathlib import PurePosixPath
 from typing import IO, Any, cast
 
 from documents.large_files import BLOCK_BYTES, Content, Output, opened
+from protos.limits import FILE_BYTES_MAX
 
 MEMBERS_MAX = 5_000
 DIRECTORY_BYTES_MAX = 4 * 1024 * 1024
@@ -121,6 +122,17 @@ class Archive:
             raise ArchiveError(Fault.DAMAGED)
         return content
 
+    def blocks(self, member: Member) -> Iterator[bytes]:
+        """Like `read`, for a member of any size."""
+        entry, size = copy.copy(self._entries[member.place]), 0
+        entry.file_size = member.size + 1
+        with _reporting_damage(), self._zip.open(entry) as stream:
+            while block := stream.read(BLOCK_BYTES):
+                size += len(block)
+                yield block
+        if size != member.size:
+            raise ArchiveError(Fault.DAMAGED)
+
     def read_part(self, path: str) -> bytes:
         """A part of a document, which must not declare XML entities. Raises KeyError if it is missing."""
         member = self._by_path[path]
@@ -143,9 +155,12 @@ class Archive:
                 yield path, content if is_safe_xml else b""
 
     def inner_size(self, bytes_max: int, depth: int = DEPTH_MAX) -> int:
-        """What the archives and documents in this archive unpack to. Counting stops beyond `bytes_max`."""
+        """What the archives and documents in this archive unpack to. Counting stops beyond `bytes_max`.
+        Large ones are left out: there can be only few, and only workers unpack them."""
         size = 0
         for member in self.members:
+            if member.size > FILE_BYTES_MAX:
+                continue
             if depth and size <= bytes_max and PurePosixPath(member.path).suffix.lower() in _ZIPPED:
                 with suppress(ArchiveError):  # nothing unpacks such an archive
                     inner = Archive(self.read(member), self._bytes_max)
@@ -257,27 +272,28 @@ def has_member(content: bytes, path: str) -> bool:
         return False
 
 
-def zip_of_tar(content: bytes, bytes_max: int, required: str) -> bytes:
+def zip_of_tar(content: Content, packed: IO[bytes], bytes_max: int, required: str) -> None:
     """Repacks the plain files of a gzipped tar that has the file `required`. It reads only the short paths
     that Moodle writes: `tarfile` has no limits for extended headers and sparse files. Raises ArchiveError."""
-    packed, paths = io.BytesIO(), set()
-    with _reporting_damage(), gzip.open(io.BytesIO(content)) as tar, zipfile.ZipFile(packed, "w") as target:
+    paths = set()
+    with _reporting_damage(), gzip.open(opened(content)) as tar, zipfile.ZipFile(packed, "w") as target:
         while (header := tar.read(_TAR_BLOCK)).strip(b"\0"):
             path = header[:100].partition(b"\0")[0].decode(errors="replace").removeprefix("./")
             size = int(header[124:136].strip(b"\0 "), 8)
             if not 0 <= size <= bytes_max - tar.tell():
                 raise ArchiveError(Fault.TOO_LARGE)
-            data = tar.read(size)
-            tar.read(-size % _TAR_BLOCK)
+            end = tar.tell() + size
             if header[156:157] in {b"0", b"\0"} and path and path not in paths:
                 paths.add(path)
-                target.writestr(zipfile.ZipInfo(path), data)
+                with target.open(zipfile.ZipInfo(path), "w", force_zip64=True) as member:
+                    while block := tar.read(min(BLOCK_BYTES, end - tar.tell())):
+                        member.write(block)
+            tar.seek(end + -size % _TAR_BLOCK)
             if len(paths) > MEMBERS_MAX:
                 raise ArchiveError(Fault.TOO_MANY_MEMBERS)
-        tar.read(bytes_max)  # gzip compares its checksum at the end
+        tar.seek(bytes_max, io.SEEK_CUR)  # gzip compares its checksum at the end
     if required not in paths:
         raise ArchiveError(Fault.DAMAGED)
-    return packed.getvalue()
 
 
 class _CountedFile(io.BufferedReader):

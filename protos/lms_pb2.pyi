@@ -5767,7 +5767,9 @@ class NewSubmission(_message.Message):
     assignment_id: _builtins.str
     text: _builtins.str
     only_time: _builtins.bool
-    """The student has to check this work first. It is refused with EFFECTS_CHANGED, which keeps its time: see PostRequest.refused_request_id."""
+    """The student has to check this work first. It is refused with EFFECTS_CHANGED, which keeps its time: see PostRequest.refused_request_id.
+    Its files need not be uploaded yet, except for nodes of 0.6.0. So it also keeps the time during a slow upload.
+    """
     @_builtins.property
     def files(self) -> _containers.RepeatedCompositeFieldContainer[Global___File]: ...
     @_builtins.property

@@ -8,6 +8,8 @@ import mimetypes
 import os
 import re
 import secrets
+import shutil
+import sys
 from collections import defaultdict, deque
 from collections.abc import Sequence
 from contextlib import suppress
@@ -15,9 +17,9 @@ from itertools import count
 from pathlib import Path
 
 from bot.adapters.earlier_scripts import EarlierScript, renamed_button
-from bot.core.i18n import _, megabytes
+from bot.core.file_content import content_at
+from bot.core.i18n import _
 from bot.core.messages import (
-    FILE_BYTES_MAX,
     NOTIFICATION_MARK,
     Button,
     Capabilities,
@@ -28,6 +30,7 @@ from bot.core.messages import (
     Reply,
 )
 from bot.transcript import Press, ReplyTo
+from documents.large_files import Content
 
 MESSAGES_MAX = 50
 NAME_BYTES_MAX = 200
@@ -48,29 +51,6 @@ def file_ref(path: Path) -> FileRef:
         raise FileUnavailable(_("{name} is not a file.", name=path))
     media_type = mimetypes.guess_type(path.name)[0] or "application/octet-stream"
     return FileRef(path.name, media_type, size, str(path.resolve()))
-
-
-async def read_file(file: FileRef, bytes_max: int) -> bytes:
-    """Raises FileUnavailable if the file is gone, or larger than `bytes_max` now."""
-
-    def read() -> bytes:
-        with Path(file.handle).open("rb") as opened:
-            return opened.read(bytes_max + 1)
-
-    try:
-        content = await asyncio.to_thread(read)
-    except OSError as error:
-        reason = error.strerror or ""
-        raise FileUnavailable(_("I cannot read {name}: {reason}.", name=file.name, reason=reason)) from None
-    if len(content) > bytes_max:
-        raise FileUnavailable(
-            _(
-                "{name} has grown since you sent it: the limit is {size}.",
-                name=file.name,
-                size=megabytes(bytes_max),
-            )
-        )
-    return content
 
 
 async def save_file(folder: Path, file: OutgoingFile) -> Path:
@@ -158,7 +138,7 @@ class RecentMessages:
 class LocalAdapter:
     """What the console and the player of transcripts share. Neither can change what it has printed."""
 
-    capabilities = Capabilities(deletes=False, download_bytes_max=FILE_BYTES_MAX)
+    capabilities = Capabilities(deletes=False)
 
     def __init__(self) -> None:
         self._messages: defaultdict[str, RecentMessages] = defaultdict(RecentMessages)
@@ -181,11 +161,23 @@ class LocalAdapter:
     def close_question(self, chat: str, messages: Sequence[str]) -> None:
         """Printed questions stay."""
 
-    async def fetch(self, file: FileRef) -> bytes:
-        return await read_file(file, FILE_BYTES_MAX)
+    async def fetch(self, file: FileRef) -> Content:
+        try:
+            return await asyncio.to_thread(content_at, Path(file.handle))
+        except OSError as error:
+            why = _("I cannot read {name}: {reason}.", name=file.name, reason=error.strerror or "")
+            raise FileUnavailable(why) from None
 
     def sign_in_link(self, code: str) -> str:
         return f"/start {code}"
+
+
+def show_in_terminal(progress: str) -> None:
+    """Each line replaces the last one. A script's output stays free of them."""
+    terminal = sys.__stderr__
+    if terminal and terminal.isatty():
+        line = "".join(filter(str.isprintable, progress))[1 - shutil.get_terminal_size().columns :]
+        print(f"\x1b[K{line}", end="\r", file=terminal, flush=True)
 
 
 def is_notification(reply: Reply) -> bool:

@@ -6,7 +6,7 @@ from bot.client.chats import ChatCalls, FoundChat
 from bot.client.cluster import ClusterCalls, NodeStatus, SavedBackup, TutorWriter
 from bot.client.connection import PAGE_SIZE
 from bot.client.course_total import CourseTotalCalls, weights_change
-from bot.client.coursework import UPLOAD_BYTES_MAX, ChangedAssignment, CourseworkCalls, assignment_change
+from bot.client.coursework import ChangedAssignment, CourseworkCalls, assignment_change
 from bot.client.derived import *
 from bot.client.events import Event, EventCalls
 from bot.client.grading import CommentChange, GradeImportOutcome, GradingCalls, ImportedGrade, staged_import

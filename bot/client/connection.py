@@ -19,6 +19,7 @@ from functools import cache
 from random import Random
 from typing import TYPE_CHECKING, Any, Self, TypeVar, cast
 from uuid import uuid4
+from weakref import WeakValueDictionary
 
 import grpc
 from google.protobuf.message import DecodeError, Message
@@ -41,6 +42,7 @@ from bot.core.context import using
 from bot.core.effects import CONSENT, Consent, Effect, EffectsChanged, Preview, report
 from bot.core.errors import LmsError
 from bot.core.i18n import _
+from bot.core.messages import Role
 from bot.core.rehearsal import REHEARSING, EndOfRehearsal
 from bot.core.score_changes import ScoreChanges, collect
 from protos import lms_pb2
@@ -58,8 +60,9 @@ if TYPE_CHECKING:
 T = TypeVar("T")
 R = TypeVar("R")
 
-NODE_REFUSES_WRITES = frozenset({"CLOCK_WRONG", "DISK_ALMOST_FULL"})
-"""Errors that concern only one node. Another node may accept the write."""
+NODE_REFUSES_WRITES = frozenset({"CLOCK_WRONG", "DISK_ALMOST_FULL", "BUCKET_DOWN"})
+"""Errors that can concern only one node. Another node may accept the write."""
+BUCKET_DOWN = "BUCKET_DOWN"
 INTERNAL = "INTERNAL"
 NO_QUORUM = "NO_QUORUM"
 OUTCOME_UNKNOWN = "OUTCOME_UNKNOWN"
@@ -91,7 +94,8 @@ READ_SECONDS = 3.0
 WRITE_SECONDS = 5.0
 UPLOADS_AT_ONCE = UPLOADS_MAX // 2
 """Half of a node's limit, which leaves room for other clients."""
-UPLOAD_TURN_SECONDS = 120.0
+UPLOAD_TURN_SECONDS = 900.0
+DOWNLOAD_TURN_SECONDS = 120.0
 DOWNLOADS_AT_ONCE = 6
 """Calls for a range of a file. The downloads of a class take turns with them."""
 BACKOFF_SECONDS_MIN = 0.05
@@ -183,12 +187,12 @@ def _status(failure: grpc.aio.AioRpcError) -> status_pb2.Status | None:
 
 @asynccontextmanager
 async def _in_turn(
-    share: AbstractAsyncContextManager[None], reason: str = TOO_MANY_UPLOADS
+    share: AbstractAsyncContextManager[None], seconds: float, reason: str = TOO_MANY_UPLOADS
 ) -> AsyncIterator[None]:
-    """Holds the share in the block. Raises LmsError UNAVAILABLE after waiting for UPLOAD_TURN_SECONDS."""
+    """Holds the share in the block. Raises LmsError UNAVAILABLE after waiting for `seconds`."""
     async with AsyncExitStack() as held:
         try:
-            async with asyncio.timeout(UPLOAD_TURN_SECONDS):
+            async with asyncio.timeout(seconds):
                 await held.enter_async_context(share)
         except TimeoutError:
             raise LmsError("UNAVAILABLE", reason, _(ERRORS[reason][1])) from None
@@ -215,6 +219,15 @@ class Backoff:
         return seconds
 
 
+class RunningUpload:
+    """What the callers share who upload the same file at once."""
+
+    def __init__(self) -> None:
+        self.lock = asyncio.Lock()
+        self.sent = 0
+        self.is_complete = False
+
+
 class Nodes:
     """One channel per node; prefers the node that answered last. Belongs to one event loop."""
 
@@ -234,6 +247,10 @@ class Nodes:
         """The tokens of sessions that are still to be ended."""
         self.replaced: dict[str, str] = {}
         """The numbers of clusters that a recovery has replaced, each with the proof for their nodes."""
+        self.file_limits: dict[Role, tuple[int, float]] = {}
+        """The largest file for each role, and until when that needs no new call."""
+        self.running_uploads = WeakValueDictionary[tuple[str, str], RunningUpload]()
+        """By the session's token and the file's digest."""
         self._uploads = asyncio.Semaphore(UPLOADS_AT_ONCE)
         self._memory = MemoryBudget()
         self._downloads = asyncio.Semaphore(DOWNLOADS_AT_ONCE)
@@ -289,20 +306,24 @@ class Nodes:
             first_failure = first_failure or now
             is_working = refusal is not None and refusal.reason == "EXTRACTION_RUNNING"
             deadline = first_failure + (WORKING_SECONDS if is_working else RETRY_SECONDS)
-            if now + wait >= deadline:
-                raise (refusal if refusal and not maybe_saved else exhausted(writes and maybe_saved))
+            # An outage of the bucket is no matter of seconds, and the user's chat waits meanwhile.
+            is_hopeless = refusal and refusal.reason == BUCKET_DOWN and failures >= len(self._order)
+            if is_hopeless or now + wait >= deadline:
+                raise (
+                    refusal if refusal and not (writes and maybe_saved) else exhausted(writes and maybe_saved)
+                )
             await asyncio.sleep(wait)
             try_seconds = min(try_seconds, max(1.0, deadline - time.monotonic()))
 
     def upload_turn(self) -> AbstractAsyncContextManager[None]:
         """A node refuses uploads beyond its limit, so those of a whole class wait here, in their order."""
-        return _in_turn(self._uploads)
+        return _in_turn(self._uploads, UPLOAD_TURN_SECONDS)
 
     def room_for(self, size: int) -> AbstractAsyncContextManager[None]:
-        return _in_turn(self._memory.reserved(size))
+        return _in_turn(self._memory.reserved(size), UPLOAD_TURN_SECONDS)
 
     def download_turn(self) -> AbstractAsyncContextManager[None]:
-        return _in_turn(self._downloads, "NODE_BUSY")
+        return _in_turn(self._downloads, DOWNLOAD_TURN_SECONDS, "NODE_BUSY")
 
     def avoid(self, node_id: str) -> None:
         """Prefer the other nodes from now on."""

@@ -3,16 +3,12 @@
 from __future__ import annotations
 
 import base64
-import hashlib
-from collections.abc import AsyncIterator, Iterable, Sequence
-from contextlib import AbstractAsyncContextManager
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from datetime import datetime
-from typing import TYPE_CHECKING
 
 from bot.client.connection import item_of, post_request, receipt
 from bot.client.derived import Assignment, AssignmentContent, Progress
-from bot.client.downloads import DownloadCalls
 from bot.client.types import (
     Part,
     Receipt,
@@ -24,6 +20,7 @@ from bot.client.types import (
     to_text,
     to_timestamp,
 )
+from bot.client.uploads import UploadCalls
 from bot.client.values import (
     AssignmentEffects,
     AssignmentRules,
@@ -36,19 +33,7 @@ from bot.client.values import (
 )
 from bot.core.command import SECTIONS
 from bot.core.effects import Preview
-from bot.core.errors import LmsError, ignoring
-from bot.core.i18n import _
-from bot.core.messages import file_too_large
-from bot.core.rehearsal import REHEARSING
 from protos import lms_pb2
-from protos.limits import FILE_BYTES_MAX
-
-if TYPE_CHECKING:
-    from protos.lms_pb2_grpc import LmsServiceAsyncStub
-
-UPLOAD_BYTES_MAX = FILE_BYTES_MAX
-CHUNK_BYTES = 256 * 1024
-TRANSFER_SECONDS = 30.0
 
 NO_RULES = AssignmentRules()
 
@@ -77,7 +62,7 @@ def encoded_change(
     return to_text(change)
 
 
-class CourseworkCalls(DownloadCalls):
+class CourseworkCalls(UploadCalls):
     async def materials(self, words: str = "", *, limit: int | None = None) -> list[Material]:
         return await self._list(Material, lms_pb2.KIND_MATERIAL, lms_pb2.Filter(words=words), limit)
 
@@ -86,28 +71,6 @@ class CourseworkCalls(DownloadCalls):
 
     async def material(self, material_id: str) -> Material:
         return await self._one(Material, lms_pb2.KIND_MATERIAL, material_id)
-
-    def room_for(self, size: int) -> AbstractAsyncContextManager[None]:
-        """Read and upload content in this block. Otherwise the files of a whole class wait in memory. Blocks
-        must not be nested. Raises LmsError."""
-        return self._nodes.room_for(size)
-
-    async def upload(self, name: str, media_type: str, content: bytes) -> File:
-        if REHEARSING.get():
-            return File(name=name, media_type=media_type)
-        # Needs no request id: files are stored by their digest.
-        file = _described(name, media_type, content)
-
-        async def attempt(stub: LmsServiceAsyncStub, seconds: float) -> File:
-            parts = _upload_parts(file, content)
-            return file_from((await stub.Upload(parts, timeout=seconds, metadata=self._bearer)).file)
-
-        if (drafts := self._nodes.drafts.get(self._token)) and file.sha256 in drafts.files:
-            return file_from(to_file(file))
-        async with self._nodes.upload_turn():
-            with ignoring("FILE_INCOMPLETE"):  # an erasure deletes all unfinished uploads
-                return await self._nodes.call(attempt, TRANSFER_SECONDS)
-            return await self._nodes.call(attempt, TRANSFER_SECONDS)
 
     async def add_material(self, request_id: str, content: NewMaterial) -> Receipt[Material]:
         return await self._write_material(Material, request_id, to_message(lms_pb2.NewMaterial, content))
@@ -224,7 +187,7 @@ class CourseworkCalls(DownloadCalls):
         new = lms_pb2.NewAssignment.FromString(base64.b64decode(encoded))
         # The files belong to whoever uploaded them, perhaps another instructor.
         for file in new.files:
-            await self.upload(file.name, file.media_type, (await self.download(template_id, file.sha256))[1])
+            await self.upload_again(template_id, file_from(file))
         field = "quiz" if new.HasField("quiz") else "assignment"
         return await self._write(Assignment, request_id, new, field)
 
@@ -304,25 +267,3 @@ def new_assignment(
         points=points,
         due=to_timestamp(due),
     )
-
-
-def _described(name: str, media_type: str, content: bytes) -> File:
-    """Raises LmsError if the content is empty or too large, before anything is sent."""
-    if not content:
-        why = _("{file} is empty.", file=name)
-        raise LmsError("INVALID_ARGUMENT", "INVALID_FIELD", why, {"file": why})
-    if len(content) > UPLOAD_BYTES_MAX:
-        why = file_too_large(name, UPLOAD_BYTES_MAX)
-        raise LmsError("INVALID_ARGUMENT", "TOO_LARGE", why, {"file": why})
-    return File(
-        sha256=hashlib.sha256(content).hexdigest(), name=name, media_type=media_type, size=len(content)
-    )
-
-
-async def _upload_parts(file: File, content: bytes) -> AsyncIterator[lms_pb2.UploadRequest]:
-    header = lms_pb2.UploadHeader(
-        name=file.name, media_type=file.media_type, size=file.size, sha256=file.sha256
-    )
-    yield lms_pb2.UploadRequest(header=header)
-    for start in range(0, len(content), CHUNK_BYTES):
-        yield lms_pb2.UploadRequest(chunk=content[start : start + CHUNK_BYTES])

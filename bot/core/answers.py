@@ -33,9 +33,11 @@ def with_sent_files(conversation: ChatConversation, command: Command, dialog: Di
     arg, incoming = steps.files_arg(command), conversation.incoming
     if arg is None:
         return dialog, ""
-    bytes_max = min(arg.file_bytes_max, conversation.adapter.capabilities.download_bytes_max)
     sent = [replace(parser.safe_file(file), message=incoming.message) for file in incoming.files]
-    return steps.add_files(dialog, arg, sent, bytes_max)
+    problems = [conversation.size_problem(file, arg) for file in sent]
+    fitting = [file for file, problem in zip(sent, problems, strict=True) if not problem]
+    dialog, surplus = steps.add_files(dialog, arg, fitting)
+    return dialog, "\n".join(filter(None, [*problems, surplus]))
 
 
 class AnswerHandler:

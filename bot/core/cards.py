@@ -131,13 +131,16 @@ class Cards:
         if not drawn.previews or (is_late and draft.refused) or (is_known and not is_pressed):
             return drawn
         request = self._conversation.running = replace(draft, request_id=token_hex(16))
+        consent = Consent(refused_request=steps.refused_request(draft), only_time=True)
         try:
-            with using(CONSENT, Consent(refused_request=steps.refused_request(draft), only_time=True)):
+            with using(CONSENT, consent):
                 await command.run(self._conversation, steps.values(command, draft, self._secrets))
         except EffectsChanged:
             draft = steps.with_refusal(draft, request.request_id)
         except (LmsError, FileUnavailable):
-            return drawn  # the next press reports it
+            if consent.refused_request == steps.refused_request(draft):
+                return drawn  # the next press reports it
+            draft = steps.with_refusal(draft, consent.refused_request)
         finally:
             self._conversation.running = running
         # Without `effects`, the whole card is shown.

@@ -16,7 +16,6 @@ from bot.core.chat_state import Account, ChatState, Dialog, Prompt, Session, Set
 from bot.core.i18n import N_, AnyText, LazyText, _, duration
 from bot.core.inputs import Input, Kind, Parser
 from bot.core.messages import (
-    FILE_BYTES_MAX,
     PERMISSIONS,
     Button,
     FileRef,
@@ -31,6 +30,7 @@ from bot.core.phrases import shorten
 from bot.core.shown_answers import ShownAnswers
 from bot.core.sign_in_ways import PASSWORDS_AND_LINKS, SignInWays
 from bot.core.understanding import Reading, Understanding
+from documents.large_files import Content
 
 if TYPE_CHECKING:
     from bot.core.dates import Calendar
@@ -321,7 +321,13 @@ class Conversation(Protocol[Client_co]):
         """Has the bot's copy of an upload deleted once no dialog needs it."""
         ...
 
-    async def fetch(self, file: FileRef) -> bytes: ...
+    async def content_of(self, file: FileRef) -> Content:
+        """Raises FileUnavailable."""
+        ...
+
+    async def fetch(self, file: FileRef) -> bytes:
+        """Raises FileUnavailable, also if the file is too large for the memory."""
+        ...
 
     def name_question(self, arg: Arg) -> NameQuestion | None:
         """The open dialog's question about an unclear name in this argument."""
@@ -461,8 +467,8 @@ class Arg:
     file fills that argument, so `/submit A1 essay` needs no file.
     """
     files_max: int = 10
-    file_bytes_max: int = FILE_BYTES_MAX
-    """Larger for files that the command reads and does not store."""
+    unpacked: bool = False
+    """The files are archives that the command does not store, so the nodes' limit is not theirs."""
     sent_together: bool = False
     """All files come in one message, so the bot does not wait for more."""
     own_endings: tuple[str, ...] = ()

@@ -30,10 +30,12 @@ from bot.core.dates import Calendar
 from bot.core.dialog_dates import in_chat_zone
 from bot.core.effects import digest_in
 from bot.core.errors import NotSignedIn
-from bot.core.i18n import AnyText, _
+from bot.core.file_content import part_of
+from bot.core.i18n import AnyText, _, megabytes
 from bot.core.known_passwords import KnownPasswords
 from bot.core.last_message import DISTRESS_INTENT, GO_ON, AwaitedFiles, Distress, Held, LastMessage
 from bot.core.messages import (
+    MB,
     NOTIFICATION_MARK,
     Adapter,
     Button,
@@ -45,6 +47,7 @@ from bot.core.messages import (
     Reply,
     Role,
     StreamedReply,
+    file_too_large,
     web_link,
 )
 from bot.core.naming import NameQuestion
@@ -54,6 +57,8 @@ from bot.core.shown_answers import ShownAnswers
 from bot.core.sign_in_ways import SignInWays
 from bot.core.stated_passwords import without_stated_passwords
 from bot.core.understanding import Reading
+from documents.large_files import Content
+from protos.limits import FILE_BYTES_MAX
 
 log = logging.getLogger(__name__)
 
@@ -103,7 +108,7 @@ class DraftCopies(Protocol):
         """Returns whether the copy that was seen last has another chat service's draft for the same item."""
         ...
 
-    async def download(self, state: ChatState, file: FileRef) -> bytes | None:
+    async def download(self, state: ChatState, file: FileRef) -> Content | None:
         """A file that another bot has received; None if that has not saved it. Raises LmsError."""
         ...
 
@@ -181,6 +186,7 @@ class ChatConversation:
         self.history_of: Callable[[Sequence[str]], list[dict[str, object]]] = lambda usernames: []
         """ChatStore.history_of."""
         self.before_sign_in: Callable[[], Awaitable[None]] = lambda: asyncio.sleep(0)
+        self._file_bytes_max: int | None = None
         self.expire_file: Callable[[FileRef], None] = lambda file: None
         self.draft_copies: DraftCopies | None = None
         self.before_reply: Callable[[], Awaitable[str]] | None = None
@@ -363,7 +369,35 @@ class ChatConversation:
     def history(self, former_usernames: Sequence[str]) -> list[dict[str, object]]:
         return self.history_of([self.username, *former_usernames])
 
+    async def read_file_limit(self) -> None:
+        """Call it before `size_problem`. No course has a limit below 1 MB."""
+        session = self.state.session
+        if session and self.registry.services and any(file.size > MB for file in self.incoming.files):
+            self._file_bytes_max = await self.lms.file_bytes_max(session.role)
+
+    def size_problem(self, file: FileRef, arg: Arg) -> str:
+        """Returns why a file of this message is too large, if it is."""
+        of_course = None if arg.unpacked else self._file_bytes_max
+        of_service = self.adapter.capabilities.download_bytes_max
+        if of_service and file.size > of_service and not (of_course and of_course <= of_service):
+            why = file_too_large(file.name, of_service)
+            url = self.registry.services.web_url if self.registry.services else ""
+            if not url:
+                return why
+            if of_course and file.size > of_course:
+                size = megabytes(of_course)
+                return f"{why} " + _("In the browser it is {size}: {url}", size=size, url=url)
+            return f"{why} " + _("Send it in the browser: {url}", url=url)
+        return file_too_large(file.name, of_course) if of_course and file.size > of_course else ""
+
     async def fetch(self, file: FileRef) -> bytes:
+        if file.size > FILE_BYTES_MAX or len(content := await self.content_of(file)) > FILE_BYTES_MAX:
+            raise FileUnavailable(file_too_large(file.name, FILE_BYTES_MAX), file)
+        if isinstance(content, bytes):
+            return content
+        return await asyncio.to_thread(part_of, content, 0, FILE_BYTES_MAX)
+
+    async def content_of(self, file: FileRef) -> Content:
         try:
             return await self.adapter.fetch(file)
         except FileUnavailable as unavailable:

@@ -14,7 +14,7 @@ from typing import Any
 from bot.core.chat_state import Dialog, TextPart
 from bot.core.command import AMENDMENTS, PREPARED, SENT_AT, Arg, BadValue, Command
 from bot.core.i18n import ngettext
-from bot.core.messages import FileRef, Incoming, file_too_large
+from bot.core.messages import FileRef, Incoming
 from bot.core.naming import NameQuestion
 from bot.core.understanding import Reading
 
@@ -278,22 +278,18 @@ def source_messages(dialog: Dialog) -> list[str]:
     return [part.message for part in dialog.texts] + [file.message for file in dialog.files]
 
 
-def add_files(dialog: Dialog, arg: Arg, sent: Iterable[FileRef], bytes_max: int) -> tuple[Dialog, str]:
+def add_files(dialog: Dialog, arg: Arg, sent: Iterable[FileRef]) -> tuple[Dialog, str]:
     """Adds the files that fit. Returns also what is wrong with the files that were left out."""
-    files, errors, surplus = list(dialog.files), [], []
+    files, surplus = list(dialog.files), []
     for file in sent:
-        if file.size > bytes_max:
-            errors.append(file_too_large(file.name, bytes_max))
-        elif len(files) == arg.files_max:
+        if len(files) == arg.files_max:
             surplus.append(file.name)
         else:
             files.append(file)
-    if surplus:
-        errors.append(_too_many_files(arg.files_max, surplus))
     if len(files) > len(dialog.files):
         is_done = arg.sent_together or len(files) == arg.files_max
         dialog = replace(dialog, files=tuple(files), files_done=is_done, confirmed=False, resumed=False)
-    return dialog, "\n".join(errors)
+    return dialog, _too_many_files(arg.files_max, surplus) if surplus else ""
 
 
 def _too_many_files(files_max: int, left_out: Sequence[str]) -> str:

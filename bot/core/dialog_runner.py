@@ -62,7 +62,7 @@ _NO_QUORUM = N_(
     "/status shows their state."
 )
 _NOT_COPIED = N_(
-    "The course servers could not store all of your drafts. Keep your own copy until you have a receipt."
+    "The course servers could not store all of your drafts yet. Keep your own copy until you have a receipt."
 )
 _FORMATTED_PASSWORD = N_(
     "That password has formatting, so I read it with the characters that Telegram hides: ** around bold, __ "
@@ -83,7 +83,7 @@ class DialogRunner:
         self._conversation = conversation
         self._secrets = secrets
         self._now = now
-        self._waiting_since = time.monotonic()
+        self._waiting_since = time.monotonic() - conversation.incoming.upload_delay
         self._questions = Questions(conversation, secrets)
         self._drafts = Drafts(conversation)
         self.forms = Forms(conversation)
@@ -601,6 +601,9 @@ class DialogRunner:
                 steps.after_refusal(self._with_press(dialog)), refusal=Refusal(changed.preview)
             )
             return
+        except LmsError as failure:
+            await self._report(command, self._with_noted_time(dialog, consent), failure)
+            return
         # Without the user's name: the log must not reveal who asked a question.
         log.info("/%s done (ref %s)", command.name, _reference(dialog))
         if self._secrets:
@@ -626,6 +629,14 @@ class DialogRunner:
             await self._conversation.send(self._stream_with_offers(reply) if self.offers else reply)
         if not was_signed_in:
             await self._continue_waiting()
+
+    def _with_noted_time(self, dialog: Dialog, consent: Consent) -> Dialog:
+        """The nodes may have noted the time of a hand-in before its upload has failed."""
+        if not dialog.origin or consent.refused_request in {steps.refused_request(dialog), dialog.request_id}:
+            return dialog
+        dialog = steps.with_refusal(self._with_press(dialog), consent.refused_request)
+        self._drafts.keep(self._with_send_times(dialog))
+        return dialog
 
     def _repeat_button(self, text: AnyText, dialog: Dialog) -> Button:
         return self._conversation.repeat_button(text, self._with_send_times(dialog))

@@ -335,7 +335,7 @@ def _joined(command: Command, earlier: Dialog, later: Dialog) -> tuple[Dialog, s
                 joined = steps.append_paragraph(joined, text, paragraph, message)
     new = [file for file in later.files if file not in earlier.files]
     if files is not None and new:
-        joined, error = steps.add_files(joined, files, new, max(file.size for file in new))
+        joined, error = steps.add_files(joined, files, new)
     return _with_request_id(joined, earlier), error
 
 

@@ -155,6 +155,7 @@ class Engine:
         conversation.expected, conversation.last, conversation.was_held = expected, last, held is not None
         conversation.opened_id = self._opened_ids.pop(chat, "")
         conversation.before_reply = self._saving_changes(conversation)
+        await conversation.read_file_limit()
         await self._dispatch(conversation, on_reply)
         self.on_handled(conversation, before)
         self._note_prompt(conversation, before, next_message, request_ids[0])

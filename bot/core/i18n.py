@@ -138,6 +138,8 @@ def percentage(number: int | str) -> str:
 
 def megabytes(size: int) -> str:
     """20 * 1024 * 1024 bytes are "20 MB"."""
+    if size >= 1024**3:
+        return f"{decimal(f'{size / 1024**3:.4g}')} GB"
     return f"{decimal(f'{size / 1024 / 1024:.4g}')} MB"
 
 

@@ -10,6 +10,7 @@ from typing import Protocol
 
 from bot.core.i18n import _, megabytes
 from bot.core.richtext import Text, lines, rewritten
+from documents.large_files import Content
 from protos.shared.typed_text import ends_with_question_mark
 
 AMBIGUOUS = "several"
@@ -25,8 +26,7 @@ ATTACHMENT_BYTES_MAX = 50 * 1000 * 1000
 """Telegram's limit for a file from a bot."""
 BUTTON_BYTES_MAX = 64
 """Telegram's limit for the data of a button."""
-FILE_BYTES_MAX = 20 * 1024 * 1024
-"""The classroom stores no larger files."""
+MB = 1024 * 1024
 
 
 class Role(Enum):
@@ -159,6 +159,8 @@ class Incoming:
     typed_at: float = 0.0
     """When the user changed the field or sent the message, as the page says. It counts only if an instructor
     accepts it."""
+    upload_delay: float = 0.0
+    """For how many seconds a busy bot has held up its files. `sent_at` is earlier by that."""
     was_offline: bool = False
     """The page says that it could not send this field or sign-out at first."""
     view: View | None = None
@@ -462,7 +464,8 @@ Handler = Callable[[Incoming], Awaitable[None]]
 class Capabilities:
     deletes: bool
     """Whether it can delete the user's messages."""
-    download_bytes_max: int
+    download_bytes_max: int | None = None
+    """The service's own limit for files from users."""
     edits: bool = False
     """Whether it can edit and delete the bot's messages. Otherwise `edit` sends a new one."""
     has_history: bool = False
@@ -527,7 +530,7 @@ class Adapter(Protocol):
         """Remove all buttons of a reply, or close its poll. `messages` are the ids that `send` returned."""
         ...
 
-    async def fetch(self, file: FileRef) -> bytes:
+    async def fetch(self, file: FileRef) -> Content:
         """Raises FileUnavailable."""
         ...
 

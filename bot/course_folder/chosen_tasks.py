@@ -17,7 +17,6 @@ from bot.core.dates import Calendar
 from bot.course_folder.answers import Answer, Verb
 from bot.course_folder.folder import Folder, FolderFile
 from bot.course_folder.origins import CHOSEN_PREFIX, digest
-from protos.limits import FILE_BYTES_MAX
 
 
 @dataclass(frozen=True, slots=True)
@@ -65,12 +64,12 @@ def _file_of(path: PurePosixPath, contents: dict[str, str], folder: Folder) -> F
     """Follows an unchanged file that was moved. If another file has its path, that is the edited task, and
     the unchanged one its backup, unless the tasks were renumbered."""
     in_place, content = folder.files.get(path), contents.get(str(path))
-    if content is None or (in_place and in_place.size <= FILE_BYTES_MAX and in_place.sha256 == content):
+    if content is None or (in_place and in_place.sha256 == content):
         return in_place
     moved = (
         file
         for file in folder.files.values()
-        if file.size <= FILE_BYTES_MAX and (in_place is None or _is_renumbered(path, file.path))
+        if in_place is None or _is_renumbered(path, file.path)
         if file.sha256 == content
     )
     return next(moved, in_place)

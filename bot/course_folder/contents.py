@@ -28,7 +28,7 @@ from bot.course_folder.folder_tests import secret_tests
 from bot.course_folder.platforms import with_exports_read
 from bot.course_folder.screening import Screening
 from bot.course_folder.upgrade import Upgrade
-from protos.limits import TEXT_CHARACTERS_MAX
+from protos.limits import FILE_BYTES_MAX, TEXT_CHARACTERS_MAX
 
 _KEYS = ("start", "breaks", "opens", "ignore", "material", "assignment", "quiz", "announcement")
 
@@ -70,6 +70,7 @@ class Earlier:
     """By the path of their task."""
     chosen_tasks: Sequence[tuple[Origin, Assignment]] = ()
     scheduled: Sequence[File] = ()
+    file_bytes_max: int = FILE_BYTES_MAX
 
 
 def read_contents(
@@ -94,7 +95,7 @@ def read_contents(
     # It sees the ignored files too: a task says something about the solution beside it.
     earlier = earlier or Earlier()
     upgrade = Upgrade(folder, earlier.decisions, earlier.origins)
-    screening = Screening(folder, about_files(earlier.decisions), answers, upgrade)
+    screening = Screening(folder, about_files(earlier.decisions), answers, upgrade, earlier.file_bytes_max)
     screening.in_course |= earlier.files
     screening.scheduled |= {(each.sha256, each.name) for each in earlier.scheduled}
     for omitted, reason in folder.omitted:

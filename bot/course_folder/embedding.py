@@ -86,13 +86,13 @@ class Embedder:
         self._files = {
             path_key(path): file
             for path, file in folder.files.items()
-            if 0 < file.size <= FILE_BYTES_MAX
+            if 0 < file.size <= screening.bytes_max
             and file is not folder.course_file
             and not folder.is_auxiliary(path)
         }
         self._references: dict[tuple[str, bytes, bytes], list[Block]] = {}
         for file in self._files.values():
-            if format_of(file.path.name) in WITH_PICTURES:
+            if format_of(file.path.name) in WITH_PICTURES and file.size <= FILE_BYTES_MAX:
                 read = partial(self._read_file, file.path.name, file.read())
                 for each in self._collect(Embedded(""), str(file.path), read, lambda _file: True).files:
                     self.shown_in.setdefault(each.path, file.path)
@@ -144,7 +144,9 @@ class Embedder:
             if file and file.path in self.material_paths:
                 return None
             fits = file and (
-                file.path.suffix.lower() in FIGURES if is_figure else file.size <= INCLUDED_BYTES_MAX
+                file.path.suffix.lower() in FIGURES and file.size <= FILE_BYTES_MAX
+                if is_figure
+                else file.size <= INCLUDED_BYTES_MAX
             )
             if not (file and fits and len(embedded.files) < EMBEDDED_FILES_MAX and admits(file)):
                 embedded.missing.append(address)

@@ -17,7 +17,9 @@ from documents.doubts import Doubt, checked_doubts
 from documents.errors import ExtractionError
 from documents.extraction import beginning, format_named
 from documents.formats import Format, format_of, reader_of
+from documents.large_files import Content
 from documents.student_copy import needs_worker
+from protos.limits import FILE_BYTES_MAX
 from protos.shared.text_caches import text_cache
 
 T = TypeVar("T")
@@ -33,7 +35,7 @@ _MARKUP = frozenset({None, Format.MARKDOWN, Format.LATEX, Format.NOTEBOOK, Forma
 
 def texts_of(files: Sequence[FolderFile]) -> dict[PurePosixPath, str]:
     """Returns each text as students get it, with its links. Files that exceed the limits are left out."""
-    markup = {file for file in files if format_of(file.path.name) in _MARKUP}
+    markup = {file for file in files if format_of(file.path.name) in _MARKUP and file.size <= FILE_BYTES_MAX}
     texts = {file.path: shown_text(file.path.name, file.read())[:MARKUP_BYTES_MAX] for file in markup}
     return texts | _results(_whole_text, [file for file in files if file not in markup])
 
@@ -57,7 +59,7 @@ def notes_on_slides(files: Sequence[FolderFile]) -> dict[PurePosixPath, list[Dou
     return {path: [each for each in found if each.is_note] for path, found in results}
 
 
-def _text(name: str, content: bytes, pages: int, characters: int) -> str:
+def _text(name: str, content: Content, pages: int, characters: int) -> str:
     format_ = format_named(name)
     job = partial(beginning, format_, content, pages, characters)
     return worker.run(job, imports=reader_of(format_).imports) if needs_worker(format_, content) else job()
@@ -67,14 +69,14 @@ _first_text = partial(_text, pages=3, characters=20_000)
 _whole_text = partial(_text, pages=30, characters=100_000)
 
 
-def _results(job: Callable[[str, bytes], T], files: Sequence[FolderFile]) -> dict[PurePosixPath, T]:
+def _results(job: Callable[[str, Content], T], files: Sequence[FolderFile]) -> dict[PurePosixPath, T]:
     deadline = time.monotonic() + SECONDS_MAX
     known = {file: _known(job, str(file.path), file.sha256) for file in files}
 
     def find_out(file: FolderFile) -> None:
         if time.monotonic() < deadline:
             with suppress(ExtractionError):
-                known[file].append(job(str(file.path), file.read()))
+                known[file].append(job(str(file.path), file.content()))
 
     with ThreadPoolExecutor(FILES_AT_ONCE) as threads:
         list(threads.map(find_out, [file for file in files if not known[file]]))

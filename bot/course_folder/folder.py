@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
 import os
 import re
 import unicodedata
@@ -14,11 +13,13 @@ from pathlib import Path, PurePosixPath
 
 from bot.arguments.weeks import week_in
 from bot.core.command import BadFiles, BadValue
+from bot.core.file_content import content_at, digest_of, for_screening, part_of
 from bot.core.i18n import _
 from bot.core.phrases import shorten, too_long
 from bot.files.archives import ReceivedArchive, portable_name
 from documents.archives import MEMBERS_MAX
-from protos.limits import PATH_CHARACTERS_MAX
+from documents.large_files import Content
+from protos.limits import FILE_BYTES_MAX, PATH_CHARACTERS_MAX
 
 COURSE_FILE = "course.toml"
 MOODLE_INDEX = "moodle_backup.xml"
@@ -40,7 +41,7 @@ class FolderFile:
     path: PurePosixPath
     """The path within the course's folder."""
     size: int
-    read: Callable[[], bytes]
+    content: Callable[[], Content]
     platform: str = ""
     """Canvas or Moodle, if the file comes from an export. The next fields say how it appears there."""
     title: str = ""
@@ -48,7 +49,11 @@ class FolderFile:
 
     @cached_property
     def sha256(self) -> str:
-        return hashlib.sha256(self.read()).hexdigest()
+        return digest_of(self.content())
+
+    def read(self) -> bytes:
+        """Only the beginning of a file that is too large for the memory."""
+        return part_of(self.content(), 0, FILE_BYTES_MAX)
 
 
 class Folder:
@@ -116,7 +121,7 @@ def read_directory(root: Path) -> Folder:
             name = os.fsencode(file.relative_to(root).as_posix()).decode(errors="replace")
             path = PurePosixPath(unicodedata.normalize("NFC", name))
             if file.is_file() and file.resolve().is_relative_to(real_root):
-                files.append(FolderFile(path, file.stat().st_size, file.read_bytes))
+                files.append(FolderFile(path, file.stat().st_size, partial(_content_at, file)))
             elif not _AUXILIARY_FILE.fullmatch(path.name):
                 omitted.append((name, _("Only links to files within the folder are followed.")))
         if len(files) + len(omitted) > MEMBERS_MAX:
@@ -126,7 +131,11 @@ def read_directory(root: Path) -> Folder:
     return Folder(files, omitted)
 
 
-def read_archive(name: str, content: bytes) -> Folder:
+def _content_at(path: Path) -> Content:
+    return for_screening(content_at(path))
+
+
+def read_archive(name: str, content: Content) -> Folder:
     """Raises BadFiles."""
     archive = ReceivedArchive(name, content, tar_with=MOODLE_INDEX)
     archive.check_inner_archives()
@@ -138,7 +147,7 @@ def read_archive(name: str, content: bytes) -> Folder:
     visible = [path for path in packed if not _AUXILIARY_FILE.fullmatch(path.name)]
     root = _root(visible)
     files = [
-        FolderFile(path.relative_to(root), file.size, partial(archive.read, file))
+        FolderFile(path.relative_to(root), file.size, partial(archive.content, file))
         for path, file in packed.items()
         if path.is_relative_to(root)
     ]

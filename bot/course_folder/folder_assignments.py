@@ -43,7 +43,6 @@ from documents.formats import Format, format_of
 from documents.student_copy import student_text
 from protos.limits import (
     ATTEMPTS_MAX,
-    FILE_BYTES_MAX,
     FILES_MAX,
     LATE_DAYS_MAX,
     POINTS_MAX,
@@ -131,9 +130,9 @@ class AssignmentReader:
             return None
         self._ids[task.entry_id] = str(source.path)
         self.screening.tasks.append(source)
-        if old is None and source.size <= FILE_BYTES_MAX:
+        if old is None and source.size <= self.screening.bytes_max:
             self.screening.brought_along[source.path] = personal_or_secret(source, kind_of(source.path, ()))
-        if not (0 < source.size <= FILE_BYTES_MAX and self._admits(source, is_meant=False)):
+        if not (0 < source.size <= self.screening.bytes_max and self._admits(source, is_meant=False)):
             return None
         week = week_in(source.path)
         try:
@@ -258,11 +257,13 @@ class AssignmentReader:
                 "files", _("At most {count} files can be attached. Pack them as a zip.", count=FILES_MAX)
             )
         for each in attachments:
-            if each.size > FILE_BYTES_MAX:
-                table.problems.add(each.path, file_too_large(each.path.name, FILE_BYTES_MAX))
+            if each.size > self.screening.bytes_max:
+                table.problems.add(each.path, file_too_large(each.path.name, self.screening.bytes_max))
         if due is None:
             return None
-        files = tuple(described(each) for each in attachments[:FILES_MAX] if each.size <= FILE_BYTES_MAX)
+        files = tuple(
+            described(each) for each in attachments[:FILES_MAX] if each.size <= self.screening.bytes_max
+        )
         rules = replace(_rules(table, week, due, self.weeks), files=files)
         instructions = table.get("instructions", lambda words: words and _INSTRUCTIONS(words)) or ""
         return FolderAssignment(

@@ -34,7 +34,7 @@ from bot.course_folder.staff_files import personal_or_secret
 from bot.course_folder.suggestions import readme_as_syllabus
 from bot.course_folder.titles import titles_of
 from documents.addresses import is_picture
-from protos.limits import FILE_BYTES_MAX, TITLE_CHARACTERS_MAX
+from protos.limits import TITLE_CHARACTERS_MAX
 
 _KEYS = ("file", "id", "title", "topic", "week", "opens", "tutor", "notify")
 _ABOUT_THE_FOLDER = re.compile(
@@ -112,7 +112,7 @@ def _candidates(
         needs_entry = path in embedder.assignment_paths or folder.is_auxiliary(path)
         if source is folder.course_file or (needs_entry and path not in named):
             continue
-        if why := _size_problem(source):
+        if why := _size_problem(source, screening):
             screening.leave_out(path, why)
         elif path in named:
             candidates[source] = ""
@@ -147,7 +147,9 @@ def _check_new(
     new = [file for file in chosen if not choices.has_published(file)]
     offered = {*embedder.assignment_paths, *(file.path for file in chosen)}
     contents = Counter(
-        file.sha256 for path, file in folder.files.items() if path in offered and not _size_problem(file)
+        file.sha256
+        for path, file in folder.files.items()
+        if path in offered and not _size_problem(file, screening)
     )
     screening.copies |= {file.path for file in new if contents[file.sha256] > 1}
     for file in new:
@@ -160,7 +162,7 @@ def _check_new(
     tasks = [
         folder.files[path]
         for path in places.tasks & offered
-        if held and not _size_problem(folder.files[path])
+        if held and not _size_problem(folder.files[path], screening)
     ]
     suspected = screening.suspected(tasks)
     needed = places.referred_to(
@@ -197,10 +199,10 @@ def _is_layout_of_page(path: PurePosixPath, folder: Folder) -> bool:
     return found is not None and any(PurePosixPath(found[1] + each) in folder.files for each in endings)
 
 
-def _size_problem(source: FolderFile) -> str:
+def _size_problem(source: FolderFile, screening: Screening) -> str:
     """The reason if the file is empty or too large to be a material."""
-    if source.size > FILE_BYTES_MAX:
-        return file_too_large(source.path.name, FILE_BYTES_MAX)
+    if source.size > screening.bytes_max:
+        return file_too_large(source.path.name, screening.bytes_max)
     return "" if source.size else _("It is empty.")
 
 

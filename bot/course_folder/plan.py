@@ -20,6 +20,7 @@ from bot.core.context import using
 from bot.core.dates import Calendar
 from bot.core.effects import CONSENT, Consent, EffectsChanged, Preview
 from bot.core.i18n import _
+from bot.core.messages import Role
 from bot.core.rehearsal import rehearse
 from bot.course_folder.answers import Answer, Verb
 from bot.course_folder.chosen_tasks import is_chosen_task
@@ -83,7 +84,8 @@ async def _read_earlier(lms: LmsClient, now: datetime) -> Earlier:
         (files if has_opened else later).extend(assignment.rules.files)
     attached = {origins[each.id].path: each.rules.files for each in assignments if each.id in origins}
     digests = frozenset(file.sha256 for file in files)
-    return Earlier(decisions, list(origins.values()), digests, attached, tasks, later)
+    bytes_max = await lms.file_bytes_max(Role.INSTRUCTOR)
+    return Earlier(decisions, list(origins.values()), digests, attached, tasks, later, bytes_max)
 
 
 async def _read_course(lms: LmsClient) -> tuple[list[Scheduled], list[Material], dict[str, Origin]]:

@@ -328,7 +328,7 @@ def _request(old: Assignment, new: _Task) -> str:
 def _hidden_parts(new: FolderAssignment) -> list[str]:
     found = [removed_from_text(new.content.instructions)]
     for file in new.attachments:
-        if removed := removed_from_file(file.path.name, file.read()):
+        if removed := removed_from_file(file.path.name, file.content()):
             found.append(f"{file.path.name}: {removed}")
     return [each for each in found if each]
 

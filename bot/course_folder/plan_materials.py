@@ -12,7 +12,6 @@ from bot.client import LmsClient, Material, NewMaterial, Placement, Scheduled
 from bot.core.errors import ignoring
 from bot.core.i18n import N_, _
 from bot.core.phrases import quoted, title_among
-from bot.core.rehearsal import REHEARSING
 from bot.course_folder.answers import Verb
 from bot.course_folder.embedding import Embedded
 from bot.course_folder.file_checks import notes_on_slides, scans_among
@@ -28,6 +27,7 @@ from bot.files.doubtful_parts import explained
 from bot.files.hidden_parts import removed_from_file
 from bot.reading.reading import WITH_PICTURES
 from documents.formats import format_of
+from protos.limits import FILE_BYTES_MAX
 
 _LABELS = {
     "title": N_("Title"),
@@ -174,8 +174,9 @@ async def _change(
         if only_moves:
             await lms.change_schedule(request_id, old.id, later or now)
         else:
-            data = b"" if REHEARSING.get() else await _read(lms, content, new, old)
-            await lms.upload(content.file.name, content.file.media_type, data)
+            # A file from the chat is uploaded again, because a colleague may have sent it.
+            is_in_folder = content.file.sha256 == new.content.file.sha256
+            await (plan.upload(new.source) if is_in_folder else lms.upload_again(old.id, content.file))
             if old.at is not None:
                 await lms.schedule_material(request_id, later or now, content, scheduled_id=old.id)
             elif later:
@@ -220,7 +221,7 @@ def _merged(old: NewMaterial, new: NewMaterial, changed: Sequence[str]) -> NewMa
 
 
 async def _read(lms: LmsClient, content: NewMaterial, new: FolderMaterial, old: _Existing) -> bytes:
-    """The file of `content`. One from the chat is uploaded again, because a colleague may have sent it."""
+    """The file of `content`, from the folder or the course."""
     if content.file.sha256 == new.content.file.sha256:
         return new.source.read()
     return (await lms.download(old.id, content.file.sha256))[1]
@@ -234,7 +235,7 @@ async def _embedded(
     old: _Existing | None = None,
 ) -> Embedded:
     """The pictures and includes of the file that the course will have, which may be one from the chat."""
-    if format_of(content.file.name) not in WITH_PICTURES:
+    if format_of(content.file.name) not in WITH_PICTURES or content.file.size > FILE_BYTES_MAX:
         return Embedded(content.file.sha256)
     data = await _read(plan.lms, content, new, old) if old else new.source.read()
     path, opens = str(new.source.path), later or plan.calendar.now()
@@ -264,7 +265,7 @@ def _notes(files: Sequence[FolderFile]) -> dict[FolderFile, list[str]]:
             notes[file] = [_("looks like a scan, which the tutor cannot read")]
         elif in_slides.get(file.path):
             notes[file] = [explained(in_slides[file.path])]
-        elif removed := removed_from_file(file.path.name, file.read()):
+        elif removed := removed_from_file(file.path.name, file.content()):
             notes[file] = [removed]
     return notes
 

@@ -50,12 +50,12 @@ def with_exports_read(folder: Folder) -> tuple[Folder, list[str]]:
                 for each, file in files.items()
                 if root in each.parents and file is not folder.course_file
             ]
-            size = 0
+            size, size_max = 0, UNPACKED_BYTES_MAX + 2 * sum(files[each].size for each in inside)
             try:
                 for file in read({str(each.relative_to(root)): files.pop(each) for each in inside}):
                     files[root / file.path] = replace(file, path=root / file.path, platform=platform)
                     size += file.size  # an export can list the same file many times
-                    if size > UNPACKED_BYTES_MAX or len(files) > MEMBERS_MAX:
+                    if size > size_max or len(files) > MEMBERS_MAX:
                         raise BadFiles(
                             _(
                                 "This {platform} export is too large. Please export fewer modules.",

@@ -20,7 +20,6 @@ from bot.course_folder.upgrade import Upgrade
 from bot.files.doubtful_parts import explained, hidden_by_other_files
 from documents.doubts import Cause, doubts_in
 from documents.doubts import Doubt as InnerDoubt
-from protos.limits import FILE_BYTES_MAX
 
 
 class Doubt(StrEnum):
@@ -34,8 +33,15 @@ class Doubt(StrEnum):
 
 class Screening:
     def __init__(
-        self, folder: Folder, stored: Iterable[FileDecision], answers: Iterable[Answer], upgrade: Upgrade
+        self,
+        folder: Folder,
+        stored: Iterable[FileDecision],
+        answers: Iterable[Answer],
+        upgrade: Upgrade,
+        bytes_max: int,
     ) -> None:
+        self.bytes_max = bytes_max
+        """The nodes store no larger file."""
         self.upgrade = upgrade
         self.lines: dict[str, Line] = {}
         """What students do not get, by its path or place."""
@@ -68,7 +74,7 @@ class Screening:
         texts = {str(path): file.read for path, file in folder.files.items() if file.size <= MARKUP_BYTES_MAX}
         self._doubts = {PurePosixPath(path): why for path, why in hidden_by_other_files(texts).items()}
         self._stored = {each.path: each for each in stored}
-        files = {str(path): file for path, file in folder.files.items() if 0 < file.size <= FILE_BYTES_MAX}
+        files = {str(path): file for path, file in folder.files.items() if 0 < file.size <= self.bytes_max}
         self._decisions = _after_moves(self._stored, files) if self._stored else {}
         for verb, path, _item_id in answers:
             if verb in ABOUT_FILES and path in files:
@@ -105,7 +111,7 @@ class Screening:
 
     def keep_secret(self, tests: Iterable[FolderFile]) -> None:
         """A copy of a test in another place waits for an answer."""
-        self._private |= {each.sha256: str(each.path) for each in tests if each.size <= FILE_BYTES_MAX}
+        self._private |= {each.sha256: str(each.path) for each in tests if each.size <= self.bytes_max}
 
     def examine(self, files: Iterable[FolderFile]) -> None:
         """Reads many files together, which is faster than one by one in `admits`."""
@@ -142,7 +148,7 @@ class Screening:
         if reason:
             self.lines[path] = Line(section, path, [reason], path, ABOUT_FILES)
         if reason and section is Section.HELD_BACK:
-            self.held_back[path] = file.sha256 if file.size <= FILE_BYTES_MAX else ""
+            self.held_back[path] = file.sha256 if file.size <= self.bytes_max else ""
         if not reason and path in self.ticked:
             self._decisions[path] = FileDecision(path=path, content=file.sha256, publish=True)
         return not reason
@@ -152,7 +158,7 @@ class Screening:
 
     def doubt_about(self, file: FolderFile) -> str:
         """Why students should perhaps not get it; empty if nothing suggests that."""
-        if self._private and file.size <= FILE_BYTES_MAX and file.sha256 in self._private:
+        if self._private and file.size <= self.bytes_max and file.sha256 in self._private:
             return _("It is a copy of {path}, which you keep private.", path=self._private[file.sha256])
         self.examine([file])
         # A yes to its name must not publish its notes unmentioned.
@@ -178,14 +184,14 @@ class Screening:
         if not self._is_new(file):
             return ""
         if file.path not in self._inside:
-            self._inside[file.path] = doubts_in(str(file.path), file.read())
+            self._inside[file.path] = doubts_in(str(file.path), file.content())
         known = Cause.SOLUTIONS if is_meant and is_solution(str(file.path)) else None
         return explained([each for each in self._inside[file.path] if each.cause is not known])
 
     def _is_new(self, file: FolderFile) -> bool:
         if file.path in self.copies:
             return True
-        if file.size > FILE_BYTES_MAX or file.sha256 in self.in_course:
+        if file.size > self.bytes_max or file.sha256 in self.in_course:
             return False
         return (file.sha256, file.path.name) not in self.scheduled
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from contextlib import suppress
 
+from bot.core.file_content import part_of
 from bot.core.i18n import _
 from bot.core.phrases import shorten
 from bot.course_folder.file_checks import MARKUP_BYTES_MAX, texts_of
@@ -13,9 +14,9 @@ from bot.course_folder.kinds import Kind
 from bot.course_folder.names import any_of, is_private, is_syllabus, words_of
 from documents.archives import Archive, ArchiveError
 from documents.formats import Format, format_of
+from documents.large_files import Content
 from documents.student_copy import UNPACKED_BYTES_MAX
 from documents.tables.workbook import first_texts
-from protos.limits import FILE_BYTES_MAX
 
 BYTES_READ = 100_000
 COLUMN_WORDS_MAX = 4
@@ -51,11 +52,8 @@ _DRAFT = re.compile(rb"(?im)^(?:published *+[:=] *+false|draft *+[:=] *+true)")
 
 def marked_for_staff(file: FolderFile) -> str:
     """Returns a sentence for a quiz file, a draft page, and an archive with a doubtful name in it."""
-    format_ = format_of(file.path.name) if file.size <= FILE_BYTES_MAX else None
-    names = []
-    if format_ is Format.ZIP:
-        with suppress(ArchiveError):
-            names = [each.path for each in Archive(file.read(), UNPACKED_BYTES_MAX).members]
+    format_ = format_of(file.path.name)
+    names = paths_in(file.content()) if format_ is Format.ZIP else []
     text = texts_of([file]).get(file.path, "") if format_ is Format.WORD else ""
     if (
         has_quiz_answers(file)
@@ -67,6 +65,14 @@ def marked_for_staff(file: FolderFile) -> str:
     if format_ in {Format.MARKDOWN, Format.HTML} and (front := _FRONT_MATTER.match(file.read())):
         mark = b"".join(_DRAFT.findall(front[2])[:1]).decode()
     return _("It contains “{words}”.", words=shorten(mark, 60)) if mark else ""
+
+
+def paths_in(archive: Content) -> list[str]:
+    """Nothing is unpacked, so its files may have any size. Empty if it is damaged."""
+    paths: list[str] = []
+    with suppress(ArchiveError):
+        Archive(archive, 0, only=paths.append)
+    return paths
 
 
 def has_quiz_answers(file: FolderFile) -> bool:
@@ -100,11 +106,11 @@ def _has_students(table: str) -> bool:
 
 def _beginning(file: FolderFile) -> str:
     """The start of a text, or of a workbook's texts on one line. Empty for other files."""
-    content = file.read()
+    content = file.content()
     if format_of(file.path.name) is Format.WORKBOOK:
         with suppress(ArchiveError):
             return ",".join(first_texts(Archive(content, UNPACKED_BYTES_MAX), BYTES_READ))
-    start = content[:BYTES_READ]
+    start = part_of(content, 0, BYTES_READ)
     if start.startswith((b"\xff\xfe", b"\xfe\xff")):
         return start.decode("utf-16", errors="replace")
     return "" if b"\0" in start else start.decode(errors="replace")

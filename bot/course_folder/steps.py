@@ -114,7 +114,7 @@ class Plan:
         """Sends the same content only once, also if many items use it."""
         file = described(source)
         if file.sha256 not in self._uploaded and not REHEARSING.get():
-            await self.lms.upload(file.name, file.media_type, source.read())
+            await self.lms.upload(file.name, file.media_type, source.content())
             self._uploaded.add(file.sha256)
         return file
 

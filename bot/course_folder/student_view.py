@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import PurePosixPath
 
 from bot.core.i18n import _
-from bot.core.messages import OutgoingFile, file_too_large
+from bot.core.messages import OutgoingFile
 from bot.course_folder.entries import described
 from bot.course_folder.folder import Folder
 from bot.course_folder.platforms import with_exports_read
@@ -13,7 +13,6 @@ from bot.files.hidden_parts import removed_from_file
 from documents.errors import CannotCheck
 from documents.formats import format_of
 from documents.student_copy import student_file
-from protos.limits import FILE_BYTES_MAX
 
 
 def student_view(folder: Folder, path: str) -> tuple[str, OutgoingFile | None]:
@@ -22,10 +21,10 @@ def student_view(folder: Folder, path: str) -> tuple[str, OutgoingFile | None]:
     if file is None:
         return _("There is no file {path}.", path=path), None
     name = file.path.name
-    if file.size > FILE_BYTES_MAX:
-        return file_too_large(name, FILE_BYTES_MAX), None
-    content = file.read()
+    content = file.content()
     remark = removed_from_file(name, content) or _("Nothing is removed from it.")
+    if not isinstance(content, bytes):
+        return f"{remark}\n" + _("It is too large for a preview."), None
     try:
         return remark, OutgoingFile(
             name, described(file).media_type, student_file(format_of(name), content).content

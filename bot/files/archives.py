@@ -5,22 +5,29 @@ from __future__ import annotations
 import io
 import re
 import stat
+import threading
 import unicodedata
 import zipfile
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import datetime
+from functools import partial
 from typing import TypeVar
 
 from bot.core.command import BadFiles
+from bot.core.file_content import Spool
 from bot.core.i18n import _, megabytes
 from bot.core.phrases import shorten
 from documents.archives import GZIP_SIGNATURE, MEMBERS_MAX, Archive, ArchiveError, Fault, Member, zip_of_tar
+from documents.large_files import Content, LargeFile
+from protos.limits import FILE_BYTES_MAX
 
 ARCHIVE_BYTES_MAX = 48 * 1024 * 1024
 """Telegram accepts files of 50 MB from bots."""
 UNPACKED_BYTES_MAX = 200 * 1024 * 1024
+GROWTH_MAX = 4
+"""A large archive may unpack to so many times its size, if that is more than the other limits."""
 INNER_BYTES_MAX = 500 * 1024 * 1024
 """What the archives and documents in an archive may unpack to."""
 NAME_BYTES_MAX = 100
@@ -136,16 +143,20 @@ class ReceivedArchive:
     """
 
     def __init__(
-        self, name: str, content: bytes, only: Callable[[str], bool] | None = None, tar_with: str = ""
+        self, name: str, content: Content, only: Callable[[str], bool] | None = None, tar_with: str = ""
     ) -> None:
         """Raises BadFiles also if the archive is encrypted or too large, or has paths that lead out of it.
         `only` selects files by their path; the others are not checked. A gzipped tar is read too if it has
         the file `tar_with`."""
         self._name = name
+        self._grown_bytes = GROWTH_MAX * len(content)
+        self._bytes_max = max(UNPACKED_BYTES_MAX, self._grown_bytes)
         with self._explained():
             if tar_with and content.startswith(GZIP_SIGNATURE):
-                content = zip_of_tar(content, UNPACKED_BYTES_MAX, tar_with)
-            self._archive = Archive(content, UNPACKED_BYTES_MAX, only)
+                repacked = Spool()
+                zip_of_tar(content, repacked.file, self._bytes_max, tar_with)
+                content = repacked.finish()
+            self._archive = Archive(content, self._bytes_max, only)
         self.files: list[PackedFile] = []
         for member in self._archive.members:
             *folders, file = _checked_path(name, member)
@@ -156,20 +167,58 @@ class ReceivedArchive:
         with self._explained():
             return self._archive.read(file.member)
 
+    def content(self, file: PackedFile) -> Content:
+        """A large file is unpacked while it is read."""
+        if file.size <= FILE_BYTES_MAX:
+            return self.read(file)
+        return LargeFile(file.size, _Unpacking(partial(self._blocks, file)).read)
+
+    def _blocks(self, file: PackedFile) -> Iterator[bytes]:
+        with self._explained():
+            yield from self._archive.blocks(file.member)
+
     def check_inner_archives(self) -> None:
         """Call it before opening archives or documents among the files: each has only its own limit."""
-        if self._archive.inner_size(INNER_BYTES_MAX) > INNER_BYTES_MAX:
-            raise BadFiles(_explanation(self._name, Fault.TOO_LARGE))
+        bytes_max = max(INNER_BYTES_MAX, self._grown_bytes)
+        if self._archive.inner_size(bytes_max) > bytes_max:
+            raise BadFiles(_explanation(self._name, Fault.TOO_LARGE, self._bytes_max))
 
     @contextmanager
     def _explained(self) -> Iterator[None]:
         try:
             yield
         except ArchiveError as error:
-            raise BadFiles(_explanation(self._name, error.fault)) from error
+            raise BadFiles(_explanation(self._name, error.fault, self._bytes_max)) from error
 
 
-def _explanation(name: str, fault: Fault) -> str:
+class _Unpacking:
+    """Reads a compressed file from its start without a copy. A reader that jumps gets a temporary one."""
+
+    def __init__(self, blocks: Callable[[], Iterator[bytes]]) -> None:
+        self._blocks = blocks
+        self._lock = threading.Lock()
+        self._copy: LargeFile | None = None
+        self._rest, self._pending, self._position = blocks(), b"", 0
+
+    def read(self, offset: int, length: int) -> bytes:
+        with self._lock:
+            if self._copy is None and offset not in {0, self._position}:
+                spool = Spool()
+                spool.file.writelines(self._blocks())
+                self._copy = spool.finish()
+            if self._copy is not None:
+                return self._copy.read(offset, length)
+            if offset == 0:
+                self._rest, self._pending = self._blocks(), b""
+            content = bytearray(self._pending)
+            # One byte further, so that the last part is read only if the checksum is right.
+            while len(content) <= length and (block := next(self._rest, b"")):
+                content += block
+            self._pending, self._position = bytes(content[length:]), offset + length
+            return bytes(content[:length])
+
+
+def _explanation(name: str, fault: Fault, bytes_max: int) -> str:
     match fault:
         case Fault.TOO_MANY_MEMBERS:
             return _(
@@ -180,7 +229,7 @@ def _explanation(name: str, fault: Fault) -> str:
                 "{name} is too large: unpacked, it may have {size}. Please split it, or leave out the "
                 "submissions.",
                 name=name,
-                size=megabytes(UNPACKED_BYTES_MAX),
+                size=megabytes(bytes_max),
             )
         case Fault.ENCRYPTED:
             return _("{name} is encrypted. Please create it without a password.", name=name)

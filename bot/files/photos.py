@@ -12,10 +12,13 @@ from PIL import Image, ImageOps, UnidentifiedImageError
 
 from bot.chat import Chat
 from bot.client import File
+from bot.client.uploads import described
+from bot.core.file_content import spooled
 from bot.core.i18n import _, ngettext
 from bot.core.messages import FileRef
 from bot.core.phrases import file_line, format_size
-from bot.replies import upload_files
+from bot.replies import ReadyFile, ready_file
+from protos.limits import FILE_BYTES_MAX
 
 PDF_NAME = "photos.pdf"
 SIDE_MAX = 2560
@@ -33,7 +36,7 @@ _joining = ThreadPoolExecutor(1, "photos")
 
 def joined_photos(files: Sequence[FileRef]) -> list[FileRef]:
     """The photos that become one PDF. A single one stays as it is."""
-    photos = [file for file in files if file.photo]
+    photos = [file for file in files if file.photo and file.size <= FILE_BYTES_MAX]
     return photos if len(photos) > 1 else []
 
 
@@ -48,14 +51,12 @@ def describe_files(files: Sequence[FileRef]) -> list[str]:
     return shown
 
 
-async def upload_work(chat: Chat, files: Sequence[FileRef]) -> tuple[File, ...]:
-    """Uploads the files, with the photos as one PDF. If one is no good as a page, all stay single files."""
+async def ready_work(chat: Chat, files: Sequence[FileRef]) -> list[ReadyFile]:
+    """The files, with the photos as one PDF. If one is no good as a page, all stay single files."""
     photos = joined_photos(files)
-    stored = await _upload_joined(chat, photos) if photos else None
-    if stored is None:
-        return await upload_files(chat, files)
-    others = [file for file in files if file not in photos]
-    return (*await upload_files(chat, others), stored)
+    pdf = await _joined(chat, photos) if photos else None
+    single = [await ready_file(chat, file) for file in files if pdf is None or file not in photos]
+    return [*single, pdf] if pdf else single
 
 
 async def with_fewer_photos(chat: Chat, files: Sequence[FileRef]) -> list[File]:
@@ -70,12 +71,12 @@ async def with_fewer_photos(chat: Chat, files: Sequence[FileRef]) -> list[File]:
     return shorter
 
 
-async def _upload_joined(chat: Chat, photos: Sequence[FileRef]) -> File | None:
+async def _joined(chat: Chat, photos: Sequence[FileRef]) -> ReadyFile | None:
     """None if a photo is no good as a page."""
     async with chat.lms.room_for(sum(photo.size for photo in photos)):
         contents = [await chat.fetch(photo) for photo in photos]
-        pdf = await asyncio.get_running_loop().run_in_executor(_joining, _pdf, contents)
-        return await chat.lms.upload(PDF_NAME, "application/pdf", pdf) if pdf else None
+        pdf = await spooled(await asyncio.wrap_future(_joining.submit(_pdf, contents)))
+        return ReadyFile(await described(PDF_NAME, "application/pdf", pdf), pdf, photos[-1]) if pdf else None
 
 
 def _pdf(photos: Sequence[bytes]) -> bytes:

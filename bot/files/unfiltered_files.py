@@ -8,6 +8,7 @@ from collections.abc import Iterable
 from dataclasses import replace
 
 from bot.chat import Chat
+from bot.core.file_content import for_screening
 from bot.core.i18n import _
 from bot.core.messages import FileRef
 from bot.files.doubtful_parts import explained, stops_chosen_file
@@ -16,7 +17,8 @@ from documents.doubts import Cause, doubts_and_notes
 from documents.errors import CannotCheck
 from documents.formats import format_of
 from documents.hidden.findings import Part, Unseen
-from documents.student_copy import student_file
+from documents.large_files import Content
+from documents.student_copy import findings_in
 
 _ANNOTATIONS = frozenset({Part.COMMENT, Unseen.COMMENTS, Unseen.CHANGES})
 """Graders write their feedback in these parts."""
@@ -27,14 +29,15 @@ _IN_PLAIN_SIGHT = frozenset({Cause.SOLUTIONS, Cause.MARKER})
 async def hidden_in_attachments(chat: Chat, files: Iterable[FileRef], *, is_feedback: bool) -> list[str]:
     """Returns a line for each file with hidden parts. Raises FileUnavailable."""
     lines = [
-        await asyncio.to_thread(hidden_in, file.name, await chat.fetch(file), is_feedback=is_feedback)
+        await asyncio.to_thread(hidden_in, file.name, await chat.content_of(file), is_feedback=is_feedback)
         for file in files
     ]
     return list(filter(None, lines))
 
 
-def hidden_in(name: str, content: bytes, *, is_feedback: bool) -> str:
+def hidden_in(name: str, content: Content, *, is_feedback: bool) -> str:
     """Call it in a thread."""
+    content = for_screening(content)
     meant = _ANNOTATIONS if is_feedback else frozenset()
     doubts = [
         replace(each, unseen=each.unseen - meant)
@@ -42,7 +45,7 @@ def hidden_in(name: str, content: bytes, *, is_feedback: bool) -> str:
         if each.cause not in _IN_PLAIN_SIGHT and not (each.unseen and each.unseen <= meant)
     ]
     try:
-        found = student_file(format_of(name), content).findings.removed
+        found = findings_in(format_of(name), content).removed
     except CannotCheck:
         found = Counter()
     # Only a filtered copy lacks an unclear part.

@@ -2,16 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Awaitable, Callable, Iterator, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass, replace
-from typing import Any, Generic, TypeVar
+from typing import Any, Generic, NamedTuple, TypeVar
 
 from bot import arguments
 from bot.chat import Chat
 from bot.client import File, LmsError, Part, Receipt, Window
+from bot.client.uploads import described
 from bot.core import phrases
 from bot.core.blocks import Attached, Search, row_buttons
 from bot.core.command import Arg, BadValue, Option
+from bot.core.file_content import spooled
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import (
     BUTTON_BYTES_MAX,
@@ -27,8 +30,9 @@ from bot.core.messages import (
 from bot.core.rehearsal import REHEARSING
 from bot.core.richtext import Content, bold, lines
 from bot.core.richtext import label as as_label
+from documents import large_files
 from documents.model import DOUBTFUL
-from protos.limits import DISPLAY_NAME_CHARACTERS_MAX, FILES_MAX
+from protos.limits import DISPLAY_NAME_CHARACTERS_MAX, FILE_BYTES_MAX, FILES_MAX
 
 T = TypeVar("T")
 
@@ -208,22 +212,46 @@ def pager_buttons(
         return ()
 
 
+class ReadyFile(NamedTuple):
+    """A file whose digest is known. It needs little memory while it waits for its upload."""
+
+    file: File
+    content: large_files.Content
+    reference: FileRef
+
+
 async def upload_files(chat: Chat, references: Sequence[FileRef]) -> tuple[File, ...]:
     """Uploads files from the chat to the cluster. Raises LmsError and FileUnavailable."""
-    files = []
-    for reference in references:
-        try:
-            async with chat.lms.room_for(reference.size):
-                # No effect depends on the content of a file.
-                content = b"" if REHEARSING.get() else await chat.fetch(reference)
-                stored = await chat.lms.upload(reference.name, reference.media_type, content)
-        except LmsError as error:
-            if error.code != "INVALID_ARGUMENT":
-                raise
-            # An invalid file must not discard the others.
-            raise FileUnavailable(str(error.message), reference) from error
-        files.append(stored)
-    return tuple(files)
+    if REHEARSING.get():  # no effect depends on the content of a file
+        return tuple(File(name=each.name, media_type=each.media_type) for each in references)
+    return await upload_ready(chat, [await ready_file(chat, each) for each in references])
+
+
+async def ready_file(chat: Chat, reference: FileRef) -> ReadyFile:
+    """Raises LmsError and FileUnavailable."""
+    async with chat.lms.room_for(min(reference.size, FILE_BYTES_MAX)):
+        content = await spooled(await chat.content_of(reference))
+    with _refusing_only(reference):
+        return ReadyFile(await described(reference.name, reference.media_type, content), content, reference)
+
+
+async def upload_ready(chat: Chat, files: Sequence[ReadyFile]) -> tuple[File, ...]:
+    """Raises LmsError and FileUnavailable."""
+    for file, content, reference in files:
+        with _refusing_only(reference):
+            await chat.lms.upload(file.name, file.media_type, content)
+    return tuple(each.file for each in files)
+
+
+@contextmanager
+def _refusing_only(reference: FileRef) -> Iterator[None]:
+    """An invalid file must not discard the others."""
+    try:
+        yield
+    except LmsError as error:
+        if error.code != "INVALID_ARGUMENT":
+            raise
+        raise FileUnavailable(str(error.message), reference) from error
 
 
 async def attached_files(

@@ -21,6 +21,7 @@ from weakref import WeakValueDictionary
 from bot.client import LmsClient, LmsError
 from bot.core.chat_state import ChatState
 from bot.core.drafts import part_keys
+from bot.core.file_content import part_of
 from bot.core.last_message import RecentValues
 from bot.core.messages import FileRef
 from bot.core.waiting import wait_at_most
@@ -28,12 +29,15 @@ from bot.standby import draft_copy
 from bot.standby.draft_copy import Commands, DraftCopy
 from bot.standby.keeper import RETRY_SECONDS
 from bot.store import BotStore
+from documents.large_files import Content
 from protos.limits import DRAFT_FILE_BYTES_MAX
 from protos.lms_pb2 import SavedDrafts
 
 log = logging.getLogger(__name__)
 
 DELAY_SECONDS_MAX = 60.0
+REPLY_SECONDS = 20.0
+"""A student cannot hand in before the card is there, so slower files are copied in the background."""
 CHATS_AT_ONCE = 8
 ATTEMPTS_MAX = 3
 STOP_SECONDS = 2.0
@@ -111,8 +115,12 @@ class DraftKeeper:
     async def save(self, chat: str, state: ChatState) -> bool:
         """Returns whether the cluster has every part of the user's drafts."""
         self._quiet_at = time.monotonic() + self._quiet_seconds
-        async with self._locks.setdefault(chat, asyncio.Lock()):
-            return await self._save(chat, state)
+        try:
+            async with asyncio.timeout(REPLY_SECONDS), self._locks.setdefault(chat, asyncio.Lock()):
+                return await self._save(chat, state)
+        except TimeoutError:
+            self.note(chat)
+            return False
 
     async def find(self, state: ChatState) -> DraftCopy:
         """Raises LmsError."""
@@ -175,6 +183,9 @@ class DraftKeeper:
         self.note(chat)
         return False
 
+    async def _content_of(self, file: FileRef) -> Content:
+        return await asyncio.to_thread(self._store.files.content, file.handle)
+
     @asynccontextmanager
     async def _uploading(
         self, client: LmsClient, files: Sequence[FileRef]
@@ -186,12 +197,11 @@ class DraftKeeper:
             if digest := self._uploaded.get(file.handle):
                 digests[file.handle] = digest
                 continue
-            async with client.room_for(file.size):
-                content = await asyncio.to_thread(self._store.files.read, file.handle)
-                if file is files[-1] and 0 < len(content) <= DRAFT_FILE_BYTES_MAX:
-                    yield {**digests, file.handle: sha256(content).hexdigest()}, content
-                    return
-                uploaded = await client.upload(file.name, file.media_type, content)
-                digests[file.handle] = self._uploaded[file.handle] = uploaded.sha256
-                del content
+            if file is files[-1] and file.size <= DRAFT_FILE_BYTES_MAX:
+                async with client.room_for(file.size):
+                    small = part_of(await self._content_of(file), 0, file.size)
+                    yield {**digests, file.handle: sha256(small).hexdigest()}, small
+                return
+            uploaded = await client.upload(file.name, file.media_type, await self._content_of(file))
+            digests[file.handle] = self._uploaded[file.handle] = uploaded.sha256
         yield digests, b""

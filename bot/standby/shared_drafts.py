@@ -14,8 +14,9 @@ from bot.core.draft_versions import version_of
 from bot.core.drafts import DRAFTS_MAX, part_keys, recent_draft, text_of, with_drafts
 from bot.core.engine import Engine
 from bot.core.errors import ignoring
+from bot.core.file_content import collected
 from bot.core.i18n import _
-from bot.core.messages import Adapter, FileRef, Incoming, Mark, Reply, Role
+from bot.core.messages import Adapter, FileRef, Incoming, Mark, Reply, Role, StoredFile
 from bot.core.progress import DIALOG_BUTTONS
 from bot.core.richtext import plain
 from bot.core.waiting import wait_at_most
@@ -23,6 +24,7 @@ from bot.replies.drafts import assignment_of
 from bot.standby.draft_copy import SERVICES, DraftCopy, merged, read, was_open
 from bot.standby.draft_keeper import DraftKeeper
 from bot.store import BotStore
+from documents.large_files import Content
 
 WAIT_SECONDS = 3.0
 """Without an answer of the nodes, the chat goes on with the drafts that it has."""
@@ -58,9 +60,11 @@ class SharedDrafts:
     def after(self, chat: str) -> None:
         self.keeper.note(chat)
 
-    async def download(self, state: ChatState, file: FileRef) -> bytes | None:
+    async def download(self, state: ChatState, file: FileRef) -> Content | None:
         digest = (await self.keeper.find(state)).digests.get(file.handle)
-        return await self.client.as_user(state.token).own_file(digest) if digest else None
+        return (
+            await collected(self.client.as_user(state.token).read(StoredFile("", digest))) if digest else None
+        )
 
     async def refresh(self, chat: str) -> None:
         await self._pull(chat, is_arrival=True)

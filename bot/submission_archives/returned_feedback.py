@@ -10,13 +10,15 @@ from dataclasses import dataclass, field
 
 from bot.arguments.titles import original_id
 from bot.chat import Chat
-from bot.client import UPLOAD_BYTES_MAX, Grade, LmsClient, LmsError, Submission
+from bot.client import Grade, LmsClient, LmsError, Submission
 from bot.core import phrases
+from bot.core.file_content import digest_of, part_of
 from bot.core.i18n import _
-from bot.core.messages import FileRef, file_too_large
+from bot.core.messages import FileRef, Role, file_too_large
 from bot.files.archives import NamesInFolder, PackedFile, ReceivedArchive, portable_name
 from bot.submission_archives.submission_folders import Work, works_of
-from protos.limits import FILES_MAX
+from documents.large_files import Content
+from protos.limits import FILE_BYTES_MAX, FILES_MAX
 
 _FOLDER = re.compile(r"\(([a-z0-9._-]{2,32})\) (S[1-9]\d{0,8})(?!\d)")
 """The end of `Folder.name`. Systems append "(2)" or "copy" to the names of copies."""
@@ -53,18 +55,18 @@ class Contents:
             student, submission_id = _owner_of(packed.folders)
             if submission_id:
                 self.students.add(student)
-                sha256 = hashlib.sha256(archive.read(packed)).hexdigest()
+                sha256 = digest_of(archive.content(packed))
                 names = self.names.setdefault(submission_id, NamesInFolder())
                 file = FeedbackFile(names.unique(portable_name(packed.name)), sha256, place, packed)
                 self.folders.setdefault(submission_id, []).append(file)
             elif packed.name.lower().endswith(_SHEETS):
-                self.sheets.append(archive.read(packed))
+                self.sheets.append(part_of(archive.content(packed), 0, FILE_BYTES_MAX))
             else:
                 self.others.append(packed.name)
 
 
 class ReturnedArchives:
-    """The archives of one message. Only one is in memory at a time. The methods raise BadFiles."""
+    """The archives of one message. Only one is open at a time. The methods raise BadFiles."""
 
     def __init__(self, chat: Chat, files: Sequence[FileRef]) -> None:
         self._chat = chat
@@ -83,14 +85,14 @@ class ReturnedArchives:
         """A hash of the archives. Call `contents` first."""
         return hashlib.sha256(" ".join(self._digests.values()).encode()).hexdigest()[:16]
 
-    async def read(self, file: FeedbackFile) -> bytes:
-        return (await self._archive(file.archive)).read(file.packed)
+    async def read(self, file: FeedbackFile) -> Content:
+        return (await self._archive(file.archive)).content(file.packed)
 
     async def _archive(self, place: int) -> ReceivedArchive:
         if self._open is None or self._open[0] != place:
             self._open = None
-            content = await self._chat.fetch(self._files[place])
-            self._digests[place] = hashlib.sha256(content).hexdigest()
+            content = await self._chat.content_of(self._files[place])
+            self._digests[place] = await asyncio.to_thread(digest_of, content)
             self._open = place, ReceivedArchive(self._files[place].name, content)
         return self._open[1]
 
@@ -117,6 +119,7 @@ def _owner_of(folders: Sequence[str]) -> tuple[str, str]:
 async def match(lms: LmsClient, contents: Contents, graded: Collection[str]) -> Matched:
     """`graded` are submissions that get a grade before the feedback is attached."""
     result = Matched()
+    bytes_max = await lms.file_bytes_max(Role.INSTRUCTOR)
     known = _LoadedWork(lms, contents.students)
     for submission_id, files in contents.folders.items():
         works = await known.works(submission_id)
@@ -129,7 +132,9 @@ async def match(lms: LmsClient, contents: Contents, graded: Collection[str]) -> 
         for work in works:
             grade = known.grades.get(work.newest.id)
             has_grade = grade is not None or work.newest.id in graded
-            _match_student(result, submission_id, work, feedback, grade, has_grade=has_grade)
+            _match_student(
+                result, submission_id, work, feedback, grade, has_grade=has_grade, bytes_max=bytes_max
+            )
     result.skipped += [
         _("{file}: not in the folder of a student", file=phrases.shorten(name)) for name in contents.others
     ]
@@ -202,6 +207,7 @@ def _match_student(
     grade: Grade | None,
     *,
     has_grade: bool,
+    bytes_max: int,
 ) -> None:
     # The name may have changed, for example if the same file comes in another archive.
     attached = [file.sha256 for file in grade.files] if grade else []
@@ -210,7 +216,7 @@ def _match_student(
     if not new:
         return
     who = work.name
-    problem = _problem(submission_id, work, new, len(attached))
+    problem = _problem(submission_id, work, new, len(attached), bytes_max)
     if problem:
         result.skipped.append(f"{who}: {problem}")
     elif has_grade:
@@ -219,7 +225,9 @@ def _match_student(
         result.ungraded.append(who)
 
 
-def _problem(submission_id: str, work: Work, new: Sequence[FeedbackFile], attached: int) -> str:
+def _problem(
+    submission_id: str, work: Work, new: Sequence[FeedbackFile], attached: int, bytes_max: int
+) -> str:
     """Why the files cannot be attached; empty if they can."""
     newest = work.newest
     if submission_id not in {newest.id, *(member.submission_id for member in newest.team)}:
@@ -229,6 +237,6 @@ def _problem(submission_id: str, work: Work, new: Sequence[FeedbackFile], attach
     for file in new:
         if not file.packed.size:
             return _("{file} is empty.", file=file.name)
-        if file.packed.size > UPLOAD_BYTES_MAX:
-            return file_too_large(file.name, UPLOAD_BYTES_MAX)
+        if file.packed.size > bytes_max:
+            return file_too_large(file.name, bytes_max)
     return ""

@@ -153,6 +153,14 @@ def attached(field: str, file: lms.File, context: ApplyContext, fields: Fields) 
     return lms.File(sha256=file.sha256, name=file.name, media_type=file.media_type, size=size or 0)
 
 
+def check_descriptions(files: Sequence[lms.File], fields: Fields) -> None:
+    """Like `all_attached`, for files that need not be uploaded yet."""
+    fields.at_most("files", len(files), FILES_MAX, "TOO_HIGH")
+    for place, file in enumerate(files[:FILES_MAX]):
+        check_description(f"files[{place}]", file, fields)
+    fields.done()
+
+
 def check_description(field: str, file: lms.File, fields: Fields) -> bool:
     """Returns whether the digest is well-formed."""
     fields.line(f"{field}.name", file.name, NAME_MAX)

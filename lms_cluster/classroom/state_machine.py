@@ -25,6 +25,7 @@ from lms_cluster.classroom.quizzes.open_questions import mark_unnoted_quizzes
 from lms_cluster.classroom.rules_versions import (
     EXERCISES_VERSION,
     FIXED_UNICODE_VERSION,
+    LARGE_FILES_VERSION,
     QUIZ_DRAFTS_VERSION,
     SHORT_REFUSALS_VERSION,
     STANDING_VERSION,
@@ -170,7 +171,10 @@ def _run_as_shown(
     effects = find_effects(declared.name, data, context)
     if context.made_ms and _digest(effects) != command.effects_digest and AFTER_CUTOFF not in effects:
         # A press can count from before its card was drawn. Work that is less late needs no second look.
-        on_arrival = find_effects(declared.name, data, replace(context, made_ms=0))
+        arriving = replace(context, made_ms=0)
+        if context.version >= LARGE_FILES_VERSION:
+            arriving.pressed_ms, arriving.is_last_press = 0, False
+        on_arrival = find_effects(declared.name, data, arriving)
         effects = on_arrival if on_arrival and _digest(on_arrival) == command.effects_digest else effects
     accepted, scores = _run_by_current_rules(declared, data, context)
     if declared.is_for_staff or hasattr(data, "dry_run"):  # no other preview knows the scores

@@ -19,14 +19,7 @@ async def test_a_file_is_offered_and_read(tmp_path: Path) -> None:
     path.write_bytes(b"words")
     offered = local.file_ref(path)
     assert (offered.name, offered.media_type, offered.size) == ("notes.txt", "text/plain", 5)
-    assert await local.read_file(offered, 5) == b"words"
-
-
-async def test_a_file_that_grew_beyond_the_limit_is_not_read(tmp_path: Path) -> None:
-    path = tmp_path / "notes.txt"
-    path.write_bytes(b"words")
-    with pytest.raises(FileUnavailable, match=r"notes\.txt has grown .* the limit is"):
-        await local.read_file(local.file_ref(path), 4)
+    assert await local.LocalAdapter().fetch(offered) == b"words"
 
 
 @pytest.mark.parametrize("name", ["missing.txt", "."])

@@ -4,14 +4,12 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-import pytest
-
 from bot.core.chat_state import ChatState, Dialog
 from bot.core.command import Registry
 from bot.core.conversation import ChatConversation
 from bot.core.messages import FileRef, Mark, Reply
 from bot.core.richtext import plain
-from tests.bot.place import FILE_BYTES_MAX, Chatting, Place
+from tests.bot.place import Chatting
 
 
 async def test_a_typed_answer_removes_the_buttons_of_its_question(chatting: Chatting) -> None:
@@ -39,15 +37,14 @@ async def test_a_replaced_or_expired_question_loses_its_buttons(chatting: Chatti
     assert first != second
 
 
-async def test_files_are_marked_while_they_wait(chatting: Chatting, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Not one that the classroom does not store, even if the chat service has it."""
-    monkeypatch.setattr(Place, "capabilities", replace(Place.capabilities, download_bytes_max=1 << 30))
+async def test_files_are_marked_while_they_wait(chatting: Chatting) -> None:
+    """Not one that is too large."""
     await chatting.sign_in("ada")
     sent = [chatting.incoming("", name) for name in ("1.jpg", "2.jpg")]
     await chatting.say("/handin A1")
     for incoming in sent:
         await chatting.hear(incoming)
-    large = FileRef("film.mp4", "video/mp4", FILE_BYTES_MAX + 1, "film")
+    large = FileRef("film.mp4", "video/mp4", chatting.place.capabilities.download_bytes_max + 1, "film")
     await chatting.hear(replace(chatting.incoming(), files=(large,)))
     assert chatting.place.marks == {each.message: Mark.RECEIVED for each in sent}
     await chatting.press("Remove 2.jpg")

@@ -11,7 +11,7 @@ from collections.abc import Awaitable, Callable, Iterable, Mapping
 from random import Random
 from typing import TypeVar
 
-from bot.client import UPLOAD_BYTES_MAX, LmsClient, LmsError
+from bot.client import LmsClient, LmsError
 from raft import NodeId
 from tests.chaos.classroom import GRADERS, STUDENTS, Classroom, hand_in
 from tests.chaos.grades import CHANGED, Change, Grade, Look
@@ -31,6 +31,7 @@ HURRIED_SECONDS_MAX = 0.1
 FIND_SECONDS = 2.0
 """The timeout for searching a text through a node that does not respond."""
 FILE_PAUSE_SECONDS_MAX = 3.0
+LARGE_FILE_BYTES = 20 * 1024 * 1024
 FILE_BYTES_MAX = 1_000_000
 HOT_GRADES = len(STUDENTS)
 """The number of submissions graded at the same time, so that graders compete."""
@@ -187,7 +188,7 @@ class Workload:
     async def fill(self, files: int) -> None:
         """Upload files of the maximum size, until the log is compacted for the first time."""
         for number in range(files):
-            await self._hand_in_file(f"large-{number}", self._roaming[0], UPLOAD_BYTES_MAX)
+            await self._hand_in_file(f"large-{number}", self._roaming[0], LARGE_FILE_BYTES)
 
     async def _hand_in_file(self, name: str, client: LmsClient, size: int) -> None:
         content = self._random.randbytes(size)

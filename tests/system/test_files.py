@@ -9,7 +9,8 @@ from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 from bot.__main__ import main
-from bot.client import UPLOAD_BYTES_MAX, LmsClient
+from bot.client import LmsClient
+from bot.client.uploads import STUDENT_BYTES_DEFAULT
 from lms_cluster.dev_cluster.cluster import LocalCluster
 from tests import programs
 from tests.world import PEOPLE, sign_in
@@ -39,7 +40,7 @@ async def test_the_largest_file_comes_back_byte_for_byte_after_the_leader_is_kil
 ) -> None:
     assignment = await new_assignment(client)
     essay = tmp_path / "essay.bin"
-    essay.write_bytes(random.Random(20).randbytes(UPLOAD_BYTES_MAX))
+    essay.write_bytes(random.Random(20).randbytes(STUDENT_BYTES_DEFAULT))
     handing_in = [f"/submit {assignment}", f":file {essay}", ":press Hand in"]
     answered = await console(cluster, tmp_path / "ada", "ada", *handing_in)
     receipt = re.search(r"Receipt: (S\d+)", answered)
@@ -56,7 +57,7 @@ async def test_one_byte_more_is_refused_with_the_limit_named(
 ) -> None:
     assignment = await new_assignment(client)
     essay = tmp_path / "essay.bin"
-    essay.write_bytes(bytes(UPLOAD_BYTES_MAX + 1))
+    essay.write_bytes(bytes(STUDENT_BYTES_DEFAULT + 1))
     answered = await console(cluster, tmp_path / "ada", "ada", f"/submit {assignment}", f":file {essay}")
-    assert "20 MB" in answered
+    assert "100 MB" in answered
     assert await client.as_user(await sign_in(client, "ada")).submissions() == []

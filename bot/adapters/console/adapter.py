@@ -22,7 +22,9 @@ from bot.adapters.console.input import (
 )
 from bot.adapters.console.output import JsonPrinter, PrintedReply, Printer, SavedFile, beginning, render
 from bot.adapters.earlier_scripts import declines
+from bot.client.uploads import UPLOAD_PROGRESS
 from bot.core.completion import Suggestion
+from bot.core.context import using
 from bot.core.i18n import _, set_language
 from bot.core.messages import ChatGone, FileUnavailable, Handler, Incoming, OutgoingFile, Reply, StreamedReply
 from bot.core.richtext import Text
@@ -123,7 +125,8 @@ class ConsoleAdapter(local.LocalAdapter):
 
     async def _handle(self, handle: Handler, incoming: Incoming) -> None:
         try:
-            await handle(incoming)
+            with using(UPLOAD_PROGRESS, local.show_in_terminal):
+                await handle(incoming)
         except asyncio.CancelledError:
             if self.lines.interactive:
                 self._remark(

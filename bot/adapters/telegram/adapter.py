@@ -51,6 +51,7 @@ from bot.core.messages import (
 )
 from bot.core.richtext import plain
 from bot.core.waiting import wait_at_most
+from documents.large_files import Content
 
 log = logging.getLogger(__name__)
 
@@ -97,6 +98,7 @@ class TelegramAdapter:
         """Polls for updates by default. `file_bytes_max` is the server's limit for files from users.
         `on_name` is called with the bot's user name, as Telegram reports it."""
         self._on_name = on_name
+        self._file_bytes_max = file_bytes_max
         self.capabilities = Capabilities(
             deletes=True, download_bytes_max=file_bytes_max, edits=True, follows_links=True
         )
@@ -253,8 +255,8 @@ class TelegramAdapter:
 
     # --- files ---
 
-    async def fetch(self, file: FileRef) -> bytes:
-        return await download(self._bot, file, self.capabilities.download_bytes_max)
+    async def fetch(self, file: FileRef) -> Content:
+        return await download(self._bot, file, self._file_bytes_max)
 
     def sign_in_link(self, code: str) -> str:
         return create_deep_linked_url(self._bot.username, code)

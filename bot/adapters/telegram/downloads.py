@@ -14,8 +14,10 @@ from telegram import Bot
 from telegram.error import BadRequest, InvalidToken, TelegramError
 
 from bot.adapters.telegram.api_calls import is_error, with_retry
+from bot.core.file_content import content_at
 from bot.core.i18n import _
 from bot.core.messages import FileRef, FileUnavailable, file_too_large
+from documents.large_files import Content
 
 log = logging.getLogger(__name__)
 
@@ -24,7 +26,7 @@ BYTES_PER_SECOND_MIN = 1024 * 1024
 """Large files get more time."""
 
 
-async def download(bot: Bot, file: FileRef, bytes_max: int) -> bytes:
+async def download(bot: Bot, file: FileRef, bytes_max: int) -> Content:
     """Raises FileUnavailable. Paths are not logged, because they contain the token."""
     if file.size > bytes_max:
         raise FileUnavailable(file_too_large(file.name, bytes_max))
@@ -35,7 +37,7 @@ async def download(bot: Bot, file: FileRef, bytes_max: int) -> bytes:
             found = await with_retry(lambda: bot.get_file(file.handle, read_timeout=seconds))
             path = Path(found.file_path or "")
             if path.is_absolute():
-                content = await asyncio.to_thread(_read, path, bytes_max)
+                content = await asyncio.to_thread(content_at, path)
             elif found.file_path:
                 content = bytes(await with_retry(lambda: found.download_as_bytearray(read_timeout=seconds)))
             else:
@@ -62,11 +64,6 @@ async def download(bot: Bot, file: FileRef, bytes_max: int) -> bytes:
     if len(content) > bytes_max:
         raise FileUnavailable(file_too_large(file.name, bytes_max))
     return content
-
-
-def _read(path: Path, bytes_max: int) -> bytes:
-    with path.open("rb") as opened:
-        return opened.read(bytes_max + 1)
 
 
 def _lost(file: FileRef) -> str:

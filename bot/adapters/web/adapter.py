@@ -9,10 +9,11 @@ from collections.abc import Awaitable, Callable, Container, Sequence
 from contextlib import suppress
 from contextvars import Context, ContextVar
 from dataclasses import asdict, dataclass, field, replace
+from functools import partial
 from itertools import takewhile
 
 from bot.adapters.local import is_notification
-from bot.adapters.web import drawing, forms, limits
+from bot.adapters.web import drawing, forms
 from bot.adapters.web.arrivals import Arrivals
 from bot.adapters.web.browsers import ADAPTER, Browsers
 from bot.adapters.web.idle_time import IdleTime
@@ -21,6 +22,7 @@ from bot.adapters.web.records import Records
 from bot.adapters.web.settings import WebSettings
 from bot.adapters.web.timelines import NEWEST, Timelines
 from bot.client import Event, LmsClient
+from bot.client.uploads import UPLOAD_PROGRESS
 from bot.core import command as commands
 from bot.core import dispatcher, draft_versions, prompts
 from bot.core.chat_state import NEXT_MESSAGE, ChatState, Session
@@ -52,6 +54,7 @@ from bot.kept_files import NoRoom
 from bot.standby.draft_keeper import DraftKeeper
 from bot.standby.shared_drafts import SharedDrafts
 from bot.store import BotStore
+from documents.large_files import Content
 
 QUOTED_CHARACTERS_MAX = 100
 RECENT_MESSAGES = 4
@@ -96,7 +99,6 @@ class WebAdapter:
     name = ADAPTER
     capabilities = Capabilities(
         deletes=True,
-        download_bytes_max=limits.STAFF_FILE_BYTES_MAX,
         edits=True,
         has_history=True,
         draws_forms=True,
@@ -247,6 +249,7 @@ class WebAdapter:
     async def _answer(self, incoming: Incoming, before: ChatState, turn: _Turn) -> Json | None:
         chat = incoming.chat
         _turn.set(turn)
+        UPLOAD_PROGRESS.set(partial(self._show_progress, chat))
         try:
             with self.idle_time.busy():
                 await self._handle(incoming)
@@ -267,6 +270,13 @@ class WebAdapter:
             if turn.result is None:
                 self.timelines.wake(chat)
         return turn.result
+
+    def _show_progress(self, chat: str, line: str) -> None:
+        if line:
+            self.timelines.writing[chat] = drawing.spans(plain(line))
+        else:
+            self.timelines.writing.pop(chat, None)
+        self.timelines.wake(chat)
 
     def _delete_earlier_copy(self, chat: str, turn: _Turn) -> None:
         """The same place of the bar again replaces its reply, if nothing has followed that."""
@@ -393,9 +403,9 @@ class WebAdapter:
         for message in messages:
             self.remove_buttons(chat, message, [""])
 
-    async def fetch(self, file: FileRef) -> bytes:
+    async def fetch(self, file: FileRef) -> Content:
         try:
-            return await asyncio.to_thread(self.store.files.read, file.handle)
+            return await asyncio.to_thread(self.store.files.content, file.handle)
         except OSError:
             gone = _("I no longer have {name}. Please send it again.", name=file.name)
             raise FileUnavailable(gone) from None

@@ -16,10 +16,10 @@ from bot import arguments
 from bot.adapters.web import limits, provider_routes, static
 from bot.adapters.web.adapter import WebAdapter
 from bot.adapters.web.browsers import digest
-from bot.adapters.web.file_routes import file_bytes_max
 from bot.adapters.web.limits import Rate
 from bot.adapters.web.responses import Refusal, bad_request, body_of, field_of, json_response
 from bot.adapters.web.texts import translations
+from bot.adapters.web.upload_routes import file_bytes_max
 from bot.adapters.web.visitors import (
     BROWSER,
     address_of,
@@ -35,13 +35,14 @@ from bot.adapters.web.visitors import (
 )
 from bot.client import LmsError
 from bot.core.chat_state import ChatState
-from bot.core.command import AMEND, signs_in
+from bot.core.command import AMEND, INSTRUCTORS, signs_in
 from bot.core.completion import Completer
 from bot.core.i18n import _, current_language, duration, set_language
 from bot.core.last_message import RecentValues
 from bot.core.messages import FileRef, Incoming, Moment, View
 from bot.core.parser import LINE_CHARACTERS_MAX, BadLine, clean_line
 from bot.history import IDS_PER_SECOND, Json, Message
+from protos.limits import FILE_BYTES_MAX
 from protos.shared.web_addresses import is_loopback
 
 POLL_SECONDS = 25.0
@@ -95,11 +96,14 @@ class ChatRoutes:
     async def _snapshot(self, request: web.Request) -> web.Response:
         adapter, settings = self._adapter, self._adapter.settings
         key = token = ""
+        file_bytes = FILE_BYTES_MAX
         if BROWSER in request:
             chat, cookie = request[BROWSER].chat, ""
             token = self._store.load(chat).token
-            key, _checked = await asyncio.gather(
-                storage_key(adapter, token), check_session_briefly(adapter, chat, with_record=True)
+            file_bytes, key, _checked = await asyncio.gather(
+                file_bytes_max(adapter, self._store.load(chat)),
+                storage_key(adapter, token),
+                check_session_briefly(adapter, chat, with_record=True),
             )
             adapter.browsers.note_use(request[BROWSER])
             await adapter.until_durable(chat)
@@ -128,7 +132,8 @@ class ChatRoutes:
                 "limits": {
                     "textCharacters": LINE_CHARACTERS_MAX,
                     "files": limits.FILES_MAX,
-                    "fileBytes": file_bytes_max(state),
+                    "fileBytes": file_bytes,
+                    "syncs": bool(state.session and state.session.roles & INSTRUCTORS),
                 },
                 "accounts": [{"username": a.username, "name": a.name, "role": a.role} for a in accounts],
                 **self._position(chat, state),
@@ -308,6 +313,8 @@ class ChatRoutes:
             files = self._uploads(field_of(body, "files", list[object]()), state.username)
             text, reply_to = _text_in(body, state), _message_id(body, "replyTo")
             incoming = replace(incoming, text=text, files=files, reply_to=reply_to, view=_view_in(body))
+            delay = adapter.arrivals.take_delay(file.handle for file in files)
+            incoming = replace(incoming, sent_at=sent_at - delay, upload_delay=delay)
             if "view" not in body and adapter.answers_unseen(incoming, state):  # as pages of 0.5.0 expect
                 raise Refusal(409, _("I have moved on since you wrote that. Please check if it still fits."))
         # The fields of a card add the lines that one could type below it.
@@ -355,7 +362,7 @@ class ChatRoutes:
         if not all(isinstance(key, str) and _UPLOAD_ID.fullmatch(key) for key in keys):
             raise bad_request()
         found = [self._store.files.find(str(key), username) for key in keys]
-        if None in found:
+        if not all(file and file.size == self._store.files.received(file.handle) for file in found):
             raise Refusal(410, _("I no longer have a file of this message. Please attach it again."))
         return tuple(filter(None, found))
 

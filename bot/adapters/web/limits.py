@@ -12,7 +12,7 @@ from cachetools import TTLCache
 
 from bot.adapters.web.responses import Refusal
 from bot.core.i18n import _
-from bot.core.messages import FILE_BYTES_MAX
+from bot.core.messages import MB
 
 DAY_SECONDS = 24 * 3600.0
 
@@ -23,6 +23,8 @@ VISITOR_SECONDS_MAX = DAY_SECONDS
 """An unused chat without a session, a draft or a request to join is deleted after this time."""
 FILE_SECONDS_MAX = 7 * DAY_SECONDS
 """Uploads and generated files are deleted after this time, unless a draft needs them."""
+LARGE_FILE_BYTES_MIN = 50 * MB
+LARGE_FILE_SECONDS_MAX = DAY_SECONDS
 
 # Within WINDOW_SECONDS, from one network address. A whole lecture hall can share one.
 WINDOW_SECONDS = 600.0
@@ -43,9 +45,8 @@ DOWNLOADS_MAX = 8
 DOWNLOAD_TURN_SECONDS = 30.0
 
 FILES_MAX = 10
-STUDENT_FILE_BYTES_MAX = FILE_BYTES_MAX
-STAFF_FILE_BYTES_MAX = 100 * 1024 * 1024
-"""For archives that the bot unpacks."""
+STAFF_FILE_BYTES_MIN = 100 * MB
+"""For archives that the bot unpacks, also if the nodes store only smaller files."""
 STALL_SECONDS = 60.0
 """A transfer ends if nothing moves for so long."""
 UPLOAD_SECONDS_MAX = 1_800.0

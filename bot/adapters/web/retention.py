@@ -51,6 +51,7 @@ async def sweep(adapter: WebAdapter) -> None:
     store.history.forget_surplus_of_visitors()
     file_seconds = min(limits.FILE_SECONDS_MAX, adapter.settings.history_days * limits.DAY_SECONDS)
     old = store.files.kept_before(now - file_seconds)
+    old |= store.files.kept_before(now - limits.LARGE_FILE_SECONDS_MAX, limits.LARGE_FILE_BYTES_MIN)
     for key in old - store.files_in_use(store.chats()) if old else ():
         store.files.remove(key)
     for chat in adapter.browsers.abandoned():

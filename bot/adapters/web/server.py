@@ -23,6 +23,7 @@ from bot.adapters.web.limits import Concurrency
 from bot.adapters.web.manual_routes import ManualRoutes
 from bot.adapters.web.responses import BODY_BYTES_MAX, Refusal
 from bot.adapters.web.settings import WebSettings
+from bot.adapters.web.upload_routes import UploadRoutes
 from bot.adapters.web.viewer.routes import PanelRoutes
 from bot.adapters.web.visitors import ADAPTER, BROWSER, cookie_name, language_of, page_cursor
 from bot.client import LmsError
@@ -103,6 +104,7 @@ def application(adapter: WebAdapter) -> web.Application:
     static.add_routes(routes)
     ChatRoutes(adapter).add_to(routes)
     FileRoutes(adapter).add_to(routes)
+    UploadRoutes(adapter).add_to(routes)
     ManualRoutes(adapter.settings).add_to(routes)
     provider_routes.add_routes(routes)
     PanelRoutes().add_to(routes)

@@ -486,13 +486,12 @@ async def _settings(
 
 
 async def _upload_tests(chat: Chat, files: Sequence[FileRef]) -> File:
+    if (size := sum(file.size for file in files)) > FILE_BYTES_MAX:
+        raise BadFiles(file_too_large(files[0].name if len(files) == 1 else ARCHIVE_NAME, FILE_BYTES_MAX))
     if len(files) == 1 and files[0].name.lower().endswith(".zip"):
         return (await upload_files(chat, files))[0]
     if len({file.name for file in files}) < len(files) or any(f.name.lower().endswith(".zip") for f in files):
         raise BadFiles(_("Send one zip, or files with different names."))
-    size = sum(file.size for file in files)
-    if size > FILE_BYTES_MAX:
-        raise BadFiles(file_too_large(ARCHIVE_NAME, FILE_BYTES_MAX))
     async with chat.lms.room_for(size):
         contents = {PurePosixPath(file.name): await chat.fetch(file) for file in files}
         return await chat.lms.upload(ARCHIVE_NAME, ZIP, await asyncio.to_thread(packed, contents))

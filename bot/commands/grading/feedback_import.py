@@ -25,7 +25,6 @@ from bot.core.i18n import N_, _, duration, ngettext, unless_zero
 from bot.core.messages import Reply
 from bot.core.phrases import and_more
 from bot.core.richtext import Content, lines
-from bot.files.archives import UNPACKED_BYTES_MAX
 from bot.files.unfiltered_files import hidden_in
 from bot.replies import card, saved_card
 from bot.replies.people_lists import first_rows, in_name_order
@@ -114,11 +113,11 @@ async def _check_sheets(chat: Chat, contents: Contents) -> tuple[int, CheckedShe
         "files",
         N_(
             "Please send your feedback as a zip archive, in the folders that you got from "
-            "/download. You can leave out the submissions. If it is larger than 20 MB, send "
+            "/download. You can leave out the submissions. If it is too large, send "
             "several archives in one message."
         ),
         files=True,
-        file_bytes_max=UNPACKED_BYTES_MAX,
+        unpacked=True,
         sent_together=True,
     ),
     confirm=preview_feedback,

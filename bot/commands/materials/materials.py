@@ -300,11 +300,11 @@ async def preview_upload(chat: Chat, values: Values) -> Reply | None:
     REPLACES,
     Arg(
         "file",
-        N_("Please send the file, such as a PDF, Word or text file (at most 20 MB)."),
+        N_("Please send the file, such as a PDF, slides, a text or a video."),
         files=True,
         files_max=1,
         label=N_("File"),
-        hint=N_("Such as a PDF, Word or text file, of at most 20 MB."),
+        hint=N_("Such as a PDF, slides, a text or a video."),
     ),
     confirm=preview_upload,
     confirms=N_(

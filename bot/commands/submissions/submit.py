@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-import hashlib
+import asyncio
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta
+from functools import partial
 
 from bot import arguments
 from bot.arguments import assignment_rules
@@ -20,6 +21,7 @@ from bot.commands.assignments.submission_drafts import first_sent
 from bot.commands.routing import menu_button
 from bot.commands.submissions import router
 from bot.commands.submissions.submissions import grade_of, receipt_fact, when_handed_in
+from bot.commands.submissions.work_upload import upload_in_time
 from bot.commands.teams.teams import member_names
 from bot.core import phrases
 from bot.core.blocks import facts
@@ -38,10 +40,11 @@ from bot.core.command import (
 from bot.core.dates import Calendar, elapsed
 from bot.core.effects import CONSENT, Preview
 from bot.core.errors import unless_failed
+from bot.core.file_content import digest_of
 from bot.core.i18n import N_, _, percentage
 from bot.core.messages import FileRef, FileUnavailable, Reply
 from bot.core.richtext import Content, bold, lines, quote
-from bot.files.photos import describe_files, upload_work, with_fewer_photos
+from bot.files.photos import describe_files, ready_work, with_fewer_photos
 from bot.replies import card, saved_card
 from bot.replies.code_check import syntax_warnings
 from bot.replies.grade_lines import grade_points
@@ -74,10 +77,10 @@ async def same_file_warnings(
         if not holders or (reference.size and reference.size not in sizes):
             continue
         try:
-            content = await chat.fetch(reference)
+            content = await chat.content_of(reference)
         except FileUnavailable:
             continue  # reported when the work is handed in
-        holder = holders.get(hashlib.sha256(content).hexdigest())
+        holder = holders.get(await asyncio.to_thread(digest_of, content))
         if holder is not None:
             warnings.append(_same_file_warning(reference.name, holder, assignment_id))
     return warnings
@@ -294,18 +297,20 @@ async def _open_choices(chat: Chat, values: Values) -> list[Choice]:
     collects=True,
 )
 async def submit(chat: Chat, values: Values) -> Reply:
-    files = await upload_work(chat, values["files"])
+    work = await ready_work(chat, values["files"])
     consent = CONSENT.get()
     shorter = await with_fewer_photos(chat, values["files"]) if consent and consent.only_time else []
+    hand_in = partial(
+        chat.lms.submit,
+        assignment_id=values["assignment"],
+        text=values["text"] or "",
+        files=tuple(each.file for each in work),
+        sent_at=_sent_at(chat, values),
+        shorter_files=shorter,
+    )
+    await upload_in_time(chat, work, hand_in)
     try:
-        receipt = await chat.lms.submit(
-            chat.request_id,
-            values["assignment"],
-            values["text"] or "",
-            files,
-            _sent_at(chat, values),
-            shorter,
-        )
+        receipt = await hand_in(chat.request_id)
     except LmsError as error:
         if error.reason in _CLOSED_REASONS:
             raise await _with_local_dates(chat, values["assignment"], error) from error

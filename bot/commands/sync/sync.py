@@ -43,7 +43,7 @@ from bot.course_folder.report import describe, describe_outcome, targets_of
 from bot.course_folder.steps import Plan
 from bot.course_folder.student_view import student_view
 from bot.course_folder.tree import is_tick, with_ticks
-from bot.files.archives import ARCHIVE_BYTES_MAX, UNPACKED_BYTES_MAX, ArchiveWriter, packed_size
+from bot.files.archives import ARCHIVE_BYTES_MAX, ArchiveWriter, packed_size
 from bot.replies import card
 
 LINES_SHOWN = 6
@@ -127,7 +127,7 @@ def amend_sync(values: Values, message: str) -> str | None:
         "file",
         _SEND,
         files_max=1,
-        file_bytes_max=UNPACKED_BYTES_MAX,
+        unpacked=True,
         sent_together=True,
         own_endings=(".imscc", ".mbz"),
     ),
@@ -183,7 +183,7 @@ async def _folder(chat: Chat, values: Values) -> Folder:
     if not values["file"]:
         raise BadFiles(str(_SEND))
     (file,) = values["file"]
-    return await asyncio.to_thread(read_archive, file.name, await chat.fetch(file))
+    return await asyncio.to_thread(read_archive, file.name, await chat.content_of(file))
 
 
 def _name_of(steps: Sequence[Step]) -> str:

@@ -24,7 +24,7 @@ from lms_cluster.classroom.assignments.assignments import (
 from lms_cluster.classroom.context import ApplyContext, Row, Search, without_index
 from lms_cluster.classroom.deadlines.access import access_by_dates, require_open
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions, due_dates
-from lms_cluster.classroom.files import all_attached, files_of
+from lms_cluster.classroom.files import all_attached, check_descriptions, files_of
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import COLLECTIONS, ItemFiles, collection
 from lms_cluster.classroom.people.accounts import class_list
@@ -32,7 +32,7 @@ from lms_cluster.classroom.people.name_lists import places_by_name, usernames_fi
 from lms_cluster.classroom.permissions import STAFF, STUDENT
 from lms_cluster.classroom.quiz_content.essays import essay_attempts
 from lms_cluster.classroom.quiz_content.quiz_questions import quizzes_of
-from lms_cluster.classroom.rules_versions import HELD_BEST_VERSION
+from lms_cluster.classroom.rules_versions import HELD_BEST_VERSION, LARGE_FILES_VERSION
 from lms_cluster.classroom.standing.late_days import LateDays, late_days_by_term, load_late_days
 from lms_cluster.classroom.submissions.claims import PIECE, holders, piece_of
 from lms_cluster.classroom.submissions.counted_time import WorkTime, time_of_work
@@ -166,7 +166,12 @@ def submit(data: lms.NewSubmission, context: ApplyContext) -> lms.PostResponse:
         _require_as_shown(assignment, planned.lateness_to_confirm(student), data.shown)
     fields = Fields()
     fields.text("text", data.text, TEXT_CHARACTERS_MAX, optional=bool(data.files))
-    files = all_attached(data.files, context, fields)
+    files: list[lms.File] = []
+    if data.only_time and context.version >= LARGE_FILES_VERSION:
+        # Nothing is stored. The digests bind the student to this work, so its files can follow.
+        check_descriptions(data.files, fields)
+    else:
+        files = all_attached(data.files, context, fields)
     submission = Submission.create(
         assignment=assignment,
         student=student,

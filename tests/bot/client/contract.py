@@ -16,7 +16,6 @@ import pytest
 
 from bot.client import (
     PAGE_SIZE,
-    UPLOAD_BYTES_MAX,
     File,
     LmsClient,
     LmsError,
@@ -24,6 +23,7 @@ from bot.client import (
     QueryState,
     Recipient,
 )
+from bot.client.uploads import STUDENT_BYTES_DEFAULT
 from protos import lms_pb2
 from tests.bot.client.contract_of_grading import GradingContract
 from tests.world import descriptions, sign_in
@@ -185,10 +185,10 @@ class LmsClientContract(GradingContract):
     ) -> None:
         ada = await sign_in(client, "ada")
         empty = await refusal(client.as_user(ada).upload("empty.txt", "text/plain", b""))
-        large = await refusal(client.as_user(ada).upload("large.bin", "", b"x" * (UPLOAD_BYTES_MAX + 1)))
+        large = await refusal(client.as_user(ada).upload("large.bin", "", b"x" * (STUDENT_BYTES_DEFAULT + 1)))
         assert empty.code == large.code == "INVALID_ARGUMENT"
-        assert large.reason == "TOO_LARGE"
-        assert "20 MB" in str(large.message)
+        assert large.reason == "FILE_TOO_LARGE"
+        assert "100 MB" in str(large.message)
         for refused in (empty, large):
             assert refused.violations == {"file": refused.message}
 

@@ -75,6 +75,9 @@ class Chat:
     def change_settings(self, settings: Settings) -> None:
         self.settings = settings
 
+    async def content_of(self, file: FileRef) -> bytes:
+        return await self.fetch(file)
+
     async def fetch(self, file: FileRef) -> bytes:
         return self.contents[file.handle]
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import io
+
 import pytest
 
 from bot.core.command import BadFiles
@@ -70,4 +72,4 @@ def test_a_tar_has_the_limits_of_a_zip() -> None:
         with pytest.raises(BadFiles):
             read_archive("birds.mbz", content)
     with pytest.raises(ArchiveError, match="TOO_LARGE"):
-        zip_of_tar(tarred({"a": "0" * 6000, "b": "0" * 6000}), 10_000, "a")
+        zip_of_tar(tarred({"a": "0" * 6000, "b": "0" * 6000}), io.BytesIO(), 10_000, "a")

@@ -122,3 +122,15 @@ async def test_each_card_warns_of_a_draft_for_the_same_assignment_in_the_other_s
         await phone.hears(warning)
         assert warning in text_of(await laptop.say("And a footnote."))
         assert warning not in text_of(await laptop.say("/submit Poem Roses are red."))
+
+
+async def test_telegram_links_to_the_browser_for_a_larger_file(both: Both) -> None:
+    async with Page(both.url) as grace:
+        await grace.sign_in("grace")
+        await set_assignment(grace)
+    ada = Person(both.telegram, 1)
+    await enter(ada, "ada")
+    ada.send_file("scan.pdf", b"", caption="/submit A1", size=21 * 2**20)
+    await ada.hears(f"the limit is 20 MB. Send it in the browser: {PUBLIC}")
+    ada.send_file("film.mp4", b"", size=101 * 2**20)
+    await ada.hears(f"In the browser it is 100 MB: {PUBLIC}")

@@ -122,12 +122,12 @@ async def test_a_file_over_the_limit_is_refused_before_it_is_sent(room: Room) ->
     ((name, value),) = page.cookies.items()
     writer.write(
         f"POST /api/uploads?name=big.zip HTTP/1.1\r\nHost: 127.0.0.1\r\nOrigin: {page.headers['Origin']}\r\n"
-        f"Cookie: {name}={value}\r\nContent-Length: {limits.STUDENT_FILE_BYTES_MAX + 1}\r\n\r\n".encode()
+        f"Cookie: {name}={value}\r\nContent-Length: {100 * 2**20 + 1}\r\n\r\n".encode()
     )
     answer = await reader.readuntil(b"}")
     writer.close()
     assert answer.startswith(b"HTTP/1.1 413")
-    assert b"big.zip is too large: the limit is 20 MB." in answer
+    assert b"big.zip is too large: the limit is 100 MB." in answer
 
 
 async def test_an_upload_that_stalls_leaves_no_file(room: Room, monkeypatch) -> None:

@@ -45,7 +45,7 @@ export const chat = new Store(
     writing: null,
     asks: false,
     overview: 0,
-    limits: { textCharacters: 0, files: 0, fileBytes: 0 },
+    limits: { textCharacters: 0, files: 0, fileBytes: 0, syncs: false },
     accounts: [],
   }),
 );

@@ -14,8 +14,6 @@ import { beginView } from "./view.js";
  * @property {import("./view.js").View} [view]
  */
 
-const STUDENT_FILE_BYTES_MAX = 20 * 2 ** 20;
-
 /** @type {Content} */
 export const EMPTY = { text: "", files: [], replyTo: null, view: undefined };
 
@@ -45,8 +43,9 @@ export function discardDraft() {
  */
 export function attach(files, photo) {
   if (!chat.state.user) return draft.set({ problem: _("Sign in before you send a file.") });
-  const { fitting, problem } = withinLimits(files, draft.state.files.length);
-  draft.set({ files: [...draft.state.files, ...fitting.map((file) => new Upload(file, photo))], problem });
+  const others = draft.state.files.filter((each) => !files.some((file) => each.lacks(file)));
+  const { fitting, problem } = withinLimits(files, others.length);
+  draft.set({ files: [...others, ...fitting.map((file) => new Upload(file, photo))], problem });
 }
 
 /**
@@ -66,7 +65,7 @@ export function withinLimits(files, attached, filesMax = Number.POSITIVE_INFINIT
     if (size === 0) return _("{file} is empty.", { file: name });
     if (size <= limits.fileBytes) return "";
     const why = _("{name} is too large: the limit is {size}.", { name, size: fileSize(limits.fileBytes) });
-    if (limits.fileBytes <= STUDENT_FILE_BYTES_MAX || !/\.(zip|imscc|mbz)$/i.test(name)) return why;
+    if (!limits.syncs || !/\.(zip|imscc|mbz)$/i.test(name)) return why;
     const next = _("If it is your course, unpack it and run this in a terminal: homeroom sync FOLDER");
     return `${why} ${next}`;
   }

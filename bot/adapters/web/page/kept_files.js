@@ -6,6 +6,8 @@ import { decrypt, encrypt } from "./encryption.js";
 
 const NAME = `homeroom:${location.pathname}`;
 const TRANSACTION_MS_MAX = 30_000;
+/** Encrypting takes twice the size in memory. */
+const BYTES_MAX = 100 * 2 ** 20;
 
 /** @type {Promise<unknown>} */
 let queue = Promise.resolve();
@@ -59,6 +61,7 @@ function run(request) {
  * @param {() => string[]} needed as for `forgetOtherFiles`
  */
 export async function keepFile(key, file, needed) {
+  if (file.size > BYTES_MAX) return false;
   try {
     const content = await encrypt(chat.state, await file.arrayBuffer());
     return (

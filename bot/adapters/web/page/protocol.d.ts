@@ -143,7 +143,7 @@ export interface Snapshot {
   writing: Span[] | null;
   asks: boolean;
   overview: number;
-  limits: { textCharacters: number; files: number; fileBytes: number };
+  limits: { textCharacters: number; files: number; fileBytes: number; syncs: boolean };
   accounts: Account[];
 }
 

@@ -30,7 +30,7 @@ export function locale() {
 
 /** @param {number} bytes */
 export function fileSize(bytes) {
-  const power = bytes < 1024 ? 0 : bytes < 1024 ** 2 ? 1 : 2;
+  const power = bytes < 1024 ? 0 : bytes < 1024 ** 2 ? 1 : bytes < 1024 ** 3 ? 2 : 3;
   const number = (bytes / 1024 ** power).toLocaleString(locale(), { maximumFractionDigits: 1 });
-  return `${number} ${["B", "KB", "MB"][power]}`;
+  return `${number} ${["B", "KB", "MB", "GB"][power]}`;
 }

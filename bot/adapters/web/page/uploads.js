@@ -1,4 +1,4 @@
-// Uploads files one after another, and repeats an upload after a lost connection.
+// Uploads files one after another, large ones in parts, and continues after a lost connection.
 
 import { noConnection, RequestError, randomId, readResponse } from "./api.js";
 import { backOff, chat } from "./chat.js";
@@ -7,15 +7,34 @@ import { Store } from "./store.js";
 import { _ } from "./texts.js";
 
 const STALLED_SECONDS = 45;
-/** While the rest of the chat works. A proxy may cut off every upload of this size. */
+/** In a row, while the rest of the chat works. A proxy may cut off every upload. */
 const FAILURES_MAX = 4;
+/** A larger file is announced first, so that a refusal comes before its content. */
+const WHOLE_BYTES_MAX = 2 ** 20;
+const PART_BYTES = 8 * 2 ** 20;
 
-/** @typedef {{name: string, size: number, id: string, key?: string, photo?: boolean}} SavedUpload */
+/**
+ * @typedef {object} SavedUpload
+ * @property {string} name
+ * @property {number} size
+ * @property {string} id
+ * @property {string} [key]
+ * @property {boolean} [photo]
+ * @property {number} [modified] when the file was last changed
+ * @property {string} [begun] the server's id for the file, while it has only a part
+ */
 
-export const uploads = new Store({ ended: 0 });
+/** Changes when an upload has begun or ended. */
+export const uploads = new Store({});
 
 /** @type {Promise<unknown>} */
 let queue = Promise.resolve();
+
+/**
+ * The uploads whose content is gone with an earlier page. They continue if the file is attached again.
+ * @type {Set<Upload>}
+ */
+const interrupted = new Set();
 
 /**
  * `id` is the server's, once it has the file.
@@ -39,6 +58,8 @@ export class Upload extends Store {
     /** Finds the content in the browser's storage. */
     this.key = saved?.key ?? randomId();
     this.file = source instanceof File ? source : null;
+    this.modified = saved?.modified ?? this.file?.lastModified;
+    this.begun = saved?.begun ?? "";
     if (saved?.id) this.set({ id: saved.id });
     else this.start();
   }
@@ -48,10 +69,27 @@ export class Upload extends Store {
     this.settled = queue.then(async () => {
       this.file ??= await keptFile(this.key, this.name);
       if (this.file) await this.#upload(this.file);
-      else this.set({ error: _("The upload was interrupted. Attach the file again.") });
-      uploads.set({ ended: uploads.state.ended + 1 });
+      else {
+        interrupted.add(this);
+        this.set({ error: _("The upload was interrupted. Attach the file again.") });
+      }
+      uploads.set({});
     });
     queue = this.settled;
+  }
+
+  /**
+   * Whether this upload has lost its content, which is the file.
+   * @param {File} file
+   */
+  lacks({ name, size, lastModified }) {
+    return (
+      !this.file &&
+      !this.state.id &&
+      this.name === name &&
+      this.size === size &&
+      this.modified === lastModified
+    );
   }
 
   cancel() {
@@ -60,17 +98,23 @@ export class Upload extends Store {
 
   /** @returns {SavedUpload} */
   toJSON() {
-    const { name, size, key, photo } = this;
-    return { name, size, id: this.state.id, key, photo };
+    const { name, size, key, photo, modified, begun } = this;
+    return { name, size, id: this.state.id, key, photo, modified, begun };
   }
 
   /** @param {File} file */
   async #upload(file) {
     const { signal } = this.#cancelled;
-    for (let attempt = 0, failures = 0; !signal.aborted; attempt++) {
+    const earlier = [...interrupted].find((each) => each.lacks(file));
+    if (earlier && interrupted.delete(earlier)) this.begun ||= earlier.begun;
+    for (let attempt = 0, failures = 0, furthest = 0; !signal.aborted; attempt++) {
       try {
         await file.slice(0, 1).arrayBuffer(); // fails for a folder, and for a file that has changed
-        return this.set({ id: (await this.#post(file)).id, waiting: false });
+        const id = await this.#send(file, (received) => {
+          if (received > furthest) [attempt, failures, furthest] = [0, 0, received];
+        });
+        this.begun = "";
+        return this.set({ id, waiting: false });
       } catch (error) {
         if (signal.aborted) return;
         if (!(error instanceof RequestError)) {
@@ -81,19 +125,46 @@ export class Upload extends Store {
           });
         }
         if (!chat.state.failure) failures += 1;
-        if (!error.isOutage || failures > FAILURES_MAX) return this.set({ error: error.message });
-        this.set({ sent: 0, waiting: true });
+        const isElsewhere = error.status === 410; // another process of the server has the beginning
+        if (isElsewhere) this.begun = "";
+        if (!(error.isOutage || isElsewhere) || failures > FAILURES_MAX)
+          return this.set({ error: error.message });
+        this.set({ waiting: true });
         await backOff(attempt, error);
       }
     }
   }
 
   /**
-   * Unlike fetch, XMLHttpRequest reports progress.
+   * Sends what the server lacks, and resolves to the file's id.
    * @param {File} file
-   * @returns {Promise<{id: string}>}
+   * @param {(received: number) => void} onReceived
    */
-  async #post(file) {
+  async #send(file, onReceived) {
+    const address = `api/uploads?name=${encodeURIComponent(file.name)}${this.photo ? "&photo=1" : ""}`;
+    if (file.size <= WHOLE_BYTES_MAX) return (await this.#post(address, file)).id;
+    const nothing = new Blob([], { type: file.type });
+    let received = 0;
+    if (this.begun) ({ received } = await this.#post(`api/uploads/${this.begun}?offset=0`, nothing));
+    else {
+      this.begun = (await this.#post(`${address}&size=${file.size}`, nothing)).id;
+      uploads.set({});
+    }
+    while (received < file.size) {
+      onReceived(received);
+      const part = file.slice(received, received + PART_BYTES);
+      ({ received } = await this.#post(`api/uploads/${this.begun}?offset=${received}`, part, received));
+    }
+    return this.begun;
+  }
+
+  /**
+   * Unlike fetch, XMLHttpRequest reports progress.
+   * @param {string} address
+   * @param {Blob} part
+   * @returns {Promise<{id: string, received: number}>}
+   */
+  async #post(address, part, offset = 0) {
     const { signal } = this.#cancelled;
     signal.throwIfAborted();
     const post = new XMLHttpRequest();
@@ -102,14 +173,14 @@ export class Upload extends Store {
     post.upload.onprogress = ({ loaded }) => {
       clearTimeout(stalled);
       stalled = setTimeout(abort, STALLED_SECONDS * 1000);
-      this.set({ sent: loaded, waiting: false });
+      if (loaded > 0) this.set({ sent: offset + loaded, waiting: false });
     };
     signal.addEventListener("abort", abort);
-    post.open("POST", `api/uploads?name=${encodeURIComponent(file.name)}${this.photo ? "&photo=1" : ""}`);
-    post.setRequestHeader("Content-Type", file.type || "application/octet-stream");
+    post.open("POST", address);
+    post.setRequestHeader("Content-Type", part.type || "application/octet-stream");
     await new Promise((resolve) => {
       post.onloadend = resolve;
-      post.send(file);
+      post.send(part);
     });
     clearTimeout(stalled);
     signal.removeEventListener("abort", abort);

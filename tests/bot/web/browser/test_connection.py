@@ -203,8 +203,8 @@ async def test_files_are_dropped_pasted_cancelled_and_refused(site, monkeypatch)
     await give("drop", "early.txt", 1)
     await expect(alert).to_have_text("Sign in before you send a file.")
     await ada.sign_in("ada")
-    await give("drop", "film.mp4", 21 * 2**20)
-    await expect(alert).to_have_text("film.mp4 is too large: the limit is 20 MB.")
+    await give("drop", "film.mp4", 101 * 2**20)
+    await expect(alert).to_have_text("film.mp4 is too large: the limit is 100 MB.")
     await give("drop", "many.txt", 1, count=11)
     await expect(alert).to_have_text("A message can have at most 10 files.")
     await expect(attached).to_have_count(0)
@@ -306,13 +306,14 @@ async def test_a_card_shows_its_points_in_a_translated_page_and_after_an_arabic_
     await expect(shown.locator(".spans")).to_have_attribute("dir", "ltr")
 
 
-@pytest.mark.parametrize(("user", "end"), [("grace", "homeroom sync FOLDER"), ("ada", "20 MB.")])
+@pytest.mark.parametrize(("user", "end"), [("grace", "homeroom sync FOLDER"), ("ada", "100 MB.")])
 async def test_only_staff_are_told_how_to_sync_a_zip_that_is_too_large(site, user: str, end: str) -> None:
     tab = await site.open(user)
     await tab.box.evaluate(
         """(box) => {
             const dataTransfer = new DataTransfer();
-            dataTransfer.items.add(new File([new Uint8Array(101 * 2 ** 20)], "course.zip"));
+            const megabytes = Array(1025).fill(new Blob([new Uint8Array(2 ** 20)]));
+            dataTransfer.items.add(new File(megabytes, "course.zip"));
             box.dispatchEvent(new DragEvent("drop", {bubbles: true, cancelable: true, dataTransfer}));
         }"""
     )
