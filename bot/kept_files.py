@@ -89,6 +89,10 @@ class KeptFiles:
         """Raises FileNotFoundError if the file is no longer kept."""
         return content_at(self._folder / key)
 
+    def open(self, key: str) -> BinaryIO:
+        """Raises FileNotFoundError if the file is no longer kept."""
+        return (self._folder / key).open("rb")
+
     def has(self, key: str) -> bool:
         return self._database.execute("SELECT 1 FROM kept_file WHERE key = ?", (key,)).fetchone() is not None
 

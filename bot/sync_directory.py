@@ -13,7 +13,7 @@ from functools import partial
 from pathlib import Path
 from zoneinfo import ZoneInfo
 
-from bot.adapters.local import show_in_terminal
+from bot.adapters.local import show_in_terminal, write_whole
 from bot.client import LmsClient, LmsError, Session
 from bot.client.uploads import UPLOAD_PROGRESS
 from bot.config import Config, ConfigError
@@ -33,6 +33,7 @@ from bot.course_folder.progress import Progress
 from bot.course_folder.report import all_lines, describe, describe_outcome, targets_of
 from bot.course_folder.steps import Plan
 from bot.course_folder.summary import about_notebooks, about_start, summarize
+from bot.files.sent_archives import pieces_of
 
 _YES = frozenset({"y", "yes"})
 _WITHDRAWING = {
@@ -223,9 +224,10 @@ def _if_agreed(plan: Plan, section: Section) -> list[Step]:
 
 
 async def _export(root: Path, lms: LmsClient, calendar: Calendar) -> int:
-    async for path, content in exported_files(lms, calendar):
-        (root / path).parent.mkdir(parents=True, exist_ok=True)
-        (root / path).write_bytes(content)
+    for member in await exported_files(lms, calendar):
+        path = root / member.path
+        path.parent.mkdir(parents=True, exist_ok=True)
+        await write_whole(path, pieces_of(lms, member))
     print(f"Wrote the course to {root}.")
     return 0
 

@@ -233,7 +233,7 @@ class ScriptAdapter(local.LocalAdapter):
         message = self._new_id()
         self._messages[chat].add(message, reply)
         for file in reply.files:
-            await local.save_file(self._downloads, file)
+            await local.save_file(self._downloads, file.name, file.pieces())
         labels = (button.label for row in reply.buttons for button in row)
         data = [button.data for row in reply.buttons for button in row]
         names = (file.name for file in reply.files)

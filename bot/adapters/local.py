@@ -11,7 +11,7 @@ import secrets
 import shutil
 import sys
 from collections import defaultdict, deque
-from collections.abc import Sequence
+from collections.abc import AsyncIterator, Sequence
 from contextlib import suppress
 from itertools import count
 from pathlib import Path
@@ -26,7 +26,6 @@ from bot.core.messages import (
     FileRef,
     FileUnavailable,
     Mark,
-    OutgoingFile,
     Reply,
 )
 from bot.transcript import Press, ReplyTo
@@ -53,25 +52,32 @@ def file_ref(path: Path) -> FileRef:
     return FileRef(path.name, media_type, size, str(path.resolve()))
 
 
-async def save_file(folder: Path, file: OutgoingFile) -> Path:
-    """Write a new file with mode 0600 and a safe name, and return its path."""
+async def save_file(folder: Path, name: str, pieces: AsyncIterator[bytes]) -> Path:
+    """Writes a new file with a safe name, and returns its path. Raises OSError and LmsError."""
 
-    def write() -> Path:
+    def create() -> Path:
         folder.mkdir(parents=True, exist_ok=True)
-        name = Path(safe_name(file.name))
+        safe = Path(safe_name(name))
         for number in count(1):
-            path = folder / (name.name if number == 1 else f"{name.stem} ({number}){name.suffix}")
-            with suppress(FileExistsError), open(path, "xb", opener=_private) as opened:
-                opened.write(file.content)
+            path = folder / (safe.name if number == 1 else f"{safe.stem} ({number}){safe.suffix}")
+            with suppress(FileExistsError):
+                path.touch(0o600, exist_ok=False)  # files can contain grades or sign-in links
                 break
         return path
 
-    return await asyncio.to_thread(write)
+    await write_whole(path := await asyncio.to_thread(create), pieces)
+    return path
 
 
-def _private(path: str, flags: int) -> int:
-    """Files can contain grades or sign-in links."""
-    return os.open(path, flags, 0o600)
+async def write_whole(path: Path, pieces: AsyncIterator[bytes]) -> None:
+    """After a failure it deletes the file, which would look complete."""
+    try:
+        with path.open("wb") as opened:
+            async for piece in pieces:
+                await asyncio.to_thread(opened.write, piece)
+    except BaseException:
+        path.unlink(missing_ok=True)  # noqa: ASYNC240 (the task may be cancelled)
+        raise
 
 
 def safe_name(name: str) -> str:
@@ -138,7 +144,7 @@ class RecentMessages:
 class LocalAdapter:
     """What the console and the player of transcripts share. Neither can change what it has printed."""
 
-    capabilities = Capabilities(deletes=False)
+    capabilities = Capabilities(deletes=False, streams_files=True)
 
     def __init__(self) -> None:
         self._messages: defaultdict[str, RecentMessages] = defaultdict(RecentMessages)

@@ -7,18 +7,16 @@ from dataclasses import replace
 from functools import partial
 
 from bot.chat import Chat
-from bot.client import Grade, Submission
 from bot.commented_pdf.jobs import Job, Written, write
 from bot.core.command import STAFF, BadValue
 from bot.core.i18n import _, current_language
 from bot.core.messages import OutgoingFile
 from bot.files.archives import portable_name
+from bot.files.stored_content import stored_content
 from documents import worker
 from documents.errors import ExtractionError
 from documents.worker.limits import Limits
-from protos.limits import FILE_BYTES_MAX
 
-CONTENT_BYTES_MAX = 3 * FILE_BYTES_MAX
 LIMITS = Limits(wall_seconds=60)
 TURN_SECONDS = 20.0
 
@@ -36,23 +34,16 @@ async def commented_pdf(chat: Chat, submission_id: str) -> tuple[OutgoingFile, l
     except TimeoutError:
         raise BadValue(_("Too many requests at once. Please try again in a moment.")) from None
     try:
-        contents = await _contents(chat, submission, grade)
+        contents = {
+            file.sha256: await stored_content(chat.lms, submission.id, file.sha256)
+            for file in submission.files
+        }
         written = await _written(Job(current_language(), grade, submission.text, submission.files, contents))
     finally:
         _turn.release()
     title = grade.assignment_title + (f" {submission.id}" if chat.roles & STAFF else "")
     name = portable_name(_("{assignment} with comments", assignment=title) + ".pdf")
     return OutgoingFile(name, "application/pdf", written.content), written.notes
-
-
-async def _contents(chat: Chat, submission: Submission, grade: Grade) -> dict[str, bytes]:
-    """Downloads as many files as fit, beginning with those that have comments."""
-    marked = {place.sha256 for mark in grade.marks for place in mark.places}
-    contents: dict[str, bytes] = {}
-    for file in sorted(submission.files, key=lambda file: file.sha256 not in marked):
-        if file.size + sum(map(len, contents.values())) <= CONTENT_BYTES_MAX:
-            _header, contents[file.sha256] = await chat.lms.download(submission.id, file.sha256)
-    return contents
 
 
 async def _written(job: Job) -> Written:

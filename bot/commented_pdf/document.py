@@ -25,6 +25,7 @@ from documents.formats import Format, format_of
 from documents.formats.notebook import notebook_cells
 from documents.formats.notebook.cells import sources_of
 from documents.formats.pdf.page_picture import drawn_pages, page_shapes
+from documents.large_files import TEXT_FILE_BYTES_MAX, Content, whole
 from documents.model import Element, element, text_of, within
 from documents.pictures import opened_picture, readable_side, upright
 from documents.text_files import decoded
@@ -124,7 +125,7 @@ class Document:
         self._incomplete[name] = None
         return False
 
-    def _archive(self, name: str, content: bytes, pins: Sequence[Pin]) -> None:
+    def _archive(self, name: str, content: Content, pins: Sequence[Pin]) -> None:
         archive, _notes = own_work_in(name, content)
         members = by_path(archive)
 
@@ -138,14 +139,16 @@ class Document:
             elif self._admits(name, own, needs_pins=len(members) > MEMBERS_MAX):
                 self._try(path, partial(write, path, own))
 
-    def _file(self, name: str, content: bytes, pins: Sequence[Pin]) -> None:
+    def _file(self, name: str, content: Content, pins: Sequence[Pin]) -> None:
         if not self._admits(name, pins):
             return
         if format_of(name) is Format.PDF:
             for number in range(1, len(page_shapes(content)) + 1):
                 if self._admits(name, here := [pin for pin in pins if pin.place.page == number]):
                     self._try(name, partial(self._page, name, content, number, here))
-        elif picture := opened_picture(content):
+            return
+        content = whole(content, TEXT_FILE_BYTES_MAX)
+        if picture := opened_picture(content):
             if picture.format != "MPO" and getattr(picture, "is_animated", False):
                 self._incomplete[name] = None
             photo = upright(picture, readable_side(picture, PAGE_PIXELS))
@@ -157,7 +160,7 @@ class Document:
         else:
             self._lines(name, decoded(content), pins)
 
-    def _page(self, name: str, content: bytes, number: int, pins: Sequence[Pin]) -> None:
+    def _page(self, name: str, content: Content, number: int, pins: Sequence[Pin]) -> None:
         (page,), _count = drawn_pages(content, number, (), PAGE_PIXELS)
         self._paper.sheet(f"{name}, {_('page {page}', page=number)}", page.picture, pins)
 
@@ -192,8 +195,8 @@ class Document:
         """Writes what a cell has beside its source."""
         if block.kind == "output" and (text := text_of(block)):
             self._code(name, "→", text, is_marked=False)
-        whole = element("box", block)
-        for each in (*within(whole, "picture"), *within(whole, "missing")):
+        box = element("box", block)
+        for each in (*within(box, "picture"), *within(box, "missing")):
             if picture := opened_picture(
                 base64.b64decode(each.values.get("address", "").partition(";base64,")[2])
             ):

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 
 from bot.client import File, Grade
 from bot.core.i18n import using_language
+from documents.large_files import Content
 
 
 @dataclass(frozen=True, slots=True)
@@ -15,7 +16,7 @@ class Job:
     grade: Grade
     text: str
     files: tuple[File, ...]
-    contents: Mapping[str, bytes]
+    contents: Mapping[str, Content]
     """The keys are digests. A file without its content is left out, with a note."""
 
 

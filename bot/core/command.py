@@ -227,6 +227,11 @@ class Conversation(Protocol[Client_co]):
         ...
 
     @property
+    def streams_files(self) -> bool:
+        """Whether a reply can have files of any size (Capabilities.streams_files)."""
+        ...
+
+    @property
     def has_history(self) -> bool:
         """Whether this is the web chat (Capabilities.has_history)."""
         ...

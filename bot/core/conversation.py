@@ -31,6 +31,7 @@ from bot.core.dialog_dates import in_chat_zone
 from bot.core.effects import digest_in
 from bot.core.errors import NotSignedIn
 from bot.core.file_content import part_of
+from bot.core.file_links import with_links_for_large_files
 from bot.core.i18n import AnyText, _, megabytes
 from bot.core.known_passwords import KnownPasswords
 from bot.core.last_message import DISTRESS_INTENT, GO_ON, AwaitedFiles, Distress, Held, LastMessage
@@ -222,6 +223,10 @@ class ChatConversation:
     @property
     def follows_links(self) -> bool:
         return self.adapter.capabilities.follows_links
+
+    @property
+    def streams_files(self) -> bool:
+        return self.adapter.capabilities.streams_files
 
     @property
     def has_history(self) -> bool:
@@ -585,6 +590,8 @@ class ChatConversation:
         reply = replace(self.registry.without_forbidden(reply, self.roles), reader=self.state.username)
         if self.running is not None and self.running.intent == DISTRESS_INTENT:  # its card quotes the message
             reply = replace(reply, transient=True)
+        if self.registry.services and not self.streams_files:
+            reply = with_links_for_large_files(reply, self._services.web_url)
         if self.line_below and not (reply.notice or reply.poll):
             line, self.line_below = self.line_below, ""
             reply = reply.with_line(line)

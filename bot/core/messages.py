@@ -22,7 +22,7 @@ GRADEBOOK = "gradebook"
 ATTACHED = "attached"
 """Document.item of the reply's first file."""
 
-ATTACHMENT_BYTES_MAX = 50 * 1000 * 1000
+ATTACHMENT_BYTES_MAX = 50 * 1024 * 1024
 """Telegram's limit for a file from a bot."""
 BUTTON_BYTES_MAX = 64
 """Telegram's limit for the data of a button."""

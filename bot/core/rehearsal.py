@@ -20,7 +20,7 @@ REHEARSING: ContextVar[bool] = ContextVar("rehearsing", default=False)
 _READING = frozenset(
     {"lms", "client", "calendar", "registry", "incoming", "request_id", "settings", "ways", "expected"}
     | {"token", "username", "role", "roles", "signed_in", "began_plainly", "dry_run", "has_history"}
-    | {"hides_names"}
+    | {"hides_names", "streams_files"}
 )
 
 

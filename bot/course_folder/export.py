@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import AsyncIterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from itertools import count
@@ -30,6 +30,7 @@ from bot.client import (
 )
 from bot.core.dates import Calendar
 from bot.core.errors import ignoring
+from bot.core.messages import ArchiveMember, StoredFile
 from bot.course_folder.choices import MATERIALS
 from bot.course_folder.folder import COURSE_FILE, folder_name
 from bot.course_folder.folder_tests import TEST_KEYS
@@ -50,14 +51,17 @@ class _Stored:
     file: File
 
 
-async def exported_files(lms: LmsClient, calendar: Calendar) -> AsyncIterator[tuple[str, bytes]]:
-    """Paths with their content, the course file first. Raises LmsError."""
+async def exported_files(lms: LmsClient, calendar: Calendar) -> list[ArchiveMember]:
+    """The course file comes first. Raises LmsError."""
     with current_term():
         export = await _read_with_retries(lms, calendar)
-    yield COURSE_FILE, "\n".join(export.tables).encode()
-    for path, file in export.files.items():
-        content = file if isinstance(file, bytes) else (await lms.download(file.item_id, file.file.sha256))[1]
-        yield path, content
+    now = calendar.now().astimezone(calendar.zone)
+    return [
+        ArchiveMember(path, now, file)
+        if isinstance(file, bytes)
+        else ArchiveMember(path, now, StoredFile(file.item_id, file.file.sha256), file.file.size)
+        for path, file in {COURSE_FILE: "\n".join(export.tables).encode(), **export.files}.items()
+    ]
 
 
 async def _read_with_retries(lms: LmsClient, calendar: Calendar) -> _Export:

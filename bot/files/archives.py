@@ -8,12 +8,11 @@ import stat
 import threading
 import unicodedata
 import zipfile
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import datetime
 from functools import partial
-from typing import TypeVar
 
 from bot.core.command import BadFiles
 from bot.core.file_content import Spool
@@ -23,8 +22,6 @@ from documents.archives import GZIP_SIGNATURE, MEMBERS_MAX, Archive, ArchiveErro
 from documents.large_files import Content, LargeFile
 from protos.limits import FILE_BYTES_MAX
 
-ARCHIVE_BYTES_MAX = 48 * 1024 * 1024
-"""Telegram accepts files of 50 MB from bots."""
 UNPACKED_BYTES_MAX = 200 * 1024 * 1024
 GROWTH_MAX = 4
 """A large archive may unpack to so many times its size, if that is more than the other limits."""
@@ -34,7 +31,6 @@ NAME_BYTES_MAX = 100
 """The longest name of a file or folder. Windows limits whole paths to 260 characters."""
 SUFFIX_BYTES_MAX = 16
 
-Packed = TypeVar("Packed")
 
 _FORBIDDEN = re.compile(r'[<>:"/\\|?*\x00-\x1f\x7f-\x9f\ud800-\udfff]')
 _RESERVED = frozenset(
@@ -94,33 +90,18 @@ class ArchiveWriter:
         self._archive = zipfile.ZipFile(self._content, "w", zipfile.ZIP_STORED)  # noqa: TID251 (only writes)
 
     def add(self, path: str, content: bytes, changed_at: datetime) -> None:
-        """`path` has slashes; `changed_at` is shown as it is, because archives have no time zone."""
-        member = zipfile.ZipInfo(path, (max(changed_at.year, 1980), *changed_at.timetuple()[1:6]))
-        member.external_attr = (stat.S_IFREG | 0o644) << 16
-        self._archive.writestr(member, content)
+        self._archive.writestr(zip_entry(path, changed_at), content)
 
     def finish(self) -> bytes:
         self._archive.close()
         return self._content.getvalue()
 
 
-def packed_size(path: str, size: int) -> int:
-    """The bytes that a file takes in an archive of ArchiveWriter, or a little less."""
-    return size + 2 * len(path.encode()) + 128
-
-
-def divided(members: Iterable[Packed], size_of: Callable[[Packed], int], used: int = 0) -> list[list[Packed]]:
-    """Divides the members into archives of at most ARCHIVE_BYTES_MAX. `used`: the bytes of other files in the
-    first one."""
-    archives: list[list[Packed]] = [[]]
-    for member in members:
-        size = size_of(member)
-        if used and used + size > ARCHIVE_BYTES_MAX:
-            archives.append([])
-            used = 0
-        archives[-1].append(member)
-        used += size
-    return archives
+def zip_entry(path: str, changed_at: datetime) -> zipfile.ZipInfo:
+    """`path` has slashes; `changed_at` is shown as it is, because archives have no time zone."""
+    entry = zipfile.ZipInfo(path, (max(changed_at.year, 1980), *changed_at.timetuple()[1:6]))
+    entry.external_attr = (stat.S_IFREG | 0o644) << 16
+    return entry
 
 
 def numbered(name: str, suffix: str, number: int, count: int) -> str:

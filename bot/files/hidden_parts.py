@@ -8,6 +8,7 @@ import logging
 from bot.chat import Chat
 from bot.client import Assignment, File, LmsError
 from bot.core.i18n import _, ngettext
+from bot.files.stored_content import stored_content
 from documents.errors import CannotCheck
 from documents.formats import format_of
 from documents.hidden.findings import Part
@@ -33,16 +34,16 @@ def removed_from_text(instructions: str) -> str:
 
 
 async def removed_from_stored(chat: Chat, item_id: str, file: File) -> list[str]:
-    """Downloads the file, and returns a line about its hidden parts if it has any."""
+    """Reads the file, and returns a line about its hidden parts if it has any."""
     if not can_hide_parts(format_of(file.name)):
         return []
     try:
-        _header, content = await chat.lms.download(item_id, file.sha256)
+        content = await stored_content(chat.lms, item_id, file.sha256)
+        line = await asyncio.to_thread(removed_from_file, file.name, content)
     except LmsError as error:
         # The reply may confirm a write, which has succeeded.
         log.info("%s was not checked for hidden parts: %s", item_id, error.reason)
         return []
-    line = await asyncio.to_thread(removed_from_file, file.name, content)
     return [line] if line else []
 
 

@@ -20,6 +20,7 @@ from bot.core.richtext import Text, bold, code, lines, quote, without_control_ch
 from bot.files.archives import NamesInFolder, PackedFile, ReceivedArchive
 from bot.replies import attached_files
 from documents.formats.notebook.cells import source_text
+from documents.large_files import Content
 from documents.text_files import decode
 
 SHOWN_CHARACTERS = 7_000
@@ -58,9 +59,11 @@ class Preview:
             self.files.append(OutgoingFile(name, "text/plain", text.encode()))
 
     def add_file(self, file: OutgoingFile) -> None:
-        name = bold(phrases.file_line(file.name, len(file.content)))
+        name = bold(phrases.file_line(file.name, file.size))
         self.lines.append(name)
-        if file.name.lower().endswith(".zip"):
+        if file.stream:
+            self.files.append(file)
+        elif file.name.lower().endswith(".zip"):
             self._unpack(file)
             self.files.append(file)
         elif len(file.content) > READ_BYTES_MAX or not self._show(file):
@@ -135,7 +138,7 @@ def work_document(submission: Submission, *, grading: bool = False) -> Document 
     return document if submission.text or submission.files else None
 
 
-def own_work_in(name: str, content: bytes) -> tuple[ReceivedArchive, list[str]]:
+def own_work_in(name: str, content: Content) -> tuple[ReceivedArchive, list[str]]:
     """The archive without hidden files and those of tools, and a note if it has any. Raises BadFiles."""
     omitted: set[str] = set()
 

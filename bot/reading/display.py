@@ -20,6 +20,7 @@ from bot.arguments.weeks import week_in
 from bot.chat import Chat
 from bot.client import Assignment, File, Material, Placement, Scheduled
 from bot.core import phrases
+from bot.core.errors import ignoring
 from bot.core.i18n import _
 from bot.core.messages import Button, Document, OutgoingFile
 from bot.core.richtext import Text, italic
@@ -36,7 +37,7 @@ from bot.reading.reading import (
 )
 from bot.replies import button, doubtful_notes, download_file
 from documents.addresses import FIGURES, PAGES, PHOTOS, find_by_path, path_key, written_paths
-from protos.limits import EMBEDDED_FILES_MAX
+from protos.limits import EMBEDDED_FILES_MAX, FILE_BYTES_MAX
 
 T = TypeVar("T")
 
@@ -80,7 +81,9 @@ class Display:
             return []
         name, content = "", b""
         if material.file is not None and is_read_from_file(material.file.name):
-            name, content = material.file.name, (await self._chat.lms.download(item.id))[1]
+            with ignoring("TOO_LARGE"):  # the stored text is shown instead
+                _header, content = await self._chat.lms.download(item.id, bytes_max=FILE_BYTES_MAX)
+                name = material.file.name
         blocks = await self._blocks(partial(read_blocks, name, content, item.text, headings=item.headings))
         has_title = len(blocks) > 1 and blocks[0].text.plain == material.title
         return await asyncio.to_thread(pages, blocks[1:] if has_title else blocks)

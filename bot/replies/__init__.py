@@ -14,6 +14,7 @@ from bot.client.uploads import described
 from bot.core import phrases
 from bot.core.blocks import Attached, Search, row_buttons
 from bot.core.command import Arg, BadValue, Option
+from bot.core.errors import ignoring
 from bot.core.file_content import spooled
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import (
@@ -259,20 +260,24 @@ async def attached_files(
 ) -> list[OutgoingFile]:
     """The files to send with the item's card; none if they are too large together."""
     if not _fit_together(files):
-        return []
+        # A page only lists them.
+        return [await download_file(chat, item_id, file) for file in files if chat.incoming.draws_blocks]
     return [await download_file(chat, item_id, file, with_content=with_content) for file in files]
 
 
 async def download_file(
     chat: Chat, item_id: str, file: File, *, as_student: bool = False, with_content: bool = False
 ) -> OutgoingFile:
-    """A file of the classroom, to attach. A history keeps no copy of it, so its content is then read only
-    `with_content`."""
+    """A file of the classroom, to attach. A large one is a stream. So is any other for a history, which keeps
+    no copy, unless it is needed `with_content`."""
     stored = StoredFile(item_id, file.sha256, as_student)
-    if chat.has_history and not with_content:
-        return replace(await chat.lms.streamed_file(stored), name=file.name, media_type=file.media_type)
-    header, content = await chat.lms.download(item_id, file.sha256, as_student=as_student)
-    return OutgoingFile(file.name, header.media_type, content, stored=stored)
+    if with_content or not chat.has_history:
+        with ignoring("TOO_LARGE"):  # `file.size` may not be that of this user's copy
+            header, content = await chat.lms.download(
+                item_id, file.sha256, as_student=as_student, bytes_max=FILE_BYTES_MAX
+            )
+            return OutgoingFile(file.name, header.media_type, content, stored=stored)
+    return replace(await chat.lms.streamed_file(stored), name=file.name, media_type=file.media_type)
 
 
 async def file_card(chat: Chat, item_id: str, files: Sequence[File], number: int, back: Button) -> Reply:
@@ -291,9 +296,9 @@ async def file_card(chat: Chat, item_id: str, files: Sequence[File], number: int
     return card(phrases.item_label(item_id), name, buttons=[back], files=[file])
 
 
-def file_buttons(command: str, item_id: str, files: Sequence[File]) -> list[Button]:
+def file_buttons(chat: Chat, command: str, item_id: str, files: Sequence[File]) -> list[Button]:
     """A button for each file, if they are too large to come with the card."""
-    if _fit_together(files):
+    if _fit_together(files) or chat.incoming.draws_blocks:
         return []
     return [
         button(phrases.file_line(file.name, file.size), command, item_id, str(number))

@@ -30,12 +30,12 @@ def test_what_is_no_readable_file_is_not_offered(tmp_path: Path, name: str) -> N
 
 async def test_nothing_is_ever_overwritten(tmp_path: Path) -> None:
     for content in (b"1", b"2", b"3"):
-        await local.save_file(tmp_path, OutgoingFile("a.md", "text/markdown", content))
+        await local.save_file(tmp_path, "a.md", OutgoingFile("", "", content).pieces())
     assert contents(tmp_path) == {"a.md": b"1", "a (2).md": b"2", "a (3).md": b"3"}
 
 
 async def test_what_is_saved_is_its_owners_alone(tmp_path: Path) -> None:
-    saved = await local.save_file(tmp_path, OutgoingFile("sign-in-links.csv", "text/csv", b"a link"))
+    saved = await local.save_file(tmp_path, "sign-in-links.csv", OutgoingFile("", "", b"a link").pieces())
     assert stat.S_IMODE((await asyncio.to_thread(saved.stat)).st_mode) == 0o600
 
 

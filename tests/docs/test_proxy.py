@@ -7,7 +7,6 @@ import re
 import pytest
 
 from bot.adapters.web.chat_routes import ANSWER_SECONDS, POLL_SECONDS
-from bot.adapters.web.limits import DOWNLOAD_TURN_SECONDS
 from tests.docs.pages import ROOT
 
 
@@ -18,4 +17,4 @@ def test_the_proxy_gives_up_on_a_process_that_hangs_before_the_page_does(page: s
     script = (ROOT / "bot/adapters/web/page/api.js").read_text("utf-8")
     (proxy_seconds,) = map(int, re.findall(r"proxy_read_timeout (\d+)s;", manual))
     (page_seconds,) = map(int, re.findall(r"const TIMEOUT_SECONDS = (\d+);", script))
-    assert max(POLL_SECONDS, ANSWER_SECONDS, DOWNLOAD_TURN_SECONDS) < proxy_seconds < page_seconds
+    assert max(POLL_SECONDS, ANSWER_SECONDS) < proxy_seconds < page_seconds

@@ -25,6 +25,7 @@ from bot.adapters.earlier_scripts import declines
 from bot.client.uploads import UPLOAD_PROGRESS
 from bot.core.completion import Suggestion
 from bot.core.context import using
+from bot.core.errors import LmsError
 from bot.core.i18n import _, set_language
 from bot.core.messages import ChatGone, FileUnavailable, Handler, Incoming, OutgoingFile, Reply, StreamedReply
 from bot.core.richtext import Text
@@ -302,9 +303,12 @@ class ConsoleAdapter(local.LocalAdapter):
 
     async def _save(self, chat: str, file: OutgoingFile) -> SavedFile:
         try:
-            path = await local.save_file(self.downloads, file)
+            path = await local.save_file(self.downloads, file.name, file.pieces())
         except OSError as error:
             return SavedFile(file, None, error.strerror or type(error).__name__)
+        except LmsError as error:
+            self.refused = True
+            return SavedFile(file, None, str(error).rstrip("."))
         self.on_saved(chat, path)
         return SavedFile(file, path)
 

@@ -122,7 +122,7 @@ class JsonPrinter:
                     {
                         "name": saved.file.name,
                         "media_type": saved.file.media_type,
-                        "size": len(saved.file.content),
+                        "size": saved.file.size,
                         "picture": saved.file.picture,
                         "path": None if saved.path is None else str(saved.path.absolute()),
                         "trouble": saved.error,
@@ -228,7 +228,7 @@ def _button_rows(reply: Reply) -> list[str]:
 def _file_line(saved: SavedFile) -> str:
     if saved.path is None:
         return _("I could not save {name}: {reason}.", name=saved.file.name, reason=saved.error)
-    where = {"path": saved.path, "size": format_size(len(saved.file.content))}
+    where = {"path": saved.path, "size": format_size(saved.file.size)}
     return (
         _("(picture: {path}, {size})", **where) if saved.file.picture else _("saved {path} ({size})", **where)
     )

@@ -6,6 +6,7 @@ import asyncio
 import hashlib
 import logging
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator, Sequence
+from dataclasses import replace
 from itertools import count, groupby
 from typing import Protocol, TypeVar
 
@@ -24,7 +25,7 @@ from telegram.error import BadRequest, Forbidden, InvalidToken, RetryAfter, Tele
 from bot.adapters.telegram.api_calls import ChatCalls, html, is_error, keyboard, reply_in, sendable, topic_in
 from bot.adapters.telegram.pieces import fits, pieces_of
 from bot.adapters.telegram.shown_messages import ShownMessages
-from bot.core.messages import OutgoingFile, Poll, Reply, StreamedReply
+from bot.core.messages import ATTACHMENT_BYTES_MAX, OutgoingFile, Poll, Reply, StreamedReply
 from bot.core.richtext import Text, plain
 from bot.core.waiting import wait_at_most
 
@@ -37,10 +38,10 @@ CAPTION_UNITS_MAX = 1024
 
 _POLL = "poll "
 _NO_PREVIEW = LinkPreviewOptions(is_disabled=True)
-UPLOAD_BYTES_MAX = 50 * 1024 * 1024
 PICTURE_BYTES_MAX = 10 * 1024 * 1024
 ALBUM_FILES_MAX = 10
 UPLOAD_SECONDS = 60.0
+TURN_SECONDS = 300.0
 
 DRAFT_INTERVAL_SECONDS = 1.0
 # A draft disappears after thirty seconds.
@@ -211,11 +212,17 @@ class Uploads:
         self._bot = bot
         self._calls = calls
         self._sent = sent
+        self._large = asyncio.Lock()
+        """One large file is in memory at a time. The rest of a class then gets it by its id."""
 
     async def send(
         self, chat: str, file: OutgoingFile, caption: Text, markup: InlineKeyboardMarkup | None
     ) -> str:
         """A picture that Telegram rejects is sent as a document."""
+        if file.stream and not self._sent.sent_file(_key(file, is_picture=False)):
+            async with asyncio.timeout(TURN_SECONDS), self._large:
+                if not self._sent.sent_file(_key(file, is_picture=False)):
+                    return await self._single(chat, file, caption, markup, as_picture=False)
         if _is_picture(file):
             try:
                 return await self._single(chat, file, caption, markup, as_picture=True)
@@ -270,7 +277,7 @@ class Uploads:
         async def show(to: int, written: str, parse_mode: str | None) -> Message:
             return await send(
                 to,
-                self._sent.sent_file(key) or _input(file),
+                self._sent.sent_file(key) or _input(await _in_memory(file)),
                 caption=written or None,
                 parse_mode=parse_mode,
                 reply_markup=markup,
@@ -305,7 +312,7 @@ class Uploads:
 
 def _key(file: OutgoingFile, is_picture: bool) -> str:
     """Identifies a sent file by its content and its name, which Telegram stores with it."""
-    kind = "picture" if is_picture else "document"
+    kind = file.stream.version if file.stream else "picture" if is_picture else "document"
     digest = hashlib.sha256(f"{kind}\0{sendable(file.name)}\0".encode())
     digest.update(file.content)
     return digest.hexdigest()
@@ -316,8 +323,11 @@ def _albums(files: Sequence[OutgoingFile]) -> Iterator[list[OutgoingFile]]:
     for _, alike in groupby(files, key=_is_picture):
         together: list[OutgoingFile] = []
         for file in alike:
-            size = sum(len(each.content) for each in together)
-            if together and (len(together) == ALBUM_FILES_MAX or size + len(file.content) > UPLOAD_BYTES_MAX):
+            album = [*together, file]
+            is_large = (
+                any(each.stream for each in album) or sum(each.size for each in album) > ATTACHMENT_BYTES_MAX
+            )
+            if together and (len(together) == ALBUM_FILES_MAX or is_large):
                 yield together
                 together = []
             together.append(file)
@@ -325,7 +335,11 @@ def _albums(files: Sequence[OutgoingFile]) -> Iterator[list[OutgoingFile]]:
 
 
 def _is_picture(file: OutgoingFile) -> bool:
-    return file.picture and len(file.content) <= PICTURE_BYTES_MAX
+    return file.picture and file.size <= PICTURE_BYTES_MAX
+
+
+async def _in_memory(file: OutgoingFile) -> OutgoingFile:
+    return replace(file, content=b"".join([piece async for piece in file.pieces()]), stream=None)
 
 
 def _input(file: OutgoingFile, *, attach: bool = False) -> InputFile:

@@ -17,6 +17,7 @@ from bot.adapters.web import drawing, forms
 from bot.adapters.web.arrivals import Arrivals
 from bot.adapters.web.browsers import ADAPTER, Browsers
 from bot.adapters.web.idle_time import IdleTime
+from bot.adapters.web.kept_archives import encoded_members
 from bot.adapters.web.overviews import Overviews
 from bot.adapters.web.records import Records
 from bot.adapters.web.settings import WebSettings
@@ -101,6 +102,7 @@ class WebAdapter:
         deletes=True,
         edits=True,
         has_history=True,
+        streams_files=True,
         draws_forms=True,
         syncs_store=True,
     )
@@ -446,17 +448,18 @@ class WebAdapter:
         described = file.name, file.media_type, file.size, file.picture
         if file.stored is not None:
             return _file(*described, stored=asdict(file.stored))
+        content = encoded_members(file.stream.members) if file.stream else file.content
 
         def write(key: str) -> None:
             with self.store.files.create(key) as opened:
-                opened.write(file.content)
+                opened.write(content)
 
         try:
-            key = self.add_file(chat, username, FileRef(file.name, file.media_type, file.size, ""))
+            key = self.add_file(chat, username, FileRef(file.name, file.media_type, len(content), ""))
             await asyncio.to_thread(write, key)
         except (NoRoom, OSError) as error:
             raise Refused("there is no room on the disk for the file of a reply") from error
-        return _file(*described, key=key)
+        return _file(*described, key=key, listsMembers=file.stream is not None)
 
     def add_file(self, chat: str, username: str, file: FileRef) -> str:
         """Returns the key of a new kept file. Its row is durable after the next `sync`. Raises NoRoom."""

@@ -40,9 +40,6 @@ VISITOR_REQUESTS_MAX = 1_500
 BROWSER_REQUESTS_MAX = 64
 BROWSER_POLLS_MAX = 3
 """Browsers open six connections to a server, for all tabs together. Further tabs take turns."""
-DOWNLOADS_MAX = 8
-"""Each is in memory until it is sent. Others wait for DOWNLOAD_TURN_SECONDS."""
-DOWNLOAD_TURN_SECONDS = 30.0
 
 FILES_MAX = 10
 STAFF_FILE_BYTES_MIN = 100 * MB

@@ -11,7 +11,6 @@ from urllib.parse import quote
 from aiohttp import web
 
 from bot.core.i18n import AnyText, _
-from bot.core.messages import OutgoingFile
 from bot.core.references import plain_titles
 
 T = TypeVar("T")
@@ -31,6 +30,19 @@ _PICTURES = {
     "image/webp": re.compile(rb"RIFF....WEBP", re.DOTALL),
 }
 _SVG = "image/svg+xml"
+_RECORDINGS = {
+    "video/mp4": (".mp4", ".m4v"),
+    "video/quicktime": (".mov",),
+    "video/webm": (".webm",),
+    "video/x-matroska": (".mkv",),
+    "video/ogg": (".ogv",),
+    "audio/mpeg": (".mp3",),
+    "audio/mp4": (".m4a",),
+    "audio/aac": (".aac",),
+    "audio/ogg": (".ogg", ".oga", ".opus"),
+    "audio/wav": (".wav",),
+    "audio/flac": (".flac",),
+}
 
 
 class Refusal(Exception):
@@ -87,12 +99,17 @@ def json_response(data: object, status: int = 200) -> web.Response:
     return response
 
 
-def file_headers(file: OutgoingFile) -> dict[str, str]:
+def recording_type(name: str) -> str:
+    """The media type of a video or a sound that browsers may play; otherwise empty."""
+    return next((kind for kind, endings in _RECORDINGS.items() if name.lower().endswith(endings)), "")
+
+
+def file_headers(name: str, beginning: bytes) -> dict[str, str]:
     """The file is a download, unless its first bytes are those of a picture. The sender's media type is never
     used. A drawing in SVG gets its type for `<img>`, in which it cannot run anything."""
-    picture = next((kind for kind, start in _PICTURES.items() if start.match(file.content)), "")
-    other = _SVG if file.name.lower().endswith(".svg") else "application/octet-stream"
-    name = quote(file.name, safe="", errors="replace")
+    picture = next((kind for kind, start in _PICTURES.items() if start.match(beginning)), "")
+    other = _SVG if name.lower().endswith(".svg") else recording_type(name) or "application/octet-stream"
+    name = quote(name, safe="", errors="replace")
     return {
         "Content-Type": picture or other,
         "Content-Disposition": f"{'inline' if picture else 'attachment'}; filename*=UTF-8''{name}",

@@ -14,11 +14,10 @@ from aiohttp import web
 from aiohttp.typedefs import Handler, Middleware
 from yarl import URL
 
-from bot.adapters.web import limits, provider_routes, retention, static, unsubscribe_routes
+from bot.adapters.web import downloads, limits, provider_routes, retention, static, unsubscribe_routes
 from bot.adapters.web.adapter import WebAdapter
 from bot.adapters.web.browsers import Browser
 from bot.adapters.web.chat_routes import ChatRoutes
-from bot.adapters.web.file_routes import FileRoutes
 from bot.adapters.web.limits import Concurrency
 from bot.adapters.web.manual_routes import ManualRoutes
 from bot.adapters.web.responses import BODY_BYTES_MAX, Refusal
@@ -43,7 +42,7 @@ CERTIFICATE_SECONDS = 60.0
 
 _POLICY = (
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' blob: data:; font-src 'self'; "
-    "connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+    "media-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 )
 _HEADERS = {
     "Content-Security-Policy": _POLICY,
@@ -103,8 +102,8 @@ def application(adapter: WebAdapter) -> web.Application:
     routes.get("/healthz")(_healthy)
     static.add_routes(routes)
     ChatRoutes(adapter).add_to(routes)
-    FileRoutes(adapter).add_to(routes)
     UploadRoutes(adapter).add_to(routes)
+    downloads.add_routes(routes)
     ManualRoutes(adapter.settings).add_to(routes)
     provider_routes.add_routes(routes)
     PanelRoutes().add_to(routes)

@@ -17,11 +17,10 @@ from bot.adapters.web.adapter import WebAdapter
 from bot.adapters.web.browsers import Browser, digest
 from bot.adapters.web.responses import Refusal
 from bot.adapters.web.settings import WebSettings
-from bot.adapters.web.timelines import NEWEST
 from bot.client import LmsError, User
 from bot.core.conversation import ChatConversation
 from bot.core.i18n import LANGUAGES, _
-from bot.core.messages import Incoming, OutgoingFile, StoredFile
+from bot.core.messages import Incoming
 
 ADAPTER = web.AppKey("adapter", WebAdapter)
 BROWSER = web.RequestKey("browser", Browser)
@@ -134,36 +133,13 @@ async def storage_key(adapter: WebAdapter, token: str) -> str:
     return ""
 
 
-async def message_file(
-    adapter: WebAdapter, visitor: ChatConversation, message_id: int, number: int
-) -> OutgoingFile:
-    """A file of a message, counted from 0. The nodes decide each time. Raises Refusal, LmsError."""
-    chat, lms = visitor.incoming.chat, visitor.lms
-    message = adapter.timelines.get(chat, message_id) if 0 <= message_id < NEWEST else None
-    if message is None or not 0 <= number < len(message.files):
-        raise Refusal(404, _("This message is no longer in the chat."))
-    file = message.files[number]
-    stored = StoredFile(**file["stored"]) if "stored" in file else None
-    if stored is not None:
-        _header, content = await lms.download(stored.item, stored.sha256, as_student=stored.as_student)
-    elif await check_session(adapter, chat) is None:
-        raise _sign_in_first()
-    else:
-        try:
-            content = await asyncio.to_thread(adapter.store.files.read, file["key"])
-        except FileNotFoundError:
-            gone = _("The chat keeps its copy of a file for a few days only. Ask me for the file again.")
-            raise Refusal(410, gone) from None
-    return OutgoingFile(file["name"], file["mediaType"], content, file["picture"], stored)
-
-
 def signed_in(request: web.Request) -> ChatConversation:
     """Raises Refusal, also if the classroom is known to have ended the session."""
     chat = conversation_of(request)
     if not (chat.signed_in and browser_of(request).username):
-        raise _sign_in_first()
+        raise sign_in_first()
     return chat
 
 
-def _sign_in_first() -> Refusal:
+def sign_in_first() -> Refusal:
     return Refusal(403, _("Please sign in first."))

@@ -224,7 +224,7 @@ async def _assignment_card(chat: Chat, assignment: Assignment, about: str | None
         *details,
         buttons=[
             *instructions.links,
-            *file_buttons("assignments", assignment.id, files),
+            *file_buttons(chat, "assignments", assignment.id, files),
             *earlier_button("assignments", assignment),
             *previews,
             *_next_steps(chat, assignment),

@@ -5,38 +5,25 @@ from __future__ import annotations
 import json
 from collections import defaultdict
 from collections.abc import Iterator
-from dataclasses import asdict, dataclass
+from dataclasses import asdict
+from datetime import datetime
 
 from bot.chat import Chat
 from bot.client import OwnData
 from bot.core.i18n import _
-from bot.core.messages import OutgoingFile, Reply
-from bot.files.archives import (
-    ArchiveWriter,
-    NamesInFolder,
-    divided,
-    numbered,
-    packed_size,
-    portable_name,
-)
+from bot.core.messages import ArchiveMember, Reply, StoredFile
+from bot.files.archives import NamesInFolder, numbered, portable_name
+from bot.files.sent_archives import divided, packed
 from bot.replies import card
 
 EXPORT = "export"
 
 
-@dataclass(frozen=True, slots=True)
-class _Member:
-    path: str
-    size: int
-    content: bytes = b""
-    sha256: str = ""
-    """If it is set, the content is downloaded from the classroom."""
-
-
 async def export(chat: Chat) -> Reply:
-    """Sends several archives if the files are too large for one."""
+    """In Telegram it sends several archives if the files are too large for one."""
     data = await chat.lms.own_data()
-    files = list(_files(data))
+    now = chat.calendar.now().astimezone(chat.calendar.zone)
+    files = list(_files(data, now))
     data["chat_settings"] = [asdict(chat.settings)]
     data["chat_draft"] = [
         {"command": each.command, **each.words, "files": [file.name for file in each.files]}
@@ -45,28 +32,25 @@ async def export(chat: Chat) -> Reply:
     if history := chat.history((await chat.lms.account()).former_usernames):
         data["chat_history"] = history
     document = json.dumps(data, ensure_ascii=False, indent=2)
-    members = [_text("README.txt", _readme()), _text("data.json", document), *files]
-    parts = divided(members, lambda member: packed_size(member.path, member.size))
-    now = chat.calendar.now().astimezone(chat.calendar.zone)
-    for number, part in enumerate(parts, start=1):
-        writer = ArchiveWriter()
-        for member in part:
-            writer.add(
-                member.path, await chat.lms.own_file(member.sha256) if member.sha256 else member.content, now
-            )
-        name = numbered(f"homeroom-{chat.username}", ".zip", number, len(parts))
-        archive = OutgoingFile(name, "application/zip", writer.finish())
-        if number < len(parts):
+    texts = [
+        ArchiveMember("README.txt", now, _readme().encode()),
+        ArchiveMember("data.json", now, document.encode()),
+    ]
+    division = divided(chat, [*texts, *files])
+    for number, part in enumerate(division.parts, start=1):
+        name = numbered(f"homeroom-{chat.username}", ".zip", number, len(division.parts))
+        archive = await packed(chat, name, part)
+        if number < len(division.parts):
             await chat.send(card(name, files=[archive]))
     return card(
         _("Your data"),
         _("The archive has everything that the course has stored about you, including your questions."),
         _("Nobody is told of this export. An administrator can erase your data."),
-        files=[archive],
+        files=[archive, *division.too_large],
     )
 
 
-def _files(data: OwnData) -> Iterator[_Member]:
+def _files(data: OwnData, now: datetime) -> Iterator[ArchiveMember]:
     """Yields the files, in a folder for each submission, and adds their paths to the rows of `data`."""
     names: dict[str, NamesInFolder] = defaultdict(NamesInFolder)
     folders = {
@@ -75,7 +59,7 @@ def _files(data: OwnData) -> Iterator[_Member]:
     for row in data.get("submission", ()):
         if row["text"]:
             folder = folders[row["id"]]
-            yield _text(f"{folder}/{names[folder].unique('text.txt')}", row["text"])
+            yield ArchiveMember(f"{folder}/{names[folder].unique('text.txt')}", now, row["text"].encode())
     paths: dict[tuple[str, str], str] = {}
     for table, rows in data.items():
         for row in (each for each in rows if "file_sha256" in each):
@@ -85,13 +69,8 @@ def _files(data: OwnData) -> Iterator[_Member]:
             # Each version of a grade repeats its files.
             if key not in paths:
                 paths[key] = f"{folder}/{names[folder].unique(portable_name(row.get('name', '')))}"
-                yield _Member(paths[key], row["file_size"], sha256=row["file_sha256"])
+                yield ArchiveMember(paths[key], now, StoredFile("", row["file_sha256"]), row["file_size"])
             row["path"] = paths[key]
-
-
-def _text(path: str, text: str) -> _Member:
-    content = text.encode()
-    return _Member(path, len(content), content)
 
 
 def _readme() -> str:

@@ -185,7 +185,7 @@ async def _one_grade(chat: Chat, grade: Grade) -> Reply:
             (_("Graded on"), chat.calendar.absolute(grade.graded_at)),
         ),
         buttons=[
-            *file_buttons("grades", grade.assignment_id, grade.files),
+            *file_buttons(chat, "grades", grade.assignment_id, grade.files),
             *commented_pdf_buttons(grade),
             button(_("Request a regrade"), "regrade", grade.assignment_id),
             menu_button("grades"),

@@ -26,6 +26,7 @@ from bot.core.messages import Reply
 from bot.core.parser import quote
 from bot.core.prompts import SHOWN
 from bot.files.previews import by_path, own_work_in
+from bot.files.stored_content import stored_content
 from bot.replies.mark_lines import amounts
 
 CHANGES = ("comment", "add", "remove", "forget", "adjust", "feedback", "clear")
@@ -119,7 +120,7 @@ async def _place(chat: Chat, work: Work, words: str) -> MarkPlace:
         return parse_place(words, submission)
     packed = []
     for file in filter(is_archive, submission.files):
-        _header, content = await chat.lms.download(submission.id, file.sha256)
+        content = await stored_content(chat.lms, submission.id, file.sha256)
         with suppress(BadFiles):
             archive, _notes = await asyncio.to_thread(own_work_in, file.name, content)
             packed += [MarkPlace(sha256=file.sha256, member=path) for path in by_path(archive)]

@@ -48,7 +48,7 @@ async def work_card(chat: Chat, piece: Piece, work: Work) -> Reply:
     shown = as_shown(chat, submission)
     preview = await preview_of(chat, shown, partial(masked, chat, submission))
     run = await runs.run_of(chat, submission, work.assignment)
-    files, buttons = preview.files, file_buttons("submissions", submission.id, shown.files)
+    files, buttons = preview.files, file_buttons(chat, "submissions", submission.id, shown.files)
     if chat.hides_names:  # The replies of /submissions name the student.
         files = [*files, *preview.shown]
         buttons = [work.button(each.label, f"file={number}") for number, each in enumerate(buttons, start=1)]

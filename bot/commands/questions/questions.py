@@ -149,7 +149,7 @@ def _row(chat: Chat, query: Query) -> Row:
 
 
 async def _with_files(chat: Chat, query: Query, thread: Reply) -> Reply:
-    rows = ((each,) for each in file_buttons("questions", query.id, query.all_files))
+    rows = ((each,) for each in file_buttons(chat, "questions", query.id, query.all_files))
     files = await attached_files(chat, query.id, query.all_files)
     return replace(thread, files=tuple(files), buttons=(*rows, *thread.buttons))
 

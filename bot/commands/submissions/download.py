@@ -1,8 +1,8 @@
-"""/download: the submissions of an assignment as zip archives, with a folder for each student."""
+"""/download: the submissions of an assignment as a zip archive, with a folder for each student."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 
 from bot import arguments
 from bot.arguments import people
@@ -17,8 +17,9 @@ from bot.commands.submissions import router
 from bot.core import phrases
 from bot.core.command import STAFF, Arg, BadValue, Option, Values
 from bot.core.i18n import N_, _, megabytes, ngettext, unless_zero
-from bot.core.messages import Button, OutgoingFile, Reply
-from bot.files.archives import ArchiveWriter, divided, numbered, packed_size
+from bot.core.messages import ArchiveMember, Button, OutgoingFile, Reply, StoredFile
+from bot.files.archives import numbered
+from bot.files.sent_archives import divided, fits_in_part, packed
 from bot.replies import button, card
 from bot.submission_archives.submission_folders import (
     Folder,
@@ -30,9 +31,9 @@ from bot.submission_archives.submission_folders import (
 from bot.tables import csv_files
 
 DOWNLOAD_BYTES_MAX = 1024 * 1024 * 1024
-"""The limit for one command. A button downloads the rest."""
+"""The limit for one command in Telegram. A button downloads the rest."""
 ANNOUNCED_BYTES_MIN = 16 * 1024 * 1024
-"""Larger downloads take a while, so the bot first says what will come."""
+"""Larger downloads take a while in Telegram, so the bot first says what will come."""
 ALL = "all"
 
 
@@ -65,34 +66,33 @@ async def download(chat: Chat, values: Values) -> Reply:
     if not work:
         raise BadValue(_("Nobody has handed in {assignment} yet.", assignment=headline))
     folders = _after(folders_of(work), values["after"])
-    files = [list(folder.files(all_attempts=bool(values["attempts"]))) for folder in folders]
-    chosen = _count_within_limit(files)
+    files = [
+        [_member(chat, file) for file in folder.files(all_attempts=bool(values["attempts"]))]
+        for folder in folders
+    ]
+    chosen = len(files) if chat.streams_files else _count_within_limit(files)
     students, left = _count_students(folders[:chosen]), _count_students(folders[chosen:])
     missing = []
     if not (left or mine or assignment.past_term):
         missing = await people.students_except(chat, {each.student for each in work})
     sheets = await _sheets(chat, assignment, folders[:chosen], missing)
-    used = sum(packed_size(name, len(sheet)) for name, sheet in sheets.items())
-    archives = divided(
-        [file for each in files[:chosen] for file in each],
-        lambda file: packed_size(file.path, file.size),
-        used,
-    )
-    size = sum(file.size for part in archives for file in part)
+    members = [file for each in files[:chosen] for file in each]
+    division = divided(chat, [*sheets, *members])
+    archives, size = division.parts, sum(file.size for file in members)
     summary = ngettext(
         "{count} student, {size}",
         "{count} students, {size}",
         students,
         size=phrases.format_size(size),
     )
-    if size >= ANNOUNCED_BYTES_MIN:
+    if size >= ANNOUNCED_BYTES_MIN and not chat.streams_files:
         coming = ngettext(
             "The zip archive comes in a moment.",
             "{count} zip archives come in a moment, one after the other.",
             len(archives),
         )
         await chat.send(card(headline, summary, coming))
-    last = await _send_all_but_last(chat, assignment.id, archives, sheets)
+    last = await _send_all_but_last(chat, assignment.id, archives)
     return card(
         headline,
         summary,
@@ -105,21 +105,20 @@ async def download(chat: Chat, values: Values) -> Reply:
         _(
             "To return feedback, put your files into the students' folders, or enter points in {sheet}. "
             "Then zip the folders, and send the archive with /importfeedback.",
-            sheet=next(iter(sheets)),
+            sheet=sheets[0].path,
         ),
         buttons=[_continue(assignment.id, folders[chosen - 1], values)] if left else [],
-        files=[last],
+        files=[last, *division.too_large],
     )
 
 
 async def _send_all_but_last(
-    chat: Chat, assignment_id: str, archives: Sequence[Sequence[SubmittedFile]], sheets: Mapping[str, bytes]
+    chat: Chat, assignment_id: str, archives: Sequence[Sequence[ArchiveMember]]
 ) -> OutgoingFile:
     """Returns the last archive, for the reply. Only one is in memory at a time."""
     for number, files in enumerate(archives, start=1):
         name = numbered(f"{assignment_id}-submissions", ".zip", number, len(archives))
-        content = await _archive(chat, files, sheets if number == 1 else {})
-        archive = OutgoingFile(name, "application/zip", content)
+        archive = await packed(chat, name, files)
         if number < len(archives):
             await chat.send(card(name, files=[archive]))
     return archive
@@ -127,30 +126,24 @@ async def _send_all_but_last(
 
 async def _sheets(
     chat: Chat, assignment: Assignment, folders: Sequence[Folder], missing: Sequence[User]
-) -> Mapping[str, bytes]:
-    """The CSV files by name."""
+) -> list[ArchiveMember]:
     grades = await chat.lms.grades(assignment.id)
     by_submission = {grade.id: grade for grade in grades}
     rows = sheet_rows(assignment, folders, missing, by_submission, chat.calendar)
     sheets = csv_files.write_in_parts(rows)
-    return {
-        numbered(f"{assignment.id}-grades", ".csv", number, len(sheets)): sheet
+    now = chat.calendar.now().astimezone(chat.calendar.zone)
+    return [
+        ArchiveMember(numbered(f"{assignment.id}-grades", ".csv", number, len(sheets)), now, sheet)
         for number, sheet in enumerate(sheets, start=1)
-    }
+    ]
 
 
-async def _archive(chat: Chat, files: Sequence[SubmittedFile], sheets: Mapping[str, bytes]) -> bytes:
-    zone = chat.calendar.zone
-    writer = ArchiveWriter()
-    for name, sheet in sheets.items():
-        writer.add(name, sheet, chat.calendar.now().astimezone(zone))
-    for each in files:
-        submission = each.submission
-        content = submission.text.encode()
-        if each.file is not None:
-            _file, content = await chat.lms.download(submission.id, each.file.sha256)
-        writer.add(each.path, content, submission.submitted_at.astimezone(zone))
-    return writer.finish()
+def _member(chat: Chat, submitted: SubmittedFile) -> ArchiveMember:
+    work, file = submitted.submission, submitted.file
+    changed_at = work.submitted_at.astimezone(chat.calendar.zone)
+    if file is None:
+        return ArchiveMember(submitted.path, changed_at, work.text.encode())
+    return ArchiveMember(submitted.path, changed_at, StoredFile(work.id, file.sha256), file.size)
 
 
 def _after(folders: Sequence[Folder], student: str | None) -> Sequence[Folder]:
@@ -171,12 +164,12 @@ def _count_students(folders: Sequence[Folder]) -> int:
     return sum(len(folder.works) for folder in folders)
 
 
-def _count_within_limit(files: Sequence[Sequence[SubmittedFile]]) -> int:
+def _count_within_limit(files: Sequence[Sequence[ArchiveMember]]) -> int:
     """How many folders are not larger than DOWNLOAD_BYTES_MAX together; at least one. `files` are those of
     each folder."""
     size = 0
     for count, each in enumerate(files):
-        size += sum(file.size for file in each)
+        size += sum(file.size for file in each if fits_in_part(file))
         if size > DOWNLOAD_BYTES_MAX and count:
             return count
     return len(files)

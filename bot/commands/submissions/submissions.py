@@ -307,7 +307,7 @@ async def _open(chat: Chat, submission_id: str) -> Reply:
         facts(*(await _different_grades(chat, submission, grade) if instructor else [])),
         *(grade_details(grade) if grade and instructor else []),
         buttons=[
-            *file_buttons("submissions", submission.id, submission.files),
+            *file_buttons(chat, "submissions", submission.id, submission.files),
             *runs.card_buttons(run),
             *commented_pdf_buttons(grade),
             *(

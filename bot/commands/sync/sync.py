@@ -43,7 +43,7 @@ from bot.course_folder.report import describe, describe_outcome, targets_of
 from bot.course_folder.steps import Plan
 from bot.course_folder.student_view import student_view
 from bot.course_folder.tree import is_tick, with_ticks
-from bot.files.archives import ARCHIVE_BYTES_MAX, ArchiveWriter, packed_size
+from bot.files.sent_archives import divided, packed
 from bot.replies import card
 
 LINES_SHOWN = 6
@@ -220,19 +220,15 @@ def _in_full(everything: Sequence[str], shown: Sequence[str]) -> list[OutgoingFi
 
 
 async def _export(chat: Chat) -> Reply:
-    """A large course comes in several archives."""
-    now = chat.calendar.now().astimezone(chat.calendar.zone)
-    writer, size, number = ArchiveWriter(), 0, 1
-    async for path, content in exported_files(chat.lms, chat.calendar):
-        if size and size + packed_size(path, len(content)) > ARCHIVE_BYTES_MAX:
-            part = OutgoingFile(f"course-{number}.zip", "application/zip", writer.finish())
-            await chat.send_once(card(_("Unpack all parts into one folder."), files=[part]))
-            writer, size, number = ArchiveWriter(), 0, number + 1
-        writer.add(path, content, now)
-        size += packed_size(path, len(content))
-    name = "course.zip" if number == 1 else f"course-{number}.zip"
+    """In Telegram, a large course comes in several archives."""
+    division = divided(chat, await exported_files(chat.lms, chat.calendar))
+    *earlier, last = division.parts
+    for number, members in enumerate(earlier, start=1):
+        part = await packed(chat, f"course-{number}.zip", members)
+        await chat.send_once(card(_("Unpack all parts into one folder."), files=[part]))
+    name = f"course-{len(division.parts)}.zip" if earlier else "course.zip"
     return card(
         _("The course as a folder"),
         _("It has the answers to quizzes, and nothing of the students. Edit it, and send it with /sync."),
-        files=[OutgoingFile(name, "application/zip", writer.finish())],
+        files=[await packed(chat, name, last), *division.too_large],
     )

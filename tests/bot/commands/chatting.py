@@ -39,7 +39,7 @@ class Chat:
         self._username = ""
         self.join_token = ""
         self.dry_run = False
-        self.has_history = self.follows_links = False
+        self.has_history = self.streams_files = self.follows_links = False
         self.began_plainly = False
         self.expected = ""
         self.prompts = (NOTHING,)

@@ -11,6 +11,7 @@ from bot.course_folder.folder import read_archive
 from bot.course_folder.plan import carry_out, plan_for
 from bot.course_folder.report import describe, targets_of
 from bot.course_folder.steps import Plan
+from bot.files.sent_archives import pieces_of
 from tests.bot.commands.chatting import Chat
 from tests.bot.course_folder.test_contents import zipped
 
@@ -46,6 +47,11 @@ async def synced(chat: Chat, files: Files, *answers: str, withdraw: bool = False
 
 async def check_export(chat: Chat) -> None:
     """The export would change nothing, ask nothing, and leave nothing out."""
-    files = {path: content async for path, content in exported_files(chat.lms, chat.calendar)}
+    files = await exported_contents(chat)
     lines = describe((await planned(chat, files)).lines())
     assert not lines, lines
+
+
+async def exported_contents(chat: Chat) -> dict[str, bytes]:
+    members = await exported_files(chat.lms, chat.calendar)
+    return {each.path: b"".join([piece async for piece in pieces_of(chat.lms, each)]) for each in members}

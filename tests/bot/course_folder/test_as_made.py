@@ -18,11 +18,10 @@ from bot.client import AssignmentContent, LmsClient, LmsError, assignment_change
 from bot.core.command import PREPARED
 from bot.core.messages import Reply
 from bot.core.richtext import Span, Style
-from bot.course_folder.export import exported_files
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
 from tests.bot.commands.sync.test_sync import Chats
-from tests.bot.course_folder.syncing import check_export, request_id, synced
+from tests.bot.course_folder.syncing import check_export, exported_contents, request_id, synced
 
 pytestmark = pytest.mark.slow
 
@@ -72,7 +71,7 @@ async def test_an_export_starts_again_if_a_listed_item_is_gone(chat: Chats) -> N
         await grace.lms.scheduled_item("P99")
     replies = [gone.value, await grace.lms.scheduled_item("P1")]
     with patch.object(LmsClient, "scheduled_item", autospec=True, side_effect=replies):
-        files = {path: content async for path, content in exported_files(grace.lms, grace.calendar)}
+        files = await exported_contents(grace)
     assert files["week5/a.md"] == b"Herons"
 
 
@@ -103,7 +102,7 @@ async def test_a_page_has_its_pictures_includes_and_links_also_after_an_export(c
     assert "with intro.md, a b.png, c.png, d.png; Missing in the text: gone.md" in await synced(grace, files)
     assert "Change (1)" in await synced(grace, files | {"week1/img/a b.png": "oak"})
     await check_export(grace)
-    await synced(grace, {path: content async for path, content in exported_files(grace.lms, grace.calendar)})
+    await synced(grace, await exported_contents(grace))
 
     page = await ada.run("materials", which="M1")
     assert pictures(page) == [b"oak", b"curve", b"dots"]

@@ -28,6 +28,7 @@ const READING = new Map(
     questions: "Q",
     regrades: "R",
     status: "",
+    submissions: "S",
     users: "",
   }),
 );

@@ -22,17 +22,23 @@ from bot.reading.reading import instruction_parts, read_parts
 from bot.replies import doubtful_notes
 from documents.addresses import PICTURES, find_by_path, path_key
 from documents.errors import ExtractionError
-from documents.formats import Format, format_of
+from documents.extraction import in_memory
+from documents.formats import Format, format_of, reader_of
 from documents.formats.markdown.dialects import language_of
 from documents.formats.notebook import notebook_cells
 from documents.formats.word import read_word
+from documents.large_files import opened
 from documents.model import Element, element
 from documents.text_files import decoded
 from protos.limits import FILE_BYTES_MAX
 
 ADDRESSES_MAX = 300
 """Of each kind in one text: includes, pictures and links."""
+SHOWN_BYTES_MAX = 100 * 1024 * 1024
+"""Of a file that is read whole. A PDF or an archive may have any size."""
 
+_ONLY_AS_TEXT = frozenset({Format.WORD, Format.SLIDES, Format.DOCUMENT, Format.PRESENTATION, Format.EPUB})
+"""The panel shows the stored text of such a material, and needs nothing of its file."""
 _AS_IN_FILE = frozenset({"code", "page", "picture", "archive", "nothing"})
 """Every other kind of view is a conversion, which can lose a part of an answer."""
 _PROSE = frozenset({"", ".txt", ".text", ".md", ".markdown", ".rmd", ".qmd", ".rst", ".tex", ".srt", ".vtt"})
@@ -94,12 +100,14 @@ class _View:
             table, self.is_cut = table_element(job.rows)
             return table
         if job.origin == INSTRUCTIONS:
-            return self.prose.convert(instruction_parts(decoded(job.content), job.included))
+            return self.prose.convert(instruction_parts(decoded(self._content()), job.included))
         if job.origin == TYPED:
-            return self._lines("", decoded(job.content))
+            return self._lines("", decoded(self._content()))
         # The passage of an archive or a table is in the text that the tutor has read.
         is_quoted = job.place.quotes and job.extracted
         if is_quoted and format_of(job.name) in {Format.ZIP, Format.CSV, Format.WORKBOOK}:
+            return self._extracted()
+        if job.extracted.strip() and format_of(job.name) in _ONLY_AS_TEXT:
             return self._extracted()
         return self._archive() if format_of(job.name) is Format.ZIP else self._file()
 
@@ -107,28 +115,37 @@ class _View:
         job, format_ = self._job, format_of(self._job.name)
         if format_ is Format.PDF:
             return self._page()
-        if data := picture_data(job.name, job.content, job.place.pixels):
-            if loses_frames(job.content, data):
+        content = self._content()
+        if data := picture_data(job.name, content, job.place.pixels):
+            if loses_frames(content, data):
                 self.notes.append(
                     _("This is only the first of several pictures in the file. Download it for the rest.")
                 )
             return element("picture", label=job.name, data=data)
         if format_ is Format.WORKBOOK:
-            table, self.is_cut, self.choices["sheets"] = workbook_table(job.content, job.place.sheet)
+            table, self.is_cut, self.choices["sheets"] = workbook_table(content, job.place.sheet)
             self.is_only_text = True
             return table
-        if text_in(job.content) is not None:
-            return self._text(decoded(job.content))
+        if text_in(content) is not None:
+            return self._text(decoded(content))
         if (
             format_ is Format.WORD
             and not job.extracted
-            and (root := self.prose.convert(read_word(job.content))).children
+            and (root := self.prose.convert(read_word(content))).children
         ):
             self.is_only_text = True
             return root
         if not job.extracted.strip():
             raise CannotShow(_("I cannot show this kind of file. Download it to open it."))
         return self._extracted()
+
+    def _content(self) -> bytes:
+        job, format_ = self._job, format_of(self._job.name)
+        if len(job.content) > FILE_BYTES_MAX and format_ in {Format.WORD, Format.WORKBOOK}:
+            return in_memory(reader_of(format_), job.content)
+        if len(job.content) > SHOWN_BYTES_MAX:
+            raise CannotShow(_("This file is too large or too complex to show. Download it."))
+        return opened(job.content).read(len(job.content))
 
     def _text(self, text: str) -> Element:
         job, format_ = self._job, format_of(self._job.name)
@@ -195,7 +212,7 @@ class _View:
             self.notes += notes
             return element("archive", *members)
         path, file = files[job.place.member]
-        if file.size > FILE_BYTES_MAX:
+        if file.size > SHOWN_BYTES_MAX:
             raise CannotShow(_("This file is too large to show. Download the archive to open it."))
         small = {path_key(name): each for name, each in files if each.size <= FILE_BYTES_MAX}
 

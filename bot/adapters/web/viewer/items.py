@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import json
 import posixpath
 from dataclasses import replace
 from typing import Any
 
-from bot.adapters.web.responses import bad_request
+from bot.adapters.web.responses import bad_request, recording_type
 from bot.adapters.web.viewer import workers
 from bot.adapters.web.viewer.jobs import INSTRUCTIONS, TYPED, Job, Place, Shown
 from bot.adapters.web.viewer.reports import report_view
@@ -16,10 +17,12 @@ from bot.autograder import trials
 from bot.chat import Chat
 from bot.client import Assignment, File, Material, Scheduled, Submission
 from bot.core.i18n import _
-from bot.core.messages import GRADEBOOK, OutgoingFile, Role, StoredFile
+from bot.core.messages import ATTACHMENT_BYTES_MAX, GRADEBOOK, OutgoingFile, Role, StoredFile
 from bot.core.references import plain_titles, reference
+from bot.files.stored_content import content_of
 from bot.reading.display import Display
 from documents.addresses import FIGURES, is_picture, path_key, written_paths
+from documents.errors import TOO_BIG, ExtractionError
 from documents.formats import Format, format_of
 
 Item = Material | Scheduled | Assignment | Submission
@@ -76,12 +79,12 @@ async def part_view(chat: Chat, item_id: str, sha256: str, place: Place) -> byte
     """A file of the item, or its own text. Staff also get the students' copy, as on the pages in the chat:
     their screen may be on the projector."""
     if sha256:
-        header, content = await chat.lms.download(item_id, sha256, as_student=True)
+        file = await chat.lms.streamed_file(StoredFile(item_id, sha256, as_student=True))
         notes = []
-        if header.sha256 != sha256 and chat.role is Role.INSTRUCTOR:
+        if file.stream and file.stream.version != sha256 and chat.role is Role.INSTRUCTOR:
             notes.append(_("Solutions and other hidden parts are left out, as for students."))
-        file = OutgoingFile(header.name, header.media_type, content, stored=StoredFile(item_id, sha256))
-        return await file_view(chat, file, place, notes)
+        address = f"api/view/download?item={item_id}&sha256={sha256}&student=yes&unnamed=yes"
+        return await file_view(chat, file, place, address, notes)
     item = await _item(chat, item_id)
     if isinstance(item, Assignment):
         job = Job("", item.instructions.encode(), place, INSTRUCTIONS, is_for_class=True)
@@ -91,8 +94,18 @@ async def part_view(chat: Chat, item_id: str, sha256: str, place: Place) -> byte
     raise bad_request()
 
 
-async def file_view(chat: Chat, file: OutgoingFile, place: Place, notes: list[str] | None = None) -> bytes:
-    job, item = Job(file.name, file.content, place), None
+async def file_view(
+    chat: Chat, file: OutgoingFile, place: Place, address: str, notes: list[str] | None = None
+) -> bytes:
+    """A player gets its file from `address`. Raises ExtractionError."""
+    if media_type := recording_type(file.name):
+        root = {"kind": media_type.partition("/")[0], "children": [], "address": address}
+        player = Shown(json.dumps({"root": root, "notes": []}).encode(), [], [], [])
+        return player.response(pictures={}, links={}, notes=[], byStaff=False)
+    version = file.stream.version if file.stream else ""
+    if not version and file.size > ATTACHMENT_BYTES_MAX:  # a streamed archive has no ranges
+        raise ExtractionError(TOO_BIG)
+    job, item = Job(file.name, await content_of(chat.lms, file), place, version=version), None
     is_for_class = file.stored is not None and is_item_id(file.stored.item, "M", "P", "A")
     stands_alone = is_picture(file.name) or format_of(file.name) is Format.PDF
     if file.stored and is_item_id(file.stored.item, *_KINDS) and not stands_alone:

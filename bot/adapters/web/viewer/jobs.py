@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 
 from bot.client import Heading
 from bot.core.i18n import set_language
+from documents.large_files import Content
 
 INSTRUCTIONS, TYPED = "instructions", "typed"
 
@@ -31,7 +32,7 @@ class Place:
 @dataclass(frozen=True, slots=True)
 class Job:
     name: str
-    content: bytes
+    content: Content
     place: Place
     origin: str = ""
     """INSTRUCTIONS, TYPED for the text of a submission, or empty for a file."""
@@ -47,6 +48,8 @@ class Job:
     """It has no student's words, which an erasure would have to remove, so its result may be kept."""
     is_work: bool = False
     """It was handed in, so a comment can name a cell of it."""
+    version: str = ""
+    """Identifies the content of a file."""
 
 
 @dataclass(frozen=True, slots=True)

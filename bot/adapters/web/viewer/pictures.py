@@ -9,6 +9,7 @@ from PIL import Image
 
 from bot.adapters.web.viewer.jobs import Place
 from documents.formats.pdf.page_picture import drawn_pages, page_shapes
+from documents.large_files import Content
 from documents.model import Element, element
 from documents.pictures import READABLE, is_turned, opened_picture, readable_side, upright
 
@@ -42,7 +43,7 @@ def loses_frames(content: bytes, data: str) -> bool:
     return picture.format != "MPO" and bool(getattr(picture, "is_animated", False))
 
 
-def page_element(content: bytes, place: Place) -> Element:
+def page_element(content: Content, place: Place) -> Element:
     """Raises ExtractionError."""
     (page, *_next), count = drawn_pages(content, place.page, place.quotes, place.pixels or SIDE_PIXELS)
     return element(

@@ -6,6 +6,7 @@ import asyncio
 import re
 import zlib
 from contextlib import AbstractAsyncContextManager
+from dataclasses import replace
 from typing import Any
 from weakref import WeakValueDictionary
 
@@ -13,7 +14,7 @@ from aiohttp import web
 
 from bot.adapters.web import limits
 from bot.adapters.web.adapter import WebAdapter
-from bot.adapters.web.file_routes import send_from_disk
+from bot.adapters.web.downloads import message_file, send_file, send_from_disk
 from bot.adapters.web.responses import (
     Refusal,
     bad_request,
@@ -27,18 +28,18 @@ from bot.adapters.web.viewer.comments import comments_on
 from bot.adapters.web.viewer.gradebook import gradebook_view
 from bot.adapters.web.viewer.jobs import Place
 from bot.adapters.web.viewer.workers import WORKERS
-from bot.adapters.web.visitors import ADAPTER, message_file, signed_in
+from bot.adapters.web.visitors import ADAPTER, signed_in
 from bot.commented_pdf import commented_pdf
 from bot.core.command import BadValue
 from bot.core.conversation import ChatConversation
 from bot.core.i18n import _
-from bot.core.messages import GRADEBOOK, OutgoingFile
+from bot.core.messages import GRADEBOOK, StoredFile
 from bot.replies import PAGES_MAX
 from documents.errors import ExtractionError
 from protos.limits import DISPLAY_NAME_CHARACTERS_MAX
 
 TURNS = WORKERS + 1
-"""So many files are in memory at once: one is downloaded while the workers are busy."""
+"""So many views are made at once: one file is downloaded while the workers are busy."""
 TURN_SECONDS = 20.0
 """A request waits so long for its turn."""
 PIXELS_MAX = 3_200
@@ -90,13 +91,9 @@ class PanelRoutes:
         item_id, sha256 = _matching(_ID, query, "item"), _matching(_SHA256, query, "sha256")
         if "comments" in query:
             return await self._download_commented(request, chat, item_id)
-        async with self._turn(chat):
-            file, content = await chat.lms.download(item_id, sha256, as_student="student" in query)
-            name = item_id + "".join(_ENDING.findall(file.name)) if "unnamed" in query else file.name
-            headers = file_headers(OutgoingFile(name, file.media_type, content))
-            waiting = await asyncio.to_thread(request.app[ADAPTER].store.files.temporary, content)
-            del content
-        return await send_from_disk(request, headers, waiting)
+        file = await chat.lms.streamed_file(StoredFile(item_id, sha256, as_student="student" in query))
+        name = item_id + "".join(_ENDING.findall(file.name)) if "unnamed" in query else file.name
+        return await send_file(request, replace(file, name=name))
 
     async def _download_commented(
         self, request: web.Request, chat: ChatConversation, item_id: str
@@ -107,7 +104,7 @@ class PanelRoutes:
                 file, _notes = await commented_pdf(chat, item_id)
             except BadValue as error:
                 raise Refusal(503, str(error)) from None
-            headers = file_headers(file)
+            headers = file_headers(file.name, file.content)
             waiting = await asyncio.to_thread(request.app[ADAPTER].store.files.temporary, file.content)
             del file
         return await send_from_disk(request, headers, waiting)
@@ -128,8 +125,9 @@ def _compressed(view: bytes) -> bytes:
 async def _view(adapter: WebAdapter, chat: ChatConversation, body: dict[str, Any]) -> bytes:
     if "message" in body:
         place = _place(body)
-        file = await message_file(adapter, chat, _number(body, "message"), _number(body, "file"))
-        return await items.file_view(chat, file, place)
+        message, number = _number(body, "message"), _number(body, "file")
+        file = await message_file(adapter, chat, message, number)
+        return await items.file_view(chat, file, place, f"api/messages/{message}/files/{number}")
     if (item_id := _matching(_ID, body, "item")) == GRADEBOOK:
         return await gradebook_view(
             chat, _texts(body, "sections"), min(_place(body).page, PAGES_MAX), _search(body)

@@ -14,7 +14,6 @@ from cachetools import LRUCache
 from bot.adapters.web.viewer.jobs import Job, Shown, convert
 from bot.core.i18n import current_language
 from documents import worker
-from documents.errors import ExtractionError
 from documents.worker.limits import Limits
 
 WORKERS = 2
@@ -31,14 +30,14 @@ _kept: LRUCache[bytes, Shown] = LRUCache(
 
 async def run_for_class(job: Job) -> Shown:
     """For materials and instructions, which a whole lecture hall opens at once. A kept result is found only
-    with the file's whole content, which the nodes have just given to this user. Raises ExtractionError."""
+    with the file's digest, which the nodes have just given to this user. Raises ExtractionError."""
     key = await asyncio.to_thread(_digest, job)
     shown = _kept[key] = _kept.get(key) or await run(job)
     return shown
 
 
 def _digest(job: Job) -> bytes:
-    settings = repr((current_language(), replace(job, content=sha256(job.content).digest())))
+    settings = repr((current_language(), replace(job, content=b"") if job.version else job))
     return sha256(settings.encode()).digest()
 
 
@@ -52,6 +51,6 @@ async def run(job: Job) -> Shown:
         return await asyncio.shield(result)
     except asyncio.CancelledError:
         if not submitted.cancel():
-            with suppress(ExtractionError):
+            with suppress(Exception):
                 await result
         raise

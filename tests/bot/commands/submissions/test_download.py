@@ -109,7 +109,7 @@ async def test_earlier_attempts_are_sent_on_request(grace: Chat, chat: Chats) ->
 
 
 async def test_large_downloads_come_in_several_archives(grace: Chat, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("bot.files.archives.ARCHIVE_BYTES_MAX", 800)
+    monkeypatch.setattr("bot.files.sent_archives.ARCHIVE_BYTES_MAX", 800)
     monkeypatch.setattr(download, "ANNOUNCED_BYTES_MIN", 1)
     reply = await grace.run("download", assignment="A1")
     announced, *parts = [said for said in grace.said if isinstance(said, Reply)]

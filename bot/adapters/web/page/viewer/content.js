@@ -7,6 +7,7 @@ import { Choices, NameSearch, Pager, Zoom } from "./controls.js";
 import { elementsOf, pictureSource, prose, table, textOf } from "./elements.js";
 import { Lines } from "./lines.js";
 import { Status, useResponse } from "./loading.js";
+import { Player } from "./player.js";
 import { follow } from "./position.js";
 import { report } from "./report.js";
 
@@ -108,6 +109,9 @@ export function converted(content, onPress, isGradebook = false) {
       return html`<${Lines} code=${root} />`;
     case "table":
       return html`<div class="table-box sheet ${isGradebook ? "gradebook" : ""}">${table(root, null)}</div>`;
+    case "video":
+    case "audio":
+      return html`<${Player} key=${root.address} kind=${root.kind} address=${root.address} />`;
     case "report":
       return report(root);
     case "nothing":
