@@ -13,6 +13,7 @@ from documents import worker
 from documents.errors import ExtractionError
 from documents.extraction import Extracted, extracted, format_named
 from documents.formats import reader_of
+from documents.large_files import Content
 from documents.model import Section
 from documents.worker.limits import USUAL_LIMITS, Limits
 
@@ -34,12 +35,12 @@ class Extractor:
         self._readings: dict[tuple[str, str], asyncio.Task[Extracted]] = {}
 
     async def sections(
-        self, name: str, sha256: str, content: Callable[[], Awaitable[bytes]]
+        self, name: str, sha256: str, content: Callable[[], Awaitable[Content]]
     ) -> list[Section]:
         """Returns only the sections of `extracted`."""
         return (await self.extracted(name, sha256, content)).sections
 
-    async def extracted(self, name: str, sha256: str, content: Callable[[], Awaitable[bytes]]) -> Extracted:
+    async def extracted(self, name: str, sha256: str, content: Callable[[], Awaitable[Content]]) -> Extracted:
         """The text of the file `name`. `content` is called only if the result for `sha256` is not known.
         Cancelling the caller does not stop the process. Raises ExtractionError and ExtractorBusy."""
         key = (format_named(name), sha256)
@@ -65,7 +66,7 @@ class Extractor:
             task = self._readings.pop(key)
             task.cancelled() or task.exception()  # retrieves the exception, to avoid a warning
 
-    async def _read(self, format_: str, content: Callable[[], Awaitable[bytes]]) -> Extracted:
+    async def _read(self, format_: str, content: Callable[[], Awaitable[Content]]) -> Extracted:
         async with self._slots:
             job = partial(extracted, format_, await content())
             return await worker.run_async(job, self._limits, reader_of(format_).imports)

@@ -112,13 +112,11 @@ class FileTransfers:
                 yield response
             return
         file, principal = await self._find(request, token_sha256)
+        pieces = self._reader.contents.read(file.sha256, request.offset, request.length)
         if not _gets_original(request, principal) and (copy := await self._student_files.copy_of(file)):
-            file.sha256, file.size = copy.sha256, len(copy.content)
-            for response in _responses(request, file, copy.content):
-                yield response
-            return
+            file.sha256, file.size, pieces = copy.sha256, copy.size, copy.read(request.offset, request.length)
         yield lms.DownloadResponse(file=file)
-        async for piece in self._reader.contents.read(file.sha256, request.offset, request.length):
+        async for piece in pieces:
             yield lms.DownloadResponse(chunk=piece)
 
     async def _find(self, request: lms.DownloadRequest, token_sha256: bytes) -> tuple[lms.File, Principal]:
@@ -145,7 +143,7 @@ class FileTransfers:
         if ids.MATERIAL.number(request.item_id) is None:
             raise ids.MATERIAL.unknown(request.item_id)
         file, principal = await self._find(request, token_sha256)
-        content = partial(self._reader.contents.whole, file.sha256)
+        content = partial(self._reader.contents.for_worker, file.sha256)
         data = await self._pictures.picture(file, request.page, principal.username, content)
         digest = sha256(data).hexdigest()
         return lms.File(sha256=digest, name="page.jpg", media_type="image/jpeg", size=len(data)), data

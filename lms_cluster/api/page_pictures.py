@@ -13,6 +13,7 @@ from documents import worker
 from documents.errors import TOO_SLOW, ExtractionError
 from documents.formats import Format, format_of
 from documents.formats.pdf import draw_page
+from documents.large_files import Content
 from documents.worker.limits import Limits
 from lms_cluster.api.extractor import WAITING_MAX
 from lms_cluster.api.limits import Admission
@@ -36,7 +37,7 @@ class PagePictures:
         self._kept = LRUCache[tuple[str, bytes], bytes](PICTURES_KEPT)
 
     async def picture(
-        self, file: lms.File, page: lms.QuotedPage, username: str, content: Callable[[], Awaitable[bytes]]
+        self, file: lms.File, page: lms.QuotedPage, username: str, content: Callable[[], Awaitable[Content]]
     ) -> bytes:
         """A JPEG. Raises LmsError."""
         if format_of(file.name) is not Format.PDF:

@@ -1,86 +1,173 @@
 """Course files as students download them: without the parts that the author's tools hide.
 
-Copies are derived and never stored, so they also exist for the files of earlier releases.
+Copies are derived when they are needed, so they also exist for the files of earlier releases. A large one is
+in a temporary file without a name, which is gone after an erasure, and when the node stops.
 """
 
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Awaitable, Callable
-from dataclasses import dataclass
+import weakref
+from collections.abc import AsyncGenerator
+from contextlib import suppress
 from functools import partial
 from hashlib import sha256
+from pathlib import Path
+from tempfile import SpooledTemporaryFile
+from threading import Lock
 
 from cachetools import LRUCache
 
 from documents import worker
 from documents.errors import CannotCheck, ExtractionError
 from documents.formats import format_of
-from documents.student_copy import can_hide_parts, filtered_file, needs_worker
-from documents.worker.limits import Limits
+from documents.large_files import BLOCK_BYTES, MB, Content, Output
+from documents.student_copy import LARGE_LIMITS, can_hide_parts, needs_worker, write_filtered
+from documents.worker.limits import USUAL_LIMITS
 from lms_cluster.api.extractor import PROCESSES_MAX
 from lms_cluster.api.limits import Admission
 from lms_cluster.errors import lms_error
+from lms_cluster.node.contents import Contents
+from protos import lms_pb2 as lms
 from protos.limits import FILE_BYTES_MAX
 
-CACHE_BYTES_MAX = 2 * FILE_BYTES_MAX
-CACHE_FILES_MAX = 2_000
+IN_MEMORY_BYTES_MAX = MB
+CACHE_BYTES_MAX, CACHE_FILES_MAX = 20 * MB, 2_000
+DISK_BYTES_MAX, DISK_FILES_MAX = 4 * 1024 * MB, 100
 WAITING_MAX = 1_000
 RETRY_SECONDS = 2.0
 
+_Key = tuple[str, str]
 
-@dataclass(frozen=True, slots=True)
+
 class StudentCopy:
-    content: bytes
-    sha256: str
+    """Its file is deleted when neither the cache nor a download has it."""
+
+    def __init__(self, folder: Path) -> None:
+        self.size = 0
+        self._digest = sha256()
+        self._lock = Lock()
+        self._file = SpooledTemporaryFile(IN_MEMORY_BYTES_MAX, dir=str(folder))  # noqa: SIM115
+        weakref.finalize(self, self._file.close)
+
+    @property
+    def sha256(self) -> str:
+        return self._digest.hexdigest()
+
+    def append(self, part: bytes) -> None:
+        self._file.write(part)
+        self._file.flush()
+        self._digest.update(part)
+        self.size += len(part)
+
+    async def read(self, offset: int, length: int) -> AsyncGenerator[bytes]:
+        """The length 0 means all the rest."""
+        end = min(self.size, offset + (length or self.size))
+        for start in range(offset, end, BLOCK_BYTES):
+            yield await asyncio.to_thread(self._piece, start, min(BLOCK_BYTES, end - start))
+
+    def _piece(self, offset: int, length: int) -> bytes:
+        with self._lock:
+            self._file.seek(offset)
+            return self._file.read(length)
 
 
-_UNCHECKED = StudentCopy(b"", "")
+_Result = StudentCopy | type[CannotCheck] | None
 
 
 class StudentCopies:
     """Belongs to one event loop. Keeps the latest copies, since a class downloads the same file."""
 
-    def __init__(self) -> None:
-        self._limits = Limits()
+    def __init__(self, contents: Contents) -> None:
+        self._contents = contents
         self._slots = asyncio.Semaphore(PROCESSES_MAX)
         self._waiting = Admission(WAITING_MAX, "NODE_BUSY", RETRY_SECONDS)
-        self._cache: LRUCache[tuple[str, str], StudentCopy | None] = LRUCache(CACHE_BYTES_MAX, _size)
+        self._large_slot = asyncio.Semaphore(1)
+        self._large: dict[_Key, asyncio.Task[_Result]] = {}
+        """They outlast the calls that have started them."""
+        self.forget()
 
-    async def copy_of(
-        self, name: str, digest: str, content: Callable[[], Awaitable[bytes]]
-    ) -> StudentCopy | None:
-        """The filtered file, or None if it has no hidden parts. Raises CannotCheck, LmsError NODE_BUSY."""
-        format_ = format_of(name)
+    def forget(self) -> None:
+        self._in_memory = _cache(CACHE_BYTES_MAX, CACHE_FILES_MAX)
+        self._on_disk = _cache(DISK_BYTES_MAX, DISK_FILES_MAX)
+
+    async def copy_of(self, file: lms.File) -> StudentCopy | None:
+        """The filtered file, or None if it has no hidden parts. Raises CannotCheck, and LmsError, which is
+        EXTRACTION_RUNNING while a large file is being filtered."""
+        format_ = format_of(file.name)
         if format_ is None or not can_hide_parts(format_):
             return None
-        key = format_, digest
-        if key not in self._cache:
-            await self._add(key, content)
-        if self._cache[key] is _UNCHECKED:
-            raise CannotCheck
-        return self._cache[key]
-
-    async def _add(self, key: tuple[str, str], content: Callable[[], Awaitable[bytes]]) -> None:
+        key = format_, file.sha256
         try:
+            result = self._kept(key)
+        except KeyError:
             with self._waiting.admitted():
-                async with asyncio.timeout(self._limits.wall_seconds), self._slots:
-                    if key not in self._cache:
-                        self._cache[key] = await self._filtered(key[0], await content())
+                result = await (self._in_background if file.size > FILE_BYTES_MAX else self._now)(key, file)
+        if isinstance(result, type):
+            raise CannotCheck
+        return result
+
+    async def close(self) -> None:
+        for task in self._large.values():
+            task.cancel()
+        await asyncio.gather(*self._large.values(), return_exceptions=True)
+        self.forget()
+
+    def _kept(self, key: _Key) -> _Result:
+        return self._on_disk[key] if key in self._on_disk else self._in_memory[key]
+
+    async def _now(self, key: _Key, file: lms.File) -> _Result:
+        try:
+            async with asyncio.timeout(USUAL_LIMITS.wall_seconds):
+                return await self._add(key, file, self._slots)
         except TimeoutError:
             raise lms_error("NODE_BUSY", retry_seconds=RETRY_SECONDS) from None
 
-    async def _filtered(self, format_: str, original: bytes) -> StudentCopy | None:
-        job = partial(filtered_file, format_, original)
+    async def _in_background(self, key: _Key, file: lms.File) -> _Result:
+        def end(task: asyncio.Task[_Result]) -> None:
+            del self._large[key]
+            task.cancelled() or task.exception()  # retrieves the exception, to avoid a warning
+
+        if key not in self._large:
+            self._large[key] = asyncio.create_task(self._add(key, file, self._large_slot))
+            self._large[key].add_done_callback(end)
+        done, _running = await asyncio.wait([self._large[key]], timeout=RETRY_SECONDS)
+        if not done:
+            raise lms_error("EXTRACTION_RUNNING", file=file.name, retry_seconds=RETRY_SECONDS)
+        return done.pop().result()
+
+    async def _add(self, key: _Key, file: lms.File, slots: asyncio.Semaphore) -> _Result:
+        async with slots:
+            with suppress(KeyError):
+                return self._kept(key)
+            in_memory, on_disk = self._in_memory, self._on_disk  # an erasure may replace them meanwhile
+            result = await self._filtered(key[0], file.name, await self._contents.for_worker(key[1]))
+            (on_disk if _size(result) > IN_MEMORY_BYTES_MAX else in_memory)[key] = result
+            return result
+
+    async def _filtered(self, format_: str, name: str, original: Content) -> _Result:
+        copy, is_large = StudentCopy(self._contents.folder), len(original) > FILE_BYTES_MAX
+
+        def write(part: bytes) -> None:
+            with suppress(OSError):
+                if copy.size or not is_large or self._contents.has_room(len(original)):
+                    return copy.append(part)
+            raise lms_error("NO_ROOM_FOR_COPY", file=name)
+
+        job = partial(write_filtered, format_, original, Output(write))
         try:
-            running = worker.run_async(job) if needs_worker(format_, original) else asyncio.to_thread(job)
-            shown = (await running).content
+            if needs_worker(format_, original):
+                await worker.run_async(job, LARGE_LIMITS if is_large else USUAL_LIMITS)
+            else:
+                await asyncio.to_thread(job)
         except ExtractionError:
-            return _UNCHECKED
-        if shown == original:
-            return None
-        return StudentCopy(shown, (await asyncio.to_thread(sha256, shown)).hexdigest())
+            return CannotCheck
+        return copy if copy.size else None
 
 
-def _size(copy: StudentCopy | None) -> int:
-    return max(len(copy.content) if copy else 0, CACHE_BYTES_MAX // CACHE_FILES_MAX)
+def _cache(bytes_max: int, files_max: int) -> LRUCache[_Key, _Result]:
+    return LRUCache(bytes_max, lambda result: min(max(_size(result), bytes_max // files_max), bytes_max))
+
+
+def _size(result: _Result) -> int:
+    return result.size if isinstance(result, StudentCopy) else 0

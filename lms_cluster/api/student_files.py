@@ -46,7 +46,7 @@ class StudentFiles:
 
     def __init__(self, reader: Reader) -> None:
         self._reader = reader
-        self._copies = StudentCopies()
+        self._copies = StudentCopies(reader.contents)
         self._versions = LRUCache[_Key, _Version | None](DIGESTS_KEPT)
         """None for a file that cannot be checked."""
         self._pending: dict[_Key, asyncio.Task[None]] = {}
@@ -95,10 +95,14 @@ class StudentFiles:
         except CannotCheck:
             raise lms_error("FILE_NOT_CHECKED", file=file.name) from None
 
+    def forget_copies(self) -> None:
+        self._copies.forget()
+
     async def close(self) -> None:
         for task in self._pending.values():
             task.cancel()
         await asyncio.gather(*self._pending.values(), return_exceptions=True)
+        await self._copies.close()
 
     def _public_digests(self, files: Iterable[lms.File]) -> set[str]:
         digests = [file.sha256 for file in files]
@@ -109,14 +113,13 @@ class StudentFiles:
         return version[0] if version else None
 
     async def _copy(self, file: lms.File) -> StudentCopy | None:
-        """Raises CannotCheck, and LmsError NODE_BUSY."""
-        content = partial(self._reader.contents.whole, file.sha256)
+        """Raises CannotCheck, and LmsError."""
         try:
-            copy = await self._copies.copy_of(file.name, file.sha256, content)
+            copy = await self._copies.copy_of(file)
         except CannotCheck:
             self._keep(file, None)
             raise
-        self._keep(file, (copy.sha256, len(copy.content)) if copy else (file.sha256, file.size))
+        self._keep(file, (copy.sha256, copy.size) if copy else (file.sha256, file.size))
         return copy
 
     def _keep(self, file: lms.File, version: _Version | None) -> None:

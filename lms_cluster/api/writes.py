@@ -241,7 +241,7 @@ class Writes:
     async def _extracted(self, file: lms.File, deadline: Deadline) -> Extracted:
         if not self.reader.read_now(lambda: blobs.file_exists(file.sha256)):
             return NOTHING_EXTRACTED  # apply refuses it
-        content = partial(self.reader.contents.whole, file.sha256)
+        content = partial(self.reader.contents.for_worker, file.sha256)
         try:
             async with deadline.limit():
                 return await self.extractor.extracted(file.name, file.sha256, content)

@@ -14,9 +14,11 @@ from typing import Final, TypeVar
 import grpc
 import structlog
 
+from documents.large_files import Content, read_by_loop
 from lms_cluster.errors import lms_error, translatable
 from lms_cluster.node.health import RESERVE_BYTES, Alarm, Alarms, free_bytes
 from protos import lms_pb2 as lms
+from protos.limits import FILE_BYTES_MAX
 from protos.lms_pb2_grpc import AdminServiceStub
 from protos.problems import DAY_SECONDS
 from protos.shared.tls import Certificate, open_channel
@@ -116,6 +118,20 @@ class Contents:
         """Only for a file whose size the caller has checked."""
         return b"".join([piece async for piece in self.read(sha256)])
 
+    async def for_worker(self, sha256: str) -> Content:
+        """Of a large file, only the parts that the worker asks for are read."""
+
+        async def part(offset: int, length: int) -> bytes:
+            return b"".join([piece async for piece in self.read(sha256, offset, length)])
+
+        size = await self._view(partial(blobs.file_size, sha256))
+        return read_by_loop(size, part) if size > FILE_BYTES_MAX else await self.whole(sha256)
+
+    @property
+    def folder(self) -> Path:
+        """The node's data folder."""
+        return self._classroom.files.path.parent
+
     async def chunk(self, key: bytes) -> bytes:
         return _required(await self.copies([key]), key)
 
@@ -151,7 +167,7 @@ class Contents:
         lacking = await asyncio.to_thread(self._classroom.expect_snapshot, path)
         keys, left, report_at = sorted(lacking), sum(lacking.values()), 0.0
         for start in range(0, len(keys), FETCHED_AT_ONCE):
-            if not self._has_room(left):
+            if not self.has_room(left):
                 raise StreamRefused(f"not enough disk space for {left >> 20} MiB of files")
             if time.monotonic() >= report_at:
                 report_at = time.monotonic() + REPORT_SECONDS
@@ -166,7 +182,7 @@ class Contents:
 
     async def _repair(self, keys: Sequence[bytes]) -> dict[bytes, bytes]:
         chunks = (await self._fetch(keys)).chunks if self._fetch else {}
-        if chunks and self._has_room(0):
+        if chunks and self.has_room(0):
             try:
                 await asyncio.to_thread(self._classroom.files.write, chunks)
             except OSError as error:
@@ -185,8 +201,8 @@ class Contents:
         else:
             self._alarms.end(Alarm.FILES_DAMAGED)
 
-    def _has_room(self, size: int) -> bool:
-        return free_bytes(self._classroom.files.path.parent) - size >= RESERVE_BYTES
+    def has_room(self, size: int) -> bool:
+        return free_bytes(self.folder) - size >= RESERVE_BYTES
 
     async def _view(self, view: Callable[[], T]) -> T:
         """Not in the reader's threads, so that downloads delay no list."""

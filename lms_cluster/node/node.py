@@ -492,6 +492,7 @@ class Services:
     async def forget_erased(self) -> None:
         """After an erasure: clears the caches of this node and of the tutor."""
         self._writes.forget_sessions()
+        self._student_files.forget_copies()
         await self._search.forget_others(self.reader.now_ms())
 
     async def close(self) -> None:

@@ -13,7 +13,7 @@ from documents.errors import TOO_SLOW, CannotCheck, ExtractionError
 from documents.extraction import EXTRACTION_VERSION
 from documents.formats import Format, format_of
 from documents.hidden.findings import Part, Unseen
-from documents.student_copy import student_file
+from documents.student_copy import findings_in
 from lms_cluster.api.extractor import Extractor
 from lms_cluster.classroom.ids import MATERIAL
 from lms_cluster.classroom.materials.reextraction import (
@@ -67,15 +67,15 @@ class Reextractor:
         is_shorter = partial(loses_words, material.number, sections)
         if material.extraction >= FILTERED_EXTRACTION and not await self.reader.read(is_shorter):
             return False
-        original = await self.reader.contents.whole(material.file_id)
+        original = await self.reader.contents.for_worker(material.file_id)
         try:
-            copy = await asyncio.to_thread(student_file, format_of(material.file_name), original)
+            findings = await asyncio.to_thread(findings_in, format_of(material.file_name), original)
         except CannotCheck:
             return True
         # A better reader also loses words, such as markup. Comments were left out from the start.
         known = {Part.COMMENT} if material.extraction >= FILTERED_EXTRACTION else set()
         doubts = await asyncio.to_thread(doubts_and_notes, material.file_name, original) if sections else []
-        return bool(copy.findings.removed.keys() - known) or any(each.unseen - _NEVER_LOST for each in doubts)
+        return bool(findings.removed.keys() - known) or any(each.unseen - _NEVER_LOST for each in doubts)
 
     async def _is_no_better(self, material: Material, sections: list[Section]) -> bool:
         """Stored Markdown has its tables and lists already, so other markup for the same words is not worth
@@ -85,7 +85,7 @@ class Reextractor:
 
     async def _sections(self, material: Material) -> list[Section]:
         """Extracts the text of the file. Empty if it cannot be read."""
-        content = partial(self.reader.contents.whole, material.file_id)
+        content = partial(self.reader.contents.for_worker, material.file_id)
         for _ in range(SLOW_ATTEMPTS_MAX):
             extractor = Extractor()  # not that of uploads, which must not wait, and remembers failures
             try:

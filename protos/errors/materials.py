@@ -32,6 +32,10 @@ ERRORS = {
         Code.RESOURCE_EXHAUSTED,
         "{file} is still being read; nothing was saved yet.",
     ),
+    "NO_ROOM_FOR_COPY": (
+        Code.FAILED_PRECONDITION,
+        "The course server's disk has no room to prepare {file}. Please tell an administrator.",
+    ),
     "FILE_NOT_CHECKED": (
         Code.FAILED_PRECONDITION,
         "{file} is broken or too large to check for solutions. An instructor has to replace it.",
