@@ -127,3 +127,8 @@ def test_a_plain_command_of_pytest_chooses_the_tests() -> None:
 def test_a_syntax_error_is_the_students_although_the_tests_reword_it() -> None:
     tests = f"try: import hw\nexcept Exception: raise Exception('No import.') from None\n{TESTS}"
     assert score(report({"test_hw.py": tests}, {"hw.py": "def f(:"})) == (0, 1)
+
+
+def test_work_with_100_mb_of_data_is_tested() -> None:
+    work = {"hw.py": RIGHT, "model.bin": bytes(100 * 1024 * 1024)}
+    assert score(report({"test_hw.py": TESTS}, work, hand_in="hw.py, model.bin")) == (2, 2)

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import io
+import wave
+
 import pytest
 from playwright.async_api import Locator, expect
 
@@ -312,3 +315,21 @@ async def test_the_marks_of_quotes_are_highlighted_announced_and_opened(site: Si
     await tab.page.set_viewport_size({"width": 1280, "height": 800})
     await tab.send("/source")
     await expect(tab.panel.locator("mark")).to_contain_text(["one book", "Exam", "40"])
+
+
+async def test_a_link_opens_a_recording_which_plays_from_any_place(site: Site) -> None:
+    with wave.open(sound := io.BytesIO(), "wb") as writer:
+        writer.setparams((1, 2, 8_000, 0, "NONE", ""))
+        writer.writeframes(bytes(16_000 * 600))
+    course = Course(site.client)
+    work = await course.hand_in("ada", await course.assign(), {"talk.wav": sound.getvalue()})
+    broken = await course.publish("film.mp4", b"No film.")
+    tab = await site.open("grace")
+    await tab.page.evaluate(f"location.hash = 'submissions/{work}'")
+    player = tab.panel.locator("audio")
+    await expect(player).to_have_js_property("duration", 600)
+    await player.evaluate("(player) => { player.currentTime = 599.5; return player.play(); }")
+    await expect(player).to_have_js_property("ended", True)
+    await tab.check_screen("panel-sound")
+    await tab.send(f"/materials {broken}")
+    await expect(tab.panel).to_contain_text("This browser cannot play the file.")

@@ -26,7 +26,7 @@ import { expectedWork, sitting } from "./steps.js";
  */
 
 const FIELDS = "textarea, select, input:not([type=checkbox])";
-const TAKES_ENTER = "button, a, summary, [role=button], .desk-editor *";
+const TAKES_ENTER = "button, a, summary, video, audio, [role=button], .desk-editor *";
 
 /**
  * A French keyboard has other characters in the row of the digits, unless Shift is held.
