@@ -213,6 +213,7 @@ def write_copy(content: Content, replaced: Mapping[str, bytes], output: Output) 
                 sink.write(new.FileHeader())
                 sink.writelines(_packed_data(source, old))
             target.filelist.append(new)
+        target.start_dir = sink.tell()  # it writes the list of members there
 
 
 def _packed_data(source: IO[bytes], entry: zipfile.ZipInfo) -> Iterator[bytes]:

@@ -29,7 +29,8 @@ async def test_a_large_file_is_uploaded_once_and_a_larger_one_is_a_link(server, 
             await person.hears("Get the rest in the browser:\nfilm.mp4, 51.0 MB")
         grace.say(f"/download {task}")
         await grace.hears("own.mp4, 51.0 MB")
-    sent = server.called("sendDocument")
-    assert [call.uploaded for call in sent] == []
+    first, second, archive = (each for each in server.said if each.file_name)
+    assert (len(first.content), first.file_id) == (21 * MB, second.file_id)
+    assert b"x = 1" in archive.content and len(archive.content) < MB
     assert f"{WEB}#materials/{video}" in str(server.called("sendMessage"))
-    assert f"{WEB}#submissions/{work}" in str(sent[-1])
+    assert f"{WEB}#submissions/{work}" in str(server.called("sendDocument")[-1])
