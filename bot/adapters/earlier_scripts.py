@@ -1,12 +1,14 @@
 """Keeps console scripts and transcripts of earlier releases working. They answer questions that are gone,
-leave newer ones unanswered, and press buttons by former labels."""
+and leave newer ones unanswered. Where a line has had two meanings, the next lines tell which."""
 
 from __future__ import annotations
 
 import re
 from collections import deque
-from collections.abc import Reversible, Sequence
+from collections.abc import Sequence
+from itertools import takewhile
 
+from bot.core.blocks import Table
 from bot.core.dispatcher import parse_command
 from bot.core.messages import Button, Reply
 from bot.core.vocabulary import CONFIRM_WORDS, cancels
@@ -21,39 +23,14 @@ _SEND_ANYWAY = frozenset({"Send anyway", "Trotzdem senden"})
 _ANYWAY = _PUBLISH_ANYWAY | _SEND_ANYWAY
 _YES = CONFIRM_WORDS | {each.lower() for each in _ANYWAY}
 
-_ID = r"(?P<id>[AMNQRS]\d+)"
-_OPENS = r"(assignments|materials|submissions|questions|faq|gaps|regrades|announcements|news|grades):{id}"
-_PICKS = r"pick:\w+:\d+:{id}"
-_FORMER_LABELS = {
-    rf"Open {_ID}": _OPENS,
-    rf"{_ID} öffnen": _OPENS,
-    rf"{_ID}: .+": f"{_OPENS}|{_PICKS}",
-    rf"(Replaces|Ersetzt) {_ID}": _PICKS,
-    rf"Grade {_ID}": "grade:{id}",
-    rf"Answer {_ID}": "answer:{id}",
-    rf"Release \d+ grades? of {_ID}": r"release:{id}(:~.+)?",
-    "Make a sign-in link": r"pick:\w+:\d+:-",
-    "Make their sign-in links": "linkcode:newcomers",
-    "Take out of the FAQ": r"publish:Q\d+:faq=no",
-    "Grade in a row": r"gradenext(:A\d+)?",
-    "Answer": r"resolve:R\d+:close=no",
-    "Put into the FAQ": r"publish:Q\d+",
-}
-"""The data of the button that had each label."""
+_OBSOLETE = frozenset({"Remove the deductions from the feedback", "Die Abzüge aus der Rückmeldung entfernen"})
+"""Deductions are kept apart from the feedback, so it has none to remove."""
+_GRADE = frozenset({"Grade", "Bewerten"})
+_OPENS_WORK = re.compile(r"(submissions:|gradenext:submission=)(S\d+)")
+_QUIZ_ANSWER = re.compile(r"[-+]?\d[\d.,/ ]*|[a-j]([ ,]+[a-j])*|true|false|wahr|falsch", re.IGNORECASE)
 
 
-def renamed_button(label: str, recent: Reversible[Button]) -> Button | None:
-    if re.fullmatch(rf"Join the team for {_ID}", label):  # the data names only the team
-        teams = {each.data.split(":")[1]: each for each in recent if re.match(r"team:\w+:join", each.data)}
-        return teams.popitem()[1] if len(teams) == 1 else None
-    for former, data in _FORMER_LABELS.items():
-        if match := re.fullmatch(former, label):
-            wanted = re.compile(data.format_map(match.groupdict()))
-            return next((each for each in reversed(recent) if wanted.fullmatch(each.data)), None)
-    return None
-
-
-def declines(action: Action) -> bool:
+def _declines(action: Action) -> bool:
     """Whether it says no to a card. /cancel is less clear: scripts also send it after a result."""
     return _label(action) in _CANCEL or (isinstance(action, Line) and cancels(action.text.strip()))
 
@@ -71,8 +48,19 @@ def _label(action: Action) -> str:
 
 
 def _command(action: Action) -> str:
-    call = parse_command(action.text.strip()) if isinstance(action, Line) else None
+    text = (
+        action.text if isinstance(action, Line) else action.caption if isinstance(action, SendFiles) else ""
+    )
+    call = parse_command(text.strip())
     return call.name if call else ""
+
+
+def _is_points(action: Action) -> bool:
+    return isinstance(action, Line) and action.text[:1].isdigit()
+
+
+def _overwrites(action: Action) -> bool:
+    return _agrees(action) or bool(re.search("^Overwrite | überschreiben$", _label(action)))
 
 
 def _is_look_up(action: Action) -> bool:
@@ -94,6 +82,10 @@ class EarlierScript:
         self._dropped = 0
         self._refused = False
         self._if_unanswered = ""
+        self._if_answered = ""
+        self._command = ""
+        self._awaits_total = False
+        """Whether work without a rubric is open for grading. A further number is then its grade."""
         self.last_press = ""
         """The data of a button to press if the script ends here."""
         self._taken_back = 0
@@ -105,16 +97,40 @@ class EarlierScript:
         self._buttons = {each.label: each for row in reply.buttons for each in row}
         self._card = next(iter(self._with("confirm:")), None if reply.saved else self._card)
         self._dropped, self._refused = reply.dropped_questions, reply.refused
-        self._if_unanswered = reply.if_unanswered
+        self._if_unanswered, self._if_answered = reply.if_unanswered, reply.if_answered
+        if reply.next_message is not None:
+            has_rubric = any(isinstance(part, Table) for part in reply.text.parts)
+            self._awaits_total = reply.next_message.startswith("gradenext:") and not has_rubric
         self.last_press = reply.if_unanswered if reply.is_answer_clear else ""
 
     def missing_press(self, action: Action, waiting: Sequence[Action]) -> str:
-        """Returns the data of a button to press first, if the script goes on and does not come back."""
+        """Returns the data of a button to press first, if the script has passed over the last question."""
         if not (isinstance(action, SendFiles) or _command(action)):
-            return ""
+            words = action.text if isinstance(action, Line) else _label(action)
+            return self._if_answered if _QUIZ_ANSWER.fullmatch(words) and not _label(action).isdigit() else ""
         answer = next((each for each in (action, *waiting) if not _is_look_up(each)), action)
         chooses = _label(answer) in {each.label for each in self._with("pick:")}
-        return "" if chooses or declines(answer) or _command(answer) == "cancel" else self._if_unanswered
+        return "" if chooses or _declines(answer) or _command(answer) == "cancel" else self._if_unanswered
+
+    def meant_press(self, button: Button, waiting: Sequence[Action]) -> str:
+        """Returns the data to send. Two buttons that open the work once started /grade: *Grade* in 0.1.0, and
+        *Change the grade* up to 0.5.0. They still do if the next lines answer its questions."""
+        work, numbers = _OPENS_WORK.fullmatch(button.data), len([*takewhile(_is_points, waiting)])
+        if not (work and numbers):
+            return button.data
+        are_criteria = work[1] != "submissions:" and numbers > 1 and not self._awaits_total
+        is_former = button.label in _GRADE or (are_criteria and any(map(_overwrites, waiting[numbers:][:1])))
+        return f"grade:{work[2]}" if is_former else button.data
+
+    def declines_next(self, waiting: Sequence[Action]) -> bool:
+        """Whether the next line says no to a card. After an upload, the second button was *Cancel* on a card
+        and *Upload another* on the result, which is not meant if a command or nothing follows."""
+        match waiting:
+            case [Press("2"), *rest] if self._command == "upload":
+                return all(
+                    _command(each) or (isinstance(each, Line) and each.text[:1] == ":") for each in rest[:1]
+                )
+        return any(map(_declines, waiting[:1]))
 
     def confirmation(self, label: str) -> Button | None:
         """Returns the button of the open card, if that once had this label. "Confirm" passes no warning."""
@@ -129,6 +145,7 @@ class EarlierScript:
         button whose number it sends."""
         label = _label(action)
         self._actions.append(action)
+        self._command = _command(action) or self._command
         self._taken_back = self._taken_back or self._answers_before_cancel([action, *waiting])
         if self._taken_back:
             self._taken_back -= 1
@@ -144,7 +161,7 @@ class EarlierScript:
         if self._dropped > 0 and (by_position or label in _CONFIRM | _PUBLISH_ANYWAY | self._answered):
             self._dropped -= 1
             return True
-        return label in _SEND_ANYWAY and self._card is None
+        return label in _OBSOLETE or (label in _SEND_ANYWAY and self._card is None)
 
     def _answers_before_cancel(self, actions: Sequence[Action]) -> int:
         """Up to 0.6.0, a script could cancel a changed grade with its second or third answer. If the question
@@ -153,7 +170,7 @@ class EarlierScript:
         if not (self._dropped > 0 and choices and (self._refused or _agrees(actions[0]))):
             return 0
         for count, each in enumerate(actions[: 2 if self._refused else 3]):
-            if declines(each) or _command(each) == "cancel" or _label(each) == "2":
+            if _declines(each) or _command(each) == "cancel" or _label(each) == "2":
                 return count
             if not (_agrees(each) or _label(each) in choices):
                 break

@@ -16,7 +16,8 @@ from contextlib import suppress
 from itertools import count
 from pathlib import Path
 
-from bot.adapters.earlier_scripts import EarlierScript, renamed_button
+from bot.adapters.earlier_scripts import EarlierScript
+from bot.adapters.former_buttons import former_button
 from bot.core.file_content import content_at
 from bot.core.i18n import _
 from bot.core.messages import (
@@ -122,7 +123,7 @@ class RecentMessages:
         if labelled is not None:
             return labelled
         index = press.chosen(button.label for button in self._numbered)
-        return renamed_button(press.button, self._buttons) if index is None else self._numbered[index]
+        return former_button(press.button, self._buttons) if index is None else self._numbered[index]
 
     def chosen(self, line: str) -> Button | None:
         """The button that the user chooses by typing only its number."""

@@ -397,6 +397,9 @@ class Reply:
     did. The console presses it for a script that goes on without an answer."""
     is_answer_clear: bool = False
     """The console presses `if_unanswered` even for a script that ends here."""
+    if_answered: str = ""
+    """Of the offer of a quiz, which 0.3.0 started at once: the data of the button that starts it. The console
+    presses it for a script that sends letters or a number."""
     on_reply: str = ""
     """The command that a reply to this message starts, as button data. The reply's text is its last
     argument."""

@@ -6,6 +6,9 @@ import re
 
 import pytest
 
+from bot.adapters.earlier_scripts import EarlierScript
+from bot.core.messages import Button
+from bot.transcript import parse_action
 from tests.bot.test_pipe import Pipe
 from tests.solo.classroom import seated
 from tests.transcripts.plays import FOLDER
@@ -173,6 +176,8 @@ async def test_the_grade_of_a_namesake_is_not_ones_own(run, then):
     [
         "/upload Notes notify=no | :press Cancel",
         "/upload Notes | :press Publish silently | no",
+        "/upload Notes notify=no | :press 2",
+        "/upload Notes | :press 2 | :press 2",
         "| :press Upload a material | :press 1 | /cancel",
     ],
 )
@@ -205,3 +210,53 @@ async def test_a_second_run_can_say_what_an_upload_replaces(tmp_path, title):
 async def test_a_file_may_be_named_as_the_solution_that_its_title_announces(run, tmp_path, title):
     (tmp_path / "key.md").write_text("Three of five.")
     assert f"Published {title}" in await run(f':file {tmp_path}/key.md /upload "{title}" notify=no')
+
+
+async def test_the_second_button_still_uploads_another(run):
+    script = f"{ESSAY} /upload Notes | :press 2 | :press 2 | :press 2 | :file {FOLDER}/files/raft.md"
+    replies = await run(script)
+    assert "Published Notes" in replies and "Published raft" in replies
+
+
+RUBRIC = HANDED_IN.replace("Write.", "rubric=clarity:8,proof:12 Write.")
+SECOND = ":as linus | /login linus | correct horse linus | /submit A1 His. | yes | :as grace"
+
+
+@pytest.mark.parametrize("answer", [":press 1", ":press Overwrite 17 / 20 by Grace"])
+async def test_a_grade_is_changed_criterion_by_criterion(run, answer):
+    script = f"{RUBRIC} | {SECOND} | /gradenext A1 | 8 9 | :press Change the grade of Ada | 7 | 12 | {answer}"
+    replies = await run(f"{script} | /submissions S1", is_strict=False)
+    assert "19 / 20, by Grace, draft" in replies and "Graded Linus" not in replies
+
+
+async def test_a_number_after_a_changed_total_is_for_the_next_student(run):
+    script = f"{HANDED_IN} | {SECOND} | /gradenext A1 | 17 | :press Change the grade of Ada | 18 | 12"
+    replies = await run(f"{script} | :press 1")
+    assert "Graded Ada's Essay: 18 / 20" in replies and "Graded Linus's Essay: 12 / 20" in replies
+
+
+@pytest.mark.parametrize(("line", "data"), [("18", "grade:S1"), (":press Grade it", "submissions:S1")])
+def test_grade_in_a_notification_takes_points_if_they_follow(line, data):
+    assert EarlierScript().meant_press(Button("Grade", "submissions:S1"), [parse_action(line)]) == data
+
+
+@pytest.mark.parametrize(
+    ("line", "is_answer"), [(":press b", True), ("b", True), (":press 1", False), ("what is due?", False)]
+)
+async def test_an_answer_starts_the_quiz_that_a_sentence_has_asked_for(run, line, is_answer):
+    quiz = f":file {FOLDER}/files/raft-quiz.txt /newquiz Basics +7d | :press 1"
+    replies = await run(f"{quiz} | :as ada | /login ada | correct horse ada | start the quiz | {line}")
+    assert ("Question 2 of" in replies.partition("Start Basics?")[2]) == is_answer
+
+
+async def test_labels_that_name_their_command_need_no_button(run):
+    labels = ["Open R1", "Requests to look again", "All of M1", "Open M1, section 1", "Next: S1"]
+    labels += ["CSV file, one row a grade", "A digest at 18:00", "Withdraw M1", "1"]
+    script = f"{CONTESTED} | {ESSAY} /upload Notes notify=no"
+    assert "Withdrew Notes" in await run(" | :press ".join([script, *labels]))
+
+
+async def test_the_feedback_has_no_deductions_to_remove(run):
+    script = f"{HANDED_IN} | /gradenext A1 | -3 No proof. | :press Save 17 / 20 | /grade S1 20 replaces=v1"
+    replies = await run(f"{script} | :press Remove the deductions from the feedback | /submissions S1")
+    assert "20 / 20, by Grace, draft" in replies

@@ -125,13 +125,13 @@ async def test_only_open_questions_are_asked_and_they_precede_the_card(script):
         assert (await course.play(script))[-1].saved
 
 
-async def test_a_script_that_goes_on_need_not_confirm_that_a_score_rises():
+async def test_a_script_need_not_confirm_that_a_score_rises():
     async with mid_term() as course:
         await course.play("linus: /submit A1 Late. | [Hand in]\ngrace: /grade S6 9")
         await course.play('grace: /extend A1 Lab "2026-11-19 12:00" | [Confirm]')
         (card,) = await course.play("grace: /sections Lab add=linus")
         assert card.if_unanswered == answers(card)[0].data
-        assert not card.is_answer_clear
+        assert card.is_answer_clear
 
 
 @pytest.mark.parametrize(("percent", "is_confirmed"), [(5, True), (50, False)])

@@ -21,7 +21,6 @@ from bot.adapters.console.input import (
     paths_of_files,
 )
 from bot.adapters.console.output import JsonPrinter, PrintedReply, Printer, SavedFile, beginning, render
-from bot.adapters.earlier_scripts import declines
 from bot.client.uploads import UPLOAD_PROGRESS
 from bot.core.completion import Suggestion
 from bot.core.context import using
@@ -109,7 +108,8 @@ class ConsoleAdapter(local.LocalAdapter):
             except ChatGone:
                 return
             if incoming is not None and not (self.strict and self.refused):
-                incoming = replace(incoming, is_declined_next=any(map(declines, self._waiting[:1])))
+                is_declined = self._messages[self.chat].script.declines_next(self._waiting)
+                incoming = replace(incoming, is_declined_next=is_declined)
                 await self._handle(handle, replace(incoming, typed_ahead=self.lines.typed_ahead))
 
     async def _press_for_script(self, handle: Handler, press: str) -> None:
@@ -216,7 +216,7 @@ class ConsoleAdapter(local.LocalAdapter):
             case Press():
                 button = messages.button(parsed)
                 if button is not None:
-                    return replace(incoming, press=button.data)
+                    return replace(incoming, press=messages.script.meant_press(button, self._waiting))
                 self._refuse(_("There is no button {button}.", button=parsed.button))
             case SendFiles():
                 return self._with_files(incoming, parsed)

@@ -692,16 +692,15 @@ def _about(chat: Chat, assignment: Assignment, quiz: Quiz) -> Facts:
 def _offer(chat: Chat, assignment: Assignment, quiz: Quiz) -> Reply:
     """Asks whether to start. A plain message never opens a quiz, because the next message would count as an
     answer."""
-    return card(
+    start = button(_("Continue") if quiz.answers else _("Start the quiz"), "quiz", assignment.id).primary
+    offer = card(
         _("Continue {quiz}?", quiz=assignment.title)
         if quiz.answers
         else _("Start {quiz}?", quiz=assignment.title),
         _about(chat, assignment, quiz),
-        buttons=[
-            button(_("Continue") if quiz.answers else _("Start the quiz"), "quiz", assignment.id).primary,
-            button(_("Practise instead"), "quiz", PRACTICE),
-        ],
+        buttons=[start, button(_("Practise instead"), "quiz", PRACTICE)],
     )
+    return replace(offer, if_answered=start.data)
 
 
 def _introduction(chat: Chat, assignment: Assignment, quiz: Quiz) -> list[str]:
