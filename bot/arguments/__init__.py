@@ -291,7 +291,7 @@ def item_choices(items: Iterable[Assignment | Material], if_none: str) -> list[C
 
 
 def only_choice(choices: Choices) -> Callable[[Conversation[Any], Values], Awaitable[str | None]]:
-    """Returns an Arg.known that spares people a question with one choice. The next reply must name it."""
+    """Returns an Arg.known that spares people a question with one choice. The next question names it."""
 
     async def known(chat: Conversation[Any], values: Values) -> str | None:
         with suppress(BadValue):

@@ -60,6 +60,8 @@ class AnswerHandler:
             await self._runner.advance(dialog, error or (_("Please choose a button first.") if line else ""))
         elif self._incoming.unreadable:
             await self._runner.advance(dialog, UNREADABLE, asked)
+        elif line and not error and await self._runner.repeats_item(dialog, line):
+            await self._runner.advance(dialog)
         elif asked and command.grades and (asked.rest or asked.files) and self._is_order(line):
             await self._runner.advance(dialog, _NO_FEEDBACK, asked)
         elif asked is None and not self._incoming.files:

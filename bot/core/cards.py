@@ -11,7 +11,7 @@ from bot.core import dialog as steps
 from bot.core import phrases
 from bot.core.blocks import Table, rearranged
 from bot.core.chat_state import Dialog
-from bot.core.command import PREPARED, Card, Command, NoCard
+from bot.core.command import PREPARED, Arg, Card, Command, NoCard
 from bot.core.context import using
 from bot.core.conversation import ChatConversation
 from bot.core.effects import (
@@ -66,6 +66,12 @@ class Drawn:
     """The argument that the command would ask for after the press."""
     only_raises_scores: bool = False
     """Whether a typed command has this card only because scores change, and none of them falls."""
+    repeats_form: bool = False
+
+    @property
+    def only_repeats_form(self) -> bool:
+        """Whether the card says nothing that the form has not shown, so that its button has confirmed."""
+        return self.repeats_form and not any(each.effects or each.scores for each in self.previews)
 
 
 class Cards:
@@ -100,7 +106,9 @@ class Cards:
         is_typed = drawn.card is None and dialog.effects is None
         return replace(drawn, dialog=shown, card=card, only_raises_scores=is_typed and _only_raises(preview))
 
-    async def around(self, question: Reply, command: Command, answered: Dialog) -> tuple[Reply, int] | None:
+    async def around(
+        self, question: Reply, command: Command, answered: Dialog, arg: Arg, reason: AnyText
+    ) -> tuple[Reply, int] | None:
         """Puts the card and the effects into a question whose choices confirm (Arg.decides). `answered` has
         the first choice. Returns also the digest of the effects, or None if the card has to come later."""
         is_script = self._conversation.incoming.may_be_program
@@ -118,6 +126,11 @@ class Cards:
         effects = self._effect_lines(preview, are_described=True)
         if card is None:
             return replace(question, text=lines(question.text, *effects)), digest
+        if arg.label_on_card and answered.on_yes and reason and not is_script:
+            # The card asks already, so only the reason for the question is added.
+            label = arg.label_on_card(answered.words)
+            question = question.changing_buttons(lambda each: replace(each, label=label).primary)
+            question = replace(question, text=plain(reason))
         buttons = (*question.buttons, (Button(_("Cancel"), f"cancel:{steps.tag(answered)}"),))
         return replace(question, text=lines(card.text, *effects, question.text), buttons=buttons), digest
 
@@ -184,7 +197,11 @@ class Cards:
             # The card of a grade is only about its files.
             if reader and command.grades and (understood := await reader.card(self._conversation, dialog)):
                 card = replace(understood, text=lines(understood.text, card.text), brief=None)
-            return Drawn(dialog, card, command.confirm_label, tuple(previews), is_own=True)
+            incoming = self._conversation.incoming
+            repeats = card.only_repeats_input and incoming.from_form and not incoming.may_be_program
+            return Drawn(
+                dialog, card, command.confirm_label, tuple(previews), is_own=True, repeats_form=repeats
+            )
         return Drawn(
             dialog, await reader.card(self._conversation, dialog) if reader else None, None, tuple(previews)
         )

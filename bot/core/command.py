@@ -530,6 +530,8 @@ class Arg:
     """The choice that an earlier release made without asking. A script that does not answer gets it."""
     means_former: Callable[[Conversation[Any], Values], Awaitable[bool]] | None = None
     """Whether the other values imply `former_value`."""
+    label_on_card: Callable[[Mapping[str, str]], str] | None = None
+    """With `decides`: returns the label of an only choice below the card, from the dialog's words."""
     decides: bool = False
     """Each choice says what will be saved, as "Publish silently" does. If nothing else is missing, its
     question includes the card, and a choice confirms that. A typed "yes" presses an only choice.

@@ -77,6 +77,7 @@ _PART_OF_DAY = re.compile(
 )
 """ "tomorrow evening", "freitagabend", "at 6 in the evening". "morgen" is one only after a weekday."""
 _NEXT_WEEK = re.compile(r"\b(?:next week|n(?:ä|ae)chste[rn]? woche) ?")
+_NEXT = re.compile(r"\b(?:next|(?:nächste|naechste|kommende)[nrm]?) ")
 _WEEKDAY = re.compile(rf"({_any_of(_WEEKDAYS)})(?:\. ?| |$)")
 _MONTH = rf"(?P<month_name>{_any_of(_MONTHS)})\.?"
 _DATES = [
@@ -133,6 +134,8 @@ def read_date(words: str, now: datetime, alone: time, *, back: bool = False) -> 
 
     if not is_next_week:
         day = _day(day_words, now.date(), nearest)
+        if day == now.date() and day_words.rstrip(".") in _WEEKDAYS and _NEXT.search(words):
+            day += timedelta(days=7)
     elif day_words in _WEEKDAYS:
         day = now.date() + timedelta(days=7 - now.weekday() + _WEEKDAYS[day_words])
     else:

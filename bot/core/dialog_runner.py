@@ -44,6 +44,7 @@ from bot.core.messages import Button, FileUnavailable, Reply, Role, StreamedRepl
 from bot.core.naming import UnclearName
 from bot.core.phrases import shorten
 from bot.core.questions import Questions, choice_data, choice_values, keep_part
+from bot.core.references import plain_titles, reference
 from bot.core.richtext import Text, lines, plain
 from bot.core.score_changes import (
     collecting_scores,
@@ -93,6 +94,8 @@ class DialogRunner:
         self._without_card = ""
         """The request id of the dialog that counts as confirmed because it has no card."""
         self._dropped_questions = 0
+        self._unasked = ""
+        """The value that was filled in without a question."""
         self.offers: Sequence[Button] = ()
         """The other meanings of a plain message. They are shown below whatever its command replies."""
 
@@ -313,6 +316,18 @@ class DialogRunner:
             return True
         return meant is arg and (part is not None or arg.takes(word))
 
+    async def repeats_item(self, dialog: Dialog, line: str) -> bool:
+        """Whether a person's first answer only names the item, for which the bot did not have to ask."""
+        command = self._registry.commands[dialog.command]
+        arg = next((each for each in command.args if each.known and dialog.words.keys() == {each.name}), None)
+        if not (arg and arg.choices) or self._conversation.incoming.may_be_program:
+            return False
+        with suppress(BadValue, LmsError):
+            match await arg.choices(self._conversation, steps.values(command, dialog, self._secrets)):
+                case [only]:
+                    return line.casefold() in {only.value.casefold(), plain_titles(only.label).casefold()}
+        return False
+
     async def rules_out(self, dialog: Dialog, arg: Arg, line: str) -> bool:
         """Whether a line of the right form names nothing in the classroom, such as "help" as a student."""
         with suppress(BadValue, LmsError):
@@ -359,6 +374,7 @@ class DialogRunner:
         if arg.known and not (error or unclear):
             known = await arg.known(self._conversation, steps.values(command, dialog, self._secrets))
         if known is not None:
+            self._unasked = known
             await self.advance(steps.fill(dialog, arg, known, self._secrets))
             return
         if not self._conversation.incoming.private:
@@ -383,7 +399,7 @@ class DialogRunner:
         choices = choice_values(buttons) if arg.decides else []
         dialog = replace(dialog, on_yes=choices[0] if len(choices) == 1 else "")
         prompt = await self._questions.prompt(command, dialog, arg, given)
-        question = lines(prompt, *others)
+        question = lines(*_item_line(self._unasked, prompt), prompt, *others)
         if error:
             question = lines(error, question) if repeats_question else plain(str(error))
         if command.subject and command.grades and dialog.unused and not error:
@@ -408,7 +424,7 @@ class DialogRunner:
             former = choice_data(command, dialog, arg, arg.former_value)
             reply = replace(reply, if_unanswered=former, is_answer_clear=is_clear)
         if choices:
-            dialog, reply = await self._with_card(command, dialog, reply, arg, choices[0])
+            dialog, reply = await self._with_card(command, dialog, reply, arg, choices[0], error)
         # Before the card, these words matter where the user can still send them, or repeat them: "lost 3".
         has_number = any(map(str.isdigit, "".join(dialog.unused)))
         shows_unused = arg.rest or arg.files or command.grades or has_number or dialog.asks_on_card
@@ -416,14 +432,16 @@ class DialogRunner:
         await self._open(dialog, await self.forms.for_question(command, dialog, reply, prompt, error))
 
     async def _with_card(
-        self, command: Command, dialog: Dialog, question: Reply, arg: Arg, choice: str
+        self, command: Command, dialog: Dialog, question: Reply, arg: Arg, choice: str, reason: AnyText
     ) -> tuple[Dialog, Reply]:
         """Makes the last question the card too. A form would hide the card, and has its own button."""
         answered = steps.fill(dialog, arg, choice, {})
         is_field = arg.label and command.has_form and self._conversation.adapter.capabilities.draws_forms
         if is_field or await self._next_question(command, answered):
             return dialog, question
-        shown = await Cards(self._conversation, self._secrets).around(question, command, answered)
+        shown = await Cards(self._conversation, self._secrets).around(
+            question, command, answered, arg, reason
+        )
         if shown is None:
             return dialog, question
         card, digest = shown
@@ -482,6 +500,8 @@ class DialogRunner:
             await self._ask(
                 command, replace(steps.ask_again(dialog, arg), refusals=0), arg, why, refused=is_error
             )
+        elif drawn.only_repeats_form and not (error or refusal):
+            await self.advance(replace(drawn.dialog, confirmed=True))
         elif drawn.card is not None:
             await self._show_card(command, drawn.card, drawn, error)
         elif dialog.files and self._conversation.incoming.is_declined_next:
@@ -508,7 +528,7 @@ class DialogRunner:
             with_digest(with_version(confirm, dialog), dialog.effects or 0),
             with_version(Button(_("Cancel"), f"cancel:{steps.tag(dialog)}"), dialog),
         )
-        if drawn.only_raises_scores:
+        if drawn.only_raises_scores or card.is_answer_clear:
             card = replace(card, if_unanswered=answers[0].data, is_answer_clear=True)
         removals = removal_buttons(command, dialog) if command.collects else ()
         removals = tuple(with_version(each, dialog) for each in removals)
@@ -819,6 +839,12 @@ def buttons_for(registry: Registry, names: Iterable[str], roles: frozenset[Role]
 
 def _has_card(command: Command, dialog: Dialog) -> bool:
     return bool(command.confirm or dialog.intent or dialog.asks_about_effects)
+
+
+def _item_line(word: str, prompt: AnyText) -> list[str]:
+    """Names the item with this id, unless the question does. Other words get no line."""
+    item = reference(word)
+    return [_("For {subject}", subject=item)] if item != word and f"{word}:" not in str(prompt) else []
 
 
 def _former_cards(dialog: Dialog) -> int:

@@ -390,6 +390,8 @@ class Reply:
     """The user's input is stored on a majority of the nodes."""
     entry: int = 0
     """The index of that write in the replicated log, for programs. People do not see it."""
+    only_repeats_input: bool = False
+    """Of a card without a warning: it is left out after a form."""
     dropped_questions: int = 0
     """How many more confirmations an earlier release may have asked for. A script still answers them."""
     if_unanswered: str = ""

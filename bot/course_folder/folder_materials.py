@@ -30,7 +30,7 @@ from bot.course_folder.folder import Folder, FolderFile
 from bot.course_folder.kinds import is_common, is_for_figures, kind_of
 from bot.course_folder.names import is_solution
 from bot.course_folder.screening import Screening, is_meant_by, names_exactly
-from bot.course_folder.staff_files import personal_or_secret
+from bot.course_folder.staff_files import filled_in, personal_or_secret
 from bot.course_folder.suggestions import readme_as_syllabus
 from bot.course_folder.titles import titles_of
 from documents.addresses import is_picture
@@ -153,7 +153,8 @@ def _check_new(
     )
     screening.copies |= {file.path for file in new if contents[file.sha256] > 1}
     for file in new:
-        if why := personal_or_secret(file, kind_of(file.path, folder.files)):
+        solved = filled_in(file) if file.path in screening.places.tasks else ""
+        if why := solved or personal_or_secret(file, kind_of(file.path, folder.files)):
             screening.brought_along[file.path] = why
     # The place of a file is settled once the course has it, and an export says itself what students get.
     places, synced = screening.places, {each.path for each in choices.origins}

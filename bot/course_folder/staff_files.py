@@ -12,8 +12,10 @@ from bot.course_folder.file_checks import MARKUP_BYTES_MAX, texts_of
 from bot.course_folder.folder import FolderFile
 from bot.course_folder.kinds import Kind
 from bot.course_folder.names import any_of, is_private, is_syllabus, words_of
+from bot.reading.reading import shown_text
 from documents.archives import Archive, ArchiveError
 from documents.formats import Format, format_of
+from documents.formats.notebook.cells import sources_of
 from documents.large_files import Content
 from documents.student_copy import UNPACKED_BYTES_MAX
 from documents.tables.workbook import first_texts
@@ -46,6 +48,9 @@ _QUIZ_ANSWER = re.compile(
     rb"|\A(?i:\W*+question\b.*[,;]\W?(?:answer|correct|right))",  # a table
     re.MULTILINE,
 )
+_GAP = re.compile(
+    r"(?i)\b(?:your|ihre?|deine?) (?:code|answer|solution|antwort|lösung)(?: goes)? (?:here|hier)\b"
+)
 _FRONT_MATTER = re.compile(rb"(?:\xef\xbb\xbf)?(---|\+\+\+)\r?\n(.*?)\n\1", re.DOTALL)
 _DRAFT = re.compile(rb"(?im)^(?:published *+[:=] *+false|draft *+[:=] *+true)")
 
@@ -73,6 +78,16 @@ def paths_in(archive: Content) -> list[str]:
     with suppress(ArchiveError):
         Archive(archive, 0, only=paths.append)
     return paths
+
+
+def filled_in(task: FolderFile) -> str:
+    """Returns a sentence if a notebook has a saved result in a cell that students are to fill in."""
+    if format_of(task.path.name) is Format.NOTEBOOK:
+        with suppress(ValueError):
+            for cell in sources_of(shown_text(task.path.name, task.read())):
+                if cell.has_output and (gap := _GAP.search(cell.text)):
+                    return _("It may be solved: a cell with “{words}” has a result.", words=gap[0])
+    return ""
 
 
 def has_quiz_answers(file: FolderFile) -> bool:

@@ -142,6 +142,7 @@ SCENES = {
 
 WITHOUT_POST = {"start", "logout", "cluster", "backup"}
 """These confirm something about the session or the servers, and change nothing in the course."""
+ONLY_FOR_SCRIPTS = {"teach"}
 
 UNRELATED = (
     "clock: 1",
@@ -164,6 +165,6 @@ def scenes():
     examples = {
         each.name: Scene(f"{next(users[role] for role in users if role in each.roles)}: {each.example}")
         for each in commands
-        if each.confirm and each.name not in WITHOUT_POST
+        if each.confirm and each.name not in WITHOUT_POST | ONLY_FOR_SCRIPTS
     }
     return examples | SCENES

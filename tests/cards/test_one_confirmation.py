@@ -63,12 +63,12 @@ async def test_the_card_of_a_sentence_shows_the_new_grade_and_the_colleagues():
         (card,) = await course.play("alan: give ada 2 points for Diary")
         assert "Points: 2\nThis grade is now 4 / 5, by Grace" in card.text.plain
         assert [each.label for row in card.buttons for each in row][:2] == [
-            "Overwrite 4 / 5 by Grace",
+            "Save 2",
             "Cancel",
         ]
         assert not (card.refused or course.change_since(before))
 
-        (card,) = await course.play("grace: /grade S6 5 replaces=v1\nalan: [Overwrite]")
+        (card,) = await course.play("grace: /grade S6 5 replaces=v1\nalan: [Save 2]")
         assert "This grade is now 5 / 5, by Grace" in card.text.plain
         assert "Graded Ada's Diary: 2 / 5" in (await course.play("alan: yes"))[-1].text.plain
 
@@ -85,7 +85,7 @@ async def test_no_other_line_below_that_card_overwrites(line):
 async def test_that_card_can_be_corrected():
     async with mid_term() as course:
         await course.play(GRADED)
-        (reply,) = await course.play("alan: give ada 2 points for Diary | no, 3 points | [Overwrite]")
+        (reply,) = await course.play("alan: give ada 2 points for Diary | no, 3 points | [Save 3]")
         assert "Graded Ada's Diary: 3 / 5" in reply.text.plain
 
 
@@ -106,7 +106,7 @@ async def test_a_word_about_notifications_passes_no_warning(word):
         "grace: final.txt upload this | [Publish silently]",
         "grace: raft.md | [Upload a material] | [Replaces] | [Publish and notify]",
         "grace: doubtful.txt /upload Raft | [Replaces] | [Publish and notify]",
-        f"{GRADED} | give ada 9 points for Diary | 2 | [Overwrite]",
+        f"{GRADED} | give ada 9 points for Diary | 2 | [Save 2]",
         "grace: /release S1 | /release S5 | /release | [Release]",
         "root: /newterm Spring 2027-02-15 | 2026-10-12 | [Confirm]\ngrace: final.txt /upload Notes",
     ],

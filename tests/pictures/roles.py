@@ -100,9 +100,7 @@ async def _teaching(tab: Tab) -> Pictures:
     form = await tab.say("new homework Elections due in 14 days", "Create an assignment")
     await form.get_by_label("Points").fill("20")
     await form.get_by_label("Instructions").fill("Why can a term not have two leaders?")
-    filled = await _settled(tab, form)
-    card = await _settled(tab, await tab.press("Continue", "Publish the assignment"))
-    yield "assignment.png", _side_by_side([filled, card])
+    yield "assignment.png", await _settled(tab, form)
     await tab.press("Cancel", "Cancelled /newassignment")
 
     await tab.attach("sheet3.md", SHEET.encode())

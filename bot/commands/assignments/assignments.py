@@ -402,7 +402,6 @@ async def assignment_choices(chat: Chat, values: Values) -> list[Choice]:
 CHOSEN_ASSIGNMENT = replace(
     ASSIGNMENT, choices=assignment_choices, known=arguments.only_choice(assignment_choices)
 )
-"""A command whose next reply does not name the assignment must remove `known`."""
 
 
 def _urgency(assignment: Assignment) -> tuple[int, float]:

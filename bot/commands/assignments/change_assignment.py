@@ -221,7 +221,7 @@ async def _values_as_choices(chat: Chat, values: Values) -> list[Choice]:
     N_("change a published assignment"),
     "/changeassignment A1 due fri 18:00",
     MAY_ASSIGN,
-    replace(_ASSIGNMENT, known=None),
+    _ASSIGNMENT,
     Arg(
         "field",
         N_(

@@ -57,7 +57,7 @@ async def _students_as_choices(chat: Chat, values: Values) -> list[Choice]:
     return [Choice(username, phrases.shorten(name)) for username, name in students.items()]
 
 
-_ASSIGNMENT = replace(CHOSEN_ASSIGNMENT, check=find_changeable, known=None)
+_ASSIGNMENT = replace(CHOSEN_ASSIGNMENT, check=find_changeable)
 _STUDENT = Arg(
     "student",
     N_("Which student?"),

@@ -143,6 +143,7 @@ async def preview_assignment(chat: Chat, values: Values) -> Reply:
         label=N_("Files"),
     ),
     confirm=preview_assignment,
+    submit_label=N_("Publish"),
     label=N_("New assignment"),
 )
 async def create_assignment(chat: Chat, values: Values) -> Reply:
@@ -162,7 +163,7 @@ async def preview_copy(chat: Chat, values: Values) -> Card:
     shown = _publication_card(chat, content, template.rules.files, template.questions, doubts)
     for line in early_marks(content.rules.attempts_max) if quiz and not quiz.practice else ():
         shown = shown.with_line(line)
-    return Card(shown, encoded_assignment(content, quiz))
+    return Card(replace(shown, only_repeats_input=False), encoded_assignment(content, quiz))
 
 
 @router.command(
@@ -225,18 +226,18 @@ def _publication_card(
     questions: int = 0,
     doubts: Sequence[str] = (),
 ) -> Reply:
-    if content.instructions:
-        task: list[Text | AnyText] = [quote(content.instructions)]
-    else:
-        task = [] if files or questions or content.rules.on_paper else [_("No instructions.")]
-    return card(
+    has_task = content.instructions or files or questions or content.rules.on_paper
+    remarks: list[Text | AnyText] = [*opens_at_night(content.rules.opens, chat.calendar)]
+    remarks += [] if has_task else [_("No instructions.")]
+    warnings = [*readable_exam(content, chat.calendar.now(), has_files=bool(files)), *doubts]
+    shown = card(
         _("Publish the assignment “{title}”?", title=content.title),
         _described(chat, content, files, questions),
-        *opens_at_night(content.rules.opens, chat.calendar),
-        *task,
-        *map(bold, readable_exam(content, chat.calendar.now(), has_files=bool(files))),
-        *map(bold, doubts),
+        *remarks,
+        *([quote(content.instructions)] if content.instructions else []),
+        *map(bold, warnings),
     )
+    return replace(shown, only_repeats_input=not (remarks or warnings))
 
 
 async def _published(chat: Chat, receipt: Receipt[Assignment]) -> Reply:

@@ -10,18 +10,16 @@ from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 from bot.replies import card, saved_card
 
+_MAY_REVEAL = N_(
+    "As an instructor who is also an administrator, you can look up who asked a question, which is recorded."
+)
+
 
 async def preview_teaching(chat: Chat, values: Values) -> Reply | None:
-    """Asks nothing if the user teaches already."""
-    if (await chat.lms.account()).administers:
+    """Only a script is asked, because it answers by position."""
+    if not chat.incoming.may_be_program or (await chat.lms.account()).administers:
         return None
-    return card(
-        _("Teach this course, too?"),
-        _(
-            "As an instructor who is also an administrator, you can look up who asked a question, "
-            "which is recorded."
-        ),
-    )
+    return card(_("Teach this course, too?"), _MAY_REVEAL)
 
 
 @router.command(
@@ -30,7 +28,7 @@ async def preview_teaching(chat: Chat, values: Values) -> Reply | None:
     "/teach",
     ADMINISTRATORS,
     confirm=preview_teaching,
-    confirms=N_("Asks for confirmation the first time."),
+    confirms=N_("Asks a script for confirmation the first time."),
     label=N_("Teach this course"),
 )
 async def teach(chat: Chat, values: Values) -> Reply:
@@ -41,5 +39,6 @@ async def teach(chat: Chat, values: Values) -> Reply:
         receipt,
         _("You can now teach this course, too."),
         _("You have the commands of instructors and administrators. /help lists them."),
+        _MAY_REVEAL,
         buttons=first_steps(chat.roles),
     )

@@ -246,6 +246,7 @@ async def _graded_assignments(chat: Chat, values: Values) -> list[Choice]:
         N_("Which assignment's grade?"),
         parse=arguments.item_id("A"),
         choices=_graded_assignments,
+        known=arguments.only_choice(_graded_assignments),
     ),
     Arg(
         "reason",

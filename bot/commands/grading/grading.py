@@ -469,7 +469,9 @@ async def _ungraded(chat: Chat, values: Values) -> list[Choice]:
     STAFF,
     work_arg(_ungraded),
     points_arg(required=True),
-    _VERSION_TO_OVERWRITE.arg(),
+    replace(
+        _VERSION_TO_OVERWRITE.arg(), label_on_card=lambda words: _("Save {points}", points=words["points"])
+    ),
     arguments.text_arg("feedback", N_("What is your feedback?"), FEEDBACK_CHARACTERS_MAX, required=False),
     OptionalFiles("files", FEEDBACK_OR_FILES_PROMPT, unasked=True),
     confirm=_preview_files,

@@ -127,6 +127,7 @@ async def preview_request(chat: Chat, values: Values) -> Reply:
         N_("For which assignment do you need more time?"),
         parse=_assignment_id,
         choices=_assignment_choices,
+        known=arguments.only_choice(_assignment_choices),
         check=_require_assignment,
         label=N_("Assignment"),
         other_ways=_as_personal_message,

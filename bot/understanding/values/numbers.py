@@ -7,16 +7,19 @@ from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime, timedelta
+from decimal import Decimal
 from itertools import dropwhile, takewhile
 
 from bot.core.command import BadValue
 from bot.core.date_phrases import WEEKDAY_WORDS
 from bot.core.dates import ZONE_NAME
 from bot.core.grader_words import DEDUCTION
+from bot.core.phrases import plain_points
 from bot.core.vocabulary import corrects_number
 from bot.understanding.mentions import Kind, Mention
 from bot.understanding.times import TIME_TOKENS, UNTIL, period, time_words
 from bot.understanding.values.source import Source, value
+from bot.understanding.values.things import find_submission
 from bot.understanding.wording import MARKS
 from protos.shared.words import Word, number, split, words_of
 
@@ -46,6 +49,21 @@ _AFTER_DIFFERENCE = words_of("""
     bonuspunkt bonuspunkte zusatzpunkte extrapunkte
 """)
 _BEFORE_RESULT = (MARKS - {":"}) | words_of("to so gets and but auf also bekommt und aber")
+_AMOUNT = r"(?<!\S)([0-9]{1,4}(?:[.,][0-9][0-9]?)?)"
+_UNIT = r"(?:points?|pts?|marks?|punkte?)\b"
+_DIFFERENCES = {
+    sign: re.compile(
+        rf"{_AMOUNT} (?:(?:{words}) {_UNIT}|{_UNIT} (?:{words})\b)"
+        rf"|\b(?:{verbs}) [^,;:]{{1,80}}? (?:by|um) {_AMOUNT}(?: {_UNIT}|\.?$)",
+        re.IGNORECASE,
+    )
+    for sign, words, verbs in (
+        (1, "more|extra|additional|back|mehr|weitere", "raise|increase|erhöhe"),
+        (-1, "fewer|less|weniger", "lower|reduce|decrease|senke"),
+    )
+}
+"""The words "lost 3 points" are left out, because they can count from the maximum."""
+_COMPARES = re.compile(r"\b(?:than|als)\b", re.IGNORECASE)
 
 
 @value
@@ -88,6 +106,29 @@ def find_points(source: Source) -> str:
         end += 1
     source.take_words(at, end)
     return points
+
+
+@value
+async def find_changed_points(source: Source) -> str:
+    """The present grade with the difference in "2 more points" or "lower it by 2". With a rubric, the user
+    has to say which criterion changes. A script answers the question for the points."""
+    text = source.sentence.text
+    found = [
+        (sign, each)
+        for sign, pattern in _DIFFERENCES.items()
+        for each in pattern.finditer(text)
+        if source.may_read(each.end() - 1)
+    ]
+    if len(found) != 1 or source.chat.incoming.may_be_program or _COMPARES.search(text):
+        return ""
+    work = await find_submission(source)
+    grade = await source.chat.lms.grade(work) if work else None
+    if grade is None or grade.excused or grade.rubric:
+        return ""
+    sign, difference = found[0]
+    points = grade.earned + sign * int(100 * Decimal("".join(difference.groups("")).replace(",", ".")))
+    source.taken.append(range(*difference.span()))
+    return plain_points(points) if 0 <= points <= grade.maximum else ""
 
 
 def _is_difference(source: Source, at: int) -> bool:

@@ -15,7 +15,18 @@ pytestmark = pytest.mark.slow
 TESTED = "grace: test_leap.py /tests Leap | [Confirm]\nada: final.txt /submit Leap | [Hand in]"
 LINES = ["ada: /submit", "ada: final.txt"] + [
     f"grace: /{name}"
-    for name in ("tests", "stats", "outstanding", "missing", "download", "deductions", "withdrawassignment")
+    for name in (
+        "tests",
+        "stats",
+        "outstanding",
+        "missing",
+        "download",
+        "deductions",
+        "withdrawassignment",
+        "extend",
+        "allowattempt",
+        "changeassignment",
+    )
 ]
 
 
@@ -36,7 +47,7 @@ async def say(classroom):
 @pytest.mark.parametrize("line", LINES)
 async def test_the_only_assignment_is_named_and_not_asked_for(say, line):
     reply = await say(line)
-    assert "Leap" in reply and "Which" not in reply
+    assert "Leap" in reply and "Which assignment" not in reply
 
 
 async def test_one_of_two_assignments_is_asked_for(say):
@@ -49,6 +60,7 @@ async def test_scripts_keep_their_questions(say, monkeypatch):
     monkeypatch.setattr(Incoming, "may_be_program", True)
     for line in LINES:
         assert "Which assignment?" in await say(line)
+    assert "Teach this course, too?" in await say("root: /teach")
     assert "What is this file for?" in await say("grace: /cancel | /tests Leap | test_leap.py")
     assert "again?" in await say(f"{TESTED}\ngrace: /tests Leap rerun")
 
@@ -70,4 +82,36 @@ async def test_a_rerun_starts_at_once(say):
 async def test_an_administrator_is_pointed_to_teach_which_counts_in_every_chat(say):
     assert "/teach" in await say("root: /newassignment")
     assert "/teach" not in await say("root: /submit") + await say("ada: /newassignment")
-    assert "What is the title" in await say("root.2: /teach | [confirm:]\nroot: /newassignment")
+    assert "What is the title" in await say("root.2: /teach\nroot: /newassignment")
+
+
+RELEASED = "grace: /grade S1 7 Good. | /release S1"
+
+
+@pytest.mark.parametrize("command", ["submit", "regrade", "moretime"])
+@pytest.mark.parametrize("name", ["A1", "leap"])
+async def test_the_name_of_the_only_assignment_is_no_text(say, command, name):
+    question = await say(f"{RELEASED}\nlinus: /{command}")
+    assert question.count("Leap") == 1 and "hich assignment" not in question
+    assert await say(f"linus: {name}") == question.removeprefix("For Leap\n")
+
+
+@pytest.mark.parametrize(
+    ("sentence", "points"),
+    [
+        ("give Linus 2 more points on Leap", "9"),
+        ("give Linus 2 more points", "9"),
+        ("give Linus 1.5 points less for Leap", "5.5"),
+        ("raise Linus's Leap grade by 3", "10"),
+    ],
+)
+async def test_a_difference_changes_the_present_grade(say, sentence, points):
+    card = await say(f"grace: /grade S1 7 Good. | {sentence}")
+    assert card.count("?") == 1 and "did not use" not in card
+    saved = await say(f"grace: [Save {points}]")
+    assert f"Leap: {points} / 12" in saved and "Good." in saved
+
+
+@pytest.mark.parametrize("sentence", ["give Linus 6 more points on Leap", "Linus lost 3 points on Leap"])
+async def test_an_unclear_difference_is_asked_about(say, sentence):
+    assert "How many points" in await say(f"grace: /grade S1 7 | {sentence}")

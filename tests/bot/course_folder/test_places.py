@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+
 import pytest
 
 from bot.core.dates import Calendar
@@ -107,6 +109,25 @@ async def test_the_preview_names_the_tasks_that_may_be_filled_in(chat: Chats) ->
     assert "Students get these tasks with any answers that are filled in: hw/hw1.Rmd" in summarize(
         plan, [], as_options=True
     )
+
+
+async def test_a_task_is_held_if_a_gap_has_a_result(chat: Chats) -> None:
+    def notebook(source: str, *outputs: str) -> str:
+        results = [{"output_type": each, "text": "4"} for each in outputs]
+        return json.dumps({"cells": [{"cell_type": "code", "source": source, "outputs": results}]})
+
+    files = {
+        "hw/hw1.ipynb": notebook("# YOUR CODE HERE\nprint(4)", "stream"),
+        "hw/hw2.ipynb": notebook("# YOUR CODE HERE"),
+        "hw/hw3.ipynb": notebook("# YOUR CODE HERE\nraise NotImplementedError", "error"),
+        "hw/hw4.ipynb": notebook("print(example)", "stream"),
+        "notes/sums.ipynb": notebook("# YOUR CODE HERE\nprint(2 + 2)", "stream"),
+    }
+    grace = await chat("grace")
+    assert list((await planned(grace, files)).screening.held_back) == ["hw/hw1.ipynb"]
+    await synced(grace, files)
+    files["hw/hw2.ipynb"] = notebook("# your answer here\nprint(1 + 3)", "stream")
+    assert sorted((await planned(grace, files)).screening.held_back) == ["hw/hw1.ipynb", "hw/hw2.ipynb"]
 
 
 def test_a_title_has_html_only_as_its_subject(calendar: Calendar) -> None:

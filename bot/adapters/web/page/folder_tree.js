@@ -46,6 +46,7 @@ await Promise.all(
 const ROWS_AT_ONCE = 100;
 const OPEN_FILES_MAX = 24;
 const POINTS_MAX = 1000;
+const TYPING_MS = 1000;
 const PARTS = "parts";
 const TONES = { new: "new", changed: "new", published: "good", held: "warning", private: "" };
 
@@ -88,6 +89,12 @@ export function FolderTree({ block, controls }) {
     frame.current?.focus({ preventScroll: true }); // the pressed button goes away
     amend([...lines, ...pending]);
   }
+  useEffect(() => {
+    // Ticks come many at a time, so they wait for the button. A date alone waits only until it is typed.
+    if (!(isOpen && hasNewStart && count === 1)) return;
+    const timer = setTimeout(() => amend(pending), TYPING_MS);
+    return () => clearTimeout(timer);
+  }, [isOpen, hasNewStart, start, count]);
   useUnapplied(isOpen && count > 0, controls.id);
   const expectFile = usePreview(block, controls.id);
   /** @type {Actions} */
@@ -152,6 +159,7 @@ export function FolderTree({ block, controls }) {
         block.start &&
         html`<label class="tree-start">${_("Week 1 begins on")}
           <input class="input" type="date" min="2000-01-01" max="2199-12-31" value=${start || block.start}
+            readOnly=${isBusy}
             onChange=${(/** @type {{target: HTMLInputElement}} */ { target }) => edit({ start: target.validity.valid ? target.value : "" })} />
         </label>`
       }
@@ -161,7 +169,7 @@ export function FolderTree({ block, controls }) {
           count > 0 &&
           html`
             <button type="button" class="button primary" aria-disabled=${isBusy} onClick=${() => apply()}>
-              ${_("Update preview")}
+              ${isBusy ? _("Loading…") : _("Update preview")}
             </button>
             <button type="button" class="button" onClick=${() => {
               frame.current?.focus({ preventScroll: true });

@@ -53,9 +53,8 @@ async def test_the_chat_has_the_commands_of_both_roles_at_once(speaker: Speaker)
     welcome = await speaker.sign_in("root")
     assert "Teach this course" in labels(welcome)
     assert "Only instructors can use /announce." in (await speaker.say("/announce Hello!")).text.plain
-    card = await speaker.say("/teach")
-    assert "look up who asked" in card.text.plain
-    reply = await speaker.say("yes")
+    reply = await speaker.say("/teach")
+    assert "look up who asked" in reply.text.plain
     assert reply.text.plain.startswith("You can now teach this course, too.")
     assert (reply.menu, reply.saved) == (BOTH, True)
     assert {"To grade", "Users"} <= set(labels(reply))
@@ -66,7 +65,6 @@ async def test_the_chat_has_the_commands_of_both_roles_at_once(speaker: Speaker)
 async def test_every_place_names_both_roles(speaker: Speaker) -> None:
     await speaker.sign_in("root")
     await speaker.say("/teach")
-    await speaker.say("yes")
     names = "Signed in as root, instructor, administrator."
     assert names in (await speaker.say("/whoami")).text.plain
     again = await speaker.sign_in("root")
@@ -77,15 +75,13 @@ async def test_another_chat_of_the_account_follows_with_whoami(speaker: Speaker)
     await speaker.sign_in("root")
     await speaker.sign_in("root", "root's laptop")
     await speaker.say("/teach")
-    await speaker.say("yes")
     assert (await speaker.say("/whoami", "root's laptop")).menu == BOTH
     assert "Only instructors" not in (await speaker.say("/pending", "root's laptop")).text.plain
 
 
 async def test_teaching_again_needs_no_confirmation(speaker: Speaker) -> None:
     await speaker.sign_in("root")
-    await speaker.say("/teach")
-    first = await speaker.say("yes")
+    first = await speaker.say("/teach")
     again = await speaker.say("/teach")
     assert again.text.plain.splitlines()[0] == first.text.plain.splitlines()[0]
 

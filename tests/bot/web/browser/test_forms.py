@@ -46,17 +46,18 @@ async def test_an_assignment_is_created_and_changed_with_its_forms(site) -> None
 
     await points.fill("20")
     await form.get_by_label("Late penalty").fill("10%/day")
-    card = await grace.press("Continue", "Publish the assignment “Essay”?")
+    await form.get_by_label("Opens: time").fill("23:59")
+    card = await grace.press("Publish", "It opens only at the end of that day")
     await expect(card).to_contain_text("Tue 3 Nov 2037 18:00 UTC")
-    await expect(card).to_contain_text("Mon 2 Nov 2037 08:00 UTC")
     await expect(card).to_contain_text("task.txt")
     await grace.screenshot("form-card-phone")
     await grace.button("Edit").click()
     await expect(card.get_by_role("button", name="Confirm")).to_have_count(0)
     await form.get_by_label("Title").fill("Essay 1")
-    await grace.press("Continue", "Publish the assignment “Essay 1”?")
-    await expect(grace.replies("Publish the assignment")).to_have_count(1)
-    await grace.press("Confirm", "Published Essay 1")
+    await form.get_by_label("Opens: time").fill("08:00")
+    await expect(await grace.press("Publish", "Published Essay 1")).to_contain_text(
+        "Mon 2 Nov 2037 08:00 UTC"
+    )
     await expect(grace.button("Edit")).to_have_count(0)
     await expect(grace.box).to_have_value("")
 
@@ -68,7 +69,7 @@ async def test_an_assignment_is_created_and_changed_with_its_forms(site) -> None
     await expect(form).to_have_count(1)
     await grace.press("Cancel", "Cancelled /extend")
     await expect(form).to_have_count(0)
-    await grace.button("Open the form again").click()
+    await grace.history.get_by_role("button", name="Open the form again").first.click()
     await grace.press("Continue", "Late penalty: 10%/day → none")
 
 

@@ -333,3 +333,12 @@ async def test_a_link_opens_a_recording_which_plays_from_any_place(site: Site) -
     await tab.check_screen("panel-sound")
     await tab.send(f"/materials {broken}")
     await expect(tab.panel).to_contain_text("This browser cannot play the file.")
+
+
+async def test_a_new_first_day_updates_the_preview_by_itself(site: Site) -> None:
+    tab = await site.open("grace")
+    await tab.attach("birds.zip", zipped({"week1/a.md": "Herons.", "week2/b.md": "Owls."}), "application/zip")
+    card = await tab.say("/sync", "changes?")
+    await card.get_by_label("Week 1 begins on").fill("2090-02-06")
+    await expect(card).to_contain_text("13 Feb 2090")
+    await expect(card.get_by_role("button", name="Confirm")).to_be_visible()
