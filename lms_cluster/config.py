@@ -15,6 +15,8 @@ telegram_bot = "class_bot"        # optional: its user name, for the button that
 
 [sign_in]                         # optional: see docs/operators/sign-in.md
 
+[bucket]                          # optional: see docs/operators/bucket.md
+
 [mail]                            # optional; see docs/operators/mail.md
 server = "smtp.example.org:587"
 from = "class@example.org"
@@ -62,6 +64,7 @@ CLUSTER_FILE = "cluster.toml"
 SECRET_FILE = "cluster.secret"  # noqa: S105 -- its name
 MAIL_AFTER_MINUTES = 10
 MICROSOFT_SMTP_SCOPE = "https://outlook.office365.com/.default"
+BUCKET_REGION = "us-east-1"
 NODES_TABLE = "[[nodes]]"
 NO_TLS = "connections are not encrypted; see docs/operators/encryption.md"
 _ZONE_FILE = Path("/etc/localtime")
@@ -219,6 +222,25 @@ class MailConfig:
 
 
 @dataclass(frozen=True, slots=True)
+class BucketConfig:
+    """An S3 bucket for the contents of files."""
+
+    endpoint: str
+    name: str
+    access_key: str
+    secret_file: Path
+    region: str = BUCKET_REGION
+    ca_file: Path | None = None
+    """The authorities of the server's certificate; None for the public ones."""
+
+    def read_secret(self) -> str:
+        """Raises ConfigError."""
+        if secret := read_private(self.secret_file, "the bucket's secret key"):
+            return secret
+        raise ConfigError(f"{self.secret_file}: the bucket's secret key is empty")
+
+
+@dataclass(frozen=True, slots=True)
 class ClusterConfig:
     title: str
     time_zone: ZoneInfo
@@ -239,6 +261,7 @@ class ClusterConfig:
     sign_in: SignInConfig | None = None
     mail: MailConfig | None = None
     file_mb: FileSizes = DEFAULT_SIZES
+    bucket: BucketConfig | None = None
 
     @property
     def allows_passwords(self) -> bool:
@@ -322,6 +345,7 @@ class _Table:
             "telegram_bot",
             "sign_in",
             "mail",
+            "bucket",
             "nodes",
         )
         tables = self.values.get("nodes")
@@ -357,6 +381,9 @@ class _Table:
             ),
             sign_in=sign_in.sign_in(folder, web_url) if (sign_in := self.table("sign_in")) else None,
             mail=mail.mail(folder, self._text("title"), web_url) if (mail := self.table("mail")) else None,
+            bucket=bucket.bucket(folder, self.values.get("tls") is False)
+            if (bucket := self.table("bucket"))
+            else None,
         )
 
     def sign_in(self, folder: Path, web_url: str) -> SignInConfig:
@@ -431,6 +458,23 @@ class _Table:
             self._path("ca_file", folder) if "ca_file" in self.values else None,
             self._count("after_minutes", MAIL_AFTER_MINUTES),
             oauth,
+        )
+
+    def bucket(self, folder: Path, allows_http: bool) -> BucketConfig:
+        self._only("endpoint", "name", "access_key", "secret_file", "region", "ca_file")
+        endpoint = self._text("endpoint")
+        checked = endpoint.replace("http:", "https:", 1) if allows_http else endpoint
+        if not is_provider_url(checked, allows_local=True):
+            raise self._error("endpoint", "expected an address that begins with https")
+        if not re.fullmatch(r"[\w.-]{3,255}", name := self._text("name"), re.ASCII):
+            raise self._error("name", f"expected only the bucket's name, got {name!r}")
+        return BucketConfig(
+            endpoint,
+            name,
+            self._text("access_key"),
+            self._path("secret_file", folder),
+            self._text("region", BUCKET_REGION),
+            self._path("ca_file", folder) if "ca_file" in self.values else None,
         )
 
     def _mail_oauth(self) -> MailOAuth:

@@ -1,0 +1,136 @@
+"""The four S3 calls that a course needs. They block, and several threads can share a client."""
+
+from __future__ import annotations
+
+import os
+import re
+import secrets
+from base64 import b64encode
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
+from hashlib import md5
+from typing import Any, Final
+from urllib.parse import urlsplit
+
+from lms_cluster.config import BucketConfig, ConfigError
+from protos.shared.web_addresses import is_loopback
+from storage.state.blobs import CHUNK_BYTES_MAX
+
+CONNECTIONS: Final = 16
+SILENCE_SECONDS = 4.0
+"""For each of two attempts."""
+PAGE_OBJECTS = 1000
+NO_ANSWER: Final = "no answer"
+
+
+class BucketFailed(Exception):
+    """The message is the cause, in a few words and without a secret."""
+
+
+class BucketClient:
+    """Every call raises BucketFailed."""
+
+    def __init__(self, config: BucketConfig) -> None:
+        """Makes no connection. Raises ConfigError."""
+        self.name = config.name
+        self._s3 = _new_client(config)
+
+    def put(self, name: str, data: bytes) -> None:
+        # The one checksum that all servers verify.
+        checksum = b64encode(md5(data, usedforsecurity=False).digest()).decode()
+        with _failures():
+            self._s3.put_object(Bucket=self.name, Key=name, Body=data, ContentMD5=checksum)
+
+    def get(self, name: str) -> bytes | None:
+        """None if there is no such object. One that is larger than a chunk is cut."""
+        with _failures():
+            try:
+                response = self._s3.get_object(Bucket=self.name, Key=name)
+            except self._s3.exceptions.NoSuchKey:
+                return None
+            fits = response.get("ContentLength", CHUNK_BYTES_MAX + 1) <= CHUNK_BYTES_MAX
+            with closing(response["Body"]) as body:
+                # Only a complete read notices a lost connection.
+                return bytes(body.read(None if fits else CHUNK_BYTES_MAX + 1))
+
+    def delete(self, name: str) -> None:
+        """Idempotent."""
+        with _failures():
+            self._s3.delete_object(Bucket=self.name, Key=name)
+
+    def page(self, prefix: str, token: str = "") -> tuple[dict[str, int], str]:
+        """The sizes of some objects by name, and the token for the next page, if there is one."""
+        place = {"ContinuationToken": token} if token else {}
+        with _failures():
+            page = self._s3.list_objects_v2(Bucket=self.name, Prefix=prefix, MaxKeys=PAGE_OBJECTS, **place)
+        sizes = {each["Key"]: each["Size"] for each in page.get("Contents", ())}
+        return sizes, page.get("NextContinuationToken", "")
+
+    def try_all_calls(self, name: str) -> None:
+        """Overwrites and deletes this object. It has a chunk's size, so that a full bucket refuses it."""
+        data = secrets.token_bytes(CHUNK_BYTES_MAX)
+        self.page(name)  # first, because a write makes some servers create a mistyped bucket
+        self.put(name, data)
+        if self.get(name) != data:
+            raise BucketFailed("it does not return what was stored")
+        self.delete(name)
+
+    def close(self) -> None:
+        self._s3.close()
+
+
+def _new_client(config: BucketConfig) -> Any:
+    """Keys, region and endpoint come from cluster.toml alone. Without them, or with the machine's own
+    settings for AWS, boto3 would ask a metadata service or one of Amazon's hosts."""
+    import boto3
+    from botocore.config import Config
+    from botocore.handlers import add_expect_header
+    from botocore.session import Session
+
+    ignored = {
+        "profile": None,
+        "config_file": os.devnull,
+        "credentials_file": os.devnull,
+        "csm_enabled": False,
+    }
+    core = Session({name: (None, None, value, None) for name, value in ignored.items()})
+    # Parsing the dates would take most of the time of a listing.
+    core.get_component("response_parser_factory").set_parser_defaults(timestamp_parser=str)
+    core.unregister("before-call.s3", add_expect_header)  # it costs a round trip for each chunk
+    session = boto3.Session(config.access_key, config.read_secret(), None, config.region, core)
+    settings = Config(
+        defaults_mode="standard",
+        use_dualstack_endpoint=False,
+        use_fips_endpoint=False,
+        s3={"addressing_style": "path"},
+        proxies={} if is_loopback(urlsplit(config.endpoint).hostname or "") else None,
+        connect_timeout=SILENCE_SECONDS,
+        read_timeout=SILENCE_SECONDS,
+        retries={"mode": "standard", "total_max_attempts": 2},
+        max_pool_connections=CONNECTIONS,
+        request_checksum_calculation="when_required",
+        response_checksum_validation="when_required",
+    )
+    authorities = str(config.ca_file) if config.ca_file else True
+    try:
+        return session.client("s3", endpoint_url=config.endpoint, verify=authorities, config=settings)
+    except ValueError as error:
+        raise ConfigError(f"[bucket]: {error}") from None
+
+
+@contextmanager
+def _failures() -> Iterator[None]:
+    """Keeps only the code of a refusal: its text can repeat the signed request."""
+    from botocore import exceptions, parsers
+
+    try:
+        yield
+    except exceptions.ClientError as error:
+        code = re.sub(r"[^A-Za-z0-9]", "", str(error.response.get("Error", {}).get("Code")))
+        raise BucketFailed(f"error {code[:40]}") from None
+    except exceptions.SSLError:
+        raise BucketFailed("no TLS connection with a trusted certificate") from None
+    except parsers.ResponseParserError:
+        raise BucketFailed("the endpoint is no S3 server") from None
+    except exceptions.BotoCoreError:
+        raise BucketFailed(NO_ANSWER) from None
