@@ -41,6 +41,8 @@ _ENDINGS = {
     problems.CERTIFICATE: N_("the certificate was renewed"),
     problems.DISK_LOW: N_("the disk has room again"),
     problems.MAIL: N_("the server accepts mail again"),
+    "bucket_down": N_("the bucket works again"),
+    "objects_lost": N_("no object in the bucket is known to be lost"),
     "clock_wrong": N_("the clock is right again"),
 }
 

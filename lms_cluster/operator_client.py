@@ -177,6 +177,19 @@ class OperatorClient:
         """Raises OperationRefused."""
         return self._ask(lambda stub: stub.ResetTime, lms.ResetTimeRequest(request_id=request_id), seconds)
 
+    def move_files(self, request: lms.MoveFilesRequest) -> lms.MoveFilesResponse:
+        """Raises OperationRefused."""
+        return self._ask(lambda stub: stub.MoveFiles, request, RETRY_SECONDS)
+
+    def probe_bucket(self, node_id: str) -> lms.MoveFilesResponse:
+        """Raises OperationRefused."""
+        request = lms.MoveFilesRequest(probe=True)
+        try:
+            with _stub(self._addresses[node_id], self._certificate) as stub:
+                return stub.MoveFiles(request, timeout=RETRY_SECONDS, metadata=self._metadata)
+        except grpc.RpcError as error:
+            raise OperationRefused(_reason_of(error)[0], f"{node_id}: {_details(error)}") from None
+
     def add_runner(self, name: str) -> str:
         """Returns the runner's new token. The cluster gets only its digest. Raises OperationRefused."""
         token = secrets.token_urlsafe(32)

@@ -153,6 +153,7 @@ class Command(_message.Message):
     SET_MAIL_FIELD_NUMBER: _builtins.int
     SAVE_DRAFTS_FIELD_NUMBER: _builtins.int
     REVOKE_SECRETS_FIELD_NUMBER: _builtins.int
+    MOVE_FILES_FIELD_NUMBER: _builtins.int
     request_id: _builtins.str
     """Makes the command idempotent, together with its author."""
     token_sha256: _builtins.bytes
@@ -426,6 +427,10 @@ class Command(_message.Message):
 
     @_builtins.property
     def revoke_secrets(self) -> Global___RevokeSecrets: ...
+    @_builtins.property
+    def move_files(self) -> Global___MoveFiles:
+        """Since version 13."""
+
     def __init__(
         self,
         *,
@@ -554,14 +559,15 @@ class Command(_message.Message):
         set_mail: _lms_pb2.NewMailSetting | None = ...,
         save_drafts: _lms_pb2.SavedDrafts | None = ...,
         revoke_secrets: Global___RevokeSecrets | None = ...,
+        move_files: Global___MoveFiles | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "accept_sent_time", b"accept_sent_time", "add_first_administrator", b"add_first_administrator", "add_user", b"add_user", "allow_attempt", b"allow_attempt", "allow_reconnection", b"allow_reconnection", "announce", b"announce", "announce_opening", b"announce_opening", "answer", b"answer", "answer_quiz", b"answer_quiz", "ask", b"ask", "ask_to_join", b"ask_to_join", "change_assignment", b"change_assignment", "change_comment", b"change_comment", "change_runner", b"change_runner", "change_schedule", b"change_schedule", "change_staff", b"change_staff", "change_team_membership", b"change_team_membership", "claim", b"claim", "close_quiz", b"close_quiz", "connect_provider", b"connect_provider", "correct", b"correct", "correct_grades", b"correct_grades", "create_assignment", b"create_assignment", "create_link_codes", b"create_link_codes", "create_own_link", b"create_own_link", "create_session", b"create_session", "data", b"data", "decide_join_requests", b"decide_join_requests", "decide_time_request", b"decide_time_request", "delete_uploads", b"delete_uploads", "divide_grading", b"divide_grading", "edit_announcement", b"edit_announcement", "edit_answer", b"edit_answer", "effects_digest", b"effects_digest", "end_session", b"end_session", "endorse", b"endorse", "erase", b"erase", "expire_join_requests", b"expire_join_requests", "follow_up", b"follow_up", "grade", b"grade", "grade_piece", b"grade_piece", "grade_team", b"grade_team", "grant_extension", b"grant_extension", "grant_late_days", b"grant_late_days", "hand_in_quiz", b"hand_in_quiz", "hold_lease", b"hold_lease", "import_grades", b"import_grades", "import_roster", b"import_roster", "issue_mail_link", b"issue_mail_link", "link_group", b"link_group", "mail_invitations", b"mail_invitations", "publish_material", b"publish_material", "publish_scheduled", b"publish_scheduled", "put_chunk", b"put_chunk", "put_file", b"put_file", "queue_notification_mails", b"queue_notification_mails", "rate", b"rate", "read_material", b"read_material", "record_backup", b"record_backup", "record_environments", b"record_environments", "record_mail", b"record_mail", "record_short_answers", b"record_short_answers", "record_sync", b"record_sync", "record_test_result", b"record_test_result", "record_transfer", b"record_transfer", "record_tutor_answer", b"record_tutor_answer", "reextract_material", b"reextract_material", "release", b"release", "remind_of_due", b"remind_of_due", "rename_user", b"rename_user", "replace_material", b"replace_material", "replace_password", b"replace_password", "reply_regrade", b"reply_regrade", "report_missing_runner", b"report_missing_runner", "report_tutor_delay", b"report_tutor_delay", "request_mail_link", b"request_mail_link", "request_regrade", b"request_regrade", "rerun_tests", b"rerun_tests", "reset_administrator", b"reset_administrator", "reset_password", b"reset_password", "reset_time", b"reset_time", "resolve", b"resolve", "reveal", b"reveal", "review_totals", b"review_totals", "revoke_secrets", b"revoke_secrets", "reword_question", b"reword_question", "save_chats", b"save_chats", "save_drafts", b"save_drafts", "schedule_announcement", b"schedule_announcement", "schedule_material", b"schedule_material", "send_personal_message", b"send_personal_message", "set_autograder", b"set_autograder", "set_course_rules", b"set_course_rules", "set_disabled", b"set_disabled", "set_grade_weights", b"set_grade_weights", "set_invitation", b"set_invitation", "set_mail", b"set_mail", "set_password", b"set_password", "set_section_due", b"set_section_due", "set_sections", b"set_sections", "set_support_contact", b"set_support_contact", "set_teams", b"set_teams", "set_tutoring", b"set_tutoring", "sign_in_by_provider", b"sign_in_by_provider", "start_teaching", b"start_teaching", "start_term", b"start_term", "start_trial", b"start_trial", "submit", b"submit", "switch_mail", b"switch_mail", "unsubscribe", b"unsubscribe", "withdraw", b"withdraw", "withdraw_assignment", b"withdraw_assignment", "withdraw_join_request", b"withdraw_join_request", "withdraw_material", b"withdraw_material"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "accept_sent_time", b"accept_sent_time", "add_first_administrator", b"add_first_administrator", "add_user", b"add_user", "allow_attempt", b"allow_attempt", "allow_reconnection", b"allow_reconnection", "announce", b"announce", "announce_opening", b"announce_opening", "answer", b"answer", "answer_quiz", b"answer_quiz", "ask", b"ask", "ask_to_join", b"ask_to_join", "change_assignment", b"change_assignment", "change_comment", b"change_comment", "change_runner", b"change_runner", "change_schedule", b"change_schedule", "change_staff", b"change_staff", "change_team_membership", b"change_team_membership", "claim", b"claim", "close_quiz", b"close_quiz", "connect_provider", b"connect_provider", "correct", b"correct", "correct_grades", b"correct_grades", "create_assignment", b"create_assignment", "create_link_codes", b"create_link_codes", "create_own_link", b"create_own_link", "create_session", b"create_session", "data", b"data", "decide_join_requests", b"decide_join_requests", "decide_time_request", b"decide_time_request", "delete_uploads", b"delete_uploads", "divide_grading", b"divide_grading", "edit_announcement", b"edit_announcement", "edit_answer", b"edit_answer", "effects_digest", b"effects_digest", "end_session", b"end_session", "endorse", b"endorse", "erase", b"erase", "expire_join_requests", b"expire_join_requests", "follow_up", b"follow_up", "grade", b"grade", "grade_piece", b"grade_piece", "grade_team", b"grade_team", "grant_extension", b"grant_extension", "grant_late_days", b"grant_late_days", "hand_in_quiz", b"hand_in_quiz", "hold_lease", b"hold_lease", "import_grades", b"import_grades", "import_roster", b"import_roster", "issue_mail_link", b"issue_mail_link", "link_group", b"link_group", "mail_invitations", b"mail_invitations", "move_files", b"move_files", "publish_material", b"publish_material", "publish_scheduled", b"publish_scheduled", "put_chunk", b"put_chunk", "put_file", b"put_file", "queue_notification_mails", b"queue_notification_mails", "rate", b"rate", "read_material", b"read_material", "record_backup", b"record_backup", "record_environments", b"record_environments", "record_mail", b"record_mail", "record_short_answers", b"record_short_answers", "record_sync", b"record_sync", "record_test_result", b"record_test_result", "record_transfer", b"record_transfer", "record_tutor_answer", b"record_tutor_answer", "reextract_material", b"reextract_material", "release", b"release", "remind_of_due", b"remind_of_due", "rename_user", b"rename_user", "replace_material", b"replace_material", "replace_password", b"replace_password", "reply_regrade", b"reply_regrade", "report_missing_runner", b"report_missing_runner", "report_tutor_delay", b"report_tutor_delay", "request_mail_link", b"request_mail_link", "request_regrade", b"request_regrade", "rerun_tests", b"rerun_tests", "reset_administrator", b"reset_administrator", "reset_password", b"reset_password", "reset_time", b"reset_time", "resolve", b"resolve", "reveal", b"reveal", "review_totals", b"review_totals", "revoke_secrets", b"revoke_secrets", "reword_question", b"reword_question", "save_chats", b"save_chats", "save_drafts", b"save_drafts", "schedule_announcement", b"schedule_announcement", "schedule_material", b"schedule_material", "send_personal_message", b"send_personal_message", "set_autograder", b"set_autograder", "set_course_rules", b"set_course_rules", "set_disabled", b"set_disabled", "set_grade_weights", b"set_grade_weights", "set_invitation", b"set_invitation", "set_mail", b"set_mail", "set_password", b"set_password", "set_section_due", b"set_section_due", "set_sections", b"set_sections", "set_support_contact", b"set_support_contact", "set_teams", b"set_teams", "set_tutoring", b"set_tutoring", "sign_in_by_provider", b"sign_in_by_provider", "start_teaching", b"start_teaching", "start_term", b"start_term", "start_trial", b"start_trial", "submit", b"submit", "switch_mail", b"switch_mail", "unsubscribe", b"unsubscribe", "withdraw", b"withdraw", "withdraw_assignment", b"withdraw_assignment", "withdraw_join_request", b"withdraw_join_request", "withdraw_material", b"withdraw_material"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "accept_sent_time", b"accept_sent_time", "add_first_administrator", b"add_first_administrator", "add_user", b"add_user", "agreed_dates", b"agreed_dates", "allow_attempt", b"allow_attempt", "allow_reconnection", b"allow_reconnection", "announce", b"announce", "announce_opening", b"announce_opening", "answer", b"answer", "answer_quiz", b"answer_quiz", "ask", b"ask", "ask_to_join", b"ask_to_join", "change_assignment", b"change_assignment", "change_comment", b"change_comment", "change_runner", b"change_runner", "change_schedule", b"change_schedule", "change_staff", b"change_staff", "change_team_membership", b"change_team_membership", "check_held_work", b"check_held_work", "claim", b"claim", "close_quiz", b"close_quiz", "connect_provider", b"connect_provider", "correct", b"correct", "correct_grades", b"correct_grades", "create_assignment", b"create_assignment", "create_link_codes", b"create_link_codes", "create_own_link", b"create_own_link", "create_session", b"create_session", "data", b"data", "decide_join_requests", b"decide_join_requests", "decide_time_request", b"decide_time_request", "delete_uploads", b"delete_uploads", "divide_grading", b"divide_grading", "edit_announcement", b"edit_announcement", "edit_answer", b"edit_answer", "effects_digest", b"effects_digest", "end_session", b"end_session", "endorse", b"endorse", "erase", b"erase", "expire_join_requests", b"expire_join_requests", "first_sent_ms", b"first_sent_ms", "follow_up", b"follow_up", "grade", b"grade", "grade_piece", b"grade_piece", "grade_team", b"grade_team", "grant_extension", b"grant_extension", "grant_late_days", b"grant_late_days", "hand_in_quiz", b"hand_in_quiz", "hold_lease", b"hold_lease", "import_grades", b"import_grades", "import_roster", b"import_roster", "issue_mail_link", b"issue_mail_link", "keep_scores", b"keep_scores", "link_group", b"link_group", "made_ms", b"made_ms", "mail_invitations", b"mail_invitations", "preview_effects", b"preview_effects", "publish_material", b"publish_material", "publish_scheduled", b"publish_scheduled", "put_chunk", b"put_chunk", "put_file", b"put_file", "queue_notification_mails", b"queue_notification_mails", "rate", b"rate", "read_material", b"read_material", "record_backup", b"record_backup", "record_environments", b"record_environments", "record_mail", b"record_mail", "record_short_answers", b"record_short_answers", "record_sync", b"record_sync", "record_test_result", b"record_test_result", "record_transfer", b"record_transfer", "record_tutor_answer", b"record_tutor_answer", "reextract_material", b"reextract_material", "refused_request_id", b"refused_request_id", "release", b"release", "remind_of_due", b"remind_of_due", "rename_user", b"rename_user", "replace_material", b"replace_material", "replace_password", b"replace_password", "reply_regrade", b"reply_regrade", "report_missing_runner", b"report_missing_runner", "report_tutor_delay", b"report_tutor_delay", "request_id", b"request_id", "request_mail_link", b"request_mail_link", "request_regrade", b"request_regrade", "rerun_tests", b"rerun_tests", "reset_administrator", b"reset_administrator", "reset_password", b"reset_password", "reset_time", b"reset_time", "resolve", b"resolve", "reveal", b"reveal", "review_totals", b"review_totals", "revoke_secrets", b"revoke_secrets", "reword_question", b"reword_question", "save_chats", b"save_chats", "save_drafts", b"save_drafts", "schedule_announcement", b"schedule_announcement", "schedule_material", b"schedule_material", "send_personal_message", b"send_personal_message", "set_autograder", b"set_autograder", "set_course_rules", b"set_course_rules", "set_disabled", b"set_disabled", "set_grade_weights", b"set_grade_weights", "set_invitation", b"set_invitation", "set_mail", b"set_mail", "set_password", b"set_password", "set_section_due", b"set_section_due", "set_sections", b"set_sections", "set_support_contact", b"set_support_contact", "set_teams", b"set_teams", "set_tutoring", b"set_tutoring", "sign_in_by_provider", b"sign_in_by_provider", "start_teaching", b"start_teaching", "start_term", b"start_term", "start_trial", b"start_trial", "submit", b"submit", "switch_mail", b"switch_mail", "time_ms", b"time_ms", "token_sha256", b"token_sha256", "unsubscribe", b"unsubscribe", "utc_offset_changes", b"utc_offset_changes", "version", b"version", "withdraw", b"withdraw", "withdraw_assignment", b"withdraw_assignment", "withdraw_join_request", b"withdraw_join_request", "withdraw_material", b"withdraw_material"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "accept_sent_time", b"accept_sent_time", "add_first_administrator", b"add_first_administrator", "add_user", b"add_user", "agreed_dates", b"agreed_dates", "allow_attempt", b"allow_attempt", "allow_reconnection", b"allow_reconnection", "announce", b"announce", "announce_opening", b"announce_opening", "answer", b"answer", "answer_quiz", b"answer_quiz", "ask", b"ask", "ask_to_join", b"ask_to_join", "change_assignment", b"change_assignment", "change_comment", b"change_comment", "change_runner", b"change_runner", "change_schedule", b"change_schedule", "change_staff", b"change_staff", "change_team_membership", b"change_team_membership", "check_held_work", b"check_held_work", "claim", b"claim", "close_quiz", b"close_quiz", "connect_provider", b"connect_provider", "correct", b"correct", "correct_grades", b"correct_grades", "create_assignment", b"create_assignment", "create_link_codes", b"create_link_codes", "create_own_link", b"create_own_link", "create_session", b"create_session", "data", b"data", "decide_join_requests", b"decide_join_requests", "decide_time_request", b"decide_time_request", "delete_uploads", b"delete_uploads", "divide_grading", b"divide_grading", "edit_announcement", b"edit_announcement", "edit_answer", b"edit_answer", "effects_digest", b"effects_digest", "end_session", b"end_session", "endorse", b"endorse", "erase", b"erase", "expire_join_requests", b"expire_join_requests", "first_sent_ms", b"first_sent_ms", "follow_up", b"follow_up", "grade", b"grade", "grade_piece", b"grade_piece", "grade_team", b"grade_team", "grant_extension", b"grant_extension", "grant_late_days", b"grant_late_days", "hand_in_quiz", b"hand_in_quiz", "hold_lease", b"hold_lease", "import_grades", b"import_grades", "import_roster", b"import_roster", "issue_mail_link", b"issue_mail_link", "keep_scores", b"keep_scores", "link_group", b"link_group", "made_ms", b"made_ms", "mail_invitations", b"mail_invitations", "move_files", b"move_files", "preview_effects", b"preview_effects", "publish_material", b"publish_material", "publish_scheduled", b"publish_scheduled", "put_chunk", b"put_chunk", "put_file", b"put_file", "queue_notification_mails", b"queue_notification_mails", "rate", b"rate", "read_material", b"read_material", "record_backup", b"record_backup", "record_environments", b"record_environments", "record_mail", b"record_mail", "record_short_answers", b"record_short_answers", "record_sync", b"record_sync", "record_test_result", b"record_test_result", "record_transfer", b"record_transfer", "record_tutor_answer", b"record_tutor_answer", "reextract_material", b"reextract_material", "refused_request_id", b"refused_request_id", "release", b"release", "remind_of_due", b"remind_of_due", "rename_user", b"rename_user", "replace_material", b"replace_material", "replace_password", b"replace_password", "reply_regrade", b"reply_regrade", "report_missing_runner", b"report_missing_runner", "report_tutor_delay", b"report_tutor_delay", "request_id", b"request_id", "request_mail_link", b"request_mail_link", "request_regrade", b"request_regrade", "rerun_tests", b"rerun_tests", "reset_administrator", b"reset_administrator", "reset_password", b"reset_password", "reset_time", b"reset_time", "resolve", b"resolve", "reveal", b"reveal", "review_totals", b"review_totals", "revoke_secrets", b"revoke_secrets", "reword_question", b"reword_question", "save_chats", b"save_chats", "save_drafts", b"save_drafts", "schedule_announcement", b"schedule_announcement", "schedule_material", b"schedule_material", "send_personal_message", b"send_personal_message", "set_autograder", b"set_autograder", "set_course_rules", b"set_course_rules", "set_disabled", b"set_disabled", "set_grade_weights", b"set_grade_weights", "set_invitation", b"set_invitation", "set_mail", b"set_mail", "set_password", b"set_password", "set_section_due", b"set_section_due", "set_sections", b"set_sections", "set_support_contact", b"set_support_contact", "set_teams", b"set_teams", "set_tutoring", b"set_tutoring", "sign_in_by_provider", b"sign_in_by_provider", "start_teaching", b"start_teaching", "start_term", b"start_term", "start_trial", b"start_trial", "submit", b"submit", "switch_mail", b"switch_mail", "time_ms", b"time_ms", "token_sha256", b"token_sha256", "unsubscribe", b"unsubscribe", "utc_offset_changes", b"utc_offset_changes", "version", b"version", "withdraw", b"withdraw", "withdraw_assignment", b"withdraw_assignment", "withdraw_join_request", b"withdraw_join_request", "withdraw_material", b"withdraw_material"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__effects_digest: _TypeAlias = _typing.Literal["effects_digest"]  # noqa: Y015
     _WhichOneofArgType__effects_digest: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest"]  # noqa: Y015
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["create_session", "end_session", "sign_in_by_provider", "connect_provider", "create_own_link", "allow_reconnection", "add_user", "put_chunk", "put_file", "publish_material", "create_assignment", "submit", "grade", "release", "ask", "answer", "record_tutor_answer", "announce", "read_material", "add_first_administrator", "report_tutor_delay", "grant_extension", "import_grades", "request_regrade", "reply_regrade", "follow_up", "resolve", "endorse", "correct", "rate", "reveal", "import_roster", "create_link_codes", "set_password", "reset_password", "set_disabled", "remind_of_due", "record_transfer", "record_backup", "set_tutoring", "reset_administrator", "announce_opening", "withdraw", "delete_uploads", "reset_time", "start_teaching", "change_assignment", "withdraw_assignment", "withdraw_material", "replace_material", "set_grade_weights", "answer_quiz", "close_quiz", "hand_in_quiz", "grade_team", "change_team_membership", "set_teams", "allow_attempt", "start_term", "edit_announcement", "edit_answer", "reword_question", "rename_user", "replace_password", "link_group", "reextract_material", "accept_sent_time", "review_totals", "set_sections", "change_staff", "set_section_due", "erase", "set_course_rules", "grant_late_days", "schedule_material", "schedule_announcement", "change_schedule", "publish_scheduled", "set_invitation", "decide_join_requests", "ask_to_join", "withdraw_join_request", "expire_join_requests", "claim", "grade_piece", "change_comment", "divide_grading", "record_short_answers", "send_personal_message", "decide_time_request", "set_support_contact", "correct_grades", "record_sync", "save_chats", "hold_lease", "set_autograder", "rerun_tests", "start_trial", "record_test_result", "report_missing_runner", "change_runner", "record_environments", "switch_mail", "queue_notification_mails", "mail_invitations", "request_mail_link", "issue_mail_link", "record_mail", "unsubscribe", "set_mail", "save_drafts", "revoke_secrets"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["create_session", "end_session", "sign_in_by_provider", "connect_provider", "create_own_link", "allow_reconnection", "add_user", "put_chunk", "put_file", "publish_material", "create_assignment", "submit", "grade", "release", "ask", "answer", "record_tutor_answer", "announce", "read_material", "add_first_administrator", "report_tutor_delay", "grant_extension", "import_grades", "request_regrade", "reply_regrade", "follow_up", "resolve", "endorse", "correct", "rate", "reveal", "import_roster", "create_link_codes", "set_password", "reset_password", "set_disabled", "remind_of_due", "record_transfer", "record_backup", "set_tutoring", "reset_administrator", "announce_opening", "withdraw", "delete_uploads", "reset_time", "start_teaching", "change_assignment", "withdraw_assignment", "withdraw_material", "replace_material", "set_grade_weights", "answer_quiz", "close_quiz", "hand_in_quiz", "grade_team", "change_team_membership", "set_teams", "allow_attempt", "start_term", "edit_announcement", "edit_answer", "reword_question", "rename_user", "replace_password", "link_group", "reextract_material", "accept_sent_time", "review_totals", "set_sections", "change_staff", "set_section_due", "erase", "set_course_rules", "grant_late_days", "schedule_material", "schedule_announcement", "change_schedule", "publish_scheduled", "set_invitation", "decide_join_requests", "ask_to_join", "withdraw_join_request", "expire_join_requests", "claim", "grade_piece", "change_comment", "divide_grading", "record_short_answers", "send_personal_message", "decide_time_request", "set_support_contact", "correct_grades", "record_sync", "save_chats", "hold_lease", "set_autograder", "rerun_tests", "start_trial", "record_test_result", "report_missing_runner", "change_runner", "record_environments", "switch_mail", "queue_notification_mails", "mail_invitations", "request_mail_link", "issue_mail_link", "record_mail", "unsubscribe", "set_mail", "save_drafts", "revoke_secrets", "move_files"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     @_typing.overload
     def WhichOneof(self, oneof_group: _WhichOneofArgType__effects_digest) -> _WhichOneofReturnType__effects_digest | None: ...
@@ -1119,25 +1125,103 @@ class PutChunk(_message.Message):
     DATA_FIELD_NUMBER: _builtins.int
     FILE_SHA256_FIELD_NUMBER: _builtins.int
     PLACE_FIELD_NUMBER: _builtins.int
+    OBJECT_FIELD_NUMBER: _builtins.int
     data: _builtins.bytes
     """At most 256 KiB, identified by its SHA-256."""
     file_sha256: _builtins.str
     """The file that is being uploaded, and the chunk's place in it from 0, so that the upload can continue after an interruption."""
     place: _builtins.int
+    @_builtins.property
+    def object(self) -> Global___BucketObject:
+        """Instead of `data`."""
+
     def __init__(
         self,
         *,
         data: _builtins.bytes = ...,
         file_sha256: _builtins.str = ...,
         place: _builtins.int = ...,
+        object: Global___BucketObject | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["object", b"object"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["data", b"data", "file_sha256", b"file_sha256", "place", b"place"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["data", b"data", "file_sha256", b"file_sha256", "object", b"object", "place", b"place"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___PutChunk: _TypeAlias = PutChunk  # noqa: Y015
+
+@_typing.final
+class BucketObject(_message.Message):
+    """A chunk that a node has stored in the bucket."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SHA256_FIELD_NUMBER: _builtins.int
+    SIZE_FIELD_NUMBER: _builtins.int
+    ROUND_FIELD_NUMBER: _builtins.int
+    sha256: _builtins.bytes
+    size: _builtins.int
+    """Only for a new chunk."""
+    round: _builtins.int
+    """It is refused unless this is the current round."""
+    def __init__(
+        self,
+        *,
+        sha256: _builtins.bytes = ...,
+        size: _builtins.int = ...,
+        round: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["round", b"round", "sha256", b"sha256", "size", b"size"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___BucketObject: _TypeAlias = BucketObject  # noqa: Y015
+
+@_typing.final
+class MoveFiles(_message.Message):
+    """One step of the work on the bucket. Only one field is set."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TO_BUCKET_FIELD_NUMBER: _builtins.int
+    TO_FOLDERS_FIELD_NUMBER: _builtins.int
+    STORED_FIELD_NUMBER: _builtins.int
+    FETCHED_FIELD_NUMBER: _builtins.int
+    END_ROUND_FIELD_NUMBER: _builtins.int
+    LEAVE_FIELD_NUMBER: _builtins.int
+    to_bucket: _builtins.str
+    """Files belong in the bucket. Their objects get this prefix, unless the course has one."""
+    to_folders: _builtins.bool
+    """Files belong in the nodes' folders."""
+    fetched: _builtins.bytes
+    """This chunk leaves the bucket."""
+    end_round: _builtins.bool
+    leave: _builtins.bool
+    """The last object is deleted."""
+    @_builtins.property
+    def stored(self) -> _containers.RepeatedCompositeFieldContainer[Global___BucketObject]:
+        """These chunks leave the folders."""
+
+    def __init__(
+        self,
+        *,
+        to_bucket: _builtins.str = ...,
+        to_folders: _builtins.bool = ...,
+        stored: _abc.Iterable[Global___BucketObject] | None = ...,
+        fetched: _builtins.bytes = ...,
+        end_round: _builtins.bool = ...,
+        leave: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["end_round", b"end_round", "fetched", b"fetched", "leave", b"leave", "stored", b"stored", "to_bucket", b"to_bucket", "to_folders", b"to_folders"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___MoveFiles: _TypeAlias = MoveFiles  # noqa: Y015
 
 @_typing.final
 class PutFile(_message.Message):

@@ -10968,6 +10968,74 @@ class ReadChunksResponse(_message.Message):
 Global___ReadChunksResponse: _TypeAlias = ReadChunksResponse  # noqa: Y015
 
 @_typing.final
+class MoveFilesRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TO_BUCKET_FIELD_NUMBER: _builtins.int
+    START_FIELD_NUMBER: _builtins.int
+    PROBE_FIELD_NUMBER: _builtins.int
+    to_bucket: _builtins.bool
+    """Otherwise to the nodes' folders."""
+    start: _builtins.bool
+    """Otherwise nothing changes."""
+    probe: _builtins.bool
+    """The node tries every kind of call on its bucket."""
+    def __init__(
+        self,
+        *,
+        to_bucket: _builtins.bool = ...,
+        start: _builtins.bool = ...,
+        probe: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["probe", b"probe", "start", b"start", "to_bucket", b"to_bucket"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___MoveFilesRequest: _TypeAlias = MoveFilesRequest  # noqa: Y015
+
+@_typing.final
+class MoveFilesResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TO_BUCKET_FIELD_NUMBER: _builtins.int
+    BYTES_LEFT_FIELD_NUMBER: _builtins.int
+    BUCKET_FIELD_NUMBER: _builtins.int
+    PREFIX_FIELD_NUMBER: _builtins.int
+    FAILURE_FIELD_NUMBER: _builtins.int
+    RECOVERED_FIELD_NUMBER: _builtins.int
+    to_bucket: _builtins.bool
+    """Where new files go."""
+    bytes_left: _builtins.int
+    """For a move in the direction of the request."""
+    bucket: _builtins.str
+    """The name in the node's settings; empty if it has none."""
+    prefix: _builtins.str
+    """Of the course's objects; empty if it uses no bucket."""
+    failure: _builtins.str
+    """Why the probe has failed."""
+    recovered: _builtins.bool
+    """After a recovery, no object is deleted until a move is started."""
+    def __init__(
+        self,
+        *,
+        to_bucket: _builtins.bool = ...,
+        bytes_left: _builtins.int = ...,
+        bucket: _builtins.str = ...,
+        prefix: _builtins.str = ...,
+        failure: _builtins.str = ...,
+        recovered: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["bucket", b"bucket", "bytes_left", b"bytes_left", "failure", b"failure", "prefix", b"prefix", "recovered", b"recovered", "to_bucket", b"to_bucket"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___MoveFilesResponse: _TypeAlias = MoveFilesResponse  # noqa: Y015
+
+@_typing.final
 class ConfirmBackupRequest(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 

@@ -1019,6 +1019,11 @@ class AdminServiceStub:
                 request_serializer=protos_dot_lms__pb2.ReadChunksRequest.SerializeToString,
                 response_deserializer=protos_dot_lms__pb2.ReadChunksResponse.FromString,
                 _registered_method=True)
+        self.MoveFiles = channel.unary_unary(
+                '/lms.v1.AdminService/MoveFiles',
+                request_serializer=protos_dot_lms__pb2.MoveFilesRequest.SerializeToString,
+                response_deserializer=protos_dot_lms__pb2.MoveFilesResponse.FromString,
+                _registered_method=True)
         self.ConfirmBackup = channel.unary_unary(
                 '/lms.v1.AdminService/ConfirmBackup',
                 request_serializer=protos_dot_lms__pb2.ConfirmBackupRequest.SerializeToString,
@@ -1125,6 +1130,13 @@ class AdminServiceServicer:
 
     def ReadChunks(self, request, context):
         """Parts of files, for other nodes and for backups. Needs the cluster secret. One response for each digest, in order.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def MoveFiles(self, request, context):
+        """Starts a move of all files into the bucket or out of it, or only describes it. Needs the cluster secret.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -1248,6 +1260,11 @@ def add_AdminServiceServicer_to_server(servicer, server):
                     servicer.ReadChunks,
                     request_deserializer=protos_dot_lms__pb2.ReadChunksRequest.FromString,
                     response_serializer=protos_dot_lms__pb2.ReadChunksResponse.SerializeToString,
+            ),
+            'MoveFiles': grpc.unary_unary_rpc_method_handler(
+                    servicer.MoveFiles,
+                    request_deserializer=protos_dot_lms__pb2.MoveFilesRequest.FromString,
+                    response_serializer=protos_dot_lms__pb2.MoveFilesResponse.SerializeToString,
             ),
             'ConfirmBackup': grpc.unary_unary_rpc_method_handler(
                     servicer.ConfirmBackup,
@@ -1477,6 +1494,33 @@ class AdminService:
             '/lms.v1.AdminService/ReadChunks',
             protos_dot_lms__pb2.ReadChunksRequest.SerializeToString,
             protos_dot_lms__pb2.ReadChunksResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def MoveFiles(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/lms.v1.AdminService/MoveFiles',
+            protos_dot_lms__pb2.MoveFilesRequest.SerializeToString,
+            protos_dot_lms__pb2.MoveFilesResponse.FromString,
             options,
             channel_credentials,
             insecure,

@@ -311,6 +311,8 @@ class AdminServiceStub:
     """A consistent copy of the node's applied state. The node keeps running."""
     ReadChunks: _grpc.UnaryStreamMultiCallable[_lms_pb2.ReadChunksRequest, _lms_pb2.ReadChunksResponse]
     """Parts of files, for other nodes and for backups. Needs the cluster secret. One response for each digest, in order."""
+    MoveFiles: _grpc.UnaryUnaryMultiCallable[_lms_pb2.MoveFilesRequest, _lms_pb2.MoveFilesResponse]
+    """Starts a move of all files into the bucket or out of it, or only describes it. Needs the cluster secret."""
     ConfirmBackup: _grpc.UnaryUnaryMultiCallable[_lms_pb2.ConfirmBackupRequest, _lms_pb2.ConfirmBackupResponse]
     """The caller has stored the result of Backup. The nodes report a problem after two days without a backup."""
     SaveBackup: _grpc.UnaryUnaryMultiCallable[_lms_pb2.SaveBackupRequest, _lms_pb2.SaveBackupResponse]
@@ -362,6 +364,8 @@ class AdminServiceAsyncStub(AdminServiceStub):
     """A consistent copy of the node's applied state. The node keeps running."""
     ReadChunks: _aio.UnaryStreamMultiCallable[_lms_pb2.ReadChunksRequest, _lms_pb2.ReadChunksResponse]  # type: ignore[assignment]
     """Parts of files, for other nodes and for backups. Needs the cluster secret. One response for each digest, in order."""
+    MoveFiles: _aio.UnaryUnaryMultiCallable[_lms_pb2.MoveFilesRequest, _lms_pb2.MoveFilesResponse]  # type: ignore[assignment]
+    """Starts a move of all files into the bucket or out of it, or only describes it. Needs the cluster secret."""
     ConfirmBackup: _aio.UnaryUnaryMultiCallable[_lms_pb2.ConfirmBackupRequest, _lms_pb2.ConfirmBackupResponse]  # type: ignore[assignment]
     """The caller has stored the result of Backup. The nodes report a problem after two days without a backup."""
     SaveBackup: _aio.UnaryUnaryMultiCallable[_lms_pb2.SaveBackupRequest, _lms_pb2.SaveBackupResponse]  # type: ignore[assignment]
@@ -446,6 +450,14 @@ class AdminServiceServicer(metaclass=_abc_1.ABCMeta):
         context: _ServicerContext,
     ) -> _typing.Union[_abc.Iterator[_lms_pb2.ReadChunksResponse], _abc.AsyncIterator[_lms_pb2.ReadChunksResponse]]:
         """Parts of files, for other nodes and for backups. Needs the cluster secret. One response for each digest, in order."""
+
+    @_abc_1.abstractmethod
+    def MoveFiles(
+        self,
+        request: _lms_pb2.MoveFilesRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lms_pb2.MoveFilesResponse, _abc.Awaitable[_lms_pb2.MoveFilesResponse]]:
+        """Starts a move of all files into the bucket or out of it, or only describes it. Needs the cluster secret."""
 
     @_abc_1.abstractmethod
     def ConfirmBackup(

@@ -77,6 +77,7 @@ ACTIONS = {
     "issue_mail_link": "mail sign-in links",
     "link_group": "link group chats to the course",
     "mail_invitations": "mail sign-in links",
+    "move_files": "move files",
     "publish_material": "publish materials",
     "publish_scheduled": "publish what is scheduled",
     "put_chunk": "store a chunk",

@@ -62,6 +62,7 @@ KINDS: Final[Mapping[str, Kind]] = {
     "unsynced": Kind(False, 600),
     "files_repaired": Kind(False, 30),
     "converting": Kind(False, 3600),
+    "bucket_shared": Kind(False, 30),
     "clock_wrong": Kind(False, 30),
     "diverged": Kind(True, 0),
 }

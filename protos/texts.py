@@ -29,6 +29,18 @@ TEXTS: Mapping[str, str] = {
         "the disk is almost full (less than {size} MiB are free): this node takes no writes until there is "
         "room"
     ),
+    "BUCKET_FAILS": (
+        "cannot use the bucket ({cause}), so uploads and downloads fail: check its server, and [bucket] in "
+        "cluster.toml"
+    ),
+    "BUCKET_SHARED": (
+        "since the recovery, nothing is deleted in the bucket, not even by an erasure: if the old cluster is "
+        "gone for good, run lmsctl move-files --to bucket --only-copy"
+    ),
+    "OBJECTS_LOST": (
+        "objects in the bucket are missing or damaged, and the node's log names them: see “Lost objects” in "
+        "the manual for operators"
+    ),
     "HISTORY_DIFFERS": "the history up to {index} differs from that of {nodes}, a majority",
     "HISTORIES_DIFFER": "{nodes} made something else of the log up to {index} than this node did",
     "CLOCK_AHEAD": (

@@ -243,7 +243,7 @@ class FilesReport:
 def inspect_files(state: Path) -> FilesReport:
     """Reads all contents that this sound classroom.db needs in the folder beside it."""
     with opened_unchanged(state) as database:
-        sizes = external_chunks(database)
+        sizes = external_chunks(database, with_bucket=False)
     folder = ChunkFolder(state.with_name(FILES_FOLDER))
     damaged = tuple(folder.path_of(key) for key in sorted(sizes) if folder.read(key) is None)
     return FilesReport(len(sizes), sum(sizes.values()), damaged)

@@ -30,6 +30,7 @@ from storage.files import FILES_FOLDER, LOG_FILE, SNAPSHOT_FOLDER, STATE_FILE, s
 from storage.integrity import load_verified_progress
 from storage.log.store import SqliteLogStore, new_cluster_id
 from storage.snapshots import finish_replacement, read_snapshot, stage_replacement
+from storage.state.bucket_chunks import forget_bucket
 from storage.state.connection import bound_to, open_database
 from storage.state.history import save_progress, state_hash
 
@@ -45,10 +46,12 @@ def restore_backup(
     change: Callable[[], None] = lambda: None,
     *,
     accepts_missing: bool = False,
+    to_bucket: Callable[[Backup], list[bytes]] | None = None,
 ) -> Snapshot:
     """Create the log and state of `node_id` from a backup, for a new cluster with the given members. Returns
     the base of the log. `change` writes to the new state before any node can read it. The backup is not
-    changed. With `accepts_missing`, it may lack the contents of files.
+    changed. With `accepts_missing`, it may lack the contents of files. These go to the node's folder, unless
+    `to_bucket` stores them, changes the new state, and returns the missing chunks.
 
     After a crash either the node is complete, or the restoration can be repeated. Raises FileExistsError if
     there is a log or a state, SnapshotDamaged, StorageFailed.
@@ -66,7 +69,10 @@ def restore_backup(
             copy.chmod(0o600)
         base = replace(read_snapshot(copy), membership=membership)
         with storage_errors(state):
-            missing = _restore_contents(source, ChunkFolder(state.with_name(FILES_FOLDER)))
+            with closing(open_database(copy, read_only=False)) as database, bound_to(database):
+                forget_bucket()
+                folder = ChunkFolder(state.with_name(FILES_FOLDER))
+                missing = to_bucket(source) if to_bucket else _restore_contents(source, folder)
             if not accepts_missing:
                 source.refuse_missing(missing)
             digest = _prepare(copy, membership, change)

@@ -46,9 +46,6 @@ class S3Server:
         command = ["weed", "-logtostderr", "server", *OPTIONS.split()]
         command += (f"-{name}={port}" for name, port in ports.items())
         environment = {"PATH": os.environ["PATH"], "HOME": str(folder), "TMPDIR": str(folder)}
-        environment["WEED_MASTER_VOLUME_GROWTH_COPY_1"] = (
-            "1"  # a new server stalls while it adds more volumes
-        )
         with (folder / "log").open("wb") as log:
             self._process = subprocess.Popen(command, cwd=folder, env=environment, stdout=log, stderr=log)
 
@@ -58,7 +55,8 @@ class S3Server:
 
         def works() -> bool:
             try:
-                client.try_all_calls("probe")
+                for _ in range(2):  # after its first write, a new server stalls for about 12 seconds
+                    client.try_all_calls("probe")
             except BucketFailed:
                 return False
             return True

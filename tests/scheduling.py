@@ -22,9 +22,16 @@ WITH_PYTORCH = (
     "tests/tutor/test_short_answers.py",
     "tests/tutor/training/",
 )
-GROUPS = (WITH_PYTORCH, ("tests/system/",), ("tests/names/",), ("tests/cards/",), ("tests/storage/faults/",))
+GROUPS = (
+    WITH_PYTORCH,
+    ("tests/system/",),
+    ("tests/names/",),
+    ("tests/cards/",),
+    ("tests/storage/faults/",),
+    ("tests/lms_cluster/bucket/",),
+)
 """One worker runs each group, because its files share what takes seconds to prepare: the import of PyTorch,
-the processes from which nodes are forked, or a filled classroom."""
+the processes from which nodes are forked, an S3 server, or a filled classroom."""
 FIRST = (
     *chain(*GROUPS),
     "tests/chaos/test_chaos.py",

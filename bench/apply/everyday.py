@@ -103,6 +103,14 @@ def _files(course: LocalCourse, size: Size) -> None:
     count, sha256 = min(80, 1 + size.students // 50), "f" * 64
     keys = [hashlib.sha256(chunk).digest()] * count
     course.send(INSTRUCTOR, put_file=log.PutFile(sha256=sha256, size=count * len(chunk), chunk_sha256=keys))
+    stored = log.BucketObject(sha256=keys[0], round=1)
+    for step in (
+        log.MoveFiles(to_bucket="bench/"),
+        log.MoveFiles(stored=[stored]),
+        log.MoveFiles(to_folders=True),
+        log.MoveFiles(fetched=chunk),
+    ):
+        course.send(CLUSTER, move_files=step)
     course.send(CLUSTER, delete_uploads=log.DeleteUploads(files=[sha256]))
 
 

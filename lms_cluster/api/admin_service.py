@@ -18,6 +18,7 @@ from lms_cluster.api.errors import Context, server_streaming, unary
 from lms_cluster.api.limits import Admission, Deadline
 from lms_cluster.api.link_cuts import LinkCuts
 from lms_cluster.api.raft_watch import ROLES, RaftWatch
+from lms_cluster.bucket.moves import Moves
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.autograding.runners import all_runners
 from lms_cluster.classroom.people.accounts import count_users
@@ -229,6 +230,13 @@ class AdminService(AdminServiceServicer):
         return await self.backups.save(
             Deadline.of(context, default=BACKUP_SECONDS_MAX, at_most=BACKUP_SECONDS_MAX)
         )
+
+    # --- the bucket ---
+
+    @unary
+    async def MoveFiles(self, request: lms.MoveFilesRequest, context: Context) -> lms.MoveFilesResponse:  # noqa: N802
+        self._require_secret(context)
+        return await Moves(self.reader, self.proposer).serve(request, _deadline(context))
 
     # --- runners ---
 

@@ -14,6 +14,7 @@ from lms_cluster.api.limits import Admission, Deadline, HourlyUse
 from lms_cluster.api.page_pictures import PagePictures
 from lms_cluster.api.student_files import StudentFiles
 from lms_cluster.api.upload_pace import CHUNKS_OF_NODE_MAX, UploadPace
+from lms_cluster.bucket.moves import Moves
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.permissions import Principal, principal_of
 from lms_cluster.classroom.privacy.export import own_data, own_file
@@ -28,6 +29,7 @@ from protos import lms_pb2 as lms
 from protos.command_pb2 import Command, PutChunk, PutFile
 from protos.limits import FILE_BYTES_MAX, UPLOADS_MAX
 from storage.state.blobs import CHUNK_BYTES_MAX, owned_file_size, uploaded_chunks
+from storage.state.bucket_chunks import current_use
 
 UPLOADS_PER_USER_MAX = 4
 """Concurrent uploads of one user, who must not block those of others."""
@@ -52,6 +54,7 @@ class FileTransfers:
         self._of_students = HourlyUse((config.hourly.upload_mb or STUDENT_FILES_AN_HOUR * sizes.student) * MB)
         self._of_staff = HourlyUse((config.hourly.upload_mb or STAFF_FILES_AN_HOUR * sizes.staff) * MB)
         self._reader = reader
+        self._moves = Moves(reader, proposer)
         self._student_files = student_files
         self._pictures = PagePictures(Limits())
         self._slots = asyncio.Semaphore(CHUNKS_OF_NODE_MAX)
@@ -68,6 +71,7 @@ class FileTransfers:
             require_size(header.name, header.size, response.bytes_max)
             response.offset, _ = self._reader.read_now(partial(_arrived, header, principal.username))
             if response.offset < header.size:
+                self._require_bucket()
                 self._require_room(self._recent(principal), principal.username, header.size - response.offset)
         return response
 
@@ -81,6 +85,7 @@ class FileTransfers:
                 header = _checked_header(await _next_part(requests, deadline), self._bytes_max(principal))
                 earlier = await self._earlier_chunks(header, principal.username, deadline)
                 if header.offset < header.size:
+                    self._require_bucket()
                     self._require_room(
                         self._recent(principal), principal.username, header.size - header.offset
                     )
@@ -165,7 +170,15 @@ class FileTransfers:
         if wait := recent.seconds_until(username, max(size, CHUNK_BYTES_MAX)):
             left = recent.left(username) // MB
             raise lms_error("UPLOADS_PER_HOUR", max=recent.limit // MB, left=left, retry_seconds=wait)
-        self._proposer.disk.require_room(size)
+        self._proposer.disk.require_room(0 if self._uses_bucket() else size)
+
+    def _require_bucket(self) -> None:
+        """Raises LmsError BUCKET_DOWN before the content is sent, so that retries use up no hourly limit."""
+        if self._uses_bucket():
+            self._reader.contents.bucket.require_no_failure()
+
+    def _uses_bucket(self) -> bool:
+        return self._reader.read_now(current_use).is_target
 
     async def _earlier_chunks(
         self, header: lms.UploadHeader, username: str, deadline: Deadline
@@ -200,31 +213,24 @@ class FileTransfers:
                 whole.update(data)
         file = PutFile(sha256=header.sha256, size=header.size, chunk_sha256=earlier)
         version = self._proposer.rules_version()
-        pace = UploadPace(header.size, self._slots)
+        pace = UploadPace(0 if self._uses_bucket() else header.size, self._slots)  # its bytes in the log
         async with _tasks() as stored:
             async for piece in chunks:
                 whole.update(piece)
                 # Every chunk counts fully, since each one is a log entry.
                 self._recent(principal).add(principal.username, CHUNK_BYTES_MAX)
                 left -= len(piece)
-                if not left and version >= LAST_CHUNK_VERSION:
+                if not left and version >= LAST_CHUNK_VERSION and not self._uses_bucket():
                     file.last_chunk = piece
                     continue
                 chunk = PutChunk(data=piece)
                 if version >= LARGE_FILES_VERSION:
                     chunk.file_sha256, chunk.place = header.sha256, len(file.chunk_sha256)
                 file.chunk_sha256.append(sha256(piece).digest())
-                await pace.send(stored, partial(self._store_chunk, chunk, token_sha256, deadline))
+                await pace.send(stored, partial(self._moves.store, chunk, token_sha256, deadline))
         if whole.hexdigest() != header.sha256:
             raise invalid_field("sha256", "CONTENT_DIFFERS")
         return Command(put_file=file)
-
-    async def _store_chunk(
-        self, chunk: PutChunk, token_sha256: bytes, deadline: Deadline
-    ) -> lms.PostResponse:
-        """Proposes known chunks as well. Otherwise the number of log entries, which everybody can see, would
-        show whether somebody else has uploaded the same content."""
-        return await self._proposer.propose_new(Command(put_chunk=chunk), token_sha256, deadline)
 
 
 def _arrived(header: lms.UploadHeader, username: str) -> tuple[int, list[bytes]]:

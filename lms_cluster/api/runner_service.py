@@ -166,7 +166,8 @@ class RunnerService(RunnerServiceServicer):
 
     def _claim(self, token_sha256: bytes, request: runner.ClaimRunRequest) -> runner.Run | None:
         runner_name(token_sha256)  # it may have been removed while it waited
-        waiting = waiting_runs(self.reader.now_ms())
+        # A run whose files cannot be read would use up its tries.
+        waiting = [] if self.reader.contents.bucket.failure else waiting_runs(self.reader.now_ms())
         environments = {each.name for each in request.environments}
         return self._current_claims().claim(
             waiting, token_sha256, environments, run_for_runner, knows_exercises=request.knows_exercises

@@ -22,6 +22,7 @@ from lms_cluster.api.extractor import Extractor, ExtractorBusy
 from lms_cluster.api.files import require_size
 from lms_cluster.api.limits import Deadline
 from lms_cluster.api.solution_consent import PUBLISHING_POSTS, early_solution
+from lms_cluster.bucket.moves import Moves
 from lms_cluster.classroom.operations import POSTS
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.rules_versions import EXERCISES_VERSION, STANDING_VERSION
@@ -86,6 +87,8 @@ class Writes:
         self, kind: str, request: lms.PostRequest, command: Command, deadline: Deadline
     ) -> lms.PostResponse:
         token_sha256 = command.token_sha256
+        if staged := getattr(getattr(request, kind), "staged_sha256", ""):
+            await Moves(self.reader, self.proposer).fetch_import(staged, token_sha256, deadline)
         is_dry_run = getattr(getattr(request, kind), "dry_run", False)
         if request.preview_effects and not (is_dry_run or (request.preview and self._has_preview(kind))):
             return await self.previews.effects(self._bare_command(kind, request, token_sha256), deadline)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from functools import cache
+from hashlib import sha256
 from typing import Any
 
 from peewee import ForeignKeyField
@@ -12,6 +13,7 @@ from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.permissions import CLUSTER, EVERYONE, principal_of
 from lms_cluster.classroom.rules_versions import (
+    BUCKET_VERSION,
     CHUNK_SESSIONS_VERSION,
     LARGE_FILES_VERSION,
     LAST_CHUNK_VERSION,
@@ -20,9 +22,9 @@ from lms_cluster.classroom.rules_versions import (
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
-from protos.command_pb2 import DeleteUploads, PutChunk, PutFile
+from protos.command_pb2 import BucketObject, DeleteUploads, MoveFiles, PutChunk, PutFile
 from protos.limits import DRAFTS_KEPT_MS, FILE_BYTES_MAX, FILES_MAX, STORED_FILE_BYTES_MAX
-from storage.state import blobs
+from storage.state import blobs, bucket_chunks
 from storage.state.connection import LIST_PARAMETER, CompiledSelect
 from storage.state.models.assignments import AssignmentFile
 from storage.state.models.autograding import TrialFile
@@ -48,17 +50,59 @@ MEDIA_TYPE_MAX = 127
     action="store a chunk",
     label="part of a file arrives",
     once=False,
-    new_fields={"PutChunk.file_sha256": LARGE_FILES_VERSION, "PutChunk.place": LARGE_FILES_VERSION},
+    new_fields={
+        "PutChunk.file_sha256": LARGE_FILES_VERSION,
+        "PutChunk.place": LARGE_FILES_VERSION,
+        "PutChunk.object": BUCKET_VERSION,
+    },
 )
 def put_chunk(data: PutChunk, context: ApplyContext) -> lms.PostResponse:
     """A chunk with a token is stored only while that session lasts: an upload must not store data of a person
     after their erasure."""
     has_session = context.token_sha256 and context.version >= CHUNK_SESSIONS_VERSION
     uploader = principal_of(context.token_sha256) if has_session else None
-    key = _store_chunk(data.data)
+    if data.HasField("object"):
+        key = data.object.sha256
+        bucket_chunks.put_object(key, data.object.size, _current_round([data.object]))
+    else:
+        key = _store_chunk(data.data)
     if uploader and data.file_sha256:
         blobs.note_uploaded(uploader.username, data.file_sha256, data.place, key)
     return context.accepted()
+
+
+@command(
+    "move_files",
+    roles=CLUSTER,
+    action="move files",
+    label="the bucket is updated",
+    once=False,
+    since=BUCKET_VERSION,
+)
+def move_files(data: MoveFiles, context: ApplyContext) -> lms.PostResponse:
+    """A chunk that was deleted on its way stays deleted."""
+    use = bucket_chunks.current_use()
+    if data.stored:
+        bucket_chunks.set_moved((each.sha256 for each in data.stored), _current_round(data.stored))
+    elif data.fetched and bucket_chunks.objects_of([sha256(data.fetched).digest()]):
+        _store_chunk(data.fetched)
+    elif data.to_bucket:
+        bucket_chunks.save_use(bucket_chunks.Use(use.prefix or data.to_bucket, use.round + 1, is_target=True))
+    elif data.to_folders:
+        bucket_chunks.save_use(use._replace(is_target=False, is_shared=False))
+    elif data.end_round:
+        bucket_chunks.save_use(use._replace(round=use.round + 1))
+    elif data.leave and not (use.is_target or bucket_chunks.bytes_to_move(to_bucket=False)):
+        bucket_chunks.save_use(use._replace(prefix=""))
+    return context.accepted()
+
+
+def _current_round(objects: Sequence[BucketObject]) -> int:
+    """Raises LmsError FILE_INCOMPLETE for an object of another round, which may have been deleted."""
+    use = bucket_chunks.current_use()
+    if not use.is_target or any(each.round != use.round for each in objects):
+        raise lms_error("FILE_INCOMPLETE")
+    return use.round
 
 
 def store_small_file(content: bytes, owner: str) -> None:

@@ -140,6 +140,8 @@ SCRIPTS_VERSION: Final = 12
 PRIVATE_TURNS_VERSION: Final = 12
 """A later turn is private even if its conversation has ended while the tutor answered, as with a new term."""
 
+BUCKET_VERSION: Final = 13
+"""The contents of files can be in an S3 bucket."""
 LARGE_FILES_VERSION: Final = 13
 """A file can have more than 20 MB, and an interrupted upload can continue."""
 STUDY_VERSION: Final = 13

@@ -13,6 +13,7 @@ from lms_cluster.lmsctl import (
     check,
     classroom,
     cluster,
+    move_files,
     new_cluster,
     runners,
     stopped_node,
@@ -38,6 +39,7 @@ def main() -> None:
         check,
         classroom,
         backups,
+        move_files,
         runners,
         watch,
     ):

@@ -116,6 +116,11 @@ def _restore(arguments: argparse.Namespace) -> None:
     except SnapshotDamaged as damaged:
         raise CommandFailed(f"{arguments.file} cannot be restored: {damaged}") from damaged
     print(f"{arguments.node} is restored to index {snapshot.index}. {_next_steps(config)}")
+    if config.bucket:
+        print(
+            f"The files are in the bucket {config.bucket.name}, below a new prefix. The old course's objects "
+            "stay until you delete them: see docs/operators/bucket.md"
+        )
     print(WAYS_BACK.format(passwords=PASSWORDS[passwords]))
 
 

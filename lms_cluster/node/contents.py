@@ -6,6 +6,7 @@ import asyncio
 import hashlib
 import time
 from collections.abc import AsyncGenerator, Awaitable, Callable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
@@ -15,6 +16,7 @@ import grpc
 import structlog
 
 from documents.large_files import Content, read_by_loop
+from lms_cluster.bucket.access import Bucket
 from lms_cluster.errors import lms_error, translatable
 from lms_cluster.node.health import RESERVE_BYTES, Alarm, Alarms, free_bytes
 from protos import lms_pb2 as lms
@@ -22,16 +24,18 @@ from protos.limits import FILE_BYTES_MAX
 from protos.lms_pb2_grpc import AdminServiceStub
 from protos.problems import DAY_SECONDS
 from protos.shared.tls import Certificate, open_channel
-from raft import NodeId, SnapshotDamaged
+from raft import NodeId, ReadUnavailable, SnapshotDamaged
 from raft.runtime.grpc_transport import CHANNEL_OPTIONS
 from raft.runtime.secret import ClusterSecret
 from raft.runtime.transport import StreamRefused
 from storage.state import blobs
+from storage.state.bucket_chunks import objects_of
 from storage.state.classroom import Classroom
 
 READ_AT_ONCE: Final = 4
 FETCHED_AT_ONCE: Final = 16
 FETCH_SECONDS: Final = 15.0
+CATCH_UP_SECONDS: Final = 3.0
 REPORT_SECONDS: Final = 10.0
 
 T = TypeVar("T")
@@ -92,14 +96,21 @@ class PeerChunks:
 
 class Contents:
     """Every read verifies the hashes, and replaces a missing or damaged chunk. It raises LmsError:
-    FILE_DELETED, or FILE_DAMAGED if no node that answers has the chunk."""
+    FILE_DELETED, BUCKET_DOWN, or FILE_DAMAGED if no sound copy of a chunk can be reached."""
 
     def __init__(
-        self, classroom: Classroom, alarms: Alarms | None = None, fetch: Fetch | None = None
+        self,
+        classroom: Classroom,
+        alarms: Alarms | None = None,
+        fetch: Fetch | None = None,
+        bucket: Bucket | None = None,
+        read_index: Callable[[float], Awaitable[object]] | None = None,
     ) -> None:
         self._classroom = classroom
         self._alarms = alarms or Alarms()
         self._fetch = fetch
+        self.bucket = bucket or Bucket(None, self._alarms)
+        self._read_index = read_index
         self._unreadable: set[bytes] = set()
         self._repaired_at = 0.0
 
@@ -137,10 +148,15 @@ class Contents:
 
     async def copies(self, keys: Sequence[bytes]) -> dict[bytes, bytes | None]:
         """Those of a few chunks that the state has, with None for one that cannot be read anywhere."""
-        found = await self._view(partial(blobs.own_copies, keys))
+        found, objects = await self._view(lambda: (blobs.own_copies(keys), objects_of(keys)))
         if lacking := [key for key, data in found.items() if data is None]:
             found.update(await self._repair(lacking))
         self._note_unreadable(keys, {key for key, data in found.items() if data is None})
+        found |= await self.bucket.read(objects)
+        lost = {key: name for key, name in objects.items() if found[key] is None}
+        if lost and await self._current_objects(list(lost)) != lost:
+            return await self.copies(keys)
+        self.bucket.note_lost(keys, lost)
         return found
 
     async def serve(self, request: lms.ReadChunksRequest) -> AsyncGenerator[lms.ReadChunksResponse]:
@@ -179,6 +195,13 @@ class Contents:
                 raise SnapshotDamaged("no node has one of its files any more")
             left -= sum(lacking[key] for key in batch)
             yield
+
+    async def _current_objects(self, keys: Sequence[bytes]) -> dict[bytes, str]:
+        """The leader may have deleted an object before this node has applied the reason."""
+        if self._read_index:
+            with suppress(ReadUnavailable):
+                await self._read_index(CATCH_UP_SECONDS)
+        return await self._view(partial(objects_of, keys))
 
     async def _repair(self, keys: Sequence[bytes]) -> dict[bytes, bytes]:
         chunks = (await self._fetch(keys)).chunks if self._fetch else {}

@@ -12,6 +12,7 @@ from pathlib import Path
 
 import structlog
 
+from lms_cluster.bucket.restore import restore_into
 from lms_cluster.classroom.privacy.revocation import revoke_all
 from lms_cluster.classroom.rules_versions import RULES_VERSION
 from lms_cluster.classroom.state_machine import apply_command
@@ -106,7 +107,10 @@ def restore_node(
     with _founding(config, node_id) as folder:
         members, revoke = initial_membership(config), partial(revoke_all, resets_passwords=resets_passwords)
         log, state = folder / LOG_FILE, folder / STATE_FILE
-        return restore_backup(backup, log, state, members, node_id, revoke, accepts_missing=accepts_missing)
+        to_bucket = partial(restore_into, config.bucket, members) if config.bucket else None
+        return restore_backup(
+            backup, log, state, members, node_id, revoke, accepts_missing=accepts_missing, to_bucket=to_bucket
+        )
 
 
 def recover_alone(config: ClusterConfig, node_id: str, *, resets_passwords: bool = False) -> Entry:

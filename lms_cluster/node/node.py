@@ -34,6 +34,8 @@ from lms_cluster.api.runner_service import RunnerService
 from lms_cluster.api.spelling import Spelling
 from lms_cluster.api.student_files import StudentFiles
 from lms_cluster.api.writes import Writes
+from lms_cluster.bucket.access import Bucket
+from lms_cluster.bucket.upkeep import BucketUpkeep
 from lms_cluster.classroom.permissions import STUDENT
 from lms_cluster.config import NO_TLS, ClusterConfig, Plaintext, read_secret
 from lms_cluster.mail.mailer import Mailer
@@ -321,9 +323,11 @@ class Node:
 
 
 def _read_secrets(config: ClusterConfig) -> ClusterSecret:
-    """Also tries the mail server's password, which is needed only when the node leads. Raises ConfigError."""
+    """Also tries the secrets for mail and the bucket, which are needed later. Raises ConfigError."""
     if config.mail:
         config.mail.password()
+    if config.bucket:
+        config.bucket.read_secret()
     return read_secret(config.secret_file)
 
 
@@ -378,7 +382,9 @@ class Services:
         if peers:
             clocks = ClockMonitor(raft_node, alarms, self._peers.ask, peers, classroom.time_ms, clock)
         self._peer_chunks = PeerChunks(raft_node.node_id, peers or dict, secret, certificate)
-        contents = Contents(classroom, alarms, self._peer_chunks.fetch)
+        contents = Contents(
+            classroom, alarms, self._peer_chunks.fetch, Bucket(config.bucket, alarms), raft_node.read_index
+        )
         self.reader = Reader(
             raft_node, classroom, clocks.now if clocks else clock, config.time_zone, contents
         )
@@ -459,6 +465,7 @@ class Services:
             fence,
         )
         self.runners = RunnerService(raft_node, self.reader, proposer)
+        bucket = BucketUpkeep(self.reader, proposer, alarms)
         self.background: dict[str, Callable[[], Coroutine[Any, Any, None]]] = {
             "feed": self._feed.run,
             "tutor dispatch": self._dispatch.run,
@@ -472,6 +479,8 @@ class Services:
             "reminders": reminders.run,
             "test runs": self.runners.watch,
             "mail": mailer.run,
+            "watch of the bucket": bucket.watch,
+            "work on the bucket": bucket.lead,
             "uploads": UploadCleaner(self.reader, proposer, clock).run,
         }
         """Tasks that run until they are cancelled."""
@@ -503,4 +512,5 @@ class Services:
         await self._student_files.close()
         self._passwords.close()
         self._previews.close()
+        self.reader.contents.bucket.close()
         self.reader.close()

@@ -17,6 +17,7 @@ ERRORS = {
         "The course servers' disk is almost full; nothing was saved.",
     ),
     "CLOCK_WRONG": (Code.UNAVAILABLE, "The clock of the course server {node} is wrong; nothing was saved."),
+    "BUCKET_DOWN": (Code.UNAVAILABLE, "The storage for the course's files is not available at the moment."),
     "NODES_OUTDATED": (
         Code.FAILED_PRECONDITION,
         "First start {nodes} with the current release, or remove them from the cluster; nothing was changed.",

@@ -8,11 +8,12 @@ from collections.abc import Collection
 from peewee import SqliteDatabase
 
 
-def external_chunks(database: SqliteDatabase) -> dict[bytes, int]:
+def external_chunks(database: SqliteDatabase, *, with_bucket: bool = True) -> dict[bytes, int]:
     """The sizes of the chunks whose contents are not inline."""
     if all(column.name != "size" for column in database.get_columns("chunk")):
         return {}
-    return dict(database.execute_sql("SELECT sha256, size FROM chunk WHERE length(data) = 0 AND size > 0"))
+    query = "SELECT sha256, size FROM chunk WHERE length(data) = 0 AND size > 0 AND (? OR bucket_round = 0)"
+    return dict(database.execute_sql(query, [with_bucket]))
 
 
 def in_fetching_order(database: SqliteDatabase, keys: Collection[bytes]) -> list[bytes]:

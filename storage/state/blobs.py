@@ -28,20 +28,27 @@ _KEYS_A_STATEMENT = 500
 
 _USES = [column for column in references_to(StoredFile) if column.model not in {FileChunk, FileOwner}]
 """The columns by which items contain files."""
-_insert_chunk = CompiledStatement(insert_of(Chunk).on_conflict_ignore())
+_IS_ON_NODES = Chunk.bucket_round == SQL("0")
+_insert_chunk = CompiledStatement(
+    insert_of(Chunk).on_conflict(
+        conflict_target=[Chunk.sha256], preserve=[Chunk.data, Chunk.bucket_round], where=~_IS_ON_NODES
+    )
+)
 _insert_owner = CompiledStatement(insert_of(FileOwner).on_conflict_ignore())
 _IS_INLINE = fn.LENGTH(Chunk.data) > SQL("0")
-_SIZE = fn.MAX(Chunk.size, fn.LENGTH(Chunk.data))
-_chunk_size = CompiledStatement(Chunk.select(_SIZE).where(Chunk.sha256 == PARAMETER))
-_chunk_data = CompiledStatement(Chunk.select(Chunk.data).where(Chunk.sha256 == PARAMETER))
+CHUNK_SIZE = fn.MAX(Chunk.size, fn.LENGTH(Chunk.data))
+_chunk_size = CompiledStatement(Chunk.select(CHUNK_SIZE).where(Chunk.sha256 == PARAMETER))
+_chunk_data = CompiledStatement(Chunk.select(Chunk.data).where(Chunk.sha256 == PARAMETER, _IS_ON_NODES))
 _chunks_of_file = CompiledSelect(
-    FileChunk.select(FileChunk.chunk, _SIZE)
+    FileChunk.select(FileChunk.chunk, CHUNK_SIZE)
     .join(Chunk)
     .where(FileChunk.file == PARAMETER)
     .order_by(FileChunk.place)
 )
 _chunks_between = CompiledSelect(
-    Chunk.select(Chunk.sha256, Chunk.size).where(Chunk.sha256.between(PARAMETER, PARAMETER) & ~_IS_INLINE)
+    Chunk.select(Chunk.sha256, Chunk.size).where(
+        Chunk.sha256.between(PARAMETER, PARAMETER) & ~_IS_INLINE & _IS_ON_NODES
+    )
 )
 _OF_UPLOAD = (UploadedChunk.user == PARAMETER) & (UploadedChunk.file_sha256 == PARAMETER)
 _insert_uploaded = CompiledStatement(insert_of(UploadedChunk).on_conflict_replace())
@@ -82,11 +89,11 @@ def contents_in(folder: ChunkFolder) -> ContextValue[ChunkContents]:
 
 
 def put_chunk(data: bytes) -> bytes:
-    """Store a chunk and return its SHA-256. Idempotent."""
+    """Store a chunk on the nodes and return its SHA-256. Idempotent."""
     sha256 = hashlib.sha256(data).digest()
     if contents := _contents.get():
         contents.new[sha256] = data
-    _insert_chunk.run(sha256, b"" if contents else data, len(data))
+    _insert_chunk.run(sha256, b"" if contents else data, len(data), 0)
     return sha256
 
 
@@ -114,13 +121,12 @@ def put_file(
         places = [(sha256, place, chunk) for place, chunk in enumerate(chunk_sha256)]
         insert_rows([FileChunk.file, FileChunk.place, FileChunk.chunk], places)
     _insert_owner.run(sha256, owner)
-    if len(chunk_sha256) > 1:
-        _delete_uploaded.run(owner, sha256)
+    _delete_uploaded.run(owner, sha256)
 
 
 def unused_files() -> list[str]:
     """The SHA-256 of files that no item contains."""
-    return values(StoredFile.select(StoredFile.sha256).where(_is_unused()).order_by(StoredFile.sha256))
+    return values(StoredFile.select(StoredFile.sha256).where(is_unused()).order_by(StoredFile.sha256))
 
 
 def unused_chunks() -> list[bytes]:
@@ -131,7 +137,7 @@ def unused_chunks() -> list[bytes]:
 def delete_unused(files: Sequence[str], chunks: Sequence[bytes]) -> None:
     """Deletes those of the files that no item contains, with their chunks, and those of the chunks that are
     in no file."""
-    unused = StoredFile.select(StoredFile.sha256).where(StoredFile.sha256.in_(list(files)) & _is_unused())
+    unused = StoredFile.select(StoredFile.sha256).where(StoredFile.sha256.in_(list(files)) & is_unused())
     deleted = values(unused)
     orphans = FileChunk.select(FileChunk.chunk).where(FileChunk.file.in_(deleted)).distinct()
     candidates = [*chunks, *values(orphans)]
@@ -146,7 +152,7 @@ def delete_unused(files: Sequence[str], chunks: Sequence[bytes]) -> None:
         Chunk.delete().where(is_deleted).execute()
 
 
-def _is_unused() -> Expression:
+def is_unused() -> Expression:
     return reduce(
         and_, (StoredFile.sha256.not_in(use.model.select(use).where(use.is_null(False))) for use in _USES)
     )
@@ -194,7 +200,7 @@ def pieces(sha256: str, offset: int = 0, length: int = 0) -> list[tuple[bytes, s
 
 
 def own_copies(keys: Sequence[bytes]) -> dict[bytes, bytes | None]:
-    """Those of the chunks that have a row, with None if the content is missing or damaged."""
+    """Those of the chunks that the nodes must have, with None if the content is missing or damaged."""
     found: dict[bytes, bytes | None] = {}
     contents = _contents.get()
     for key in keys:
@@ -238,4 +244,4 @@ def inline_chunks(after: bytes, count: int) -> dict[bytes, bytes]:
 
 
 def drop_inline(keys: Sequence[bytes]) -> None:
-    Chunk.update(size=_SIZE, data=b"").where(Chunk.sha256.in_(keys)).execute()
+    Chunk.update(size=CHUNK_SIZE, data=b"").where(Chunk.sha256.in_(keys)).execute()

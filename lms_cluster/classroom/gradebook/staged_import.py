@@ -26,6 +26,7 @@ from lms_cluster.errors import invalid_field, lms_error, violation
 from protos import lms_pb2 as lms
 from protos.limits import FILE_BYTES_MAX, FILES_MAX, GRADES_MAX, RUBRIC_LINES_MAX, STAGED_GRADES_MAX
 from storage.state import blobs
+from storage.state.bucket_chunks import objects_of_file
 from storage.state.models.assignments import Assignment
 from storage.state.models.grading import FeedbackFile
 from storage.state.models.submissions import Submission
@@ -87,6 +88,8 @@ def staged_rows(data: lms.NewGradeImport, context: ApplyContext) -> lms.StagedIm
         raise invalid_field("staged_sha256", "NOT_UPLOADED")
     if size > FILE_BYTES_MAX:
         raise invalid_field("staged_sha256", "FILE_TOO_LARGE", max=FILE_BYTES_MAX)
+    if objects_of_file(data.staged_sha256):  # the accepting node has moved it out of the bucket
+        raise lms_error("FILE_INCOMPLETE")
     parse = _parse_counting if context.version >= COUNTED_ENTRIES_VERSION else lms.StagedImport.FromString
     try:
         staged = parse(b"".join(blobs.read_file(data.staged_sha256)))

@@ -11,6 +11,7 @@ from protos import lms_pb2 as lms
 from protos.command_pb2 import RevokeSecrets
 from storage.state.models import all_columns
 from storage.state.models.autograding import RunnerEnvironment
+from storage.state.models.files import BucketUse
 from storage.state.models.mail import Mailbox, OwedMail
 from storage.state.models.people import ProviderAccount, Session, User
 from storage.state.personal import OnRestore, on_restore
@@ -27,6 +28,7 @@ from storage.state.personal import OnRestore, on_restore
 )
 def revoke_secrets(data: RevokeSecrets, context: ApplyContext) -> lms.PostResponse:
     revoke_all(resets_passwords=data.resets_passwords)
+    BucketUse.update(is_shared=True).where(BucketUse.prefix != "").execute()
     return context.accepted()
 
 

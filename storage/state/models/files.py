@@ -24,6 +24,25 @@ class Chunk(BaseModel):
     """Empty, unless the content is inline: in data of 0.6.0 and earlier, and in a single-file backup."""
     size = since(12, IntegerField(default=0))
     """May be 0 while the content is inline."""
+    bucket_round = since(12, IntegerField(default=0))
+    """The round in which its object was stored in the bucket; 0 if the nodes have the content."""
+
+
+class BucketUse(BaseModel):
+    """One row, or none if the course has never used a bucket."""
+
+    id = IntegerField(primary_key=True)
+    prefix = impersonal(TextField())
+    """Of the names of all its objects. No other course has it. Empty after a move back."""
+    round = IntegerField()
+    """Part of the names of new objects. Only objects of earlier rounds are deleted."""
+    is_target = BooleanField()
+    """Whether files belong in the bucket, not in the nodes' folders."""
+    is_shared = BooleanField()
+    """After a recovery, which may have made a copy of a running course. Then no object is deleted."""
+
+    class Meta:
+        since = 12
 
 
 class StoredFile(BaseModel):

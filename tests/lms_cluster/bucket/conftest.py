@@ -1,12 +1,17 @@
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import AsyncIterator, Iterator
 from contextlib import closing
+from pathlib import Path
 
 import pytest
 
+from lms_cluster.bucket import upkeep
 from lms_cluster.bucket.client import BucketClient
 from lms_cluster.config import BucketConfig
+from lms_cluster.lmsctl import move_files
+from lms_cluster.node import file_upkeep
+from tests.lms_cluster.bucket.course import Course
 from tests.s3_server import S3Server
 
 
@@ -25,3 +30,25 @@ def settings(server: S3Server) -> BucketConfig:
 def bucket(settings: BucketConfig) -> Iterator[BucketClient]:
     with closing(BucketClient(settings)) as client:
         yield client
+
+
+@pytest.fixture
+async def course(
+    settings: BucketConfig, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> AsyncIterator[Course]:
+    """Its files are still on the nodes."""
+    for name in ("POLL_SECONDS", "WATCH_SECONDS", "MOVE_SECONDS", "STRAGGLER_SECONDS"):
+        monkeypatch.setattr(upkeep, name, 0.1)
+    monkeypatch.setattr(move_files, "POLL_SECONDS", 0.1)
+    monkeypatch.setattr(file_upkeep, "TIDY_SECONDS", 2.0)
+    course = Course(tmp_path / "course", settings)
+    try:
+        await course.open()
+        yield course
+    finally:
+        await course.stop()
+
+
+@pytest.fixture
+def frequent_sweeps(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(upkeep, "SWEEP_SECONDS", 0.2)

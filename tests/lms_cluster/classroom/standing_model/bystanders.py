@@ -67,6 +67,7 @@ def _publications(run: Run) -> Iterator[Example]:
         return {"material": {"title": title, "file": file}, "sections": [{"place": "page 1", "text": title}]}
 
     yield from upload(b"Unused")
+    yield "", "move_files", {"end_round": True}
     yield "", "delete_uploads", {"files": [hashlib.sha256(b"Unused").hexdigest()]}
     yield "grace", "publish_material", version("Paxos")
     yield "grace", "replace_material", {"material_id": "M1", "version": version("Raft")}

@@ -1,0 +1,133 @@
+"""A node's calls of the bucket, with their deadline and their alarms."""
+
+from __future__ import annotations
+
+import asyncio
+import hashlib
+import secrets
+from collections.abc import Callable, Iterable, Mapping
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
+from typing import Final, TypeVar
+
+import structlog
+
+from lms_cluster.bucket.client import CONNECTIONS, NO_ANSWER, BucketClient, BucketFailed
+from lms_cluster.config import BucketConfig
+from lms_cluster.errors import LmsError, lms_error, translatable
+from lms_cluster.node.health import Alarm, Alarms
+from storage.state.bucket_chunks import ROOT
+
+CALL_SECONDS = 8.0
+RETRY_SECONDS: Final = 2.0
+
+T = TypeVar("T")
+_log = structlog.get_logger(__name__)
+
+
+class Bucket:
+    """Calls raise LmsError BUCKET_DOWN. After one without an answer, they do so at once until a `probe`
+    succeeds. They have their own threads, so that a bucket that hangs delays nothing else."""
+
+    def __init__(self, config: BucketConfig | None, alarms: Alarms) -> None:
+        """Raises ConfigError. Call `close` at the end."""
+        self.name = config.name if config else ""
+        self.failure = ""
+        """Why a call has failed since the last probe that succeeded."""
+        self.lost: set[bytes] = set()
+        """The chunks whose objects were missing or damaged."""
+        self._client = BucketClient(config) if config else None
+        self._alarms = alarms
+        self._threads = ThreadPoolExecutor(CONNECTIONS, thread_name_prefix="bucket")
+        self._free_threads = asyncio.Semaphore(CONNECTIONS)
+        self._probing = asyncio.Lock()
+        self._probe_name = f"{ROOT}probe-{secrets.token_hex(8)}"
+
+    async def put(self, name: str, data: bytes) -> None:
+        await self._call(lambda client: client.put(name, data))
+
+    async def read(self, objects: Mapping[bytes, str]) -> dict[bytes, bytes | None]:
+        """A few chunks by their digests, with None for one that is missing or damaged."""
+
+        def verified(key: bytes, client: BucketClient) -> bytes | None:
+            data = client.get(objects[key])
+            return data if data and hashlib.sha256(data).digest() == key else None
+
+        found = await asyncio.gather(*(self._call(partial(verified, key)) for key in objects))
+        return dict(zip(objects, found, strict=True))
+
+    async def delete(self, name: str) -> None:
+        await self._call(lambda client: client.delete(name))
+
+    async def sizes(self, prefix: str) -> dict[str, int]:
+        """The sizes of the objects whose names begin with the prefix."""
+        sizes: dict[str, int] = {}
+        token = ""
+        while True:
+            page, token = await self._call(partial(BucketClient.page, prefix=prefix, token=token))
+            sizes |= page
+            if not token:
+                return sizes
+
+    async def probe(self) -> str:
+        """Tries every kind of call. Returns the cause of a failure, or an empty text."""
+        async with self._probing:
+            try:
+                await self._run(lambda client: client.try_all_calls(self._probe_name))
+            except BucketFailed as failure:
+                return str(failure)
+        return ""
+
+    def require_no_failure(self) -> None:
+        if self.failure:
+            raise _down()
+
+    def require_answers(self) -> None:
+        if self.failure == NO_ANSWER:
+            raise _down()
+
+    def note_failure(self, cause: str) -> None:
+        """An empty cause ends the alarm."""
+        self.failure = cause
+        if cause:
+            self._alarms.start(Alarm.BUCKET_DOWN, translatable("BUCKET_FAILS", cause=cause))
+        else:
+            self._alarms.end(Alarm.BUCKET_DOWN)
+
+    def note_lost(self, tried: Iterable[bytes], lost: Mapping[bytes, str]) -> None:
+        for key in lost.keys() - self.lost:
+            _log.error("an object in the bucket is missing or damaged", object=lost[key])
+        self.lost.difference_update(tried)
+        self.lost.update(lost)
+        if self.lost:
+            self._alarms.start(Alarm.OBJECTS_LOST, translatable("OBJECTS_LOST"))
+        else:
+            self._alarms.end(Alarm.OBJECTS_LOST)
+
+    def close(self) -> None:
+        self._threads.shutdown(wait=False, cancel_futures=True)
+        if self._client:
+            self._client.close()
+
+    async def _call(self, call: Callable[[BucketClient], T]) -> T:
+        self.require_answers()
+        async with self._free_threads:  # waiting behind other calls is no failure of the bucket
+            self.require_answers()
+            try:
+                return await self._run(call)
+            except BucketFailed as failure:
+                self.note_failure(str(failure))
+                raise _down() from None
+
+    async def _run(self, call: Callable[[BucketClient], T]) -> T:
+        if self._client is None:
+            raise BucketFailed("the node was started without [bucket]")
+        try:
+            async with asyncio.timeout(CALL_SECONDS):
+                return await asyncio.get_running_loop().run_in_executor(self._threads, call, self._client)
+        except TimeoutError:
+            raise BucketFailed(NO_ANSWER) from None
+
+
+def _down() -> LmsError:
+    return lms_error("BUCKET_DOWN", retry_seconds=RETRY_SECONDS)

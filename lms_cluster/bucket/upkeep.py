@@ -1,0 +1,147 @@
+"""Background work on the bucket: every node watches it, and the leader moves chunks and deletes objects."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import partial
+
+import structlog
+from peewee import chunked
+
+from lms_cluster.bucket.moves import Moves
+from lms_cluster.classroom.people.erased_users import last_erasure
+from lms_cluster.errors import LmsError, translatable
+from lms_cluster.node.health import RESERVE_BYTES, Alarm, Alarms
+from lms_cluster.node.replication import Proposer, Reader
+from protos.command_pb2 import MoveFiles
+from storage.state.bucket_chunks import IN_USE, chunks_to_move, current_use, objects_from
+
+POLL_SECONDS = 1.0
+WATCH_SECONDS = 30.0
+MOVE_SECONDS = 30.0
+SWEEP_SECONDS = 6 * 3600.0
+STRAGGLER_SECONDS = 15.0
+"""Longer than a call of the bucket. One that was under way can store its object after a sweep."""
+AT_ONCE = 8
+MOVED_BETWEEN_SWEEPS = 1024
+
+_log = structlog.get_logger(__name__)
+
+
+@dataclass(eq=False, repr=False)
+class BucketUpkeep:
+    """`watch` and `lead` run until cancelled. The state is the queue, so a new leader needs no hand-over."""
+
+    reader: Reader
+    proposer: Proposer
+    alarms: Alarms
+
+    def __post_init__(self) -> None:
+        self._bucket = self.reader.contents.bucket
+        self._moves = Moves(self.reader, self.proposer)
+
+    async def watch(self) -> None:
+        """Starts and ends the alarms, also while nobody needs a file."""
+        due = 0.0
+        while True:
+            if (use := self.reader.read_now(current_use)).is_shared:
+                self.alarms.start(Alarm.BUCKET_SHARED, translatable("BUCKET_SHARED"))
+            else:
+                self.alarms.end(Alarm.BUCKET_SHARED)
+            if not use.prefix:
+                self._bucket.note_failure("")
+                self._bucket.note_lost(list(self._bucket.lost), {})
+            elif self._bucket.failure:
+                self._bucket.note_failure(await self._bucket.probe())
+            elif time.monotonic() >= due:
+                due = time.monotonic() + WATCH_SECONDS
+                with suppress(LmsError):
+                    await self._bucket.sizes(use.prefix + IN_USE)
+                    for key in list(self._bucket.lost):
+                        if None in (await self.reader.contents.copies([key])).values():
+                            break
+            await asyncio.sleep(POLL_SECONDS)
+
+    async def lead(self) -> None:
+        while True:
+            await asyncio.sleep(POLL_SECONDS)
+            try:
+                await self._work(to_bucket=self.reader.read_now(current_use).is_target)
+            except LmsError as error:
+                _log.info("work on the bucket is interrupted", reason=error.reason)
+                await asyncio.sleep(STRAGGLER_SECONDS)
+
+    def _goes_on(self, to_bucket: bool) -> bool:
+        use = self.reader.read_now(current_use)
+        return self.proposer.leads and bool(use.prefix) and use.is_target == to_bucket and not use.is_shared
+
+    async def _work(self, *, to_bucket: bool) -> None:
+        swept_erasure, sweep_at, move_at, after = None, 0.0, 0.0, b""
+        while self._goes_on(to_bucket):
+            erasure = self.reader.read_now(last_erasure).log_index
+            if erasure != swept_erasure or time.monotonic() >= sweep_at:
+                await self._sweep()
+                sweep_at = time.monotonic() + (
+                    SWEEP_SECONDS if erasure == swept_erasure else STRAGGLER_SECONDS
+                )
+                swept_erasure = erasure
+            if time.monotonic() < move_at:
+                await asyncio.sleep(POLL_SECONDS)
+            elif keys := await self.reader.read(
+                partial(chunks_to_move, after, MOVED_BETWEEN_SWEEPS, to_bucket=to_bucket)
+            ):
+                await self._move(keys, to_bucket)
+                after = keys[-1]
+            elif to_bucket or await self.reader.read(partial(chunks_to_move, b"", 1, to_bucket=False)):
+                move_at, after = time.monotonic() + MOVE_SECONDS, b""
+            else:
+                await self._leave()
+
+    async def _move(self, keys: list[bytes], to_bucket: bool) -> None:
+        for batch in chunked(keys, AT_ONCE):
+            if not self._goes_on(to_bucket):
+                return
+            if to_bucket:
+                await self._moves.to_bucket(batch)
+            else:
+                self.proposer.disk.require_room(RESERVE_BYTES)  # hand-ins get the last of the disk
+                await self._moves.to_folders(batch)
+
+    async def _leave(self) -> None:
+        """Deletes the last objects after a move to the folders."""
+        await asyncio.sleep(STRAGGLER_SECONDS)
+        await self._sweep()
+        if self._goes_on(False):
+            await self._bucket.delete(self.reader.read_now(current_use).prefix + IN_USE)
+            await self._moves.propose(MoveFiles(leave=True))
+
+    async def _sweep(self) -> None:
+        """Deletes the objects that no chunk needs, and reports those that are missing.
+
+        It first ends the round. Apply refuses objects of earlier rounds, so one without a row never gets one.
+        """
+        self._bucket.require_answers()
+        await self._moves.propose(MoveFiles(end_round=True))
+        if not (use := self.reader.read_now(current_use)).prefix:
+            return
+        deleted = 0
+        for digit in "0123456789abcdef":
+            needed = await self.reader.read(partial(objects_from, digit))
+            sizes = await self._bucket.sizes(use.prefix + digit)
+            lost = {key: name for name, (key, size) in needed.items() if sizes.get(name) != size}
+            self._bucket.note_lost((), lost)
+            # Another object of a lost chunk may be its last copy.
+            unneeded = [
+                name
+                for name in sizes.keys() - needed.keys()
+                if (key := use.earlier_chunk(name)) and key not in lost
+            ]
+            for names in chunked(unneeded, AT_ONCE):
+                await asyncio.gather(*map(self._bucket.delete, names))
+            deleted += len(unneeded)
+        if not await self._bucket.sizes(use.prefix + IN_USE):
+            await self._bucket.put(use.prefix + IN_USE, b"A course has run with this prefix.\n")
+        _log.info("the bucket is checked", prefix=use.prefix, deleted=deleted, lost=len(self._bucket.lost))
