@@ -11,6 +11,7 @@ from __future__ import annotations
 import argparse
 import asyncio
 import json
+import shutil
 import tempfile
 import time
 from collections import Counter
@@ -21,6 +22,7 @@ from bench.cluster import Writers, announce, connect, percentile, running_cluste
 from bench.history import TOKEN, write_state
 from bench.prepared_state import install_state
 from lms_cluster.dev_cluster.cluster import LocalCluster, add_node, restart_all
+from storage.files import FILES_FOLDER
 
 SECONDS_BEFORE = 10.0
 """How long writes are measured before the disturbance."""
@@ -108,8 +110,9 @@ def _full_cluster(folder: Path, entries: int, file_bytes: int) -> LocalCluster:
     write_state(state, entries, file_bytes)
     cluster = LocalCluster.create(folder / "cluster", 3, submissions_per_hour=1_000_000)
     install_state(cluster.config, state)
-    size = state.stat().st_size
+    size = state.stat().st_size + file_bytes
     state.unlink()
+    shutil.rmtree(folder / FILES_FOLDER, ignore_errors=True)
     print(f"created {entries} entries, {size >> 20} MiB, in {time.perf_counter() - start:.0f} s", flush=True)
     return cluster
 
