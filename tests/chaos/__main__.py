@@ -50,7 +50,9 @@ def main() -> None:
     os.environ.setdefault("GRPC_VERBOSITY", "NONE")  # nodes that are gone are the point here
     folder = Path(tempfile.mkdtemp(prefix="homeroom-chaos-"))
     print(f"seed {seed}, {arguments.nodes} nodes, {arguments.minutes:g} minutes, in {folder}", flush=True)
-    run = ChaosRun(folder, seed, arguments.minutes * 60, arguments.nodes, LARGE_FILES, with_chats=True)
+    run = ChaosRun(
+        folder, seed, arguments.minutes * 60, arguments.nodes, LARGE_FILES, with_chats=True, with_files=True
+    )
     # No deadline of the run can end a blocked event loop or thread.
     faulthandler.dump_traceback_later(run.seconds_max, exit=True)
     try:

@@ -44,6 +44,7 @@ async def furnish(cluster: LocalCluster, client: LmsClient, rounds: int) -> Clas
                 person.password,
             )
     tokens = {username: await sign_in(client, username) for username in (*STUDENTS, *GRADERS)}
+    tokens[root.username] = token
     assignments = [await _assignment(client, tokens["grace"], number) for number in range(rounds + 2)]
     submissions = [
         (

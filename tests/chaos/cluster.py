@@ -21,6 +21,7 @@ from raft import NodeId
 from tests.chaos.mesh import Mesh
 from tests.chaos.record import Record
 from tests.classday.node import SimulatedClock
+from tests.storage.faults.forgetful_disk import ForgetfulDisk
 
 T = TypeVar("T")
 
@@ -57,6 +58,8 @@ class ChaosCluster:
         self.states = dict.fromkeys(local.nodes, State.DOWN)
         self.voters = [frozenset(local.nodes)]
         """The possible voters. Contains both memberships during a change."""
+        self.excused: set[str] = set()
+        """Critical messages that a fault explains."""
         self._claimed: set[str] = set()
 
     @classmethod
@@ -146,16 +149,18 @@ class ChaosCluster:
         """Start the node without waiting."""
         path = self.local.folder / f"{node_id}.toml"
         arguments = (str(self._clock_file(node_id)), "--config", str(path), "--node", node_id, *options)
-        process = Process(node_id, "tests.classday.node", arguments, self.local.folder / "run")
+        process = Process(node_id, "tests.chaos.node", arguments, self.local.folder / "run")
         self.local.nodes[node_id] = process
         self.states[node_id] = State.STARTING
         process.start()
 
     async def kill(self, node_id: NodeId) -> None:
-        """SIGKILL."""
+        """SIGKILL. The databases keep everything, and the folder of files only what was synced."""
         self._note_death(node_id)
         self.states[node_id] = State.DOWN
         await _blocking(self.local.node(node_id).kill)
+        disk = ForgetfulDisk(self.local.folder / f"{node_id}.syncs")
+        await _blocking(disk.lose_power, self.local.config.node(node_id).data)
 
     async def terminate(self, node_id: NodeId) -> None:
         """SIGTERM. A node that does not exit is reported and killed."""
@@ -219,7 +224,7 @@ class ChaosCluster:
     def critical_lines(self) -> list[str]:
         """Critical messages in the logs: a node that writes one has a problem, even if it continues."""
         lines = [line for log in self.local.folder.glob("run/*.log") for line in log.read_text().splitlines()]
-        return [line for line in lines if '"level": "critical"' in line]
+        return [line for line in lines if '"level": "critical"' in line and line not in self.excused]
 
     def _running(self) -> list[NodeId]:
         return [node_id for node_id, state in self.states.items() if state is State.RUNNING]

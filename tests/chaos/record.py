@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import time
 from collections import Counter
 from dataclasses import dataclass, field
@@ -10,6 +11,7 @@ from datetime import UTC, datetime
 from bot.client import LmsError
 from tests.chaos.clocks import WrongClocks
 from tests.simulation.linearizability import Operation
+from tests.storage.faults.own_copies import chunks_of
 
 OUTCOME_UNKNOWN = "OUTCOME_UNKNOWN"
 NO_ANSWER = frozenset({"NO_QUORUM", OUTCOME_UNKNOWN, "OVERLOADED"})
@@ -25,6 +27,9 @@ class Record:
     """Texts whose clients were told that nothing was saved."""
     files: dict[str, str] = field(default_factory=dict)
     """Id of an acknowledged submission → SHA-256 of its file, in hexadecimal."""
+    chunks: set[str] = field(default_factory=set)
+    """Of these files."""
+    erased_chunks: set[str] = field(default_factory=set)
     history: list[Operation] = field(default_factory=list)
     """The operations on grades."""
     acknowledged: Counter[str] = field(default_factory=Counter)
@@ -47,6 +52,11 @@ class Record:
         self.acknowledged[kind] += 1
         if writes:
             self.last_write_at = time.monotonic()
+
+    def handed_in(self, submission: str, content: bytes) -> None:
+        self.files[submission] = hashlib.sha256(content).hexdigest()
+        self.chunks |= chunks_of(content)
+        self.done("file", writes=True)
 
     def is_explained(self, error: LmsError, since: float) -> bool:
         """Whether faults explain the error of a call that began at `since`, by the monotonic clock."""

@@ -20,6 +20,7 @@ from tests.chaos.chats import Chats, Figures
 from tests.chaos.classroom import STUDENTS, Classroom, furnish
 from tests.chaos.cluster import ChaosCluster
 from tests.chaos.faults import carry_out
+from tests.chaos.files import FileFaults, judge_copies
 from tests.chaos.progress import STANDSTILL_SECONDS_MAX, Progress
 from tests.chaos.record import Record
 from tests.chaos.schedule import Fault, schedule
@@ -29,7 +30,7 @@ from tests.chaos.workload import HOT_GRADES, HOT_SECONDS, Workload
 T = TypeVar("T")
 
 PHASE_SECONDS_MAX = 600.0
-"""For the start, for the end of the last faults, and for the checks."""
+"""For the start, for the end of the last faults, for those of files, and for the checks."""
 CLOSE_SECONDS_MAX = 90.0
 CONVERGE_SECONDS = 120.0
 HEALING_SECONDS = 30.0
@@ -59,7 +60,8 @@ class Outcome:
 class ChaosRun:
     """`folder` must be new. It contains everything of the run, with a timeline in `chaos.log`, and the
     seed and the violations in `verdict.txt`. `large_files` at the start ensure that a node without its log
-    needs a snapshot. `with_chats` adds web processes and bots, with their users and faults."""
+    needs a snapshot. `with_chats` adds web processes and bots, with their users and faults. `with_files`
+    adds erasures and the faults of `FileFaults`."""
 
     def __init__(
         self,
@@ -70,12 +72,15 @@ class ChaosRun:
         large_files: int = 0,
         *,
         with_chats: bool = False,
+        with_files: bool = False,
     ) -> None:
         self.outcome = Outcome(Record())
         self.cluster = ChaosCluster.create(folder, node_count, self.outcome.record)
         self._seed = seed
         self._seconds = seconds
         self._large_files = large_files
+        self._with_files = with_files
+        self._files: FileFaults | None = None
         self._chats = (
             Chats(folder, self.cluster.local.config.addresses, self.outcome.record, seed)
             if with_chats
@@ -86,7 +91,7 @@ class ChaosRun:
         self._verdict = folder / "verdict.txt"
         self._command = f"./cluster.sh chaos --minutes {seconds / 60:g} --seed {seed} --nodes {node_count}"
         self._began = time.monotonic()
-        self.seconds_max = seconds + 3 * PHASE_SECONDS_MAX + 2 * CLOSE_SECONDS_MAX
+        self.seconds_max = seconds + 4 * PHASE_SECONDS_MAX + 2 * CLOSE_SECONDS_MAX
 
     async def run(self, tell: Callable[[str], None]) -> Outcome:
         """Calls `tell` with progress messages. A phase that fails or does not end is a violation."""
@@ -97,6 +102,8 @@ class ChaosRun:
                 workload, classroom = started
                 seconds = self._seconds + PHASE_SECONDS_MAX
                 await self._phase("the faults", self._disturb(workload, tell), seconds)
+                if self._files:
+                    await self._phase("the faults of files", self._files.strike(), PHASE_SECONDS_MAX)
                 tell("the faults are over; waiting for equal states …")
                 await self._phase("the checks", self._judge(workload, client, classroom), PHASE_SECONDS_MAX)
         finally:
@@ -129,6 +136,9 @@ class ChaosRun:
         workload = Workload(self.cluster.local.config.addresses, classroom, self.outcome.record, self._seed)
         self._open.push_async_callback(workload.close)
         await workload.fill(self._large_files)
+        if self._with_files:
+            record, faults = self.outcome.record, self.outcome.faults
+            self._files = FileFaults(self.cluster, client, classroom, record, faults, self._seed)
         if self._chats:
             self._open.push_async_callback(self._chats.close)
             await self._chats.start(classroom)
@@ -143,6 +153,8 @@ class ChaosRun:
         async with asyncio.TaskGroup() as group:
             watching = group.create_task(self.cluster.watch_for_deaths())
             faults = [self._disturb_nodes(workload, tell)]
+            if self._files:
+                faults.append(self._files.erase_until(workload.stop))
             if self._chats:
                 faults.append(self._chats.disturb(self._seconds, self.outcome.faults, self._note))
             await asyncio.wait([group.create_task(each) for each in faults])
@@ -177,6 +189,7 @@ class ChaosRun:
         """Raises ClusterError and LmsError."""
         record = self.outcome.record
         await self.cluster.wait_equal_state(CONVERGE_SECONDS)
+        await judge_copies(self.cluster, record)
         await workload.look_everywhere(self.cluster.members)
         if self._chats:
             await self._chats.judge()

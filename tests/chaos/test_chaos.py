@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.chaos.files import judge_copies
 from tests.chaos.run import ChaosRun
 
 
@@ -23,6 +24,19 @@ async def test_a_cluster_under_faults_loses_repeats_and_contradicts_nothing(tmp_
     assert outcome.record.acknowledged.total() > 0
     assert outcome.faults.total() > 0
     assert told
+
+
+@pytest.mark.slow
+async def test_every_node_keeps_every_acknowledged_file(tmp_path: Path) -> None:
+    run = ChaosRun(tmp_path / "classroom", seed=1, seconds=0.0, node_count=3, with_files=True)
+    outcome = await run.run(lambda line: None)
+    assert outcome.record.violations == []
+    assert len(outcome.faults) == 5
+    lost = min(outcome.record.chunks)
+    (tmp_path / "classroom/n2/files" / lost[:2] / lost).write_bytes(b"planted")
+    await judge_copies(run.cluster, outcome.record)
+    (violation,) = outcome.record.violations
+    assert "n2 lacks 1 chunks" in violation
 
 
 async def test_a_run_that_hangs_has_a_verdict_and_says_where(

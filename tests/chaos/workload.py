@@ -4,7 +4,6 @@ other."""
 from __future__ import annotations
 
 import asyncio
-import hashlib
 import itertools
 import time
 from collections.abc import Awaitable, Callable, Iterable, Mapping
@@ -198,8 +197,7 @@ class Workload:
         except LmsError as error:
             self.record.failed("file", error, since, writes=True)
             return
-        self.record.files[submission] = hashlib.sha256(content).hexdigest()
-        self.record.done("file", writes=True)
+        self.record.handed_in(submission, content)
 
     def _now(self) -> float:
         """In seconds since the start."""

@@ -1,4 +1,4 @@
-"""python -m tests.simulation --seeds N [--seed S] [--minutes M]
+"""python -m tests.simulation --seeds N [--seed S] [--minutes M] [--files]
 
 Runs N seeds, starting with S, or as many as fit into M minutes. Prints a table of faults by kind, and in the
 last line the number of seeds, ticks, faults and violations. Exits with status 1 if there were violations."""
@@ -9,13 +9,13 @@ import argparse
 import sys
 import time
 from collections import Counter
-from collections.abc import Generator, Iterator
+from collections.abc import Callable, Generator, Iterator
 from concurrent.futures import ProcessPoolExecutor
 from contextlib import closing
 from itertools import count, islice
 from typing import Final
 
-from tests.simulation.swarm import Report, run_seed
+from tests.simulation.swarm import Report, run_file_seed, run_seed
 
 PROGRESS_SECONDS: Final = 5.0
 PROGRESS_SEEDS: Final = 100
@@ -30,8 +30,8 @@ def main() -> int:
     elif options.minutes is None:
         seeds = islice(seeds, 100)
     end = time.monotonic() + options.minutes * 60 if options.minutes is not None else float("inf")
-    tally = Tally()
-    with closing(_reports(seeds, options.jobs)) as reports:
+    tally = Tally(" --files" if options.files else "")
+    with closing(_reports(run_file_seed if options.files else run_seed, seeds, options.jobs)) as reports:
         for report in reports:
             tally.add(report)
             if time.monotonic() >= end:
@@ -41,7 +41,8 @@ def main() -> int:
 
 
 class Tally:
-    def __init__(self) -> None:
+    def __init__(self, options: str) -> None:
+        self._options = options
         self.seeds = self.ticks = self.violations = self.operations = 0
         self._faults: Counter[str] = Counter()
         self._began = self._told = time.monotonic()
@@ -55,7 +56,9 @@ class Tally:
             self.violations += 1
             print(f"\nseed {report.seed}: {report.violation}")
             print(f"event {report.events}, trace {report.digest:08x}; play it again with")
-            print(f"    python -m tests.simulation --seed {report.seed} --seeds 1\n", flush=True)
+            print(
+                f"    python -m tests.simulation{self._options} --seed {report.seed} --seeds 1\n", flush=True
+            )
         now = time.monotonic()
         is_due = (
             now - self._told >= PROGRESS_SECONDS if sys.stdout.isatty() else self.seeds % PROGRESS_SEEDS == 0
@@ -73,15 +76,15 @@ class Tally:
         print(f"{self.seeds} seeds, {self.ticks} ticks, {faults} faults, {self.violations} violations")
 
 
-def _reports(seeds: Iterator[int], jobs: int) -> Generator[Report, None, None]:
+def _reports(run: Callable[[int], Report], seeds: Iterator[int], jobs: int) -> Generator[Report, None, None]:
     if jobs == 1:
         for seed in seeds:
-            yield run_seed(seed)
+            yield run(seed)
         return
     with ProcessPoolExecutor(jobs) as pool:
         try:
             while batch := list(islice(seeds, jobs * 8)):
-                yield from pool.map(run_seed, batch)
+                yield from pool.map(run, batch)
         finally:
             pool.shutdown(cancel_futures=True)
 
@@ -92,6 +95,7 @@ def _options() -> argparse.Namespace:
     parser.add_argument("--seed", type=int, default=1, help="the first")
     parser.add_argument("--minutes", type=float, help="stop after so long")
     parser.add_argument("--jobs", type=int, default=1, help="processes to share the seeds")
+    parser.add_argument("--files", action="store_true", help="with the real classroom and its files")
     return parser.parse_args()
 
 

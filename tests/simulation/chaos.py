@@ -49,6 +49,7 @@ class Profile:
     """Use the real classroom as the state machine. Slow, so only rarely."""
     keeps_evidence: bool = False
     has_rollbacks: bool = False
+    has_files: bool = False
 
 
 def draw_profile(random: Random, kinds: tuple[str, ...]) -> Profile:

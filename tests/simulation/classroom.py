@@ -22,6 +22,7 @@ from lms_cluster.classroom.state_machine import apply_command
 from protos.command_pb2 import AddFirstAdministrator, AddUser, Command, CreateSession, Outcome
 from protos.lms_pb2 import ROLE_INSTRUCTOR, ROLE_STUDENT, NewAssignment, NewGrade, NewSubmission
 from raft import Entry, Index, LogStore, Membership, Snapshot
+from storage.files import FILES_FOLDER
 from storage.state.classroom import Classroom
 from storage.state.history import history_hash_at
 from storage.state.models.grading import GradeVersion
@@ -63,6 +64,7 @@ class ClassroomMachine(Classroom):
         self.initialize_membership(log.base().membership)
         self.on_applied: Callable[[Entry, bytes | None], None] = lambda entry, chain: None
         self.on_effect: Callable[[Entry, str], None] = lambda entry, request_id: None
+        self.on_installed: Callable[[], None] = lambda: None
         self._disk = disk
         self._keys = keys
 
@@ -91,6 +93,7 @@ class ClassroomMachine(Classroom):
     def install(self, path: Path) -> None:
         super().install(path)
         shutil.copy(self._disk.path, self._disk.checkpoint)
+        self.on_installed()
 
     def applied(self) -> Snapshot:
         return super().applied()
@@ -107,6 +110,7 @@ class Grades:
         disk = ClassroomDisk(folder)
         disk.erase()
         disk.checkpoint.unlink(missing_ok=True)
+        shutil.rmtree(folder / FILES_FOLDER, ignore_errors=True)
         return disk
 
     def open(self, disk: StateDisk, log: LogStore) -> ClassroomMachine:

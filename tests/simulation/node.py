@@ -90,6 +90,8 @@ class SimulatedNode:
         self.on_start: Callable[[SimulatedNode], None] = lambda node: None
         self.on_failure: Callable[[SimulatedNode, BaseException], None] = lambda node, failure: None
         self.on_join_refused: Callable[[SimulatedNode], None] = lambda node: None
+        self.on_power_loss: Callable[[], None] = lambda: None
+        self.snapshot_part_bytes = CHUNK_BYTES
         self._keeps_evidence = False
         self._loop = loop
         self._network = network
@@ -137,6 +139,7 @@ class SimulatedNode:
         self.is_failure_expected = self.log.fails = False
         if power_is_lost:
             self.state.lose_power(self._random)
+            self.on_power_loss()
 
     async def stop(self) -> None:
         """A graceful stop."""
@@ -225,7 +228,7 @@ class SimulatedNode:
             random=Random(self._random.getrandbits(64)),
             tick_seconds=TICK_SECONDS,
             compaction=CompactionPolicy(tail_entries=self._tail_entries),
-            snapshot_limits=SnapshotLimits(chunk_bytes=CHUNK_BYTES),
+            snapshot_limits=SnapshotLimits(chunk_bytes=self.snapshot_part_bytes),
             wall_clock=self._loop.time,
             evidence_store=self.log if self._keeps_evidence else None,
         )

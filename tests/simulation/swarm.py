@@ -5,16 +5,19 @@ from __future__ import annotations
 
 import asyncio
 from collections import Counter
+from contextlib import nullcontext
 from dataclasses import dataclass, replace
 from pathlib import Path
 from random import Random
 from typing import Final
 
-from raft import NodeId, NotProposed, OutcomeUnknown, ReadUnavailable
+from raft import Config, NodeId, NotProposed, OutcomeUnknown, ReadUnavailable
 from tests.simulation.chaos import FAULTS, Chaos, Profile, draw_profile
 from tests.simulation.checkers import agrees
 from tests.simulation.classroom import Grades
 from tests.simulation.cluster import Cluster, Violated, memory_folder
+from tests.simulation.file_nodes import FileNodes
+from tests.simulation.file_users import FileUsers
 from tests.simulation.linearizability import Operation
 from tests.simulation.node import SimulatedNode
 from tests.simulation.registers import Read, Registers
@@ -58,6 +61,27 @@ def run_seed(seed: int, *, defer_commit_index: bool = True, keeps_evidence: bool
         return _run(folder, seed, profile, random)
 
 
+def run_file_seed(seed: int) -> Report:
+    """Another series of seeds, with the real classroom and its files. The other faults are rarer, because a
+    hand-in takes many steps, and the log is short, so that a node that was away needs a snapshot."""
+    random = Random(f"{seed} swarm with files")
+    drawn = draw_profile(random, tuple(FAULTS))
+    profile = replace(
+        drawn,
+        clients=1,
+        keys=1,
+        pause_seconds=1.0,
+        faults={kind: share / 4 for kind, share in drawn.faults.items()},
+        tail_entries=random.choice((2, 5, 20)),
+        config=Config("", defer_commit_index=True, requests_confirm_reads=True),
+        has_classroom=True,
+        keeps_evidence=True,
+        has_files=True,
+    )
+    with memory_folder() as folder:
+        return _run(folder, seed, profile, random)
+
+
 def _run(folder: Path, seed: int, profile: Profile, random: Random) -> Report:
     subject = Grades() if profile.has_classroom else Registers()
     cluster = Cluster(folder, seed, profile.size, profile.weather, profile.tail_entries, subject)
@@ -65,8 +89,10 @@ def _run(folder: Path, seed: int, profile: Profile, random: Random) -> Report:
         cluster.add_node(f"n{profile.size + number + 1}")
     chaos = Chaos(cluster, profile, random)
     violation = ""
+    files = FileUsers(cluster, FileNodes(cluster, folder)) if profile.has_files else None
     try:
-        cluster.run(_live(cluster, profile, chaos, random))
+        with files.nodes.mounted() if files else nullcontext():
+            cluster.run(_live(cluster, profile, chaos, random, files))
         if not cluster.checkers.violations:
             cluster.judge_history()
         cluster.assert_clean()
@@ -77,13 +103,15 @@ def _run(folder: Path, seed: int, profile: Profile, random: Random) -> Report:
         cluster.ticks,
         cluster.trace.events,
         cluster.trace.digest,
-        len(cluster.workload.history),
+        len(cluster.workload.history) + (len(files.handed_in) if files else 0),
         cluster.trace.faults,
         violation,
     )
 
 
-async def _live(cluster: Cluster, profile: Profile, chaos: Chaos, random: Random) -> None:
+async def _live(
+    cluster: Cluster, profile: Profile, chaos: Chaos, random: Random, files: FileUsers | None
+) -> None:
     nodes = cluster.nodes.values()
     for node, rate, seconds in zip(nodes, profile.clock_rates, profile.disk_seconds, strict=True):
         node.clock_rate, node.speed.seconds = rate, seconds
@@ -92,12 +120,18 @@ async def _live(cluster: Cluster, profile: Profile, chaos: Chaos, random: Random
             node.keep_evidence()
         node.start()
     cluster.workload.start(profile.clients, profile.keys, profile.pause_seconds)
+    if files:
+        cluster.workload.add(files.run)
     rollbacks = Rollbacks(cluster, random)
     while cluster.loop.now < profile.seconds:
         await asyncio.sleep(STEP_SECONDS)
         chaos.step()
         if profile.has_rollbacks:
             rollbacks.step()
+        if files:
+            files.nodes.step()
+    if files:
+        files.nodes.calm_down()
     chaos.is_over = chaos.operators.are_paused = True
     healed = _heal_quorum(cluster, chaos, random)
     await _progress(cluster, healed, "a quorum healed, and the cluster did not come to work again")
@@ -109,6 +143,10 @@ async def _live(cluster: Cluster, profile: Profile, chaos: Chaos, random: Random
     await _joined(cluster)
     await _equal(cluster)
     await _read_all(cluster, profile.keys)
+    if files:
+        leader = (await cluster.elected()).raft_node
+        assert leader is not None
+        await files.judge([cluster.nodes[name] for name in sorted(leader.status().membership.members)])
 
 
 def _heal_quorum(cluster: Cluster, chaos: Chaos, random: Random) -> list[SimulatedNode]:

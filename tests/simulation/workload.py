@@ -4,7 +4,7 @@ and records the result."""
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from contextlib import suppress
 from random import Random
 from typing import Final
@@ -48,6 +48,15 @@ class Workload:
         for number in range(clients):
             client = Client(self, f"c{number}", Random(self._random.getrandbits(64)), names, pause_seconds)
             self._tasks.append(asyncio.create_task(client.live(prepared)))
+
+    def add(self, client: Callable[[], Awaitable[None]]) -> None:
+        """Call it after `start`. The client must return when the workload is stopping."""
+
+        async def live() -> None:
+            await self._tasks[0]
+            await client()
+
+        self._tasks.append(asyncio.create_task(live()))
 
     async def stop(self) -> None:
         """Stop every client during its current operation."""

@@ -20,7 +20,7 @@ ACCOUNTS = (
         PROVIDER_RULES,
     ),
     Mutant(
-        "lms_cluster/node/data_dir.py", "node_id, revoke)", "node_id)", "a restore revokes nothing", MODEL
+        "lms_cluster/node/data_dir.py", "node_id, revoke,", "node_id,", "a restore revokes nothing", MODEL
     ),
     Mutant("storage/recovery.py", "[entry, *following]", "[entry]", "a recovery revokes nothing", MODEL),
     Mutant(

@@ -64,7 +64,8 @@ SURROUNDINGS = (
     Mutant(
         "storage/state/classroom.py",
         "                save_progress(batch.progress)\n",
-        "            save_progress(batch.progress)\n",
+        '                self._writer.execute_sql("COMMIT").execute("BEGIN")\n'
+        "                save_progress(batch.progress)\n",
         "the applied index is stored after the transaction",
         "tests/raft/core/test_mistakes_on_disk.py",
     ),
