@@ -15,6 +15,7 @@ from operator import and_
 
 from peewee import SQL, Expression, chunked, fn
 
+from protos.limits import FILE_BYTES_MAX
 from protos.shared.context_values import ContextValue
 from storage.chunk_folder import ChunkFolder
 from storage.errors import StateCorrupted
@@ -42,7 +43,7 @@ _chunk_data = CompiledStatement(Chunk.select(Chunk.data).where(Chunk.sha256 == P
 _chunks_of_file = CompiledSelect(
     FileChunk.select(FileChunk.chunk, CHUNK_SIZE)
     .join(Chunk)
-    .where(FileChunk.file == PARAMETER)
+    .where(FileChunk.file == PARAMETER, FileChunk.place.between(PARAMETER, PARAMETER))
     .order_by(FileChunk.place)
 )
 _chunks_between = CompiledSelect(
@@ -190,13 +191,17 @@ def public_digests(sha256: Sequence[str]) -> set[str]:
 def pieces(sha256: str, offset: int = 0, length: int = 0) -> list[tuple[bytes, slice]] | None:
     """The chunks of a range of a file, each with its part in the range. The length 0 means all the rest.
     None for an unknown file."""
-    found, start = [], 0
-    for key, size in _chunks_of_file.tuples(sha256):
-        low, high = max(0, offset - start), min(size, offset + length - start) if length else size
-        if low < high:
+    if not (whole := file_size(sha256)):
+        return None
+    end, first, last = min(whole, offset + (length or whole)), 0, whole
+    if whole > FILE_BYTES_MAX:  # only smaller files can be so old that they have uneven chunks
+        first, last = offset // CHUNK_BYTES_MAX, end // CHUNK_BYTES_MAX
+    found, start = [], first * CHUNK_BYTES_MAX
+    for key, size in _chunks_of_file.tuples(sha256, first, last):
+        if (low := max(0, offset - start)) < (high := min(size, end - start)):
             found.append((key, slice(low, high)))
         start += size
-    return found if start else None
+    return found
 
 
 def own_copies(keys: Sequence[bytes]) -> dict[bytes, bytes | None]:

@@ -191,9 +191,16 @@ class SoloClassroom:
         await self._server.stop(None)
 
     def state(self) -> bytes:
-        """A copy of the classroom.db."""
-        with closing(sqlite3.connect(self.folder / STATE_FILE)) as database:
-            return database.serialize()
+        """A copy of the classroom.db, with the contents of the files inline."""
+        with (
+            closing(sqlite3.connect(self.folder / STATE_FILE)) as database,
+            closing(sqlite3.connect("")) as copy,
+        ):
+            database.backup(copy)
+            copy.create_function("content", 1, self._classroom.files.read)
+            with copy:
+                copy.execute("UPDATE chunk SET data = content(sha256) WHERE length(data) = 0")
+            return copy.serialize()
 
     @property
     def kinds(self) -> Counter[str]:

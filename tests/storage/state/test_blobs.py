@@ -56,3 +56,15 @@ def test_an_unknown_file_or_chunk_is_a_key_error() -> None:
         list(blobs.read_file("1" * 64))
     with pytest.raises(KeyError):
         blobs.read_chunk(b"1" * 32)
+
+
+@pytest.mark.parametrize(("size", "cut"), [(9, 3), (10, 1), (12, 4), (13, 4)])
+def test_every_range_has_its_bytes(size, cut, monkeypatch):
+    monkeypatch.setattr(blobs, "FILE_BYTES_MAX", 10)
+    monkeypatch.setattr(blobs, "CHUNK_BYTES_MAX", 4)
+    data = bytes(range(size))
+    sha256 = put(data, "ann", cut)
+    for offset in range(size + 2):
+        for length in range(size + 2):
+            read = b"".join(blobs.read_chunk(key)[part] for key, part in blobs.pieces(sha256, offset, length))
+            assert read == data[offset:][: length or None]
