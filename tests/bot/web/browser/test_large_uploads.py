@@ -44,6 +44,6 @@ async def test_an_interrupted_upload_continues(site, tmp_path, fault: str) -> No
         await expect(page.locator(".attachments")).to_contain_text("Attach the file again")
         await picker.set_input_files(path)
     await ada.say(f"/submit {assignment}", "attempt 1?")
-    await ada.press("Hand in", "Receipt")
+    await ada.press("Hand in", "Handed in")
     assert await handed_in(site.client) == [("", [content])]
     assert sum("&size=" in each for each in addresses) == (2 if fault == "other process" else 1)
