@@ -10,6 +10,7 @@ from protos.shared.text_caches import text_cache
 from protos.shared.words import stem
 
 WORDS_CACHED = 20_000
+TEXTS_CACHED, CACHED_CHARS_MAX = 4_096, 2_000
 _K1 = 1.2
 _B = 0.5
 _WORD = re.compile(
@@ -38,9 +39,16 @@ _DIGITS = {word: str(number) for number, word in enumerate(_SMALL_NUMBERS, start
 def terms(text: str) -> list[str]:
     """The lower-cased, lightly stemmed content words of `text`, in order, with repetitions. In a script
     without spaces, each pair of letters is a term."""
+    return list(_cached_terms(text) if len(text) <= CACHED_CHARS_MAX else _terms(text))
+
+
+def _terms(text: str) -> tuple[str, ...]:
     if not text.isascii():
         text = UNSPACED.sub(lambda run: f" {' '.join(letter_pairs(run[0]))} ", text)
-    return list(filter(None, map(_term, _WORD.findall(text.lower()))))
+    return tuple(filter(None, map(_term, _WORD.findall(text.lower()))))
+
+
+_cached_terms = text_cache(TEXTS_CACHED)(_terms)
 
 
 @text_cache(WORDS_CACHED)

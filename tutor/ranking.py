@@ -17,8 +17,12 @@ import math
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, replace
 from pathlib import Path
+from threading import Lock
 from typing import Any, NamedTuple
 
+from cachetools import LRUCache
+
+from protos.shared.text_caches import clear_after_erasures
 from tutor.backends.base import Relevance, Reranker
 from tutor.cancellation import Stop
 from tutor.drafting import Evidence, Finder
@@ -42,6 +46,7 @@ CONFIRMING_SHARE_MIN = 0.25
 CONFIRMING_ODDS_MIN = 2.0
 """A less likely answer is sure only if its window has this share of the question's terms, or the reranker
 gives the unit these log odds, as it does for an answer in other words."""
+SCORES_KEPT = 2_048
 LEAD = "lead"
 """A feature of the second model: the candidate's score minus the best one in another window."""
 LEAD_MAX = 4.0
@@ -194,12 +199,12 @@ Ranking = Sequence[Ranked]
 """Best first."""
 
 
-@dataclass(frozen=True, slots=True)
 class Ranker:
     """A reranker with its calibration. There is one for English, and one for all other languages."""
 
-    reranker: Reranker | None
-    calibration: Calibration
+    def __init__(self, reranker: Reranker | None, calibration: Calibration) -> None:
+        self.reranker = _Remembering(reranker) if reranker else None
+        self.calibration = calibration
 
     def rank(
         self,
@@ -212,9 +217,8 @@ class Ranker:
         """Makes one effort after the other, until the answer is clear. Raises Stopped and Postponed."""
         steps = self.calibration
         ranking = by_words = rank(candidates, steps["words"])
-        if self.reranker is None or not ranking:
+        if (reranker := self.reranker) is None or not ranking:
             return ranking
-        reranker = _Remembering(self.reranker)
         for effort in efforts:
             if effort is not GLANCE:
                 stop.give_way()
@@ -230,16 +234,26 @@ class Ranker:
 
 
 class _Remembering:
-    """A reranker for one query, which reads no text twice."""
+    """A reranker that reads no text twice: not in a further effort, nor after a question has given way."""
 
     def __init__(self, reranker: Reranker) -> None:
         self.name, self._reranker = reranker.name, reranker
-        self._known: dict[str, Relevance] = {}
+        self._known = LRUCache[tuple[str, str], Relevance](SCORES_KEPT)
+        self._lock = Lock()
+        clear_after_erasures(self)
 
     def rerank(self, query: str, texts: Sequence[str], stop: Stop) -> Sequence[Relevance]:
-        if new := [each for each in texts if each not in self._known]:
-            self._known.update(zip(new, self._reranker.rerank(query, new, stop), strict=True))
-        return [self._known[each] for each in texts]
+        with self._lock:
+            scores = {each: self._known[query, each] for each in texts if (query, each) in self._known}
+        if new := [each for each in texts if each not in scores]:
+            scores.update(zip(new, self._reranker.rerank(query, new, stop), strict=True))
+            with self._lock:
+                self._known.update({(query, each): scores[each] for each in new})
+        return [scores[each] for each in texts]
+
+    def cache_clear(self) -> None:
+        with self._lock:
+            self._known.clear()
 
 
 def _contenders(ranking: Ranking, gap: float) -> list[Candidate]:

@@ -11,6 +11,7 @@ import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from enum import Enum
+from functools import cached_property
 from itertools import groupby
 
 from documents.hidden.code import ANSWER_STUB, CODE_STUB
@@ -65,7 +66,7 @@ class Kind(Enum):
     """Only introduces what follows: the header of a table, a question, or a line that ends in a colon."""
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Unit:
     """Characters `start` to `end` of a passage's text."""
 
@@ -78,7 +79,7 @@ class Unit:
     lead: Unit | None = None
     """Needed to understand it: an introduction, a table's header, or the sentence before a pronoun."""
 
-    @property
+    @cached_property
     def words(self) -> int:
         return word_count(self.text)
 
@@ -90,7 +91,7 @@ class Unit:
         names, values = _cells(self.lead.text), _cells(self.text)
         return list(zip(names, values, strict=True)) if len(names) == len(values) else []
 
-    @property
+    @cached_property
     def alone(self) -> str:
         """The text on one line, without a list marker. A row has the names of its columns: "Week: 3; Topic:
         Logs"."""
@@ -105,13 +106,13 @@ class Unit:
         return self.alone if self.lead is None or self.kind is Kind.ROW else f"{self.lead.alone} {self.alone}"
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Window:
     units: tuple[Unit, ...]
     wholes: tuple[Unit, ...]
     """The lists and tables that reach into it."""
 
-    @property
+    @cached_property
     def text(self) -> str:
         """The text on one line, after the lead of its first unit."""
         lead = self.units[0].lead
@@ -145,6 +146,10 @@ def only_announces(unit: Unit, heading: str) -> bool:
     return (
         is_heading or unit.kind is Kind.LEAD or (unit.kind is not Kind.CODE and unit.text.endswith(_COLONS))
     )
+
+
+def ends_sentence(text: str) -> bool:
+    return _ENDS_SENTENCE.search(text[-4:]) is not None
 
 
 def next_passage(passages: Sequence[Passage], number: int) -> int | None:
@@ -222,7 +227,7 @@ def _lines(text: str, start: int, end: int) -> list[tuple[int, int, Kind]]:
 
 
 def _continues(before: str, line: str) -> bool:
-    if _ENDS_SENTENCE.search(before[-4:]) or _LABEL.match(line):
+    if ends_sentence(before) or _LABEL.match(line):
         return False
     width = len(before) + sum(map(len, UNSPACED.findall(before)))
     return line[0].islower() or (width >= WRAPPED_LINE_CHARS and not _LABEL.match(before))

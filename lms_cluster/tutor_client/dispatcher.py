@@ -31,12 +31,16 @@ from lms_cluster.tutor_client.asking import ask_tutor
 from lms_cluster.tutor_client.client import QuestionRejected, TutorClient, TutorFailed, TutorUnavailable
 from lms_cluster.tutor_client.meaning_search import QUESTION_SECONDS, MeaningSearch
 from lms_cluster.tutor_client.recording import try_record
+from lms_cluster.tutor_client.servers import TutorServer
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Command, RecordTutorAnswer, ReportTutorDelay
 from protos.shared.typed_text import question_key
+from protos.tutor_pb2 import ANSWER_MODE_QUOTED
 
 QUESTIONS_AT_ONCE = 8
 """The most different questions in progress for each tutor server. It answers equal ones only once."""
+QUOTED_AT_ONCE = 20
+"""The same for a server that only quotes. It lets clear questions go first, but only those that it has."""
 CALLS_AT_ONCE = 32
 """The most calls in progress for each tutor server, including equal questions."""
 LOOKED_UP_AT_ONCE = 64
@@ -111,10 +115,11 @@ class TutorDispatcher:
         oldest = {query.asker: query for query in reversed(pending)}
         to_ask = (each for each in waiting if each.query_id in self._for_tutor and oldest[each.asker] is each)
         servers = max(1, sum(each.reachable for each in self.tutor.servers))
+        room = sum(_room(each) for each in self.tutor.servers if each.reachable) or QUESTIONS_AT_ONCE
         asked = {question_key(each.text) for each in pending if each.query_id in self._asking}
         for query in islice(to_ask, CALLS_AT_ONCE * servers):
             key = question_key(query.text)
-            has_room = key in asked or len(asked) < QUESTIONS_AT_ONCE * servers
+            has_room = key in asked or len(asked) < room
             if not has_room or len(self._asking) >= CALLS_AT_ONCE * servers:
                 continue
             asked.add(key)
@@ -206,6 +211,11 @@ class TutorDispatcher:
                 del citation.marks[:]
         if await try_record(self.proposer, "answer", record.query_id, Command(record_tutor_answer=record)):
             _log.info("tutor answered", query_id=record.query_id, abstained=record.answer.abstained)
+
+
+def _room(server: TutorServer) -> int:
+    is_quick = server.status.mode == ANSWER_MODE_QUOTED and server.status.queue_limit >= QUOTED_AT_ONCE
+    return QUOTED_AT_ONCE if is_quick else QUESTIONS_AT_ONCE
 
 
 @dataclass(eq=False, repr=False)
