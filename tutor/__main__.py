@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 
 WEIGHTS = Path(__file__).parent / "weights"
 WRITER = WEIGHTS / "writer"
-_M_MMAP_THRESHOLD, _M_ARENA_MAX = -3, -8
+_M_TRIM_THRESHOLD, _M_MMAP_THRESHOLD, _M_ARENA_MAX = -1, -3, -8
 """From malloc.h."""
 DEFAULT_DATA = Path("tutor-data")
 """tutor/weights/reader/MODEL_CARD.md describes its files."""
@@ -202,6 +202,11 @@ def _parser() -> argparse.ArgumentParser:
     evaluate.add_argument(
         "--replies", type=Path, metavar="FILE.jsonl", help="write the tutor's replies there"
     )
+    evaluate.add_argument(
+        "--alone",
+        action="store_true",
+        help="ask each question as a new student (default: one asks all in a row)",
+    )
     evaluate.add_argument("--model", help="as for serve")
     return parser
 
@@ -330,6 +335,8 @@ def _save_memory() -> None:
         # Otherwise glibc keeps the memory of large arrays, hundreds of megabytes, and a heap for each thread.
         libc.mallopt(_M_MMAP_THRESHOLD, 4 << 20)
         libc.mallopt(_M_ARENA_MAX, 1)
+        # It would then return the small arrays of each layer to the system, and fault them in again.
+        libc.mallopt(_M_TRIM_THRESHOLD, 16 << 20)
 
 
 def _avoid_busy_waiting() -> None:
@@ -423,7 +430,15 @@ def _evaluate(options: argparse.Namespace) -> None:
         evaluate_conversations(options.course, options.conversations, tutor, options.replies)
     else:
         baselines = _baselines(options.baseline)
-        evaluate(options.course, options.questions, options.model, WEIGHTS, baselines, options.replies)
+        evaluate(
+            options.course,
+            options.questions,
+            options.model,
+            WEIGHTS,
+            baselines,
+            options.replies,
+            alone=options.alone,
+        )
 
 
 def _baselines(requested: Sequence[str] | None) -> Sequence[str]:

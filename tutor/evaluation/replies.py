@@ -70,6 +70,7 @@ def measure_replies(replies: Sequence[Reply]) -> Figures:
         "sure_on_unanswerable": share([bool(each.response.text) for each in others]),
         "nothing_related": share([not each.response.shown for each in answerable]),
         "nothing_related_on_unanswerable": share([not each.response.shown for each in others]),
+        "continues": share([each.response.continues for each in replies]),
         "short_answers": share([bool(each.response.short_answers) for each in sure]),
         "unsure_words_p50": percentile([sum(word_count(e.text) for e in each) for each in unsure], 50),
         "p50_seconds": percentile([each.response.seconds for each in replies], 50),

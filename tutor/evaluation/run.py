@@ -13,6 +13,7 @@ from tutor.backends.cross_encoder import UNTUNED, CrossEncoder, is_cross_encoder
 from tutor.backends.embedder import Embedder, embedder
 from tutor.evaluation.course import Course, course_files, open_course
 from tutor.evaluation.dataset import Gold, GoldIndex, LabelledQuestion, questions_about, read_questions
+from tutor.evaluation.in_a_row import InARow
 from tutor.evaluation.messages import measure_messages
 from tutor.evaluation.replies import Reply, measure_replies
 from tutor.evaluation.scoring import (
@@ -68,6 +69,7 @@ _REPLY_ROWS = {
     "sure, of unanswerable": "sure_on_unanswerable",
     "nothing shown, of answerable": "nothing_related",
     "nothing shown, of unanswerable": "nothing_related_on_unanswerable",
+    "taken for a later turn": "continues",
     "words if not sure, p50": "unsure_words_p50",
     "reply, p50 (s)": "p50_seconds",
     "reply, p95 (s)": "p95_seconds",
@@ -154,9 +156,12 @@ def evaluate(
     weights: Path,
     baselines: Sequence[str],
     out: Path | None = None,
+    *,
+    alone: bool = False,
 ) -> None:
     """Prints the report as a table and as one JSON line; progress goes to standard error. `out`: a file for
-    the tutor's replies. Uses the models from the hub if they are downloaded.
+    the tutor's replies. `alone`: no question has a conversation. Uses the models from the hub if they are
+    downloaded.
 
     Raises CourseUnreadable, QuestionsUnreadable, ModelUnusable, CalibrationUnreadable, ServerNotReady and
     OSError.
@@ -168,7 +173,7 @@ def evaluate(
 
     def systems_for(course: Course) -> list[System]:
         others = [_baseline(each, course, model, weights) for each in baselines]
-        return [PipelineSystem("tutor", tutor), *others]
+        return [(PipelineSystem if alone else InARow)("tutor", tutor), *others]
 
     if any(each.spans or each.gold_headings or each.file for each in questions):
         replies = _replies_by_file(folder, questions, tutor, systems_for)

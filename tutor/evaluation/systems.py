@@ -87,6 +87,8 @@ class Response:
     shown: tuple[Excerpt, ...] = ()
     """The answer, or the passages that may help."""
     short_answers: tuple[str, ...] = ()
+    continues: bool = False
+    """The question was taken for a later turn."""
 
     @property
     def tokens(self) -> int:
@@ -110,6 +112,9 @@ class PipelineSystem:
     pipeline: Pipeline
 
     def respond(self, question: Question) -> Response:
+        return self.answered(question)[1]
+
+    def answered(self, question: Question) -> tuple[Answer, Response]:
         started = time.perf_counter()
         ranked: list[RankedSentence] = []
         if self.pipeline.generates(question):
@@ -130,7 +135,7 @@ class PipelineSystem:
         quotes = answer.quotes if answer.mode is Mode.QUOTED else ()
         lines = [answer.short_answer, *(each.short_answer for each in answer.parts)]
         by_passage = groupby((each for each in answer.quotes if each.text), lambda each: each.passage)
-        return Response(
+        return answer, Response(
             tuple(ranked),
             answer.confidence,
             "" if answer.mode is Mode.ABSTAINED else "\n\n".join(each.text for each in quotes) or answer.text,

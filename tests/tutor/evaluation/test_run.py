@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.solo.real_tutor import PAGE
 from tutor.__main__ import main
 from tutor.evaluation import BASELINES, systems
 from tutor.evaluation.scoring import TYPOS_PER_QUESTION
@@ -115,3 +116,20 @@ def test_the_server_does_not_import_the_cluster() -> None:
     )
     made = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True, check=True)
     assert made.stdout == "[]\n"
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("options", "later_turns"), [([], 0.5), (["--alone"], 0.0)])
+def test_one_student_asks_all_questions_in_a_row(
+    options: list[str], later_turns: float, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    (tmp_path / "bread.md").write_text(PAGE)
+    rows = [{"question": each, "spans": ["lactic acid"]} for each in ("what is sourdough", "why?")]
+    (file := tmp_path / "questions.jsonl").write_text("\n".join(map(json.dumps, rows)))
+    assert (
+        main(["evaluate", "--course", str(tmp_path), "--questions", str(file), "--baseline=bm25", *options])
+        == 0
+    )
+    assert (
+        json.loads(capsys.readouterr().out.splitlines()[-1])["replies"]["tutor"]["continues"] == later_turns
+    )
