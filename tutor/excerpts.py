@@ -9,9 +9,11 @@ from collections.abc import Callable, Iterator, Sequence
 from functools import cache, cached_property
 from itertools import islice
 
-from protos.shared.scripts import word_count
+from tutor.completion import completed, length
 from tutor.conversation import Conversation
+from tutor.examples import EXAMPLE_HEADING
 from tutor.exercises import exercise_starts
+from tutor.question_type import asks_how_or_why
 from tutor.selection import REPLY_WORDS, Selection, Span, is_entry, joined, section_passages
 from tutor.types import Passage
 from tutor.units import Kind, Unit, next_passage, only_announces, units
@@ -20,15 +22,15 @@ from tutor.wording import Query
 ANSWER_WORDS = 120
 """A sure answer is widened up to this length."""
 ENTRY_WORDS = 200
-"""The same for an entry of an FAQ, all of which answers."""
+"""The same for an entry of an FAQ or a worked example, all of which answers."""
+ARGUMENT_WORDS = 150
+"""The answer to a how or why goes on with the next paragraphs of its section up to this length."""
 SHORT_WORDS = 80
 """A longer section is not quoted as a whole. A longer paragraph is only if the other quotes leave room."""
 LINE_WORDS = 20
 """A paragraph of at most so many words is quoted with those beside it."""
 REACH = 3
 """Of a paragraph that is too long, at most so many units are quoted on each side of the mark."""
-WORD_CHARS_MAX = 20
-"""A text with longer words on average, such as encoded data, is measured by its characters."""
 
 
 def widened(
@@ -50,24 +52,43 @@ def widened(
     def add(spans: Sequence[Span], limit: float) -> bool:
         nonlocal quoted
         grown = joined(passages, [*quoted, *spans])
-        fits = sum(_length(passages[each.passage].text[each.start : each.end]) for each in grown) <= limit
+        fits = sum(length(passages[each.passage].text[each.start : each.end]) for each in grown) <= limit
         quoted = grown if fits else quoted
         return fits
 
     best = selection.spans[0].passage
-    if selection.is_sure and is_entry(query.text, passages[best]):
-        for numbers in (section_passages(passages, best), [best]):
+    section = section_passages(passages, best)
+    if selection.is_sure and (
+        is_entry(query.text, passages[best]) or EXAMPLE_HEADING.search(passages[best].heading)
+    ):
+        for numbers in (section, [best]):
             if add(_entry([page(number) for number in numbers]), ENTRY_WORDS):
-                order = {number: at for at, number in enumerate(numbers)}
-                return tuple(sorted(quoted, key=lambda each: order.get(each.passage, len(order))))
+                return completed(query, passages, selection, quoted)
     for extents in zip(*(chain[-1].extents() for chain in chains), strict=True):
         for spans in filter(None, extents):
             add(spans, ANSWER_WORDS if selection.is_sure else selection.share * REPLY_WORDS)
-    return quoted
+    if selection.is_sure and asks_how_or_why(query.core):
+        for spans in _paragraphs_after(chains[0][-1], page, section):
+            if not add(spans, ARGUMENT_WORDS):
+                break
+    return completed(query, passages, selection, quoted)
 
 
-def _length(text: str) -> int:
-    return max(word_count(text), len(text) // WORD_CHARS_MAX)
+def _paragraphs_after(
+    mark: _Mark, page_of: Callable[[int], _Page], section: Sequence[int]
+) -> Iterator[list[Span]]:
+    """Yields the rest of the mark's paragraph, then the next ones, up to one that cannot be added."""
+    page, at = mark.page, mark.last
+    while True:
+        rest = range(at, page.paragraph(at).stop)
+        if any(page.barred[each] for each in rest):
+            return
+        yield [Span(page.number, page.units[each].start, page.units[each].end) for each in rest]
+        at = rest.stop
+        if at == len(page.units):
+            if page.following not in section or not page_of(page.following).units:
+                return
+            page, at = page_of(page.following), 0
 
 
 def _entry(pages: Sequence[_Page]) -> list[Span]:

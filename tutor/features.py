@@ -64,7 +64,7 @@ class Candidate:
     exercises: Set[int] = frozenset()
     """The offsets of the units in its passage that only ask, and must not be quoted with it."""
     preference: float = 0.0
-    """Log odds that a conversation adds to its score."""
+    """Log odds that its section, a conversation and a comparison add to its score."""
 
     @property
     def window_text(self) -> str:

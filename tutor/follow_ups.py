@@ -1,9 +1,11 @@
-"""Reads a message with the turns before it: whether it needs them, as which question, and what to prefer."""
+"""Reads a message with the turns before it: as which question, what to prefer, and how the evidence for this
+reading compares with that for the message alone."""
 
 from __future__ import annotations
 
+import math
 import re
-from collections.abc import Collection, Sequence
+from collections.abc import Collection
 from dataclasses import dataclass, replace
 from functools import cached_property
 
@@ -27,7 +29,7 @@ from tutor.moves import (
 )
 from tutor.question_type import asks_meaning
 from tutor.ranking import Ranking
-from tutor.selection import Selection
+from tutor.selection import Selection, section_of
 from tutor.units import under_heading, windows
 from tutor.wording import (
     WORDS_MIN,
@@ -39,29 +41,22 @@ from tutor.wording import (
     refers_back,
 )
 
-FOLLOW_UP_TERMS_MAX = 8
-"""A message with more terms explains itself."""
-SPECIFIC_TERMS_MIN = 3
-"""A message with this many terms explains itself if it has a sure answer."""
-SPECIFIC_SHARE_MIN = 0.5
-"""Such a message fits the conversation if this share of its terms is near the last answer."""
 MOVE_TERMS_MAX = 1
 """A message with more terms of its own is not compared with the examples of moves."""
 STATEMENT_WORDS_MAX = 25
 """A question for a reason repeats this many words of the last answer."""
-COVERAGE_GAP_MAX = 0.2
-"""A message fits the conversation unless another window has this much more of its terms."""
-CLEAR_PROBABILITY_MIN = 0.6
-"""A shorter message begins a new conversation if an answer elsewhere is this likely."""
-TURN_PROBABILITY_MIN = 0.1
-"""A message that names something unrelated continues the conversation if an answer there is this likely."""
 LIKENESS_MIN = 0.35
 """A name replaces a word of the last question if they are this similar. Otherwise it replaces the pronoun."""
-DEFINES_MIN = 0.3
-"""A name begins a new subject if its answer reaches this value of the feature "defines"."""
+
+BIAS, PRONOUN, LINK, EACH_TERM = 2.5, 4.0, 2.0, -1.5
+WORDS_NEARBY, WORDS_NOWHERE, MEANING_ELSEWHERE, ABOUT_RULES = 2.5, -2.0, -5.0, -3.0
+ANSWER_AS_TURN, ANSWER_ALONE, DEFINITION_ALONE = 3.5, -5.0, -8.0
+"""The weights in the log odds that a message continues the conversation: for its form, for where the searches
+find it, and for the answers that the two readings get."""
 
 CLOSENESS_WEIGHT = 12.0
 OWN_TERMS_WEIGHT = 6.0
+OWN_MEANING_WEIGHT = 10.0
 MARK_WEIGHT = 3.5
 HEADING_MARK_WEIGHT = 7.0
 ANSWERED_WEIGHT = -7.0
@@ -94,7 +89,7 @@ class FollowUp:
     is_linked: bool = False
     """It begins as "and ..." or "what about ..." does."""
     changes_subject: bool = False
-    """The student has said so, or the message is long enough to have its own, or it is a foreign question."""
+    """The student has said so, or the message has code or several questions, or is a foreign question."""
 
     @classmethod
     def read(cls, message: str, conversation: Conversation, index: Index | None) -> FollowUp:
@@ -111,8 +106,7 @@ class FollowUp:
             if move is not None and move.name == CHANGE:
                 text, changes = text[to.end() :], True
         linked, text = text, without_link(text)
-        is_long = len(content_terms(text)) > FOLLOW_UP_TERMS_MAX or len(queries_in(text)) > 1
-        changes = (changes or is_long) and not (refers_back(text) or named_move(text))
+        changes = (changes or len(queries_in(text)) > 1) and not (refers_back(text) or named_move(text))
         if has_foreign_terms(text):
             is_fragment = text != linked and word_count(text) < WORDS_MIN
             changes |= not (is_fragment or _GERMAN_REFERENCE.search(text))
@@ -147,19 +141,8 @@ class FollowUp:
 
     @property
     def needs_turns(self) -> bool:
-        """Whether the message cannot be understood alone."""
-        if self.changes_subject:
-            return False
-        # The pronoun of a longer question may stand for nothing, as in "How long does it take until ...".
-        count = len(own_terms(self.text))
-        is_short = count < SPECIFIC_TERMS_MIN or (count == SPECIFIC_TERMS_MIN and self.fits)
-        refers = is_short and refers_back(self.text)
-        return self.is_open or refers or not content_terms(self.text)
-
-    @property
-    def repeats_question(self) -> bool:
-        """Whether the message asks the last question about something else."""
-        return not self.changes_subject and bool(self._repeated)
+        """Whether the message has nothing to search for alone."""
+        return not self.changes_subject and (self.is_open or not content_terms(self.text))
 
     @property
     def was_asked(self) -> bool:
@@ -172,44 +155,29 @@ class FollowUp:
         """The message as a question without the earlier turns. A mere name asks what that is."""
         return f"What is {self._name}?" if self._name else self.typed
 
-    def stands_alone(self, selection: Selection, ranking: Ranking) -> bool:
-        """Whether the result for `alone` settles that it begins a new conversation."""
+    def odds(self, alone: Selection, ranking: Ranking) -> float:
+        """The log odds that the message continues the conversation. `alone` and `ranking` are the result for
+        the message alone. A sure answer to `query` adds up to ANSWER_AS_TURN."""
         if self.changes_subject:
-            return True
-        if not selection.is_sure or self.conversation.repeats(selection.spans):
-            return False
-        features = ranking[0].candidate.features
-        if features["defines"] >= DEFINES_MIN and features["context"] == 1.0:
-            return True
-        if self.is_linked or self._name:
-            return not self.fits and features["context"] == 1.0 and bool(own_terms(self.text))
-        if refers_back(self.text):
-            return selection.confidence >= CLEAR_PROBABILITY_MIN
-        return self._is_specific or (not self.fits and selection.confidence >= CLEAR_PROBABILITY_MIN)
-
-    def is_better_as_turn(self, as_turn: Selection, alone: Selection) -> bool:
-        """Decides for a message that neither needs the turns nor stands alone."""
-        own = own_terms(self.text)
-        names_subject = len(own) > 1 and not (self.is_linked or refers_back(self.text))
-        if names_subject and not alone.spans and as_turn.confidence < TURN_PROBABILITY_MIN:
-            return False
-        if self.conversation.repeats(alone.spans) or (
-            (self.fits or self.is_linked) and not self._is_specific
-        ):
-            return True
-        if alone.is_sure:
-            return as_turn.is_sure and as_turn.confidence > alone.confidence
-        if own and (asks_meaning(self.text) or not any(map(self._windows.has, own))):
-            return False
-        return as_turn.is_sure or self.fits or not own
-
-    @cached_property
-    def fits(self) -> bool:
-        """Whether the sections around the last answer have its terms about as well as any other text."""
-        elsewhere = max(map(self.share_in, self._window_terms), default=0.0)
-        here = self.share_in(self.conversation.nearby_terms)
-        is_enough = here >= SPECIFIC_SHARE_MIN if self._is_specific else here > 0
-        return is_enough and here >= elsewhere - COVERAGE_GAP_MAX
+            return -math.inf
+        conversation, similar = self.conversation, self._similarities
+        sections = conversation.sections | conversation.next_sections
+        nearby = (value for at, value in similar.items() if section_of(conversation.passages[at]) in sections)
+        odds = (
+            BIAS
+            + PRONOUN * bool(refers_back(self.text) or self._repeated)
+            + LINK * self.is_linked
+            + EACH_TERM * len(own_terms(self.text))
+            + WORDS_NEARBY * self._words_nearby
+            + MEANING_ELSEWHERE * (max(similar.values(), default=0.0) - max(nearby, default=0.0))
+            + WORDS_NOWHERE * (1 - self.share_in(set().union(*self._window_terms)))
+            + ABOUT_RULES * any(each.candidate.is_about_rules for each in ranking[:1])
+        )
+        if alone.is_sure and not (self._repeated or conversation.repeats(alone.spans)):
+            odds += (
+                ANSWER_ALONE * alone.confidence + DEFINITION_ALONE * ranking[0].candidate.features["defines"]
+            )
+        return odds
 
     @cached_property
     def query(self) -> Query:
@@ -225,11 +193,6 @@ class FollowUp:
             text = self._repeated or _about(conversation.subject, self.text)
         return Query(text, text)
 
-    def preferring(self, candidates: Sequence[Candidate]) -> list[Candidate]:
-        """Gives the candidates a preference for what is close to the last answer, has the new words of the
-        message, is of the kind that it asks for, and was not quoted yet."""
-        return [replace(each, preference=self._preference(each)) for each in candidates]
-
     def is_marked(self, text: str) -> bool:
         """Whether it has a word of the kind of answer that the message asks for."""
         marks = self.move.marks if self.move else None
@@ -241,23 +204,37 @@ class FollowUp:
         found = (weight for each, weight in weights.items() if any(stands_for(each, to) for to in present))
         return sum(found) / (sum(weights.values()) or 1.0)
 
-    def _preference(self, candidate: Candidate) -> float:
+    def preference(self, candidate: Candidate) -> float:
+        """The log odds for being close to the last answer, having the new words of the message, being of the
+        kind that it asks for, and not having been quoted."""
         conversation, number, unit = self.conversation, candidate.passage, candidate.unit
         share = 0.0 if self.is_open else self.share_in(terms(unit.alone))
         # "And Raft?" asks the last question about something else, which may be anywhere.
-        closeness = conversation.closeness(number, unit) if self.fits or not self._repeated else 0.0
+        closeness = conversation.closeness(number, unit) * (self._words_nearby if self._repeated else 1.0)
         return (
-            CLOSENESS_WEIGHT * closeness
+            CLOSENESS_WEIGHT * closeness / self._independence
             + OWN_TERMS_WEIGHT * share
+            + OWN_MEANING_WEIGHT * (0.0 if self.is_open else self._similarities.get(number, 0.0))
             + MARK_WEIGHT * self.is_marked(unit.text)
             + HEADING_MARK_WEIGHT * self.is_marked(candidate.heading) * (closeness > SAME_MATERIAL)
             + ANSWERED_WEIGHT * conversation.was_answer(number, unit) * (1 - share / 2)
             + SHOWN_WEIGHT * conversation.has_shown(number, unit) * (1 - share)
         )
 
-    @property
-    def _is_specific(self) -> bool:
-        return len(own_terms(self.text)) >= SPECIFIC_TERMS_MIN
+    @cached_property
+    def _independence(self) -> float:
+        """The more a message says itself, the less it matters where the last answer stood."""
+        return 1.0 if self.is_open else math.sqrt(max(1, len(own_terms(self.text))))
+
+    @cached_property
+    def _words_nearby(self) -> float:
+        return self.share_in(self.conversation.nearby_terms)
+
+    @cached_property
+    def _similarities(self) -> dict[int, float]:
+        """How close each passage is in meaning to the message alone."""
+        found = self.index.similarities(self.text, self.conversation.passages).windows if self.index else {}
+        return {number: value for (number, _), value in sorted(found.items(), key=lambda each: each[1])}
 
     @cached_property
     def _named_move(self) -> Move | None:

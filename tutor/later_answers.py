@@ -10,6 +10,7 @@ from tutor.examples import EXAMPLE_HEADING
 from tutor.features import Candidate
 from tutor.follow_ups import FollowUp
 from tutor.keywords import terms
+from tutor.moves import own_terms
 from tutor.ranking import Ranked, Ranking
 from tutor.selection import (
     SUGGESTION_WORDS,
@@ -30,6 +31,7 @@ SUBJECT_WEIGHT = 0.4
 """The weight of the share of the subject's terms in a unit, relative to its closeness."""
 READ_ON_MIN = 0.58
 """The least closeness of what is quoted for "more", with that weight. Another section needs it."""
+CLEAR_ODDS_MIN = 1.5
 UNIT_ODDS_MIN = 0.0
 OWN_SHARE_MIN = 0.5
 """A sure answer has these log odds from the reranker, or this share of the message's terms."""
@@ -77,6 +79,22 @@ def select_later_answer(message: FollowUp, ranking: Ranking) -> Selection:
     likely = [(each.candidate.passage, each.candidate.unit) for each in ranking if _may_help(message, each)]
     spans = _filled(conversation, [], likely[:SUGGESTIONS_MAX], SUGGESTION_WORDS)
     return Selection(spans, probability, is_sure=False)
+
+
+def with_other_reading(message: FollowUp, as_turn: Selection, alone: Selection, odds: float) -> Selection:
+    """Adds what the message finds alone, so that a conversation hides nothing. `odds`: see `FollowUp.odds`.
+    A sure answer needs no addition if both readings find its passage, or the message clearly continues."""
+    is_clear = odds >= CLEAR_ODDS_MIN
+    if not alone.spans or (is_clear and not own_terms(message.text)):
+        return as_turn
+    if as_turn.is_sure and (is_clear or as_turn.spans[0].passage in {each.passage for each in alone.spans}):
+        return as_turn
+    spans = [*as_turn.spans, *_first(alone)] if is_clear else [*_first(as_turn), *alone.spans]
+    return Selection(joined(message.conversation.passages, spans), as_turn.confidence, is_sure=False)
+
+
+def _first(selection: Selection) -> list[Span]:
+    return [each for each in selection.spans if each.passage == selection.spans[0].passage]
 
 
 def without_repetition(conversation: Conversation, selection: Selection) -> Selection:

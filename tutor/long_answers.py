@@ -1,4 +1,4 @@
-"""Selects the quotes for questions that ask for more than a sentence: to explain, compare, list, give an
+"""Selects the quotes for questions that ask for more than a sentence: to explain, list, give an
 example or show code."""
 
 from __future__ import annotations
@@ -6,11 +6,9 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Callable, Sequence
-from dataclasses import replace
 from itertools import takewhile
 from typing import NamedTuple
 
-from protos.shared.words import stem
 from tutor.features import Candidate
 from tutor.keywords import terms
 from tutor.question_type import ParsedQuestion
@@ -54,7 +52,7 @@ def select_long_answer(
     query: Query, kind: QuestionType, passages: Sequence[Passage], ranking: Ranking, read: Read
 ) -> Selection | None:
     """None if the passages have no answer of that kind."""
-    likely = [each.candidate for each in ranking[:CONSIDERED] if _is_likely(each)]
+    likely = [each.candidate for each in ranking[:CONSIDERED] if is_likely(each)]
     if kind is not QuestionType.EXPLANATION:
         likely += [each.candidate for each in ranking if _is_in_named_section(each, kind, query)]
     spans = _SELECTORS[kind](passages, likely, read) if likely else ()
@@ -70,7 +68,7 @@ def about_subject(query: Query, parsed: ParsedQuestion) -> Query:
     return Query(question, question, query.is_about_task)
 
 
-def _is_likely(ranked: Ranked) -> bool:
+def is_likely(ranked: Ranked) -> bool:
     """On the course's subject, a window with all words of the question is enough."""
     candidate = ranked.candidate
     return ranked.is_sure or (not candidate.is_about_rules and candidate.features["context"] == 1.0)
@@ -85,40 +83,6 @@ def _is_in_named_section(ranked: Ranked, kind: QuestionType, query: Query) -> bo
     elif candidate.is_about_rules or not ranked.is_related:
         return False
     return not candidate.features["unnamed"] and set() < set(terms(heading)) <= set(terms(query.core))
-
-
-def select_comparison(
-    passages: Sequence[Passage], sides: Sequence[Ranking], whole: Ranking
-) -> Selection | None:
-    """What each side is, then what distinguishes them. None if the definition of a side is missing."""
-    if not all(side and _is_likely(side[0]) for side in sides):
-        return None
-    best = [*(side[0] for side in sides), *(each for each in whole[:1] if each.is_sure)]
-    spans = [span for each in best for span in _without_introduction(each.candidate)]
-    return Selection(joined(passages, spans), min(side[0].probability for side in sides))
-
-
-def _without_introduction(candidate: Candidate) -> list[Span]:
-    """The introduction of a list is left out, because it is about other things, too."""
-    unit = candidate.unit
-    return spans_of(candidate.passage, [replace(unit, lead=None) if unit.kind is Kind.ITEM else unit])
-
-
-def complete_names(sides: Sequence[str], passages: Sequence[Passage]) -> list[str]:
-    """The names of both sides of a comparison. "Physical and chemical weathering" omits a word of the first,
-    if "physical weathering" is in a passage."""
-    one, other = sides
-    if " " in one or " " not in other:
-        return [one, other]
-    shared = stem(other.lower().split()[-1])
-    full = re.compile(rf"\b{re.escape(one)}\s+{re.escape(shared)}", re.IGNORECASE)
-    is_shortened = any(full.search(passage.text) for passage in passages)
-    return [f"{one} {shared}" if is_shortened else one, other]
-
-
-def mentions_all(names: Sequence[str], passages: Sequence[Passage]) -> bool:
-    known = {term for each in passages for term in terms(f"{each.heading} {each.text}")}
-    return not any(known.isdisjoint(terms(name)) for name in names)
 
 
 def _explanation(passages: Sequence[Passage], likely: Sequence[Candidate], read: Read) -> list[Span]:

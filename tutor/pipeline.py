@@ -2,34 +2,30 @@
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
-from functools import cache, partial
+from functools import partial
 
 from documents.model import DOUBTFUL
 from protos.shared.languages import is_english
 from tutor.answer import combine, render, with_short_answers
 from tutor.backends.base import LEXICAL_MODEL_NAME, Reranker, usable_threads
 from tutor.cancellation import Stop
+from tutor.comparisons import Comparison
 from tutor.conversation import Conversation
 from tutor.drafting import Evidence
 from tutor.examples import select_example
-from tutor.features import find_candidates
-from tutor.follow_ups import FollowUp
+from tutor.features import Candidate, find_candidates
+from tutor.follow_ups import ANSWER_AS_TURN, FollowUp
 from tutor.index import Index, Similarities
 from tutor.inline_code import ranking_for_code
 from tutor.keywords import terms
 from tutor.language import wrong_language_reply
-from tutor.later_answers import select_later_answer, select_more, without_repetition
-from tutor.long_answers import (
-    about_subject,
-    complete_names,
-    mentions_all,
-    select_comparison,
-    select_long_answer,
-)
+from tutor.later_answers import select_later_answer, select_more, with_other_reading, without_repetition
+from tutor.long_answers import about_subject, select_long_answer
 from tutor.moves import move_of, own_terms
 from tutor.opened import refers_to_opened, select_from_opened
-from tutor.question_type import is_yes_no, parse_question
+from tutor.question_type import asks_how_or_why, asks_meaning, is_yes_no, parse_question
 from tutor.ranking import GLANCE, QUICK, THOROUGH, Calibration, Ranked, Ranker, Ranking, sigmoid
+from tutor.sections import section_preferences
 from tutor.selection import SUGGESTIONS_MAX, Selection, select_answer, select_correction, select_suggestions
 from tutor.short_answer import ShortAnswers
 from tutor.types import Answer, Basis, Mode, Passage, Question, QuestionType, Quote, Slot
@@ -196,7 +192,7 @@ class Pipeline:
         is_read = selection.is_sure or self.multilingual is not None
         if not is_read and (reply := wrong_language_reply(question.query, question.passages)):
             return Answer(Mode.ABSTAINED, reply, (), selection.confidence, wrong_language=True)
-        conversation = turn.conversation if turn else None
+        conversation = turn.conversation if turn and turn.is_open else None
         return render(question, query or as_one_query(question.query), selection, conversation)
 
     def complete(self, answer: Answer, stop: Stop) -> Answer:
@@ -225,16 +221,24 @@ class Pipeline:
         # The scores of several searches cannot be compared.
         passages = [replace(each, score=1.0) for each in question.passages]
         message = FollowUp.read(question.query, Conversation(question.turns, passages), self.index)
-        later = cache(partial(self._later_turn, message, stop))
-        if message.needs_turns or (message.repeats_question and later().selection.is_sure):
-            return [later()]
+        if message.needs_turns:
+            return [self._later_turn(message, stop)]
         alone = self._results_alone(message.alone, question.own_passages, stop)
-        if message.stands_alone(alone[0].selection, alone[0].ranking):
+        first = alone[0]
+        if (
+            message.was_asked
+            and first.selection.is_sure
+            and not (message.changes_subject or refers_back(message.text))
+        ):
+            again = without_repetition(message.conversation, first.selection)
+            return [Result(first.query, first.ranking, again, turn=message)]
+        odds = message.odds(first.selection, first.ranking)
+        if odds + ANSWER_AS_TURN <= 0:  # no answer could outweigh that
             return alone
-        if message.was_asked and alone[0].selection.is_sure:
-            again = without_repetition(message.conversation, alone[0].selection)
-            return [Result(alone[0].query, alone[0].ranking, again, turn=message)]
-        return [later()] if message.is_better_as_turn(later().selection, alone[0].selection) else alone
+        later = self._later_turn(message, stop)
+        if odds + ANSWER_AS_TURN * later.selection.is_sure * later.selection.confidence <= 0:
+            return alone
+        return [replace(later, selection=with_other_reading(message, later.selection, first.selection, odds))]
 
     def _later_turn(self, message: FollowUp, stop: Stop) -> Result:
         """A later turn has no short answer, because the student has not typed the question that is ranked."""
@@ -283,23 +287,24 @@ class Pipeline:
         is_comparison = parsed.type is QuestionType.COMPARISON
         is_long = parsed.type is not QuestionType.SENTENCE and not is_comparison
         asked = about_subject(query, parsed) if is_long else query
-        ranking = self.rank(asked, passages, stop, turn=turn)
+        comparison = Comparison(parsed.subjects, passages) if is_comparison else None
+        ranking = self.rank(asked, passages, stop, turn=turn, comparison=comparison)
         if not ranking:
             return Result(query, ranking, select_suggestions(query.text, passages, ranking))
         best = ranking[0]
         if best.contradicts and turn is None and not is_yes_no(query.core):
             return Result(query, ranking, select_correction(passages, ranking))
         selection = None
-        if is_comparison:
-            definitions = [f"What is {name}?" for name in complete_names(parsed.subjects, passages)]
+        if comparison and comparison.is_covered:
+            definitions = [f"What is {name}?" for name in comparison.names]
             sides = [self.rank(Query(each, each), passages, stop, is_quick=True) for each in definitions]
-            selection = select_comparison(passages, sides, ranking)
+            selection = comparison.select(sides, ranking)
         elif is_long and not passages[best.candidate.passage].endorsed:
             read = partial(self._read, asked, stop)
             selection = select_long_answer(asked, parsed.type, passages, ranking, read)
         if selection:
             return Result(query, ranking, selection)
-        if not best.is_sure or (is_comparison and not mentions_all(parsed.subjects, passages)):
+        if not best.is_sure or (comparison and not comparison.is_covered):
             return Result(query, ranking, select_suggestions(query.text, passages, ranking))
         return Result(query, ranking, select_answer(passages, ranking), None if is_long else _evidence(best))
 
@@ -321,6 +326,7 @@ class Pipeline:
         *,
         is_quick: bool = False,
         turn: FollowUp | None = None,
+        comparison: Comparison | None = None,
     ) -> Ranking:
         """Ranks the units with all models that are loaded. `is_quick`: the reranker reads half as much, and
         the answer finder nothing. `turn`: the message of a conversation that the query stands for. Raises
@@ -331,7 +337,16 @@ class Pipeline:
         finder = self.short_answers.finder if self.short_answers and not is_quick else None
         # A later turn may pass over the best units, because the student has read them.
         efforts = [THOROUGH] if turn else [GLANCE, QUICK if is_quick else THOROUGH]
-        preferred = turn.preferring(candidates) if turn else candidates
+        wants_rule = not query.is_about_task and (asks_how_or_why(query.core) or asks_meaning(query.core))
+        by_section = section_preferences(query.text, passages, similar.windows, wants_rule=wants_rule)
+
+        def preference(candidate: Candidate) -> float:
+            """The sections of a syllabus are often pages, with many subjects each."""
+            own = 0.0 if is_about_rules else by_section[candidate.passage]
+            return own + sum(each.preference(candidate) for each in (turn, comparison) if each)
+
+        is_about_rules = 2 * sum(each.is_about_rules for each in candidates) > len(candidates)
+        preferred = [replace(each, preference=preference(each)) for each in candidates]
         return self._ranker(similar.is_multilingual).rank(query, preferred, efforts, finder, stop)
 
 

@@ -28,6 +28,7 @@ _WHAT_IS_TERM = re.compile(
     r"\W*(?:what(?:['’]?s| (?:exactly )?(?:is|are))|define) (?:[\w'’-]+ ){0,4}[\w'’-]++\W*", re.IGNORECASE
 )
 _WHY = re.compile(r"\bwhy\b|\bhow come\b|\breasons?\b|\bpoint of\b|\bwhat for\b", re.IGNORECASE)
+_HOW = re.compile(rf"\bhow (?:to\b|{_AUXILIARY})", re.IGNORECASE)
 _ASKS_DEFINITION = re.compile(
     r"^\W*(?:whats?\b|define\b|explain what\b|how (?:is|are)\b.*\bdefined\b)", re.IGNORECASE
 )
@@ -134,7 +135,8 @@ _LEADING_PUNCTUATION = re.compile(r"^\W+")
 _SEPARATOR = re.compile(r" (?:and|or|&|with|to|from|vs\.?) ", re.IGNORECASE)
 _SUBJECT_END = re.compile(
     r"[,;:?!()]|\.(?:\s|$)"
-    r"| (?:(?:to|for) me|please|in detail|step by step|(?:and|or) (?:why|how|when|which|what))\b",
+    r"| (?:(?:to|for) me|please|in detail|step by step|(?:and|or) (?:why|how|when|which|what)"
+    r"|whats?|looks?|seems?)\b",
     re.IGNORECASE,
 )
 """What follows the name of a subject."""
@@ -191,6 +193,10 @@ def asks_meaning(question: str) -> bool:
 
 def asks_reason(question: str) -> bool:
     return _WHY.search(question) is not None
+
+
+def asks_how_or_why(question: str) -> bool:
+    return asks_reason(question) or _HOW.search(question) is not None
 
 
 def asks_two_things(question: str) -> bool:

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import re
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from itertools import groupby
 
@@ -14,6 +15,12 @@ from tutor.units import Unit, units
 
 WORDS_WEIGHT = 0.25
 """What the best match by words adds to a section's similarity in meaning."""
+SECTION_WEIGHT = 5.0
+"""The log odds that a sentence loses for each point by which its section is behind the best."""
+ASIDE_WEIGHT = 2.0
+"""The log odds that it loses in an exercise or a worked example, which apply a rule and do not state it."""
+
+_ASIDE = re.compile(r"\b(?:exercises?|examples?)\b", re.IGNORECASE)
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,9 +50,29 @@ def closest_sections(
 ) -> list[tuple[Section, float]]:
     """Returns the sections with their scores, best first. A section's best window counts as much as the mean
     of all, so a section on the subject beats one that mentions it."""
+    return _ranked(text, passages, index.similarities(text, passages).windows if index else {})
+
+
+def section_preferences(
+    text: str, passages: Sequence[Passage], similarities: Mapping[tuple[int, int], float], *, wants_rule: bool
+) -> dict[int, float]:
+    """Returns the log odds that each passage's section adds to its units, by the passage's number."""
+    ranked = _ranked(text, passages, similarities)
+    wants_rule = wants_rule and not _ASIDE.search(text)
+    return {
+        number: SECTION_WEIGHT * (score - ranked[0][1])
+        - ASIDE_WEIGHT * bool(wants_rule and _ASIDE.search(section.heading))
+        for section, score in ranked
+        for number in section.numbers
+    }
+
+
+def _ranked(
+    text: str, passages: Sequence[Passage], similarities: Mapping[tuple[int, int], float]
+) -> list[tuple[Section, float]]:
     sections = sections_in(passages)
     similar: dict[int, list[float]] = {}
-    for (number, _), value in (index.similarities(text, passages).windows if index else {}).items():
+    for (number, _), value in similarities.items():
         similar.setdefault(number, []).append(value)
     texts = (" ".join([each.heading, *(passages[at].text for at in each.numbers)]) for each in sections)
     by_words = Bm25([terms(each) for each in texts]).scores(terms(text))

@@ -99,7 +99,7 @@ _PRONOUN = re.compile(
 )
 _REFERENCE = re.compile(
     r"\b(?:it(?! (?:\w+ ){1,3}(?:to|if|that|until)\b)"
-    r"|its|they|them|their|he|she|him|his|her|th(?:is|at)(?: one)?"
+    r"|its|they|them|their|he|she|him|his|her|th(?:is|at)(?! (?:course|class|semester|term|week)\b)(?: one)?"
     r"|thats|these|those|(?<!the )(?<!which )one(?=\W*$)|(?<!is )(?<!are )there(?=\W*$))\b(?:['’]s)?",
     re.IGNORECASE,
 )

@@ -219,3 +219,18 @@ def test_the_example_for_a_foreign_question_is_only_as_sure_as_its_answer(is_sur
     answer = pipeline_of_words().answer(Question("Beispiel bitte", PASSAGES, turns=(turn,)), Stop())
     assert "at breakfast" in answer.text
     assert (answer.mode is Mode.QUOTED) == is_sure
+
+
+@pytest.mark.parametrize("course", ["this course", "this class", "the course"])
+def test_a_question_about_the_course_is_answered_as_a_first_one(course: str) -> None:
+    syllabus = Passage("M2", "Syllabus", "", "Books", "The textbook of the course is Bread Science.", 1.0)
+    asked = replace(AFTER_DEFINITION, query=f"Which textbook has {course}?", passages=(*PASSAGES, syllabus))
+    answer = pipeline_of_words().answer(asked, Stop())
+    assert answer == pipeline_of_words().answer(replace(asked, turns=()), Stop())
+    assert "Bread Science" in answer.text
+
+
+@pytest.mark.parametrize("message", ["does it need steam", "and the steam?", "is that why steam is used"])
+def test_a_conversation_does_not_hide_what_the_message_finds_alone(message: str) -> None:
+    asked = replace(AFTER_DEFINITION, query=message, passages=markdown_passages(PAGE.split("## Crust")))
+    assert "Steam keeps it soft" in pipeline_of_words().answer(asked, Stop()).text

@@ -20,7 +20,7 @@ from tutor.types import Passage, Place, Question, Quote, Turn
 from tutor.units import BLOCK_CHARS_MAX
 from tutor.wording import as_one_query
 
-ASKED = "Why are tuples immutable?"
+ASKED = "Which tuples are immutable?"
 TEN_WORDS = "Rain may fall on the hills in the early morning."
 
 
@@ -35,7 +35,9 @@ def shown(quote: Quote) -> str:
     return text
 
 
-def quoted(*texts: str, is_sure: bool = True, heading: str = "", read: Sequence[Place] = ()) -> list[str]:
+def quoted(
+    *texts: str, is_sure: bool = True, heading: str = "", read: Sequence[Place] = (), asked: str = ASKED
+) -> list[str]:
     """Each text is the next passage of one material. An earlier reply has quoted the places in `read`."""
     passages, spans, offset = [], [], 0
     for number, text in enumerate(texts):
@@ -45,7 +47,7 @@ def quoted(*texts: str, is_sure: bool = True, heading: str = "", read: Sequence[
         offset += len(passages[-1].text) + 2
     conversation = Conversation((Turn(ASKED, tuple(read), True),), passages) if read else None
     selection = Selection(tuple(spans), 0.5, is_sure)
-    answer = render(Question(ASKED, tuple(passages)), as_one_query(ASKED), selection, conversation)
+    answer = render(Question(asked, tuple(passages)), as_one_query(asked), selection, conversation)
     return [shown(each) for each in answer.quotes]
 
 
@@ -219,3 +221,37 @@ def test_a_short_list_is_completed_before_other_marks_get_their_neighbours() -> 
     assert listed in quoted(
         f"«The lab opens.» {prose(70)}", f"«The lab closes.» {prose(40)}", listed, is_sure=False
     )
+
+
+@pytest.mark.parametrize("asked", ["Why is the lab closed?", "How does the lab close?"])
+def test_a_how_or_why_goes_on_with_the_argument_in_the_next_passage(asked: str) -> None:
+    claim, reason = f"{prose(20)} «The lab is closed.»", "The reason is a leak in the roof."
+    assert quoted(claim, f"{reason}\n\n{prose(150)}", asked=asked) == [claim, reason]
+    assert quoted(claim, reason) == [claim]
+
+
+@pytest.mark.parametrize("is_sure", [True, False])
+def test_a_sentence_around_a_formula_is_quoted_whole_across_passages(is_sure: bool) -> None:
+    parts = ["The mean speed is", "v = s / t", "where t is the time."]
+    for at, marked in enumerate(parts):
+        assert quoted(*parts[:at], f"«{marked}»", *parts[at + 1 :], TEN_WORDS, is_sure=is_sure) == parts
+
+
+def test_numbered_steps_are_quoted_from_the_first_to_the_last() -> None:
+    steps = [f"{number}. {prose(30)}" for number in range(1, 6)]
+    parts = ["\n".join(steps[:3]), f"«{steps[3]}»\n{steps[4]}"]
+    assert quoted(*parts, f"1. {TEN_WORDS}") == parts
+
+
+def test_a_worked_example_is_quoted_whole() -> None:
+    parts = [prose(100), f"«{TEN_WORDS}» {prose(70)}"]
+    assert quoted(*parts, heading="Worked example") == parts
+
+
+def test_a_line_that_serves_as_a_heading_comes_with_what_follows() -> None:
+    assert quoted("«Weather in spring»", prose(200)) == ["Weather in spring", TEN_WORDS]
+
+
+def test_an_argument_does_not_end_with_an_introduction() -> None:
+    claim = f"{prose(20)} «The lab is closed.»"
+    assert quoted(claim, f"{TEN_WORDS} These are the causes:", asked="Why?") == [claim, TEN_WORDS]

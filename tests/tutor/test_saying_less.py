@@ -5,9 +5,6 @@ import pytest
 from protos import tutor_pb2
 from tests.solo.real_tutor import pipeline_of_words
 from tutor.cancellation import Stop
-from tutor.conversation import Conversation
-from tutor.follow_ups import FollowUp
-from tutor.selection import Selection
 from tutor.service.codec import cache_key
 from tutor.types import Answer, Passage, Place, Question, Turn
 
@@ -78,21 +75,12 @@ def test_a_new_subject_ends_the_old_one(message: str) -> None:
 
 
 @pytest.mark.parametrize(
-    ("message", "probability", "continues"),
-    [
-        ("who calls the plumber", 0.05, False),
-        ("who calls the plumber", 0.15, True),
-        ("and who calls the plumber", 0.05, True),
-        ("who calls", 0.05, True),
-    ],
+    ("message", "continues"),
+    [("who calls the plumber", False), ("and who calls the plumber", True), ("who calls it", True)],
 )
-def test_a_subject_that_only_shares_a_word_with_the_last_answer_needs_a_likely_answer_there(
-    message: str, probability: float, continues: bool
-) -> None:
+def test_a_word_shared_with_the_last_answer_is_not_enough_to_continue(message: str, continues: bool) -> None:
     turns = (Turn("what is recursion", (Place("M1", 0, 42),), True),)
-    follow_up = FollowUp.read(message, Conversation(turns, (RECURSION, KEYS, FILES)), None)
-    as_turn, alone = Selection((), probability, is_sure=False), Selection((), 0.0, is_sure=False)
-    assert follow_up.is_better_as_turn(as_turn, alone) == continues
+    assert answer(message, turns=turns).continues == continues
 
 
 @pytest.mark.parametrize("asked", ["为什么元组不可变？", "لماذا لا تتغير الصفوف؟"])

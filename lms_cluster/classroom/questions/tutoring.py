@@ -45,7 +45,9 @@ SWITCHES = {"code_check_off": "code", "protection_off": "protect"}
 """Each is a field of NewTutoring, of the item and of the table, with its name in the audit log."""
 PASSAGES_BY_WORDS = 20
 PASSAGES_BY_MEANING = 12
-CONTINUATIONS_MAX = 6
+SURROUNDED = 2
+"""So many of the best passages of each search are sent with their neighbours."""
+NEIGHBOURS_MAX = 14
 UNRELATED_PASSAGES = 3
 """Passages to send if none matches the question."""
 KNOWN_ANSWERS_MAX = 2
@@ -197,8 +199,10 @@ def passages_for(question: str, now_ms: int, meaning: Meaning = WORDS_ALONE) -> 
     unquotable = unquotable_materials(now_ms)
     matches = search_passages(question, PASSAGES_BY_WORDS, without=unquotable)
     by_words = {found.number for found in matches}
-    matches += [found for found in passages_meant(meaning, unquotable) if found.number not in by_words]
-    matches += _continuations(matches, unquotable)
+    meant = passages_meant(meaning, unquotable)
+    best_matches = [*matches[:SURROUNDED], *meant[:SURROUNDED]]
+    matches += [found for found in meant if found.number not in by_words]
+    matches += _neighbours(matches, best_matches, unquotable)
     matches = matches or first_passages(UNRELATED_PASSAGES, without=unquotable)
     # Scores of different indexes are not comparable, so instructors' answers get the best score.
     best = max((found.score for found in matches), default=1.0)
@@ -206,15 +210,21 @@ def passages_for(question: str, now_ms: int, meaning: Meaning = WORDS_ALONE) -> 
     return [*by_staff, *map(material_passage, matches)]
 
 
-def _continuations(matches: Sequence[PassageMatch], without: Sequence[int]) -> list[PassageMatch]:
-    """The passages after those that end with an introduction or a heading, which is never quoted alone."""
+def _neighbours(
+    matches: Sequence[PassageMatch], best: Sequence[PassageMatch], without: Sequence[int]
+) -> list[PassageMatch]:
+    """The passages around the best matches, where an argument goes on or has its example, and those after an
+    introduction or a heading, which is never quoted alone."""
     known = {each.number for each in matches}
+    introducing = [
+        each for each in matches if each.text.endswith((":", "：")) or each.heading.endswith(each.text)
+    ]
     materials = {
-        each.number + 1: each.material
-        for each in matches
-        if each.text.endswith((":", "：")) or each.heading.endswith(each.text)
+        each.number + distance: each.material
+        for distance, some in ((1, best), (1, introducing), (-1, best), (2, best))
+        for each in some
     }
-    missing = [number for number in materials if number not in known][:CONTINUATIONS_MAX]
+    missing = [number for number in materials if number not in known][:NEIGHBOURS_MAX]
     return [each for each in numbered_passages(missing, without) if each.material == materials[each.number]]
 
 
