@@ -37,6 +37,7 @@ async def play(folder: Path, arguments: argparse.Namespace) -> dict[str, Result]
         signed_in="invitation" not in names,
         with_tutor="tutor" in names,
     ) as hall:
+        hall.scan_bytes = round(arguments.scans * 1e6)
         for name in names:
             await hall.quiet()
             print(f"\n{name}: {SCENES[name].__doc__}", flush=True)
@@ -57,6 +58,9 @@ def main() -> None:
     service = parser.add_mutually_exclusive_group()
     service.add_argument("--web", action="store_true", help="use the web chat instead of Telegram")
     service.add_argument("--round-trip", type=float, default=0, metavar="MS", help="to Telegram and back")
+    parser.add_argument(
+        "--scans", type=float, default=0, metavar="MB", help="all hand in such a scan, in the full time"
+    )
     parser.add_argument("--seed", type=int, default=1)
     arguments = parser.parse_args()
     if not 1 <= arguments.students <= STUDENTS_MAX:

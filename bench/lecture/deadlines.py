@@ -3,21 +3,23 @@
 from __future__ import annotations
 
 import asyncio
+import json
 import time
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from functools import partial
-from hashlib import sha256
 from itertools import cycle
 
 from bench.lecture import work
-from bench.lecture.hall import FULL_HALL, QUIET_SECONDS, Hall, request_id
+from bench.lecture.hall import QUIET_SECONDS, Hall, request_id
 from bench.lecture.report import Result, rows_of, steps_in
 from bench.lecture.students import Step, Student, Waits, one_by_one, together
 from bot.client import Assignment
 from tests.world import move_into_the_past
 
 KILLED_BEFORE_SECONDS = 0.5
+LOOKED_BEFORE_SECONDS = 1.5
+SPARE_SECONDS = 5.0
 SENDING_SECONDS = 20.0
 
 
@@ -32,7 +34,8 @@ class _HandingIn:
     def __init__(self, hall: Hall, student: Student, kind: str) -> None:
         self._hall, self._student, self.kind = hall, student, kind
         self.text = work.essay(hall.random) if kind == "text" else ""
-        self.name, self.content = work.document(hall.random) if kind == "file" else ("", b"")
+        document = partial(work.scan, size=hall.scan_bytes) if hall.scan_bytes else work.document
+        self.name, self.content = document(hall.random) if kind == "file" else ("", b"")
         self._photos = [work.photo(hall.random) for _ in range(2 if kind == "photos" else 0)]
         self.pressed_at = 0.0
         """The first time, in seconds since the epoch."""
@@ -86,7 +89,10 @@ async def _hand_in(hall: Hall, seconds: float, *, only_press: bool) -> Result:
     """Lets the hall hand in during the last `seconds` before the deadline."""
     typed, photos = hall.service.typed_share, _HandingIn.PHOTOS_SHARE
     kinds = hall.random.choices(_HandingIn.KINDS, (typed, 1 - typed - photos, photos), k=len(hall.students))
-    handing_in = {each: _HandingIn(hall, each, kind) for each, kind in zip(hall.students, kinds, strict=True)}
+    handing_in = {
+        each: await asyncio.to_thread(_HandingIn, hall, each, "file" if hall.scan_bytes else kind)
+        for each, kind in zip(hall.students, kinds, strict=True)
+    }
     alone = await _hand_in_alone(hall)
 
     # Before the scene all get the notification of the assignment, and perhaps their card.
@@ -94,8 +100,7 @@ async def _hand_in(hall: Hall, seconds: float, *, only_press: bool) -> Result:
     sending = max(message_for_all, hall.scaled(SENDING_SECONDS)) if only_press else 0.0
     due = datetime.now(UTC) + timedelta(seconds=message_for_all + sending + seconds)
     # A deadline lasts until the end of its minute. A small hall measures nothing, and need not wait.
-    is_full = len(hall.students) >= FULL_HALL
-    if is_full:
+    if hall.is_full:
         due = due.replace(second=59, microsecond=999_000)
     title = "Snapshots" if only_press else "Leases"  # replies add the id to a title that occurs twice
     assignment = (await hall.lms.add_assignment(request_id(), title, "Explain.", 10, due)).item
@@ -105,13 +110,16 @@ async def _hand_in(hall: Hall, seconds: float, *, only_press: bool) -> Result:
         scripts[each] = own.script(
             assignment, hall.arrival(SENDING_SECONDS if only_press else 57, 2, 1), caption
         )
+    raft_terms = [await _raft_term(hall)]
     if only_press:
         await together({each: steps[:-1] for each, steps in scripts.items()})
         scripts = {each: [replace(steps[-1], pause=hall.arrival(5, 1, 1))] for each, steps in scripts.items()}
     await asyncio.sleep(due.timestamp() - seconds - time.time())
 
     async def kill_leader() -> str:
+        await asyncio.sleep(due.timestamp() - LOOKED_BEFORE_SECONDS - time.time())
         leader = await asyncio.to_thread(hall.cluster.wait_for_leader)
+        raft_terms.append(await _raft_term(hall))
         await asyncio.sleep(due.timestamp() - KILLED_BEFORE_SECONDS - time.time())
         await asyncio.to_thread(hall.kill, leader)
         return leader
@@ -122,15 +130,34 @@ async def _hand_in(hall: Hall, seconds: float, *, only_press: bool) -> Result:
         asked = [each for each in scripts if "Hand in" in each.reply.labels]
         await together({each: [Step("", 1, handing_in[each].press, "Handed in")] for each in asked})
         await hall.quiet()
+    first, before_kill, last = *raft_terms, await _raft_term(hall)
     hall.cluster.node(killed).start()
     await asyncio.to_thread(hall.cluster.wait_caught_up, killed)
     result = Result(len(scripts), steps_in(scripts), cost, rows_of(scripts, waits, alone))
-    await _check_submissions(hall, result, assignment, due, handing_in)
-    if not is_full:
+    result.aim("elections before the leader was killed", before_kill - first, 0)
+    won = sum(before_kill < term <= last for term in _terms_with_leader(hall))
+    result.aim(f"leaders elected after that, in {last - before_kill} Raft terms", won, 1)
+    late = await _check_submissions(hall, result, assignment, due, handing_in)
+    spare = [seconds - sum(step.pause for step in scripts[each]) for each in late]
+    delayed = sum(each >= SPARE_SECONDS for each in spare)
+    result.aim(f"late by waiting for replies, with {SPARE_SECONDS:g} s or more to spare", delayed, 0)
+    if not hall.is_full:
         await move_into_the_past(hall.lms, assignment)
         await hall.quiet()
     await _check_late_work(hall, result, assignment, due)
     return result
+
+
+async def _raft_term(hall: Hall) -> int:
+    statuses = await asyncio.to_thread(hall.cluster.operator().statuses)
+    return max(status.term for status in statuses.values() if status)
+
+
+def _terms_with_leader(hall: Hall) -> set[int]:
+    """A split vote takes a Raft term too."""
+    lines = (line for log in hall.cluster.folder.glob("run/n*.log") for line in log.read_text().splitlines())
+    events = (json.loads(line) for line in lines if '"event": "leader"' in line)
+    return {event["term"] for event in events if event["leader"]}
 
 
 async def _hand_in_alone(hall: Hall) -> Waits:
@@ -158,22 +185,26 @@ async def _check_late_work(hall: Hall, result: Result, assignment: Assignment, d
 
 async def _check_submissions(
     hall: Hall, result: Result, assignment: Assignment, due: datetime, handing_in: dict[Student, _HandingIn]
-) -> None:
+) -> list[Student]:
+    """Returns the students whose work is late."""
     stored = await hall.lms.submissions_of(assignment.id, (each.username for each in handing_in))
     by_student = {each.student: each for each in stored}
     whole = in_time = 0
     for student, own in handing_in.items():
         if (found := by_student.get(student.username)) is not None:
-            files = [file.sha256 for file in found.files]
-            has_files = files == [sha256(own.content).hexdigest()] if own.content else bool(files or own.text)
+            files = [(await hall.lms.download(found.id, file.sha256))[1] for file in found.files]
+            has_files = files == [own.content] if own.content else bool(files or own.text)
             whole += found.text == own.text and has_files
             in_time += own.pressed_at <= due.timestamp() and not found.late
     pressed = sum(own.pressed_at <= due.timestamp() for own in handing_in.values())
     result.check("submissions stored", len(stored), len(handing_in))
-    result.check("stored as sent", whole, len(handing_in))
+    result.check("downloaded as sent", whole, len(handing_in))
     receipts = [each.count(f"Handed in {assignment.title}, attempt") for each in handing_in]
     result.check("got one receipt", receipts.count(1), len(handing_in))
     result.check("pressed in time and not late", in_time, pressed)
     result.notes.append(
         f"pressed after the deadline: {len(handing_in) - pressed}; late: {sum(each.late for each in stored)}"
     )
+    result.notes.append(f"MB handed in: {sum(file.size for each in stored for file in each.files) / 1e6:.0f}")
+    late = {each.student for each in stored if each.late}
+    return [student for student in handing_in if student.username in late]

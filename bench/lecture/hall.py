@@ -97,6 +97,8 @@ class Hall:
     lone: Sequence[Student]
     """They do the same as the others, but one by one."""
     random: Random
+    scan_bytes: int = 0
+    """If set, everybody hands in a scan of this size, and a hall of any size takes the full time."""
     _killed_cpu_seconds: float = 0.0
     _killed_reads: float = 0.0
 
@@ -104,9 +106,13 @@ class Hall:
     def everybody(self) -> list[Student]:
         return [*self.lone, *self.students]
 
+    @property
+    def is_full(self) -> bool:
+        return bool(self.scan_bytes) or len(self.students) >= FULL_HALL
+
     def scaled(self, seconds: float) -> float:
         """A smaller hall arrives in a shorter time, so that the load is the same."""
-        return seconds * min(1.0, len(self.students) / FULL_HALL)
+        return seconds if self.is_full else seconds * len(self.students) / FULL_HALL
 
     def arrival(self, seconds: float, alpha: float, beta: float) -> float:
         """A time within `seconds`. The class comes in a wave with the shape of this beta distribution."""

@@ -9,6 +9,7 @@ from collections import Counter
 from collections.abc import AsyncIterator, Callable, Iterable
 from contextlib import asynccontextmanager, suppress
 from dataclasses import dataclass, field
+from functools import partial
 from http import HTTPStatus
 from random import Random
 from string import ascii_lowercase
@@ -20,6 +21,8 @@ from bench.lecture.overview import Json, Overview
 
 RETRY_SECONDS = 1.0
 OUTBOX_MAX = 100
+WHOLE_BYTES_MAX, PART_BYTES = 1 << 20, 8 << 20
+"""As in the page's uploads.js."""
 SAVED_MARK = "Saved"
 """What a field of a quiz shows instead of a reply."""
 
@@ -189,15 +192,20 @@ class Page:
 
     async def _upload(self, upload: _Upload) -> object:
         headers = {"Content-Type": mimetypes.guess_type(upload.query["name"])[0] or ""}
-        stored = await self._request(
-            "POST", "api/uploads", params=upload.query, data=upload.content, headers=headers
-        )
+        post, size = partial(self._request, "POST", headers=headers), len(upload.content)
+        if size <= WHOLE_BYTES_MAX:
+            return (await post("api/uploads", params=upload.query, data=upload.content))["id"]
+        stored, offset = await post("api/uploads", params={**upload.query, "size": size}), 0
+        while offset < size:
+            part = upload.content[offset : offset + PART_BYTES]
+            response = await post(f"api/uploads/{stored['id']}", params={"offset": offset}, data=part)
+            offset = response["received"]
         return stored["id"]
 
     async def _request(self, method: str, path: str, **options: Any) -> Json:
         """Repeats the request until it succeeds. Raises Refused."""
         while True:
-            self._traffic.requests[path.removeprefix("api/")] += 1
+            self._traffic.requests[path.split("/")[1]] += 1
             try:
                 async with self._http.request(method, path, **options) as response:
                     body: Json = await response.json()

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import zipfile
 from io import BytesIO
 from random import Random
@@ -11,6 +12,8 @@ from PIL import Image, ImageDraw
 PAGE_PIXELS = (1240, 1754)
 PHOTO_PIXELS = (960, 1280)
 """As Telegram's apps send them."""
+NOISE_BYTES_PER_PIXEL = 0.557
+"""As JPEG."""
 STROKES = 1_500
 ARCHIVE_BYTES_MEDIAN = 100_000
 ARCHIVE_BYTES_MAX = 5_000_000
@@ -32,6 +35,17 @@ def document(random: Random) -> tuple[str, bytes]:
         archive.writestr("README.md", essay(random))
         archive.writestr("trace.bin", random.randbytes(size))
     return "solution.zip", content.getvalue()
+
+
+def scan(random: Random, size: int) -> tuple[str, bytes]:
+    """A PDF of about `size` bytes. Its pages are noise, so that no two scans share a chunk."""
+    width, page_height = PAGE_PIXELS
+    rows = math.ceil(size / NOISE_BYTES_PER_PIXEL / width)
+    heights = (min(page_height, rows - top) for top in range(0, rows, page_height))
+    first, *more = (Image.frombytes("L", (width, each), random.randbytes(width * each)) for each in heights)
+    content = BytesIO()
+    first.save(content, "PDF", save_all=True, append_images=more)
+    return "scan.pdf", content.getvalue()
 
 
 def photo(random: Random) -> bytes:
