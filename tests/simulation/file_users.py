@@ -37,6 +37,8 @@ T = TypeVar("T")
 class FileUsers:
     def __init__(self, cluster: Cluster, nodes: FileNodes) -> None:
         self.nodes = nodes
+        self.has_begun = False
+        """The faults wait for this, or many seeds would end before their first upload."""
         self.handed_in: dict[str, bytes] = {}
         """The acknowledged files of the student who stays, by their submission."""
         self._cluster = cluster
@@ -49,6 +51,7 @@ class FileUsers:
         while not self._cluster.workload.is_stopping:
             leaver, shared = f"leaver{next(self._numbers)}", self._content()
             await self._add(leaver)
+            self.has_begun = True
             await asyncio.gather(self._hand_in(leaver, shared), self._hand_in(leaver, self._content()))
             self._cluster.fault(RACE)
             submission, _ = await asyncio.gather(self._hand_in("bob", shared), self._erase(leaver))

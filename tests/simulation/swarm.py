@@ -122,8 +122,10 @@ async def _live(
     cluster.workload.start(profile.clients, profile.keys, profile.pause_seconds)
     if files:
         cluster.workload.add(files.run)
+        await cluster.until(lambda: files.has_begun, 10 * RECOVERY_SECONDS_MAX)
+    end = cluster.loop.now + profile.seconds
     rollbacks = Rollbacks(cluster, random)
-    while cluster.loop.now < profile.seconds:
+    while cluster.loop.now < end:
         await asyncio.sleep(STEP_SECONDS)
         chaos.step()
         if profile.has_rollbacks:
