@@ -5,11 +5,13 @@ from __future__ import annotations
 import shutil
 from contextlib import closing
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
 from raft import Entry, EntryKind, HardState, Membership, Snapshot, SnapshotDamaged
 from storage import recovery
+from storage.backups.single_file import write_single_file
 from storage.log.store import SqliteLogStore
 from storage.recovery import force_membership, quarantine, restore_backup
 from tests.storage.classrooms import MEMBERS, filled, names, opened
@@ -35,7 +37,11 @@ def folder(tmp_path: Path) -> Path:
 def backup(tmp_path: Path) -> Path:
     path = tmp_path / "monday.backup"
     with closing(filled(tmp_path / "old.db", "ann", "bob")) as classroom:
-        classroom.write_snapshot(path)
+        source = SimpleNamespace(
+            write_database=classroom.write_snapshot,
+            read_chunks=lambda keys: {key: classroom.files.read(key) for key in keys},
+        )
+        write_single_file(source, path, require_room=lambda _: None)
     return path
 
 

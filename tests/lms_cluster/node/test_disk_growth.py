@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import time
 from pathlib import Path
 
 import pytest
 
 from lms_cluster.node.disk_growth import FILE, DiskGrowth
-from protos.problems import DAY_SECONDS
+from lms_cluster.node.health import RESERVE_BYTES
+from protos.lms_pb2 import GetClusterStatusRequest
+from protos.problems import DAY_SECONDS, DISK_FILLING
+from tests.lms_cluster.cluster import RunningCluster, eventually
 
 GB = 1 << 30
 
@@ -38,3 +42,19 @@ def test_the_warning_survives_a_restart_and_ends_with_room_or_rest(
     assert (growth.is_running_out, growth.used) == (True, 6 * GB)
     growth.record(room * GB, day * DAY_SECONDS)
     assert growth.is_running_out == warns
+
+
+@pytest.mark.slow
+async def test_a_node_warns_while_gigabytes_are_free(tmp_path: Path) -> None:
+    cluster = RunningCluster(tmp_path)
+    DiskGrowth(tmp_path / "n1").record(15 * GB - RESERVE_BYTES, time.time() - 10 * DAY_SECONDS)
+
+    async def warnings() -> list[dict[str, str]]:
+        status = await cluster.admin("n1").GetClusterStatus(GetClusterStatusRequest())
+        return [dict(each.text.metadata) for each in status.problems if each.kind == DISK_FILLING]
+
+    try:
+        await cluster.start_node("n1", lambda _: 7 * GB)
+        assert await eventually(warnings) == [{"used": "8192", "free": "7168"}]
+    finally:
+        await cluster.stop()
