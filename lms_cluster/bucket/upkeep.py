@@ -127,6 +127,8 @@ class BucketUpkeep:
         await self._moves.propose(MoveFiles(end_round=True))
         if not (use := self.reader.read_now(current_use)).prefix:
             return
+        if not await self._bucket.sizes(use.prefix + IN_USE):
+            await self._bucket.put(use.prefix + IN_USE, b"A course has run with this prefix.\n")
         deleted = 0
         for digit in "0123456789abcdef":
             needed = await self.reader.read(partial(objects_from, digit))
@@ -142,6 +144,4 @@ class BucketUpkeep:
             for names in chunked(unneeded, AT_ONCE):
                 await asyncio.gather(*map(self._bucket.delete, names))
             deleted += len(unneeded)
-        if not await self._bucket.sizes(use.prefix + IN_USE):
-            await self._bucket.put(use.prefix + IN_USE, b"A course has run with this prefix.\n")
         _log.info("the bucket is checked", prefix=use.prefix, deleted=deleted, lost=len(self._bucket.lost))

@@ -43,7 +43,7 @@ def _add_contents(source: Source, path: Path, require_room: RequireRoom) -> None
                 raise FilesDamaged
             rows = [(data, key) for key, data in chunks.items()]
             database.begin()
-            execute_many(database, "UPDATE chunk SET data = ? WHERE sha256 = ?", rows)
+            execute_many(database, "UPDATE chunk SET data = ?, bucket_round = 0 WHERE sha256 = ?", rows)
             database.commit()
             left -= sum(map(len, chunks.values()))
     write_checksum(path)

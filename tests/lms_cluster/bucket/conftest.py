@@ -37,8 +37,9 @@ async def course(
     settings: BucketConfig, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> AsyncIterator[Course]:
     """Its files are still on the nodes."""
-    for name in ("POLL_SECONDS", "WATCH_SECONDS", "MOVE_SECONDS", "STRAGGLER_SECONDS"):
+    for name in ("POLL_SECONDS", "MOVE_SECONDS", "STRAGGLER_SECONDS"):
         monkeypatch.setattr(upkeep, name, 0.1)
+    monkeypatch.setattr(upkeep, "WATCH_SECONDS", 1.0)
     monkeypatch.setattr(move_files, "POLL_SECONDS", 0.1)
     monkeypatch.setattr(file_upkeep, "TIDY_SECONDS", 2.0)
     course = Course(tmp_path / "course", settings)
@@ -51,4 +52,4 @@ async def course(
 
 @pytest.fixture
 def frequent_sweeps(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(upkeep, "SWEEP_SECONDS", 0.2)
+    monkeypatch.setattr(upkeep, "SWEEP_SECONDS", 1.0)

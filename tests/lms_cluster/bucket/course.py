@@ -28,7 +28,10 @@ def digests(*contents: bytes) -> list[str]:
 
 
 async def until(condition: Callable[[], object]) -> None:
-    await eventually(lambda: asyncio.to_thread(condition))
+    async def holds() -> object:
+        return await asyncio.to_thread(condition) or await asyncio.sleep(0.1)
+
+    await eventually(holds)
 
 
 class Course(RunningCluster):
@@ -88,11 +91,6 @@ class Course(RunningCluster):
             return any(each.kind == kind for view in views for each in view.problems) == expected
 
         await eventually(is_so)
-
-    async def swept(self) -> None:
-        """Waits for a whole sweep. Needs the fixture `frequent_sweeps`."""
-        first = self.use().round
-        await until(lambda: self.use().round > first + 2)
 
     def use(self) -> Use:
         return next(iter(self.nodes.values()))._services.reader.read_now(current_use)

@@ -164,7 +164,7 @@ async def test_a_lost_object_is_reported_and_never_served(
 ) -> None:
     await course.move("bucket")
     await course.hand_in("ada", b"right")
-    await course.swept()
+    await until(lambda: len(course.objects(bucket)) == 1)
     (name,) = course.objects(bucket)
     bucket.put(name, b"wrong")
     assert (await refusal(course.people["ada"].download("S1"))).reason == "FILE_DAMAGED"
@@ -212,9 +212,15 @@ async def test_two_courses_in_one_bucket_delete_only_their_own_objects(
         await other.stop()
 
 
-@sweeping
-@pytest.mark.parametrize("has_bucket", [True, False])
-@pytest.mark.parametrize("options", [(), ("--incremental",)], ids=["file", "incremental"])
+@pytest.mark.parametrize(
+    ("options", "has_bucket"),
+    [
+        (("--incremental",), True),
+        ((), False),
+        pytest.param(("--incremental",), False, marks=pytest.mark.long),
+        pytest.param((), True, marks=pytest.mark.long),
+    ],
+)
 async def test_a_backup_has_the_objects_and_is_restored_beside_the_running_course(
     course: Course, bucket: BucketClient, tmp_path: Path, options: tuple[str, ...], has_bucket: bool
 ) -> None:
@@ -222,17 +228,18 @@ async def test_a_backup_has_the_objects_and_is_restored_beside_the_running_cours
     kept, erased = await course.hand_in("ada"), await course.hand_in("linus")
     await course.lmsctl("backup", str(tmp_path), *options)
     (backup,) = tmp_path.glob("classroom-*")  # noqa: ASYNC240
+    await course.lmsctl("verify", str(backup))
     trial = Course(tmp_path / "trial", course.config.bucket if has_bucket else None)
     trial.work = dict(course.work)
-    await course.erase("linus")
     later = await course.hand_in("ada")
-    await until(lambda: course.in_bucket(bucket) == digests(kept, later))
     for node_id in NODES:
         await trial.restore(backup, node_id)
     try:
         await trial.start()
+        await course.erase("linus")
+        await until(lambda: course.in_bucket(bucket) == digests(kept, later))
         if has_bucket:
-            await asyncio.gather(trial.swept(), course.swept())
+            await until(lambda: trial.use().round > 2)  # its second sweep has begun
             assert (trial.on_disks(), trial.in_bucket(bucket)) == ([], digests(kept, erased))
             await trial.stop_node("n3")
             assert "has already run" in await trial.restore(backup, "n3", status=1)
@@ -244,7 +251,6 @@ async def test_a_backup_has_the_objects_and_is_restored_beside_the_running_cours
         await trial.stop()
 
 
-@sweeping
 async def test_a_recovered_copy_deletes_nothing_until_it_is_the_only_one(
     course: Course, bucket: BucketClient, tmp_path: Path
 ) -> None:
