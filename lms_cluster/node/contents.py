@@ -24,10 +24,12 @@ from protos.limits import FILE_BYTES_MAX
 from protos.lms_pb2_grpc import AdminServiceStub
 from protos.problems import DAY_SECONDS
 from protos.shared.tls import Certificate, open_channel
-from raft import NodeId, ReadUnavailable, SnapshotDamaged
+from raft import Membership, NodeId, ReadUnavailable, SnapshotDamaged
 from raft.runtime.grpc_transport import CHANNEL_OPTIONS
 from raft.runtime.secret import ClusterSecret
 from raft.runtime.transport import StreamRefused
+from storage.integrity import load_verified_progress
+from storage.snapshots import reading_snapshot
 from storage.state import blobs
 from storage.state.bucket_chunks import objects_of
 from storage.state.classroom import Classroom
@@ -50,15 +52,18 @@ class Fetched:
     """A node needs these too, and cannot read them."""
 
 
-Fetch = Callable[[Sequence[bytes]], Awaitable[Fetched]]
+Fetch = Callable[[Sequence[bytes], Membership], Awaitable[Fetched]]
+"""Asks this node's peers, and the members of a snapshot: a node without data has no peers yet."""
 
 
 @dataclass(eq=False, repr=False)
 class PeerChunks:
-    """`peers` returns the addresses of the nodes. Call `close` at the end."""
+    """`peers` returns the addresses of the nodes, and `configured` has those of cluster.toml. Call
+    `close` at the end."""
 
     node_id: NodeId
     peers: Callable[[], Mapping[NodeId, str]]
+    configured: Mapping[NodeId, str]
     secret: ClusterSecret
     certificate: Certificate | None
 
@@ -66,10 +71,12 @@ class PeerChunks:
         self._channels: dict[str, grpc.aio.Channel] = {}
         self._failed_at: dict[str, float] = {}
 
-    async def fetch(self, keys: Sequence[bytes]) -> Fetched:
+    async def fetch(self, keys: Sequence[bytes], members: Membership) -> Fetched:
         """Asks one node after the other. Those that have failed come last."""
         fetched = Fetched()
-        others = [address for node, address in self.peers().items() if node != self.node_id and address]
+        configured = ((node, self.configured.get(node, "")) for node in members.members)
+        known = (*self.peers().items(), *configured, *members.addresses)
+        others = dict.fromkeys(address for node, address in known if node != self.node_id and address)
         for address in sorted(others, key=lambda each: self._failed_at.get(each, 0.0)):
             if wanted := [key for key in keys if key not in fetched.chunks]:
                 try:
@@ -181,6 +188,7 @@ class Contents:
         """Fetches the chunks of a snapshot that this node lacks: see `RaftNode.complete_snapshot`. It goes on
         without a chunk that the others have lost too, which must not keep a node out for good."""
         lacking = await asyncio.to_thread(self._classroom.expect_snapshot, path)
+        members = await asyncio.to_thread(_members_of, path)
         keys, left, report_at = sorted(lacking), sum(lacking.values()), 0.0
         for start in range(0, len(keys), FETCHED_AT_ONCE):
             if not self.has_room(left):
@@ -189,7 +197,7 @@ class Contents:
                 report_at = time.monotonic() + REPORT_SECONDS
                 _log.info("copying files from the other nodes", mib_left=left >> 20)
             batch = keys[start : start + FETCHED_AT_ONCE]
-            fetched = await self._fetch(batch) if self._fetch else Fetched()
+            fetched = await self._fetch(batch, members) if self._fetch else Fetched()
             await asyncio.to_thread(self._classroom.files.write, fetched.chunks)
             if not fetched.damaged.issuperset(batch - fetched.chunks.keys()):
                 raise SnapshotDamaged("no node has one of its files any more")
@@ -204,7 +212,7 @@ class Contents:
         return await self._view(partial(objects_of, keys))
 
     async def _repair(self, keys: Sequence[bytes]) -> dict[bytes, bytes]:
-        chunks = (await self._fetch(keys)).chunks if self._fetch else {}
+        chunks = (await self._fetch(keys, Membership())).chunks if self._fetch else {}
         if chunks and self.has_room(0):
             try:
                 await asyncio.to_thread(self._classroom.files.write, chunks)
@@ -235,6 +243,11 @@ class Contents:
                 return view()
 
         return await asyncio.to_thread(read)
+
+
+def _members_of(snapshot: Path) -> Membership:
+    with reading_snapshot(snapshot):
+        return load_verified_progress().as_snapshot().membership
 
 
 def _required(found: Mapping[bytes, bytes | None], key: bytes) -> bytes:

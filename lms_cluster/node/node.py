@@ -381,7 +381,9 @@ class Services:
         clocks = None
         if peers:
             clocks = ClockMonitor(raft_node, alarms, self._peers.ask, peers, classroom.time_ms, clock)
-        self._peer_chunks = PeerChunks(raft_node.node_id, peers or dict, secret, certificate)
+        self._peer_chunks = PeerChunks(
+            raft_node.node_id, peers or dict, config.addresses, secret, certificate
+        )
         contents = Contents(
             classroom, alarms, self._peer_chunks.fetch, Bucket(config.bucket, alarms), raft_node.read_index
         )

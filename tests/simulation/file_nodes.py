@@ -26,7 +26,7 @@ from lms_cluster.node.health import Alarm, Alarms, DiskMonitor
 from lms_cluster.node.replication import Proposer, Reader
 from lms_cluster.node.turns import Turns
 from protos.lms_pb2 import ReadChunksRequest, ReadChunksResponse
-from raft import NodeId, StorageFailed
+from raft import Membership, NodeId, StorageFailed
 from storage.files import FILES_FOLDER
 from tests.simulation.classroom import ClassroomMachine
 from tests.simulation.cluster import Cluster
@@ -143,7 +143,7 @@ class FileNodes:
                 if not all(map(Path.exists, before)):
                     self._risk_power(self._node_at(files), AFTER_DELETION)
 
-    async def _fetch(self, node: SimulatedNode, keys: Sequence[bytes]) -> Fetched:
+    async def _fetch(self, node: SimulatedNode, keys: Sequence[bytes], members: Membership) -> Fetched:
         """The network of `PeerChunks`."""
         fetched, cluster = Fetched(), self._cluster
 
@@ -153,7 +153,7 @@ class FileNodes:
 
         for peer in cluster.running():
             is_cut = cluster.network.cuts & {(node.id, peer.id), (peer.id, node.id)}
-            if peer is node or is_cut or len(fetched.chunks) == len(keys):
+            if peer is node or peer.id not in members.members or is_cut or len(fetched.chunks) == len(keys):
                 continue
             await asyncio.sleep(self._random.uniform(0.0, 0.3))
             with suppress(LmsError):

@@ -107,11 +107,11 @@ async def test_a_returning_node_fetches_only_what_it_lacks_also_after_an_interru
     await course.compact()
     fetch, fetched, hangs = contents.PeerChunks.fetch, [], asyncio.Event()
 
-    async def hanging_once(self, keys):
+    async def hanging_once(self, keys, members):
         if fetched and not hangs.is_set():
             hangs.set()
             await asyncio.Future()
-        found = await fetch(self, keys)
+        found = await fetch(self, keys, members)
         fetched.extend(found.chunks)
         return found
 
@@ -125,6 +125,16 @@ async def test_a_returning_node_fetches_only_what_it_lacks_also_after_an_interru
     await eventually(partial(course.has, "n3", missed))
     assert (await course.grace.download(work, "n3"))[1] == missed
     assert sorted(fetched) == sorted(keys_of(missed))
+
+
+async def test_a_node_that_has_lost_its_disk_fetches_from_the_members_of_its_snapshot(course):
+    work = await course.hand_in(SCAN)
+    await course.cluster.stop_node("n3")
+    shutil.rmtree(course.cluster.config.node("n3").data)
+    await course.compact()
+    await course.cluster.start_node("n3")
+    await eventually(partial(course.has, "n3", SCAN), 60)
+    assert (await course.grace.download(work, "n3"))[1] == SCAN
 
 
 async def test_a_chunk_that_all_others_have_lost_keeps_no_node_out(course):
