@@ -1,5 +1,5 @@
-"""`python -m tests.upgrade COMMIT`: upgrades three nodes from an earlier release while a course runs, and
-again while cards are open."""
+"""`python -m tests.upgrade COMMIT`: upgrades three nodes from an earlier release while a course runs,
+again while cards are open, and again with large files."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ def main() -> None:
     parser.add_argument("--students", type=int, default=20, metavar="N", help="9 or more (20)")
     parser.add_argument("--seed", type=int, default=2026, metavar="N", help="of the events (2026)")
     parser.add_argument("--python", default=sys.executable, help="the interpreter of the first upgraded node")
-    parser.add_argument("--only", choices=("course", "cards"), help="run one of the two upgrades")
+    parser.add_argument("--only", choices=("course", "cards", "files"), help="run one of the upgrades")
     arguments = parser.parse_args()
     folder = Path(tempfile.mkdtemp(prefix="homeroom-upgrade-"))
     archive, release = folder / "release.tar", folder / "release"
@@ -43,6 +43,8 @@ def main() -> None:
     if [int(part) for part in version.split(".")[:2]] < [int(part) for part in RELEASE_MIN.split(".")[:2]]:
         del scripts["cards"]
         print(f"The cards are left out: the new bot needs nodes of {RELEASE_MIN} or later.")
+    if not (release / "storage/chunk_folder.py").exists():
+        scripts["files"] = []
     for name, options in scripts.items():
         play = [sys.executable, str(HERE / f"{name}.py"), str(folder / name), *map(str, options)]
         if (

@@ -22,7 +22,14 @@ CHECKOUT = Path(__file__).resolve().parents[2]
 NEW_RULES = runpy.run_path(str(CHECKOUT / "lms_cluster/classroom/rules_versions.py"))["RULES_VERSION"]
 HAS_NEW_RULES = NEW_RULES > OLD_RULES
 WAIT_SECONDS = 120.0
-FAULTS = ("history is not the cluster's", "histories_differ", "could not be applied", "data is damaged")
+FAULTS = (
+    "history is not the cluster's",
+    "histories_differ",
+    "could not be applied",
+    "data is damaged",
+    "files_repaired",
+    "files_damaged",
+)
 """In a node's log. A node that differs replaces its data, so equal hashes alone would not show it."""
 
 upgraded: dict[str, str] = {}
