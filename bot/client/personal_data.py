@@ -28,11 +28,6 @@ class PersonalDataCalls(CourseworkCalls):
         data: OwnData = json.loads(content)
         return data
 
-    async def own_file(self, sha256: str) -> bytes:
-        """Downloads a file that a row of `own_data` names in "file_sha256"."""
-        _file, content = await self._download(lms_pb2.DownloadRequest(own_data=True, sha256=sha256))
-        return content
-
     async def preview_erasure(self, *, username: str = "", past_term: int = 0) -> Erasure | None:
         """Previews the erasure of one person, or of a past term's students. None if none of them is left."""
         wanted = lms_pb2.Filter(person=username, past_term=past_term)

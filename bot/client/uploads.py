@@ -118,6 +118,8 @@ class UploadCalls(DownloadCalls):
                     resumes, has_restarted, furthest = False, True, 0
                 elif error.violations.keys() & {"sha256", "size"}:
                     raise _changed(file.name) from error
+                elif error.reason == "FILE_TOO_LARGE":  # its message is clearer than that about the field
+                    raise _invalid(str(error.message), error.reason) from error
                 elif error.reason == NO_QUORUM and header.offset > furthest:
                     furthest = header.offset
                 elif error.reason == TOO_MANY_UPLOADS and time.monotonic() < busy_until:

@@ -149,7 +149,10 @@ async def test_a_file_that_comes_with_drafts_counts_as_an_upload(clock: Clock) -
             await ada.upload("work.bin", "", bytes(size))
         digest = sha256(b"Small.").hexdigest()
         saved = await ada.save_drafts(SavedDrafts(version=1, files=[digest], new_file=b"Small."))
-        assert (saved, await ada.own_file(digest)) == (SavedDrafts(version=1, files=[digest]), b"Small.")
+        assert (saved, (await ada.download("", digest))[1]) == (
+            SavedDrafts(version=1, files=[digest]),
+            b"Small.",
+        )
         with pytest.raises(LmsError) as refused:
             await ada.save_drafts(SavedDrafts(version=2, new_file=b"Another."))
         assert refused.value.reason == "UPLOADS_PER_HOUR"

@@ -41,7 +41,7 @@ def reasons(contents: Mapping[str, str | bytes]) -> dict[str, str]:
         )
         for path, each in contents.items()
     ]
-    screening = Screening(Folder(files), (), (), Upgrade(Folder(files), (), ()))
+    screening = Screening(Folder(files), (), (), Upgrade(Folder(files), (), ()), 2**30)
     return {str(file.path): why for file in files if (why := screening.doubt_about(file))}
 
 

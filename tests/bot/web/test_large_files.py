@@ -183,13 +183,14 @@ async def test_work_keeps_its_time_while_files_cannot_be_stored(room, monkeypatc
     ada = await room.open("ada")
 
     def refuse(*_arguments):
-        raise lms_error("UPLOAD_STALLED")
+        raise lms_error("BUCKET_DOWN", retry_seconds=2)
 
     with monkeypatch.context() as outage:
         outage.setattr(FileTransfers, "_require_room", refuse)
-        outage.setattr(connection, "RETRY_SECONDS", 0.1)
         await ada.say("/submit A1", files=await sent(ada, "scan.pdf", SCAN))
-        assert "It keeps its time" in text_of(await ada.press("Hand in"))
+        assert "not available at the moment.\nYour work is not handed in yet" in text_of(
+            await ada.press("Hand in")
+        )
         assert "Scan" in text_of(await ada.say("/assignments"))
         room.ahead_seconds += 3 * HOUR
         await ada.press("Try again")

@@ -459,7 +459,7 @@ async def test_the_copy_that_was_seen_last_does_not_prove_that_a_draft_is_saved(
     assert await adapter.drafts.save(chat, adapter.store.load(chat))
     saved = await elsewhere.saved_drafts()
     assert ONE in saved.document
-    assert await elsewhere.own_file(saved.files[0]) == b"By induction."
+    assert (await elsewhere.download("", saved.files[0]))[1] == b"By induction."
     clear_text_caches()
     assert elsewhere.recent_drafts() is None
 
@@ -477,7 +477,7 @@ async def test_a_saved_draft_opens_no_file_of_somebody_else_or_of_the_server(
     assert (await ada.save_drafts(drafts)).document != drafts.document  # not the next version
     assert not (await linus.save_drafts(drafts)).files
     with pytest.raises(LmsError):
-        await linus.own_file(drafts.files[0])
+        await linus.download("", drafts.files[0])
     assert "Draft for" not in text_of(await (await room.open("linus")).say("/submissions"))
 
 
