@@ -49,7 +49,8 @@ def completed(
                 spans += [each.span for each in run]
         for run in _inseparable(pieces):
             if len(run) > 1 and _touches(run, spans) and _words(run) <= WHOLE_WORDS_MAX:
-                spans += [each.span for each in run]
+                has_title = _TITLE.fullmatch(run[0].unit.text) and ends_sentence(run[1].unit.text)
+                spans += [each.span for each in (run[1:] if has_title else run)]
         spans = _without_loose_ends(pieces, joined(passages, spans), selection.spans)
     return _in_order(passages, spans)
 

@@ -24,7 +24,7 @@ from tutor.long_answers import about_subject, select_long_answer
 from tutor.moves import move_of, own_terms
 from tutor.opened import refers_to_opened, select_from_opened
 from tutor.question_type import asks_how_or_why, asks_meaning, is_yes_no, parse_question
-from tutor.ranking import GLANCE, QUICK, THOROUGH, Calibration, Ranked, Ranker, Ranking, sigmoid
+from tutor.ranking import FOCUSED, GLANCE, QUICK, THOROUGH, Calibration, Ranked, Ranker, Ranking, sigmoid
 from tutor.sections import section_preferences
 from tutor.selection import SUGGESTIONS_MAX, Selection, select_answer, select_correction, select_suggestions
 from tutor.short_answer import ShortAnswers
@@ -335,8 +335,6 @@ class Pipeline:
         similar = self.index.similarities(query.text, passages) if self.index else Similarities({})
         candidates = find_candidates(query, passages, similar.windows)
         finder = self.short_answers.finder if self.short_answers and not is_quick else None
-        # A later turn may pass over the best units, because the student has read them.
-        efforts = [THOROUGH] if turn else [GLANCE, QUICK if is_quick else THOROUGH]
         wants_rule = not query.is_about_task and (asks_how_or_why(query.core) or asks_meaning(query.core))
         by_section = section_preferences(query.text, passages, similar.windows, wants_rule=wants_rule)
 
@@ -347,6 +345,16 @@ class Pipeline:
 
         is_about_rules = 2 * sum(each.is_about_rules for each in candidates) > len(candidates)
         preferred = [replace(each, preference=preference(each)) for each in candidates]
+        # The answer on a subject is in one of the best sections. A rule can be anywhere, and the first step
+        # finds less in other languages or without the index. A later turn may pass over the best units.
+        closest = sorted(candidates, key=lambda each: (each.similarity, each.features["words"]))[-1:]
+        is_hard = (
+            is_about_rules
+            or similar.is_multilingual
+            or not similar.windows
+            or any(each.is_about_rules for each in closest)
+        )
+        efforts = [THOROUGH] if turn else [GLANCE, QUICK if is_quick else THOROUGH if is_hard else FOCUSED]
         return self._ranker(similar.is_multilingual).rank(query, preferred, efforts, finder, stop)
 
 

@@ -3,7 +3,7 @@
 words    all candidates, by their words and the similarity of their meaning
 window   the reranker reads the best windows
 unit     it reads the best units in these
-found    the answer finder reads the best three
+found    the answer finder reads the best two or three
 
 After each step, one linear model orders the candidates, and another estimates whether they answer. So the
 ranking can end after any step, and does when the answer is clear. A model contributes only a number: an
@@ -38,7 +38,6 @@ CLEAR_MIN = 0.7
 """The ranking ends as soon as an answer is this likely."""
 HOPE_SHARE_MIN = 0.5
 """The answer finder is not asked unless the best unit has this share of the probability of a sure answer."""
-FINDER_UNITS = 3
 FINDER_GAP_MAX = 3.0
 """The answer finder reads only units whose log odds are this close to the best."""
 UNCONFIRMED_PROBABILITY_MIN = 0.6
@@ -62,9 +61,11 @@ class Effort(NamedTuple):
     windows: int
     units: int
     gap: float = math.inf
+    finder_units: int = 3
+    """How many units the answer finder reads after that."""
 
 
-GLANCE, QUICK, THOROUGH = Effort(2, 3, 2.5), Effort(6, 5), Effort(12, 10)
+GLANCE, QUICK, FOCUSED, THOROUGH = Effort(2, 3, 2.5), Effort(6, 5), Effort(7, 6, 6.0, 2), Effort(12, 10)
 
 
 class CalibrationUnreadable(SetupError):
@@ -230,7 +231,7 @@ class Ranker:
         is_in_doubt = best.contradicts or best.probability >= HOPE_SHARE_MIN * best.estimate.sure
         if finder is None or "found" not in steps or not is_in_doubt:
             return ranking
-        return rank(find_answers(query, ranking, finder, stop), steps["found"], ranking)
+        return rank(find_answers(query, ranking, finder, stop, efforts[-1]), steps["found"], ranking)
 
 
 class _Remembering:
@@ -311,10 +312,12 @@ def read_units(
     ]
 
 
-def find_answers(query: Query, ranking: Ranking, finder: Finder, stop: Stop) -> list[Candidate]:
+def find_answers(
+    query: Query, ranking: Ranking, finder: Finder, stop: Stop, effort: Effort = THOROUGH
+) -> list[Candidate]:
     """The best candidates, with the feature "found". Raises Stopped."""
     candidates = []
-    for each in _contenders(ranking[:FINDER_UNITS], FINDER_GAP_MAX):
+    for each in _contenders(ranking[: effort.finder_units], FINDER_GAP_MAX):
         stop.check()
         if span := Evidence(each.heading, each.unit.in_context).find_answer(finder, query.core):
             contradicts = each.features[CONTRADICTS] + span.contradicts - FOUND_WEIGHT * span.score

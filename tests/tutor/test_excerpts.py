@@ -250,6 +250,7 @@ def test_a_worked_example_is_quoted_whole() -> None:
 
 def test_a_line_that_serves_as_a_heading_comes_with_what_follows() -> None:
     assert quoted("«Weather in spring»", prose(200)) == ["Weather in spring", TEN_WORDS]
+    assert quoted("Weather in spring", f"«{TEN_WORDS}»") == [TEN_WORDS]
 
 
 def test_an_argument_does_not_end_with_an_introduction() -> None:

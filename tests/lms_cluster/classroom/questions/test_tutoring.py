@@ -162,7 +162,7 @@ def test_where_a_quote_stands_is_kept_with_the_answer_and_may_be_unknown(course:
 def test_a_passage_stands_at_its_offset_in_the_text_that_people_read(course: Course) -> None:
     material = course.material("Raft", "One page.", "🎓 Zwölf.", TEXT)
     with course.classroom.reading():
-        (passage,) = passages_for(QUESTION, course.now_ms)
+        passage, *_neighbours = passages_for(QUESTION, course.now_ms)
     text = course.one("ann", KIND_MATERIAL, material).material.text
     assert text[passage.offset :][: len(passage.text)] == passage.text == TEXT
     assert not passage.endorsed
