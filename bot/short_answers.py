@@ -6,7 +6,7 @@ import logging
 from dataclasses import replace
 
 from bot.client import Query
-from bot.commands.questions.answers import answer_text, short_answers
+from bot.commands.questions.answers import adds_to_quotes, answer_text, short_answers
 from bot.commands.questions.ask import ASKS_ON
 from bot.commands.routing import Notice
 from bot.core.chat_state import ChatStore, using_locale
@@ -22,13 +22,15 @@ log = logging.getLogger(__name__)
 
 def finished(reply: Reply, query: Query, calendar: Calendar) -> Reply:
     """The reply with the short answers, if the reply waits for those of this question. `brief` has only
-    these."""
+    these, and is empty if they only repeat the quotes."""
     if reply.unfinished is None or reply.unfinished.item != query.id:
         return reply
     answer = query.tutor_answer
     if answer is None or answer.outdated or not (written := short_answers(query.text, answer)):
         return replace(reply, unfinished=None)
     text = reply.text.replace(reply.unfinished.text, answer_text(answer, calendar))
+    if not adds_to_quotes(query.text, answer):
+        return replace(reply, text=text, unfinished=None)
     alone = Notice(_("The tutor adds to its answer to {query}", query=query.label), lines(*written))
     return replace(reply, text=text, unfinished=None, brief=as_message(alone).text)
 
@@ -41,15 +43,16 @@ async def add_short_answers(
     query: Query,
     calendar: Calendar,
 ) -> None:
-    """Edits the messages. Where that is impossible, the short answers are a notification, unless the user has
-    deleted the message. Idempotent; raises what the adapter raises, except Refused."""
+    """Edits the messages. Where that is impossible, the short answers are a notification, unless they only
+    repeat the quotes or the user has deleted the message. Idempotent; raises what the adapter raises, except
+    Refused."""
     for messages, shown in store.unfinished(chat):
         with using_locale(store.load(chat)):
             reply = resolved(finished(shown, query, calendar))
         if reply.unfinished:
             continue
         try:
-            if reply.brief and adapter.capabilities.edits and len(messages) == 1:
+            if reply.text != shown.text and adapter.capabilities.edits and len(messages) == 1:
                 await adapter.edit(chat, messages[0], replace(reply, finishes=True))
             elif reply.brief:
                 for message in await notifications.send(chat, Reply(reply.brief)):

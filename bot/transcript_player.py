@@ -246,6 +246,8 @@ class ScriptAdapter(local.LocalAdapter):
         return (message,)
 
     async def edit(self, chat: str, message: str, reply: Reply) -> tuple[str, ...]:
+        if reply.finishes and not reply.brief:
+            return (message,)
         return await self.send(chat, replace(reply, text=reply.brief or reply.text))
 
     async def stream(self, chat: str, reply: StreamedReply) -> tuple[str, ...]:

@@ -47,9 +47,9 @@ class _Example:
     form: float
 
 
-def select_example(conversation: Conversation, move: Move) -> Selection:
+def select_example(conversation: Conversation, move: Move, *, only_new: bool = False) -> Selection:
     """Selects the best one that the student has not read yet. Failing that, a first request gets one that was
-    part of an earlier answer. The selection is empty if there is none."""
+    part of an earlier answer, unless `only_new` is set. The selection is empty if there is none."""
     found = [
         (value, example)
         for section in _sections(conversation)
@@ -57,7 +57,11 @@ def select_example(conversation: Conversation, move: Move) -> Selection:
         if (value := _value(conversation, example)) is not None
     ]
     unread = [each for each in found if not _was_shown(conversation, each[1].parts)]
-    if unread or any(named_move(turn.query, conversation.subject) is move for turn in conversation.turns):
+    if (
+        unread
+        or only_new
+        or any(named_move(turn.query, conversation.subject) is move for turn in conversation.turns)
+    ):
         found = unread
     if not found:
         return _NOTHING

@@ -20,7 +20,9 @@ _NAME = (
     r"(?:exercises?|challenge|(?:review|practice|discussion|study|critical thinking) (?:questions?|problems?)"
     r"|self[- ](?:test|check)(?: questions)?|(?:check|test) your(?:self| understanding)|try it(?: yourself)?)"
 )
-_LABEL = re.compile(rf"[\d. ]{{0,10}}{_NAME}(?: [\d.-]{{0,8}}\d)?(?:[.:)]\s*|$)", re.IGNORECASE)
+_LABEL = re.compile(
+    rf"[\d. ]{{0,10}}(?:in[- ]class |group )?{_NAME}(?: [\d.-]{{0,8}}\d)?(?:[.:)]\s*|$)", re.IGNORECASE
+)
 _TASK = re.compile(
     r"(?:\(?[a-z]\) )?(?:briefly )?(?:explain|describe|discuss|prove|show that|give an example"
     r"|write an? (?:\w+ )?(?:function|program))\b",
@@ -37,6 +39,10 @@ _ABOUT_TASKS = frozenset(
 )
 
 
+def is_exercise_heading(heading: str) -> bool:
+    return _LABEL.match(heading) is not None
+
+
 def exercise_starts(query: Query, passage: Passage) -> set[int]:
     """The offsets of the units that only ask. Empty if the student asks what the tasks are."""
     asked = set(terms(query.core))
@@ -44,7 +50,7 @@ def exercise_starts(query: Query, passage: Passage) -> set[int]:
         return set()
     starts = set()
     in_exercises: list[Unit] = []
-    is_exercise = bool(_LABEL.match(passage.heading))
+    is_exercise = is_exercise_heading(passage.heading)
     every = units(passage.text)
     for unit in every:
         if _SOLUTION.search(unit.text):
@@ -55,7 +61,7 @@ def exercise_starts(query: Query, passage: Passage) -> set[int]:
         # "Explain your steps." answers "Must I explain my steps?"
         elif unit.text.endswith(QUESTION_MARKS) or (_is_task(unit.alone) and not is_yes_no(query.core)):
             shared = asked.intersection(terms(unit.in_context))
-            if len(shared) >= SHARED_TERMS_MIN * len(asked):
+            if shared and len(shared) >= SHARED_TERMS_MIN * len(asked):
                 starts.add(unit.start)
     # The other questions of the same list are exercises, too.
     listed = [unit for unit in every if unit.kind is Kind.ITEM and unit.text.endswith(QUESTION_MARKS)]

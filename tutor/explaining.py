@@ -29,6 +29,7 @@ from tutor.generative import (
 from tutor.pipeline import Part, Sources
 from tutor.ranking import Calibration
 from tutor.selection import select_suggestions
+from tutor.study.replies import only_quotes
 from tutor.text import visible
 from tutor.types import Answer, Explaining, Mode, Passage, Policy, Question
 from tutor.wording import as_one_query, brings_own_problem
@@ -81,7 +82,7 @@ class ExplainingPipeline(GenerativePipeline):
     def stream(self, question: Question, stop: Stop) -> Iterator[Part]:
         """Raises Stopped, and what the backend raises."""
         answer = None
-        if question.explaining and question.policy is not Policy.HINT:
+        if question.explaining and question.policy is not Policy.HINT and not only_quotes(question.step):
             try:
                 answer = self._explain(question, question.explaining, stop)
             except TimeoutError:

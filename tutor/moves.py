@@ -26,8 +26,8 @@ FOREIGN_SIMILARITY_MIN, FOREIGN_WORDS_MAX = 0.85, 4
 NAME_TERMS_MAX = 3
 CHANGE = "change"
 """The move that announces a new subject."""
-EXAMPLE, MORE = "example", "more"
-_IN_ANY_LANGUAGE = frozenset({MORE, EXAMPLE, "clarification", "reason", "method", "acknowledgement"})
+CLARIFICATION, EXAMPLE, MORE = "clarification", "example", "more"
+_IN_ANY_LANGUAGE = frozenset({MORE, EXAMPLE, CLARIFICATION, "reason", "method", "acknowledgement"})
 """The multilingual model confuses the other moves with subjects, as in "What is risk?"."""
 
 _WORD = re.compile(r"\w+")
@@ -46,7 +46,7 @@ _FILLERS = frozenset(
         "actually ah alright anyway aren't basically bit bitte btw can't didn't doesn't don't else even "
         "exactly gonna guess happen hey hm hmm idk isn't kind kinda know lol maybe mhm oh ok okay pls really "
         "sry sort still stuff sure thing think tho though thx type uh um version wanna way well won't "
-        "yeah yes"
+        "something yeah yes"
     )
 )
 _REQUEST_WORDS = frozenset(
@@ -91,6 +91,10 @@ class Move:
     """Finds the words by which a message asks for it. Only examples, code and formulas have them."""
     missing: str = ""
     """The reply if the materials have none. The bot translates it."""
+
+
+def move_called(name: str) -> Move:
+    return next(each for each in _moves() if each.name == name)
 
 
 def named_move(message: str, subject: str = "") -> Move | None:

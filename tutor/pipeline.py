@@ -7,7 +7,7 @@ from functools import partial
 from documents.model import DOUBTFUL
 from protos.shared.languages import is_english
 from tutor.answer import combine, render, with_short_answers
-from tutor.backends.base import LEXICAL_MODEL_NAME, Reranker, usable_threads
+from tutor.backends.base import LEXICAL_MODEL_NAME, Judge, Reranker, usable_threads
 from tutor.cancellation import Stop
 from tutor.comparisons import Comparison
 from tutor.conversation import Conversation
@@ -28,6 +28,7 @@ from tutor.ranking import FOCUSED, GLANCE, QUICK, THOROUGH, Calibration, Ranked,
 from tutor.sections import section_preferences
 from tutor.selection import SUGGESTIONS_MAX, Selection, select_answer, select_correction, select_suggestions
 from tutor.short_answer import ShortAnswers
+from tutor.study.replies import only_quotes, step_meant, study_reply, with_next_steps
 from tutor.types import Answer, Basis, Mode, Passage, Question, QuestionType, Quote, Slot
 from tutor.units import Kind
 from tutor.wording import Query, as_one_query, brings_own_problem, queries_in, refers_back
@@ -87,6 +88,7 @@ class Pipeline:
         """More questions at once than CPUs would only delay the first ones."""
         self.index: Index | None = None
         self.short_answers: ShortAnswers | None = None
+        self.judge: Judge | None = None
         self.multilingual: Ranker | None = None
         """These are set once their models are loaded; quotes do not wait for them."""
         self._english = Ranker(reranker, calibration)
@@ -103,7 +105,12 @@ class Pipeline:
 
     def stream(self, question: Question, stop: Stop) -> Iterator[Part]:
         """The answer has slots instead of short answers. Raises Stopped."""
-        if question.opened and (answer := self._from_opened(question, stop)):
+        step, answer = question.step, None
+        if question.opened and not only_quotes(step):
+            answer = self._from_opened(question, stop)
+        if step and answer is None:
+            answer = study_reply(self, replace(question, opened=()), step, stop)
+        if answer:
             yield Sources(answer.quotes)
             yield answer
         else:
@@ -152,7 +159,10 @@ class Pipeline:
         return _strength(here) > max(_strength(each.selection) for each in elsewhere)
 
     def _from_course(self, question: Question, stop: Stop) -> Iterator[Part]:
-        answer = self.reply(question, self.results(question, stop))
+        first, *_ = results = self.results(question, stop)
+        answer = step_meant(self, question, first) or self.reply(question, results)
+        if not (first.ranking and first.ranking[0].candidate.is_about_rules):
+            answer = with_next_steps(self, question, answer)
         yield Sources(answer.quotes)
         yield answer
 

@@ -8,6 +8,7 @@ from datetime import UTC, date, datetime, time, timedelta
 from pathlib import PurePosixPath
 from zoneinfo import ZoneInfo
 
+from bot.client import Assignment, Material
 from bot.core.command import BadValue
 from bot.core.date_phrases import END_OF_DAY, read_date
 from bot.core.i18n import _
@@ -42,6 +43,13 @@ def week_in(path: PurePosixPath) -> int | None:
     """The week in a path such as "week03/slides.pdf", "Woche 3 - Schleifen/a.py" or "labs/week-3.md"."""
     found = next(filter(None, map(_IN_NAME.search, path.parts)), None)
     return None if found is None else int(found[2])
+
+
+def week_of(item: Material | Assignment) -> int | None:
+    """The week that the folder gives it, or else the one in its topic or title."""
+    if item.placement.week is not None:
+        return item.placement.week
+    return week_in(PurePosixPath(item.topic if isinstance(item, Material) else "", item.title))
 
 
 def task_number(path: PurePosixPath) -> int | None:

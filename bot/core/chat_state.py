@@ -263,6 +263,8 @@ class ChatState:
     """The user grades without seeing the students' names."""
     left_pieces: tuple[str, ...] = ()
     """The calls that open the pieces which the user has last saved or left, the newest last."""
+    missed_practice: tuple[str, ...] = ()
+    """The practice questions that the user has last answered wrongly, the oldest first."""
     looked_at: dict[str, float] = field(default_factory=dict)
     """When the web chat last showed an item or a list that can be new, by the data of its button."""
     join_token: str = ""

@@ -192,6 +192,8 @@ class Conversation(Protocol[Client_co]):
     """Whether the user grades without seeing the students' names. It lasts until it is changed."""
     left_pieces: tuple[str, ...]
     """The calls that open the pieces which the user has last saved or left, the newest last."""
+    missed_practice: tuple[str, ...]
+    """The practice questions that the user has last answered wrongly, the oldest first."""
 
     def choices(self, labels: Mapping[str, str], words: Mapping[str, str]) -> list[Button]:
         """Buttons of which one can be pressed. It runs this command again with these `words`, and the key of

@@ -300,7 +300,9 @@ class ChatConversation:
 
     def sign_in(self, session: Session) -> None:
         self._forget_passwords()
-        self.state = replace(self.state, session=session, wrong_passwords=0, left_pieces=())
+        self.state = replace(
+            self.state, session=session, wrong_passwords=0, left_pieces=(), missed_practice=()
+        )
         self.show_term(0, "")
         self._menu = self.roles
 
@@ -363,6 +365,14 @@ class ChatConversation:
     @left_pieces.setter
     def left_pieces(self, calls: tuple[str, ...]) -> None:
         self.state = replace(self.state, left_pieces=calls)
+
+    @property
+    def missed_practice(self) -> tuple[str, ...]:
+        return self.state.missed_practice
+
+    @missed_practice.setter
+    def missed_practice(self, questions: tuple[str, ...]) -> None:
+        self.state = replace(self.state, missed_practice=questions)
 
     def show_term(self, number: int, name: str) -> None:
         self.state = replace(self.state, past_term=number, past_term_name=name)

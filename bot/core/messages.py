@@ -388,6 +388,8 @@ class Reply:
     """The user's message was rejected. The console's `--strict` stops then."""
     saved: bool = False
     """The user's input is stored on a majority of the nodes."""
+    is_receipt: bool = True
+    """With `saved`, a page ticks the first line. Above an answer, the tick would say that it is right."""
     entry: int = 0
     """The index of that write in the replicated log, for programs. People do not see it."""
     only_repeats_input: bool = False

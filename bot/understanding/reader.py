@@ -33,6 +33,7 @@ from bot.understanding.passwords import (
 )
 from bot.understanding.quotations import about_comments, with_quotations
 from bot.understanding.sentence import read_sentence
+from bot.understanding.study import PRACTICE, is_for_tutor, practice_topic
 from bot.understanding.unused import with_unused
 from bot.understanding.values import find_values
 from bot.understanding.values.source import Source
@@ -136,9 +137,22 @@ class _Message:
         if material:
             return await self._opening(material, whole)
         # In a student's message, an unknown word is more often a term of the subject than a typo.
-        return await self._request(
+        return await self._studying(whole) or await self._request(
             whole if self._has_tutor else respelled(self._model, about_person(whole), self._allowed)
         )
+
+    async def _studying(self, whole: Guess) -> Reading | None:
+        if self._chat.role is not Role.STUDENT or self._dialog is not None or _may_have_password(whole):
+            return None
+        if (topic := practice_topic(self._chat, self._course, whole)) is not None and not self._parts(whole):
+            reading = await self._reading(whole, PRACTICE, max(FLOOR, whole.probability))
+            words = {"assignment": PRACTICE} | ({"answer": topic} if topic else {})
+            others = [question] if (question := await self._question(whole)) else []
+            return reading and replace(reading, words=words, unused=(), others=others)
+        if not is_for_tutor(self._chat, self._course, whole):
+            return None
+        question = await self._reading(whole, QUESTION, FLOOR)
+        return question and replace(question, others=await self._offers(whole) if whole.is_request else ())
 
     async def _about_comment(self, whole: Guess) -> Reading | None:
         """Reads a message of the staff again, with placeholders for the comments that it names."""

@@ -369,9 +369,12 @@ async def test_an_answer_that_a_reply_shows_is_not_told_again_and_the_next_one_i
     await bot.has_told_all_of(feed)
 
 
-@pytest.mark.parametrize("is_sent", [True, False])
-async def test_without_edits_a_short_answer_joins_its_waiting_quotes_or_follows_them(
-    bot: Bot, feed: Feed, is_sent: bool
+@pytest.mark.parametrize(
+    ("is_sent", "line", "times"),
+    [(True, "Indeed.", 1), (False, "Indeed.", 1), (True, "Yes.", 0), (False, "Yes.", 1)],
+)
+async def test_without_edits_a_short_answer_joins_its_waiting_quotes_or_follows_them_if_it_adds_a_word(
+    bot: Bot, feed: Feed, is_sent: bool, line: str, times: int
 ) -> None:
     quotes = replace(
         OF_TUTOR,
@@ -386,12 +389,12 @@ async def test_without_edits_a_short_answer_joins_its_waiting_quotes_or_follows_
     feed.happen(lms_pb2.EVENT_KIND_QUERY_ANSWERED, pending, NOW)
     if is_sent:
         await bot.has_told_all_of(feed)
-    whole = replace(QUERY, answers=(replace(quotes, text="Indeed.\n\nYes."),))
+    whole = replace(QUERY, answers=(replace(quotes, text=f"{line}\n\nYes."),))
     for _ in range(2):
         feed.happen(lms_pb2.EVENT_KIND_ANSWER_COMPLETED, whole, NOW)
     await bot.has_told_all_of(feed)
     texts = [reply.text.plain for _, reply in bot.place.said]
-    assert [sum(words in text for text in texts) for words in ("Notes", "In short: Indeed.")] == [1, 1]
+    assert [sum(words in text for text in texts) for words in ("Notes", f"In short: {line}")] == [1, times]
     assert bot.store.unfinished("c1") == []
 
 

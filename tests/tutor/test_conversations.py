@@ -175,11 +175,13 @@ def test_a_message_with_code_gets_no_sure_answer_by_its_names(text: str, is_code
     [
         ("why is it sour", "lactic acid"),
         ("example", "at breakfast"),
-        ("eli5", "lactic acid"),
+        ("eli5", "nothing"),
         ("more", "nothing"),
     ],
 )
-def test_only_more_skips_what_stood_beside_an_earlier_mark(message: str, expected: str) -> None:
+def test_only_more_and_not_understanding_skip_what_stood_beside_an_earlier_mark(
+    message: str, expected: str
+) -> None:
     (turn,) = AFTER_DEFINITION.turns
     whole = replace(turn, quoted=(Place("M1", 0, len(PASSAGES[0].text)),), marked=turn.quoted)
     assert expected in pipeline_of_words().answer(Question(message, PASSAGES, turns=(whole,)), Stop()).text

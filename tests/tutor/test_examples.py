@@ -35,6 +35,7 @@ def replies(sections: dict[str, str], *messages: str) -> list[Answer]:
         ("e.g.?", WORKED),
         ("I don't get it, could I get a quick example of that?", WORKED),
         ("explain it with an example", WORKED),
+        ("is there an example with that somewhere", WORKED),
         ("stack example", WORKED),
         ("what does that look like", WORKED),
         ("Kannst du mir dafür ein Beispiel geben?", WORKED),

@@ -222,7 +222,13 @@ class TutorServicer(TutorServiceServicer):
         metrics = self._queue.metrics
         asked = codec.cache_key(request) if pipeline.shares_answers else codec.retry_key(request)
         # An answer is better once a further model is loaded.
-        key = asked, pipeline.models, pipeline.index is None, pipeline.multilingual is None
+        key = (
+            asked,
+            pipeline.models,
+            pipeline.index is None,
+            pipeline.multilingual is None,
+            pipeline.judge is None,
+        )
         answer = self._queue.ask(key, pipeline, question)
         try:
             async with (

@@ -259,6 +259,8 @@ class ConsoleAdapter(local.LocalAdapter):
 
     async def edit(self, chat: str, message: str, reply: Reply) -> tuple[str, ...]:
         """Prints the new text, since the old one cannot be changed."""
+        if reply.finishes and not reply.brief:
+            return (message,)
         return await self._print(chat, reply, reply.brief or reply.text)
 
     async def stream(self, chat: str, reply: StreamedReply) -> tuple[str, ...]:

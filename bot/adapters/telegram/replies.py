@@ -113,7 +113,7 @@ class ReplySender:
         markup = keyboard(reply.buttons, self._bot.username)
         if reply.finishes:
             if rest:  # further messages would be below later ones
-                return await self.write_all(chat, pieces_of(reply.brief or reply.text), None)
+                return await self.write_all(chat, pieces_of(reply.brief), None) if reply.brief else (message,)
             await self.edit(chat, message, first, markup)
             return (message,)
         messages: tuple[str, ...] = (message,)

@@ -431,7 +431,11 @@ class WebAdapter:
         reader = self.browsers.reader(
             chat, self.store.username(chat) if reply.reader is None else reply.reader
         )
-        kinds = {"notification": is_notification(reply), "refusal": reply.refused, "saved": reply.saved}
+        kinds = {
+            "notification": is_notification(reply),
+            "refusal": reply.refused,
+            "saved": reply.saved and reply.is_receipt,
+        }
         return Message(
             0,
             reader,

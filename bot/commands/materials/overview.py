@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from pathlib import PurePosixPath
 
-from bot.arguments.weeks import WEEK, week_in
+from bot.arguments.weeks import WEEK, week_in, week_of
 from bot.chat import Chat
 from bot.client import Assignment, Material
 from bot.commands.assignments.assignment_lines import assignment_row, own_work
@@ -82,13 +82,13 @@ async def week_list(chat: Chat, week: int, page: int | None) -> Reply | None:
     without a week counts for the week in which it is due."""
     materials = await chat.lms.materials()
     assignments = await chat.lms.assignments()
-    group = _Group(week, _ordered([each for each in materials if _week_of(each) == week]))
-    tasks = [each for each in assignments if _week_of(each) == week]
+    group = _Group(week, _ordered([each for each in materials if week_of(each) == week]))
+    tasks = [each for each in assignments if week_of(each) == week]
     if start := group.start or _week_start(tasks):
         tasks += [
             each
             for each in assignments
-            if _week_of(each) is None and start <= each.everybodys_due < start + WEEK
+            if week_of(each) is None and start <= each.everybodys_due < start + WEEK
         ]
     own = await own_work(chat)
     rows = [material_row(each, group.name) for each in group.materials]
@@ -178,19 +178,12 @@ def _ordered(materials: Sequence[Material]) -> list[Material]:
 
 
 def _group_key(material: Material) -> int | str:
-    week = _week_of(material)
+    week = week_of(material)
     return _main_topic(material).casefold() if week is None else week
 
 
 def _main_topic(material: Material) -> str:
     return material.topic.partition(" / ")[0]
-
-
-def _week_of(item: Material | Assignment) -> int | None:
-    """The week that the folder gives it, or else the one in its topic or title."""
-    if item.placement.week is not None:
-        return item.placement.week
-    return week_in(PurePosixPath(item.topic if isinstance(item, Material) else "", item.title))
 
 
 def _week_start(items: Sequence[Material | Assignment]) -> datetime | None:

@@ -10,10 +10,11 @@ from itertools import groupby, islice, pairwise
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import Answer, Citation, LmsClient, LmsError, Material, Outdated, Part, Query
+from bot.client import Answer, Citation, LmsClient, LmsError, Material, Outdated, Part, Query, Study
 from bot.commands.announcements.announcements import list_announcements
 from bot.commands.assignments.assignments import list_assignments
 from bot.commands.questions import router
+from bot.commands.questions.study_replies import outline_lines, study_line
 from bot.core import phrases
 from bot.core.command import GROUP, SIGNED_IN, Arg, BadValue, Values
 from bot.core.dates import Calendar
@@ -220,6 +221,7 @@ def source_buttons(
     """One button for each cited place, and for each earlier answer. None for `withdrawn` materials.
     If they are not known, all sources of an answer count as withdrawn if one was."""
     buttons = []
+    outlined = {each.material_id for one in answers if one.study is Study.OUTLINE for each in one.citations}
     places = cited_places(answers)
     names = Counter(_short_name(cited[0]) for cited in places)
     for number, cited in enumerate(places, start=1):
@@ -230,7 +232,10 @@ def source_buttons(
         of_material = arguments.is_item_id(id_, "M")
         name = _short_name(cited[0])
         label = phrases.shorten(_("Open {item}", item=name)) + (f" ({number})" if names[name] > 1 else "")
-        if arguments.is_item_id(id_, "A"):
+        if id_ in outlined:
+            label = phrases.shorten(_("Open {item}", item=phrases.quoted(cited[0].material_title)))
+            buttons += [] if (whole := button(label, "materials", id_)) in buttons else [whole]
+        elif arguments.is_item_id(id_, "A"):
             buttons.append(button(label, "assignments", id_))
         elif of_material and (Outdated.REPLACED in outdated or not any(citation.end for citation in cited)):
             buttons.append(button(label, "materials", id_))
@@ -318,7 +323,11 @@ def _hint(citations: Sequence[Citation]) -> str:
 
 
 def answer_text(answer: Answer, calendar: Calendar) -> Text:
-    if answer.by_tutor:
+    if line := study_line(answer):
+        is_outline = answer.study is Study.OUTLINE
+        quotes = outline_lines(answer) if is_outline else _passages(answer.citations, calendar)
+        shown = lines(italic(_headline(answer)), bold(line), *quotes)
+    elif answer.by_tutor:
         shown = _tutor_answer_text(answer, calendar)
     elif answer.correction:
         shown = lines(italic(_("Correction by {author}:", author=answer.author)), quote(answer.text))
@@ -334,7 +343,7 @@ def answer_text(answer: Answer, calendar: Calendar) -> Text:
 def latest_answer(query: Query, calendar: Calendar) -> Text:
     answer = query.answers[-1]
     found_nothing = answer.abstained and answer.model and not (answer.citations or answer.generated)
-    if not (found_nothing and (query.continues or query.about_id)):
+    if study_line(answer) or not (found_nothing and (query.continues or query.about_id)):
         return answer_text(answer, calendar)
     if answer.text in _NOTHING_TO_SHOW and not query.about_id:
         nothing = str(_NOTHING_TO_SHOW[answer.text])
@@ -363,6 +372,13 @@ def short_answers(question: str, answer: Answer) -> list[Text]:
         for asked, short in written or [(question, _short_answer(answer) or "")]
         if short and short != SAYS_OTHERWISE
     ]
+
+
+def adds_to_quotes(question: str, answer: Answer) -> bool:
+    """Whether GPT-2's lines have a word that is in neither the question nor the quotes, such as "No"."""
+    written = " ".join([_short_answer(answer) or "", *(part.short_answer for part in answer.parts)])
+    known = " ".join([question, "a an the it is are", *(each.quote for each in answer.citations)])
+    return not set(re.findall(r"\w+", written.lower())) <= set(re.findall(r"\w+", known.lower()))
 
 
 def earlier_turns(query: Query) -> list[Text]:

@@ -24,6 +24,7 @@ from bot.client import (
     Receipt,
     Recipient,
     Spelling,
+    Study,
     TutorPolicy,
 )
 from bot.commands.grading.own_marks import DEDUCTION, own_mark
@@ -35,6 +36,8 @@ from bot.commands.questions.answers import (
     unfinished_answer,
 )
 from bot.commands.questions.attachments import FILES, anonymous_file_lines, file_lines, without_text
+from bot.commands.questions.study import STEP, StudyQuestion, pressed_step, typed_study
+from bot.commands.questions.study_replies import step_buttons
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Listing, Row
@@ -143,7 +146,9 @@ def _tutor_reply(
             outcome = _(
                 "The tutor is still working on your question. You will be notified when it is answered."
             )
-        shown_reply = partial(Reply, on_reply=ASKS_ON, unfinished=unfinished_answer(query, chat.calendar))
+        shown_reply = partial(
+            Reply, is_receipt=False, on_reply=ASKS_ON, unfinished=unfinished_answer(query, chat.calendar)
+        )
         if in_group:
             sources = in_rows(source_buttons(query.id, query.answers))
             reply.final = shown_reply(lines(*remarks, outcome), sources, topic=Topic(query.id))
@@ -196,6 +201,7 @@ def answer_buttons(query: Query, withdrawn: Collection[str] | None = None) -> tu
     rows: list[tuple[Button, ...]] = [(each,) for each in source_buttons(query.id, query.answers, withdrawn)]
     if query.is_about_feedback:
         return (*rows, (button(_("Write to an instructor"), "personal"),))
+    rows += in_rows(step_buttons(query), 2)
     if (answer := query.tutor_answer) is not None and answer.can_be_rated:
         wrong = _("Not helpful") if answer.abstained else _("Wrong")
         rows.append((_rate(_("Helpful"), query, Rating.HELPFUL), _rate(wrong, query, Rating.WRONG)))
@@ -214,10 +220,9 @@ def instructors_offer(query: Query, *, in_group: bool = False) -> list[str]:
         return ["", _("You can ask an instructor in the private chat with me.")]
     if query.is_about_feedback:
         return ["", _("You can ask an instructor under your name.")]
-    if answer.abstained and answer.citations and not query.continues:
+    if answer.abstained and (answer.citations or answer.study in (Study.UNCLEAR, Study.PRACTICE)):
         return []  # the button below the quotes makes the offer
-    offer = _("You can ask an instructor. Nobody sees who asked.")
-    return ["", f"{offer} {WITH_EARLIER}" if query.continues else offer]
+    return ["", _("You can ask an instructor. Nobody sees who asked.")]
 
 
 def sent_lines(files: Sequence[File]) -> list[AnyText]:
@@ -273,7 +278,7 @@ async def preview_question(chat: Chat, values: Values) -> Card | NoCard:
     """A question to the instructors gets a card if it has files, if the student has not typed the command, if
     similar questions have answers, or if the matter sounds personal. A question to the tutor gets none,
     because the tutor quotes the FAQ itself. The prepared input is the corrected question."""
-    if values["deduction"]:
+    if values["deduction"] or values["step"]:
         return NoCard(_AS_TYPED)
     read = await spelling.corrected(chat.lms, values["question"])
     prepared = spelling.as_prepared(read)
@@ -353,10 +358,11 @@ async def _question_choices(chat: Chat, values: Values) -> list[Choice]:
         parse=_QUESTION,
         rest=True,
         choices=_question_choices,
-        replaced_by=("deduction",),
+        replaced_by=("deduction", "step"),
     ),
     FILES,
     replace(DEDUCTION, parse=_mark_of_grade),
+    STEP,
     confirm=preview_question,
     confirms=N_(
         "Asks for confirmation before an instructor is asked, if there are files, similar questions have "
@@ -373,6 +379,8 @@ async def ask(chat: Chat, values: Values) -> Reply | StreamedReply:
         raise BadValue(_("In a group only the tutor answers. Ask an instructor in the private chat with me."))
     if values["deduction"] and (recipient is Recipient.INSTRUCTOR or chat.role is Role.GROUP):
         raise BadValue(_("Open your grade with /grades in the private chat, and choose the deduction there."))
+    if values["step"] and recipient is Recipient.INSTRUCTOR:
+        raise BadValue(STEP.prompt)
     typed = values["question"]
     if recipient is Recipient.INSTRUCTOR:
         files = await upload_files(chat, values["files"])
@@ -394,10 +402,12 @@ def _asking(chat: Chat) -> LmsClient:
     return chat.lms.comparing_password if chat.may_get_unseen_password else chat.lms
 
 
-async def _ask_tutor(chat: Chat, values: Values) -> StreamedReply:
+async def _ask_tutor(chat: Chat, values: Values) -> Reply | StreamedReply:
     """The cluster does not get the files. The chat keeps them for a hand-over to the instructors."""
     if values["deduction"]:
         return await _ask_about_mark(chat, values)
+    if values["step"]:
+        return await _study(chat, values, await pressed_step(chat, values["step"]), Spelling(""))
     typed, private, prepared = values["question"], bool(values["anon"]), values.get(PREPARED)
     programs = [file for file in values["files"] if is_python(file)]
     read, findings, error = Spelling(typed), [], ""
@@ -409,6 +419,9 @@ async def _ask_tutor(chat: Chat, values: Values) -> StreamedReply:
         typed, private = _QUESTION(typed + "".join(map(_code_block, contents))), True
     elif prepared and prepared != _AS_TYPED:
         read = spelling.from_prepared(prepared)
+    is_only_text = not (prepared == _AS_TYPED or values["files"] or findings or error)
+    if is_only_text and (reply := await _typed_study(chat, values, read)):
+        return reply
     receipt = await _asking(chat).ask(
         chat.request_id,
         typed,
@@ -439,6 +452,44 @@ async def _ask_tutor(chat: Chat, values: Values) -> StreamedReply:
         if programs and length <= QUESTION_CHARACTERS_MAX:
             paste = [chat.again(_("Paste my code into the question"), _WITH_CODE)]
     return _tutor_reply(chat, receipt, [*remarks, *read_as, *readers], [*hand_in, *as_typed], paste)
+
+
+async def _typed_study(chat: Chat, values: Values, read: Spelling) -> Reply | StreamedReply | None:
+    """A correction can destroy the words that show the kind of a message, as with "year" for "yeah"."""
+    for each in (*([read] if read.words else []), Spelling(values["question"])):
+        if study := await typed_study(chat, each.text):
+            return await _study(chat, values, study, each)
+    return None
+
+
+async def _study(
+    chat: Chat, values: Values, study: StudyQuestion | Reply, read: Spelling
+) -> Reply | StreamedReply:
+    if isinstance(study, Reply):
+        typed = (
+            [] if values["step"] or chat.role is Role.GROUP else [(chat.again(_("Ask as typed"), _AS_TYPED),)]
+        )
+        return replace(study, buttons=(*study.buttons, *typed))
+    request, private = study.request, bool(values["anon"])
+    receipt = await _asking(chat).ask(
+        chat.request_id,
+        study.text or values["question"],
+        Recipient.TUTOR,
+        private,
+        request.subject,
+        opened_id="" if request.ids else chat.opened_id,
+        new_subject=request.study in (Study.OUTLINE, Study.TASK),
+        study=request.study,
+        study_ids=request.ids,
+    )
+    is_first = chat.role is Role.STUDENT and not private and await _is_first(chat, receipt.item)
+    remarks = [
+        *(spelling.read_as(read) if read.words else ()),
+        *([READERS] if is_first else ()),
+        *study.remarks,
+    ]
+    as_typed = [chat.again(_("Ask as typed"), _AS_TYPED)] if read.words else []
+    return _tutor_reply(chat, receipt, remarks, as_typed, ())
 
 
 async def _ask_about_mark(chat: Chat, values: Values) -> StreamedReply:

@@ -42,7 +42,7 @@ _GERMAN_NOUN = re.compile(
 _DEFINITION = re.compile(
     r"(?:[-*•] |\d+\. )?(?:(?:An?|The|Eine?|Der|Die|Das) )?"
     r"(?P<term>(?!(?:It|This|That|There|Here|If|In|When|What|Each|Every|Its|Their|Our|Your|One|Es|Dies)\b)"
-    r"[\w-]+(?: (?!(?:an?|the|of|in|that|which|who|and|or|it|this|also|to)\b)[\w-]+){0,3}?)"
+    r"[\w-]+(?: (?!(?:an?|the|of|in|that|which|who|and|or|it|this|also|usually|to)\b)[\w-]+){0,3}?)"
     r" (?:(?:is|are) (?:an?|the) |means? |refers? to |occurs when "
     r"|(?:ist|sind) (?:eine?|der|die|das) |bezeichnet )"
 )
@@ -100,12 +100,12 @@ async def draft(chat: Chat, values: Values) -> Reply:
 
 def draft_questions(title: str, text: str) -> list[QuizQuestion]:
     """Makes questions in the order of the text, each with a gap for another noun."""
-    sentences = list(_sentences(text))
-    found = (noun for sentence in sentences for noun in _nouns(sentence))
+    sentences = list(sentences_in(text))
+    found = (noun for sentence in sentences for noun in nouns_in(sentence))
     nouns = [noun for noun, _count in Counter(found).most_common(NOUNS_MAX)]
     questions: dict[str, QuizQuestion] = {}
     for sentence in sentences:
-        for noun in _nouns(sentence):
+        for noun in nouns_in(sentence):
             question = _with_gap(sentence, noun, nouns) if noun in nouns and noun not in questions else None
             if question is not None and len(questions) < QUESTIONS_MAX:
                 questions[noun] = replace(question, explanation=f"{title}: “{sentence}”")
@@ -117,7 +117,7 @@ def definition_questions(title: str, text: str, most: int) -> list[QuizQuestion]
     """Definitions with a gap for their term; the other choices are terms that are defined nearby. Empty if
     the text defines too few."""
     defined: dict[str, re.Match[str]] = {}
-    for sentence in _sentences(text, DEFINITION_WORDS):
+    for sentence in sentences_in(text, DEFINITION_WORDS):
         found = _DEFINITION.match(sentence)
         if found and len(defined) < most and _TOO_GENERAL.isdisjoint(found["term"].lower().split()[:1]):
             defined.setdefault(found["term"].casefold(), found)
@@ -149,7 +149,7 @@ def _capitalised(term: str) -> str:
     return term.capitalize() if term.islower() else term
 
 
-def _sentences(text: str, lengths: range = SENTENCE_WORDS) -> Iterator[str]:
+def sentences_in(text: str, lengths: range = SENTENCE_WORDS) -> Iterator[str]:
     """Yields the sentences that can be understood alone, and have no doubtful formula."""
     for paragraph in text.splitlines():
         for sentence in _SENTENCE_END.split(paragraph.strip()):
@@ -158,7 +158,7 @@ def _sentences(text: str, lengths: range = SENTENCE_WORDS) -> Iterator[str]:
                 yield " ".join(sentence.split())
 
 
-def _nouns(sentence: str) -> list[str]:
+def nouns_in(sentence: str) -> list[str]:
     found = [*_ENGLISH_NOUN.findall(sentence), *_GERMAN_NOUN.findall(sentence)]
     return [noun for noun in found if noun not in _TOO_GENERAL and not noun.endswith(("ing", "ed"))]
 

@@ -86,6 +86,7 @@ async def test_the_answer_replaces_the_line_that_is_shown_meanwhile(
         "question": "Why do clocks drift?",
         "files": (),
         "deduction": None,
+        "step": None,
     }
     reply = await ada.command("ask").run(ada, values)
     assert isinstance(reply, StreamedReply)
@@ -107,6 +108,7 @@ async def test_an_answer_that_comes_while_it_is_waited_for_is_shown_and_needs_no
             "question": "Why do clocks drift?",
             "files": (),
             "deduction": None,
+            "step": None,
         },
     )
     assert isinstance(reply, StreamedReply)
@@ -135,6 +137,7 @@ async def test_who_waits_behind_others_is_told_how_many(
         "question": "Why do clocks drift?",
         "files": (),
         "deduction": None,
+        "step": None,
     }
     replies = []
     for name in ("linus", "ada"):
@@ -224,6 +227,7 @@ async def test_an_answer_that_is_announced_before_the_response_to_its_question_i
         "question": "Why do clocks drift?",
         "files": (),
         "deduction": None,
+        "step": None,
     }
     with suppress(LmsError):
         async for _ in (await ada.command("ask").run(ada, values)).pieces:

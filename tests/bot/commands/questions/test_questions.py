@@ -46,7 +46,14 @@ async def ask(chat: Chat, question: str = "Why do clocks drift?", **values: Any)
 async def similar(chat: Chat, question: str) -> Reply | None:
     confirm = chat.preview("ask")
     card = await confirm(
-        {"to": Recipient.INSTRUCTOR, "anon": None, "question": question, "files": (), "deduction": None}
+        {
+            "to": Recipient.INSTRUCTOR,
+            "anon": None,
+            "question": question,
+            "files": (),
+            "deduction": None,
+            "step": None,
+        }
     )
     assert isinstance(card, Card | NoCard)
     return card.reply if isinstance(card, Card) else None

@@ -10,6 +10,7 @@ import pytest
 from bot.client import NewMaterial
 from bot.commands.quizzes.draft import GAP, definition_questions
 from bot.commands.quizzes.practice import Round
+from bot.commands.quizzes.practice_questions import exercises_of
 from bot.core.command import BadValue
 from bot.core.messages import Reply
 from tests.bot.commands.chatting import Chat
@@ -39,7 +40,7 @@ async def test_a_round_on_a_topic_shows_sources_counts_right_answers_and_saves_n
     assert "Below ground" in reply.text.plain
     with pytest.raises(BadValue):
         await ada.run("quiz", assignment="practice", round=round_of(reply), answer="what is due")
-    questions = definition_questions("Below ground", (await ada.lms.material("M1")).text, 100)
+    questions = [each.question for each in exercises_of(await ada.lms.material("M1"))]
     for number, place in enumerate(round_of(reply).questions):
         question = questions[place]
         assert question.text in reply.text.plain
@@ -51,6 +52,26 @@ async def test_a_round_on_a_topic_shows_sources_counts_right_answers_and_saves_n
     assert reply.next_message == ""
     stale = await ada.run("quiz", assignment="practice", round=Round("M1", "0000", (999,)), answer="a")
     assert "has changed" in stale.text.plain
+
+
+async def test_a_round_keeps_to_its_topic_gives_a_hint_and_returns_to_a_mistake(chat: ChatOf) -> None:
+    grace, ada = await chat("grace"), await chat("ada")
+    await publish(grace, "Below ground", "04-groundwater.md")
+    await publish(grace, "Rain", "03-rain-infiltration-and-runoff.md")
+    exercises = exercises_of(await ada.lms.material("M1"))
+    first = round_of(await ada.run("quiz", assignment="practice", answer="aquifers"))
+    assert all("aquifer" in exercises[at].sentence for at in first.questions)
+    question = exercises[first.questions[0]].question
+    right, wrong = question.right[0], int(not question.right[0])
+    hinted = await ada.run("quiz", assignment="practice", round=first, answer="a hint please")
+    left = [each for each in question.choices if f"“{each}”" in hinted.text.plain]
+    assert (round_of(hinted), len(left), question.choices[right] in left) == (first, 2, True)
+    await ada.run("quiz", assignment="practice", round=first, answer="abcd"[wrong])
+    assert round_of(await ada.run("quiz", assignment="practice", answer="runoff")).material_id == "M2"
+    later = await ada.run("quiz", assignment="practice")
+    assert (question.text in later.text.plain, "missed before" in later.text.plain) == (True, True)
+    await ada.run("quiz", assignment="practice", round=round_of(later), answer="abcd"[right])
+    assert "missed before" not in (await ada.run("quiz", assignment="practice")).text.plain
 
 
 @pytest.mark.parametrize("word", ["M1", "M1/abcd/1-2/2/0", "M1/abcd/1-2/0/1", "A1/abcd/1/0/0"])

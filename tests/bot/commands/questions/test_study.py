@@ -1,0 +1,103 @@
+"""Outlines, help with homework, next steps and the tutor's limits, through the chat, a node and the tutor."""
+
+from __future__ import annotations
+
+from collections.abc import AsyncIterator
+from pathlib import Path
+
+import pytest
+import pytest_asyncio
+
+from bot.client import NewMaterial, Recipient, Study, TutorPolicy
+from tests.bot.commands.questions.test_conversations import instructor, last_reply
+from tests.bot.everybody import Conversations, conversations
+from tests.solo.real_tutor import LESSON, real_tutor
+
+pytestmark = pytest.mark.slow
+
+OVENS = "# Ovens\n\nA deck oven is an oven with a floor of stone, which needs a week to dry."
+QUESTION = "/ask tutor what is hydration"
+
+
+@pytest_asyncio.fixture
+async def room(tmp_path: Path) -> AsyncIterator[Conversations]:
+    async with conversations(tmp_path, real_tutor) as everybody:
+        alan = await instructor(everybody)
+        for title, topic, text in (("Dough", "Week 3", LESSON), ("Ovens", "Week 4", OVENS)):
+            file = await alan.upload(f"{title}.md", "text/markdown", text.encode())
+            await alan.add_material(f"publish-{title}", NewMaterial(title=title, topic=topic, file=file))
+        await everybody.sign_in("ada", "grace")
+        yield everybody
+
+
+async def reply(room: Conversations, line: str) -> str:
+    await (room.press("ada", line[1:-1]) if line.startswith("[") else room.say("ada", line))
+    return last_reply(room, "ada")
+
+
+async def test_a_week_gets_its_own_key_sentences_and_the_reason_is_not_stored(room: Conversations) -> None:
+    text = await reply(room, "i was ill, summarise week 3")
+    assert [each in text for each in ("Gluten is a", "Hydration is the", "oven", "Ann")] == [1, 1, 0, 0]
+    assert [each.text for each in await (await instructor(room)).queries()] == ["Outline of Dough"]
+    assert "Practice on “Dough”" in await reply(room, "[Try a question]")
+
+
+async def test_not_understanding_gets_something_new_each_time_and_at_last_a_person(
+    room: Conversations,
+) -> None:
+    await reply(room, QUESTION)
+    for words in ("Ann mixes", "A wetter dough", "Gluten is a", "Kneading is", "Try a question", "A person"):
+        text = await reply(room, "I don't understand")
+        assert (words in text, "Hydration is the" in text) == (True, False)
+    assert [each.id for each in await (await instructor(room)).queries()] == ["Q1"]
+
+
+async def test_a_button_continues_its_own_answer_even_after_another_question(room: Conversations) -> None:
+    await reply(room, QUESTION)
+    await reply(room, "/ask tutor what is a deck oven")
+    assert "Ann mixes" in await reply(room, "[Show an example]")
+    assert "Gluten is a" in await reply(room, "[Define “Gluten”]")
+
+
+async def test_a_step_cannot_continue_the_question_of_a_classmate(room: Conversations) -> None:
+    await reply(room, QUESTION)
+    await room.sign_in("linus")
+    linus = room.classroom.client.as_user(room.classroom.open_session("linus"))
+    await linus.ask("foreign-step", "what", Recipient.TUTOR, study=Study.EXAMPLE, study_ids=["Q1"])
+    await room.hears("linus", "What is unclear?")
+    assert (await linus.query("Q2")).earlier == ()
+
+
+async def test_a_tutor_that_only_hints_quotes_nothing_for_an_earlier_button(room: Conversations) -> None:
+    await reply(room, QUESTION)
+    await (await instructor(room)).set_tutoring("only-hints", TutorPolicy.HINT)
+    text = await reply(room, "[Show an example]") + await reply(room, "summarise week 3")
+    assert [each in text for each in ("Worked example", "Kneading", "Ann", "is the")] == [1, 1, 0, 0]
+
+
+async def test_help_with_homework_asks_which_task_and_shows_what_it_builds_on(room: Conversations) -> None:
+    tasks = "Draw a deck oven (5 points). Find the hydration of 400 g flour and 300 g water (5 points)."
+    await room.say("grace", f'/newassignment "First loaf" 10 +7d {tasks}')
+    await room.press("grace", "Confirm")
+    for message in ("First loaf", "i am stuck on the homework"):
+        assert "Which task" in await reply(room, message)
+    text = await reply(room, "[2. Find]")
+    assert [each in text for each in ("Hydration is the", "Ann mixes", "stone")] == [1, 1, 0]
+    assert "floor of stone" in await reply(room, "/ask tutor and task 1?")
+
+
+async def test_the_tutor_says_what_it_cannot_know_and_shows_the_method(room: Conversations) -> None:
+    for message, line in (
+        ("i got 0.75 for the hydration, is that right?", "I cannot check your own result"),
+        ("will hydration be on the exam?", "I cannot know what an exam will ask"),
+        ("so hydration is the weight of the salt", "I cannot tell for sure"),
+    ):
+        text = await reply(room, message)
+        assert (line in text, "Hydration is the" in text) == (True, True)
+
+
+async def test_trouble_with_handing_in_reaches_a_person_and_not_the_tutor(room: Conversations) -> None:
+    for message in ("my upload keeps failing", "/ask tutor I handed in the wrong file on gluten"):
+        assert "Trouble with handing in" in await reply(room, message)
+    assert "wrong file" in await reply(room, "[Write to an instructor]")
+    assert not room.classroom.kinds["ask"]

@@ -1,0 +1,100 @@
+"""The kind of a message to the tutor, the materials that it names, and the tasks of an assignment."""
+
+from datetime import UTC, datetime, timedelta
+
+import pytest
+
+from bot.client import Material, Placement, Study
+from bot.study.items import materials_to_outline, taught
+from bot.study.kinds import NOT_UNDERSTOOD, Request, has_trouble_handing_in, request_in
+from bot.study.tasks import task_meant, tasks_in
+from documents.model import Section
+
+NOW = datetime(2026, 11, 3, tzinfo=UTC)
+MATERIALS = [
+    Material(
+        id=f"M{number}",
+        title=title,
+        published_at=NOW,
+        placement=Placement(week=week, week_start=NOW + timedelta(weeks=week - 2, days=-1)),
+    )
+    for number, (title, week) in enumerate([("Flour", 1), ("Wild yeast", 1), ("Ovens", 2), ("Cakes", 3)], 1)
+]
+
+
+@pytest.mark.parametrize(
+    ("message", "study", "subject"),
+    [
+        ("sorry, I still don’t get it", Study.UNCLEAR, NOT_UNDERSTOOD),
+        ("Das verstehe ich nicht", Study.UNCLEAR, NOT_UNDERSTOOD),
+        ("in simpler words please", Study.OTHER_WORDS, NOT_UNDERSTOOD),
+        ("i dont understand gluten at all", Study.UNCLEAR, "What is gluten?"),
+        ("I don't understand why dough rises", Study.UNCLEAR, "why dough rises"),
+        ("oh so salt feeds the yeast?", Study.BELIEF, "salt feeds the yeast"),
+        ("steam is not needed, right?", Study.BELIEF, "steam is not needed"),
+        ("I got 70 for the hydration, is that right", Study.OWN_RESULT, "70 for the hydration,"),
+        ("will rye be on the final?", Study.EXAM, "will rye be on the final?"),
+    ],
+)
+def test_the_tutor_gets_the_kind_and_the_subject(message: str, study: Study, subject: str) -> None:
+    assert request_in(message) == Request(study, subject)
+
+
+@pytest.mark.parametrize(
+    "message",
+    [
+        "so what is gluten",
+        "which flour is right?",
+        "what happens if a message is lost",
+        "what is in the final state",
+        "is there a curve on the midterm",
+        "what if I don't get along with my mentor",
+        "so the essay is due on friday right",
+        "what if my upload fails",
+        "why can't a client submit a command twice",
+    ],
+)
+def test_a_plain_question_stays_one(message: str) -> None:
+    assert (request_in(message), has_trouble_handing_in(message)) == (None, False)
+
+
+@pytest.mark.parametrize(
+    ("message", "ids"),
+    [
+        ("summarise week 1", ["M1", "M2"]),
+        ("what did we cover this week", ["M3"]),
+        ("recap of last week", ["M1", "M2"]),
+        ("key points of the yeast notes", ["M2"]),
+        ("summarise week 9", []),
+        ("summarise this", ["M4"]),
+        ("summarise how ovens lose heat", None),
+        ("what do i do this week", None),
+    ],
+)
+def test_an_outline_is_of_what_the_message_names(message: str, ids: list[str] | None) -> None:
+    found = materials_to_outline(message, MATERIALS, NOW, "M4")
+    assert (found and [each.id for each in found]) == ids
+
+
+def test_a_later_week_has_not_been_taught() -> None:
+    assert taught(MATERIALS, NOW) == MATERIALS[:3]
+
+
+@pytest.mark.parametrize(
+    "form",
+    [
+        "Read all first.\n\nExercise 1: {}.\n1. Begin.\n2. End.\n\nExercise 2: {}.",
+        "Read all first.\n\n1. {}.\n2. {}.",
+        "{} (4 points). {} (6 points). Hand in one page of text.",
+        "Rules\n\nWork on these tasks all alone.\n\nScales\n\n{}.\n\nHeat\n\n{}.",
+        "{}.\n\n{}.",
+    ],
+)
+def test_a_task_is_found_by_its_number_its_place_or_its_words(form: str) -> None:
+    texts = "Weigh the flour for a loaf", "Bake the loaf with steam"
+    first, second = tasks = tasks_in([Section("", "", form.format(*texts))])
+    assert [each in first.text for each in texts] == [True, False]
+    for message in ("hw1 q2", "the second one", "stuck on the steam"):
+        assert task_meant(message, tasks, "Homework 1") == second
+    for message in ("help with homework 1", "the loaf", "task 7"):
+        assert task_meant(message, tasks, "Homework 1") is None

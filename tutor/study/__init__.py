@@ -1,0 +1,1 @@
+"""Replies to messages that are no plain questions: outlines, tasks, next steps, beliefs and own results."""

@@ -1,0 +1,153 @@
+"""Finds what a student who has not understood an answer can read next. No step repeats a quote."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from functools import cached_property
+
+from tutor.conversation import Conversation
+from tutor.examples import select_example
+from tutor.index import Index
+from tutor.keywords import terms
+from tutor.moves import EXAMPLE, move_called
+from tutor.selection import Span
+from tutor.study.definitions import defined_term
+from tutor.study.paragraphs import PROSE_MIN, Paragraph, fits, paragraphs_in, place_of, prose_share
+from tutor.types import Passage, Place, Step, Study, Turn
+
+READINGS = (Study.EXAMPLE, Study.OTHER_WORDS, Study.DEFINITION, Study.SECTION_BEFORE)
+STEPS = (*READINGS, Study.PRACTICE, Study.PERSON)
+NEW_WORDS_MIN = 15
+WORKED_CHARS_MIN = 200
+CLOSENESS_WEIGHT, PROSE_WEIGHT = 0.6, 0.5
+EXAMPLE_CHARS_MAX = 3_000
+"""An example that is further from the answer is not offered."""
+
+
+class NextSteps:
+    """The steps belong to the last answer that was no step itself."""
+
+    def __init__(self, turns: Sequence[Turn], passages: Sequence[Passage], index: Index | None) -> None:
+        answered = max((at for at, each in enumerate(turns) if each.study not in STEPS), default=0)
+        self._answer, later = turns[answered], turns[answered + 1 :]
+        self._taken = {each.study for each in later}
+        self._passages, self._index = passages, index
+        # The last turn is the focus of a conversation, and the first names its subject.
+        self._turns = [*turns, self._answer] if later else turns
+
+    def __iter__(self) -> Iterator[Step]:
+        """Yields the steps that the student has not had. The last one is always a person."""
+        if self._answer.quoted and self._conversation.focus:
+            example = self.example()
+            steps = [example, self._other_words(), self._definition(), self._section_before()]
+            if example and example.place and not self._is_worked_out(example.place):
+                steps.insert(1, steps.pop(0))
+            places = set()
+            for step in filter(None, steps):
+                if step.study not in self._taken and step.place not in places:
+                    places.add(step.place)
+                    yield step
+            if Study.PRACTICE not in self._taken:
+                yield Step(Study.PRACTICE)
+        yield Step(Study.PERSON)
+
+    def example(self) -> Step | None:
+        """Needs no model, and reads only the passages near the answer."""
+        if not self._answer.quoted:
+            return None
+        first = self._answer.quoted[0]
+        near = [
+            each
+            for each in self._passages
+            if each.material_id == first.material_id and abs(each.offset - first.start) <= EXAMPLE_CHARS_MAX
+        ]
+        conversation = Conversation([*self._turns[:-1], replace(self._answer, is_sure=True)], near)
+        found = select_example(conversation, move_called(EXAMPLE), only_new=True)
+        return Step(Study.EXAMPLE, place_of(near, found.spans)) if found.is_sure else None
+
+    def _is_worked_out(self, example: Place) -> bool:
+        """A short example, or one that only leads up to the answer, helps less than more explanation."""
+        return (
+            example.start > self._answer.quoted[0].start and example.end - example.start >= WORKED_CHARS_MIN
+        )
+
+    def _other_words(self) -> Step | None:
+        """The closest paragraph of prose in the answer's own section."""
+        conversation = self._conversation
+        unread = [
+            each for each in self._unread if self._is_beside(each) and prose_share(each.text) >= PROSE_MIN
+        ]
+        values = [
+            fit
+            + CLOSENESS_WEIGHT * conversation.closeness(*each.units[0])
+            + PROSE_WEIGHT * prose_share(each.text)
+            for each, fit in zip(unread, self._fits(unread), strict=True)
+        ]
+        return self._best(Study.OTHER_WORDS, unread, values)
+
+    def _definition(self) -> Step | None:
+        """Prefers a term of the marked sentences, and then a longer one."""
+        quoted = Conversation([replace(self._answer, marked=())], self._passages)
+        in_quote, in_marks = _phrase(" ".join(map(quoted.text, quoted.focus))), _phrase(self._marked)
+        found = []
+        for paragraph in self._paragraphs:
+            for at, (number, unit) in enumerate(paragraph.units):
+                term = defined_term(unit.alone)
+                if term and _phrase(term) in in_quote and not self._conversation.has_shown(number, unit):
+                    spans = replace(paragraph, units=paragraph.units[at:]).spans(self._passages)
+                    lead = [Span(number, unit.lead.start, unit.lead.end)] if unit.lead else []
+                    step = Step(Study.DEFINITION, place_of(self._passages, [*lead, *spans]), term)
+                    closeness = self._conversation.closeness(number, unit)
+                    found.append(((_phrase(term) in in_marks, len(terms(term)), closeness), step))
+        return max(found, key=lambda each: each[0])[1] if found else None
+
+    def _section_before(self) -> Step | None:
+        here = self._passages[self._conversation.focus[0].passage]
+        earlier = [
+            each
+            for each in self._unread
+            if each.section.material_id == here.material_id and not self._is_beside(each)
+            if self._passages[each.units[0][0]].offset < here.offset
+        ]
+        last = [each for each in earlier if each.section is earlier[-1].section]
+        return self._best(Study.SECTION_BEFORE, last, self._fits(last))
+
+    def _best(self, study: Study, paragraphs: Sequence[Paragraph], values: list[float]) -> Step | None:
+        if not paragraphs:
+            return None
+        best = paragraphs[values.index(max(values))]
+        return Step(study, place_of(self._passages, best.spans(self._passages)))
+
+    def _fits(self, paragraphs: Sequence[Paragraph]) -> list[float]:
+        return fits(f"{self._answer.query} {self._marked}", paragraphs, self._passages, self._index)
+
+    def _is_beside(self, paragraph: Paragraph) -> bool:
+        return self._conversation.focus[0].passage in paragraph.section.numbers
+
+    @cached_property
+    def _conversation(self) -> Conversation:
+        return Conversation(self._turns, self._passages)
+
+    @cached_property
+    def _marked(self) -> str:
+        return " ".join(map(self._conversation.text, self._conversation.focus))
+
+    @cached_property
+    def _paragraphs(self) -> list[Paragraph]:
+        return paragraphs_in(self._passages)
+
+    @cached_property
+    def _unread(self) -> list[Paragraph]:
+        """What follows the last quoted unit of each paragraph."""
+        rests = []
+        for each in self._paragraphs:
+            read = (at for at, placed in enumerate(each.units, 1) if self._conversation.has_shown(*placed))
+            rest = each.units[max(read, default=0) :]
+            if sum(unit.words for _, unit in rest) >= NEW_WORDS_MIN:
+                rests.append(replace(each, units=rest))
+        return rests
+
+
+def _phrase(text: str) -> str:
+    return f" {' '.join(terms(text))} "

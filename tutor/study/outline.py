@@ -1,0 +1,100 @@
+"""Selects the key sentences of materials: for each main section, those that say most about its subject."""
+
+from __future__ import annotations
+
+import math
+import re
+from collections import Counter
+from collections.abc import Sequence
+from itertools import groupby
+
+from documents.model import DOUBTFUL
+from tutor.examples import EXAMPLE_HEADING
+from tutor.exercises import is_exercise_heading
+from tutor.keywords import Bm25, terms
+from tutor.selection import Span
+from tutor.study.definitions import defined_term
+from tutor.study.paragraphs import paragraphs_in, prose_share
+from tutor.text import is_anaphoric
+from tutor.types import Passage
+from tutor.units import Kind, Unit
+
+SENTENCES_MAX = 10
+SECTION_WORDS = 250
+"""If there is room, a section gets a sentence for each so many words."""
+SENTENCE_WORDS = range(7, 51)
+
+_NO_SUBJECT = re.compile(
+    r"\b(?:exams?|midterms?|announcements?|logistics|readings?|references|final projects?|homework|agenda"
+    r"|course)\b",
+    re.IGNORECASE,
+)
+_NEEDS_CONTEXT = re.compile(
+    r"^(?:But|And|So|Or|Then|Now|Here|Thus|However|Also|Note|Similarly|What|For (?:example|instance))\b"
+    r"|\b(?:[Ll]et['’]s|I|[Yy]our?|[Ww]e['’](?:ll|ve)|above|below|following|Figure|this|these)\b"
+)
+
+_Placed = tuple[int, Unit]
+
+
+def key_sentences(passages: Sequence[Passage]) -> tuple[Span, ...]:
+    """Returns them in the order of the passages."""
+    grouped = groupby(
+        paragraphs_in(passages),
+        lambda each: (each.section.material_id, each.section.heading or each.section.numbers),
+    )
+    every = [[unit for each in run for unit in each.units] for _, run in grouped]
+    sections = [each for each in every if _teaches(passages[each[0][0]].heading)] or every
+    counts = [Counter(term for _, unit in each for term in terms(unit.text)) for each in sections]
+    rarity = Bm25([list(each) for each in counts])
+    candidates = []
+    for section, counted in zip(sections, counts, strict=True):
+        weights = {term: math.log(count) * rarity.idf(term) for term, count in counted.items()}
+        words = sum(unit.words for _, unit in section)
+        size = math.ceil(len(section) / max(1, round(words / SECTION_WORDS)))
+        for depth, start in enumerate(range(0, len(section), size)):
+            value, (number, unit) = _best(passages, section[start : start + size], weights)
+            candidates.append(
+                (value <= 0, depth, -value - math.log1p(words), Span(number, unit.start, unit.end))
+            )
+    good = [each for each in candidates if not each[0]] or candidates
+    return tuple(sorted(each[-1] for each in sorted(good)[:SENTENCES_MAX]))
+
+
+def _teaches(heading: str) -> bool:
+    return not (
+        EXAMPLE_HEADING.search(heading) or is_exercise_heading(heading) or _NO_SUBJECT.search(heading)
+    )
+
+
+def _best(
+    passages: Sequence[Passage], placed: Sequence[_Placed], weights: dict[str, float]
+) -> tuple[float, _Placed]:
+    """A key sentence has the heading's terms and the section's frequent ones, defines, comes early, and can
+    be read alone."""
+    heading = set(terms(passages[placed[0][0]].heading))
+    most = sum(sorted(weights.values())[-5:]) or 1.0
+
+    def value(at: int, unit: Unit) -> float:
+        text, present = unit.alone, set(terms(unit.text))
+        is_whole = unit.kind in (Kind.SENTENCE, Kind.ITEM) and not text[:1].islower() and DOUBTFUL not in text
+        goes_on = (
+            "?" in text
+            or text.endswith((":", ","))
+            or (
+                text[-1:].isalnum()
+                and any(not each.text.startswith("- ") for _, each in placed[at + 1 : at + 2])
+            )
+        )
+        return (
+            min(1.0, sum(weights[term] for term in present) / most)
+            + len(heading & present) / max(1, len(heading))
+            + 0.7 * bool(defined_term(text))
+            + 0.5 / (1 + at)
+            - 0.5 * bool(is_anaphoric(text) or _NEEDS_CONTEXT.search(text))
+            - 2.0 * (1 - prose_share(text))
+            - 1.0 * (unit.words not in SENTENCE_WORDS)
+            - 2.0 * (goes_on or not is_whole)
+        )
+
+    return max(((value(at, each[1]), each) for at, each in enumerate(placed)), key=lambda each: each[0])

@@ -1,0 +1,173 @@
+"""Writes the reply for each kind of `Study`, and adds the next steps to any answer."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from dataclasses import replace
+from itertools import islice
+from typing import TYPE_CHECKING
+
+from protos.tutor_index import NEXT_STEPS_MAX
+from tutor.answer import cut_quote, render
+from tutor.cancellation import Stop
+from tutor.conversation import Conversation
+from tutor.moves import CLARIFICATION, own_terms
+from tutor.selection import Selection, Span, joined, section_of, spans_of
+from tutor.study.beliefs import belief_reply
+from tutor.study.methods import EXAM, select_about_exam, select_method, select_named_section
+from tutor.study.next_steps import READINGS, STEPS, NextSteps
+from tutor.study.outline import key_sentences
+from tutor.study.paragraphs import is_of_material
+from tutor.types import Answer, Mode, Place, Policy, Question, Step, Study, Turn
+from tutor.units import units
+from tutor.wording import Query
+
+if TYPE_CHECKING:
+    from tutor.pipeline import Pipeline, Result
+
+QUOTES_MAX = 20
+"""A node stores no more."""
+
+_AN_EXAMPLE = re.compile(r"\ban?(?:y|other)? (?:\w+ ){0,2}examples?\b|\blooks? like\W*$", re.IGNORECASE)
+
+
+def only_quotes(step: Step | None) -> bool:
+    """Whether the student has chosen the text, so that neither the opened item nor a chat model counts."""
+    return step is not None and (step.place is not None or step.study in (Study.OUTLINE, Study.TASK))
+
+
+def study_reply(pipeline: Pipeline, question: Question, step: Step, stop: Stop) -> Answer:
+    """Raises Stopped."""
+    match step.study:
+        case Study.OUTLINE:
+            answer = _quoting(question, key_sentences(question.own_passages), step.study)
+            return replace(answer, next_steps=(Step(Study.PRACTICE),) if answer.quotes else ())
+        case Study.EXAM:
+            return _about_exam(pipeline, question, stop)
+        case Study.TASK:
+            spans = select_method(question.query, question.own_passages, pipeline.index)
+            answer = _quoting(question, spans, step.study)
+        case Study.OWN_RESULT:
+            answer = _for_own_result(pipeline, question)
+        case Study.BELIEF:
+            answer = belief_reply(pipeline, question, stop)
+        case _:
+            named = None if step.place else _about_named_subject(pipeline, question, stop)
+            answer = named or _next_step(pipeline, question, step)
+    return with_next_steps(pipeline, question, answer)
+
+
+def step_meant(pipeline: Pipeline, question: Question, result: Result) -> Answer | None:
+    """Returns the step that a later turn asks for in other words than the bot knows, or None. A turn that
+    mentions an example and has no sure new answer asks for one, whatever its other words are."""
+    if (turn := result.turn) is None:
+        return None
+    if turn.is_open and turn.move and turn.move.name == CLARIFICATION:
+        return _next_step(pipeline, question, Step(Study.UNCLEAR))
+    is_answered = result.selection.is_sure and not _repeats(question, result.selection.spans)
+    if is_answered or turn.is_open or not _AN_EXAMPLE.search(turn.text):
+        return None
+    example = NextSteps(question.turns, question.passages, pipeline.index).example()
+    return example and _next_step(pipeline, question, example)
+
+
+def _next_step(pipeline: Pipeline, question: Question, wanted: Step) -> Answer:
+    """Quotes the chosen step, or else the first that the student has not had."""
+    if not question.turns:
+        return _quoting(question, (), Study.UNCLEAR)
+    if not _spans_at(question, wanted.place):
+        steps = list(NextSteps(question.turns, question.passages, pipeline.index))
+        wanted = next((each for each in steps if each.study is wanted.study), steps[0])
+    return replace(_quoting(question, _spans_at(question, wanted.place), wanted.study), continues=True)
+
+
+def with_next_steps(pipeline: Pipeline, question: Question, answer: Answer) -> Answer:
+    """After a step, the remaining ones are offered. Other answers must not wait for their search, so they
+    offer only the example, and to ask for the rest."""
+    if answer.study is Study.PRACTICE:
+        return replace(answer, next_steps=(Step(Study.PRACTICE),))
+    cited = [question.passages[each.passage] for each in answer.quotes]
+    if not cited or answer.parts or not is_of_material(cited[0]):
+        return answer
+    turns = [*(question.turns if answer.continues else ()), _as_turn(question, answer)]
+    steps = NextSteps(turns, question.passages, pipeline.index)
+    if answer.study in STEPS:
+        offered = (each for each in steps if each.study in (*READINGS, Study.PRACTICE))
+        return replace(answer, next_steps=tuple(islice(offered, NEXT_STEPS_MAX)))
+    return replace(answer, next_steps=tuple(filter(None, (steps.example(), Step(Study.UNCLEAR)))))
+
+
+def _about_named_subject(pipeline: Pipeline, question: Question, stop: Stop) -> Answer | None:
+    """Answers "I don't get vector clocks" as a question, unless that would repeat the last reply."""
+    if not own_terms(question.query):
+        return None
+    results = pipeline.results(question, stop)
+    is_stale = question.turns and _repeats(question, results[0].selection.spans)
+    return None if is_stale else pipeline.reply(question, results)
+
+
+def _repeats(question: Question, spans: Sequence[Span]) -> bool:
+    """Whether there is no span, or the last reply has marked the beginning of the first."""
+    marked = Conversation(question.turns[-1:], question.passages).focus
+    return all(
+        any(each.passage == span.passage and each.start <= span.start < each.end for each in marked)
+        for span in spans[:1]
+    )
+
+
+def _for_own_result(pipeline: Pipeline, question: Question) -> Answer:
+    """ "I got 8" names no subject, so the last question is added."""
+    text, conversation = question.query, None
+    if question.turns:
+        conversation = Conversation(question.turns, question.passages)
+        if sum(each.isalpha() and len(each) > 1 for each in own_terms(text)) <= 1:
+            text += " " + next((each.query for each in question.turns[::-1] if each.study not in STEPS), "")
+    spans = select_method(text, question.passages, pipeline.index, conversation)
+    sections = {section_of(question.passages[each.passage]) for each in spans}
+    continues = conversation is not None and (
+        text != question.query or bool(sections & conversation.sections)
+    )
+    return replace(_quoting(question, spans, Study.OWN_RESULT), continues=continues)
+
+
+def _about_exam(pipeline: Pipeline, question: Question, stop: Stop) -> Answer:
+    """Lecture notes would pass for a "yes", so only passages that mention an exam are ranked."""
+    passages = question.own_passages
+    numbers = [at for at, each in enumerate(passages) if EXAM.search(f"{each.heading} {each.text}")]
+    ranking = pipeline.rank(Query(question.query, question.query), [passages[at] for at in numbers], stop)
+    sure = (each.candidate for each in ranking[:1] if each.is_sure)
+    answering = [span for each in sure for span in spans_of(numbers[each.passage], [each.unit])]
+    spans = joined(passages, [*answering, *select_about_exam(question.query, passages)])
+    spans = spans or select_named_section(question.query, question.own_passages)
+    answer = render(question, Query(question.query, question.query), Selection(spans, 0.0, is_sure=False))
+    return replace(answer, study=Study.EXAM, next_steps=(Step(Study.PRACTICE),))
+
+
+def _quoting(question: Question, spans: Sequence[Span], study: Study) -> Answer:
+    """Quotes exactly these spans, as far as the policy allows."""
+    if not spans or question.policy is Policy.HINT:
+        return replace(render(question, Query("", ""), Selection(tuple(spans), 0.0)), study=study)
+    quotes = tuple(cut_quote(question.passages, span) for span in spans[:QUOTES_MAX])
+    return Answer(Mode.QUOTED, "\n\n".join(each.text for each in quotes), quotes, 0.0, study=study)
+
+
+def _spans_at(question: Question, place: Place | None) -> tuple[Span, ...]:
+    """Returns whole units, so that no place can bring out text that must not be quoted."""
+    spans = [
+        Span(number, unit.start, unit.end)
+        for number, passage in sorted(enumerate(question.passages), key=lambda each: each[1].offset)
+        if place and passage.material_id == place.material_id
+        for unit in units(passage.text)
+        if place.start < passage.offset + unit.end and passage.offset + unit.start < place.end
+    ]
+    return joined(question.passages, spans)
+
+
+def _as_turn(question: Question, answer: Answer) -> Turn:
+    quoted, marked = [], []
+    for each in answer.quotes:
+        id_ = question.passages[each.passage].material_id
+        quoted.append(Place(id_, each.start, each.end))
+        marked += [Place(id_, each.start + low, each.start + high) for low, high in each.marks] or quoted[-1:]
+    return Turn(question.query, tuple(quoted), answer.mode is not Mode.ABSTAINED, tuple(marked), answer.study)
