@@ -317,10 +317,12 @@ class DialogRunner:
         return meant is arg and (part is not None or arg.takes(word))
 
     async def repeats_item(self, dialog: Dialog, line: str) -> bool:
-        """Whether a person's first answer only names the item, for which the bot did not have to ask."""
+        """Whether a person's answer only names the item, for which the bot did not have to ask."""
         command = self._registry.commands[dialog.command]
-        arg = next((each for each in command.args if each.known and dialog.words.keys() == {each.name}), None)
-        if not (arg and arg.choices) or self._conversation.incoming.may_be_program:
+        arg = next((each for each in command.args if each.known and each.name in dialog.words), None)
+        asked = command.arg(dialog.asking)
+        may_repeat = len(dialog.words) == 1 or (asked and not asked.files and not asked.takes(line))
+        if not (arg and arg.choices and may_repeat) or self._conversation.incoming.may_be_program:
             return False
         with suppress(BadValue, LmsError):
             match await arg.choices(self._conversation, steps.values(command, dialog, self._secrets)):
