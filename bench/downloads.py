@@ -11,7 +11,7 @@ import asyncio
 import hashlib
 import time
 from collections.abc import Sequence
-from contextlib import AsyncExitStack
+from contextlib import AsyncExitStack, suppress
 from pathlib import Path
 from uuid import uuid4
 
@@ -56,6 +56,15 @@ async def download(http: aiohttp.ClientSession, item: str, until: float = float(
     return size
 
 
+async def first_download(http: aiohttp.ClientSession, item: str) -> None:
+    """On a slow machine, a node can still be making the students' copy."""
+    for _attempt in range(5):
+        with suppress(aiohttp.ClientResponseError):
+            await download(http, item)
+            return
+    raise SystemExit(f"The web chat refuses {item}.")
+
+
 def peak_mb(process: Process) -> int:
     return int(Path(f"/proc/{process.pid()}/status").read_text().split("VmHWM:")[1].split()[0]) // 1024
 
@@ -74,7 +83,7 @@ async def measure(paths: Sequence[Path], students: int, seconds: float) -> None:
             uploaded = time.monotonic()
             item = (await teacher.add_material(uuid4().hex, NewMaterial(title=path.name, file=file))).item.id
             published = time.monotonic()
-            await download(browsers[0], item)
+            await first_download(browsers[0], item)
             began = time.monotonic()
             size = sum(await asyncio.gather(*(download(each, item, began + seconds) for each in browsers)))
             print(

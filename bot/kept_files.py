@@ -67,12 +67,8 @@ class KeptFiles:
             raise NoRoom
 
     def create(self, key: str) -> BinaryIO:
-        """Opens the new file for writing. It may be called in any thread, as `read`."""
+        """Opens the new file for writing. It may be called in any thread."""
         return os.fdopen(os.open(self._folder / key, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb")
-
-    def read(self, key: str) -> bytes:
-        """Raises FileNotFoundError if the file is no longer kept."""
-        return (self._folder / key).read_bytes()
 
     def append_to(self, key: str) -> BinaryIO:
         """Opens an unfinished upload. Raises FileNotFoundError."""

@@ -9663,7 +9663,7 @@ class DownloadRequest(_message.Message):
     """
     offset: _builtins.int
     """Only so many bytes from this offset; the length 0 means all the rest. The response describes the whole file. Nodes of 0.6.0 and
-    earlier send all of it.
+    earlier refuse these fields.
     """
     length: _builtins.int
     @_builtins.property

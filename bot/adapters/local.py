@@ -27,8 +27,10 @@ from bot.core.messages import (
     FileRef,
     FileUnavailable,
     Mark,
+    OutgoingFile,
     Reply,
 )
+from bot.core.phrases import format_size
 from bot.transcript import Press, ReplyTo
 from documents.large_files import Content
 
@@ -177,6 +179,21 @@ class LocalAdapter:
 
     def sign_in_link(self, code: str) -> str:
         return f"/start {code}"
+
+
+async def with_progress(file: OutgoingFile) -> AsyncIterator[bytes]:
+    saved, size = 0, format_size(file.size)
+    try:
+        async for piece in file.pieces():
+            saved += len(piece)
+            if file.stream:
+                show_in_terminal(
+                    _("Saving {name}: {saved} of {size}", name=file.name, saved=format_size(saved), size=size)
+                )
+            yield piece
+    finally:
+        if file.stream:
+            show_in_terminal("")
 
 
 def show_in_terminal(progress: str) -> None:

@@ -304,7 +304,7 @@ class Nodes:
                 wait = max(wait, backoff.next_seconds())
             now = time.monotonic()
             first_failure = first_failure or now
-            is_working = refusal is not None and refusal.reason == "EXTRACTION_RUNNING"
+            is_working = refusal is not None and refusal.reason in {"EXTRACTION_RUNNING", "PREPARING_COPY"}
             deadline = first_failure + (WORKING_SECONDS if is_working else RETRY_SECONDS)
             # An outage of the bucket is no matter of seconds, and the user's chat waits meanwhile.
             is_hopeless = refusal and refusal.reason == BUCKET_DOWN and failures >= len(self._order)

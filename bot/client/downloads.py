@@ -30,6 +30,8 @@ T = TypeVar("T")
 CALL_SECONDS = 30.0
 PICTURE_SECONDS = 20.0
 """The quote is shown without its page after this time."""
+PREPARING_SECONDS = 300.0
+"""A node that takes over a download may first have to make the students' copy."""
 RANGE_BYTES_MIN = 512 * 1024
 RANGE_BYTES_MAX = 4 * 1024 * 1024
 RANGE_SECONDS = 0.25
@@ -105,9 +107,22 @@ class DownloadCalls(Calls):
     async def read_range(self, stored: StoredFile, offset: int, length: int, sha256: str = "") -> FileRange:
         """At least these bytes: a node of 0.6.0 sends the whole file. Raises LmsError, also if the file no
         longer has the digest `sha256`."""
-        async with self._nodes.download_turn():
-            receive = partial(self._receive, FILE_BYTES_MAX)
-            file, content = await self._with_range(receive, stored, offset, length)
+
+        async def receive(
+            request: lms_pb2.DownloadRequest, stub: LmsServiceAsyncStub, seconds: float
+        ) -> tuple[File, bytes]:
+            async with self._nodes.download_turn():
+                # After a failure, `seconds` can be too short for a range.
+                return await self._receive(FILE_BYTES_MAX, request, stub, max(seconds, CALL_SECONDS))
+
+        deadline = time.monotonic() + PREPARING_SECONDS
+        while True:
+            try:
+                file, content = await self._with_range(receive, stored, offset, length)
+                break
+            except LmsError as error:
+                if error.reason != "PREPARING_COPY" or time.monotonic() > deadline:
+                    raise
         if sha256 not in {"", file.sha256}:
             raise changed_meanwhile(file.name)
         if len(content) not in {file.size, min(length, file.size - offset)}:

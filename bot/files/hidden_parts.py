@@ -7,12 +7,12 @@ import logging
 
 from bot.chat import Chat
 from bot.client import Assignment, File, LmsError
-from bot.core.i18n import _, ngettext
+from bot.core.i18n import _, megabytes, ngettext
 from bot.files.stored_content import stored_content
 from documents.errors import CannotCheck
-from documents.formats import format_of
+from documents.formats import Format, format_of
 from documents.hidden.findings import Part
-from documents.large_files import Content
+from documents.large_files import TEXT_FILE_BYTES_MAX, Content
 from documents.student_copy import can_hide_parts, findings_in
 
 log = logging.getLogger(__name__)
@@ -23,6 +23,12 @@ def removed_from_file(name: str, content: Content) -> str:
     try:
         removed = findings_in(format_of(name), content).removed
     except CannotCheck:
+        if len(content) > TEXT_FILE_BYTES_MAX and format_of(name) is not Format.ZIP:
+            return _(
+                "Students cannot download it: a text of more than {size} cannot be checked for solutions. "
+                "Split it, or remove its outputs",
+                size=megabytes(TEXT_FILE_BYTES_MAX),
+            )
         return _("Students cannot download it: it is broken or too large to check for solutions")
     parts = [counted_part(part, removed[part]) for part in Part if removed[part]]
     return _("Removed from the students' copy: {parts}", parts=", ".join(parts)) if parts else ""

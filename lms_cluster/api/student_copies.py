@@ -84,16 +84,17 @@ class StudentCopies:
         self._waiting = Admission(WAITING_MAX, "NODE_BUSY", RETRY_SECONDS)
         self._large_slot = asyncio.Semaphore(1)
         self._large: dict[_Key, asyncio.Task[_Result]] = {}
-        """They outlast the calls that have started them."""
+        """They outlast the calls that have started them. One that has failed stays for the next caller."""
         self.forget()
 
     def forget(self) -> None:
+        self._large = {key: task for key, task in self._large.items() if not task.done()}
         self._in_memory = _cache(CACHE_BYTES_MAX, CACHE_FILES_MAX)
         self._on_disk = _cache(DISK_BYTES_MAX, DISK_FILES_MAX)
 
     async def copy_of(self, file: lms.File) -> StudentCopy | None:
         """The filtered file, or None if it has no hidden parts. Raises CannotCheck, and LmsError, which is
-        EXTRACTION_RUNNING while a large file is being filtered."""
+        PREPARING_COPY while a large file is being filtered."""
         format_ = format_of(file.name)
         if format_ is None or not can_hide_parts(format_):
             return None
@@ -125,16 +126,17 @@ class StudentCopies:
 
     async def _in_background(self, key: _Key, file: lms.File) -> _Result:
         def end(task: asyncio.Task[_Result]) -> None:
-            del self._large[key]
-            task.cancelled() or task.exception()  # retrieves the exception, to avoid a warning
+            if task.cancelled() or not task.exception():
+                self._large.pop(key, None)
 
-        if key not in self._large:
-            self._large[key] = asyncio.create_task(self._add(key, file, self._large_slot))
-            self._large[key].add_done_callback(end)
-        done, _running = await asyncio.wait([self._large[key]], timeout=RETRY_SECONDS)
-        if not done:
-            raise lms_error("EXTRACTION_RUNNING", file=file.name, retry_seconds=RETRY_SECONDS)
-        return done.pop().result()
+        if (task := self._large.get(key)) is None:
+            task = self._large[key] = asyncio.create_task(self._add(key, file, self._large_slot))
+            task.add_done_callback(end)
+            await asyncio.wait([task], timeout=RETRY_SECONDS)  # most files have nothing to remove
+        if not task.done():
+            raise lms_error("PREPARING_COPY", file=file.name, retry_seconds=RETRY_SECONDS)
+        self._large.pop(key, None)
+        return task.result()
 
     async def _add(self, key: _Key, file: lms.File, slots: asyncio.Semaphore) -> _Result:
         async with slots:

@@ -32,6 +32,7 @@ ERRORS = {
         Code.RESOURCE_EXHAUSTED,
         "{file} is still being read; nothing was saved yet.",
     ),
+    "PREPARING_COPY": (Code.RESOURCE_EXHAUSTED, "{file} is being prepared. Please try again in a minute."),
     "NO_ROOM_FOR_COPY": (
         Code.FAILED_PRECONDITION,
         "The course server's disk has no room to prepare {file}. Please tell an administrator.",

@@ -10,6 +10,7 @@ from random import Random
 import pptx
 import pytest
 
+from bot.files.hidden_parts import removed_from_file
 from documents import worker
 from documents.doubts import Cause, doubts_and_notes
 from documents.errors import CannotCheck, ExtractionError
@@ -101,6 +102,7 @@ def test_beyond_the_limits_a_file_is_not_taken_for_harmless() -> None:
     text, book = (LargeFile(size + 1, lambda _, n: bytes(n)) for size in (TEXT_FILE_BYTES_MAX, PDF_BYTES_MAX))
     with pytest.raises(CannotCheck):
         findings_in(Format.NOTEBOOK, text)
+    assert "more than 64 MB" in removed_from_file("lab.ipynb", text)
     assert [each.cause for each in doubts_and_notes("book.pdf", book)] == [Cause.UNCHECKED]
     with pytest.raises(ExtractionError, match="larger than 256 MB"):
         worker.run(partial(extracted, Format.PDF, book))

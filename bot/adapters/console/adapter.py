@@ -305,7 +305,7 @@ class ConsoleAdapter(local.LocalAdapter):
 
     async def _save(self, chat: str, file: OutgoingFile) -> SavedFile:
         try:
-            path = await local.save_file(self.downloads, file.name, file.pieces())
+            path = await local.save_file(self.downloads, file.name, local.with_progress(file))
         except OSError as error:
             return SavedFile(file, None, error.strerror or type(error).__name__)
         except LmsError as error:

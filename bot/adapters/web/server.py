@@ -196,7 +196,7 @@ def _refusal(error: Exception) -> Refusal:
             return Refusal(403, _("Your session ended. Please /login again."))
         case LmsError(code="UNAVAILABLE" | "UNKNOWN" | "RESOURCE_EXHAUSTED"):
             text = _("The course servers are not available right now. Please try again in a moment.")
-            text = str(error.message) if error.reason == "NODES_OUTDATED" else text
+            text = str(error.message) if error.reason in {"NODES_OUTDATED", "PREPARING_COPY"} else text
             return Refusal(503, text, limits.RETRY_SECONDS)
         case LmsError() if error.code != "INTERNAL":
             return Refusal(_STATUS_OF_CODE.get(error.code, 400), str(error))

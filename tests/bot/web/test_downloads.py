@@ -184,3 +184,18 @@ async def test_a_large_archive_reaches_students_only_as_a_copy_which_an_erasure_
     assert copies() == 1
     await room.classroom._services.forget_erased()
     assert copies() == 0
+
+
+async def test_a_download_waits_for_a_node_that_prepares_its_copy(room, course, node, monkeypatch) -> None:
+    def prepare(request, response) -> None:
+        if request.offset in waits_at and refusals:
+            raise lms_error("PREPARING_COPY", file=refusals.pop(), retry_seconds=0.01)
+
+    monkeypatch.setattr("bot.client.connection.WORKING_SECONDS", 0)
+    ada, lab = await room.open("ada"), await course.publish("data.bin", SMALL)
+    waits_at, refusals = range(1), ["data.bin"] * 4
+    node.append(prepare)
+    with pytest.raises(Refused, match="is being prepared"):
+        await download(ada, item=lab)
+    waits_at = range(1, len(SMALL))
+    assert (await download(ada, item=lab) == SMALL, refusals) == (True, [])
