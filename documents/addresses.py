@@ -23,6 +23,24 @@ ALTERNATIVES = " | "
 """Separates the paths of a figure that can be in several folders. The first that exists counts."""
 
 _EXTERNAL = re.compile(r"[a-zA-Z][a-zA-Z0-9+.-]*+:|//")
+_RECORDINGS = {
+    "video/mp4": (".mp4", ".m4v"),
+    "video/quicktime": (".mov",),
+    "video/webm": (".webm",),
+    "video/x-matroska": (".mkv",),
+    "video/ogg": (".ogv",),
+    "audio/mpeg": (".mp3",),
+    "audio/mp4": (".m4a",),
+    "audio/aac": (".aac",),
+    "audio/ogg": (".ogg", ".oga", ".opus"),
+    "audio/wav": (".wav",),
+    "audio/flac": (".flac",),
+}
+
+
+def recording_type(name: str) -> str:
+    """The media type of a video or a sound that browsers may play; otherwise empty."""
+    return next((kind for kind, endings in _RECORDINGS.items() if name.lower().endswith(endings)), "")
 
 
 def is_external(address: str) -> bool:

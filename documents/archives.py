@@ -22,7 +22,7 @@ from enum import Enum, auto
 from pathlib import PurePosixPath
 from typing import IO, Any, cast
 
-from documents.large_files import BLOCK_BYTES, Content, Output, opened
+from documents.large_files import BLOCK_BYTES, MB, Content, Output, opened
 from protos.limits import FILE_BYTES_MAX
 
 MEMBERS_MAX = 5_000
@@ -224,7 +224,7 @@ def _packed_data(source: IO[bytes], entry: zipfile.ZipInfo) -> Iterator[bytes]:
     source.seek(sum(lengths), io.SEEK_CUR)
     left = entry.compress_size
     while left:
-        if not (piece := source.read(min(left, 8 * BLOCK_BYTES))):
+        if not (piece := source.read(min(left, MB))):
             raise ArchiveError(Fault.DAMAGED)
         left -= len(piece)
         yield piece

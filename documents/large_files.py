@@ -5,16 +5,17 @@ from __future__ import annotations
 import asyncio
 import io
 import os
+from collections import deque
 from collections.abc import Callable, Coroutine
 from dataclasses import dataclass
-from functools import lru_cache
 from typing import IO, Any
 
 from documents.errors import ExtractionError
 
 MB = 1024 * 1024
-BLOCK_BYTES = 256 * 1024
-BLOCKS_KEPT = 16
+BLOCK_BYTES = 32 * 1024
+"""It is small, because the way to a page of a PDF leads through a few bytes of every page before it."""
+PARTS_KEPT = 8
 PART_BYTES_MAX = 4 * MB
 PART_SECONDS = 60.0
 TEXT_FILE_BYTES_MAX = 64 * MB
@@ -85,12 +86,14 @@ def whole(content: Content, bytes_max: int) -> bytes:
 
 
 class _Blocks(io.RawIOBase):
-    """Reads whole blocks and keeps the latest, because parsers jump back and forth in small steps."""
+    """Reads whole blocks and keeps the latest, because parsers jump back and forth in small steps.
+    It reads further ahead while they go straight on."""
 
     def __init__(self, file: LargeFile) -> None:
         self._file = file
         self._position = 0
-        self._block = lru_cache(BLOCKS_KEPT)(lambda at: file.read(at, min(BLOCK_BYTES, file.size - at)))
+        self._parts: deque[tuple[int, bytes]] = deque(maxlen=PARTS_KEPT)
+        self._end, self._ahead = -1, BLOCK_BYTES
 
     def readable(self) -> bool:
         return True
@@ -103,13 +106,24 @@ class _Blocks(io.RawIOBase):
         return self._position
 
     def readinto(self, buffer: Any, /) -> int:
-        length, within = min(len(buffer), self._file.size - self._position), self._position % BLOCK_BYTES
-        if length <= 0:
+        if self._position >= self._file.size:
             return 0
-        if within or length < BLOCK_BYTES:
-            part = self._block(self._position - within)[within : within + length]
-        else:
-            part = self._file.read(self._position, min(PART_BYTES_MAX, length - length % BLOCK_BYTES))
-        buffer[: len(part)] = part
-        self._position += len(part)
-        return len(part)
+        start, part = self._part(len(buffer))
+        piece = memoryview(part)[self._position - start :][: len(buffer)]
+        buffer[: len(piece)] = piece
+        self._position += len(piece)
+        return len(piece)
+
+    def _part(self, wanted: int) -> tuple[int, bytes]:
+        """The part that has the position, with its offset."""
+        for start, part in self._parts:
+            if start <= self._position < start + len(part):
+                return start, part
+        start = self._position - self._position % BLOCK_BYTES
+        self._ahead = min(2 * self._ahead, PART_BYTES_MAX) if start == self._end else BLOCK_BYTES
+        length = min(
+            max(self._ahead, wanted + -wanted % BLOCK_BYTES), PART_BYTES_MAX, self._file.size - start
+        )
+        self._parts.appendleft((start, self._file.read(start, length)))
+        self._end = start + length
+        return self._parts[0]

@@ -12,7 +12,7 @@ from bot.core.messages import OutgoingFile, StoredFile, Stream
 from documents.large_files import BLOCK_BYTES, Content, read_by_loop
 from protos.shared.text_caches import clear_after_erasures
 
-BLOCKS_KEPT = 256
+BLOCKS_KEPT = 64 * 1024 * 1024 // BLOCK_BYTES
 KEPT_SECONDS = 3_600.0
 AT_ONCE_BYTES_MAX = 4 * 1024 * 1024
 """For a smaller file, one call is faster than one for each block."""
@@ -32,8 +32,11 @@ class _Blocks:
     async def read(self, lms: LmsClient, stored: StoredFile, sha256: str, offset: int, length: int) -> bytes:
         kept, starts = self._kept, range(offset - offset % BLOCK_BYTES, offset + length, BLOCK_BYTES)
         blocks = {start: kept.get((sha256, start), b"") for start in starts}
-        if missing := [start for start in starts if not blocks[start]]:
-            part = await lms.read_range(stored, missing[0], missing[-1] + BLOCK_BYTES - missing[0], sha256)
+        while missing := [start for start in starts if not blocks[start]]:
+            end = next(
+                (each for each in starts if each > missing[0] and blocks[each]), starts[-1] + BLOCK_BYTES
+            )
+            part = await lms.read_range(stored, missing[0], end - missing[0], sha256)
             for at in range(0, len(part.content), BLOCK_BYTES):
                 start = part.offset + at
                 blocks[start] = kept[sha256, start] = part.content[at : at + BLOCK_BYTES]

@@ -21,7 +21,7 @@ from cachetools import LRUCache
 from documents import worker
 from documents.errors import CannotCheck, ExtractionError
 from documents.formats import format_of
-from documents.large_files import BLOCK_BYTES, MB, Content, Output
+from documents.large_files import MB, Content, Output
 from documents.student_copy import LARGE_LIMITS, can_hide_parts, needs_worker, write_filtered
 from documents.worker.limits import USUAL_LIMITS
 from lms_cluster.api.extractor import PROCESSES_MAX
@@ -30,6 +30,7 @@ from lms_cluster.errors import lms_error
 from lms_cluster.node.contents import Contents
 from protos import lms_pb2 as lms
 from protos.limits import FILE_BYTES_MAX
+from storage.state.blobs import CHUNK_BYTES_MAX
 
 IN_MEMORY_BYTES_MAX = MB
 CACHE_BYTES_MAX, CACHE_FILES_MAX = 20 * MB, 2_000
@@ -63,8 +64,8 @@ class StudentCopy:
     async def read(self, offset: int, length: int) -> AsyncGenerator[bytes]:
         """The length 0 means all the rest."""
         end = min(self.size, offset + (length or self.size))
-        for start in range(offset, end, BLOCK_BYTES):
-            yield await asyncio.to_thread(self._piece, start, min(BLOCK_BYTES, end - start))
+        for start in range(offset, end, CHUNK_BYTES_MAX):
+            yield await asyncio.to_thread(self._piece, start, min(CHUNK_BYTES_MAX, end - start))
 
     def _piece(self, offset: int, length: int) -> bytes:
         with self._lock:

@@ -12,6 +12,7 @@ from aiohttp import web
 
 from bot.core.i18n import AnyText, _
 from bot.core.references import plain_titles
+from documents.addresses import recording_type
 
 T = TypeVar("T")
 
@@ -30,19 +31,6 @@ _PICTURES = {
     "image/webp": re.compile(rb"RIFF....WEBP", re.DOTALL),
 }
 _SVG = "image/svg+xml"
-_RECORDINGS = {
-    "video/mp4": (".mp4", ".m4v"),
-    "video/quicktime": (".mov",),
-    "video/webm": (".webm",),
-    "video/x-matroska": (".mkv",),
-    "video/ogg": (".ogv",),
-    "audio/mpeg": (".mp3",),
-    "audio/mp4": (".m4a",),
-    "audio/aac": (".aac",),
-    "audio/ogg": (".ogg", ".oga", ".opus"),
-    "audio/wav": (".wav",),
-    "audio/flac": (".flac",),
-}
 
 
 class Refusal(Exception):
@@ -97,11 +85,6 @@ def json_response(data: object, status: int = 200) -> web.Response:
     if len(body) >= COMPRESSED_BYTES_MIN:
         response.enable_compression()
     return response
-
-
-def recording_type(name: str) -> str:
-    """The media type of a video or a sound that browsers may play; otherwise empty."""
-    return next((kind for kind, endings in _RECORDINGS.items() if name.lower().endswith(endings)), "")
 
 
 def file_headers(name: str, beginning: bytes) -> dict[str, str]:

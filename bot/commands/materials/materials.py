@@ -52,7 +52,7 @@ from bot.replies import (
     upload_files,
 )
 from bot.replies.earlier_files import EARLIER, earlier_button, show_earlier
-from documents.addresses import PHOTOS
+from documents.addresses import PHOTOS, recording_type
 from documents.formats import Format, format_of
 from protos.limits import TITLE_CHARACTERS_MAX
 
@@ -72,7 +72,6 @@ _OPEN_AS_TEXT = frozenset(
     }
 )
 """Phones show the original of these badly, or not at all."""
-_ONLY_FOR_DOWNLOAD = N_("Only for download: the search and the tutor cannot read it.")
 _PAGE_NUMBER = arguments.whole_number(1, PAGES_MAX)
 
 
@@ -173,6 +172,12 @@ async def _hidden_part_lines(chat: Chat, material: Material) -> list[str]:
     return await removed_from_stored(chat, material.id, material.file)
 
 
+def _without_text(file: File | None) -> str:
+    if file and recording_type(file.name):
+        return _("The search and the tutor cannot use a recording.")
+    return _("Only for download: the search and the tutor cannot read it.")
+
+
 def _preview_button(material: Material, removed: Sequence[str]) -> list[Button]:
     return [preview_button("materials", material.id)] if removed else []
 
@@ -243,7 +248,7 @@ def _details(chat: Chat, material: Material, *, is_attached: bool = False) -> li
     ]
     details += [_("Withdrawn: only instructors still see it.")] if material.withdrawn else []
     if not material.passages:
-        details.append(str(_ONLY_FOR_DOWNLOAD))
+        details.append(_without_text(material.file))
     elif material.unquotable:
         details.append(_("The tutor does not use it."))
     return details
@@ -350,7 +355,7 @@ async def _schedule(chat: Chat, new: NewMaterial, at: datetime, notes: Sequence[
     return scheduled_card(
         chat,
         receipt,
-        *([str(_ONLY_FOR_DOWNLOAD)] if receipt.without_text else []),
+        *([_without_text(new.file)] if receipt.without_text else []),
         *await removed_from_stored(chat, receipt.item.id, new.file),
         *notes,
         *_unread_file_lines(receipt),

@@ -7,7 +7,7 @@ import posixpath
 from dataclasses import replace
 from typing import Any
 
-from bot.adapters.web.responses import bad_request, recording_type
+from bot.adapters.web.responses import bad_request
 from bot.adapters.web.viewer import workers
 from bot.adapters.web.viewer.jobs import INSTRUCTIONS, TYPED, Job, Place, Shown
 from bot.adapters.web.viewer.reports import report_view
@@ -21,7 +21,7 @@ from bot.core.messages import ATTACHMENT_BYTES_MAX, GRADEBOOK, OutgoingFile, Rol
 from bot.core.references import plain_titles, reference
 from bot.files.stored_content import content_of
 from bot.reading.display import Display
-from documents.addresses import FIGURES, is_picture, path_key, written_paths
+from documents.addresses import FIGURES, is_picture, path_key, recording_type, written_paths
 from documents.errors import TOO_BIG, ExtractionError
 from documents.formats import Format, format_of
 
