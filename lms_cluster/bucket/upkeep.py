@@ -17,7 +17,7 @@ from lms_cluster.errors import LmsError, translatable
 from lms_cluster.node.health import RESERVE_BYTES, Alarm, Alarms
 from lms_cluster.node.replication import Proposer, Reader
 from protos.command_pb2 import MoveFiles
-from storage.state.bucket_chunks import IN_USE, chunks_to_move, current_use, objects_from
+from storage.state.bucket_chunks import IN_USE, bytes_to_move, chunks_to_move, current_use, objects_from
 
 POLL_SECONDS = 1.0
 WATCH_SECONDS = 30.0
@@ -95,7 +95,7 @@ class BucketUpkeep:
             ):
                 await self._move(keys, to_bucket)
                 after = keys[-1]
-            elif to_bucket or await self.reader.read(partial(chunks_to_move, b"", 1, to_bucket=False)):
+            elif to_bucket or await self.reader.read(lambda: bytes_to_move(to_bucket=False) > 0):
                 move_at, after = time.monotonic() + MOVE_SECONDS, b""
             else:
                 await self._leave()

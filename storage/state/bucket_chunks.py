@@ -48,7 +48,7 @@ def current_use() -> Use:
 
 
 def save_use(use: Use) -> None:
-    BucketUse.replace(id=1, **use._asdict()).execute()
+    BucketUse.insert(id=1, **use._asdict()).on_conflict_replace().execute()
 
 
 def put_object(key: bytes, size: int, round_: int) -> None:
