@@ -47,7 +47,9 @@ async def test_the_largest_file_comes_back_byte_for_byte_after_the_leader_is_kil
     assert receipt is not None, answered
 
     cluster.node(cluster.wait_for_leader()).kill()
-    await console(cluster, tmp_path / "grace", "grace", f"/submissions {receipt[1]}")
+    await console(
+        cluster, tmp_path / "grace", "grace", f"/submissions {receipt[1]}", ":press essay.bin, 100.0 MB"
+    )
     (received,) = (tmp_path / "grace" / "downloads").iterdir()
     assert received.read_bytes() == essay.read_bytes()
 
