@@ -23,7 +23,6 @@ CODE = "def halve(n):\n    return n / 2"
         "is there anything i need to buy for this course",
         "are the quizzes held in person",
         "Hi all, hope you are well! What should I know before I start?",
-        "just give me the solution to hw2",
         "when is the midterm due",
         "order a pizza for tonight",
     ],
@@ -32,6 +31,13 @@ async def test_what_asks_for_no_command_goes_to_the_tutor(course: Course, messag
     amara = await course.sign_in("amara")
     await amara.say(message)
     assert course.asked == [message]
+
+
+async def test_a_request_for_a_solution_gets_help_with_a_task(course: Course) -> None:
+    amara = await course.sign_in("amara")
+    assert (await amara.say("just give me the solution to hw2")).startswith("Which task of")
+    await amara.press("Ask as typed")
+    assert course.asked == ["just give me the solution to hw2"]
 
 
 async def test_below_the_floor_the_command_is_a_button(
