@@ -98,7 +98,7 @@ def chunks_to_move(after: bytes, count: int, *, to_bucket: bool) -> list[bytes]:
 
 
 def bytes_to_move(*, to_bucket: bool) -> int:
-    return int(Chunk.select(fn.TOTAL(CHUNK_SIZE)).where(_must_move(to_bucket)).scalar())
+    return int(Chunk.select(fn.SUM(CHUNK_SIZE)).where(_must_move(to_bucket)).scalar() or 0)
 
 
 def _must_move(to_bucket: bool) -> Expression:
