@@ -22,7 +22,7 @@ from lms_cluster.classroom.queries import file_of, visible_files
 from lms_cluster.classroom.rules_versions import LARGE_FILES_VERSION, LAST_CHUNK_VERSION
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.config import ClusterConfig
-from lms_cluster.errors import invalid_field, lms_error, violation
+from lms_cluster.errors import LmsError, invalid_field, lms_error, violation
 from lms_cluster.node.contents import READ_AT_ONCE
 from lms_cluster.node.replication import Proposer, Reader
 from protos import lms_pb2 as lms
@@ -94,6 +94,8 @@ class FileTransfers:
                         header, earlier, chunks, principal, token_sha256, deadline
                     )
                     await self._proposer.propose_new(command, token_sha256, deadline)
+                else:
+                    await self._require_intact(header.sha256)
         file = lms.File(
             sha256=header.sha256, name=header.name, media_type=header.media_type, size=header.size
         )
@@ -179,6 +181,16 @@ class FileTransfers:
 
     def _uses_bucket(self) -> bool:
         return self._reader.read_now(current_use).is_target
+
+    async def _require_intact(self, file_sha256: str) -> None:
+        """Raises LmsError FILE_INCOMPLETE if an earlier upload was lost, so that its sender mends it. A
+        bucket that is down has confirmed the file before."""
+        try:
+            async for _ in self._reader.contents.read(file_sha256):
+                pass
+        except LmsError as error:
+            if error.reason != "BUCKET_DOWN":
+                raise lms_error("FILE_INCOMPLETE") from None
 
     async def _earlier_chunks(
         self, header: lms.UploadHeader, username: str, deadline: Deadline

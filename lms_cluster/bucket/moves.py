@@ -16,7 +16,7 @@ from lms_cluster.node.replication import Proposer, Reader
 from protos import lms_pb2 as lms
 from protos.command_pb2 import BucketObject, Command, MoveFiles, PutChunk
 from protos.limits import FILE_BYTES_MAX
-from storage.state.blobs import owned_file_size
+from storage.state.blobs import own_copies, owned_file_size
 from storage.state.bucket_chunks import ROOT, Use, bytes_to_move, current_use, objects_of_file
 
 
@@ -36,6 +36,8 @@ class Moves:
 
         while (use := self.reader.read_now(view)).is_target:
             stored = BucketObject(sha256=sha256(chunk.data).digest(), size=len(chunk.data), round=use.round)
+            if None in self.reader.read_now(partial(own_copies, [stored.sha256])).values():
+                break  # it is damaged in the folders, where only the log can mend it
             await self.reader.contents.bucket.put(use.name_of(stored.sha256), chunk.data)
             record = PutChunk(object=stored, file_sha256=chunk.file_sha256, place=chunk.place)
             try:
@@ -62,12 +64,13 @@ class Moves:
         await asyncio.gather(*(self.propose(MoveFiles(fetched=data)) for data in chunks.values() if data))
 
     async def fetch_import(self, file_sha256: str, token_sha256: bytes, deadline: Deadline) -> None:
-        """Moves a staged import to the folders, where apply can read it."""
+        """Moves a staged import to the folders, and repairs it. If apply cannot read it, the node stops."""
         author = await self.reader.principal(token_sha256, deadline)
         size = self.reader.read_now(partial(owned_file_size, file_sha256, author.username))
         if author.is_staff and size and size <= FILE_BYTES_MAX:  # otherwise apply refuses it
             for key in self.reader.read_now(partial(objects_of_file, file_sha256)):
                 await self.to_folders([key])
+            await self.reader.contents.whole(file_sha256)
 
     async def serve(self, request: lms.MoveFilesRequest, deadline: Deadline) -> lms.MoveFilesResponse:
         bucket, to_bucket = self.reader.contents.bucket, request.to_bucket

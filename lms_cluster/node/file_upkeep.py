@@ -53,7 +53,9 @@ class FileUpkeep:
                 if not await self._move_contents():
                     await asyncio.sleep(NO_ROOM_SECONDS)
             used, unused = await asyncio.to_thread(self.classroom.used_and_unused_bytes)
-            if unused > max(used, UNUSED_BYTES_MAX) and not await self.rewrite_database():
+            if unused > max(used, UNUSED_BYTES_MAX) and not (
+                self._has_room(_room_to_rewrite(used)) and await self.rewrite_database()
+            ):
                 await asyncio.sleep(NO_ROOM_SECONDS)
                 continue
             self.alarms.end(Alarm.CONVERTING)
@@ -64,7 +66,7 @@ class FileUpkeep:
         """Leaves nothing of deleted rows in classroom.db. False if it must be repeated: the conversion is not
         finished, there is no room, or a backup or a snapshot is being written."""
         used, _ = await asyncio.to_thread(self.classroom.used_and_unused_bytes)
-        if self.classroom.may_have_contents or self.free() < 2 * used + RESUME_BYTES:
+        if self.classroom.may_have_contents or self.free() < _room_to_rewrite(used):
             return False
         async with self.turns.alone():
             steps = self.classroom.empty_wal, self.classroom.vacuum, self.classroom.empty_wal
@@ -101,10 +103,9 @@ class FileUpkeep:
     async def _move_contents(self) -> bool:
         """False if the disk has no room for the rest. SQLite gives its space back only at the end."""
         left = total = await self.reader.read(blobs.inline_bytes)
+        used, _ = await asyncio.to_thread(self.classroom.used_and_unused_bytes)
         while self.classroom.may_have_contents:
-            if left > 0 and self.free() < left + RESUME_BYTES:
-                text = translatable("NO_ROOM_TO_CONVERT", size=((left + RESUME_BYTES) >> 20) + 1)
-                self.alarms.start(Alarm.CONVERTING, text)
+            if left > 0 and not self._has_room(left + _room_to_rewrite(used - total)):
                 return False
             if left > UNUSED_BYTES_MAX:
                 percent = 10 * (total - left) // total * 10
@@ -116,3 +117,15 @@ class FileUpkeep:
         if total:
             _log.info("the files have left classroom.db", mib=total >> 20)
         return True
+
+    def _has_room(self, size: int) -> bool:
+        """Otherwise the alarm says how much the conversion needs."""
+        if self.free() >= size:
+            return True
+        self.alarms.start(Alarm.CONVERTING, translatable("NO_ROOM_TO_CONVERT", size=(size >> 20) + 1))
+        return False
+
+
+def _room_to_rewrite(used: int) -> int:
+    """For SQLite's temporary copy and its write-ahead log."""
+    return 2 * used + RESUME_BYTES

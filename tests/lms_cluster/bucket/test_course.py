@@ -17,6 +17,7 @@ from lms_cluster.lmsctl import move_files
 from lms_cluster.lmsctl.cluster import CommandFailed
 from lms_cluster.node.data_dir import recover_alone
 from protos import lms_pb2 as lms
+from tests.lms_cluster.api.test_files import header
 from tests.lms_cluster.bucket.course import Course, digests, until
 from tests.lms_cluster.cluster import CHUNK, NODES, eventually, refusal
 from tests.markers import markers_below
@@ -113,6 +114,7 @@ async def test_while_the_bucket_hangs_only_files_fail(
             lms.CheckUploadRequest(header={"size": 1}), metadata=ada.metadata
         )
         assert (await refusal(check)).reason == "BUCKET_DOWN"
+        await grace.send([header(b"# Notes\n", offset=notes.size)])
         assert "n1, n2, n3: cannot use the bucket (no answer)" in await course.lmsctl("check", status=2)
         await course.erase("linus")
     await course.alerts("bucket_down", expected=False)
@@ -179,6 +181,26 @@ async def test_a_lost_object_is_reported_and_never_served(
         await course.move("nodes")
     bucket.put(name, b"right")
     await until(lambda: not course.use().prefix)
+    await course.check_downloads()
+
+
+async def test_an_upload_mends_what_was_lost_before_or_after_the_move(
+    course: Course, bucket: BucketClient
+) -> None:
+    await course.hand_in("ada", b"lost")
+    await course.check_downloads()
+    for path in course.folder.glob("n*/files/*/*"):
+        path.unlink()
+    moving = asyncio.create_task(course.move("bucket"))
+    await until(lambda: course.use().is_target)
+    await course.hand_in("ada", b"lost")
+    await course.check_downloads()
+    await moving
+    for name in course.objects(bucket):
+        bucket.delete(name)
+    known = course.people["ada"].send([header(b"lost", offset=4)])
+    assert (await refusal(known)).reason == "FILE_INCOMPLETE"
+    await course.hand_in("ada", b"lost")
     await course.check_downloads()
 
 

@@ -2,16 +2,19 @@
 
 import asyncio
 import hashlib
+import re
 import shutil
+import sqlite3
+from contextlib import closing
 from functools import partial
 
 import pytest
 
-from lms_cluster.node import contents, file_upkeep, node, turns
+from lms_cluster.node import contents, file_upkeep, health, node, turns
 from protos import lms_pb2 as lms
 from raft.runtime.compaction import CompactionPolicy
 from storage.chunk_folder import ChunkFolder
-from tests.lms_cluster.api.test_files import noise, submitted
+from tests.lms_cluster.api.test_files import header, noise, submitted
 from tests.lms_cluster.cluster import CHUNK, NODES, RunningCluster, eventually, refusal
 
 pytestmark = pytest.mark.slow
@@ -83,6 +86,62 @@ async def test_a_read_repairs_a_damaged_copy_and_never_returns_one(course):
     course.folders["n3"].write({keys_of(SCAN)[1]: SCAN[CHUNK : 2 * CHUNK]})
     assert (await course.grace.download(work, "n1"))[1] == SCAN
     assert not await course.reports("n1", "files_damaged")
+
+
+async def test_the_sender_of_a_lost_file_is_asked_for_its_bytes_again(course):
+    work = await course.hand_in(SCAN)
+    for node_id in NODES:
+        course.damage(node_id)
+    known = [header(SCAN, offset=len(SCAN))]
+    assert (await refusal(course.ada.send(known))).reason == "FILE_INCOMPLETE"
+    await course.ada.upload(SCAN)
+    await course.ada.send(known)
+    assert (await course.grace.download(work))[1] == SCAN
+
+
+async def test_a_damaged_import_stops_no_node(course):
+    await course.hand_in(SCAN)
+    staged = lms.StagedImport(grades=[{"assignment_id": "A1", "student": "ada", "points": 1}])
+    rows = staged.SerializeToString()
+    request = {"staged_sha256": (await course.grace.upload(rows)).sha256}
+
+    async def lose(node_ids):
+        for node_id in node_ids:
+            await eventually(partial(course.has, node_id, rows))
+            course.folders[node_id].path_of(keys_of(rows)[0]).unlink()
+
+    await lose(NODES)
+    assert (await refusal(course.grace.post(grade_import=request))).reason == "FILE_DAMAGED"
+    await course.grace.upload(rows)
+    await eventually(partial(course.has, "n2", rows))
+    await lose(["n1"])
+    await course.grace.post("n1", grade_import=request)
+    for node_id in NODES:
+        (item,) = (await course.grace.get(node_id, kind=lms.KIND_GRADE)).items
+        assert item.grade.points == 1
+
+
+async def test_a_conversion_ends_with_the_room_that_it_has_asked_for(course, monkeypatch):
+    monkeypatch.setattr(file_upkeep, "NO_ROOM_SECONDS", 0.1)
+    monkeypatch.setattr(health, "DISK_SECONDS", 0.01)
+    await course.hand_in(scan := noise(40 * CHUNK))
+    await course.cluster.stop_node("n3")
+    folder = course.folders["n3"]
+    state, room = folder.path.with_name("classroom.db"), health.RESUME_BYTES
+    with closing(sqlite3.connect(state)) as database, database:
+        inline = [(folder.read(key), key) for key in keys_of(scan)]
+        database.executemany("UPDATE chunk SET data = ? WHERE sha256 = ?", inline)
+    shutil.rmtree(folder.path)
+    await course.cluster.start_node(
+        "n3", lambda _: room - CHUNK * sum(folder.path_of(key).exists() for _, key in inline)
+    )
+
+    async def asked():
+        return re.search(r"needs (\d+) MiB", str(await course.status("n3")))
+
+    room = int((await eventually(asked))[1]) << 20
+    await eventually(lambda: asyncio.to_thread(lambda: state.stat().st_size < len(scan)))
+    assert await course.has("n3", scan)
 
 
 @pytest.mark.parametrize("is_missing", [False, True])
