@@ -184,11 +184,8 @@ class OperatorClient:
     def probe_bucket(self, node_id: str) -> lms.MoveFilesResponse:
         """Raises OperationRefused."""
         request = lms.MoveFilesRequest(probe=True)
-        try:
-            with _stub(self._addresses[node_id], self._certificate) as stub:
-                return stub.MoveFiles(request, timeout=RETRY_SECONDS, metadata=self._metadata)
-        except grpc.RpcError as error:
-            raise OperationRefused(_reason_of(error)[0], f"{node_id}: {_details(error)}") from None
+        with self._calling(node_id) as stub:
+            return stub.MoveFiles(request, timeout=RETRY_SECONDS, metadata=self._metadata)
 
     def add_runner(self, name: str) -> str:
         """Returns the runner's new token. The cluster gets only its digest. Raises OperationRefused."""
