@@ -250,10 +250,15 @@ class _Sink(io.RawIOBase):
         return len(data)
 
 
+def sizes_in(content: Content) -> dict[str, int]:
+    """The size of each member, by its path. Nothing is unpacked. Raises ArchiveError."""
+    return {_path(entry): entry.file_size for entry in _opened(content).infolist()}
+
+
 def emptied(content: Content, bytes_max: int, is_needed: Callable[[str, int], bool]) -> bytes:
     """A small archive with the same paths. Only the members that are needed, by their path and size, have
     their content. The smallest are asked about first. Raises ArchiveError."""
-    entries = {_path(entry): entry.file_size for entry in _opened(content).infolist()}
+    entries = sizes_in(content)
     if len(entries) > MEMBERS_MAX:
         raise ArchiveError(Fault.TOO_MANY_MEMBERS)
     needed = {path for path in sorted(entries, key=entries.__getitem__) if is_needed(path, entries[path])}

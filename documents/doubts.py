@@ -8,10 +8,11 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from enum import Enum, auto
 from functools import partial
+from itertools import takewhile
 from pathlib import PurePosixPath
 
 from documents import worker
-from documents.archives import Archive
+from documents.archives import MEMBERS_MAX, Archive, sizes_in
 from documents.embedded import embedded_data
 from documents.errors import CannotCheck, ExtractionError
 from documents.extraction import in_memory
@@ -172,6 +173,16 @@ def _whole_document(reader: Reader | None, content: bytes) -> Sequence[Block | s
         raise
 
 
+def _fitting(sizes: dict[str, int], room: int) -> set[str]:
+    """The members that can be read within the limits. Data must not crowd out the documents beside it."""
+    fitting: set[str] = set()
+    for path in sorted(sizes, key=lambda path: (format_of(path) in {None, Format.TEXT}, sizes[path])):
+        if sizes[path] <= room and len(fitting) < MEMBERS_MAX:
+            fitting.add(path)
+            room -= sizes[path]
+    return fitting
+
+
 class _Inspection:
     """Looks into one file, or into an archive with all its files."""
 
@@ -229,18 +240,17 @@ class _Inspection:
     def _in_archive(self, content: Content, depth: int) -> Iterator[Doubt]:
         if depth == ARCHIVE_DEPTH_MAX:
             raise CannotCheck
-        history = set()
-
-        def is_read(path: str) -> bool:
-            if ".git" in PurePosixPath(path).parts:
-                history.add(path)
-            return not (history or path.lower().endswith(_DATA) or path.startswith("__MACOSX/"))
-
-        archive = Archive(content, self._bytes_left, only=is_read)
-        self._bytes_left -= archive.unpacked_size
-        if history:
+        sizes = sizes_in(content)
+        paths = list(takewhile(lambda path: ".git" not in PurePosixPath(path).parts, sizes))
+        if len(paths) < len(sizes):
             yield Doubt(Cause.HISTORY)
+        paths = [path for path in paths if not (path.lower().endswith(_DATA) or path.startswith("__MACOSX/"))]
+        fitting = _fitting({path: sizes[path] for path in paths}, self._bytes_left)
+        archive = Archive(content, self._bytes_left, only=fitting.__contains__)
+        self._bytes_left -= archive.unpacked_size
         for member in archive.members:
             for doubt in self.doubts(member.path, archive.read(member), depth + 1):
                 yield replace(doubt, members=(member.path, *doubt.members))
         yield from doubts_between({each.path: partial(archive.read, each) for each in archive.members})
+        if len(fitting) < len(paths):
+            yield Doubt(Cause.UNCHECKED)

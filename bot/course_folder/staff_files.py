@@ -19,6 +19,7 @@ from documents.formats.notebook.cells import sources_of
 from documents.large_files import Content
 from documents.student_copy import UNPACKED_BYTES_MAX
 from documents.tables.workbook import first_texts
+from protos.limits import FILE_BYTES_MAX
 
 BYTES_READ = 100_000
 COLUMN_WORDS_MAX = 4
@@ -83,6 +84,8 @@ def paths_in(archive: Content) -> list[str]:
 def filled_in(task: FolderFile) -> str:
     """Returns a sentence if a notebook has a saved result in a cell that students are to fill in."""
     if format_of(task.path.name) is Format.NOTEBOOK:
+        if task.size > FILE_BYTES_MAX:  # mostly because of its saved results
+            return _("I cannot check it for notes, comments and solutions.")
         with suppress(ValueError):
             for cell in sources_of(shown_text(task.path.name, task.read())):
                 if cell.has_output and (gap := _GAP.search(cell.text)):

@@ -12,6 +12,7 @@ import pytest
 
 from bot.files.hidden_parts import removed_from_file
 from documents import worker
+from documents.archives import MEMBERS_MAX
 from documents.doubts import Cause, doubts_and_notes
 from documents.errors import CannotCheck, ExtractionError
 from documents.extraction import extracted
@@ -115,3 +116,19 @@ def test_a_failure_of_the_storage_is_not_blamed_on_the_file() -> None:
     with pytest.raises(OSError, match="the disk"):
         findings_in(Format.ZIP, LargeFile(MB, fail))
     assert worker.run(partial(whole, large(NOISE), len(NOISE))) == NOISE
+
+
+@pytest.mark.parametrize(("count", "size"), [(1, 201 * MB), (MEMBERS_MAX + 1, 1)])
+def test_data_beyond_the_limits_does_not_hide_the_secrets_beside_it(count: int, size: int) -> None:
+    packed = io.BytesIO()
+    with zipfile.ZipFile(packed, "w", zipfile.ZIP_DEFLATED, compresslevel=1) as archive:
+        for number in range(count):
+            archive.writestr(f"data/{number}.bin", bytes(size))
+        archive.writestr("deck.pptx", deck())
+        archive.writestr(".git/HEAD", "main")
+    doubts = doubts_and_notes("lab.zip", large(packed.getvalue()))
+    assert [(each.cause, each.members) for each in doubts if not each.is_note] == [
+        (Cause.HISTORY, ()),
+        (Cause.UNSEEN, ("deck.pptx",)),
+        (Cause.UNCHECKED, ()),
+    ]

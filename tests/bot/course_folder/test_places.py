@@ -130,6 +130,14 @@ async def test_a_task_is_held_if_a_gap_has_a_result(chat: Chats) -> None:
     assert sorted((await planned(grace, files)).screening.held_back) == ["hw/hw1.ipynb", "hw/hw2.ipynb"]
 
 
+@pytest.mark.slow
+async def test_a_solved_task_is_held_however_large_its_results_are(chat: Chats) -> None:
+    plot = {"output_type": "display_data", "data": {"image/png": "A" * 21 * 2**20}}
+    cell = {"cell_type": "code", "source": "# YOUR CODE HERE\nplot(4)", "outputs": [plot]}
+    plan = await planned(await chat("grace"), {"hw/hw1.ipynb": json.dumps({"cells": [cell]})})
+    assert list(plan.screening.held_back) == ["hw/hw1.ipynb"]
+
+
 def test_a_title_has_html_only_as_its_subject(calendar: Calendar) -> None:
     kept = ["The <div> element", "`<b>a</b>`", "List<T>"]
     headings = ['<a name="top"></a>Start', "<b>Big</b> birds", *kept]
