@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import Awaitable, Callable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
 from typing import Any, Generic, NamedTuple, TypeVar
 
@@ -36,6 +37,10 @@ from documents.model import DOUBTFUL
 from protos.limits import DISPLAY_NAME_CHARACTERS_MAX, FILE_BYTES_MAX, FILES_MAX
 
 T = TypeVar("T")
+
+COPY_SECONDS = 5.0
+"""A card waits so long for a students' copy that the nodes are still making."""
+_ONLY_ABOUT_FILE = frozenset({"BUCKET_DOWN", "FILE_NOT_CHECKED", "NO_ROOM_FOR_COPY", "PREPARING_COPY"})
 
 PAGE_ITEMS = 8
 """The items on a page of a list. Each has a button."""
@@ -265,6 +270,23 @@ async def attached_files(
     return [await download_file(chat, item_id, file, with_content=with_content) for file in files]
 
 
+async def files_or_buttons(
+    chat: Chat, command: str, word: str, item_id: str, files: Sequence[File]
+) -> tuple[list[OutgoingFile], list[Button]]:
+    """For a card that is of use without its files. If they cannot come with it, each has a button, which
+    sends it or says why not. `command` and `word` open the card."""
+    is_preparing = not all(file.size for file in files) and not chat.incoming.may_be_program
+    sent = []
+    try:
+        with suppress(TimeoutError):
+            async with asyncio.timeout(COPY_SECONDS if is_preparing else None):
+                sent = await attached_files(chat, item_id, files)
+    except LmsError as error:
+        if error.reason not in _ONLY_ABOUT_FILE:
+            raise
+    return sent, [] if sent else _buttons_for(command, word, files)
+
+
 async def download_file(
     chat: Chat, item_id: str, file: File, *, as_student: bool = False, with_content: bool = False
 ) -> OutgoingFile:
@@ -298,12 +320,12 @@ async def file_card(chat: Chat, item_id: str, files: Sequence[File], number: int
 
 def file_buttons(chat: Chat, command: str, item_id: str, files: Sequence[File]) -> list[Button]:
     """A button for each file, if they are too large to come with the card."""
-    if _fit_together(files) or chat.incoming.draws_blocks:
-        return []
-    return [
-        button(phrases.file_line(file.name, file.size), command, item_id, str(number))
-        for number, file in enumerate(files, start=1)
-    ]
+    return [] if _fit_together(files) or chat.incoming.draws_blocks else _buttons_for(command, item_id, files)
+
+
+def _buttons_for(command: str, word: str, files: Sequence[File]) -> list[Button]:
+    labels = (phrases.file_line(file.name, file.size) if file.size else file.name for file in files)
+    return [button(label, command, word, str(number)) for number, label in enumerate(labels, start=1)]
 
 
 def _fit_together(files: Sequence[File]) -> bool:

@@ -29,11 +29,10 @@ from bot.replies import (
     FILE_NUMBER,
     PAGE,
     PAGE_ITEMS,
-    attached_files,
     button,
     card,
-    file_buttons,
     file_card,
+    files_or_buttons,
     paginate,
 )
 from bot.replies.assignment_changes import describe_change
@@ -211,7 +210,7 @@ async def _assignment_card(chat: Chat, assignment: Assignment, about: str | None
         details.append(await _extensions(chat, assignment))
         changes = [_change_row(chat, change) for change in assignment.changes[-CHANGES_SHOWN:]]
         details.append(Listing(changes, _("Changes")))
-    sent = await attached_files(chat, assignment.id, files)
+    sent, file_buttons = await files_or_buttons(chat, "assignments", assignment.id, assignment.id, files)
     # A student's copy can be smaller than the stored file.
     details.append(Attached([phrases.file_line(each.name, each.size) for each in sent]))
     instructions = await _instructions(chat, assignment)
@@ -224,7 +223,7 @@ async def _assignment_card(chat: Chat, assignment: Assignment, about: str | None
         *details,
         buttons=[
             *instructions.links,
-            *file_buttons(chat, "assignments", assignment.id, files),
+            *file_buttons,
             *earlier_button("assignments", assignment),
             *previews,
             *_next_steps(chat, assignment),

@@ -30,11 +30,10 @@ from bot.replies import (
     PAGE,
     PAGE_ITEMS,
     WORD_SEARCH,
-    attached_files,
     button,
     card,
-    file_buttons,
     file_card,
+    files_or_buttons,
     nothing_matches,
     paginate,
     read_page,
@@ -169,7 +168,7 @@ async def _what_is_graded(chat: Chat, newest: Mapping[str, Submission], grades: 
 async def _one_grade(chat: Chat, grade: Grade) -> Reply:
     chat.opened_id = grade.id
     assignment = await chat.lms.assignment(grade.assignment_id)
-    files = await attached_files(chat, grade.id, grade.files)
+    files, file_buttons = await files_or_buttons(chat, "grades", grade.assignment_id, grade.id, grade.files)
     is_zero_without_work = grade.recorded and not (grade.earned or grade.excused or assignment.rules.on_paper)
     return card(
         f"{grade.assignment_label}, {grade_points(grade)}",
@@ -185,7 +184,7 @@ async def _one_grade(chat: Chat, grade: Grade) -> Reply:
             (_("Graded on"), chat.calendar.absolute(grade.graded_at)),
         ),
         buttons=[
-            *file_buttons(chat, "grades", grade.assignment_id, grade.files),
+            *file_buttons,
             *commented_pdf_buttons(grade),
             button(_("Request a regrade"), "regrade", grade.assignment_id),
             menu_button("grades"),

@@ -24,11 +24,10 @@ from bot.replies import (
     PAGE,
     WORD_SEARCH,
     ListPage,
-    attached_files,
     button,
     card,
-    file_buttons,
     file_card,
+    files_or_buttons,
     paginate,
     read_page,
     searched,
@@ -149,8 +148,8 @@ def _row(chat: Chat, query: Query) -> Row:
 
 
 async def _with_files(chat: Chat, query: Query, thread: Reply) -> Reply:
-    rows = ((each,) for each in file_buttons(chat, "questions", query.id, query.all_files))
-    files = await attached_files(chat, query.id, query.all_files)
+    files, buttons = await files_or_buttons(chat, "questions", query.id, query.id, query.all_files)
+    rows = ((each,) for each in buttons)
     return replace(thread, files=tuple(files), buttons=(*rows, *thread.buttons))
 
 

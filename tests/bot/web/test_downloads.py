@@ -5,23 +5,23 @@ from __future__ import annotations
 import gc
 import io
 import zipfile
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from random import Random
 
 import aiohttp
 import pytest
 from PIL import Image
 
-from bot.client import LmsError
+from bot.client import AssignmentRules, LmsError
 from bot.core.messages import ArchiveMember, StoredFile
 from bot.files.sent_archives import streamed_archive
 from documents.large_files import MB
 from lms_cluster.api.files import FileTransfers
-from lms_cluster.api.student_copies import StudentCopy
+from lms_cluster.api.student_copies import StudentCopies, StudentCopy
 from lms_cluster.errors import invalid_field, lms_error
 from lms_cluster.node.contents import Contents
 from protos.shared.text_caches import clear_text_caches
-from tests.bot.web.client import Refused
+from tests.bot.web.client import Refused, text_of
 from tests.bot.web.documents import Course
 from tests.bot.web.room import Room
 from tests.bot.web.test_viewer import content, download, parts_of, read
@@ -199,3 +199,19 @@ async def test_a_download_waits_for_a_node_that_prepares_its_copy(room, course, 
         await download(ada, item=lab)
     waits_at = range(1, len(SMALL))
     assert (await download(ada, item=lab) == SMALL, refusals) == (True, [])
+
+
+@pytest.mark.parametrize("reason", ["BUCKET_DOWN", "FILE_NOT_CHECKED", "NO_ROOM_FOR_COPY", "PREPARING_COPY"])
+async def test_an_assignment_opens_while_its_file_cannot_be_had(room, course, monkeypatch, reason) -> None:
+    async def refuse(_copies, file):
+        raise lms_error(reason, file=file.name, retry_seconds=0.1)
+
+    monkeypatch.setattr("bot.replies.COPY_SECONDS", 0.5 if reason == "PREPARING_COPY" else 600)
+    ada, grace, due = await room.open("ada"), await course.of("grace"), datetime.now(UTC) + timedelta(days=2)
+    rules = AssignmentRules(files=(await grace.upload("lab.py", "", SOLVED.encode()),))
+    with monkeypatch.context() as outage:
+        outage.setattr(StudentCopies, "copy_of", refuse)
+        await grace.add_assignment("with-a-file", "Lab", "Count the herons.", 10, due, rules)
+        assert "Count the herons." in text_of(await ada.say("/assignments A1"))
+    await ada.press("lab.py")
+    assert [file["name"] for each in ada.messages.values() for file in each["files"]] == ["lab.py"]
