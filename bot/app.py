@@ -237,6 +237,7 @@ async def run_console(config: Config, state: Path, options: ConsoleOptions) -> i
                 language=language,
                 languages=languages,
                 at_terminal=at_terminal,
+                look_ups=frozenset(name for name, each in classroom.registry.commands.items() if each.aside),
             )
             adapter.on_saved = store.keep_download
             await run_adapter(

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import re
 from collections import deque
-from collections.abc import Sequence
+from collections.abc import Container, Sequence
 from itertools import takewhile
 
 from bot.core.blocks import Table
@@ -63,11 +63,11 @@ def _overwrites(action: Action) -> bool:
     return _agrees(action) or bool(re.search("^Overwrite | überschreiben$", _label(action)))
 
 
-def _is_look_up(action: Action) -> bool:
-    """A command with arguments may have a card of its own, which a later "no" answers."""
-    return (
-        isinstance(action, Line) and _command(action) not in {"", "cancel"} and " " not in action.text.strip()
-    )
+def _is_look_up(action: Action, look_ups: Container[str]) -> bool:
+    """Any other command with arguments may have a card of its own, which a later "no" answers."""
+    if not isinstance(action, Line) or _command(action) in {"", "cancel"}:
+        return False
+    return _command(action) in look_ups or " " not in action.text.strip()
 
 
 class EarlierScript:
@@ -103,12 +103,12 @@ class EarlierScript:
             self._awaits_total = reply.next_message.startswith("gradenext:") and not has_rubric
         self.last_press = reply.if_unanswered if reply.is_answer_clear else ""
 
-    def missing_press(self, action: Action, waiting: Sequence[Action]) -> str:
+    def missing_press(self, action: Action, waiting: Sequence[Action], look_ups: Container[str]) -> str:
         """Returns the data of a button to press first, if the script has passed over the last question."""
         if not (isinstance(action, SendFiles) or _command(action)):
             words = action.text if isinstance(action, Line) else _label(action)
             return self._if_answered if _QUIZ_ANSWER.fullmatch(words) and not _label(action).isdigit() else ""
-        answer = next((each for each in (action, *waiting) if not _is_look_up(each)), action)
+        answer = next((each for each in (action, *waiting) if not _is_look_up(each, look_ups)), action)
         chooses = _label(answer) in {each.label for each in self._with("pick:")}
         return "" if chooses or _declines(answer) or _command(answer) == "cancel" else self._if_unanswered
 

@@ -531,7 +531,7 @@ class DialogRunner:
             with_version(Button(_("Cancel"), f"cancel:{steps.tag(dialog)}"), dialog),
         )
         if drawn.only_raises_scores or card.is_answer_clear:
-            card = replace(card, if_unanswered=answers[0].data, is_answer_clear=True)
+            card = replace(card, if_unanswered=answers[0].data)
         removals = removal_buttons(command, dialog) if command.collects else ()
         removals = tuple(with_version(each, dialog) for each in removals)
         card = card.changing_buttons(lambda button: _with_tag(button, dialog))

@@ -87,6 +87,8 @@ async def test_a_file_name_can_be_used_again_without_an_answer(run, following):
         (":press Replaces M1", "Updated Two"),
         ("/cancel", "Cancelled"),
         ("/materials | /cancel", "Cancelled"),
+        ("/materials M1 | /cancel", "Cancelled"),
+        ("/materials M1 | :press Replaces One", "Updated Two"),
         ("/materials | :press Replaces One", "Updated Two"),
     ],
 )

@@ -131,7 +131,7 @@ async def test_a_script_need_not_confirm_that_a_score_rises():
         await course.play('grace: /extend A1 Lab "2026-11-19 12:00" | [Confirm]')
         (card,) = await course.play("grace: /sections Lab add=linus")
         assert card.if_unanswered == answers(card)[0].data
-        assert card.is_answer_clear
+        assert not card.is_answer_clear  # a script that ends here may say no in its next run
 
 
 @pytest.mark.parametrize(("percent", "is_confirmed"), [(5, True), (50, False)])

@@ -60,6 +60,8 @@ class ConsoleAdapter(local.LocalAdapter):
     language: str = ""
     languages: Languages = lambda chat: ()
     at_terminal: bool = False
+    look_ups: frozenset[str] = frozenset()
+    """The commands after which an open question can still be answered."""
 
     def __post_init__(self) -> None:
         super().__init__()
@@ -96,7 +98,8 @@ class ConsoleAdapter(local.LocalAdapter):
                 self._waiting = [parse_action(each) for each in self.lines.waiting()]
                 if not self._has_read():
                     script, action = self._messages[self.chat].script, parse_action(line.strip())
-                    await self._press_for_script(handle, script.missing_press(action, self._waiting))
+                    press = script.missing_press(action, self._waiting, self.look_ups)
+                    await self._press_for_script(handle, press)
                 incoming = (
                     self._parse(line, offered) if question is None else self._parse_answer(line, question)
                 )
