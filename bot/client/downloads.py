@@ -5,15 +5,11 @@ from __future__ import annotations
 
 import hashlib
 import time
-from collections.abc import AsyncGenerator, Awaitable, Callable, Sequence
-from dataclasses import dataclass
+from collections.abc import AsyncGenerator, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
-import grpc
-
-from bot.client.connection import Calls, lms_error
-from bot.client.node_versions import NodesOutdated
+from bot.client.connection import Calls
 from bot.client.types import file_from
 from bot.client.values import File
 from bot.core.errors import LmsError
@@ -25,8 +21,6 @@ from protos.limits import FILE_BYTES_MAX
 if TYPE_CHECKING:
     from protos.lms_pb2_grpc import LmsServiceAsyncStub
 
-T = TypeVar("T")
-
 CALL_SECONDS = 30.0
 PICTURE_SECONDS = 20.0
 """The quote is shown without its page after this time."""
@@ -36,13 +30,6 @@ RANGE_BYTES_MIN = 512 * 1024
 RANGE_BYTES_MAX = 4 * 1024 * 1024
 RANGE_SECONDS = 0.25
 """A reader gets about as much at once as it takes in this time, so a slow one holds little memory."""
-
-
-@dataclass(frozen=True, slots=True)
-class FileRange:
-    file: File
-    offset: int
-    content: bytes
 
 
 class DownloadCalls(Calls):
@@ -66,16 +53,14 @@ class DownloadCalls(Calls):
     async def describe_file(self, stored: StoredFile) -> File:
         """The digest and the size of what this user gets. Does not wait for the content."""
 
-        async def attempt(
-            request: lms_pb2.DownloadRequest, stub: LmsServiceAsyncStub, seconds: float
-        ) -> File:
-            call = stub.Download(request, timeout=seconds, metadata=self._bearer)
+        async def attempt(stub: LmsServiceAsyncStub, seconds: float) -> File:
+            call = stub.Download(_request(stored, 0, 1), timeout=seconds, metadata=self._bearer)
             try:
                 return file_from((await anext(aiter(call))).file)
             finally:
                 call.cancel()
 
-        return await self._with_range(attempt, stored, 0, 1)
+        return await self._nodes.call(attempt, CALL_SECONDS)
 
     async def streamed_file(self, stored: StoredFile) -> OutgoingFile:
         """A file whose content is read when it is sent."""
@@ -91,26 +76,26 @@ class DownloadCalls(Calls):
         digest, offset, length = hashlib.sha256(), start, RANGE_BYTES_MIN
         while end is None or offset < end:
             began = time.monotonic()
-            part = await self.read_range(stored, offset, min(length, end - offset) if end else length, sha256)
-            sha256, end = part.file.sha256, min(end or part.file.size, part.file.size)
-            piece = part.content[offset - part.offset : end - part.offset]
+            wanted = min(length, end - offset) if end else length
+            file, piece = await self.read_range(stored, offset, wanted, sha256)
+            sha256, end = file.sha256, min(end or file.size, file.size)
             offset += len(piece)
-            if (start, end) == (0, part.file.size):
+            if (start, end) == (0, file.size):
                 digest.update(piece)
                 if offset == end and digest.hexdigest() != sha256:
                     raise _corrupted()
             yield piece
-            del part, piece  # the next call may have to wait
+            del piece  # the next call may have to wait
             is_fast = time.monotonic() - began < RANGE_SECONDS
             length = min(2 * length, RANGE_BYTES_MAX) if is_fast else max(length // 2, RANGE_BYTES_MIN)
 
-    async def read_range(self, stored: StoredFile, offset: int, length: int, sha256: str = "") -> FileRange:
-        """At least these bytes: a node of 0.6.0 sends the whole file. Raises LmsError, also if the file no
-        longer has the digest `sha256`."""
+    async def read_range(
+        self, stored: StoredFile, offset: int, length: int, sha256: str = ""
+    ) -> tuple[File, bytes]:
+        """Raises LmsError, also if the file no longer has the digest `sha256`."""
+        request = _request(stored, offset, length)
 
-        async def receive(
-            request: lms_pb2.DownloadRequest, stub: LmsServiceAsyncStub, seconds: float
-        ) -> tuple[File, bytes]:
+        async def receive(stub: LmsServiceAsyncStub, seconds: float) -> tuple[File, bytes]:
             async with self._nodes.download_turn():
                 # After a failure, `seconds` can be too short for a range.
                 return await self._receive(FILE_BYTES_MAX, request, stub, max(seconds, CALL_SECONDS))
@@ -118,35 +103,16 @@ class DownloadCalls(Calls):
         deadline = time.monotonic() + PREPARING_SECONDS
         while True:
             try:
-                file, content = await self._with_range(receive, stored, offset, length)
+                file, content = await self._nodes.call(receive, CALL_SECONDS)
                 break
             except LmsError as error:
                 if error.reason != "PREPARING_COPY" or time.monotonic() > deadline:
                     raise
         if sha256 not in {"", file.sha256}:
             raise changed_meanwhile(file.name)
-        if len(content) not in {file.size, min(length, file.size - offset)}:
+        if len(content) != min(length, file.size - offset):
             raise _corrupted()
-        return FileRange(file, 0 if len(content) == file.size else offset, content)
-
-    async def _with_range(
-        self,
-        send: Callable[[lms_pb2.DownloadRequest, LmsServiceAsyncStub, float], Awaitable[T]],
-        stored: StoredFile,
-        offset: int,
-        length: int,
-    ) -> T:
-        """A node of 0.6.0 refuses a range, and has no large files. It is asked for the whole file."""
-
-        async def attempt(stub: LmsServiceAsyncStub, seconds: float) -> T:
-            try:
-                return await send(_request(stored, offset, length), stub, seconds)
-            except grpc.aio.AioRpcError as failure:
-                if not isinstance(lms_error(failure), NodesOutdated):
-                    raise
-            return await send(_request(stored), stub, seconds)
-
-        return await self._nodes.call(attempt, CALL_SECONDS)
+        return file, content
 
     async def _download(
         self,

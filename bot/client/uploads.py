@@ -9,8 +9,6 @@ from contextlib import AbstractAsyncContextManager, contextmanager, suppress
 from contextvars import ContextVar
 from typing import TYPE_CHECKING
 
-import grpc
-
 from bot.client import connection
 from bot.client.connection import NO_QUORUM, TOO_MANY_UPLOADS, RunningUpload
 from bot.client.downloads import DownloadCalls
@@ -25,7 +23,6 @@ from bot.core.phrases import format_size
 from bot.core.rehearsal import REHEARSING
 from documents.large_files import Content
 from protos import lms_pb2
-from protos.limits import FILE_BYTES_MAX
 
 if TYPE_CHECKING:
     from protos.lms_pb2_grpc import LmsServiceAsyncStub
@@ -131,12 +128,7 @@ class UploadCalls(DownloadCalls):
         self, stub: LmsServiceAsyncStub, seconds: float, header: lms_pb2.UploadHeader | None = None
     ) -> lms_pb2.CheckUploadResponse:
         request = lms_pb2.CheckUploadRequest(header=header)
-        try:
-            return await stub.CheckUpload(request, timeout=seconds, metadata=self._bearer)
-        except grpc.aio.AioRpcError as failure:
-            if failure.code() is not grpc.StatusCode.UNIMPLEMENTED:
-                raise
-            return lms_pb2.CheckUploadResponse(bytes_max=FILE_BYTES_MAX)  # a node of 0.6.0
+        return await stub.CheckUpload(request, timeout=seconds, metadata=self._bearer)
 
     async def _send_rest(
         self,

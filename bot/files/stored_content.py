@@ -36,10 +36,10 @@ class _Blocks:
             end = next(
                 (each for each in starts if each > missing[0] and blocks[each]), starts[-1] + BLOCK_BYTES
             )
-            part = await lms.read_range(stored, missing[0], end - missing[0], sha256)
-            for at in range(0, len(part.content), BLOCK_BYTES):
-                start = part.offset + at
-                blocks[start] = kept[sha256, start] = part.content[at : at + BLOCK_BYTES]
+            _file, part = await lms.read_range(stored, missing[0], end - missing[0], sha256)
+            for at in range(0, len(part), BLOCK_BYTES):
+                start = missing[0] + at
+                blocks[start] = kept[sha256, start] = part[at : at + BLOCK_BYTES]
         return b"".join(blocks[start] for start in starts)[offset % BLOCK_BYTES :][:length]
 
 

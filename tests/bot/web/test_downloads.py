@@ -18,7 +18,7 @@ from bot.files.sent_archives import streamed_archive
 from documents.large_files import MB
 from lms_cluster.api.files import FileTransfers
 from lms_cluster.api.student_copies import StudentCopies, StudentCopy
-from lms_cluster.errors import invalid_field, lms_error
+from lms_cluster.errors import lms_error
 from lms_cluster.node.contents import Contents
 from protos.shared.text_caches import clear_text_caches
 from tests.bot.web.client import Refused, text_of
@@ -54,13 +54,8 @@ def node(monkeypatch: pytest.MonkeyPatch) -> list:
     return hooks
 
 
-@pytest.mark.parametrize("source", ["small", "large", "own message", "node of 0.6.0"])
-async def test_a_player_gets_the_ranges_that_it_asks_for(room: Room, course: Course, node, source) -> None:
-    def refuse_ranges(request, response) -> None:
-        if request.length:
-            raise invalid_field("field 5", "UNKNOWN_FIELD", message="DownloadRequest")
-
-    node += [refuse_ranges] if "0.6.0" in source else []
+@pytest.mark.parametrize("source", ["small", "large", "own message"])
+async def test_a_player_gets_the_ranges_that_it_asks_for(room: Room, course: Course, source) -> None:
     ada, film = await room.open("ada"), LARGE if source == "large" else SMALL
     if source == "own message":
         await ada.say(files=[await ada.upload("film.mp4", film)])
