@@ -145,7 +145,8 @@ async def test_a_file_that_cannot_be_checked_stays_with_the_staff(chat: Chats) -
 async def test_any_file_is_published_for_download(chat: Chats, name: str, is_faulty: bool) -> None:
     grace, ada = await chat("grace"), await chat("ada")
     reply = (await grace.run("upload", file=(grace.attach(name, b"\x81\x82\x83"),))).text.plain
-    assert ("the tutor cannot read it" in reply, "save it as" in reply) == (True, is_faulty)
+    note = "the tutor cannot use a recording" if name == "talk.mp3" else "the tutor cannot read it"
+    assert (note in reply, "save it as" in reply) == (True, is_faulty)
     assert (await ada.run("materials", which="M1")).files[0].content == b"\x81\x82\x83"
 
 
