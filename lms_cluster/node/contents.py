@@ -74,9 +74,11 @@ class PeerChunks:
     async def fetch(self, keys: Sequence[bytes], members: Membership) -> Fetched:
         """Asks one node after the other. Those that have failed come last."""
         fetched = Fetched()
-        configured = ((node, self.configured.get(node, "")) for node in members.members)
-        known = (*self.peers().items(), *configured, *members.addresses)
-        others = dict.fromkeys(address for node, address in known if node != self.node_id and address)
+        known = dict(members.addresses) | {
+            node: address for node, address in self.configured.items() if node in members.members
+        }
+        known |= {node: address for node, address in self.peers().items() if address}
+        others = [address for node, address in known.items() if node != self.node_id and address]
         for address in sorted(others, key=lambda each: self._failed_at.get(each, 0.0)):
             if wanted := [key for key in keys if key not in fetched.chunks]:
                 try:
