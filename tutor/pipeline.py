@@ -28,7 +28,7 @@ from tutor.ranking import FOCUSED, GLANCE, QUICK, THOROUGH, Calibration, Ranked,
 from tutor.sections import section_preferences
 from tutor.selection import SUGGESTIONS_MAX, Selection, select_answer, select_correction, select_suggestions
 from tutor.short_answer import ShortAnswers
-from tutor.study.replies import only_quotes, step_meant, study_reply, with_next_steps
+from tutor.study.replies import only_quotes, step_meant, study_reply, with_next_steps, within_limits
 from tutor.types import Answer, Basis, Mode, Passage, Question, QuestionType, Quote, Slot
 from tutor.units import Kind
 from tutor.wording import Query, as_one_query, brings_own_problem, queries_in, refers_back
@@ -108,7 +108,9 @@ class Pipeline:
         step, answer = question.step, None
         if question.opened and not only_quotes(step):
             answer = self._from_opened(question, stop)
-        if step and answer is None:
+        if step and answer:
+            answer = within_limits(self, question, step, answer, stop)
+        elif step:
             answer = study_reply(self, replace(question, opened=()), step, stop)
         if answer:
             yield Sources(answer.quotes)
@@ -137,7 +139,10 @@ class Pipeline:
             results = self._results_alone(message, passages, stop)
             if not self._is_better_than_course(results, question, stop):
                 return None
-        answer = self.reply(Question(message, passages, question.policy), results)
+        asked = Question(message, passages, question.policy)
+        answer = self.reply(asked, results)
+        if not (refers or _is_about_rules(results[0])):
+            answer = with_next_steps(self, asked, answer)
         quotes = tuple(replace(each, passage=len(question.passages) + each.passage) for each in answer.quotes)
         return replace(answer, quotes=quotes, refers_to_opened=refers)
 
@@ -161,7 +166,7 @@ class Pipeline:
     def _from_course(self, question: Question, stop: Stop) -> Iterator[Part]:
         first, *_ = results = self.results(question, stop)
         answer = step_meant(self, question, first) or self.reply(question, results)
-        if not (first.ranking and first.ranking[0].candidate.is_about_rules):
+        if not _is_about_rules(first):
             answer = with_next_steps(self, question, answer)
         yield Sources(answer.quotes)
         yield answer
@@ -386,7 +391,7 @@ def _confirms(bare: Result, whole: Result) -> bool:
 
 
 def _is_about_rules(result: Result) -> bool:
-    return result.ranking[0].candidate.is_about_rules
+    return any(each.candidate.is_about_rules for each in result.ranking[:1])
 
 
 def _strength(selection: Selection) -> tuple[bool, float]:

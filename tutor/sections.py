@@ -9,7 +9,7 @@ from itertools import groupby
 
 from tutor.index import Index
 from tutor.keywords import Bm25, terms
-from tutor.selection import section_of, section_passages
+from tutor.selection import section_of
 from tutor.types import Passage
 from tutor.units import Unit, units
 
@@ -39,10 +39,6 @@ def sections_in(passages: Sequence[Passage]) -> list[Section]:
     """Returns the sections of each material in reading order."""
     ordered = sorted(range(len(passages)), key=lambda at: (passages[at].material_id, passages[at].offset))
     return [_section(passages, list(run)) for _, run in groupby(ordered, lambda at: section_of(passages[at]))]
-
-
-def section_at(passages: Sequence[Passage], number: int) -> Section:
-    return _section(passages, section_passages(passages, number))
 
 
 def closest_sections(

@@ -9,7 +9,7 @@ from datetime import datetime
 from bot.arguments.titles import id_of
 from bot.arguments.weeks import WEEK, week_of
 from bot.client import Assignment, Material
-from bot.study.kinds import HELP, OUTLINE, RULES, subject_words
+from bot.study.kinds import ARRANGEMENTS, HELP, OUTLINE, RULES, subject_words
 from bot.study.tasks import TASK_NUMBER
 from protos.shared.names import Form, Item, Spelling, find_numbered, name_assignments
 from protos.shared.names_nouns import READINGS
@@ -65,14 +65,18 @@ def materials_to_outline(
     message: str, materials: Sequence[Material], now: datetime, opened_id: str
 ) -> list[Material] | None:
     """Returns None unless the message asks for the outline of a week or a material."""
-    if not (cue := OUTLINE.search(message)) or re.search(r"\b(?:due|(?:to|i) do)\b", message):
+    cue = OUTLINE.search(message)
+    if not cue or ARRANGEMENTS.search(message) or re.search(r"\b(?:to|[Ii]) do\b", message):
         return None
     if (named := materials_named(message, materials, now)) is not None:
-        return named
+        # Without materials, the syllabus may still say what a week is about.
+        return None if not named and cue[0].lower().startswith("what") else named
     rest = message if cue[0].endswith(("about", "cover")) else OUTLINE.sub("", message)
     words = {stem(word) for word in subject_words(rest) if word not in _AROUND_TITLES}
     if not words:
         return [each for each in materials if each.id == opened_id] or None
+    if words <= {stem("course"), stem("class")}:
+        return None
     titles = [(each, set(map(stem, subject_words(each.title)))) for each in materials]
     exact = [each for each, title in titles if words == title]
     return exact or [each for each, title in titles if words <= title] or None
@@ -86,7 +90,7 @@ def assignments_to_help_with(
     if only_title := id_of(message, work):
         return [each for each in work if each.id == only_title]
     names_task = TASK_NUMBER.search(message)
-    if RULES.search(message) or not (names_task or HELP.search(message)):
+    if RULES.search(message) or ARRANGEMENTS.search(message) or not (names_task or HELP.search(message)):
         return []
     items = [Item(each.id, each.title, bool(each.questions)) for each in assignments]
     rest, is_homework = TASK_NUMBER.sub("", message), _ANY_HOMEWORK.search(message)
@@ -98,14 +102,21 @@ def assignments_to_help_with(
     ]
     named = {id_ for each in names for id_ in each.ids}
     named |= {each.id for each in work if _has_title(message, each.title)}
+    if is_feedback(current_id):
+        return [each for each in work if each.id in named and not each.past_due]
     if names or named:
         return [each for each in work if each.id in named]
     if not (is_homework or names_task):
         return []
-    is_asked = is_homework or HELP.search(message)
+    # An opened material or quiz has its own "question 2".
+    is_asked = is_homework or (HELP.search(message) and not current_id)
     return [each for each in work if each.id == current_id] or [
         each for each in work if each.is_open and is_asked
     ]
+
+
+def is_feedback(opened_id: str) -> bool:
+    return opened_id.startswith("S")
 
 
 def has_tasks(assignment: Assignment) -> bool:

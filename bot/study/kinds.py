@@ -19,6 +19,8 @@ CHARACTERS_MAX = 400
 NOT_UNDERSTOOD = "I don't understand"
 """What the tutor reads if the message names no subject."""
 BELIEF_WORDS_MIN = 3
+OTHER_WORDS_MAX = 2
+"""With more, "submit" and "fails" may be words of the course's subject."""
 
 
 def _any_of(*patterns: str) -> re.Pattern[str]:
@@ -28,7 +30,10 @@ def _any_of(*patterns: str) -> re.Pattern[str]:
 
 _NOT = r"(?:(?:do|does|did|ca|wo|is|could)n't|cannot|not)"
 _EXAM = r"(?:exams?|mid-?terms?|finals?(?! (?!exam|and|or|too)\w)|test(?! \w)|quiz|klausur|prüfung)"
-_HAND_IN = r"(?:submit\w*|submission|upload\w*|(?:hand|turn)\w* (?:\w+ ){0,3}in|abgeben|abgabe|hochladen)"
+_HAND_IN = (
+    r"(?:submit\w*|submission|upload\w*|(?:hand|turn)(?:ed|ing)? (?!up|o[nf])(?:\w+ ){0,3}in"
+    r"|abgeben|abgabe|hochladen)"
+)
 
 OUTLINE = _any_of(
     r"summar\w+|sum (?:\w+ ){0,2}up|recap\w*|overview|outline|tl;? ?dr|gist|run-?down|takeaways?"
@@ -47,15 +52,22 @@ HELP = _any_of(
     r"|(?:answer|solution)s? (?:to|for)",
     r"(?:you|u|just) (?:\w+ )?(?:write|do|give)|hilfe|hilf|tipp|nicht weiter|verstehe",
 )
+ARRANGEMENTS = _any_of(
+    r"due(?! to)|optional|mandatory|compulsory|posted|released|opens|typo|cheating|plagiarism",
+    r"^when (?:is|are|will)|how many (?:points|pages|words|questions)|how long (?:\S+ ){0,3}(?:should|must)",
+    r"(?:are|is) there (?:\w+ )?solutions?|get to the|lay out|lost my",
+)
+"""A message with one of these asks about an item, and not about its subject."""
 RULES = _any_of(
-    rf"{_HAND_IN}|due(?! to)|deadline|late|extension|more time|grades?|graded|regrade|feedback|worth|marks",
+    rf"{_HAND_IN}|due(?! to)|deadline|late|extension|more time|grades?|graded|regrade|worth|marks",
+    r"(?:my|the|get|got|any) feedback(?! loop)|los[te] (?:\w+ )?points?|access (?:to )?(?:the|my|it)",
     r"allowed|permitted|(?:can|may) (?:i|we) (?:use|work|get help|ask)|team|partners?|friends?|office hours",
-    r"download|access|sick|ill|instructor|professor|fällig|frist|punkte|darf",
+    r"download|sick|ill|instructor|professor|fällig|frist|punkte|darf",
 )
 """A message with one of these asks how the course is run."""
 PRACTICE = _any_of(
-    r"(?:quiz|test|drill) me|(?:give|got|have|get|want|need|any|some"
-    r"|more) (?:\w+ ){0,3}(?<!in )practi[cs]e(?! (?:exam|quiz))",
+    r"(?:quiz|test|drill) me|^(?!wh(?:y|en|ere)).*\b(?:give|got|have|get|want|need|any|some"
+    r"|more) (?:\w+ ){0,3}(?<!in )practi[cs]e(?! (?:exam|quiz|mid|final|test))",
     r"(?:one|problems?|questions?|exercises?|something) (?:\S+ ){0,5}(?:i (?:can|could)|to) (?:try"
     r"|practi[cs]e)",
     r"(?:ask|give) me (?:\w+ ){1,3}(?:questions?|problems?|exercises?)(?! \d)",
@@ -81,14 +93,15 @@ _SIMPLER = _any_of(
     r"einfacher",
 )
 _OWN_RESULT = _any_of(
-    r"(?:i|we)(?:'m| am| keep)? (?:got|get|getting|ended up with|calculated|computed|found|have|wrote|put"
-    r"|said)",
+    r"(?:i|we)(?:'m| am| keep)? (?:got|get|getting|ended up with|calculated|computed|found|wrote|put|said"
+    r"|have(?= -?\d| \S+ ?=))(?! (?:\w+ ){0,2}(?:\w*error|warning|e?mail)\b(?! (?:of|rate)))",
     r"mine|my (?:\w+ ){0,2}(?:answer|result|solution|proof|value|output|model|plot)s?|ich (?:habe|komme auf)",
 )
 _ASKS_FOR_CHECK = _any_of(
     r"(?:is|does|are|do) (?:that|this|it|these|those|mine|my \w+) (?:\w+ )?(?:right|correct|ok|okay|wrong"
     r"|normal"
-    r"|plausible|reasonable|expected|sense)|(?:sounds?|looks?|seems?) (?:right|ok|good)",
+    r"|plausible|reasonable|expected|sense)(?! (?:to|if)\b)",
+    r"(?:sounds?|looks?|seems?) (?:right|ok|good)",
     r"(?:right|correct)(?=\W*$)|stimmt das|ist das richtig",
 )
 _CHECK_ME = _any_of(
@@ -103,24 +116,29 @@ _ON_EXAM = _any_of(
     r"(?:exam|mid-?term|final) (?:\w+ ){0,2}(?:ask|cover)|be (?:tested|examined) on|examinable",
     rf"klausurrelevant|in der {_EXAM} dran",
 )
-_ABOUT_FORMAT = _any_of("there|when|where|guides?|best way|enough|calculators?")
-_TROUBLE = _any_of(
-    rf"^(?:\w+\W+)?(?:i )?(?:still )?(?:can't|cannot|couldn't) {_HAND_IN}|{_NOT} let(?:ting)? me {_HAND_IN}",
-    rf"i(?:'m| am)? (?:\w+ )?(?:can't|cannot|couldn't|unable to|tried to|tried|trying to|trouble) {_HAND_IN}",
-    rf"(?:^|my |the )(?:\w+ )?(?:upload|submission|submit button) (?:\w+ ){{0,3}}(?:fail\w*|errors?|stuck"
-    rf"|broken|{_NOT})",
-    rf"(?:^|i )(?:\w+ )?{_HAND_IN} (?:\w+ ){{1,2}}(?:wrong|old|empty) \w+|error (?:\w+ ){{1,4}}{_HAND_IN}",
-    rf"(?:{_NOT} (?:take|accept)|reject)\w* my (?:\S+ )?(?:file|pdf|zip|homework|work|upload|submission)",
-    rf"my (?:\S+ ){{1,3}}{_NOT} (?:upload|submit)\w*|nicht (?:abgeben|hochladen)",
+_ABOUT_FORMAT = _any_of("there|when|where|how many|guides?|best way|enough|calculators?")
+_HANDING_IN = _any_of(
+    rf"{_HAND_IN}|resubmit\w*|abgegeben|hochgeladen|attach(?:ing)? (?:my|the|a) (?:file|pdf|zip|code|photo)s?"
+)
+_OWN_FILE = _any_of(r"(?:my|wrong|says(?: the)?) (?:\S+ )?(?:file|pdf|zip|notebook|homework)s?")
+_NOT_TAKEN = _any_of(
+    rf"{_NOT} (?:take|accept|go through)\w*|reject\w*|too (?:big|large)|sent the (?=wrong)\w+"
 )
 _FAILURE = _any_of(
-    r"errors?|fail(?:s|ed|ing)|broken|crash\w*|is down|too (?:big|large)|timed out",
-    rf"{_NOT} (?:work\w*|go through)",
+    r"(?:ca|wo|could)n't|can ?not|unable|not able|(?:tried|trying) to|(?<!in )trouble",
+    r"errors?|fail(?:s|ed|ing)|broken|crash\w*|is down|timed out|stuck|freez\w+|gr[ea]yed|nothing happens",
+    rf"(?:problems?|issues?) (?:with|when|\w+ing)|{_NOT} (?:work|let|show|arrive)\w*|go through",
+    r"(?:doesn't|isn't|does not|is not) (?:upload|submit)\w*|forgot to attach|(?:wrong|old|empty) \w+",
+    r"(?:geht|klappt|funktioniert|kann)(?: \w+){0,3} nicht|fehler\w*|falschen?",
 )
 _OWN_HAND_IN = _any_of(
-    r"(?:i|i'm|my) (?:\w+ ){0,3}(?:submit(?:ted|ting)?|submission|upload(?:ed|ing)?"
+    r"(?:i|i'm|my|me) (?:\S+ ){0,5}(?:submit(?:ted|ting)?|submission|upload(?:ed|ing)?"
     r"|(?:hand|turn)\w* (?:it )?in)",
-    rf"{_HAND_IN} (?:my|page|site|link|button)",
+    rf"{_HAND_IN} (?:my|page|site|link|button)|ich",
+)
+_RULE_OR_RESULT = _any_of(
+    r"^(?:can|may|do|should|will) (?:i|we)|graded|tests? (?:\d+|cases?|fail\w*)|fail\w+ (?:\w+ )?tests?",
+    rf"^why {_NOT} (?!(?:i|my|it|the upload)\b)\w+",
 )
 _SUPPOSES = _any_of("if|suppose|wenn|falls")
 _HYPOTHESIS = _any_of(r"(?:if|when|\w+ \w+ so) (?:i|we)")
@@ -172,10 +190,16 @@ def subject_words(text: str) -> list[str]:
 
 
 def has_trouble_handing_in(message: str) -> bool:
-    """ "What if I cannot upload it?" asks for a rule of the course."""
+    """Whether the message names handing in and a failure, and is about the student or about little else.
+    "What if I cannot upload it?" asks for a rule of the course."""
     message = message[:CHARACTERS_MAX]
-    found = _TROUBLE.search(message) or (_FAILURE.search(message) and _OWN_HAND_IN.search(message))
-    return found is not None and not _SUPPOSES.search(message[: found.end()])
+    failure = _NOT_TAKEN.search(message) or _FAILURE.search(message)
+    if not failure or _SUPPOSES.search(message[: failure.end()]) or _RULE_OR_RESULT.search(message):
+        return False
+    if not _HANDING_IN.search(message):
+        return bool(failure.re is _NOT_TAKEN and _OWN_FILE.search(message))
+    others = subject_words(_HANDING_IN.sub("", failure.re.sub("", message)))
+    return len(others) <= OTHER_WORDS_MAX or _OWN_HAND_IN.search(message) is not None
 
 
 def request_in(message: str) -> Request | None:

@@ -58,6 +58,19 @@ def study_reply(pipeline: Pipeline, question: Question, step: Step, stop: Stop) 
     return with_next_steps(pipeline, question, answer)
 
 
+def within_limits(pipeline: Pipeline, question: Question, step: Step, opened: Answer, stop: Stop) -> Answer:
+    """Replaces the answer from the opened item where it would read as a "yes". Raises Stopped."""
+    if step.study is Study.BELIEF:
+        answer = belief_reply(pipeline, Question(question.query, question.opened, question.policy), stop)
+        quotes = tuple(replace(each, passage=len(question.passages) + each.passage) for each in answer.quotes)
+        answer = replace(answer, quotes=quotes)
+    elif step.study in (Study.OWN_RESULT, Study.EXAM):
+        answer = study_reply(pipeline, replace(question, opened=()), step, stop)
+    else:
+        return opened
+    return replace(answer, refers_to_opened=opened.refers_to_opened)
+
+
 def step_meant(pipeline: Pipeline, question: Question, result: Result) -> Answer | None:
     """Returns the step that a later turn asks for in other words than the bot knows, or None. A turn that
     mentions an example and has no sure new answer asks for one, whatever its other words are."""

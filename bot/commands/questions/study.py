@@ -20,7 +20,7 @@ from bot.core.questions import CHOICES_MAX
 from bot.core.richtext import Text, bold, quote
 from bot.replies import button, card
 from bot.study import kinds
-from bot.study.items import assignments_to_help_with, has_tasks, materials_to_outline
+from bot.study.items import assignments_to_help_with, has_tasks, is_feedback, materials_to_outline
 from bot.study.kinds import Request
 from bot.study.tasks import TASK_NUMBER, Task, own_words, place_in, task_meant
 
@@ -71,7 +71,8 @@ async def typed_study(chat: Chat, message: str) -> StudyQuestion | Reply | None:
     is_student = chat.role is Role.STUDENT
     if is_student and kinds.has_trouble_handing_in(message):
         return trouble_card(chat, message)
-    request = kinds.request_in(message)
+    # The tutor needs the whole message to see that it is about feedback, which the staff must not read.
+    request = None if is_feedback(chat.opened_id) else kinds.request_in(message)
     if not kinds.is_short_prose(message) or (request and request.study in (Study.EXAM, Study.OWN_RESULT)):
         return request and StudyQuestion(request)
     if kinds.OUTLINE.search(message):

@@ -19,7 +19,15 @@ from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from protos.limits import QUESTION_CHARACTERS_MAX
 from protos.tutor_index import QUESTIONS_MAX
-from storage.state.models.questions import NO_TERM, Answer, AnswerPart, AnswerRating, Endorsement, Query
+from storage.state.models.questions import (
+    NO_TERM,
+    Answer,
+    AnswerCitation,
+    AnswerPart,
+    AnswerRating,
+    Endorsement,
+    Query,
+)
 from storage.state.search import Wording
 from storage.state.sets import grouped, tuples
 
@@ -46,6 +54,9 @@ def open_questions(search: Search) -> list[OpenQuestion]:
     )
     # "There is no assignment A9" is a sure answer.
     unsure = Answer.select(Answer.query).where(Answer.abstained & (Answer.model != LOGISTICS_MODEL))
+    # A belief without a verdict has its sentences, and "I don't understand" names no subject.
+    is_cited = Answer.query.in_(AnswerCitation.select(AnswerCitation.query))
+    unsure = unsure.where(Answer.study != lms.STUDY_UNCLEAR, ~((Answer.study == lms.STUDY_BELIEF) & is_cited))
     partly = AnswerPart.select(AnswerPart.query).where(AnswerPart.abstained)
     rows = tuples(
         Query.select(Query.number, Query.text, Query.private, wrong)

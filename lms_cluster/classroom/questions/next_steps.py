@@ -13,6 +13,7 @@ from protos import lms_pb2 as lms
 from protos import tutor_pb2 as tutor
 from protos.limits import TITLE_CHARACTERS_MAX
 from protos.tutor_index import NEXT_STEPS_MAX
+from storage.state.models.materials import Material
 from storage.state.models.questions import Answer, Query
 
 REQUESTS = range(lms.STUDY_SECTION_BEFORE + 1)
@@ -50,8 +51,12 @@ def offering_question(query: Query) -> Query | None:
 
 
 def chosen_step(query: Query) -> tutor.Step:
-    """A typed message has no place, nor has a step of an outdated answer. The tutor then chooses one."""
+    """A typed message has no place, nor has a step into a replaced text. The tutor then chooses one."""
     earlier = offering_question(query)
     answer = tutor_answer(earlier) if earlier else None
     offered = (each for each in (next_steps_of(answer) if answer else ()) if each.study == query.study)
-    return next(offered, tutor.Step(study=tutor.Study.ValueType(query.study)))
+    step = next(offered, tutor.Step(study=tutor.Study.ValueType(query.study)))
+    material = Material.get_or_none(Material.number == ids.MATERIAL.number(step.place.material_id))
+    if answer and material and material.version > 1 and material.published_ms >= answer.answered_ms:
+        step.ClearField("place")
+    return step

@@ -31,6 +31,7 @@ MATERIALS = [
         ("i dont understand gluten at all", Study.UNCLEAR, "What is gluten?"),
         ("I don't understand why dough rises", Study.UNCLEAR, "why dough rises"),
         ("oh so salt feeds the yeast?", Study.BELIEF, "salt feeds the yeast"),
+        ("so positive feedback is stable?", Study.BELIEF, "positive feedback is stable"),
         ("steam is not needed, right?", Study.BELIEF, "steam is not needed"),
         ("I got 70 for the hydration, is that right", Study.OWN_RESULT, "70 for the hydration,"),
         ("will rye be on the final?", Study.EXAM, "will rye be on the final?"),
@@ -52,6 +53,14 @@ def test_the_tutor_gets_the_kind_and_the_subject(message: str, study: Study, sub
         "so the essay is due on friday right",
         "what if my upload fails",
         "why can't a client submit a command twice",
+        "why can't clients submit twice",
+        "I have a doctor's appointment on Monday, is it ok to miss class?",
+        "I have the 3rd edition, is that ok?",
+        "I get a KeyError, is that normal?",
+        "how many questions will be on the exam",
+        "my submission was not graded yet",
+        "my submission fails test 3 with an index error",
+        "can I resubmit an old essay",
     ],
 )
 def test_a_plain_question_stays_one(message: str) -> None:
@@ -69,11 +78,30 @@ def test_a_plain_question_stays_one(message: str) -> None:
         ("summarise this", ["M4"]),
         ("summarise how ovens lose heat", None),
         ("what do i do this week", None),
+        ("What is covered in week 9?", None),
+        ("how long should the summary for week 1 be", None),
     ],
 )
 def test_an_outline_is_of_what_the_message_names(message: str, ids: list[str] | None) -> None:
     found = materials_to_outline(message, MATERIALS, NOW, "M4")
     assert (found and [each.id for each in found]) == ids
+
+
+@pytest.mark.parametrize(
+    "message",
+    [
+        "unable to submit",
+        "hw1 won't upload",
+        "having problems submitting hw1",
+        "nothing happens when I press submit",
+        "the site won't accept my notebook",
+        "it says file too large",
+        "i sent the wrong file",
+        "Die Abgabe funktioniert nicht",
+    ],
+)
+def test_a_failure_with_handing_in_is_trouble_in_any_order_of_words(message: str) -> None:
+    assert has_trouble_handing_in(message)
 
 
 def test_a_later_week_has_not_been_taught() -> None:

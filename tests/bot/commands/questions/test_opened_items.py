@@ -101,6 +101,16 @@ async def test_feedback_reaches_no_instructor_under_a_pseudonym(tmp_path: Path) 
         assert not (await alan.gaps_part(Part(0, 10))).items
 
 
+async def test_a_message_about_feedback_is_no_request_to_study(tmp_path: Path) -> None:
+    async with bakery(tmp_path) as (everybody, _):
+        for message in (
+            "I don't understand the comment on question 2",
+            "is that wrong? I wrote 180 degrees",
+        ):
+            assert FEEDBACK in await reply(everybody, "/grades A1", f"/ask tutor {message}")
+        assert [each.id for each in await (await instructor(everybody)).queries()] == ["Q1"]
+
+
 async def test_a_question_that_is_passed_on_early_is_answered_without_the_feedback(tmp_path: Path) -> None:
     async with bakery(tmp_path) as (everybody, _):
         ada, alan = await client_of(everybody, "ada"), await instructor(everybody)

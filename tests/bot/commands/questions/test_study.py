@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 import pytest_asyncio
 
-from bot.client import NewMaterial, Recipient, Study, TutorPolicy
+from bot.client import NewMaterial, Part, Recipient, Study, TutorPolicy
 from tests.bot.commands.questions.test_conversations import instructor, last_reply
 from tests.bot.everybody import Conversations, conversations
 from tests.solo.real_tutor import LESSON, real_tutor
@@ -86,12 +86,48 @@ async def test_help_with_homework_asks_which_task_and_shows_what_it_builds_on(ro
     assert "floor of stone" in await reply(room, "/ask tutor and task 1?")
 
 
-async def test_the_tutor_says_what_it_cannot_know_and_shows_the_method(room: Conversations) -> None:
+async def test_other_questions_that_name_a_task_or_an_assignment_get_no_task(room: Conversations) -> None:
+    await room.say("grace", '/newassignment "Homework 1" 10 +7d Draw a deck oven from the side.')
+    await room.press("grace", "Confirm")
+    for message in ("when are the solutions to homework 1 posted", "is question 3 of hw1 optional"):
+        assert "solve tasks" not in await reply(room, f"/ask tutor {message}")
+    await reply(room, "/materials M1")
+    assert "Homework 1" not in await reply(room, "/ask tutor explain exercise 1")
+
+
+async def test_a_button_finds_its_example_in_a_replaced_material(room: Conversations) -> None:
+    await reply(room, QUESTION)
+    alan, longer = await instructor(room), LESSON.replace("## Gluten", "Rye is dark. " * 90 + "\n\n## Gluten")
+    file = await alan.upload("Dough.md", "text/markdown", longer.encode())
+    await alan.replace_material("replace-dough", "M1", NewMaterial(title="Dough", file=file, silent=True))
+    assert "Ann mixes" in await reply(room, "[Show an example]")
+
+
+async def test_an_answer_from_the_opened_material_has_next_steps(
+    room: Conversations, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("tutor.pipeline.OPENED_PROBABILITY_MIN", 0.0)  # words alone are never that sure
+    await reply(room, "/materials M1")
+    await reply(room, QUESTION)
+    assert "Ann mixes" in await reply(room, "[Show an example]")
+
+
+async def test_a_belief_that_got_its_sentence_is_no_gap_in_the_materials(room: Conversations) -> None:
+    for message in ("I don't understand", "so hydration is the weight of the water, right?"):
+        await reply(room, f"/ask tutor {message}")
+    assert not (await (await instructor(room)).gaps_part(Part(0, 10))).items
+
+
+@pytest.mark.parametrize("before", ["/materials", "/materials M1"])
+async def test_the_tutor_says_what_it_cannot_know_and_shows_the_method(
+    room: Conversations, before: str
+) -> None:
     for message, line in (
         ("i got 0.75 for the hydration, is that right?", "I cannot check your own result"),
         ("will hydration be on the exam?", "I cannot know what an exam will ask"),
         ("so hydration is the weight of the salt", "I cannot tell for sure"),
     ):
+        await reply(room, before)
         text = await reply(room, message)
         assert (line in text, "Hydration is the" in text) == (True, True)
 
