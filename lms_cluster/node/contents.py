@@ -132,7 +132,9 @@ class Contents:
             batch = pieces[start : start + READ_AT_ONCE]
             found = await self.copies([key for key, _ in batch])
             for key, part in batch:
-                yield _required(found, key)[part]
+                if (data := found.get(key)) is None:
+                    raise lms_error("FILE_DAMAGED" if key in found else "FILE_DELETED")
+                yield data[part]
 
     async def whole(self, sha256: str) -> bytes:
         """Only for a file whose size the caller has checked."""
@@ -151,9 +153,6 @@ class Contents:
     def folder(self) -> Path:
         """The node's data folder."""
         return self._classroom.files.path.parent
-
-    async def chunk(self, key: bytes) -> bytes:
-        return _required(await self.copies([key]), key)
 
     async def copies(self, keys: Sequence[bytes]) -> dict[bytes, bytes | None]:
         """Those of a few chunks that the state has, with None for one that cannot be read anywhere."""
@@ -250,9 +249,3 @@ class Contents:
 def _members_of(snapshot: Path) -> Membership:
     with reading_snapshot(snapshot):
         return load_verified_progress().as_snapshot().membership
-
-
-def _required(found: Mapping[bytes, bytes | None], key: bytes) -> bytes:
-    if (data := found.get(key)) is None:
-        raise lms_error("FILE_DAMAGED" if key in found else "FILE_DELETED")
-    return data
