@@ -11,7 +11,7 @@ from itertools import groupby
 from tutor.keywords import terms
 from tutor.moves import content_terms, name_in, own_terms, without_link
 from tutor.selection import Span, section_of
-from tutor.types import Passage, Place, Turn
+from tutor.types import Passage, Place, Study, Turn
 from tutor.units import Unit, units
 from tutor.wording import as_one_query
 
@@ -39,6 +39,8 @@ class Conversation:
         """The marked parts of each turn's quotes."""
         self._shown = self._spans(place for turn in turns for place in turn.quoted)
         quoting = [(turn, spans) for turn, spans in zip(turns, self.replies, strict=True) if spans]
+        # The section before is a detour to another subject.
+        quoting = [each for each in quoting if each[0].study is not Study.SECTION_BEFORE] or quoting
         self.focus = [] if not quoting else quoting[-1][1][: None if quoting[-1][0].is_sure else 1]
         """The marks of the last reply that had any; of passages that may help, only the first."""
         self.is_focus_sure = bool(quoting) and quoting[-1][0].is_sure

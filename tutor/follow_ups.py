@@ -141,8 +141,10 @@ class FollowUp:
 
     @property
     def needs_turns(self) -> bool:
-        """Whether the message has nothing to search for alone."""
-        return not self.changes_subject and (self.is_open or not content_terms(self.text))
+        """Whether the message has nothing to search for alone. "What do I need for an A" has no terms, but
+        a meaning."""
+        is_whole = word_count(self.text) > WORDS_MIN and not refers_back(self.text)
+        return not self.changes_subject and (self.is_open or not (content_terms(self.text) or is_whole))
 
     @property
     def was_asked(self) -> bool:

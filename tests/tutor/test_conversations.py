@@ -13,10 +13,12 @@ from tests.solo.real_tutor import PAGE, pipeline_of_words
 from tests.tutor.conftest import WordEmbedder
 from tutor.__main__ import WEIGHTS
 from tutor.cancellation import Stop
+from tutor.conversation import Conversation
 from tutor.evaluation.conversations import evaluate_conversations, read_conversations
 from tutor.evaluation.course import markdown_passages
 from tutor.evaluation.dataset import QuestionsUnreadable
 from tutor.evaluation.run import load_tutor
+from tutor.follow_ups import FollowUp
 from tutor.generative import FreePipeline, GenerativePipeline
 from tutor.index import Index, Vectors
 from tutor.ranking import CALIBRATION_FILE, load_calibration
@@ -236,3 +238,23 @@ def test_a_question_about_the_course_is_answered_as_a_first_one(course: str) -> 
 def test_a_conversation_does_not_hide_what_the_message_finds_alone(message: str) -> None:
     asked = replace(AFTER_DEFINITION, query=message, passages=markdown_passages(PAGE.split("## Crust")))
     assert "Steam keeps it soft" in pipeline_of_words().answer(asked, Stop()).text
+
+
+def test_a_whole_question_of_common_words_is_also_read_alone() -> None:
+    conversation = Conversation(AFTER_DEFINITION.turns, PASSAGES)
+    messages = ("what do I need for an A", "why is that so", "and then?")
+    assert [FollowUp.read(each, conversation, None).needs_turns for each in messages] == [False, True, True]
+
+
+def test_an_example_after_the_section_before_is_one_of_the_first_subject(tmp_path: Path) -> None:
+    (tmp_path / "bread.md").write_text(
+        "## Ovens\n\nOvens store heat in their walls, and give it off slowly during the whole night after"
+        " the fire has gone out, so that a baker can bake one batch after the other without more wood.\n\n"
+        "For example, bricks stay warm for ten hours.\n\n"
+        f"## Sourdough\n\n{DEFINITION} For example, rye bread is made with it."
+    )
+    said = {"what is sourdough": "wild yeast", "i dont get it": "Ovens store", "example": "rye bread"}
+    file, out = tmp_path / "conversations.jsonl", tmp_path / "replies.jsonl"
+    file.write_text(json.dumps({"turns": [{"say": say, "expect": [words]} for say, words in said.items()]}))
+    evaluate_conversations(tmp_path, file, pipeline_of_words(), out)
+    assert [json.loads(line)["right"] for line in out.read_text().splitlines()] == [True, True, True]

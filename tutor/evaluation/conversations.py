@@ -20,7 +20,7 @@ from lms_cluster.api.spelling import SpellingCorrector
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.questions.answers import record_tutor_answer
 from lms_cluster.classroom.questions.tutoring import pending_tutor_queries
-from lms_cluster.classroom.rules_versions import CONVERSATIONS_VERSION
+from lms_cluster.classroom.rules_versions import RULES_VERSION
 from lms_cluster.tutor_client.asking import ask_tutor
 from protos import lms_pb2 as lms
 from protos.limits import QUESTION_CHARACTERS_MAX
@@ -153,11 +153,11 @@ async def _play(conversations: dict[str, list[LabelledTurn]], tutor: Pipeline) -
                 )
                 (query,) = pending_tutor_queries()
                 meaning = await search.for_question(text, NOW_MS, Deadline.after(SECONDS))
-                record = await ask_tutor(read, client, query, meaning, NOW_MS, CONVERSATIONS_VERSION)
+                record = await ask_tutor(read, client, query, meaning, NOW_MS, RULES_VERSION)
                 if record is None:
                     raise RuntimeError("a pending question was not asked")
                 record_tutor_answer(
-                    record, ApplyContext(len(played) + 1, 1, NOW_MS, None, b"", CONVERSATIONS_VERSION)
+                    record, ApplyContext(len(played) + 1, 1, NOW_MS, None, b"", RULES_VERSION)
                 )
                 quotes = {
                     (each.quote, *((mark.start, mark.end) for mark in each.marks))
