@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import io
+import struct
 import zipfile
 from collections.abc import AsyncGenerator, Sequence
 from dataclasses import dataclass
@@ -21,6 +22,8 @@ MEDIA_TYPE = "application/zip"
 
 _LOCAL_HEADER, _DESCRIPTOR, _DIRECTORY_ENTRY, _END, _ZIP64_END = 30, 16, 46, 22, 76
 """The sizes of the format's records."""
+_BLOCK_BYTES = 0xFFFF
+_BLOCK_HEADER = struct.Struct("<?HH")
 
 
 @dataclass(frozen=True, slots=True)
@@ -82,16 +85,20 @@ def streamed_size(members: Sequence[ArchiveMember]) -> int:
     offset = directory = 0
     for member in members:
         name = len(member.path.encode())
-        wide_numbers = 2 * (member.size > zipfile.ZIP64_LIMIT) + (offset > zipfile.ZIP64_LIMIT)
+        wide_numbers = 2 * _is_wide(member) + (offset > zipfile.ZIP64_LIMIT)
         directory += _DIRECTORY_ENTRY + name + (4 + 8 * wide_numbers if wide_numbers else 0)
-        offset += _LOCAL_HEADER + name + member.size + _DESCRIPTOR + (28 if _is_wide(member) else 0)
+        offset += _LOCAL_HEADER + name + _packed_size(member) + _DESCRIPTOR + (28 if _is_wide(member) else 0)
     is_wide = len(members) > zipfile.ZIP_FILECOUNT_LIMIT or max(offset, directory) > zipfile.ZIP64_LIMIT
     return offset + directory + _END + (_ZIP64_END if is_wide else 0)
 
 
 def _is_wide(member: ArchiveMember) -> bool:
     """Whether its header and its descriptor need the numbers of Zip64."""
-    return member.size > zipfile.ZIP64_LIMIT
+    return _packed_size(member) > zipfile.ZIP64_LIMIT
+
+
+def _packed_size(member: ArchiveMember) -> int:
+    return member.size + _BLOCK_HEADER.size * (member.size // _BLOCK_BYTES + 1)
 
 
 async def _packing(lms: LmsClient, members: Sequence[ArchiveMember]) -> AsyncGenerator[bytes]:
@@ -99,13 +106,32 @@ async def _packing(lms: LmsClient, members: Sequence[ArchiveMember]) -> AsyncGen
     with zipfile.ZipFile(written, "w") as archive:  # noqa: TID251 (only writes)
         for member in members:
             entry = zip_entry(member.path, member.changed_at)
+            entry.compress_type = zipfile.ZIP_DEFLATED
             with archive.open(entry, "w", force_zip64=_is_wide(member)) as target:
+                vars(target)["_compressor"] = _PlainBlocks()
                 async for piece in pieces_of(lms, member):
                     target.write(piece)
                     yield written.take()
             if entry.file_size != member.size:
                 raise changed_meanwhile(member.path)
     yield written.take()
+
+
+class _PlainBlocks:
+    """Deflate without compression (RFC 1951, 3.2.4). A program that unpacks a stream cannot find the end of a
+    stored entry, and the size of zlib's output is not known beforehand."""
+
+    def __init__(self) -> None:
+        self._rest = b""
+
+    def compress(self, data: bytes) -> bytes:
+        data = self._rest + data
+        end = len(data) - len(data) % _BLOCK_BYTES
+        self._rest, header = data[end:], _BLOCK_HEADER.pack(False, _BLOCK_BYTES, 0)
+        return b"".join(header + data[at : at + _BLOCK_BYTES] for at in range(0, end, _BLOCK_BYTES))
+
+    def flush(self) -> bytes:
+        return _BLOCK_HEADER.pack(True, len(self._rest), _BLOCK_BYTES - len(self._rest)) + self._rest
 
 
 class _Written(io.RawIOBase):

@@ -35,7 +35,7 @@ from bot.reading.reading import (
     read_blocks,
     shown_text,
 )
-from bot.replies import button, doubtful_notes, download_file
+from bot.replies import ONLY_ABOUT_FILE, button, doubtful_notes, download_file
 from documents.addresses import FIGURES, PAGES, PHOTOS, find_by_path, path_key, written_paths
 from protos.limits import EMBEDDED_FILES_MAX, FILE_BYTES_MAX
 
@@ -81,7 +81,7 @@ class Display:
             return []
         name, content = "", b""
         if material.file is not None and is_read_from_file(material.file.name):
-            with ignoring("TOO_LARGE"):  # the stored text is shown instead
+            with ignoring("TOO_LARGE", "BUCKET_DOWN"):  # the stored text is shown instead
                 _header, content = await self._chat.lms.download(item.id, bytes_max=FILE_BYTES_MAX)
                 name = material.file.name
         blocks = await self._blocks(partial(read_blocks, name, content, item.text, headings=item.headings))
@@ -154,8 +154,10 @@ class Display:
             return _as_picture(f"picture-{number}.{inline[1]}", content) if content else None
         if (found := await self.file(address)) is None:
             return None
-        file = await download_file(self._chat, *found, as_student=True)
-        return replace(_as_picture(file.name, file.content), stored=file.stored, stream=file.stream)
+        with ignoring(*ONLY_ABOUT_FILE):
+            file = await download_file(self._chat, *found, as_student=True)
+            return replace(_as_picture(file.name, file.content), stored=file.stored, stream=file.stream)
+        return None
 
     async def file(self, address: str, endings: tuple[str, ...] = FIGURES) -> tuple[str, File] | None:
         """An embedded file, an attached one, or that of another material."""

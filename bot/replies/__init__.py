@@ -40,7 +40,7 @@ T = TypeVar("T")
 
 COPY_SECONDS = 5.0
 """A card waits so long for a students' copy that the nodes are still making."""
-_ONLY_ABOUT_FILE = frozenset({"BUCKET_DOWN", "FILE_NOT_CHECKED", "NO_ROOM_FOR_COPY", "PREPARING_COPY"})
+ONLY_ABOUT_FILE = frozenset({"BUCKET_DOWN", "FILE_NOT_CHECKED", "NO_ROOM_FOR_COPY", "PREPARING_COPY"})
 
 PAGE_ITEMS = 8
 """The items on a page of a list. Each has a button."""
@@ -282,7 +282,7 @@ async def files_or_buttons(
             async with asyncio.timeout(COPY_SECONDS if is_preparing else None):
                 sent = await attached_files(chat, item_id, files)
     except LmsError as error:
-        if error.reason not in _ONLY_ABOUT_FILE:
+        if error.reason not in ONLY_ABOUT_FILE:
             raise
     return sent, [] if sent else _buttons_for(command, word, files)
 

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import gc
 import io
+import struct
 import zipfile
+import zlib
 from datetime import UTC, datetime, timedelta
 from random import Random
 
@@ -128,11 +130,19 @@ async def test_submissions_and_exports_are_one_archive_of_which_the_bot_keeps_no
 @pytest.mark.parametrize("limit", [100, 1_000, 2_500, zipfile.ZIP64_LIMIT])
 async def test_an_archive_has_the_announced_size_also_with_zip64(limit: int, monkeypatch) -> None:
     monkeypatch.setattr(zipfile, "ZIP64_LIMIT", limit)
-    members = [ArchiveMember(f"ü/{n}", datetime.now(UTC), bytes(n)) for n in (0, 990, 1_000, 1_001, 7)]
+    members = [
+        ArchiveMember(f"ü/{n}", datetime.now(UTC), bytes(n))
+        for n in (0, 990, 1_000, 1_001, 7, 65_535, 200_000)
+    ]
     file = streamed_archive(None, "all.zip", members)
     packed = b"".join([piece async for piece in file.pieces()])
     assert len(packed) == file.size
     assert zipfile.ZipFile(io.BytesIO(packed)).testzip() is None
+    for member in members:  # as a program that reads a stream, without the directory
+        packed = packed[packed.index(b"PK\3\4") :]
+        inflater, header = zlib.decompressobj(-15), 30 + sum(struct.unpack_from("<HH", packed, 26))
+        assert (inflater.decompress(packed[header:]), inflater.eof) == (member.content, True)
+        packed = inflater.unused_data
 
 
 async def test_the_pages_of_a_scan_cost_one_download_and_each_needs_permission(room, course, node) -> None:
@@ -210,3 +220,14 @@ async def test_an_assignment_opens_while_its_file_cannot_be_had(room, course, mo
         assert "Count the herons." in text_of(await ada.say("/assignments A1"))
     await ada.press("lab.py")
     assert [file["name"] for each in ada.messages.values() for file in each["files"]] == ["lab.py"]
+
+
+async def test_texts_can_be_read_while_the_bucket_is_down(room, course, monkeypatch):
+    async def refuse(*_):
+        raise lms_error("BUCKET_DOWN", retry_seconds=0.1)
+
+    ada, grace, due = await room.open("ada"), await course.of("grace"), datetime.now(UTC) + timedelta(days=2)
+    rules = AssignmentRules(files=(await grace.upload("map.png", "", SMALL),))
+    await grace.add_assignment("with-a-map", "Lab", "Count the herons.\n\n![](map.png)", 10, due, rules)
+    monkeypatch.setattr("lms_cluster.node.contents.Contents.copies", refuse)
+    assert "Count the herons." in text_of(await ada.say("/assignments A1"))

@@ -207,6 +207,24 @@ async def test_a_chunk_that_all_others_have_lost_keeps_no_node_out(course):
     assert [bool(course.folders["n3"].read(key)) for key in keys_of(SCAN)] == [True, False, True, True]
 
 
+async def test_a_conversion_without_room_says_so_first_and_the_files_are_served(course, monkeypatch):
+    monkeypatch.setattr(file_upkeep, "NO_ROOM_SECONDS", 0.05)
+    work, folder, free = await course.hand_in(SCAN), course.folders["n3"], file_upkeep.RESUME_BYTES
+    await course.grace.download(work, "n3")
+    await course.cluster.stop_node("n3")
+    with closing(sqlite3.connect(folder.path.with_name("classroom.db"))) as database, database:
+        database.create_function("content", 1, folder.read)
+        database.execute("UPDATE chunk SET data = content(sha256), size = 0")
+    shutil.rmtree(folder.path)
+    await course.cluster.start_node("n3", lambda _: free)
+    await eventually(partial(course.reports, "n3", "converting"))
+    assert "needs 385 MiB" in " ".join((await course.status("n3")).alarms)
+    assert (await course.grace.download(work, "n3"))[1] == SCAN
+    assert not folder.path.exists()
+    free += 1 << 20
+    await eventually(partial(course.has, "n3", SCAN))
+
+
 async def test_chunks_are_read_only_with_the_cluster_secret(course):
     await course.hand_in(SCAN)
     request = lms.ReadChunksRequest(sha256=keys_of(SCAN))
