@@ -56,12 +56,12 @@ async def unless_failed(call: Awaitable[T]) -> T | None:
 
 
 @contextmanager
-def ignoring(code_or_reason: str) -> Iterator[None]:
-    """Continues after the block if the classroom returns this error."""
+def ignoring(*codes_or_reasons: str) -> Iterator[None]:
+    """Continues after the block if the classroom returns one of these errors."""
     try:
         yield
     except LmsError as error:
-        if code_or_reason not in {error.code, error.reason}:
+        if {error.code, error.reason}.isdisjoint(codes_or_reasons):
             raise
 
 

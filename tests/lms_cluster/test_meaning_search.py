@@ -145,7 +145,8 @@ async def test_a_text_that_changes_while_the_tutor_searches_is_not_served(
 async def test_words_alone_remain_whatever_fails(
     course: Course, search: MeaningSearch, tutor: SmallTutor, failure: str
 ) -> None:
-    course.material("Notes", PARKING, "Leave early.")
+    course.material("Campus", PARKING)
+    course.material("Notes", "Leave early.")
     await search.complete_index(course.now_ms)
     if failure == "away":
         await tutor.stop()

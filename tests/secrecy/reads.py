@@ -23,7 +23,7 @@ from tests.secrecy.story import Story, markers_in
 
 CALLS = {"Post", "Get", "Download", "Watch", "CorrectSpelling", "GetSupportContact"}
 """Those of LmsService whose results are checked."""
-CALLS_ABOUT_CALLER = {"Login", "Logout", "Upload", "AskToJoin", "CheckJoinRequests"}
+CALLS_ABOUT_CALLER = {"Login", "Logout", "Upload", "CheckUpload", "AskToJoin", "CheckJoinRequests"}
 CALLS_ABOUT_CALLER |= {"BeginProviderSignIn", "FinishProviderSignIn"}
 CALLS_ABOUT_CALLER |= {"MailSignInLink", "Unsubscribe"}
 CALLS_ABOUT_CALLER |= {"SaveChats", "FindChats", "HoldLease", "SaveDrafts", "GetDrafts"}

@@ -80,10 +80,10 @@ async def test_a_refusal_that_quotes_a_long_request_still_says_why(ada: Person, 
 
 
 async def test_a_long_file_name_is_told_as_too_large_like_any_other(ada: Person) -> None:
-    header = UploadHeader(name="x" * 20_000, size=21 << 20, sha256="0" * 64)
+    header = UploadHeader(name="x" * 20_000, size=101 << 20, sha256="0" * 64)
     refused = await refusal(ada.send([UploadRequest(header=header)]))
     assert (refused.code, refused.reason) == ("INVALID_ARGUMENT", "FILE_TOO_LARGE")
-    assert "20 MB" in refused.violations["file"]
+    assert "104,857,600 bytes" in refused.violations["file"]
 
 
 async def test_many_wrong_fields_are_all_told_as_far_as_they_fit(ada: Person) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+from hashlib import sha256
 
 import pytest
 
@@ -90,6 +91,23 @@ def test_work_keeps_its_time_without_its_last_paragraphs_but_not_as_another_text
     new = lms.NewSubmission(assignment_id=assignment, text=text)
     work = course.accepted("ann", submit=new, refused_request_id="first-press").item.submission
     assert (work.attempt, work.late) == (1, is_late)
+
+
+@pytest.mark.parametrize(("sent", "is_late"), [(b"My scan", False), (b"A better scan", True)])
+def test_only_the_file_of_a_noted_press_is_in_time_even_if_its_card_said_late(course, sent, is_late):
+    assignment = course.assignment(due_ms=course.now_ms + MINUTE_MS)
+    noted = lms.File(name="scan.pdf", sha256=sha256(b"My scan").hexdigest())
+    course.refused(
+        "ann", "first-press", submit={"assignment_id": assignment, "files": [noted], "only_time": True}
+    )
+    pressed_ms = course.now_ms
+    course.now_ms += 30 * MINUTE_MS
+    new = lms.NewSubmission(assignment_id=assignment, files=[course.upload("ann", sent, "scan.pdf")])
+    card = {"effects_digest": preview(course, "ann", submit=new).digest, "made_ms": pressed_ms}
+    assert (
+        course.accepted("ann", submit=new, refused_request_id="first-press", **card).item.submission.late
+        is is_late
+    )
 
 
 @pytest.mark.parametrize(("chosen", "is_late"), [("version-one", True), ("version-two", False)])

@@ -218,10 +218,10 @@ async def test_a_conversion_without_room_says_so_first_and_the_files_are_served(
     shutil.rmtree(folder.path)
     await course.cluster.start_node("n3", lambda _: free)
     await eventually(partial(course.reports, "n3", "converting"))
-    assert "needs 385 MiB" in " ".join((await course.status("n3")).alarms)
+    (needed,) = (int(each.metadata["size"]) for each in (await course.status("n3")).alarm_texts)
     assert (await course.grace.download(work, "n3"))[1] == SCAN
     assert not folder.path.exists()
-    free += 1 << 20
+    free = needed << 20
     await eventually(partial(course.has, "n3", SCAN))
 
 

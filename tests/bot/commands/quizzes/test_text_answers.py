@@ -248,7 +248,7 @@ async def test_the_button_says_so_if_it_makes_a_timely_text_late(ada, clock):
 async def test_a_request_has_its_own_button(ada, stored):
     await ada.say(MORE_TIME)
     _, reply = await ada.press("Ask for more time")
-    assert "do you need more time?" in reply
+    assert reply.startswith("For Raft Until when?")
     assert await stored() == ([], [])
 
 
