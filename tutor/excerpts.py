@@ -86,7 +86,7 @@ def _paragraphs_after(
         yield [Span(page.number, page.units[each].start, page.units[each].end) for each in rest]
         at = rest.stop
         if at == len(page.units):
-            if page.following not in section or not page_of(page.following).units:
+            if page.following is None or page.following not in section or not page_of(page.following).units:
                 return
             page, at = page_of(page.following), 0
 

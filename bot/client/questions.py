@@ -121,7 +121,7 @@ class QuestionCalls(Calls):
             opened_id=opened_id,
             new_subject=new_subject,
             quotes_grade=quotes_grade,
-            study=lms_pb2.Study.Value(f"STUDY_{study.name}") if study else None,
+            study=lms_pb2.Study.Value(f"STUDY_{study.name}") if study else lms_pb2.STUDY_UNSPECIFIED,
             study_ids=study_ids,
             files=map(to_file, files),
         )

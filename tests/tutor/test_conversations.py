@@ -251,7 +251,7 @@ def test_an_example_after_the_section_before_is_one_of_the_first_subject(tmp_pat
         "## Ovens\n\nOvens store heat in their walls, and give it off slowly during the whole night after"
         " the fire has gone out, so that a baker can bake one batch after the other without more wood.\n\n"
         "For example, bricks stay warm for ten hours.\n\n"
-        f"## Sourdough\n\n{DEFINITION} For example, rye bread is made with it."
+        f"## Sourdough\n\n{DEFINITION} A rye bread has 30 percent of it."
     )
     said = {"what is sourdough": "wild yeast", "i dont get it": "Ovens store", "example": "rye bread"}
     file, out = tmp_path / "conversations.jsonl", tmp_path / "replies.jsonl"

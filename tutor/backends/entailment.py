@@ -84,7 +84,8 @@ class EntailmentModel:
 
 def _gelu(values: Matrix) -> Matrix:
     curve: Matrix = np.tanh(math.sqrt(2 / math.pi) * values * (1 + 0.044715 * values * values))
-    return values * (1 + curve) / 2
+    activated: Matrix = values * (1 + curve) / 2
+    return activated
 
 
 def _softmax(scores: Matrix) -> Matrix:

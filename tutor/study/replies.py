@@ -82,7 +82,7 @@ def step_meant(pipeline: Pipeline, question: Question, result: Result) -> Answer
     if is_answered or turn.is_open or not _AN_EXAMPLE.search(turn.text):
         return None
     example = NextSteps(question.turns, question.passages, pipeline.index).example()
-    return example and _next_step(pipeline, question, example)
+    return _next_step(pipeline, question, example) if example else None
 
 
 def _next_step(pipeline: Pipeline, question: Question, wanted: Step) -> Answer:

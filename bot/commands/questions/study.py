@@ -74,7 +74,7 @@ async def typed_study(chat: Chat, message: str) -> StudyQuestion | Reply | None:
     # The tutor needs the whole message to see that it is about feedback, which the staff must not read.
     request = None if is_feedback(chat.opened_id) else kinds.request_in(message)
     if not kinds.is_short_prose(message) or (request and request.study in (Study.EXAM, Study.OWN_RESULT)):
-        return request and StudyQuestion(request)
+        return StudyQuestion(request) if request else None
     if kinds.OUTLINE.search(message):
         materials = materials_to_outline(
             message, await chat.lms.materials(), chat.calendar.now(), chat.opened_id
@@ -85,7 +85,7 @@ async def typed_study(chat: Chat, message: str) -> StudyQuestion | Reply | None:
         if len(assignments) > 1:
             return which_assignment(assignments)
         return await _task(chat, assignments[0].id, message)
-    return request and StudyQuestion(request)
+    return StudyQuestion(request) if request else None
 
 
 def _outline(materials: Sequence[Material]) -> StudyQuestion | Reply:
