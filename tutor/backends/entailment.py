@@ -84,8 +84,7 @@ class EntailmentModel:
 
 def _gelu(values: Matrix) -> Matrix:
     curve: Matrix = np.tanh(math.sqrt(2 / math.pi) * values * (1 + 0.044715 * values * values))
-    activated: Matrix = values * (1 + curve) / 2
-    return activated
+    return (values * (1 + curve) / 2).astype(np.float32, copy=False)
 
 
 def _softmax(scores: Matrix) -> Matrix:
