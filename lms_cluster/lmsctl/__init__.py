@@ -6,7 +6,8 @@ import argparse
 import sys
 from pathlib import Path
 
-from lms_cluster.config import ConfigError
+from lms_cluster.config import CLUSTER_FILE, ConfigError
+from lms_cluster.dev_cluster import classrooms
 from lms_cluster.lmsctl import (
     backups,
     certificates,
@@ -48,6 +49,17 @@ def main() -> None:
     try:
         arguments.run(arguments)
     except (CommandFailed, ConfigError, DataDirError, OperationRefused, RaftError, OSError) as error:
-        sys.exit(f"lmsctl: {error}")
+        sys.exit(f"lmsctl: {error}{_config_hint(error, arguments.config)}")
     except KeyboardInterrupt:
         sys.exit(130)
+
+
+def _config_hint(error: Exception, config: Path) -> str:
+    """The next step if the error is that `config` does not exist; otherwise empty."""
+    cause = error.__cause__
+    if not isinstance(cause, FileNotFoundError) or cause.filename != str(config):
+        return ""
+    local = classrooms.current(classrooms.HOME)
+    if classrooms.exists(local):
+        return f". For the course of ./cluster.sh, run lmsctl --config {local / CLUSTER_FILE} COMMAND"
+    return f". Name the course's {CLUSTER_FILE}: lmsctl --config FILE COMMAND"

@@ -54,6 +54,7 @@ def move_files(config: ClusterConfig, *, to_bucket: bool, is_only_copy: bool = F
     state = _wait(client, to_bucket)
     if to_bucket:
         print(f"The files are in the bucket {state.bucket}, below {state.prefix}")
+        print("Each node frees its disk within five minutes.")
     else:
         print("The files are on the nodes. You can remove [bucket] from cluster.toml.")
 

@@ -90,7 +90,8 @@ def init_node(config: ClusterConfig, node_id: str) -> None:
     """Creates the node's log, with all nodes of the configuration as voters.
 
     Raises ConfigError for an unknown node, DataDirError if the folder is not empty, and StorageFailed."""
-    with _founding(config, node_id) as folder:
+    if_used = "If the node was never part of a cluster, delete the folder"
+    with _founding(config, node_id, if_used) as folder:
         SqliteLogStore.create(folder / LOG_FILE, initial_membership(config), node_id).close()
 
 
@@ -104,7 +105,8 @@ def restore_node(
 ) -> Snapshot:
     """Creates a node of a new cluster with the state of a backup, without its secrets. Every node is restored
     from the same file. Raises SnapshotDamaged, OSError and the errors of `init_node`."""
-    with _founding(config, node_id) as folder:
+    if_used = "To go back to the backup, stop all nodes, move their data folders away,"
+    with _founding(config, node_id, if_used) as folder:
         members, revoke = initial_membership(config), partial(revoke_all, resets_passwords=resets_passwords)
         log, state = folder / LOG_FILE, folder / STATE_FILE
         to_bucket = partial(restore_into, config.bucket, members) if config.bucket else None
@@ -155,8 +157,9 @@ def initial_membership(config: ClusterConfig) -> Membership:
 
 
 @contextmanager
-def _founding(config: ClusterConfig, node_id: str) -> Iterator[Path]:
-    """Locks the data folder for a founder of a new cluster. Raises DataDirError if it has data."""
+def _founding(config: ClusterConfig, node_id: str, if_used: str) -> Iterator[Path]:
+    """Locks the data folder for a founder of a new cluster. If it has data, raises DataDirError with the
+    advice `if_used`."""
     path = config.node(node_id).data
     with DataDir(path):
         if (path / LOG_FILE).exists() and _is_unused(path):
@@ -165,10 +168,7 @@ def _founding(config: ClusterConfig, node_id: str) -> Iterator[Path]:
                 for part in path.glob(f"{file}*"):
                     part.unlink()
         if (path / LOG_FILE).exists() or (path / STATE_FILE).exists():
-            raise DataDirError(
-                f"{path} is not empty. If the node was never part of a cluster, delete the folder "
-                "and run the command again"
-            )
+            raise DataDirError(f"{path} is not empty. {if_used} and run the command again")
         yield path
         # A founder that starts late must not put the new cluster on the rules of the first release.
         founders = dict.fromkeys(config.addresses, RULES_VERSION)

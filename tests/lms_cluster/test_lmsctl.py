@@ -155,3 +155,21 @@ async def test_the_launcher_shows_no_alarm_for_nodes_that_have_just_started(
     shown = capsys.readouterr().out
     assert "no node leads" not in shown
     assert "does not answer the leader" not in shown
+
+
+async def test_a_missing_configuration_names_the_next_step(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr("sys.argv", ["lmsctl", "backup", "copy.db"])
+    with pytest.raises(SystemExit, match=r"No such file.*lmsctl --config FILE COMMAND"):
+        main()
+    Path(".homeroom/course").mkdir(parents=True)
+    Path(".homeroom/course/cluster.toml").touch()
+    Path(".homeroom/current").write_text("course")
+    with pytest.raises(SystemExit, match=r"lmsctl --config \.homeroom/course/cluster\.toml COMMAND"):
+        main()
+    Path("cluster.toml").write_text("[")
+    with pytest.raises(SystemExit) as ended:
+        main()
+    assert "--config" not in str(ended.value)

@@ -68,7 +68,7 @@ async def test_a_backup_begins_a_cluster_anew(
     assert "another process" in refused.stderr
     cluster.stop()
     refused = lmsctl(cluster, "restore", str(file), "--node", "n1", succeeds=False)
-    assert "is not empty" in refused.stderr
+    assert "is not empty. To go back to the backup, stop all nodes, move their data" in refused.stderr
     for node in cluster.config.nodes:
         shutil.rmtree(node.data)
         lmsctl(cluster, "restore", str(file), "--node", node.id)
@@ -88,7 +88,7 @@ def test_a_file_that_is_no_backup_founds_nothing(tmp_path: Path) -> None:
     assert f"there is no file {tmp_path / 'none'}; nothing was changed" in refused.stderr
     lmsctl(cluster, "init", "--node", "n1")
     refused = lmsctl(cluster, "init", "--node", "n1", succeeds=False)
-    assert "is not empty" in refused.stderr
+    assert "is not empty. If the node was never part of a cluster" in refused.stderr
 
 
 async def test_a_stopped_node_is_looked_into_without_its_secrets(tmp_path: Path) -> None:

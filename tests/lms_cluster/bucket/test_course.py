@@ -62,7 +62,8 @@ async def test_a_course_moves_there_and_back_through_new_leaders_while_students_
 
     chunks = await move("bucket", Held(monkeypatch, "put"))
     await until(lambda: not course.on_disks() and course.in_bucket(bucket) == chunks)
-    assert f"below {course.use().prefix}" in await course.lmsctl("move-files", "--to", "bucket")
+    printed = await course.lmsctl("move-files", "--to", "bucket")
+    assert f"below {course.use().prefix}\nEach node frees its disk within five minutes." in printed
     await course.hand_in("ada", b"zqxsmall ")
     assert markers_below(course.folder) == {}
     await course.check_downloads()
