@@ -164,12 +164,12 @@ async def test_a_missing_configuration_names_the_next_step(
     monkeypatch.setattr("sys.argv", ["lmsctl", "backup", "copy.db"])
     with pytest.raises(SystemExit, match=r"No such file.*lmsctl --config FILE COMMAND"):
         main()
-    Path(".homeroom/course").mkdir(parents=True)
-    Path(".homeroom/course/cluster.toml").touch()
-    Path(".homeroom/current").write_text("course")
+    (tmp_path / ".homeroom/course").mkdir(parents=True)
+    (tmp_path / ".homeroom/course/cluster.toml").touch()
+    (tmp_path / ".homeroom/current").write_text("course")
     with pytest.raises(SystemExit, match=r"lmsctl --config \.homeroom/course/cluster\.toml COMMAND"):
         main()
-    Path("cluster.toml").write_text("[")
+    (tmp_path / "cluster.toml").write_text("[")
     with pytest.raises(SystemExit) as ended:
         main()
     assert "--config" not in str(ended.value)
