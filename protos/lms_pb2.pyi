@@ -542,9 +542,8 @@ class _StudyEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Study.ValueType
     STUDY_PRACTICE: _Study.ValueType  # 11
     """Only in replies, without quotes: the student should try a question, or ask a person."""
     STUDY_PERSON: _Study.ValueType  # 12
-    STUDY_SUPPORTED: _Study.ValueType  # 13
-    """Only in replies: the verdict on a belief."""
-    STUDY_CONTRADICTED: _Study.ValueType  # 14
+    STUDY_HANDING_IN: _Study.ValueType  # 13
+    """Only in replies: the message seems to be about handing in, so no lecture notes are quoted."""
 
 class Study(_Study, metaclass=_StudyEnumTypeWrapper):
     """The kinds of messages to the tutor, and of its replies, that are no plain questions and answers."""
@@ -570,9 +569,8 @@ STUDY_SECTION_BEFORE: Study.ValueType  # 10
 STUDY_PRACTICE: Study.ValueType  # 11
 """Only in replies, without quotes: the student should try a question, or ask a person."""
 STUDY_PERSON: Study.ValueType  # 12
-STUDY_SUPPORTED: Study.ValueType  # 13
-"""Only in replies: the verdict on a belief."""
-STUDY_CONTRADICTED: Study.ValueType  # 14
+STUDY_HANDING_IN: Study.ValueType  # 13
+"""Only in replies: the message seems to be about handing in, so no lecture notes are quoted."""
 Global___Study: _TypeAlias = Study  # noqa: Y015
 
 class _EventKind:

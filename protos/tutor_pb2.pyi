@@ -38,8 +38,7 @@ class _StudyEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Study.ValueType
     STUDY_SECTION_BEFORE: _Study.ValueType  # 10
     STUDY_PRACTICE: _Study.ValueType  # 11
     STUDY_PERSON: _Study.ValueType  # 12
-    STUDY_SUPPORTED: _Study.ValueType  # 13
-    STUDY_CONTRADICTED: _Study.ValueType  # 14
+    STUDY_HANDING_IN: _Study.ValueType  # 13
 
 class Study(_Study, metaclass=_StudyEnumTypeWrapper):
     """The same values as lms.v1.Study, which describes them."""
@@ -57,8 +56,7 @@ STUDY_DEFINITION: Study.ValueType  # 9
 STUDY_SECTION_BEFORE: Study.ValueType  # 10
 STUDY_PRACTICE: Study.ValueType  # 11
 STUDY_PERSON: Study.ValueType  # 12
-STUDY_SUPPORTED: Study.ValueType  # 13
-STUDY_CONTRADICTED: Study.ValueType  # 14
+STUDY_HANDING_IN: Study.ValueType  # 13
 Global___Study: _TypeAlias = Study  # noqa: Y015
 
 class _Policy:

@@ -13,7 +13,6 @@ from xdist.scheduler import LoadFileScheduling
 WITH_PYTORCH = (
     "tests/tutor/backends/test_cross_encoder.py",
     "tests/tutor/backends/test_embedder.py",
-    "tests/tutor/backends/test_entailment.py",
     "tests/tutor/backends/test_multilingual.py",
     "tests/tutor/evaluation/test_replies.py",
     "tests/tutor/evaluation/test_run.py",

@@ -6,13 +6,11 @@ from dataclasses import replace
 from tutor.conversation import Conversation
 from tutor.excerpts import widened
 from tutor.selection import Selection, Span, joined
-from tutor.types import Answer, AnswerPart, Mode, Passage, Policy, Question, Quote, Slot
+from tutor.types import Answer, AnswerPart, Mode, Passage, Policy, Question, Quote, Slot, Study
 from tutor.wording import Query
 
 NOT_COVERED = "I found nothing in the materials about this."
 MAY_HELP = "I am not sure. These passages may help:"
-CONTRADICTION_HEADING = "The course says otherwise:"
-"""Above a quote that contradicts a presupposition of the question."""
 
 
 def render(
@@ -29,14 +27,15 @@ def render(
     else:
         spans = widened(query, passages, selection, conversation)
         quotes = tuple(cut_quote(passages, span, selection.spans) for span in spans)
-    if not selection.is_sure:
-        return Answer(Mode.ABSTAINED, _suggestions(passages, quotes), quotes, confidence)
+    if selection.corrects or not selection.is_sure:
+        # The reranker doubts too many true premises for a verdict, so the student is asked to compare.
+        study = Study.BELIEF if selection.corrects else None
+        return Answer(Mode.ABSTAINED, _suggestions(passages, quotes), quotes, confidence, study=study)
     if question.policy is Policy.HINT:
         names = "; ".join(filter(None, dict.fromkeys(_citation(passages[each.passage]) for each in quotes)))
         return Answer(Mode.HINT, f"This is answered in {names or 'the materials'}.", quotes, confidence)
-    heading = CONTRADICTION_HEADING if selection.corrects else ""
     text = "\n\n".join(quote.text for quote in quotes)
-    return Answer(Mode.QUOTED, text, quotes, confidence, short_answer=heading)
+    return Answer(Mode.QUOTED, text, quotes, confidence)
 
 
 def combine(answers: Sequence[tuple[str, Answer]]) -> Answer:
@@ -56,6 +55,7 @@ def combine(answers: Sequence[tuple[str, Answer]]) -> Answer:
         text=text.removesuffix("\n\n"),
         quotes=tuple(quote for _, each in answers for quote in each.quotes),
         short_answer="",
+        study=None,
         wrong_language=False,
         parts=tuple(
             AnswerPart(asked, each.mode, each.short_answer, len(each.quotes)) for asked, each in answers

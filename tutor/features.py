@@ -94,7 +94,7 @@ def find_candidates(
     unnamed = float(_has_unknown_name(query.core, index, passages))
     best_score, best_similarity = max(scores, default=0.0), max(similarities.values(), default=0.0)
     best_retrieval = max((passage.score for passage in passages), default=0.0)
-    about_rules = _are_about_rules(passages) if _RULES.isdisjoint(core) else [True] * len(passages)
+    about_rules = are_about_rules(passages) if _RULES.isdisjoint(core) else [True] * len(passages)
     exercises = [exercise_starts(query, each) for each in passages]
     error = error_terms(query.text)
     candidates: dict[tuple[str, str], Candidate] = {}
@@ -138,7 +138,7 @@ def _leads_nowhere(passages: Sequence[Passage], number: int, unit: Unit) -> bool
     return is_last and next_passage(passages, number) is None
 
 
-def _are_about_rules(passages: Sequence[Passage]) -> list[bool]:
+def are_about_rules(passages: Sequence[Passage]) -> list[bool]:
     """Whether each passage is about the course's rules: by its own words, or because most passages of its
     material are, as in a syllabus."""
     own = [

@@ -7,7 +7,7 @@ from functools import partial
 from documents.model import DOUBTFUL
 from protos.shared.languages import is_english
 from tutor.answer import combine, render, with_short_answers
-from tutor.backends.base import LEXICAL_MODEL_NAME, Judge, Reranker, usable_threads
+from tutor.backends.base import LEXICAL_MODEL_NAME, Reranker, usable_threads
 from tutor.cancellation import Stop
 from tutor.comparisons import Comparison
 from tutor.conversation import Conversation
@@ -28,6 +28,7 @@ from tutor.ranking import FOCUSED, GLANCE, QUICK, THOROUGH, Calibration, Ranked,
 from tutor.sections import section_preferences
 from tutor.selection import SUGGESTIONS_MAX, Selection, select_answer, select_correction, select_suggestions
 from tutor.short_answer import ShortAnswers
+from tutor.study.handing_in import handing_in_reply
 from tutor.study.replies import only_quotes, step_meant, study_reply, with_next_steps, within_limits
 from tutor.types import Answer, Basis, Mode, Passage, Question, QuestionType, Quote, Slot
 from tutor.units import Kind
@@ -88,7 +89,6 @@ class Pipeline:
         """More questions at once than CPUs would only delay the first ones."""
         self.index: Index | None = None
         self.short_answers: ShortAnswers | None = None
-        self.judge: Judge | None = None
         self.multilingual: Ranker | None = None
         """These are set once their models are loaded; quotes do not wait for them."""
         self._english = Ranker(reranker, calibration)
@@ -165,8 +165,10 @@ class Pipeline:
 
     def _from_course(self, question: Question, stop: Stop) -> Iterator[Part]:
         first, *_ = results = self.results(question, stop)
-        answer = step_meant(self, question, first) or self.reply(question, results)
-        if not _is_about_rules(first):
+        found = [each.selection for each in results]
+        trouble = handing_in_reply(self.index, question, found, continues=first.turn is not None)
+        answer = trouble or step_meant(self, question, first) or self.reply(question, results)
+        if not (trouble or _is_about_rules(first)):
             answer = with_next_steps(self, question, answer)
         yield Sources(answer.quotes)
         yield answer

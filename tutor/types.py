@@ -40,8 +40,7 @@ class Study(Enum):
     SECTION_BEFORE = "section_before"
     PRACTICE = "practice"
     PERSON = "person"
-    SUPPORTED = "supported"
-    CONTRADICTED = "contradicted"
+    HANDING_IN = "handing_in"
 
 
 class QuestionType(Enum):
@@ -214,8 +213,7 @@ class Answer:
     lexical_only: bool = False
     """No model was involved, for lack of time."""
     short_answer: str = ""
-    """A line above the quotes: a sentence that `writer` generated from them, or the notice that they
-    contradict the question. Often empty."""
+    """A line above the quotes: a sentence that `writer` generated from them. Often empty."""
     wrong_language: bool = False
     """`text` says, in the language of the question, that the passages are in another one."""
     writer: str = ""

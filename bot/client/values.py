@@ -1244,8 +1244,7 @@ class Study(Enum):
     SECTION_BEFORE = "section_before"
     PRACTICE = "practice"
     PERSON = "person"
-    SUPPORTED = "supported"
-    CONTRADICTED = "contradicted"
+    HANDING_IN = "handing_in"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -530,7 +530,7 @@ class DialogRunner:
             with_digest(with_version(confirm, dialog), dialog.effects or 0),
             with_version(Button(_("Cancel"), f"cancel:{steps.tag(dialog)}"), dialog),
         )
-        if drawn.only_raises_scores or card.is_answer_clear:
+        if drawn.only_raises_scores:
             card = replace(card, if_unanswered=answers[0].data)
         removals = removal_buttons(command, dialog) if command.collects else ()
         removals = tuple(with_version(each, dialog) for each in removals)
@@ -585,6 +585,8 @@ class DialogRunner:
         async def pieces() -> AsyncIterator[Text]:
             async for piece in reply.pieces:
                 yield piece
+            labels = {each.label for row in reply.final.buttons for each in row}
+            self.offers = [each for each in self.offers if each.label not in labels]
             offering.final = self._with_offers(reply.final)
 
         offering = StreamedReply(pieces())

@@ -156,8 +156,8 @@ _AFTER_BELIEF = re.compile(
 )
 _STATES = _any_of("so|basically|thought|think|assume|guess|believe|means?|true|am i|dachte")
 _NO_STATEMENT = _any_of(
-    r"^(?:wh\w+(?<!when)(?<!while)|how|is|are|do|does|did|can|could|should|will|would|explain|tell|show"
-    r"|give|far)",
+    r"^(?:wh(?:at|y|ere|ich|o|om|ose)s?|how|is|are|do|does|did|can|could|should|will|would|explain|tell"
+    r"|show|give|far)",
     r"(?<!is )(?<!ly )(?<!just )(?:what|why|how)(?:'s)?(?! many)|when (?:is|do|does|are)"
     r"|(?:do|can|should) (?:i|we)",
     r"my|me|i'm|^i (?!can|should|need|just|always)\w+|thanks",

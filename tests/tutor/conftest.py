@@ -264,14 +264,6 @@ def tiny_multilingual(tmp_path_factory: pytest.TempPathFactory) -> tuple[Path, P
     return write_untrained_multilingual([each.text for each in COURSE], tmp_path_factory.mktemp("xlm"))
 
 
-@pytest.fixture(scope="session")
-def tiny_entailment(tiny_multilingual: tuple[Path, Path], tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """A random model for beliefs, in the format of the model hub."""
-    from tests.tutor.untrained import write_untrained_entailment  # noqa: PLC0415
-
-    return write_untrained_entailment(tiny_multilingual[0], tmp_path_factory.mktemp("entailment"))
-
-
 @pytest.fixture
 def prepared_embedder(tiny_embedder: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     """The same model in the cache, as if it had been downloaded."""

@@ -10,7 +10,6 @@ from pathlib import Path
 import pytest
 
 from tests.tutor.conftest import CLOCKS, LEXICAL, FixedScores, WordBackend, WordEmbedder, marks, weighted
-from tutor.answer import CONTRADICTION_HEADING
 from tutor.backends.base import Relevance
 from tutor.cancellation import Stop
 from tutor.index import Index
@@ -24,7 +23,7 @@ from tutor.ranking import (
     log_odds,
     save_calibration,
 )
-from tutor.types import Mode, Passage, Question
+from tutor.types import Mode, Passage, Question, Study
 from tutor.wording import Query
 
 RED, BLUE = "The red box holds keys.", "The blue box holds no keys."
@@ -65,22 +64,22 @@ def test_the_meaning_finds_a_sentence_that_shares_no_word_with_the_question() ->
 
 
 @pytest.mark.parametrize(
-    ("query", "best", "contradicts", "line", "mode"),
+    ("query", "best", "contradicts", "study", "mode"),
     [
-        ("Why does the blue box hold keys?", 9.0, 3.0, CONTRADICTION_HEADING, Mode.QUOTED),
-        ("Why does the blue box hold keys?", -9.0, 3.0, CONTRADICTION_HEADING, Mode.QUOTED),
-        ("Why does the blue box hold keys?", 9.0, 1.0, "", Mode.QUOTED),
-        ("Why does the blue box hold keys?", -8.0, -8.0, "", Mode.ABSTAINED),
-        ("Does the blue box hold keys?", 9.0, 3.0, "", Mode.QUOTED),
+        ("Why does the blue box hold keys?", 9.0, 3.0, Study.BELIEF, Mode.ABSTAINED),
+        ("Why does the blue box hold keys?", -9.0, 3.0, Study.BELIEF, Mode.ABSTAINED),
+        ("Why does the blue box hold keys?", 9.0, 1.0, None, Mode.QUOTED),
+        ("Why does the blue box hold keys?", -8.0, -8.0, None, Mode.ABSTAINED),
+        ("Does the blue box hold keys?", 9.0, 3.0, None, Mode.QUOTED),
     ],
 )
-def test_the_best_sentence_corrects_a_false_premise(
-    query: str, best: float, contradicts: float, line: str, mode: Mode
+def test_a_false_premise_gets_the_best_sentence_without_a_verdict(
+    query: str, best: float, contradicts: float, study: Study | None, mode: Mode
 ) -> None:
     reranker = FixedScores({BLUE: Relevance(best, contradicts)})
     made = Pipeline(reranker, weighted(contradiction=2.0, unit=1.0)).answer(Question(query, BOXES), Stop())
-    assert (made.short_answer, made.mode) == (line, mode)
-    assert [quote.text for quote in made.quotes] == ([BLUE] if mode is Mode.QUOTED else [])
+    assert (made.short_answer, made.study, made.mode) == ("", study, mode)
+    assert [quote.text for quote in made.quotes] == ([BLUE] if study or mode is Mode.QUOTED else [])
 
 
 @pytest.mark.parametrize(

@@ -12,7 +12,6 @@ from protos import tutor_pb2
 from protos.shared.text_caches import clear_text_caches
 from tests.tutor.conftest import COURSE, FixedScores, WordBackend, request, serving, weighted
 from tutor.__main__ import WEIGHTS
-from tutor.answer import CONTRADICTION_HEADING
 from tutor.backends.answer_finder import ANSWER_TOKENS_MAX, AnswerFinder
 from tutor.backends.base import Relevance
 from tutor.backends.gpt2 import Writer, load_prepared
@@ -24,7 +23,7 @@ from tutor.pipeline import Pipeline
 from tutor.ranking import CLEAR_MIN, FINDER_GAP_MAX, log_odds
 from tutor.service.loading import WRITER
 from tutor.short_answer import ShortAnswers
-from tutor.types import Basis, Mode, Passage, Policy, Question
+from tutor.types import Basis, Mode, Passage, Policy, Question, Study
 
 QUESTION = Question("What is a Lamport clock?", COURSE)
 EVIDENCE = "Logical clocks: A Lamport clock is a counter that orders events without a physical clock."
@@ -165,7 +164,7 @@ def test_a_sentence_that_the_answer_finder_prefers_can_correct_the_question(chec
     pipeline.short_answers = ShortAnswers(scripted, scripted, check)
     question = Question(QUESTION.query, tuple(Passage("", "", "", "", text, 1.0) for text in (first, second)))
     answer = pipeline.answer(question, Stop())
-    assert (answer.short_answer, answer.text) == (CONTRADICTION_HEADING, second)
+    assert (answer.study, [each.text for each in answer.quotes]) == (Study.BELIEF, [second])
 
 
 @pytest.mark.parametrize(("mark", "slots"), [("", 1), (DOUBTFUL, 0)])
@@ -195,11 +194,11 @@ def test_the_answer_finder_confirms_corrections(check: Check, corrects: bool) ->
         FixedScores({ANSWER: Relevance(9.0, 2.0)}), weighted(1.0, contradiction=2.5, unit=1.0)
     )
     question = Question(QUESTION.query, (passage,))
-    assert pipeline.answer(question, Stop()).short_answer == "", "the reranker alone is not sure enough"
+    assert pipeline.answer(question, Stop()).study is None, "the reranker alone is not sure enough"
     scripted = Scripted(UNLIKELY)
     scripted.find = lambda *_: Span(0, 1, 0.0, 1.0 if corrects else -1.0)  # type: ignore[method-assign]
     pipeline.short_answers = ShortAnswers(scripted, scripted, check)
-    assert (pipeline.answer(question, Stop()).short_answer == CONTRADICTION_HEADING) == corrects
+    assert (pipeline.answer(question, Stop()).study is Study.BELIEF) == corrects
 
 
 @pytest.mark.parametrize(("found", "mode"), [(-10.0, Mode.ABSTAINED), (10.0, Mode.QUOTED)])

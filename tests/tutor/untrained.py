@@ -11,8 +11,6 @@ from transformers import (
     BertConfig,
     BertForSequenceClassification,
     BertModel,
-    DebertaV2Config,
-    DebertaV2ForSequenceClassification,
     GPT2Config,
     GPT2LMHeadModel,
     PreTrainedTokenizerFast,
@@ -161,29 +159,3 @@ def write_untrained_multilingual(texts: Sequence[str], folder: Path) -> tuple[Pa
     XLMRobertaModel(configuration).bfloat16().save_pretrained(embedder)
     tokenizer.save(str(embedder / "tokenizer.json"))
     return embedder, reranker
-
-
-def write_untrained_entailment(embedder: Path, folder: Path) -> Path:
-    """Writes a DeBERTa with three labels, and the tokenizer of the multilingual embedder."""
-    torch.manual_seed(1)
-    configuration = DebertaV2Config.from_dict(
-        {
-            "vocab_size": XLMRobertaConfig.from_pretrained(embedder).vocab_size,
-            "hidden_size": 32,
-            "pooler_hidden_size": 32,
-            "num_hidden_layers": 2,
-            "num_attention_heads": 2,
-            "intermediate_size": 64,
-            "initializer_range": 0.3,
-            "relative_attention": True,
-            "position_buckets": 256,
-            "norm_rel_ebd": "layer_norm",
-            "share_att_key": True,
-            "pos_att_type": ["p2c", "c2p"],
-            "position_biased_input": False,
-        }
-    )
-    configuration.num_labels = 3
-    DebertaV2ForSequenceClassification(configuration).save_pretrained(folder)
-    (folder / "tokenizer.json").write_bytes((embedder / "tokenizer.json").read_bytes())
-    return folder

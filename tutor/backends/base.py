@@ -44,19 +44,6 @@ class Reranker(Protocol):
         ...
 
 
-class Entailment(NamedTuple):
-    """The probabilities that a sentence supports and contradicts a statement."""
-
-    supports: float
-    contradicts: float
-
-
-class Judge(Protocol):
-    """A model that compares a student's statement with a sentence. Thread-safe."""
-
-    def compare(self, sentence: str, statement: str) -> Entailment: ...
-
-
 class Generator(Protocol):
     """A language model, or the client of a model server."""
 

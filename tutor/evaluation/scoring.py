@@ -126,9 +126,7 @@ def score(question: LabelledQuestion, response: Response, gold: Gold, texts: Map
     if not response.text:
         right = bool(ranks) and ranks[0] == 0
     elif response.quotes:
-        right = not response.corrects and any(
-            gold.matches(text) for _, quote in response.quotes for text in quote.marked
-        )
+        right = any(gold.matches(text) for _, quote in response.quotes for text in quote.marked)
     else:
         right = any(token_f1(response.text, sentence) >= FREE_F1_MIN for sentence in gold.sentences)
     corrected = response.corrects and any(
@@ -137,7 +135,7 @@ def score(question: LabelledQuestion, response: Response, gold: Gold, texts: Map
     return Outcome(
         question,
         response,
-        answered=bool(response.text) and not corrected,
+        answered=bool(response.text),
         right=right,
         gold_ranks=ranks,
         first_in_passage=any(gold.in_passage(each.passage) for each in response.ranking[:1]),

@@ -22,7 +22,6 @@ import grpc
 from protos import tutor_pb2
 from protos.shared.tls import open_blocking_channel
 from protos.tutor_pb2_grpc import TutorServiceStub
-from tutor.answer import CONTRADICTION_HEADING
 from tutor.backends.base import Reranker
 from tutor.cancellation import Stop
 from tutor.errors import SetupError
@@ -30,7 +29,7 @@ from tutor.index import Index
 from tutor.keywords import Bm25, terms
 from tutor.pipeline import Pipeline, Text
 from tutor.selection import SUGGESTIONS_MAX
-from tutor.types import Answer, Mode, Passage, Question, Quote
+from tutor.types import Answer, Mode, Passage, Question, Quote, Study
 from tutor.units import Unit, under_heading, units, windows
 
 T = TypeVar("T")
@@ -132,7 +131,7 @@ class PipelineSystem:
             elif isinstance(part, Answer):
                 answer = part
         seconds = time.perf_counter() - started
-        quotes = answer.quotes if answer.mode is Mode.QUOTED else ()
+        quotes = answer.quotes if answer.mode is Mode.QUOTED or answer.study is Study.BELIEF else ()
         lines = [answer.short_answer, *(each.short_answer for each in answer.parts)]
         by_passage = groupby((each for each in answer.quotes if each.text), lambda each: each.passage)
         return answer, Response(
@@ -142,9 +141,9 @@ class PipelineSystem:
             tuple((question.passages[quote.passage], quote) for quote in quotes),
             min(text_seconds, default=seconds),
             seconds,
-            CONTRADICTION_HEADING in lines,
+            answer.study is Study.BELIEF,
             tuple(_excerpt(question.passages[number], list(some)) for number, some in by_passage),
-            tuple(each for each in lines if each and each != CONTRADICTION_HEADING),
+            tuple(filter(None, lines)),
         )
 
 

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING
 
 import structlog
 
-from tutor.backends import answer_finder, embedder, entailment, multilingual
+from tutor.backends import answer_finder, embedder, multilingual
 from tutor.backends.answer_finder import AnswerFinder
 from tutor.backends.base import (
     RETRY_SECONDS,
@@ -60,8 +60,6 @@ SERVER_PAUSE_SECONDS = 1.0
 DOWNLOAD_RETRY_SECONDS_MIN = 15.0
 DOWNLOAD_RETRY_SECONDS_MAX = 600.0
 POLL_SECONDS = 0.5
-_LATER = (*multilingual.MODELS, entailment.MODEL)
-"""Short answers do not wait for these models."""
 _WARM_UP = Question(TEST_QUERY, (Passage("", "", "", "Replication", TEST_PASSAGE, 1.0),))
 
 log = structlog.get_logger("tutor")
@@ -138,7 +136,7 @@ def hub_models(weights: Path, *, writes: bool = True) -> Sequence[HubModel]:
     """The models in the order of their download. `writes`: with those for short answers."""
     writer = weights / WRITER
     for_short_answers = gpt2(writer / ADAPTER), answer_finder.answer_finder(writer / answer_finder.ADAPTER)
-    return embedding_model(weights), *(for_short_answers if writes else ()), *_LATER
+    return embedding_model(weights), *(for_short_answers if writes else ()), *multilingual.MODELS
 
 
 def total_percent(models: Sequence[HubModel], current: HubModel, percent: int) -> int:
@@ -207,8 +205,8 @@ class WriterState(Enum):
 
 class HubLoader:
     """Loads the models from the hub in a background thread while the tutor already answers: the embedding
-    model, those for short answers, the multilingual ones, then that for beliefs. `state` and `percent` are
-    thread-safe, and describe the wait for short answers."""
+    model, those for short answers, then the multilingual ones. `state` and `percent` are thread-safe, and
+    describe the wait for short answers."""
 
     def __init__(self, weights: Path, *, writes: bool = True) -> None:
         """`weights`: has the adapters. `writes`: with the models for short answers."""
@@ -248,7 +246,7 @@ class HubLoader:
     def _load_prepared(self, pipeline: Pipeline) -> list[HubModel]:
         """Returns the models that have yet to be downloaded."""
         missing = [model for model in self._models if not model.is_prepared()]
-        english = [each for each in missing if each not in _LATER]
+        english = [each for each in missing if each not in multilingual.MODELS]
         if not english:
             self.state, self.percent = WriterState.LOADING, 100
         if pipeline.index is None and self._models[0] not in missing:
@@ -257,7 +255,7 @@ class HubLoader:
                 log.info("search by meaning", model=self._models[0].name)
             except ModelUnusable as error:  # the short answers do not need it
                 log.error("no search by meaning", why=str(error))
-        if pipeline.index and pipeline.multilingual is None and not set(missing) & set(multilingual.MODELS):
+        if pipeline.index and pipeline.multilingual is None and missing == english:
             try:
                 add_multilingual(pipeline, pipeline.index, self._weights)
                 log.info("other languages", models=[each.name for each in multilingual.MODELS])
@@ -266,18 +264,12 @@ class HubLoader:
         if self.writes and pipeline.short_answers is None and english in ([], [self._models[0]]):
             pipeline.short_answers = load_short_answers(self._weights / WRITER)
             log.info("short answers", model=pipeline.short_answers.name)
-        if pipeline.judge is None and entailment.MODEL.is_prepared():
-            try:
-                pipeline.judge = entailment.EntailmentModel(entailment.MODEL.folder)
-                log.info("verdicts on beliefs", model=entailment.MODEL.name)
-            except ModelUnusable as error:
-                log.error("no verdicts on beliefs", why=str(error))
         return missing
 
     def _prepare_in_child(self, model: HubModel, stop: Stop) -> None:
         """A child process returns its memory to the system. Raises HubUnreachable, Stopped, OSError and
         RuntimeError."""
-        english = [each for each in self._models if each not in _LATER]
+        english = [each for each in self._models if each not in multilingual.MODELS]
         context = multiprocessing.get_context("spawn")
         receiver, sender = context.Pipe()
         process = context.Process(target=_prepare_and_report, args=(model, sender), daemon=True)

@@ -227,7 +227,6 @@ class TutorServicer(TutorServiceServicer):
             pipeline.models,
             pipeline.index is None,
             pipeline.multilingual is None,
-            pipeline.judge is None,
         )
         answer = self._queue.ask(key, pipeline, question)
         try:

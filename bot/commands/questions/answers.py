@@ -43,7 +43,7 @@ FROM_CLASSROOM = "classroom"
 """The model of answers from assignments and announcements."""
 SOURCES_MAX = 20
 SAYS_OTHERWISE = "The course says otherwise:"
-"""The tutor's line above quotes that contradict the question."""
+"""In stored answers of tutors up to 0.6.0: the line above quotes that contradict the question."""
 AROUND_CHARACTERS = 1_000
 """The maximum shown before and after the cited place."""
 PARAGRAPH_BORDER = "\n\n"

@@ -220,7 +220,8 @@ def instructors_offer(query: Query, *, in_group: bool = False) -> list[str]:
         return ["", _("You can ask an instructor in the private chat with me.")]
     if query.is_about_feedback:
         return ["", _("You can ask an instructor under your name.")]
-    if answer.abstained and (answer.citations or answer.study in (Study.UNCLEAR, Study.PRACTICE)):
+    has_own_step = answer.study in (Study.UNCLEAR, Study.PRACTICE, Study.HANDING_IN)
+    if answer.abstained and (answer.citations or has_own_step):
         return []  # the button below the quotes makes the offer
     return ["", _("You can ask an instructor. Nobody sees who asked.")]
 
@@ -455,9 +456,17 @@ async def _ask_tutor(chat: Chat, values: Values) -> Reply | StreamedReply:
 
 
 async def _typed_study(chat: Chat, values: Values, read: Spelling) -> Reply | StreamedReply | None:
-    """A correction can destroy the words that show the kind of a message, as with "year" for "yeah"."""
+    """A correction can destroy the words that show the kind of a message, as with "year" for "yeah".
+    A program that sends the command relies on a stored question with its own text."""
+    is_program = chat.incoming.may_be_program and not chat.began_plainly
+    opened_id = chat.opened_id  # a choice of tasks opens its assignment
     for each in (*([read] if read.words else []), Spelling(values["question"])):
         if study := await typed_study(chat, each.text):
+            if is_program:
+                if isinstance(study, Reply):
+                    chat.opened_id = opened_id
+                    return None
+                study = replace(study, text="")
             return await _study(chat, values, study, each)
     return None
 

@@ -40,10 +40,12 @@ def alone_button(chat: Chat) -> Button:
 
 
 def conversation_card(chat: Chat, query: Query, added: str = "") -> Reply:
+    alone = alone_button(chat)
     shown = card(
         _("Send this to the instructors without your name?"),
         *map(quote, filter(None, (query.text, added))),
         *earlier_lines(query),
-        buttons=[alone_button(chat)],
+        buttons=[alone],
     )
-    return replace(shown, is_answer_clear=True)  # scripts for 0.6.0 expect no card
+    # Scripts for 0.6.0 expect no card, so nobody has seen the earlier messages.
+    return replace(shown, if_unanswered=alone.data, is_answer_clear=True)

@@ -6,18 +6,22 @@ from itertools import groupby
 
 from bot.client import Answer, Query, Study
 from bot.commands.quizzes.practice import PRACTICE
+from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.i18n import N_, _
 from bot.core.messages import Button
 from bot.core.richtext import Text, bold, italic, quote
 from bot.replies import button
 
+_HANDING_IN = N_(
+    "Is this about handing in? Press “Hand in” and send your files here. “Submissions” shows what has "
+    "arrived. If that fails, write to an instructor now."
+)
 _ABOVE_QUOTES = {
+    Study.HANDING_IN: _HANDING_IN,
     Study.OUTLINE: N_("An outline in key sentences:"),
     Study.TASK: N_("I do not solve tasks. These parts of the course are closest to this one:"),
     Study.BELIEF: N_("I cannot tell for sure whether that is right. Compare it with this:"),
-    Study.SUPPORTED: N_("The course agrees:"),
-    Study.CONTRADICTED: N_("The course says otherwise:"),
     Study.OWN_RESULT: N_("I cannot check your own result. Compare your steps with this:"),
     Study.EXAM: N_("I cannot know what an exam will ask. The course says this:"),
     Study.EXAMPLE: N_("An example may help:"),
@@ -26,6 +30,7 @@ _ABOVE_QUOTES = {
     Study.SECTION_BEFORE: N_("This comes before it:"),
 }
 _WITHOUT_QUOTES = {
+    Study.HANDING_IN: _HANDING_IN,
     Study.TASK: N_("I do not solve tasks, and found no section for this one. Which of its terms is unclear?"),
     Study.OWN_RESULT: N_("I cannot check your own result. Name the method, and I will look it up."),
     Study.EXAM: N_("I cannot know what an exam will ask, and found nothing about that in the materials."),
@@ -68,6 +73,9 @@ def step_label(study: Study, answer: Answer) -> str:
 def step_buttons(query: Query) -> list[Button]:
     if (answer := query.tutor_answer) is None:
         return []
+    if answer.study is Study.HANDING_IN:
+        to_instructor = button(_("Write to an instructor"), "personal")
+        return [button(_("Hand in"), "submit"), menu_button("submissions"), to_instructor]
     return [
         button(label, "quiz", PRACTICE, query.id)
         if study is Study.PRACTICE

@@ -54,7 +54,7 @@ def open_questions(search: Search) -> list[OpenQuestion]:
     )
     # "There is no assignment A9" is a sure answer.
     unsure = Answer.select(Answer.query).where(Answer.abstained & (Answer.model != LOGISTICS_MODEL))
-    # A belief without a verdict has its sentences, and "I don't understand" names no subject.
+    # A belief has its sentences, and "I don't understand" names no subject.
     is_cited = Answer.query.in_(AnswerCitation.select(AnswerCitation.query))
     unsure = unsure.where(Answer.study != lms.STUDY_UNCLEAR, ~((Answer.study == lms.STUDY_BELIEF) & is_cited))
     partly = AnswerPart.select(AnswerPart.query).where(AnswerPart.abstained)

@@ -17,7 +17,7 @@ from storage.state.models.materials import Material
 from storage.state.models.questions import Answer, Query
 
 REQUESTS = range(lms.STUDY_SECTION_BEFORE + 1)
-REPLIES = range(lms.STUDY_CONTRADICTED + 1)
+REPLIES = range(lms.STUDY_HANDING_IN + 1)
 """The values of lms.Study that a student can send, and that an answer can have."""
 ABOUT_ITEMS = (lms.STUDY_OUTLINE, lms.STUDY_TASK)
 

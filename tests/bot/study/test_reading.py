@@ -32,6 +32,7 @@ MATERIALS = [
         ("I don't understand why dough rises", Study.UNCLEAR, "why dough rises"),
         ("oh so salt feeds the yeast?", Study.BELIEF, "salt feeds the yeast"),
         ("so positive feedback is stable?", Study.BELIEF, "positive feedback is stable"),
+        ("white flour has no bran, right?", Study.BELIEF, "white flour has no bran"),
         ("steam is not needed, right?", Study.BELIEF, "steam is not needed"),
         ("I got 70 for the hydration, is that right", Study.OWN_RESULT, "70 for the hydration,"),
         ("will rye be on the final?", Study.EXAM, "will rye be on the final?"),

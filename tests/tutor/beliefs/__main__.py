@@ -1,4 +1,4 @@
-"""`python -m tests.tutor.beliefs soils` counts the quotes and verdicts for beliefs. Downloads the models."""
+"""`python -m tests.tutor.beliefs soils` counts the quotes for beliefs. Downloads the models."""
 
 import sys
 from collections import Counter
@@ -7,33 +7,27 @@ from pathlib import Path
 
 from bot.study.kinds import request_in
 from tutor.__main__ import WEIGHTS
-from tutor.backends.entailment import MODEL, EntailmentModel
 from tutor.cancellation import Stop
 from tutor.evaluation.course import open_course
-from tutor.service.loading import WRITER, download, load_index, load_pipeline, load_short_answers
+from tutor.service.loading import WRITER, load_index, load_pipeline, load_short_answers
 from tutor.types import Mode, Step, Study
 
 HERE = Path(__file__).parent
-VERDICTS: dict[Study | None, str] = {Study.SUPPORTED: "true", Study.CONTRADICTED: "false"}
 
 
 def main(name: str) -> None:
     pipeline = load_pipeline(None, WEIGHTS, Mode.QUOTED)
-    pipeline.index, pipeline.judge = load_index(WEIGHTS), EntailmentModel(download(MODEL))
+    pipeline.index = load_index(WEIGHTS)
     pipeline.short_answers = load_short_answers(WEIGHTS / WRITER)
     rows = [line.split("\t") for line in (HERE / f"{name}.tsv").read_text("utf-8").splitlines()]
     read = [(row, found.subject) for row in rows if (found := request_in(row[1]))]
     counts = Counter(beliefs=len(rows), recognised=len(read))
     with open_course(HERE.parents[2] / "demo" / name / "materials", pipeline) as course:
         questions = course.ask_all([subject for _, subject in read])
-    for ((truth, message, *evidence), _), question in zip(read, questions, strict=True):
+    for ((_, _, *evidence), _), question in zip(read, questions, strict=True):
         answer = pipeline.answer(replace(question, step=Step(Study.BELIEF)), Stop())
         counts["decided by the course"] += len(evidence)
         counts["sentence quoted"] += any(each in answer.text for each in evidence)
-        if verdict := VERDICTS.get(answer.study):
-            counts[f"verdict {verdict}, {'right' if verdict == truth else 'wrong'}"] += 1
-            if verdict != truth:
-                print("wrong:", message)
     print(*(f"{count:4} {what}" for what, count in counts.items()), sep="\n")
 
 

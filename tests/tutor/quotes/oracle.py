@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 
 from tests.tutor.quotes import hostile
-from tutor.answer import CONTRADICTION_HEADING, MAY_HELP, NOT_COVERED
+from tutor.answer import MAY_HELP, NOT_COVERED
 from tutor.language import wrong_language_reply
 from tutor.types import Answer, AnswerPart, Mode, Passage, Question, Quote
 
@@ -41,7 +41,7 @@ def unquoted(question: Question, answer: Answer) -> str:
     expected, quotes = [], list(answer.quotes)
     for part in answer.parts or [AnswerPart("", answer.mode, "", len(quotes))]:
         own, quotes = quotes[: part.quotes], quotes[part.quotes :]
-        expected += [part.question, CONTRADICTION_HEADING if part.short_answer else ""]
+        expected.append(part.question)
         if part.mode is Mode.QUOTED:
             expected += [quote.text for quote in own]
         else:

@@ -62,14 +62,10 @@ class Hub(http.server.BaseHTTPRequestHandler):
 
 @pytest.fixture
 def originals(
-    tiny_embedder: Path,
-    tiny_model: Path,
-    tiny_finder: Path,
-    tiny_multilingual: tuple[Path, Path],
-    tiny_entailment: Path,
+    tiny_embedder: Path, tiny_model: Path, tiny_finder: Path, tiny_multilingual: tuple[Path, Path]
 ) -> list[Path]:
-    """The six models in the order of their download."""
-    return [tiny_embedder, tiny_model, tiny_finder, *tiny_multilingual, tiny_entailment]
+    """The five models in the order of their download."""
+    return [tiny_embedder, tiny_model, tiny_finder, *tiny_multilingual]
 
 
 @pytest.fixture
@@ -100,7 +96,7 @@ def weights(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 @pytest.fixture
 def prepare(weights: Path, originals: list[Path]) -> Prepare:
-    """Puts one of the six models into the cache, by its number, and returns its folder."""
+    """Puts one of the five models into the cache, by its number, and returns its folder."""
 
     def prepared(number: int) -> Path:
         model = hub_models(weights)[number]
@@ -129,13 +125,11 @@ def test_the_models_are_downloaded_once_and_named_in_the_status(
 
         monkeypatch.setattr(loading, "load_short_answers", load)
         loader.load(pipeline, Stop())
-        assert seen == [(WriterState.LOADING, 100, 3 if is_first else 6)], "it waits for no further download"
+        assert seen == [(WriterState.LOADING, 100, 3 if is_first else 5)], "it waits for no further download"
         assert (loader.state, loader.percent) == (WriterState.READY, 100)
         assert pipeline.models == "words alone, tutor-writer (GPT-2 and RoBERTa)"
         assert pipeline.index is not None
         assert pipeline.multilingual is not None
-        assert pipeline.judge is not None
-        assert 0 < sum(pipeline.judge.compare("A clock counts.", "it is slow")) < 1
         assert downloads.exists() == is_first
         shutil.rmtree(downloads, ignore_errors=True)
 
@@ -166,7 +160,7 @@ async def test_without_the_hub_words_and_the_cached_models_work_and_the_download
 def test_a_tutor_without_short_answers_does_not_need_their_models(
     weights: Path, prepare: Prepare, pipeline: Pipeline
 ) -> None:
-    for number in (0, 3, 4, 5):
+    for number in (0, 3, 4):
         prepare(number)
     loader = HubLoader(weights, writes=False)
     loader.load(pipeline, Stop())
@@ -178,12 +172,12 @@ def test_a_tutor_without_short_answers_does_not_need_their_models(
 
 
 @pytest.mark.parametrize(
-    "damaged", [0, 1, 3, 4, 6], ids=["embedder", "gpt2", "multilingual embedder", "reranker", "calibration"]
+    "damaged", [0, 1, 3, 4, 5], ids=["embedder", "gpt2", "multilingual embedder", "reranker", "calibration"]
 )
 def test_a_damaged_model_affects_only_its_own_task(
     weights: Path, prepare: Prepare, pipeline: Pipeline, damaged: int
 ) -> None:
-    files = [*(prepare(number) / "model.bin" for number in range(6)), weights / MULTILINGUAL_CALIBRATION_FILE]
+    files = [*(prepare(number) / "model.bin" for number in range(5)), weights / MULTILINGUAL_CALIBRATION_FILE]
     files[damaged].write_bytes(b"")
     HubLoader(weights).load(pipeline, Stop())
     assert (pipeline.index is None, pipeline.short_answers is None) == (damaged == 0, damaged == 1)

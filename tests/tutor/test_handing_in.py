@@ -1,0 +1,29 @@
+"""Which passages a message about handing in gets. docs/tutor.md has the figures for the real embedder."""
+
+import pytest
+
+from tests.solo.real_tutor import pipeline_of_words
+from tests.tutor.conftest import WordEmbedder
+from tutor.cancellation import Stop
+from tutor.index import Index
+from tutor.types import Passage, Question, Study
+
+NOTES = Passage("M1", "Wolves", "", "Rank", "Submission is missing in young wolves of a large pack.", 1.0)
+RULE = Passage("Q1", "", "", "", "If your submission is missing, send it by mail.", 1.0, endorsed=True)
+
+
+@pytest.mark.parametrize(
+    ("message", "passage", "study", "is_quoted"),
+    [
+        ("my submission is missing", NOTES, Study.HANDING_IN, False),
+        ("my submission is missing", RULE, None, True),
+        ("why is submission missing in young wolves", NOTES, None, True),
+    ],
+)
+def test_lecture_notes_are_quoted_only_if_they_are_closer_than_trouble_with_handing_in(
+    message: str, passage: Passage, study: Study | None, is_quoted: bool
+) -> None:
+    pipeline = pipeline_of_words()
+    pipeline.index = Index(WordEmbedder())
+    answer = pipeline.answer(Question(message, (passage,)), Stop())
+    assert (answer.study, bool(answer.quotes)) == (study, is_quoted)
