@@ -246,6 +246,7 @@ NOT_SHOWN = {
     *("this week", "next week", "this weekend", "this month"),
     *("diese woche", "nächste woche", "am wochenende", "diesen monat"),
     "the my for der die das mein meine fuer",
+    "a an the it is are",
     "(correct|right|richtig|korrekt|lösung|solution|key$|answer key|answers?$|antwort$)",
 }
 """Compared with what libraries, servers and people say."""

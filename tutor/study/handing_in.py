@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
+from protos.shared.languages import is_english
 from tutor.answer import render
 from tutor.features import are_about_rules
 from tutor.index import Index
@@ -43,7 +44,7 @@ def handing_in_reply(
     """Keeps only the rules, announcements and FAQ entries of `found`. Returns None if the message is about
     something else, or if no other text was found than these."""
     message, passages = question.query, question.passages
-    if index is None or index.is_foreign(message):
+    if index is None or not is_english(message):
         return None
     trouble = _closeness(index, message, TROUBLE)
     least = LATER_SIMILARITY_MIN if continues else SIMILARITY_MIN
