@@ -113,6 +113,7 @@ class _Formula:
     def __init__(self, source: str) -> None:
         self._symbols = _SYMBOL.findall(_ROW_SPACING.sub("", source))[::-1]
         self._depth = 0
+        self._is_in_words = False
 
     def terms(self, until: str) -> str:
         """Reads up to this symbol; to the end if it is empty."""
@@ -142,6 +143,11 @@ class _Formula:
         return self._term(self._next()).strip()
 
     def _term(self, symbol: str) -> str:
+        if symbol == "$" and self._is_in_words:
+            self._is_in_words = False
+            text = self.terms(until="$")
+            self._is_in_words = True
+            return _Fraction(text) if "/" in text else text
         self._depth += 1
         if symbol in {"", "}", "%", "#", "$"} or self._depth > DEPTH_MAX:
             raise _Inexact
@@ -209,10 +215,13 @@ class _Formula:
         return f" (mod {text})" if name == "pmod" else ""
 
     def _words(self) -> str:
-        """The argument of a command for text, whose blanks count."""
+        """The argument of a command for text, whose blanks count. It may have formulas between dollar signs."""
         if self._next() != "{":
             raise _Inexact
-        return self.terms(until="}")
+        outside, self._is_in_words = self._is_in_words, True
+        text = self.terms(until="}")
+        self._is_in_words = outside
+        return text
 
 
 @cache

@@ -338,6 +338,7 @@ def test_latex_commands_of_the_author_lists_and_units_are_read_as_they_are_print
     [
         (r"$\frac{a+b}{2}$", "(a+b)/2"),
         (r"$\mbox{minimize }x\mbox{ if }y$", "minimize x if y"),
+        (r"\[\mu_t = 0 \quad \text{for all $t \geq 1$}\]", "μ_t = 0 for all t ≥ 1"),
         (r"${x^2}^3$, $\sqrt{x}^2$, $x^2\frac{1}{2}$", "(x^2)^3, (√(x))^2, x^2(1/2)"),
         (r"$2\frac{1}{2}$", r"2\frac{1}{2}"),
         (r"\begin{align} a \\[2pt] b \end{align}", "a\nb"),
