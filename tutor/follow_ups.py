@@ -43,6 +43,8 @@ from tutor.wording import (
 
 MOVE_TERMS_MAX = 1
 """A message with more terms of its own is not compared with the examples of moves."""
+PREDICATE_TERMS_MAX = 2
+"""A message with a pronoun and more terms of its own may also name its subject."""
 STATEMENT_WORDS_MAX = 25
 """A question for a reason repeats this many words of the last answer."""
 LIKENESS_MIN = 0.35
@@ -165,6 +167,7 @@ class FollowUp:
         conversation, similar = self.conversation, self._similarities
         sections = conversation.sections | conversation.next_sections
         nearby = (value for at, value in similar.items() if section_of(conversation.passages[at]) in sections)
+        is_about_rules = any(each.candidate.is_about_rules for each in ranking[:1])
         odds = (
             BIAS
             + PRONOUN * bool(refers_back(self.text) or self._repeated)
@@ -173,9 +176,12 @@ class FollowUp:
             + WORDS_NEARBY * self._words_nearby
             + MEANING_ELSEWHERE * (max(similar.values(), default=0.0) - max(nearby, default=0.0))
             + WORDS_NOWHERE * (1 - self.share_in(set().union(*self._window_terms)))
-            + ABOUT_RULES * any(each.candidate.is_about_rules for each in ranking[:1])
+            + ABOUT_RULES * is_about_rules
         )
-        if alone.is_sure and not (self._repeated or conversation.repeats(alone.spans)):
+        # An answer that was found without knowing what "it" is proves nothing. In a rule, "it" is the course.
+        is_short = len(own_terms(self.text)) <= PREDICATE_TERMS_MAX
+        lacks_subject = self._repeated or (is_short and refers_back(self.text) and not is_about_rules)
+        if alone.is_sure and not (lacks_subject or conversation.repeats(alone.spans)):
             odds += (
                 ANSWER_ALONE * alone.confidence + DEFINITION_ALONE * ranking[0].candidate.features["defines"]
             )

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from itertools import islice
 
+from protos.shared.languages import is_english
 from protos.shared.scripts import word_count
 from tutor.features import Candidate
 from tutor.keywords import terms
@@ -32,6 +33,10 @@ SUGGESTED_CODE_WORDS_MAX = 40
 FURTHER_SUPPORT_MIN = 0.25
 """If any unit is related, the others need only this much `Ranked.support`: an answer in other words is often
 the second or third, and costs the student one sentence."""
+REJECTED_ODDS, REJECTED_SUPPORT_MIN = -3.0, 0.75
+"""If the reranker gives every window lower log odds, a unit needs this much support."""
+JUDGED_TERMS = range(3, 9)
+"""The reranker's no counts for a question with so many terms. It also rejects the answer to a bare name."""
 ERROR_EXAMPLE_WORDS_MAX = 60
 """An error message is quoted with the example that causes it, if that is no longer."""
 
@@ -95,7 +100,7 @@ def select_suggestions(
 ) -> Selection:
     """The best unit of each of up to `count` windows that may answer. An FAQ entry counts as one window."""
     best: dict[object, Candidate] = {}
-    for candidate in _worth_showing(ranking):
+    for candidate in _worth_showing(query, ranking):
         passage = passages[candidate.passage]
         window = candidate.passage, candidate.window.units[0].start
         best.setdefault(section_of(passage) if is_entry(query, passage) else window, candidate)
@@ -108,13 +113,26 @@ def select_suggestions(
     return Selection(joined(passages, spans), confidence, is_sure=False, share=count / SUGGESTIONS_MAX)
 
 
-def _worth_showing(ranking: Ranking) -> list[Candidate]:
+def _worth_showing(query: str, ranking: Ranking) -> list[Candidate]:
     read = [each for each in ranking if "window" in each.candidate.features]
     if not read:
         return [each.candidate for each in ranking if each.is_related]
-    if not any(each.is_related for each in read):
+    if not any(each.is_related for each in read) or _is_uncovered(query, read):
         return []
     return [each.candidate for each in read if each.support >= FURTHER_SUPPORT_MIN]
+
+
+def _is_uncovered(query: str, read: Ranking) -> bool:
+    """Whether the question is only from the same field as the course, which makes many passages close in
+    meaning. Rules of the course are often asked in other words, and other languages have another reranker."""
+    best = read[0].candidate
+    return (
+        not best.is_about_rules
+        and len(terms(query)) in JUDGED_TERMS
+        and max(each.candidate.features["window"] for each in read) < REJECTED_ODDS
+        and max(each.support for each in read) < REJECTED_SUPPORT_MIN
+        and all(map(is_english, (query, best.window_text)))
+    )
 
 
 def _cut(unit: Unit) -> Unit:

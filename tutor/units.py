@@ -227,10 +227,16 @@ def _lines(text: str, start: int, end: int) -> list[tuple[int, int, Kind]]:
 
 
 def _continues(before: str, line: str) -> bool:
-    if ends_sentence(before) or _LABEL.match(line):
+    if ends_sentence(before):
         return False
-    width = len(before) + sum(map(len, UNSPACED.findall(before)))
-    return line[0].islower() or (width >= WRAPPED_LINE_CHARS and not _LABEL.match(before))
+    is_wrapped = _fills_line(before) and not _LABEL.match(before)
+    if label := _LABEL.match(line):  # "email: " is a label, but "is constant: " ends a clause
+        return is_wrapped and line[0].islower() and len(label[0].split()) > 1
+    return is_wrapped or line[0].islower()
+
+
+def _fills_line(text: str) -> bool:
+    return len(text) + sum(map(len, UNSPACED.findall(text))) >= WRAPPED_LINE_CHARS
 
 
 def _cells(line: str) -> list[str]:
@@ -289,7 +295,9 @@ def _lead(unit: Unit, before: Unit) -> Unit | None:
     elif unit.kind is Kind.SENTENCE:
         needs_it = before.kind is Kind.LEAD or (before.kind is Kind.SENTENCE and is_anaphoric(unit.text))
     else:
-        is_directly_above = unit.start - before.end == 1 or unit.kind is Kind.CODE
+        # Long text without a full stop is the end of the item before, which a formula has interrupted.
+        ends_item = _fills_line(before.text) and not ends_sentence(before.text)
+        is_directly_above = (unit.start - before.end == 1 and not ends_item) or unit.kind is Kind.CODE
         needs_it = before.kind is Kind.LEAD or (before.kind is Kind.SENTENCE and is_directly_above)
     return replace(before, lead=None) if needs_it else None
 

@@ -110,7 +110,7 @@ _ERROR_LINE = re.compile(r"\w+(?:Error|Exception): .*")
 _ERRORS_ABOUT_NAMES = ("ModuleNotFoundError", "ImportError", "NameError", "AttributeError")
 """These quote a name that the materials may explain. Other errors quote the program's data."""
 _QUOTED_VALUE = re.compile(r"""(?<!\w)(?:'[^']*'|"[^"]*")""")
-_NEW_CLAUSE = re.compile(r"\w{4}[,.;:?] |\w{4} (?:and|when|if|before|after|once|while|because) ")
+_NEW_CLAUSE = re.compile(r"\w{4}[,.;:?] |\w{4}(?<!happens) (?:and|when|if|before|after|once|while|because) ")
 _ASKS_FOR_HELP = frozenset(
     terms(
         "advice anybody anyone correct else experience experienced facing fine fix help hints ideas issue "

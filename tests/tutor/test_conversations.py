@@ -139,6 +139,7 @@ def test_no_model_writes_from_a_doubtful_formula(kind: type[FreePipeline]) -> No
     [
         ("who invented them", True),
         ("how do farmers fix that", True),
+        ("what happens if the load goes over it", True),
         ("what is a saga and who proposed it", False),
         ("is it safe to retry", False),
         ("does a follower know that the leader has crashed", False),

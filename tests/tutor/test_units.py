@@ -220,3 +220,15 @@ def test_windows_are_short_and_do_not_end_with_an_introduction() -> None:
         found = windows(f"{prose}Bring these:\n\n- a pen\n- your card\n\n{prose}{prose}")
         assert all(sum(unit.words for unit in window.units) < 1.3 * WINDOW_WORDS_MAX for window in found)
         assert all(window.units[-1].kind is not Kind.LEAD for window in found)
+
+
+def test_a_colon_does_not_cut_a_wrapped_sentence() -> None:
+    line = "The dough rests in a cool room for the whole night, so that its"
+    assert len(units(f"{line}\ntaste gets stronger: sour and nutty")) == 1
+    assert len(units(f"{line}\nemail: baker@example.org")) == 2
+
+
+def test_the_end_of_an_item_does_not_introduce_the_next_items() -> None:
+    rest = "where w is the weight of the water, and f is the weight of all the flour"
+    assert units(f"h = w / f\n\n{rest}\n- Salt slows the yeast")[-1].lead is None
+    assert units("What to know\n- Salt slows the yeast")[-1].lead is not None
