@@ -68,7 +68,6 @@ more of the message's terms the candidate has: a long reply may already contain 
 
 _CLAUSE_END = re.compile(r"(?<=[,;:.!?])\s+|\s+[-–—]\s+")
 _TO_SUBJECT = re.compile(r" (?:about|to|but) (?=\w)")
-_ADDITION = re.compile(r"(?:for|in|on|with|without|at|during|after|before|under)\b", re.IGNORECASE)
 _ANOTHER = re.compile(
     r"(?:another(?: one)?|one more|noch ein[es]{1,2})(?:,? (?:please|bitte))?\W*", re.IGNORECASE
 )
@@ -270,8 +269,6 @@ class FollowUp:
         named = [word for word in _WORD.finditer(last) if content_terms(word[0])]
         if not last or (asks_meaning(last) and not refers_back(last)):
             return ""
-        if _ADDITION.match(self.text):
-            return _about(self.conversation.subject, f"{last.rstrip('?')} {self.text}")
         replaced = max(reversed(named), key=lambda word: self._likeness(word[0]), default=None)
         if replaced is None or (refers_back(last) and self._likeness(replaced[0]) < LIKENESS_MIN):
             return _about(self._name, last)

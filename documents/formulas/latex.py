@@ -215,7 +215,7 @@ class _Formula:
         return f" (mod {text})" if name == "pmod" else ""
 
     def _words(self) -> str:
-        """The argument of a command for text, whose blanks count. It may have formulas between dollar signs."""
+        """The argument of a command for text, whose blanks count. It may have formulas of its own."""
         if self._next() != "{":
             raise _Inexact
         outside, self._is_in_words = self._is_in_words, True
