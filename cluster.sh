@@ -35,7 +35,7 @@ Installs what it needs into .venv on first use.
 ./cluster.sh classday                           simulate two weeks of a course, with one node killed every day
 ./cluster.sh generate                           after a change of the code, update all generated files
 
-docs/operators.md has the details.
+For backups and more, run .venv/bin/lmsctl --help. docs/operators.md has the details.
 END
 }
 

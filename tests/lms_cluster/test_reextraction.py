@@ -30,6 +30,7 @@ from storage.state.search import stored_passages
 from tests.lms_cluster.cluster import eventually
 from tests.lms_cluster.course import TUTOR, Course, at
 from tests.solo.classroom import SoloClassroom, time_of_day
+from tests.storage.copies import whole_state
 
 OLD = (
     "Syllabus 1\nLate work loses ten per-\ncent a day. See above.\nPart Weight\nFinal exam 40 %\n"
@@ -140,7 +141,7 @@ async def test_stored_materials_lose_their_hidden_parts(
         course.accepted("grace", version=9, publish_material=stored(course, content, "task.md"))
     course.classroom.checkpoint()
     monkeypatch.setattr(reextractor, "POLL_SECONDS", 0.01)
-    async with SoloClassroom(state=course.path.read_bytes()) as classroom:
+    async with SoloClassroom(state=whole_state(course.path)) as classroom:
 
         async def is_done() -> bool:
             with classroom.reading():
@@ -166,7 +167,7 @@ async def test_instructors_hear_only_of_materials_whose_text_showed_more_under_t
     course.accepted("grace", version=10, publish_material=cropped)
     course.classroom.checkpoint()
     monkeypatch.setattr(reextractor, "POLL_SECONDS", 0.01)
-    async with SoloClassroom(state=course.path.read_bytes()) as classroom:
+    async with SoloClassroom(state=whole_state(course.path)) as classroom:
 
         async def is_done() -> bool:
             with classroom.reading():
@@ -184,7 +185,7 @@ async def test_a_stored_pdf_gets_its_formulas(course: Course, monkeypatch: pytes
     course.accepted("grace", version=9, publish_material=stored(course, content, "roots.pdf"))
     course.classroom.checkpoint()
     monkeypatch.setattr(reextractor, "POLL_SECONDS", 0.01)
-    async with SoloClassroom(state=course.path.read_bytes()) as classroom:
+    async with SoloClassroom(state=whole_state(course.path)) as classroom:
 
         async def is_done() -> bool:
             with classroom.reading():
@@ -239,7 +240,7 @@ async def test_the_leader_reads_each_file_once_when_all_nodes_know_how(
 
     monkeypatch.setattr(reextractor, "POLL_SECONDS", 0.01)
     monkeypatch.setattr(Proposer, "rules_version", rules_version)
-    async with SoloClassroom(state=course.path.read_bytes()) as classroom:
+    async with SoloClassroom(state=whole_state(course.path)) as classroom:
 
         async def is_done() -> bool:
             with classroom.reading():

@@ -115,7 +115,15 @@ def _tutor_reply(story: Story, question: Question) -> dict[str, Any]:
     else:
         slots = [{"basis": {"question": question.text, "heading": source.heading, "text": source.text}}]
     continues = conversation is not None and story.chance(0.4)
-    return {"answer": answer, "slots": slots, "continues": continues, "about_opened": about_opened}
+    answer.next_term = source.heading
+    steps = [{"study": lms.STUDY_DEFINITION, "term": source.heading}]
+    return {
+        "answer": answer,
+        "next_steps": steps,
+        "slots": slots,
+        "continues": continues,
+        "about_opened": about_opened,
+    }
 
 
 @move(16)

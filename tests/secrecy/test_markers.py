@@ -24,7 +24,7 @@ ROUNDS_IN_TERM = 2
 FURTHER_ROUNDS_MAX = 12
 NO_TEXT = re.compile(
     r".*[._](ids?|sha256|hash|usernames?|student|members|invited|graders|sections|code|model|media_type)"
-    r"|.*\.(number|tolerance|rejections)|NewClaim\.(add|remove|forget)|DeleteUploads\.files"
+    r"|.*\.(number|tolerance|rejections)|NewClaim\.(add|remove|forget)|DeleteUploads\.files|MoveFiles\.to_bucket"
     r"|NewTeamMembership\.resolved_names|RecordMail\.cause|NewAnnouncement\.without_work|HoldLease\.name"
     r"|NewCommentChange\.merge_into|(NewClaim|NewPieceGrade)\.part|MarkPlace\.name|Exercise\.folders"
     r"|(AddFirstAdministrator|ProviderIdentity)\..*|Answer\.(author|endorsed_by)|(Text|TextEdit|MetadataEntry)\..*"

@@ -5,10 +5,9 @@ from __future__ import annotations
 
 import asyncio
 import secrets
-import sqlite3
 from collections import Counter
 from collections.abc import AsyncIterator, Callable
-from contextlib import AbstractContextManager, asynccontextmanager, closing
+from contextlib import AbstractContextManager, asynccontextmanager
 from datetime import UTC, datetime
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -45,7 +44,7 @@ from raft.runtime.secret import ClusterSecret
 from storage.files import STATE_FILE
 from tests.solo.raft_node import NODE_ID, SoloRaftNode
 from tests.solo.tutor import SoloTutor, Tutor
-from tests.storage.copies import opened_copy
+from tests.storage.copies import opened_copy, whole_state
 from tests.world import PEOPLE
 
 QUICK = PasswordHasher(time_cost=1, memory_cost=8, parallelism=1)
@@ -191,16 +190,7 @@ class SoloClassroom:
         await self._server.stop(None)
 
     def state(self) -> bytes:
-        """A copy of the classroom.db, with the contents of the files inline."""
-        with (
-            closing(sqlite3.connect(self.folder / STATE_FILE)) as database,
-            closing(sqlite3.connect("")) as copy,
-        ):
-            database.backup(copy)
-            copy.create_function("content", 1, self._classroom.files.read)
-            with copy:
-                copy.execute("UPDATE chunk SET data = content(sha256) WHERE length(data) = 0")
-            return copy.serialize()
+        return whole_state(self.folder / STATE_FILE)
 
     @property
     def kinds(self) -> Counter[str]:

@@ -9,7 +9,8 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from unittest.mock import patch
 
-from storage.files import STATE_FILE, create_private
+from storage.chunk_folder import ChunkFolder
+from storage.files import FILES_FOLDER, STATE_FILE, create_private
 from storage.sqlite import Schema
 from storage.state import classroom
 from storage.state.classroom import ApplyCommand, Classroom
@@ -32,6 +33,16 @@ def opened_copy(path: Path, apply_command: ApplyCommand, state: bytes = b"") -> 
     path.write_bytes(state or _empty_state())
     with patch.object(Schema, "matches", _is_fine), patch.object(classroom, "verify_quickly", _is_fine):
         return Classroom(path, apply_command)
+
+
+def whole_state(path: Path) -> bytes:
+    """A copy of the database, with the contents of its files inline."""
+    with closing(sqlite3.connect(path)) as database, closing(sqlite3.connect("")) as copy:
+        database.backup(copy)
+        copy.create_function("content", 1, ChunkFolder(path.with_name(FILES_FOLDER)).read)
+        with copy:
+            copy.execute("UPDATE chunk SET data = content(sha256) WHERE length(data) = 0")
+        return copy.serialize()
 
 
 def _is_fine(*_: object) -> bool:

@@ -377,7 +377,9 @@ def short_answers(question: str, answer: Answer) -> list[Text]:
 def adds_to_quotes(question: str, answer: Answer) -> bool:
     """Whether GPT-2's lines have a word that is in neither the question nor the quotes, such as "No"."""
     written = " ".join([_short_answer(answer) or "", *(part.short_answer for part in answer.parts)])
-    known = " ".join([question, "a an the it is are", *(each.quote for each in answer.citations)])
+    known = " ".join(
+        [question, "a", "an", "the", "it", "is", "are", *(each.quote for each in answer.citations)]
+    )
     return not set(re.findall(r"\w+", written.lower())) <= set(re.findall(r"\w+", known.lower()))
 
 

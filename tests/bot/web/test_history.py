@@ -289,6 +289,7 @@ async def test_messages_and_files_are_deleted_after_their_time_unless_a_draft_ne
 
 async def test_new_files_replace_the_oldest_but_not_those_of_a_draft(room: Room, monkeypatch) -> None:
     monkeypatch.setattr(kept_files, "USER_BYTES_MAX", 10)
+    monkeypatch.setattr(kept_files, "FILES_MAX", 1)  # the files of one message always fit
     grace, ada = await room.open("grace"), await room.open("ada")
     await set_assignment(grace)
     await ada.say("/submit Essay", files=[await ada.upload("essay.txt", b"draft")])

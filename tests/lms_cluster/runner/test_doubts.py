@@ -66,7 +66,9 @@ def test_an_error_of_the_tests_after_their_imports_costs_no_points() -> None:
 def test_what_is_not_installed_is_named(module: str, advice: str) -> None:
     step = {"setup-command": "pip install -e .", "command": "python3 -IS hw/a.py"}
     tree = {WORKFLOW: workflow({"command": "cat hw/a.py"}, step), "hw/a.py": WRONG}
-    assert advice in report(tree, {"hw/a.py": f"import {module}"}).failure_detail
+    assert (
+        advice in report(tree, {"hw/a.py": f"import {module}"}, kind=lms.TEST_KIND_CLASSROOM).failure_detail
+    )
 
 
 def test_a_proposal_with_too_few_or_too_many_files_costs_no_points() -> None:
