@@ -115,8 +115,8 @@ def _tutor_reply(story: Story, question: Question) -> dict[str, Any]:
     else:
         slots = [{"basis": {"question": question.text, "heading": source.heading, "text": source.text}}]
     continues = conversation is not None and story.chance(0.4)
-    answer.next_term = source.heading
-    steps = [{"study": lms.STUDY_DEFINITION, "term": source.heading}]
+    answer.next_term = source.text  # the tutor takes it from the quote
+    steps = [{"study": lms.STUDY_DEFINITION, "term": answer.next_term}]
     return {
         "answer": answer,
         "next_steps": steps,
