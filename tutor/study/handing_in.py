@@ -60,7 +60,7 @@ def handing_in_reply(
     if notes and trouble <= max(windows.values(), default=1.0):  # notes that are not indexed yet may answer
         return None
     answer = render(question, as_one_query(message), Selection(kept, 0.0, is_sure=False))
-    return replace(answer, study=Study.HANDING_IN)
+    return replace(answer, study=Study.HANDING_IN, continues=continues)
 
 
 def _closeness(index: Index, message: str, descriptions: Sequence[str]) -> float:

@@ -14,8 +14,8 @@ from bot.core.richtext import Text, bold, italic, quote
 from bot.replies import button
 
 _HANDING_IN = N_(
-    "Is this about handing in? Press “Hand in” and send your files here. “Submissions” shows what has "
-    "arrived. If that fails, write to an instructor now."
+    "Is this about handing in? In your own chat with me, /submit takes your files, and /submissions shows "
+    "what has arrived. If that fails, write to an instructor now."
 )
 _ABOVE_QUOTES = {
     Study.HANDING_IN: _HANDING_IN,
