@@ -21,9 +21,6 @@ from bot.adapters.console.adapter import ConsoleAdapter
 from bot.adapters.console.input import PipedLines, PromptLines
 from bot.adapters.console.output import JsonPrinter, Output, TextPrinter
 from bot.adapters.web.settings import WebSettings
-from bot.after_absence import Absences, after_absence
-from bot.alerts import Alerts
-from bot.approvals import Approvals
 from bot.client import LmsClient
 from bot.commands.registry import build_registry
 from bot.config import Config, TelegramSettings
@@ -37,9 +34,13 @@ from bot.core.errors import ignoring
 from bot.core.messages import Adapter, Incoming, Role
 from bot.core.shown_answers import ShownAnswers
 from bot.core.sign_in_ways import PASSWORDS_AND_LINKS, SignInWays
-from bot.draft_reminders import DraftReminders
 from bot.erased_people import ErasedPeople
-from bot.notifier import Notifier
+from bot.notifications.after_absence import Absences, after_absence
+from bot.notifications.alerts import Alerts
+from bot.notifications.approvals import Approvals
+from bot.notifications.draft_reminders import DraftReminders
+from bot.notifications.notifier import Notifier
+from bot.notifications.weekly_overview import WeeklyOverview
 from bot.restored_backups import across_restores, find_cluster, report_sign_outs
 from bot.standby.draft_keeper import DraftKeeper
 from bot.standby.keeper import RecordKeeper, position
@@ -50,7 +51,6 @@ from bot.standby.shared_drafts import SharedDrafts
 from bot.state_lock import only_one
 from bot.store import BotStore
 from bot.transcript_player import ScriptAdapter, Transcript
-from bot.weekly_overview import WeeklyOverview
 
 log = logging.getLogger(__name__)
 

@@ -23,9 +23,9 @@ EXACT = {
     "bot/commands/assignments/new_assignment.py": "a new date must be in the future",
     "bot/commands/questions/more_time.py": "a new date must be in the future",
     "bot/course_folder/plan_assignments.py": "a new date must be in the future",
-    "bot/draft_reminders.py": "compares the time of a reminder",
-    "bot/notifications.py": "decides only how urgent a notification is",
-    "bot/notifier.py": "`due` is the time of a notification",
+    "bot/notifications/draft_reminders.py": "compares the time of a reminder",
+    "bot/notifications/event_messages.py": "decides only how urgent a notification is",
+    "bot/notifications/notifier.py": "`due` is the time of a notification",
 }
 PRESELECTIONS = {
     "without_index(Submission.submitted_ms) > without_index(Assignment.due_ms)",

@@ -17,7 +17,7 @@ from bot.core.dates import Calendar
 from bot.core.engine import Engine
 from bot.core.messages import NOTIFICATION_MARK, Incoming, Reply
 from bot.core.shown_answers import ShownAnswers
-from bot.notifier import Notifier
+from bot.notifications.notifier import Notifier
 from bot.store import BotStore
 from tests.bot.place import Place
 from tests.solo.classroom import SoloClassroom, seated

@@ -10,11 +10,11 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from bot.alerts import Alerts
 from bot.client import LmsClient
 from bot.core.chat_state import ChatState, Session, Settings
 from bot.core.dates import Calendar
 from bot.core.messages import Role
+from bot.notifications.alerts import Alerts
 from bot.store import BotStore
 from lms_cluster.config import CLUSTER_FILE, write_config
 from protos.shared.tls import CLIENT, Certificate

@@ -11,13 +11,13 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from bot.approvals import Approvals
 from bot.client import Admission, LmsClient
 from bot.commands.registry import build_registry
 from bot.core.dates import Calendar
 from bot.core.engine import Engine
 from bot.core.messages import Incoming, Reply
 from bot.core.shown_answers import ShownAnswers
+from bot.notifications.approvals import Approvals
 from bot.store import BotStore
 from tests.bot.everybody import NOW
 from tests.bot.place import Place

@@ -36,8 +36,8 @@ from bot.core.dates import Calendar
 from bot.core.messages import Opens
 from bot.core.references import resolved, with_titles
 from bot.core.score_changes import ScoreChange, ScoreChanges
-from bot.group_notices import group_notice
-from bot.notifications import notification
+from bot.notifications.event_messages import notification
+from bot.notifications.group_notices import group_notice
 from protos import lms_pb2
 from tests.bot.place import as_shown
 

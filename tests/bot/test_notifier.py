@@ -13,7 +13,6 @@ from typing import cast
 
 import pytest
 
-from bot import notifier
 from bot.client import (
     Announcement,
     Assignment,
@@ -32,7 +31,8 @@ from bot.core.command import Registry
 from bot.core.engine import Engine
 from bot.core.messages import Refused, Reply, Role
 from bot.core.shown_answers import ShownAnswers
-from bot.notifier import Notifier
+from bot.notifications import notifier
+from bot.notifications.notifier import Notifier
 from bot.store import BotStore, Notified
 from protos import lms_pb2
 from tests.bot.place import Place
@@ -429,7 +429,9 @@ def hand_in(feed: Feed, number: int) -> None:
 async def test_a_question_does_not_wait_behind_hundreds_of_submissions(
     bot: Bot, feed: Feed, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("bot.notifier.BURST_SECONDS", 15.0)  # a busy machine reads the burst slowly
+    monkeypatch.setattr(
+        "bot.notifications.notifier.BURST_SECONDS", 15.0
+    )  # a busy machine reads the burst slowly
     send = bot.place.send
 
     async def slow(chat: str, reply: Reply) -> tuple[str, ...]:
@@ -469,8 +471,8 @@ async def test_a_few_submissions_are_told_one_by_one(bot: Bot, feed: Feed) -> No
 async def test_materials_that_follow_each_other_are_told_together_and_delay_nothing_else(
     bot: Bot, feed: Feed, monkeypatch: pytest.MonkeyPatch, is_interrupted: bool
 ) -> None:
-    monkeypatch.setattr("bot.notifier.MATERIALS_SECONDS", 3600.0)
-    monkeypatch.setattr("bot.notifier.CLOCK_CHECK_SECONDS", 0.05)
+    monkeypatch.setattr("bot.notifications.notifier.MATERIALS_SECONDS", 3600.0)
+    monkeypatch.setattr("bot.notifications.notifier.CLOCK_CHECK_SECONDS", 0.05)
     bot.notifier.session_changed("c1", ADA)
     await until(lambda: bot.store.notified("c1", "ada").cursor == "0")
     for number, title in enumerate(["Plan", "Sheet", "Sheet", "Notes", "Lab"], 1):
@@ -480,7 +482,7 @@ async def test_materials_that_follow_each_other_are_told_together_and_delay_noth
     if is_interrupted:
         feed.announce("No lecture.")
     else:
-        monkeypatch.setattr("bot.notifier.MATERIALS_SECONDS", 0.0)
+        monkeypatch.setattr("bot.notifications.notifier.MATERIALS_SECONDS", 0.0)
     await bot.has_told_all_of(feed)
     assert bot.place.said[1][1].text.plain == "🔔 4 new materials\n• Sheet\n• Notes\n• Lab"
     assert bot.told[2:] == ["No lecture."] * is_interrupted

@@ -11,7 +11,6 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from bot import notifier
 from bot.client import Assignment, Extension, LmsClient, Query
 from bot.core.chat_state import ChatState, Settings
 from bot.core.command import Registry
@@ -19,7 +18,8 @@ from bot.core.dates import Calendar
 from bot.core.engine import Engine
 from bot.core.messages import AMBIGUOUS
 from bot.core.shown_answers import ShownAnswers
-from bot.notifier import Notifier
+from bot.notifications import notifier
+from bot.notifications.notifier import Notifier
 from bot.store import BotStore, Notified
 from protos import lms_pb2
 from tests.bot.place import Place

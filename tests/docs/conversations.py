@@ -21,7 +21,6 @@ from zoneinfo import ZoneInfo
 from bot import transcript
 from bot.adapters.console.output import render
 from bot.adapters.local import is_notification
-from bot.approvals import Approvals
 from bot.commands.registry import build_registry
 from bot.core.dates import Calendar
 from bot.core.engine import Engine
@@ -29,7 +28,8 @@ from bot.core.messages import Handler, OutgoingFile, Reply
 from bot.core.phrases import format_size
 from bot.core.shown_answers import ShownAnswers
 from bot.manual.pages import TYPED_COMMAND
-from bot.notifier import Notifier
+from bot.notifications.approvals import Approvals
+from bot.notifications.notifier import Notifier
 from bot.store import BotStore
 from bot.transcript import Expect, Step
 from bot.transcript_player import ScriptAdapter, Transcript, TranscriptFailed

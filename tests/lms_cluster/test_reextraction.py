@@ -9,7 +9,7 @@ import pytest
 
 from bot.client.events import _event
 from bot.core.dates import Calendar
-from bot.notifications import notification
+from bot.notifications.event_messages import notification
 from documents.extraction import EXTRACTION_VERSION
 from lms_cluster.classroom.materials.reextraction import next_to_reextract
 from lms_cluster.classroom.questions.outdated_answers import current_text

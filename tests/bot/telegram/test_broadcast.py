@@ -9,11 +9,11 @@ from pathlib import Path
 
 import pytest
 
-from bot import notifier
 from bot.adapters.telegram import TelegramAdapter, rate_limits
 from bot.client import LmsClient
 from bot.core.chat_state import ChatState, Session
 from bot.core.messages import Role
+from bot.notifications import notifier
 from bot.store import BotStore
 from tests.bot.telegram.chatting import Chatting
 from tests.bot.telegram.flood import FloodControl

@@ -17,7 +17,7 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from bot import app, notifier
+from bot import app
 from bot.adapters.telegram.http_client import CONNECT_SECONDS, HttpClient
 from bot.client import Admission, FoundChat, LmsClient, LmsError
 from bot.client.connection import exhausted
@@ -25,6 +25,7 @@ from bot.config import Config, TelegramSettings
 from bot.core.chat_state import ChatState, Session, Settings
 from bot.core.messages import Role
 from bot.core.sign_in_ways import SignInWays
+from bot.notifications import notifier
 from bot.standby import draft_keeper, keeper, lease, shared_drafts
 from bot.standby.keeper import RecordKeeper
 from bot.standby.restoring import SealedChats

@@ -254,7 +254,7 @@ async def test_an_erasure_deletes_the_history_and_what_staff_have_read(
 async def test_a_notification_that_has_waited_does_not_name_somebody_who_was_erased_meanwhile(
     room: Room, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("bot.notifier.SUBMISSIONS_MAX", 1)
+    monkeypatch.setattr("bot.notifications.notifier.SUBMISSIONS_MAX", 1)
     monkeypatch.setattr("bot.erased_people.POLL_SECONDS", 0.05)
     monkeypatch.setattr("bot.erased_people.LATE_SECONDS", 0.0)
     await room.restart(follows_erasures=True)

@@ -18,7 +18,7 @@ from bot.commands.grading.rubric_input import parse_marks
 from bot.core.errors import BadArgument
 from bot.core.messages import FileRef, Reply
 from bot.core.richtext import Style
-from bot.notifications import AWAITED_SECONDS, is_awaited, notification
+from bot.notifications.event_messages import AWAITED_SECONDS, is_awaited, notification
 from lms_cluster.api import autograder_archives
 from protos import lms_pb2 as lms
 from tests.bot.commands.autograder.lab import add_tests, case

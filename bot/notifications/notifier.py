@@ -32,8 +32,7 @@ from bot.core.i18n import _
 from bot.core.messages import Adapter, ChatGone, Refused, Reply, Role
 from bot.core.richtext import plain
 from bot.core.shown_answers import ShownAnswers
-from bot.group_notices import group_notice
-from bot.notifications import (
+from bot.notifications.event_messages import (
     as_message,
     digest,
     is_awaited,
@@ -42,7 +41,8 @@ from bot.notifications import (
     notification,
     topic,
 )
-from bot.short_answers import add_short_answers, finished
+from bot.notifications.group_notices import group_notice
+from bot.notifications.short_answers import add_short_answers, finished
 from bot.store import BotStore, Notified, StoreFailed
 from protos import lms_pb2
 

@@ -15,7 +15,7 @@ from bot.core.i18n import _
 from bot.core.messages import Adapter, Notifications, Refused, Reply
 from bot.core.references import resolved
 from bot.core.richtext import lines
-from bot.notifications import as_message
+from bot.notifications.event_messages import as_message
 
 log = logging.getLogger(__name__)
 

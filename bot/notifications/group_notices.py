@@ -13,7 +13,7 @@ from bot.core.i18n import _
 from bot.core.messages import Opens, Reply, Topic
 from bot.core.phrases import quoted
 from bot.core.richtext import lines, quote
-from bot.notifications import as_message, notification
+from bot.notifications.event_messages import as_message, notification
 from bot.replies import button
 from protos import lms_pb2
 
