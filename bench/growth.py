@@ -31,7 +31,7 @@ from bot.commands.overview.source import begin
 from bot.config import from_file
 from bot.core.conversation import ChatConversation
 from bot.core.messages import Handler, Incoming, Reply
-from bot.store import BotStore
+from bot.state.store import BotStore
 from bot.transcript import Press, parse_action
 from bot.transcript_player import ScriptAdapter
 from lms_cluster.config import CLUSTER_FILE

@@ -30,7 +30,7 @@ from bot.config import (
     from_file,
     telegram_settings,
 )
-from bot.store import StoreUnreadable
+from bot.state.store import StoreUnreadable
 from bot.sync_directory import add_arguments, run_sync
 from bot.transcript import TranscriptError
 from bot.transcript_player import Transcript, TranscriptFailed

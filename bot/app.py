@@ -34,22 +34,22 @@ from bot.core.errors import ignoring
 from bot.core.messages import Adapter, Incoming, Role
 from bot.core.shown_answers import ShownAnswers
 from bot.core.sign_in_ways import PASSWORDS_AND_LINKS, SignInWays
-from bot.erased_people import ErasedPeople
 from bot.notifications.after_absence import Absences, after_absence
 from bot.notifications.alerts import Alerts
 from bot.notifications.approvals import Approvals
 from bot.notifications.draft_reminders import DraftReminders
 from bot.notifications.notifier import Notifier
 from bot.notifications.weekly_overview import WeeklyOverview
-from bot.restored_backups import across_restores, find_cluster, report_sign_outs
-from bot.standby.draft_keeper import DraftKeeper
-from bot.standby.keeper import RecordKeeper, position
-from bot.standby.lease import WAIT_SECONDS, Grant, Lease
-from bot.standby.restoring import SealedChats, recover_drafts
-from bot.standby.seals import Seal
-from bot.standby.shared_drafts import SharedDrafts
-from bot.state_lock import only_one
-from bot.store import BotStore
+from bot.state.erased_people import ErasedPeople
+from bot.state.restored_backups import across_restores, find_cluster, report_sign_outs
+from bot.state.standby.draft_keeper import DraftKeeper
+from bot.state.standby.keeper import RecordKeeper, position
+from bot.state.standby.lease import WAIT_SECONDS, Grant, Lease
+from bot.state.standby.restoring import SealedChats, recover_drafts
+from bot.state.standby.seals import Seal
+from bot.state.standby.shared_drafts import SharedDrafts
+from bot.state.state_lock import only_one
+from bot.state.store import BotStore
 from bot.transcript_player import ScriptAdapter, Transcript
 
 log = logging.getLogger(__name__)

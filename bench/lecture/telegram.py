@@ -15,7 +15,7 @@ from bot.client import Session as Granted
 from bot.config import BASE_URL_VARIABLE, TOKEN_VARIABLE
 from bot.core.chat_state import ChatState, Session
 from bot.core.messages import Role
-from bot.store import BotStore, Notified
+from bot.state.store import BotStore, Notified
 from lms_cluster.config import CLUSTER_FILE
 from lms_cluster.dev_cluster.cluster import RUN_FOLDER
 from lms_cluster.dev_cluster.process import Process

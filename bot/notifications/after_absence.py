@@ -10,7 +10,7 @@ from bot.core.dates import Calendar
 from bot.core.engine import Engine
 from bot.core.lost_presses import may_have_lost_press, was_open
 from bot.core.messages import Absence, Incoming, Role
-from bot.store import BotStore
+from bot.state.store import BotStore
 
 log = logging.getLogger(__name__)
 

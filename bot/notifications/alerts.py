@@ -22,7 +22,7 @@ from bot.core.dates import Calendar
 from bot.core.i18n import N_, _
 from bot.core.messages import NOTIFICATION_MARK, ChatGone, Notifications, Reply, Role
 from bot.core.richtext import bold, join, lines
-from bot.store import BotStore
+from bot.state.store import BotStore
 from protos import problems
 from protos.lms_pb2 import Problem
 from protos.problems import Survey, kind_of, sentences

@@ -21,7 +21,7 @@ from bot.core.i18n import _
 from bot.core.messages import ChatGone, Reply
 from bot.core.sign_in_ways import PASSWORDS_AND_LINKS, SignInWays
 from bot.notifications.event_messages import as_message
-from bot.store import BotStore, StoreFailed
+from bot.state.store import BotStore, StoreFailed
 
 log = logging.getLogger(__name__)
 

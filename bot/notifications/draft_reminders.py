@@ -21,7 +21,7 @@ from bot.core.drafts import LIFETIME_SECONDS, part_keys
 from bot.core.engine import Engine
 from bot.core.messages import ChatGone
 from bot.replies.drafts import assignment_of
-from bot.store import BotStore
+from bot.state.store import BotStore
 
 log = logging.getLogger(__name__)
 

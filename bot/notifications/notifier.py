@@ -43,7 +43,7 @@ from bot.notifications.event_messages import (
 )
 from bot.notifications.group_notices import group_notice
 from bot.notifications.short_answers import add_short_answers, finished
-from bot.store import BotStore, Notified, StoreFailed
+from bot.state.store import BotStore, Notified, StoreFailed
 from protos import lms_pb2
 
 log = logging.getLogger(__name__)

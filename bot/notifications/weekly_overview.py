@@ -21,7 +21,7 @@ from bot.core.messages import NOTIFICATION_MARK, ChatGone, Notifications, Reply,
 from bot.core.phrases import and_more
 from bot.core.references import resolved
 from bot.core.richtext import bold, join, lines
-from bot.store import BotStore
+from bot.state.store import BotStore
 
 log = logging.getLogger(__name__)
 

@@ -12,7 +12,7 @@ from pathlib import Path
 from bot import transcript
 from bot.app import STORE_FILE, open_classroom, run_adapter
 from bot.config import from_file
-from bot.store import BotStore
+from bot.state.store import BotStore
 from bot.transcript_player import ScriptAdapter, Transcript, TranscriptFailed
 from demo.classroom import Account, open_or_create, start
 from lms_cluster.config import CLUSTER_FILE

@@ -18,7 +18,7 @@ from bot.core.engine import Engine
 from bot.core.messages import NOTIFICATION_MARK, Incoming, Reply
 from bot.core.shown_answers import ShownAnswers
 from bot.notifications.notifier import Notifier
-from bot.store import BotStore
+from bot.state.store import BotStore
 from tests.bot.place import Place
 from tests.solo.classroom import SoloClassroom, seated
 from tests.solo.tutor import Tutor

@@ -37,7 +37,7 @@ from bot.core.messages import (
     StreamedReply,
 )
 from bot.core.richtext import plain
-from bot.store import BotStore
+from bot.state.store import BotStore
 from bot.transcript import shown
 
 FILE_BYTES_MAX = 20 * 1024 * 1024

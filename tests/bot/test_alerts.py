@@ -15,7 +15,7 @@ from bot.core.chat_state import ChatState, Session, Settings
 from bot.core.dates import Calendar
 from bot.core.messages import Role
 from bot.notifications.alerts import Alerts
-from bot.store import BotStore
+from bot.state.store import BotStore
 from lms_cluster.config import CLUSTER_FILE, write_config
 from protos.shared.tls import CLIENT, Certificate
 from tests.bot.place import Place, as_shown

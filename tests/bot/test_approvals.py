@@ -18,7 +18,7 @@ from bot.core.engine import Engine
 from bot.core.messages import Incoming, Reply
 from bot.core.shown_answers import ShownAnswers
 from bot.notifications.approvals import Approvals
-from bot.store import BotStore
+from bot.state.store import BotStore
 from tests.bot.everybody import NOW
 from tests.bot.place import Place
 from tests.solo.classroom import seated

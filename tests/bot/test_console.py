@@ -18,7 +18,7 @@ from bot.core.engine import Engine
 from bot.core.i18n import using_language
 from bot.core.messages import Button, Incoming, OutgoingFile, Reply, StreamedReply
 from bot.core.richtext import Text, bold, plain
-from bot.store import BotStore
+from bot.state.store import BotStore
 from tests.bot.place import Classroom, registry
 from tests.bot.test_notifier import until
 

@@ -19,7 +19,7 @@ from bot.core.engine import QUEUE_MAX, Engine
 from bot.core.i18n import N_
 from bot.core.messages import FileRef, Incoming, Reply, Role
 from bot.core.richtext import plain
-from bot.store import BotStore
+from bot.state.store import BotStore
 from tests.bot.place import Chatting, Place, as_shown
 
 

@@ -14,8 +14,8 @@ import pytest_asyncio
 from bot.client import LmsClient, new_term
 from bot.core.chat_state import ChatState, Dialog, Session, Settings
 from bot.core.messages import Role
-from bot.erased_people import ErasedPeople
-from bot.store import BotStore, Notified
+from bot.state.erased_people import ErasedPeople
+from bot.state.store import BotStore, Notified
 from tests.markers import markers_below
 from tests.solo.classroom import seated
 from tests.world import PEOPLE, sign_in

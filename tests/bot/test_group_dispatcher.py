@@ -16,7 +16,7 @@ from bot.core.errors import LmsError
 from bot.core.i18n import N_
 from bot.core.messages import Button, Incoming, Opens, Reply, Role, StreamedReply
 from bot.core.richtext import Text, plain
-from bot.store import BotStore
+from bot.state.store import BotStore
 from tests.bot.place import Place, as_shown
 
 

@@ -17,7 +17,7 @@ import pytest_asyncio
 from bot import charts
 from bot.__main__ import main
 from bot.client import AssignmentRules, NewMaterial, QuizQuestion
-from bot.store import BotStore
+from bot.state.store import BotStore
 from tests import programs
 from tests.solo.classroom import SoloClassroom, seated
 from tests.transcripts.plays import FOLDER

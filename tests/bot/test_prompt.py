@@ -21,7 +21,7 @@ from bot.app import GREETING, opening
 from bot.core.command import may_hold_secret
 from bot.core.completion import Suggestion
 from bot.core.engine import Engine
-from bot.store import BotStore
+from bot.state.store import BotStore
 from tests.bot.place import Classroom, registry
 from tests.bot.test_console import LOGIN, Terminal
 

@@ -20,7 +20,7 @@ from bot.core.messages import AMBIGUOUS
 from bot.core.shown_answers import ShownAnswers
 from bot.notifications import notifier
 from bot.notifications.notifier import Notifier
-from bot.store import BotStore, Notified
+from bot.state.store import BotStore, Notified
 from protos import lms_pb2
 from tests.bot.place import Place
 from tests.bot.test_notifications import ANSWER, ASSIGNMENT, QUERY

@@ -11,7 +11,7 @@ from bot import transcript
 from bot.core.engine import Engine
 from bot.core.messages import OutgoingFile, Reply
 from bot.core.richtext import plain
-from bot.store import BotStore
+from bot.state.store import BotStore
 from bot.transcript_player import ScriptAdapter, Transcript, TranscriptFailed
 from tests.bot.place import Classroom, registry
 

@@ -8,10 +8,10 @@ from pathlib import Path
 
 import pytest
 
-from bot import store as store_module
 from bot.core.chat_state import ChatState, Dialog, Session, Settings
 from bot.core.messages import FileRef, Role
-from bot.store import FILES_KEPT_MAX, REPLIES_KEPT_MAX, BotStore, Notified, StoreUnreadable
+from bot.state import store as store_module
+from bot.state.store import FILES_KEPT_MAX, REPLIES_KEPT_MAX, BotStore, Notified, StoreUnreadable
 
 DIALOG = Dialog(
     command="submit",

@@ -12,7 +12,7 @@ from bot.core.dates import Calendar
 from bot.core.messages import Role
 from bot.notifications.weekly_overview import WeeklyOverview, latest_monday
 from bot.notifications.weekly_overview import overview as shown_overview
-from bot.store import BotStore
+from bot.state.store import BotStore
 from tests.bot.place import Place, as_shown
 from tests.solo.classroom import seated
 from tests.world import sign_in

@@ -22,7 +22,7 @@ from bot.core.engine import Engine
 from bot.core.messages import FileRef, Incoming
 from bot.core.shown_answers import ShownAnswers
 from bot.core.sign_in_ways import SignInWays
-from bot.store import BotStore
+from bot.state.store import BotStore
 from lms_cluster.classroom.rules_versions import THIRD_RULES_VERSION
 from lms_cluster.node.replication import Proposer
 from protos import lms_pb2 as lms

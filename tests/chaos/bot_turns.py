@@ -10,7 +10,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from itertools import pairwise
 
-from bot.standby.lease import WAIT_SECONDS
+from bot.state.standby.lease import WAIT_SECONDS
 
 APART_SECONDS_MIN = 1.0
 """Requests of different bots that arrive closer together show that both have acted."""

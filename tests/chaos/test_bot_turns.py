@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.standby.lease import WAIT_SECONDS
+from bot.state.standby.lease import WAIT_SECONDS
 from tests.chaos.bot_turns import Pause, Request, violations
 
 TAKEOVER = [Request("bot1", "getUpdates", 9.0, 9.0), Request("bot2", "getUpdates", 49.9, 49.9)]

@@ -28,7 +28,7 @@ from bot.core.messages import (
     StreamedReply,
 )
 from bot.core.shown_answers import ShownAnswers
-from bot.store import BotStore
+from bot.state.store import BotStore
 from tests.classday.node import SimulatedClock
 
 ZONE = ZoneInfo("Europe/Berlin")

@@ -30,7 +30,7 @@ from bot.core.shown_answers import ShownAnswers
 from bot.manual.pages import TYPED_COMMAND
 from bot.notifications.approvals import Approvals
 from bot.notifications.notifier import Notifier
-from bot.store import BotStore
+from bot.state.store import BotStore
 from bot.transcript import Expect, Step
 from bot.transcript_player import ScriptAdapter, Transcript, TranscriptFailed
 from tests.docs.pages import DOCS

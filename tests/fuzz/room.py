@@ -35,7 +35,7 @@ from bot.core.messages import (
 from bot.core.richtext import Text
 from bot.core.shown_answers import ShownAnswers
 from bot.notifications.notifier import Notifier
-from bot.store import BotStore
+from bot.state.store import BotStore
 from lms_cluster.config import HourlyLimits
 from tests.fuzz.state import State, Written
 from tests.solo.classroom import SoloClassroom, seated

@@ -24,7 +24,7 @@ from bot.core.dates import Calendar
 from bot.core.engine import Engine
 from bot.core.messages import Incoming, Role
 from bot.core.shown_answers import ShownAnswers
-from bot.store import BotStore
+from bot.state.store import BotStore
 from lms_cluster.api.auth import digest
 from lms_cluster.config import HourlyLimits
 from tests.bot.telegram.protocol import Json

@@ -13,7 +13,7 @@ from bot.core.errors import LmsError
 from bot.core.i18n import N_
 from bot.core.messages import Reply
 from bot.core.richtext import Style, Text, plain
-from bot.store import BotStore
+from bot.state.store import BotStore
 from tests.fuzz.telegram import compare, violations
 from tests.fuzz.telegram_people import message_in
 from tests.fuzz.telegram_room import CHATS, STRANGER, Round, TelegramRoom

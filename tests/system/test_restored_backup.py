@@ -10,14 +10,15 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from bot import app, restored_backups
+from bot import app
 from bot.adapters.telegram import rate_limits
 from bot.adapters.web.settings import WebSettings
 from bot.client import LmsClient
 from bot.config import Config, TelegramSettings
 from bot.core.chat_state import ChatState, Dialog, Session
 from bot.core.messages import Role
-from bot.store import ASIDE_PREFIX, BotStore
+from bot.state import restored_backups
+from bot.state.store import ASIDE_PREFIX, BotStore
 from lms_cluster.dev_cluster.cluster import LocalCluster
 from lms_cluster.dev_cluster.process import free_ports, is_listening
 from lms_cluster.node.data_dir import restore_node

@@ -21,7 +21,7 @@ from bot.core.command import Command, Conversation, Values
 from bot.core.dates import Calendar
 from bot.core.messages import Handler, Incoming, Reply, StreamedReply
 from bot.core.shown_answers import ShownAnswers
-from bot.store import BotStore
+from bot.state.store import BotStore
 from bot.transcript import Do, Expect, Say, Step
 from bot.transcript_player import Acts, ScriptAdapter, Transcript
 from tests.transcripts.recording import RecordingPlayer

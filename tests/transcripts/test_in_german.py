@@ -13,7 +13,7 @@ import pytest
 from bot.app import run_adapter
 from bot.core.messages import Incoming, Reply
 from bot.core.richtext import plain
-from bot.store import BotStore
+from bot.state.store import BotStore
 from bot.transcript import Action, Expect, Say, Step
 from bot.transcript_player import Acts, ScriptAdapter, Transcript
 from tests.solo.classroom import seated

@@ -24,7 +24,7 @@ from bot.core.engine import Engine
 from bot.core.messages import FileRef, Incoming, Reply
 from bot.core.rehearsal import REHEARSING
 from bot.core.shown_answers import ShownAnswers
-from bot.store import BotStore
+from bot.state.store import BotStore
 from demo.classroom import COURSE
 from lms_cluster.config import DEFAULT_LIMITS
 from protos.command_pb2 import Command

@@ -26,7 +26,7 @@ from prompt_toolkit.patch_stdout import patch_stdout
 from bot.adapters.console.output import beginning, escape
 from bot.core.completion import SUGGESTIONS_MAX, Suggestion
 from bot.core.i18n import N_, _
-from bot.private_files import make_private
+from bot.state.private_files import make_private
 
 Complete = Callable[[str], Awaitable[Sequence[Suggestion]]]
 """Returns the completions of a line."""

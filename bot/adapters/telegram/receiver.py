@@ -31,7 +31,7 @@ from tornado.web import Application, RequestHandler
 
 from bot.adapters.telegram.api_calls import retry_seconds, with_retry
 from bot.adapters.telegram.permit import ALWAYS, Permit
-from bot.private_files import make_private
+from bot.state.private_files import make_private
 
 log = logging.getLogger(__name__)
 

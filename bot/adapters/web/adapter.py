@@ -49,12 +49,12 @@ from bot.core.parser import BadLine
 from bot.core.phrases import shorten
 from bot.core.progress import ONCE_BUTTONS, works_once
 from bot.core.richtext import plain
-from bot.group_commit import without_sync
-from bot.history import Json, Message
-from bot.kept_files import NoRoom
-from bot.standby.draft_keeper import DraftKeeper
-from bot.standby.shared_drafts import SharedDrafts
-from bot.store import BotStore
+from bot.state.group_commit import without_sync
+from bot.state.history import Json, Message
+from bot.state.kept_files import NoRoom
+from bot.state.standby.draft_keeper import DraftKeeper
+from bot.state.standby.shared_drafts import SharedDrafts
+from bot.state.store import BotStore
 from documents.large_files import Content
 
 QUOTED_CHARACTERS_MAX = 100

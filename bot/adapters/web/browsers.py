@@ -17,7 +17,7 @@ from bot.adapters.web.timelines import NEWEST, Timelines
 from bot.core.chat_state import ChatState, Dialog, Session, Settings, with_username
 from bot.core.conversation import REPEATABLE_MAX
 from bot.core.drafts import DROPPED_PARTS_MAX
-from bot.store import BotStore
+from bot.state.store import BotStore
 
 ADAPTER = "web"
 AWAY = "away:"

@@ -41,7 +41,7 @@ from bot.core.i18n import _, current_language, duration, set_language
 from bot.core.last_message import RecentValues
 from bot.core.messages import FileRef, Incoming, Moment, View
 from bot.core.parser import LINE_CHARACTERS_MAX, BadLine, clean_line
-from bot.history import IDS_PER_SECOND, Json, Message
+from bot.state.history import IDS_PER_SECOND, Json, Message
 from protos.limits import FILE_BYTES_MAX
 from protos.shared.web_addresses import is_loopback
 

@@ -22,7 +22,7 @@ from bot.core.conversation import ChatConversation
 from bot.core.i18n import _
 from bot.core.messages import OutgoingFile, StoredFile, Stream
 from bot.files.sent_archives import streamed_archive
-from bot.kept_files import KeptFiles
+from bot.state.kept_files import KeptFiles
 
 log = logging.getLogger(__name__)
 

@@ -13,7 +13,7 @@ from bot.core.blocks import Attached, InPanel, Rearranged
 from bot.core.command import Choice
 from bot.core.messages import Button, Reply, Weight
 from bot.core.richtext import Block, Span, Style, Text
-from bot.history import Json
+from bot.state.history import Json
 from documents.formulas import FORMULA
 
 _BREAK = Span("\n")

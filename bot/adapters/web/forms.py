@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.core.forms import Form, Stage
-from bot.history import Json, Message
+from bot.state.history import Json, Message
 
 _OF_A_DIALOG = frozenset({Stage.ASKING.value, Stage.CHECKING.value})
 

@@ -16,7 +16,7 @@ from bot.core.chat_state import ChatState, Session
 from bot.core.command import Registry
 from bot.core.conversation import ChatConversation
 from bot.core.overview import Overview
-from bot.history import Json
+from bot.state.history import Json
 
 LOOKS_MAX = 100
 """For each chat."""

@@ -20,12 +20,12 @@ from bot.core.i18n import _
 from bot.core.last_message import RecentValues
 from bot.core.messages import Reply
 from bot.core.richtext import lines
-from bot.group_commit import without_sync
-from bot.standby.keeper import RecordKeeper, position
-from bot.standby.restoring import note_move, with_record
-from bot.standby.seals import Content, Seal
-from bot.standby.shared_drafts import SharedDrafts
-from bot.store import BotStore, Notified
+from bot.state.group_commit import without_sync
+from bot.state.standby.keeper import RecordKeeper, position
+from bot.state.standby.restoring import note_move, with_record
+from bot.state.standby.seals import Content, Seal
+from bot.state.standby.shared_drafts import SharedDrafts
+from bot.state.store import BotStore, Notified
 from protos.lms_pb2 import ChatRecord
 
 SETTINGS_SECONDS = 3.0

@@ -15,8 +15,8 @@ from dataclasses import dataclass, field
 from cachetools import FIFOCache
 
 from bot.adapters.web.limits import BROWSER_POLLS_MAX
-from bot.history import IDS_PER_SECOND, Json, Message
-from bot.store import BotStore
+from bot.state.history import IDS_PER_SECOND, Json, Message
+from bot.state.store import BotStore
 
 PAGE_MESSAGES = 50
 CHANGES_MAX = 200

@@ -15,9 +15,9 @@ from bot.commands.registry import build_registry
 from bot.core.dates import Calendar
 from bot.core.messages import Handler, Incoming
 from bot.core.shown_answers import ShownAnswers
-from bot.standby.draft_keeper import DraftKeeper
-from bot.standby.shared_drafts import SharedDrafts
-from bot.store import BotStore
+from bot.state.standby.draft_keeper import DraftKeeper
+from bot.state.standby.shared_drafts import SharedDrafts
+from bot.state.store import BotStore
 from tests.bot.telegram.protocol import Json
 from tests.bot.telegram.running import Remembered
 from tests.bot.telegram.server import TOKEN, BotApiServer

@@ -14,7 +14,7 @@ from bot.client import LmsClient
 from bot.core.chat_state import ChatState, Session
 from bot.core.messages import Role
 from bot.notifications import notifier
-from bot.store import BotStore
+from bot.state.store import BotStore
 from tests.bot.telegram.chatting import Chatting
 from tests.bot.telegram.flood import FloodControl
 from tests.bot.telegram.people import Person

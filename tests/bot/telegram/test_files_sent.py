@@ -8,7 +8,7 @@ import pytest
 
 from bot.core.messages import Button, OutgoingFile, Reply
 from bot.core.richtext import bold, plain
-from bot.store import BotStore
+from bot.state.store import BotStore
 from tests.bot.telegram.people import Person
 from tests.bot.telegram.pictures import png
 from tests.bot.telegram.protocol import Refusal

@@ -11,7 +11,7 @@ import pytest_asyncio
 
 from bot.client import LmsClient, NewMaterial
 from bot.commands.questions import ask
-from bot.store import BotStore
+from bot.state.store import BotStore
 from tests.bot.telegram.chatting import Chatting
 from tests.bot.telegram.people import Person
 from tests.bot.telegram.running import running

@@ -26,11 +26,11 @@ from bot.core.chat_state import ChatState, Session, Settings
 from bot.core.messages import Role
 from bot.core.sign_in_ways import SignInWays
 from bot.notifications import notifier
-from bot.standby import draft_keeper, keeper, lease, shared_drafts
-from bot.standby.keeper import RecordKeeper
-from bot.standby.restoring import SealedChats
-from bot.standby.seals import Seal
-from bot.store import BotStore, Notified
+from bot.state.standby import draft_keeper, keeper, lease, shared_drafts
+from bot.state.standby.keeper import RecordKeeper
+from bot.state.standby.restoring import SealedChats
+from bot.state.standby.seals import Seal
+from bot.state.store import BotStore, Notified
 from protos.limits import CHATS_AT_ONCE
 from protos.lms_pb2 import HoldLeaseRequest, HoldLeaseResponse
 from tests.bot.telegram.people import Person

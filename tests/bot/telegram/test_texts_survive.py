@@ -24,7 +24,7 @@ from bot.client import LmsClient
 from bot.commands.registry import build_registry
 from bot.core.dates import Calendar
 from bot.core.shown_answers import ShownAnswers
-from bot.store import BotStore
+from bot.state.store import BotStore
 from tests.bot.telegram.apps import APPS, App
 from tests.bot.telegram.chatting import Chatting
 from tests.bot.telegram.people import Person

@@ -20,7 +20,7 @@ from bot.commands.registry import build_registry
 from bot.core.dates import Calendar
 from bot.core.shown_answers import ShownAnswers
 from bot.core.sign_in_ways import PASSWORDS_AND_LINKS, SignInWays
-from bot.store import BotStore
+from bot.state.store import BotStore
 from lms_cluster.dev_cluster.process import free_ports
 from tests.world import PEOPLE
 

@@ -9,8 +9,8 @@ from uuid import uuid4
 
 import pytest
 
-from bot import group_commit
-from bot.group_commit import GroupCommit
+from bot.state import group_commit
+from bot.state.group_commit import GroupCommit
 from tests.bot.web.client import PATIENCE_SECONDS, Refused
 from tests.bot.web.room import handed_in, set_assignment
 

@@ -10,12 +10,12 @@ from random import Random
 
 import pytest
 
-from bot import history, kept_files
 from bot.adapters.web import chat_routes, limits, timelines
 from bot.client import LmsClient, User
 from bot.core.messages import Button, Mark, Reply
 from bot.core.richtext import plain
-from bot.erased_people import ErasedPeople
+from bot.state import history, kept_files
+from bot.state.erased_people import ErasedPeople
 from tests.bot.web.client import Refused, buttons_of, text_of
 from tests.bot.web.room import Room, announce, set_assignment
 from tests.seeds import seeds
@@ -243,7 +243,7 @@ async def test_an_erasure_deletes_the_history_and_what_staff_have_read(
     await root.say("/erase zqxuser")
     await root.press("Erase")
     monkeypatch.setattr(LmsClient, "account", after_her_session_has_ended)
-    monkeypatch.setattr("bot.erased_people.CHECK_SECONDS_MAX", None)
+    monkeypatch.setattr("bot.state.erased_people.CHECK_SECONDS_MAX", None)
     await ErasedPeople(room.classroom.client, adapter.store, room.folder / "history").check_briefly()
     assert room.stored_markers() == set()
     await grace.until(lambda: not any("Zqx" in text for text in grace.texts))
@@ -255,8 +255,8 @@ async def test_a_notification_that_has_waited_does_not_name_somebody_who_was_era
     room: Room, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("bot.notifications.notifier.SUBMISSIONS_MAX", 1)
-    monkeypatch.setattr("bot.erased_people.POLL_SECONDS", 0.05)
-    monkeypatch.setattr("bot.erased_people.LATE_SECONDS", 0.0)
+    monkeypatch.setattr("bot.state.erased_people.POLL_SECONDS", 0.05)
+    monkeypatch.setattr("bot.state.erased_people.LATE_SECONDS", 0.0)
     await room.restart(follows_erasures=True)
     root, grace = await room.open("root"), await room.open("grace")
     await set_assignment(grace)

@@ -19,7 +19,7 @@ from bot.client.uploads import CHUNK_BYTES
 from bot.commands.submissions import work_upload
 from bot.core.file_content import content_at
 from bot.core.messages import MB
-from bot.standby import draft_keeper
+from bot.state.standby import draft_keeper
 from lms_cluster.api.files import FileTransfers
 from lms_cluster.errors import lms_error
 from tests.bot.web.client import Page, Refused, text_of

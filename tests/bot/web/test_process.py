@@ -9,7 +9,7 @@ import pytest
 
 from bot.adapters.web import arrivals
 from bot.config import ConfigError
-from bot.state_lock import only_one
+from bot.state.state_lock import only_one
 from tests.bot.web.client import Refused
 
 

@@ -21,8 +21,8 @@ from bot.adapters.web import retention
 from bot.adapters.web.limits import DAY_SECONDS
 from bot.client import Admission, LmsClient, LmsError
 from bot.client.connection import exhausted
-from bot.standby import keeper, shared_drafts
-from bot.standby.draft_keeper import DraftKeeper
+from bot.state.standby import keeper, shared_drafts
+from bot.state.standby.draft_keeper import DraftKeeper
 from lms_cluster.api.limits import Deadline
 from lms_cluster.classroom.chats.recipients import Recipient, recipients
 from lms_cluster.node.replication import Proposer

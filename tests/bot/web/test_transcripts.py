@@ -16,7 +16,7 @@ from bot.commands.questions import ask
 from bot.core.engine import Engine
 from bot.core.messages import Button, Reply
 from bot.core.richtext import plain
-from bot.history import IDS_PER_SECOND
+from bot.state.history import IDS_PER_SECOND
 from bot.transcript import Action, Line, Press, ReplyTo, SendFiles, shown
 from bot.transcript_player import Acts, Player, Transcript, TranscriptFailed
 from tests.bot.web.client import PATIENCE_SECONDS, Json, Page, Refused, buttons_of, text_of

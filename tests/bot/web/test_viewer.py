@@ -432,7 +432,7 @@ async def test_a_worker_loads_neither_the_server_nor_numpy(monkeypatch) -> None:
     monkeypatch.setattr(worker, "_idle", {})
     loaded = await worker.run_async(job, imports=["bot.adapters.web.viewer.libraries"])
     assert "openpyxl" in loaded
-    assert not loaded & {"aiohttp", "numpy", "bot.store"}
+    assert not loaded & {"aiohttp", "numpy", "bot.state.store"}
 
 
 async def test_the_page_shares_a_text_with_the_bot_only_if_it_means_the_same() -> None:

@@ -12,8 +12,8 @@ import pytest
 
 from bot.client import LmsClient
 from bot.client.connection import Unreachable
-from bot.restored_backups import find_cluster
-from bot.store import BotStore
+from bot.state.restored_backups import find_cluster
+from bot.state.store import BotStore
 from lms_cluster.dev_cluster.process import free_ports
 from lms_cluster.node import fencing, node
 from lms_cluster.node.data_dir import DataDirError, recover_alone

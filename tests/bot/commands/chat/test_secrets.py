@@ -12,7 +12,7 @@ import pytest
 from bot.core.command import Registry
 from bot.core.engine import Engine
 from bot.core.messages import Incoming
-from bot.store import BotStore
+from bot.state.store import BotStore
 from tests.bot.place import Place
 from tests.solo.classroom import SoloClassroom
 from tests.world import PEOPLE

@@ -13,7 +13,7 @@ from bot.client import LmsClient, LmsError
 from bot.core.command import Registry
 from bot.core.engine import Engine
 from bot.core.messages import Incoming, Reply, Role
-from bot.store import BotStore
+from bot.state.store import BotStore
 from lms_cluster.node.replication import Proposer
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.place import Place

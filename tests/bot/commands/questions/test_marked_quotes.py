@@ -16,7 +16,7 @@ from bot.client import Recipient
 from bot.core.chat_state import ChatState
 from bot.core.messages import Reply, Unfinished
 from bot.core.richtext import code, quote, split
-from bot.store import BotStore
+from bot.state.store import BotStore
 from lms_cluster.node.replication import Proposer
 from tests.bot.commands.questions.test_answers import Chats, marked
 from tests.solo.classroom import SoloClassroom

@@ -18,7 +18,7 @@ from bot.core.command import Registry
 from bot.core.engine import Engine
 from bot.core.messages import Incoming, Reply
 from bot.core.richtext import Style
-from bot.store import BotStore
+from bot.state.store import BotStore
 from lms_cluster.classroom.questions.tutoring import pending_tutor_queries
 from tests.bot.client.scripted_node import Answer, ScriptedNode, broken_off, refused, silent
 from tests.bot.place import Place

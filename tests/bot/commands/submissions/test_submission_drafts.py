@@ -18,7 +18,7 @@ from bot.core.dates import Calendar
 from bot.core.engine import Engine
 from bot.core.messages import FileRef, Incoming
 from bot.notifications.draft_reminders import DraftReminders
-from bot.store import BotStore
+from bot.state.store import BotStore
 from tests.bot.commands.conftest import Clock
 from tests.bot.place import Place, as_shown
 from tests.world import PEOPLE

@@ -10,7 +10,7 @@ import pytest
 from playwright.async_api import Route, expect
 
 from bot.client import LmsClient, LmsError
-from bot.erased_people import ErasedPeople
+from bot.state.erased_people import ErasedPeople
 from tests.bot.web.browser.tabs import PHONE, SECONDS_MAX, Tab
 from tests.bot.web.client import text_of
 from tests.bot.web.room import handed_in, set_assignment
@@ -133,7 +133,7 @@ async def test_closing_a_tab_with_a_waiting_message_or_a_full_storage_asks_first
 async def test_the_panel_and_the_screen_readers_log_go_with_the_history(
     site, tmp_path, monkeypatch, command, button
 ) -> None:
-    monkeypatch.setattr("bot.erased_people.CHECK_SECONDS_MAX", None)
+    monkeypatch.setattr("bot.state.erased_people.CHECK_SECONDS_MAX", None)
     grace, root = await site.open("grace"), await site.other("root")
     grace.failures_allowed = "401"
     await grace.say("/whoami", "Download my data")

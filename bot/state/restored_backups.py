@@ -21,7 +21,7 @@ from bot.core.engine import Engine
 from bot.core.i18n import _
 from bot.core.messages import ChatGone, Reply, Role
 from bot.core.richtext import plain
-from bot.store import BotStore
+from bot.state.store import BotStore
 
 log = logging.getLogger(__name__)
 

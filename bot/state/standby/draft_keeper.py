@@ -25,10 +25,10 @@ from bot.core.file_content import part_of
 from bot.core.last_message import RecentValues
 from bot.core.messages import FileRef
 from bot.core.waiting import wait_at_most
-from bot.standby import draft_copy
-from bot.standby.draft_copy import Commands, DraftCopy
-from bot.standby.keeper import RETRY_SECONDS
-from bot.store import BotStore
+from bot.state.standby import draft_copy
+from bot.state.standby.draft_copy import Commands, DraftCopy
+from bot.state.standby.keeper import RETRY_SECONDS
+from bot.state.store import BotStore
 from documents.large_files import Content
 from protos.limits import DRAFT_FILE_BYTES_MAX
 from protos.lms_pb2 import SavedDrafts

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from typing import Any
 
-from bot.group_commit import without_sync
+from bot.state.group_commit import without_sync
 
 MESSAGES_MAX = 2_000
 """For each chat. A further message replaces the oldest."""

@@ -11,7 +11,7 @@ from hashlib import sha256
 from pathlib import Path
 
 from bot.config import ConfigError
-from bot.private_files import make_private
+from bot.state.private_files import make_private
 
 _BOOT_ID = Path("/proc/sys/kernel/random/boot_id")
 

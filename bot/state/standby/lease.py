@@ -16,7 +16,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from bot.client import LmsClient, LmsError
-from bot.store import BotStore
+from bot.state.store import BotStore
 from protos.limits import CHAT_KEY_BYTES
 from protos.lms_pb2 import HoldLeaseRequest, HoldLeaseResponse
 

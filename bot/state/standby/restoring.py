@@ -26,9 +26,9 @@ from bot.core.conversation import send_with_retry
 from bot.core.engine import Engine
 from bot.core.messages import ChatGone, Reply, Role
 from bot.core.richtext import plain
-from bot.standby.keeper import RETRY_SECONDS, position
-from bot.standby.seals import Content, Seal
-from bot.store import BotStore, Notified
+from bot.state.standby.keeper import RETRY_SECONDS, position
+from bot.state.standby.seals import Content, Seal
+from bot.state.store import BotStore, Notified
 from protos.lms_pb2 import ChatRecord
 
 log = logging.getLogger(__name__)

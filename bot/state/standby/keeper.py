@@ -16,7 +16,7 @@ from bot.client import LmsClient, LmsError
 from bot.core.chat_state import ChatState
 from bot.core.errors import ignoring
 from bot.core.waiting import wait_at_most
-from bot.store import BotStore, Notified
+from bot.state.store import BotStore, Notified
 from protos.limits import CHATS_AT_ONCE, CURSORS_AHEAD_MAX
 from protos.lms_pb2 import ChatRecord
 from protos.shared.settings_messages import settings_message

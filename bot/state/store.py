@@ -24,10 +24,10 @@ from bot.core.chat_state import NEXT_MESSAGE, ChatState, Dialog, Prompt, Session
 from bot.core.messages import Button, FileRef, Reply, Role, Unfinished
 from bot.core.naming import NameQuestion
 from bot.core.richtext import Span, Style, Text
-from bot.group_commit import GroupCommit, without_sync
-from bot.history import History
-from bot.kept_files import KeptFiles
-from bot.private_files import make_private
+from bot.state.group_commit import GroupCommit, without_sync
+from bot.state.history import History
+from bot.state.kept_files import KeptFiles
+from bot.state.private_files import make_private
 from protos.lms_pb2 import Problem
 from protos.shared.text_caches import clear_text_caches, text_cache
 

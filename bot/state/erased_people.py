@@ -24,7 +24,7 @@ from bot.core.engine import Engine
 from bot.core.errors import ignoring
 from bot.core.messages import Adapter, Handler, Incoming, Role
 from bot.core.waiting import wait_at_most
-from bot.store import BotStore
+from bot.state.store import BotStore
 
 log = logging.getLogger(__name__)
 

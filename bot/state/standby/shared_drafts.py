@@ -21,9 +21,9 @@ from bot.core.progress import DIALOG_BUTTONS
 from bot.core.richtext import plain
 from bot.core.waiting import wait_at_most
 from bot.replies.drafts import assignment_of
-from bot.standby.draft_copy import SERVICES, DraftCopy, merged, read, was_open
-from bot.standby.draft_keeper import DraftKeeper
-from bot.store import BotStore
+from bot.state.standby.draft_copy import SERVICES, DraftCopy, merged, read, was_open
+from bot.state.standby.draft_keeper import DraftKeeper
+from bot.state.store import BotStore
 from documents.large_files import Content
 
 WAIT_SECONDS = 3.0

@@ -1,0 +1,1 @@
+"""What the bot stores, on its disk and in the cluster."""
