@@ -17,6 +17,16 @@ from bot.adapters.local import show_in_terminal, write_whole
 from bot.client import LmsClient, LmsError, Session
 from bot.client.uploads import UPLOAD_PROGRESS
 from bot.config import Config, ConfigError
+from bot.content.course_folder.answers import LIST, Answer, Target, Verb, has_numbers, with_answer
+from bot.content.course_folder.export import exported_files
+from bot.content.course_folder.folder import Folder, read_archive, read_directory
+from bot.content.course_folder.lines import Section, Step
+from bot.content.course_folder.plan import carry_out, plan_for
+from bot.content.course_folder.progress import Progress
+from bot.content.course_folder.report import all_lines, describe, describe_outcome, targets_of
+from bot.content.course_folder.steps import Plan
+from bot.content.course_folder.summary import about_notebooks, about_start, summarize
+from bot.content.files.sent_archives import pieces_of
 from bot.core.command import BadValue
 from bot.core.context import using
 from bot.core.dates import Calendar
@@ -24,16 +34,6 @@ from bot.core.effects import Preview, collecting_previews
 from bot.core.file_content import content_at
 from bot.core.references import plain_titles
 from bot.core.score_changes import collecting_scores, describe_score_changes
-from bot.course_folder.answers import LIST, Answer, Target, Verb, has_numbers, with_answer
-from bot.course_folder.export import exported_files
-from bot.course_folder.folder import Folder, read_archive, read_directory
-from bot.course_folder.lines import Section, Step
-from bot.course_folder.plan import carry_out, plan_for
-from bot.course_folder.progress import Progress
-from bot.course_folder.report import all_lines, describe, describe_outcome, targets_of
-from bot.course_folder.steps import Plan
-from bot.course_folder.summary import about_notebooks, about_start, summarize
-from bot.files.sent_archives import pieces_of
 
 _YES = frozenset({"y", "yes"})
 _WITHDRAWING = {

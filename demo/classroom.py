@@ -19,10 +19,10 @@ from typing import Final
 from zoneinfo import ZoneInfo
 
 from bot.client import LmsClient, LmsError
+from bot.content.course_folder.folder import read_directory
+from bot.content.course_folder.plan import carry_out, plan_for
 from bot.core.dates import Calendar
 from bot.core.errors import ignoring
-from bot.course_folder.folder import read_directory
-from bot.course_folder.plan import carry_out, plan_for
 from demo import programming
 from demo.fifth_week.loading import load_fifth_week
 from lms_cluster.config import ConfigError

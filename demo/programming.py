@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Final
 
 from bot.client import AutograderSettings, Exercise, LmsClient, RunLimits, SetupCheck
-from bot.files.archives import ArchiveWriter
+from bot.content.files.archives import ArchiveWriter
 
 TITLE: Final = "Vector clocks in Python"
 TESTS: Final = Path(__file__).parent / "tested" / "test_clocks.py"

@@ -22,7 +22,7 @@ EXACT = {
     "lms_cluster/classroom/course/reminders.py": "nobody is reminded in the last minute",
     "bot/commands/assignments/new_assignment.py": "a new date must be in the future",
     "bot/commands/questions/more_time.py": "a new date must be in the future",
-    "bot/course_folder/plan_assignments.py": "a new date must be in the future",
+    "bot/content/course_folder/plan_assignments.py": "a new date must be in the future",
     "bot/notifications/draft_reminders.py": "compares the time of a reminder",
     "bot/notifications/event_messages.py": "decides only how urgent a notification is",
     "bot/notifications/notifier.py": "`due` is the time of a notification",

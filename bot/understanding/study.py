@@ -6,9 +6,9 @@ import re
 
 from bot.chat import Chat
 from bot.client import Study
-from bot.study import kinds
-from bot.study.items import assignments_to_help_with, materials_named, materials_to_outline
-from bot.study.tasks import TASK_NUMBER
+from bot.content.study import kinds
+from bot.content.study.items import assignments_to_help_with, materials_named, materials_to_outline
+from bot.content.study.tasks import TASK_NUMBER
 from bot.understanding.course import Course
 from bot.understanding.guess import FOR_INSTRUCTORS, Guess
 from bot.understanding.intents import family

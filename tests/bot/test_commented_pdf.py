@@ -9,7 +9,7 @@ import pytest
 from pypdfium2 import PdfDocument
 
 from bot.client import Comment, Deduction, File, Grade, Mark, MarkPlace
-from bot.commented_pdf.jobs import Job, Written, write
+from bot.content.commented_pdf.jobs import Job, Written, write
 from documents.formats.pdf.page_picture import drawn_pages
 from tests.bot.web.documents import LAB, SORT
 from tests.bot.web.spotted_files import GREEN, SPOT_OF_PHOTO, SPOTS_OF_SCAN, middle_of, photo, scan

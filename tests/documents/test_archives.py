@@ -12,11 +12,11 @@ from functools import partial
 
 import pytest
 
+from bot.content.course_folder.folder import read_archive
+from bot.content.quiz_formats.quiz_files import read_quiz_file
+from bot.content.tables import csv_files, workbooks
+from bot.content.tables.roster_files import read_roster
 from bot.core.command import BadFiles
-from bot.course_folder.folder import read_archive
-from bot.quiz_formats.quiz_files import read_quiz_file
-from bot.tables import csv_files, workbooks
-from bot.tables.roster_files import read_roster
 from documents import worker
 from documents.archives import Archive, ArchiveError
 from documents.errors import CannotCheck, ExtractionError
@@ -97,7 +97,7 @@ def test_members_that_overlap_are_refused() -> None:
 
 
 def test_the_archives_in_a_folder_share_one_limit(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("bot.files.archives.INNER_BYTES_MAX", 15_000)
+    monkeypatch.setattr("bot.content.files.archives.INNER_BYTES_MAX", 15_000)
     document = zipped({"word/document.xml": " " * 10_000})
     assert read_archive("term.zip", zipped({"a.docx": document, "broken.zip": "PK"})).files
     with pytest.raises(BadFiles, match="too large"):

@@ -12,8 +12,8 @@ import xlsxwriter
 from openpyxl.cell.rich_text import CellRichText, TextBlock
 from openpyxl.cell.text import InlineFont
 
-from bot.quiz_formats.quiz_files import read_quiz_file
-from bot.tables.csv_files import read_rows
+from bot.content.quiz_formats.quiz_files import read_quiz_file
+from bot.content.tables.csv_files import read_rows
 from documents.archives import Archive
 from documents.doubts import doubts_in
 from documents.extraction import extracted

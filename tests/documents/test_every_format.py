@@ -14,10 +14,10 @@ from openpyxl.formatting.rule import FormulaRule
 from openpyxl.styles import Font
 
 from bot.adapters.web.viewer.jobs import Job, Place, convert
-from bot.quiz_formats.markup import html_text
-from bot.quiz_formats.word import word_text
-from bot.reading.blocks import text_of
-from bot.reading.reading import read_blocks
+from bot.content.quiz_formats.markup import html_text
+from bot.content.quiz_formats.word import word_text
+from bot.content.reading.blocks import text_of
+from bot.content.reading.reading import read_blocks
 from documents import worker
 from documents.archives import Archive
 from documents.doubts import Cause, Doubt, doubts_and_notes, doubts_in

@@ -10,7 +10,7 @@ from random import Random
 import pptx
 import pytest
 
-from bot.files.hidden_parts import removed_from_file
+from bot.content.files.hidden_parts import removed_from_file
 from documents import worker
 from documents.archives import MEMBERS_MAX
 from documents.doubts import Cause, doubts_and_notes

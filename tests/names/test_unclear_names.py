@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from bot.client import User
+from bot.content.tables.student_rows import StudentRows
 from bot.core.messages import Moment, View
-from bot.tables.student_rows import StudentRows
 from protos.shared.name_search import Fit, fit
 from protos.shared.person_names import candidates, person_fit
 from tests.names.roster import NAMES, USERNAMES, completions

@@ -19,22 +19,22 @@ from bot.client import AssignmentRules, RubricLine
 from bot.commands.gradebook.course_total import parse_groups
 from bot.commands.grading.rubric_input import parse_marks
 from bot.commands.grading_queue.typed_lines import read_line
+from bot.content.course_folder.contents import read_contents
+from bot.content.course_folder.folder import read_archive
+from bot.content.files.archives import NamesInFolder, portable_name
+from bot.content.files.doubtful_parts import doubt_inside
+from bot.content.files.previews import Preview
+from bot.content.quiz_formats.quiz_files import read_quiz_file
+from bot.content.quiz_formats.typed_answers import parse_number
+from bot.content.tables import csv_files, workbooks
+from bot.content.tables.grade_columns import guess_columns, parse_grade_columns
+from bot.content.tables.grade_files import read_grades
+from bot.content.tables.roster_files import read_roster
 from bot.core.command import Arg, BadValue
 from bot.core.dates import Calendar
 from bot.core.messages import OutgoingFile
 from bot.core.parser import LINE_CHARACTERS_MAX, BadLine, parse_arguments
-from bot.course_folder.contents import read_contents
-from bot.course_folder.folder import read_archive
-from bot.files.archives import NamesInFolder, portable_name
-from bot.files.doubtful_parts import doubt_inside
-from bot.files.previews import Preview
 from bot.python_check.pasted import find_python, last_line_of_traceback
-from bot.quiz_formats.quiz_files import read_quiz_file
-from bot.quiz_formats.typed_answers import parse_number
-from bot.tables import csv_files, workbooks
-from bot.tables.grade_columns import guess_columns, parse_grade_columns
-from bot.tables.grade_files import read_grades
-from bot.tables.roster_files import read_roster
 from documents.archives import ArchiveError
 from documents.errors import CannotCheck, ExtractionError
 from documents.exercises.github import CLASSROOM_FILE

@@ -8,13 +8,13 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from bot.commands.sync import sync
+from bot.content.course_folder.folder import Folder, FolderFile
+from bot.content.course_folder.plan import plan_for
 from bot.core import phrases, references
 from bot.core.dates import Calendar
 from bot.core.errors import LmsError
 from bot.core.messages import Button, Reply
 from bot.core.richtext import plain
-from bot.course_folder.folder import Folder, FolderFile
-from bot.course_folder.plan import plan_for
 from tests.understanding.course import NOW, Course
 
 

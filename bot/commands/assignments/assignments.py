@@ -15,6 +15,8 @@ from bot.commands.assignments import agenda, first_lines, router
 from bot.commands.assignments.assignment_lines import assignment_row, open_button, own_work, state_fact
 from bot.commands.assignments.student_view import PREVIEW, preview_assignment, preview_button
 from bot.commands.routing import menu_button
+from bot.content.files.hidden_parts import removed_from_assignment
+from bot.content.reading.display import ShownPage, assignment_document, shown_instructions
 from bot.core import phrases
 from bot.core.blocks import Attached, Listing, Row, Search, facts, in_panel
 from bot.core.command import GROUP, SIGNED_IN, Arg, BadValue, Choice, Option, Values
@@ -23,8 +25,6 @@ from bot.core.errors import ignoring
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Content, lines, link, quote
-from bot.files.hidden_parts import removed_from_assignment
-from bot.reading.display import ShownPage, assignment_document, shown_instructions
 from bot.replies import (
     FILE_NUMBER,
     PAGE,

@@ -43,6 +43,8 @@ from bot.commands.assignments.new_assignment import (
 )
 from bot.commands.assignments.section_dates import reopening_warnings
 from bot.commands.routing import menu_button
+from bot.content.course_folder.sent_files import doubts_about_new
+from bot.content.files.hidden_parts import removed_from_assignment
 from bot.core.command import (
     MAY_ASSIGN,
     PREPARED,
@@ -63,8 +65,6 @@ from bot.core.inputs import Kind
 from bot.core.messages import Reply
 from bot.core.phrases import plain_points
 from bot.core.richtext import bold
-from bot.course_folder.sent_files import doubts_about_new
-from bot.files.hidden_parts import removed_from_assignment
 from bot.replies import card, saved_card, upload_files
 from bot.replies.assignment_changes import describe_change, describe_effects, early_marks, late_words
 from bot.replies.early_reading import readable_exam, solutions_before_new_end

@@ -24,6 +24,8 @@ from bot.commands.assignments import router
 from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices, find_assignment
 from bot.commands.routing import menu_button
+from bot.content.course_folder.sent_files import doubts_about_copy, doubts_about_new
+from bot.content.files.hidden_parts import removed_from_assignment
 from bot.core import phrases
 from bot.core.blocks import facts, rearranged
 from bot.core.command import MAY_ASSIGN, PREPARED, Arg, BadValue, Card, Option, OptionalFiles, Values
@@ -34,8 +36,6 @@ from bot.core.i18n import N_, AnyText, _
 from bot.core.inputs import Input, Kind
 from bot.core.messages import FileRef, Reply
 from bot.core.richtext import Content, Text, bold, lines, quote
-from bot.course_folder.sent_files import doubts_about_copy, doubts_about_new
-from bot.files.hidden_parts import removed_from_assignment
 from bot.replies import card, saved_card, upload_files
 from bot.replies.assignment_changes import early_marks
 from bot.replies.early_reading import readable_exam

@@ -7,15 +7,15 @@ from collections.abc import Sequence
 from bot import arguments
 from bot.chat import Chat
 from bot.client import Assignment, File, Material, Scheduled
+from bot.content.files.hidden_parts import removed_from_assignment, removed_from_stored
+from bot.content.quiz_formats.display import to_answer
+from bot.content.reading.display import Display, assignment_document, material_document, shown_instructions
 from bot.core import phrases
 from bot.core.blocks import in_panel
 from bot.core.command import BadValue
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, OutgoingFile, Reply
 from bot.core.richtext import Text, bold, lines
-from bot.files.hidden_parts import removed_from_assignment, removed_from_stored
-from bot.quiz_formats.display import to_answer
-from bot.reading.display import Display, assignment_document, material_document, shown_instructions
 from bot.replies import SENT_TOGETHER_BYTES_MAX, button, card, download_file, paginate
 
 PREVIEW = arguments.yes_no_option("preview", N_("As students get it? Type yes. Only for instructors."))

@@ -9,9 +9,13 @@ from dataclasses import replace
 from pathlib import PurePosixPath
 
 from bot import arguments
-from bot.autograder import exercises, options, overview, trials
-from bot.autograder.options import NONE, NONE_WORDS, OPTIONS
-from bot.autograder.overview import (
+from bot.chat import Chat
+from bot.client import Assignment, Autograder, AutograderSettings, File, LmsError, TestLayout, Trial
+from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
+from bot.commands.autograder import router
+from bot.content.autograder import exercises, options, overview, trials
+from bot.content.autograder.options import NONE, NONE_WORDS, OPTIONS
+from bot.content.autograder.overview import (
     ACCEPT,
     ACTIONS,
     CHANGES,
@@ -25,11 +29,7 @@ from bot.autograder.overview import (
     action_button,
     rerun_button,
 )
-from bot.autograder.packing import ARCHIVE_NAME, CHECKED_BYTES_MAX, ZIP, packed, remarks_on_tests
-from bot.chat import Chat
-from bot.client import Assignment, Autograder, AutograderSettings, File, LmsError, TestLayout, Trial
-from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
-from bot.commands.autograder import router
+from bot.content.autograder.packing import ARCHIVE_NAME, CHECKED_BYTES_MAX, ZIP, packed, remarks_on_tests
 from bot.core import phrases
 from bot.core.blocks import Listing
 from bot.core.command import (

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from bot.autograder import overview, reports, trials
-from bot.autograder.runs import report_button, waiting_lines
 from bot.client import Autograder, Event, SetupCheck, TestRun, TestRunState, Trial
 from bot.commands.autograder import router
 from bot.commands.routing import Notice, menu_button
+from bot.content.autograder import overview, reports, trials
+from bot.content.autograder.runs import report_button, waiting_lines
 from bot.core import phrases
 from bot.core.blocks import Listing
 from bot.core.dates import Calendar

@@ -10,10 +10,10 @@ from datetime import datetime
 
 from bot.chat import Chat
 from bot.client import OwnData
+from bot.content.files.archives import NamesInFolder, numbered, portable_name
+from bot.content.files.sent_archives import divided, packed
 from bot.core.i18n import _
 from bot.core.messages import ArchiveMember, Reply, StoredFile
-from bot.files.archives import NamesInFolder, numbered, portable_name
-from bot.files.sent_archives import divided, packed
 from bot.replies import card
 
 EXPORT = "export"

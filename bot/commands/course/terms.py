@@ -16,6 +16,7 @@ from bot.client import (
 )
 from bot.commands.course import router
 from bot.commands.routing import menu_button
+from bot.content.course_folder.names import is_named_as_solution
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Tone, facts
 from bot.core.command import (
@@ -34,7 +35,6 @@ from bot.core.i18n import N_, LazyText, _, ngettext, unless_zero, words_in_all_l
 from bot.core.inputs import Input, Kind
 from bot.core.messages import Reply, Role
 from bot.core.richtext import Content, bold
-from bot.course_folder.names import is_named_as_solution
 from bot.replies import button, card, saved_card
 from protos.limits import TITLE_CHARACTERS_MAX
 from protos.shared.name_search import called

@@ -23,6 +23,18 @@ from bot.client import (
 )
 from bot.commands.gradebook import router
 from bot.commands.gradebook.grade_requests import dry_run, import_all
+from bot.content.tables import csv_files
+from bot.content.tables.csv_files import BadSheet, Problem, Sheet, row_problems
+from bot.content.tables.grade_changes import Change, find_changes, parse_selected
+from bot.content.tables.grade_columns import (
+    GuessedColumns,
+    guess_columns,
+    parse_grade_columns,
+    student_columns,
+)
+from bot.content.tables.grade_files import FoundGrade, NoGrades, read_grades, students_by_assignment
+from bot.content.tables.gradebook import Gradebook, empty_gradebook, with_grades
+from bot.content.tables.student_rows import users_in_rows
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Tone
 from bot.core.command import PREPARED, STAFF, Arg, BadValue, Card, Choice, Option, Part, Values
@@ -31,18 +43,6 @@ from bot.core.messages import Button, Reply
 from bot.core.richtext import Content, Text, with_formulas
 from bot.replies import button, card, saved_card
 from bot.replies.grade_lines import excuse_warning, grade_points, points_after_lateness
-from bot.tables import csv_files
-from bot.tables.csv_files import BadSheet, Problem, Sheet, row_problems
-from bot.tables.grade_changes import Change, find_changes, parse_selected
-from bot.tables.grade_columns import (
-    GuessedColumns,
-    guess_columns,
-    parse_grade_columns,
-    student_columns,
-)
-from bot.tables.grade_files import FoundGrade, NoGrades, read_grades, students_by_assignment
-from bot.tables.gradebook import Gradebook, empty_gradebook, with_grades
-from bot.tables.student_rows import users_in_rows
 
 _REPLACED_SHOWN = 200
 """Characters of the old feedback that are shown."""

@@ -17,10 +17,10 @@ from bot.client import (
     Receipt,
     staged_import,
 )
+from bot.content.tables.csv_files import BadSheet, Problem, row_problems
 from bot.core.command import BadFiles
 from bot.core.i18n import _
 from bot.replies import card
-from bot.tables.csv_files import BadSheet, Problem, row_problems
 from protos.limits import GRADES_MAX, STAGED_GRADES_MAX
 
 FEEDBACK_BYTES_MAX = 300_000

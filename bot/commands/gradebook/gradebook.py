@@ -16,23 +16,15 @@ from bot.client import Assignment, Grade, Progress
 from bot.commands.gradebook import router
 from bot.commands.gradebook.open_work import not_counted, with_open_work
 from bot.commands.routing import menu_button
-from bot.core import phrases
-from bot.core.blocks import SEPARATOR, Badge, Listing, Row, facts, only_in_panel
-from bot.core.command import MAY_ASSIGN, SECTIONS, STAFF, Arg, BadValue, Values
-from bot.core.i18n import N_, _, ngettext, unless_zero
-from bot.core.messages import GRADEBOOK, Document, OutgoingFile, Reply
-from bot.core.richtext import Content, lines, plain
-from bot.replies import NAME_SEARCH, PAGE, button, card, read_page, searched
-from bot.replies.people_lists import nobody_matches
-from bot.tables import csv_files, workbooks
-from bot.tables.gaps import table_files
-from bot.tables.grade_export import (
+from bot.content.tables import csv_files, workbooks
+from bot.content.tables.gaps import table_files
+from bot.content.tables.grade_export import (
     canvas_rows,
     canvas_tables,
     long_rows,
     workbook_rows,
 )
-from bot.tables.gradebook import (
+from bot.content.tables.gradebook import (
     Gradebook,
     drafts_included,
     read_gradebook,
@@ -42,7 +34,15 @@ from bot.tables.gradebook import (
     total_text,
     total_with_draft_mark,
 )
-from bot.tables.moodle import moodle_advice, tables_without_gaps, whole_table
+from bot.content.tables.moodle import moodle_advice, tables_without_gaps, whole_table
+from bot.core import phrases
+from bot.core.blocks import SEPARATOR, Badge, Listing, Row, facts, only_in_panel
+from bot.core.command import MAY_ASSIGN, SECTIONS, STAFF, Arg, BadValue, Values
+from bot.core.i18n import N_, _, ngettext, unless_zero
+from bot.core.messages import GRADEBOOK, Document, OutgoingFile, Reply
+from bot.core.richtext import Content, lines, plain
+from bot.replies import NAME_SEARCH, PAGE, button, card, read_page, searched
+from bot.replies.people_lists import nobody_matches
 
 STUDENTS_SHOWN = 16
 TITLE_CHARACTERS = 24

@@ -8,12 +8,12 @@ from bot.chat import Chat
 from bot.client import GradeWeights, Part
 from bot.commands.assignments import sent_earlier
 from bot.commands.routing import menu_button
+from bot.content.tables.gradebook import zeros_left_out
 from bot.core import phrases
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Reply
 from bot.core.richtext import lines
 from bot.replies import button
-from bot.tables.gradebook import zeros_left_out
 
 BUTTONS_MAX = 3
 

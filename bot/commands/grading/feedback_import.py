@@ -19,17 +19,23 @@ from bot.commands.gradebook.grade_import import CheckedSheet, check_sheet, run_i
 from bot.commands.gradebook.grade_requests import stage
 from bot.commands.grading import router
 from bot.commands.grading.grading import release_buttons
+from bot.content.files.unfiltered_files import hidden_in
+from bot.content.submission_archives.returned_feedback import (
+    Contents,
+    FeedbackFile,
+    Matched,
+    ReturnedArchives,
+    match,
+)
+from bot.content.submission_archives.submission_folders import Work
 from bot.core.blocks import Row
 from bot.core.command import PREPARED, STAFF, Arg, BadFiles, BadValue, Card, Values
 from bot.core.i18n import N_, _, duration, ngettext, unless_zero
 from bot.core.messages import Reply
 from bot.core.phrases import and_more
 from bot.core.richtext import Content, lines
-from bot.files.unfiltered_files import hidden_in
 from bot.replies import card, saved_card
 from bot.replies.people_lists import first_rows, in_name_order
-from bot.submission_archives.returned_feedback import Contents, FeedbackFile, Matched, ReturnedArchives, match
-from bot.submission_archives.submission_folders import Work
 from documents.formats import Format, format_of
 
 LINES_SHOWN = 10

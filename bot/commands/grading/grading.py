@@ -9,7 +9,6 @@ from dataclasses import dataclass, replace
 from bot import arguments
 from bot.arguments.sections import SECTION, by_section
 from bot.arguments.titles import submission_label, work_label
-from bot.autograder.overview import release_warnings
 from bot.chat import Chat
 from bot.client import Assignment, File, Grade, LmsError, Part, Receipt, Submission
 from bot.commands.assignments import sent_earlier
@@ -43,6 +42,8 @@ from bot.commands.submissions.submissions import (
     newest_attempts,
     one_for_each_team,
 )
+from bot.content.autograder.overview import release_warnings
+from bot.content.files.unfiltered_files import hidden_in_attachments
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Tone
 from bot.core.command import (
@@ -62,7 +63,6 @@ from bot.core.i18n import N_, LazyText, _, ngettext, unless_zero
 from bot.core.messages import Button, Reply, Weight
 from bot.core.questions import CHOICES_MAX
 from bot.core.richtext import lines
-from bot.files.unfiltered_files import hidden_in_attachments
 from bot.replies import NAME_SEARCH, PAGE, button, card, read_page, saved_card, searched, upload_files
 from bot.replies.grade_lines import (
     grade_details,

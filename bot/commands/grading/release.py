@@ -7,7 +7,6 @@ from typing import TypeVar
 
 from bot import arguments
 from bot.arguments.sections import SECTION, by_section
-from bot.autograder.overview import shown_tests_lines
 from bot.chat import Chat
 from bot.client import LmsError
 from bot.commands.assignments import sent_earlier
@@ -28,6 +27,7 @@ from bot.commands.grading.grading import (
 from bot.commands.grading.team_grades import recipients_in, team_grades
 from bot.commands.routing import menu_button
 from bot.commands.submissions.submissions import grade_of
+from bot.content.autograder.overview import shown_tests_lines
 from bot.core import phrases
 from bot.core.blocks import facts
 from bot.core.command import MAY_RELEASE, Arg, BadValue, Choice, Values

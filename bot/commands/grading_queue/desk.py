@@ -10,7 +10,6 @@ from dataclasses import replace
 
 from bot import arguments
 from bot.arguments.places import place_word
-from bot.autograder import runs
 from bot.chat import Chat
 from bot.client import Assignment, LmsError, Mark, Piece, PiecePart
 from bot.commands.grading_queue import piece_cards
@@ -28,6 +27,7 @@ from bot.commands.grading_queue.desk_block import (
 from bot.commands.grading_queue.hidden_names import piece_label, place_label, shown_place
 from bot.commands.grading_queue.regrade_previews import released_scores
 from bot.commands.grading_queue.work import Work, marks_of, open_part, pile_button, previous_call
+from bot.content.autograder import runs
 from bot.core import phrases
 from bot.core.command import MAY_RELEASE
 from bot.core.context import using

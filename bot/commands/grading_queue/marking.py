@@ -19,14 +19,14 @@ from bot.commands.grading_queue.parts import part_called
 from bot.commands.grading_queue.piece_cards import COMMENTS_SHOWN, describe
 from bot.commands.grading_queue.screens import show_change
 from bot.commands.grading_queue.work import Work
+from bot.content.files.previews import by_path, own_work_in
+from bot.content.files.stored_content import stored_content
 from bot.core import phrases
 from bot.core.command import PREPARED, BadFiles, BadValue, Values
 from bot.core.i18n import _
 from bot.core.messages import Reply
 from bot.core.parser import quote
 from bot.core.prompts import SHOWN
-from bot.files.previews import by_path, own_work_in
-from bot.files.stored_content import stored_content
 from bot.replies.mark_lines import amounts
 
 CHANGES = ("comment", "add", "remove", "forget", "adjust", "feedback", "clear")

@@ -8,7 +8,6 @@ from dataclasses import replace
 from functools import partial
 
 from bot.arguments.piece_scope import submission_in
-from bot.autograder import runs
 from bot.chat import Chat
 from bot.client import Comment, Mark, Piece, PiecePart, Regrade, RegradeMessage, Submission, TestRun
 from bot.commands.grading.grading import FEEDBACK_SHOWN
@@ -20,13 +19,14 @@ from bot.commands.grading_queue.hidden_names import (
 )
 from bot.commands.grading_queue.work import Work, marks_of, open_part, points_of, previous_call
 from bot.commands.submissions.submissions import circumstances, essays_wait, grade_of, same_files
+from bot.content.autograder import runs
+from bot.content.files.previews import preview_of, work_document
 from bot.core import phrases
 from bot.core.blocks import Listing, Row, in_panel
 from bot.core.effects import with_digest
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Document, Reply
 from bot.core.richtext import Content, Text, italic, quote, rewritten, with_formulas
-from bot.files.previews import preview_of, work_document
 from bot.replies import button, card, file_buttons
 from bot.replies.commented_work import DRAFT
 from bot.replies.grade_lines import out_of, rubric_table

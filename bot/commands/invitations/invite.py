@@ -8,6 +8,7 @@ from bot.client import Admission, Invitation, current_term
 from bot.commands.invitations import router
 from bot.commands.invitations.join import start_code
 from bot.commands.routing import menu_button
+from bot.content.tables import csv_files
 from bot.core.blocks import facts
 from bot.core.command import ADMINISTRATORS, INSTRUCTORS, STAFF, Arg, Present, Values
 from bot.core.dates import date_arg
@@ -17,7 +18,6 @@ from bot.core.richtext import code, join
 from bot.replies import as_saved, button, card
 from bot.replies.links import newcomer_buttons, show_links
 from bot.replies.people_lists import account_rows, first_rows
-from bot.tables import csv_files
 
 NAMES_SHOWN_MAX = 20
 

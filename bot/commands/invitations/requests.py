@@ -10,6 +10,7 @@ from bot.chat import Chat
 from bot.client import JoinMatch, JoinRequest, User, current_term
 from bot.commands.invitations.invite import missing_button
 from bot.commands.routing import menu_button
+from bot.content.tables import csv_files
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Tone, facts
 from bot.core.command import ADMINISTRATORS, ASSISTANTS, BadValue
@@ -17,7 +18,6 @@ from bot.core.errors import ignoring
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, OutgoingFile, Reply
 from bot.replies import button, card, paginate
-from bot.tables import csv_files
 from protos.shared.name_order import by_family_name
 
 LIST = "list"

@@ -20,6 +20,11 @@ from bot.commands.materials.overview import course_list, material_row, search_fi
 from bot.commands.materials.replacement import REPLACES, uploaded_material
 from bot.commands.materials.scheduled import at_arg, scheduled_card
 from bot.commands.routing import menu_button
+from bot.content.course_folder.sent_files import doubts_about_material, notes_about_material
+from bot.content.files.hidden_parts import removed_from_stored
+from bot.content.reading.blocks import Block, missing_files
+from bot.content.reading.display import Display, material_document
+from bot.content.reading.reading import WITH_PICTURES
 from bot.core import phrases
 from bot.core.blocks import Attached, Listing, facts, in_panel
 from bot.core.command import (
@@ -35,11 +40,6 @@ from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, OutgoingFile, Reply, Role
 from bot.core.richtext import Content, italic
-from bot.course_folder.sent_files import doubts_about_material, notes_about_material
-from bot.files.hidden_parts import removed_from_stored
-from bot.reading.blocks import Block, missing_files
-from bot.reading.display import Display, material_document
-from bot.reading.reading import WITH_PICTURES
 from bot.replies import (
     PAGE,
     PAGES_MAX,

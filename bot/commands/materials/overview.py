@@ -14,11 +14,11 @@ from bot.chat import Chat
 from bot.client import Assignment, Material
 from bot.commands.assignments.assignment_lines import assignment_row, own_work
 from bot.commands.routing import menu_button
+from bot.content.course_folder.folder import natural_order
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Search, Tone
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Reply
-from bot.course_folder.folder import natural_order
 from bot.replies import PAGE, PAGE_ITEMS, button, paginate
 
 LONG_PAGE_ITEMS = 20

@@ -6,11 +6,11 @@ from bot import arguments
 from bot.arguments.titles import title_of
 from bot.chat import Chat
 from bot.client import File, Material, NewMaterial
+from bot.content.course_folder.names import is_named_as_solution
+from bot.content.reading.display import published_materials
 from bot.core import phrases
 from bot.core.command import Choice, Option, Part, Values
 from bot.core.i18n import N_, _
-from bot.course_folder.names import is_named_as_solution
-from bot.reading.display import published_materials
 
 OFFERED_MAX = 3
 

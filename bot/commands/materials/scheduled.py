@@ -12,6 +12,8 @@ from bot.client import Event, Receipt, Scheduled
 from bot.commands.assignments.student_view import PREVIEW, preview_button, preview_material
 from bot.commands.materials import router
 from bot.commands.routing import Notice, menu_button
+from bot.content.files.hidden_parts import removed_from_stored
+from bot.content.reading.display import material_document
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Tone, facts
 from bot.core.command import STAFF, Arg, Values
@@ -19,8 +21,6 @@ from bot.core.dates import Calendar, continues_date, date_arg
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import Reply
 from bot.core.richtext import Content, quote
-from bot.files.hidden_parts import removed_from_stored
-from bot.reading.display import material_document
 from bot.replies import PAGE, button, card, download_file, paginate, saved_card
 from bot.replies.scheduled import name_of
 from protos import lms_pb2 as lms

@@ -7,11 +7,11 @@ from bot.chat import Chat
 from bot.client import Material
 from bot.commands.materials import router
 from bot.commands.routing import menu_button
+from bot.content.reading.display import published_materials
 from bot.core import phrases
 from bot.core.command import MAY_PUBLISH, Arg, BadValue, Choice, Values
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
-from bot.reading.display import published_materials
 from bot.replies import button, card, saved_card
 
 _CONSEQUENCE = N_(

@@ -13,6 +13,20 @@ from bot.chat import Chat
 from bot.client import ImportCounts, LmsError, Receipt, User
 from bot.commands.people import router
 from bot.commands.routing import menu_button
+from bot.content.tables.columns import parse_columns, unknown_column
+from bot.content.tables.csv_files import BadSheet, row_problems
+from bot.content.tables.roster_files import Roster, UnknownColumn, find_unknown_column, read_roster
+from bot.content.tables.roster_identities import (
+    Rename,
+    changed_identities,
+    changed_sections,
+    find_renames,
+    listed_twice,
+    loses_zeros,
+    second_accounts,
+    with_other_address_or_number,
+)
+from bot.content.tables.student_rows import LOST_ZEROS
 from bot.core import phrases
 from bot.core.blocks import Listing, Row, facts
 from bot.core.command import (
@@ -32,20 +46,6 @@ from bot.core.richtext import Content
 from bot.replies import card, saved_card
 from bot.replies.links import newcomer_buttons
 from bot.replies.people_lists import first_rows
-from bot.tables.columns import parse_columns, unknown_column
-from bot.tables.csv_files import BadSheet, row_problems
-from bot.tables.roster_files import Roster, UnknownColumn, find_unknown_column, read_roster
-from bot.tables.roster_identities import (
-    Rename,
-    changed_identities,
-    changed_sections,
-    find_renames,
-    listed_twice,
-    loses_zeros,
-    second_accounts,
-    with_other_address_or_number,
-)
-from bot.tables.student_rows import LOST_ZEROS
 
 CHOICES_MAX = 5
 CHANGES_SHOWN = 20

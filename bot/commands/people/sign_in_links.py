@@ -11,6 +11,7 @@ from bot.arguments.people import USER, named_users, require_user, unknown_users
 from bot.chat import Chat
 from bot.client import LinkCode, LmsError, Receipt, User
 from bot.commands.people import router
+from bot.content.tables import csv_files
 from bot.core.command import ADMINISTRATORS, PREPARED, Arg, BadValue, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply
@@ -19,7 +20,6 @@ from bot.core.richtext import Text
 from bot.replies import button, card, saved_card
 from bot.replies.links import ShownLinks, browser_link, show_links
 from bot.replies.people_lists import account_rows, first_rows
-from bot.tables import csv_files
 from protos.limits import LINK_CODES_MAX
 
 _WHO_PROMPT = N_("For whom? Names with commas, or newcomers for everyone who cannot sign in yet.")

@@ -13,12 +13,12 @@ from functools import partial
 from bot.chat import Chat
 from bot.client import Assignment
 from bot.commands.routing import menu_button
+from bot.content.study.tasks import Task, tasks_in
 from bot.core import phrases
 from bot.core.i18n import _
 from bot.core.messages import Reply
 from bot.core.questions import CHOICES_MAX
 from bot.replies import button, card
-from bot.study.tasks import Task, tasks_in
 from documents import worker
 from documents.errors import ExtractionError
 from documents.extraction import extracted, format_named

@@ -17,6 +17,7 @@ from bot.commands.questions.gaps import GAPS_HINT
 from bot.commands.questions.questions import QUESTION_ID, WHICH_QUESTION, as_choices, latest_questions
 from bot.commands.questions.threads import DRAFT, rating_remark, withdraw_button
 from bot.commands.routing import menu_button
+from bot.content.files.unfiltered_files import hidden_in_attachments
 from bot.core import phrases
 from bot.core.blocks import Listing, Row
 from bot.core.command import ADMINISTRATORS, STAFF, Arg, BadValue, Choice, Values
@@ -24,7 +25,6 @@ from bot.core.errors import unless_failed
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import Reply
 from bot.core.richtext import Text, bold, italic, lines, plain, quote
-from bot.files.unfiltered_files import hidden_in_attachments
 from bot.replies import (
     PAGE,
     PAGE_ITEMS,

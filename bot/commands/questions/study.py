@@ -11,6 +11,10 @@ from bot.client import Assignment, Material, Part, Study
 from bot.commands.questions.homework import read_tasks, trouble_card, which_assignment, which_task
 from bot.commands.questions.study_replies import step_label
 from bot.commands.routing import menu_button
+from bot.content.study import kinds
+from bot.content.study.items import assignments_to_help_with, has_tasks, is_feedback, materials_to_outline
+from bot.content.study.kinds import Request
+from bot.content.study.tasks import TASK_NUMBER, Task, own_words, place_in, task_meant
 from bot.core import phrases
 from bot.core.command import BadValue, Option
 from bot.core.errors import unless_failed
@@ -19,10 +23,6 @@ from bot.core.messages import Reply, Role
 from bot.core.questions import CHOICES_MAX
 from bot.core.richtext import Text, bold, quote
 from bot.replies import button, card
-from bot.study import kinds
-from bot.study.items import assignments_to_help_with, has_tasks, is_feedback, materials_to_outline
-from bot.study.kinds import Request
-from bot.study.tasks import TASK_NUMBER, Task, own_words, place_in, task_meant
 
 OUTLINED_MAX = 3
 """With more materials, the student chooses one."""

@@ -7,11 +7,11 @@ from collections.abc import Sequence
 from contextlib import suppress
 
 from bot.client import Assignment, Quiz, QuizAnswer
+from bot.content.quiz_formats.display import excerpt
+from bot.content.quiz_formats.matching import parse_matches
+from bot.content.quiz_formats.typed_answers import parse_answer_number, without_backticks
 from bot.core.command import BadValue
 from bot.core.i18n import _
-from bot.quiz_formats.display import excerpt
-from bot.quiz_formats.matching import parse_matches
-from bot.quiz_formats.typed_answers import parse_answer_number, without_backticks
 from protos.limits import QUIZ_CHOICES_MAX
 
 _LETTERS = re.compile(r"[a-z]\)?(?:[, ]+[a-z]\)?)*")

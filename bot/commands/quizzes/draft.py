@@ -16,11 +16,11 @@ from bot.chat import Chat
 from bot.client import QuizQuestion
 from bot.commands.quizzes import router
 from bot.commands.routing import menu_button
+from bot.content.quiz_formats.quiz_text import source
 from bot.core import phrases
 from bot.core.command import MAY_ASSIGN, Arg, BadValue, Choice, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply
-from bot.quiz_formats.quiz_text import source
 from bot.replies import card
 from documents.model import DOUBTFUL
 

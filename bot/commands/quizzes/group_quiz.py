@@ -12,18 +12,18 @@ from bot.commands.assignments.assignments import ASSIGNMENT, find_quiz
 from bot.commands.course.groups import instructor_in_group
 from bot.commands.quizzes import router
 from bot.commands.quizzes.quiz import poll_of
-from bot.core import phrases
-from bot.core.command import STAFF, Arg, BadValue, Values
-from bot.core.i18n import N_, _, ngettext
-from bot.core.messages import Reply, Role
-from bot.core.richtext import bold, join, lines, spoiler
-from bot.quiz_formats.display import (
+from bot.content.quiz_formats.display import (
     explanation_lines,
     lettered_choices,
     numbered_items,
     question_text,
     right_answer,
 )
+from bot.core import phrases
+from bot.core.command import STAFF, Arg, BadValue, Values
+from bot.core.i18n import N_, _, ngettext
+from bot.core.messages import Reply, Role
+from bot.core.richtext import bold, join, lines, spoiler
 from bot.replies import button, card
 from protos.limits import QUIZ_QUESTIONS_MAX
 

@@ -11,11 +11,7 @@ from bot.commands.assignments import sent_earlier
 from bot.commands.quizzes import undecided_texts
 from bot.commands.routing import menu_button
 from bot.commands.submissions.submissions import essays_wait, grade_of
-from bot.core.blocks import Badge, Listing, Row, Tone
-from bot.core.i18n import AnyText, _
-from bot.core.messages import Reply
-from bot.core.richtext import Text, lines
-from bot.quiz_formats.display import (
+from bot.content.quiz_formats.display import (
     explanation_lines,
     fill_in,
     given_answer,
@@ -23,6 +19,10 @@ from bot.quiz_formats.display import (
     question_excerpt,
     right_answer,
 )
+from bot.core.blocks import Badge, Listing, Row, Tone
+from bot.core.i18n import AnyText, _
+from bot.core.messages import Reply
+from bot.core.richtext import Text, lines
 from bot.replies import button, card
 from bot.replies.grade_lines import OUTDONE, essay_points, grade_points
 

@@ -28,6 +28,9 @@ from bot.commands.assignments.change_assignment import send_change
 from bot.commands.assignments.new_assignment import TITLE, new_in_no_group, opens_arg, opens_at_night
 from bot.commands.quizzes import router
 from bot.commands.quizzes.quiz import find_quizzes
+from bot.content.quiz_formats.display import describe
+from bot.content.quiz_formats.quiz_files import ALL, ReadQuiz, read_questions, read_quiz_file
+from bot.content.quiz_formats.quiz_text import source
 from bot.core import phrases
 from bot.core.blocks import facts
 from bot.core.command import (
@@ -49,9 +52,6 @@ from bot.core.errors import BadArgument
 from bot.core.i18n import N_, LazyTimeZone, _, ngettext, unless_zero
 from bot.core.messages import Reply
 from bot.core.richtext import Content
-from bot.quiz_formats.display import describe
-from bot.quiz_formats.quiz_files import ALL, ReadQuiz, read_questions, read_quiz_file
-from bot.quiz_formats.quiz_text import source
 from bot.replies import button, card, saved_card
 from bot.replies.assignment_changes import early_marks
 from protos.limits import ATTEMPTS_MAX, QUIZ_QUESTIONS_MAX

@@ -19,16 +19,16 @@ from bot.arguments import spelling
 from bot.chat import Chat
 from bot.client import Citation, Material, Part, Query, QuizQuestion, Study
 from bot.commands.quizzes.practice_questions import Exercise, exercises_of, is_about_course
+from bot.content.quiz_formats.display import choice_buttons, lettered_choices
+from bot.content.quiz_formats.quiz_text import parse_choices
+from bot.content.study.items import materials_named, taught
+from bot.content.study.kinds import subject_words
 from bot.core import phrases
 from bot.core.command import BadValue
 from bot.core.i18n import _
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Text, bold, lines
-from bot.quiz_formats.display import choice_buttons, lettered_choices
-from bot.quiz_formats.quiz_text import parse_choices
 from bot.replies import button, card
-from bot.study.items import materials_named, taught
-from bot.study.kinds import subject_words
 from protos.shared.words import stem
 
 PRACTICE = "practice"

@@ -18,7 +18,7 @@ from bot.commands.quizzes.draft import (
     nouns_in,
     sentences_in,
 )
-from bot.study.kinds import subject_words
+from bot.content.study.kinds import subject_words
 from protos.shared.words import stem
 
 QUESTIONS_MAX = 1_000

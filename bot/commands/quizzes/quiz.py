@@ -20,6 +20,21 @@ from bot.commands.quizzes.practice import PRACTICE, Round, begin_practice, conti
 from bot.commands.quizzes.results import results_card
 from bot.commands.quizzes.text_answers import answer_call
 from bot.commands.submissions.submissions import receipt_line
+from bot.content.quiz_formats.display import (
+    OPINION,
+    choice_buttons,
+    excerpt,
+    explanation_lines,
+    given_answer,
+    has_code,
+    heading,
+    in_a_row,
+    lettered_choices,
+    to_answer,
+)
+from bot.content.quiz_formats.matching import parse_matches
+from bot.content.quiz_formats.quiz_text import parse_choices
+from bot.content.quiz_formats.typed_answers import parse_answer_number, parse_text, without_backticks
 from bot.core import phrases
 from bot.core.blocks import Facts, facts
 from bot.core.command import (
@@ -40,21 +55,6 @@ from bot.core.known_passwords import MASK
 from bot.core.messages import Button, Poll, Reply, Role
 from bot.core.richtext import Text, bold, join, lines, units
 from bot.core.understanding import Reading
-from bot.quiz_formats.display import (
-    OPINION,
-    choice_buttons,
-    excerpt,
-    explanation_lines,
-    given_answer,
-    has_code,
-    heading,
-    in_a_row,
-    lettered_choices,
-    to_answer,
-)
-from bot.quiz_formats.matching import parse_matches
-from bot.quiz_formats.quiz_text import parse_choices
-from bot.quiz_formats.typed_answers import parse_answer_number, parse_text, without_backticks
 from bot.replies import as_saved, button, card
 from protos.limits import QUESTION_CHARACTERS_MAX
 

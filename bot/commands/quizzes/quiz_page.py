@@ -19,6 +19,16 @@ from bot.client import Assignment, LmsError, Query, Quiz, QuizAnswer, QuizQuesti
 from bot.commands.quizzes import changed_questions
 from bot.commands.quizzes.marks import answer_remark, mark_of
 from bot.commands.quizzes.text_answers import answer_call, present_answers
+from bot.content.quiz_formats.display import (
+    OPINION,
+    choices_by_item,
+    in_a_row,
+    points_of,
+    question_excerpt,
+    question_text,
+)
+from bot.content.quiz_formats.markdown import formatted
+from bot.content.quiz_formats.typed_answers import parse_answer_number, parse_text, without_backticks
 from bot.core.blocks import Facts, Tone
 from bot.core.command import MADE_AT, BadValue
 from bot.core.context import using
@@ -27,16 +37,6 @@ from bot.core.known_passwords import MASK
 from bot.core.messages import Button, Reply
 from bot.core.phrases import item_label
 from bot.core.richtext import Block, Text, lines, plain
-from bot.quiz_formats.display import (
-    OPINION,
-    choices_by_item,
-    in_a_row,
-    points_of,
-    question_excerpt,
-    question_text,
-)
-from bot.quiz_formats.markdown import formatted
-from bot.quiz_formats.typed_answers import parse_answer_number, parse_text, without_backticks
 from bot.replies import button, card
 from protos.limits import QUIZ_TEXT_CHARACTERS_MAX, essay_characters_max
 

@@ -3,18 +3,18 @@
 from __future__ import annotations
 
 from bot.client import Assignment, QuestionResults, Quiz, QuizQuestion
-from bot.core import phrases
-from bot.core.blocks import Badge, Listing, Row, Tone
-from bot.core.i18n import _, decimal, ngettext, percentage
-from bot.core.messages import Reply
-from bot.core.richtext import Text, lines
-from bot.quiz_formats.display import (
+from bot.content.quiz_formats.display import (
     fill_in,
     in_a_row,
     marked_choices,
     question_excerpt,
     right_answer,
 )
+from bot.core import phrases
+from bot.core.blocks import Badge, Listing, Row, Tone
+from bot.core.i18n import _, decimal, ngettext, percentage
+from bot.core.messages import Reply
+from bot.core.richtext import Text, lines
 from bot.replies import button, card
 
 

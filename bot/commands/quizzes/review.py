@@ -7,11 +7,11 @@ from collections.abc import Sequence
 
 from bot.client import Assignment, Quiz
 from bot.commands.quizzes.text_answers import answer_call, present_answers, tag_of
+from bot.content.quiz_formats.display import given_answer, in_a_row, question_excerpt
 from bot.core.blocks import Badge, Listing, Row, Tone
 from bot.core.i18n import AnyText, _, ngettext
 from bot.core.messages import Button, Reply
 from bot.core.richtext import Text, lines
-from bot.quiz_formats.display import given_answer, in_a_row, question_excerpt
 from bot.replies import card, in_rows
 
 SHOW, CLEAR, REVIEW, HAND_IN = "show", "clear", "review", "handin"

@@ -8,6 +8,8 @@ from dataclasses import replace
 
 from bot.chat import Chat
 from bot.client import Assignment, Quiz, QuizAnswer, QuizQuestion
+from bot.content.quiz_formats.display import excerpt
+from bot.content.quiz_formats.typed_answers import without_backticks
 from bot.core import phrases
 from bot.core.command import KEEPS_ESSAY, KEEPS_TEXT
 from bot.core.distress import PERSONAL
@@ -16,8 +18,6 @@ from bot.core.messages import Button, Reply
 from bot.core.plain_messages import SURE
 from bot.core.richtext import lines
 from bot.core.understanding import Reading, Sense
-from bot.quiz_formats.display import excerpt
-from bot.quiz_formats.typed_answers import without_backticks
 from protos.limits import QUIZ_DRAFT_SEPARATOR, QUIZ_TEXT_CHARACTERS_MAX
 from protos.shared.typed_text import ends_with_question_mark
 

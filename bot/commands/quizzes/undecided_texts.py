@@ -22,6 +22,7 @@ from bot.commands.quizzes.text_answers import (
     meanings,
     other_meanings,
 )
+from bot.content.quiz_formats.display import excerpt
 from bot.core import phrases
 from bot.core.command import KEEPS_TEXT, MADE_AT
 from bot.core.context import using
@@ -33,7 +34,6 @@ from bot.core.plain_messages import SURE, VERY_SURE, WORK_CHARACTERS_MIN
 from bot.core.richtext import lines
 from bot.core.understanding import Reading, Sense
 from bot.core.vocabulary import is_short
-from bot.quiz_formats.display import excerpt
 from protos.limits import QUESTION_CHARACTERS_MAX
 
 USE = "use"

@@ -14,21 +14,21 @@ from bot.commands.assignments.assignments import (
     find_assignment,
 )
 from bot.commands.submissions import router
-from bot.core import phrases
-from bot.core.command import STAFF, Arg, BadValue, Option, Values
-from bot.core.i18n import N_, _, megabytes, ngettext, unless_zero
-from bot.core.messages import ArchiveMember, Button, OutgoingFile, Reply, StoredFile
-from bot.files.archives import numbered
-from bot.files.sent_archives import divided, fits_in_part, packed
-from bot.replies import button, card
-from bot.submission_archives.submission_folders import (
+from bot.content.files.archives import numbered
+from bot.content.files.sent_archives import divided, fits_in_part, packed
+from bot.content.submission_archives.submission_folders import (
     Folder,
     SubmittedFile,
     folders_of,
     sheet_rows,
     works_of,
 )
-from bot.tables import csv_files
+from bot.content.tables import csv_files
+from bot.core import phrases
+from bot.core.command import STAFF, Arg, BadValue, Option, Values
+from bot.core.i18n import N_, _, megabytes, ngettext, unless_zero
+from bot.core.messages import ArchiveMember, Button, OutgoingFile, Reply, StoredFile
+from bot.replies import button, card
 
 DOWNLOAD_BYTES_MAX = 1024 * 1024 * 1024
 """The limit for one command in Telegram. A button downloads the rest."""

@@ -11,7 +11,6 @@ from bot.arguments import assignment_rules
 from bot.arguments.people import STUDENT, require_instructor, student_name
 from bot.arguments.sections import SECTION, by_section
 from bot.arguments.titles import original_id, submission_label
-from bot.autograder import runs
 from bot.chat import Chat
 from bot.client import PAGE_SIZE, Assignment, Grade, LmsClient, Part, Submission
 from bot.commands.assignments import sent_earlier
@@ -20,7 +19,9 @@ from bot.commands.assignments.submission_drafts import describe_drafts
 from bot.commands.routing import menu_button
 from bot.commands.submissions import arrival, router
 from bot.commands.teams.teams import member_names
-from bot.commented_pdf import commented_pdf
+from bot.content.autograder import runs
+from bot.content.commented_pdf import commented_pdf
+from bot.content.files.previews import Preview, preview_of, work_document
 from bot.core import phrases
 from bot.core.blocks import Attached, Badge, FactPair, Listing, Row, Tone, facts, in_panel
 from bot.core.command import (
@@ -39,7 +40,6 @@ from bot.core.errors import ignoring
 from bot.core.i18n import N_, _, ngettext, percentage
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Content
-from bot.files.previews import Preview, preview_of, work_document
 from bot.replies import (
     FILE_NUMBER,
     NAME_SEARCH,

@@ -11,8 +11,6 @@ from functools import partial
 
 from bot import arguments
 from bot.arguments import assignment_rules
-from bot.autograder.exercises import hand_in_lines
-from bot.autograder.runs import receipt_lines
 from bot.chat import Chat
 from bot.client import Assignment, Lateness, LmsError, Submission, Team
 from bot.commands.assignments import sent_earlier
@@ -23,6 +21,9 @@ from bot.commands.submissions import router
 from bot.commands.submissions.submissions import grade_of, receipt_fact, when_handed_in
 from bot.commands.submissions.work_upload import upload_in_time
 from bot.commands.teams.teams import member_names
+from bot.content.autograder.exercises import hand_in_lines
+from bot.content.autograder.runs import receipt_lines
+from bot.content.files.photos import describe_files, ready_work, with_fewer_photos
 from bot.core import phrases
 from bot.core.blocks import facts
 from bot.core.command import (
@@ -44,7 +45,6 @@ from bot.core.file_content import digest_of
 from bot.core.i18n import N_, _, percentage
 from bot.core.messages import FileRef, FileUnavailable, Reply
 from bot.core.richtext import Content, bold, lines, quote
-from bot.files.photos import describe_files, ready_work, with_fewer_photos
 from bot.replies import card, saved_card
 from bot.replies.code_check import syntax_warnings
 from bot.replies.grade_lines import grade_points

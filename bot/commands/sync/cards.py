@@ -9,15 +9,15 @@ from dataclasses import dataclass, replace
 from itertools import groupby, pairwise
 
 from bot.commands.sync.review import Listed, Review
+from bot.content.course_folder.answers import LIST, SHOW, SUMMARY, Target, Verb
+from bot.content.course_folder.folder import COURSE_FILE
+from bot.content.course_folder.tree import State
 from bot.core.blocks import Listing, Row
 from bot.core.command import amendment_button
 from bot.core.i18n import _
 from bot.core.messages import ATTACHED, Button, Document, OutgoingFile, Reply
 from bot.core.phrases import and_more
 from bot.core.richtext import Block, Text, bold, lines
-from bot.course_folder.answers import LIST, SHOW, SUMMARY, Target, Verb
-from bot.course_folder.folder import COURSE_FILE
-from bot.course_folder.tree import State
 from bot.replies import card, in_rows
 
 PAGE_LINES = 20

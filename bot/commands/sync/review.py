@@ -9,16 +9,16 @@ from itertools import groupby
 from pathlib import PurePosixPath
 from typing import NamedTuple
 
+from bot.content.course_folder.answers import Target, Verb
+from bot.content.course_folder.lines import Line, Section
+from bot.content.course_folder.origins import digest
+from bot.content.course_folder.questions import questions_of
+from bot.content.course_folder.report import all_lines, heading
+from bot.content.course_folder.steps import Plan
+from bot.content.course_folder.summary import about_notebooks, opens_at_once, summarize, to_schedule
+from bot.content.course_folder.tree import TreeFile, is_in_tree, tree_of
 from bot.core.i18n import _, ngettext
 from bot.core.references import plain_titles
-from bot.course_folder.answers import Target, Verb
-from bot.course_folder.lines import Line, Section
-from bot.course_folder.origins import digest
-from bot.course_folder.questions import questions_of
-from bot.course_folder.report import all_lines, heading
-from bot.course_folder.steps import Plan
-from bot.course_folder.summary import about_notebooks, opens_at_once, summarize, to_schedule
-from bot.course_folder.tree import TreeFile, is_in_tree, tree_of
 
 LEFT_OUT_LISTED_MAX = 5
 """A folder with more files that are left out has one row for them."""

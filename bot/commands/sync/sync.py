@@ -17,6 +17,26 @@ from bot.commands.routing import menu_button
 from bot.commands.sync import router
 from bot.commands.sync.cards import Viewed, file_card, list_card, summary_card
 from bot.commands.sync.review import Review, decoded, review_of
+from bot.content.course_folder.answers import (
+    LIST,
+    SHOW,
+    SUMMARY,
+    Answer,
+    Target,
+    file_named,
+    is_answer,
+    with_answer,
+)
+from bot.content.course_folder.export import exported_files
+from bot.content.course_folder.folder import Folder, read_archive
+from bot.content.course_folder.lines import Section, Step, WorkSoFar
+from bot.content.course_folder.plan import carry_out, plan_for
+from bot.content.course_folder.progress import SILENT, Progress
+from bot.content.course_folder.report import describe, describe_outcome, targets_of
+from bot.content.course_folder.steps import Plan
+from bot.content.course_folder.student_view import student_view
+from bot.content.course_folder.tree import is_tick, with_ticks
+from bot.content.files.sent_archives import divided, packed
 from bot.core.command import (
     AMENDMENTS,
     INSTRUCTORS,
@@ -33,17 +53,6 @@ from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import OutgoingFile, Reply
 from bot.core.references import plain_titles
 from bot.core.score_changes import describe_score_changes
-from bot.course_folder.answers import LIST, SHOW, SUMMARY, Answer, Target, file_named, is_answer, with_answer
-from bot.course_folder.export import exported_files
-from bot.course_folder.folder import Folder, read_archive
-from bot.course_folder.lines import Section, Step, WorkSoFar
-from bot.course_folder.plan import carry_out, plan_for
-from bot.course_folder.progress import SILENT, Progress
-from bot.course_folder.report import describe, describe_outcome, targets_of
-from bot.course_folder.steps import Plan
-from bot.course_folder.student_view import student_view
-from bot.course_folder.tree import is_tick, with_ticks
-from bot.files.sent_archives import divided, packed
 from bot.replies import card
 
 LINES_SHOWN = 6

@@ -25,6 +25,11 @@ from bot.commands.assignments.assignments import (
 )
 from bot.commands.routing import menu_button
 from bot.commands.teams import router
+from bot.content.tables import csv_files
+from bot.content.tables.columns import PERSON_COLUMNS, find_columns
+from bot.content.tables.csv_files import BadSheet, Problem, Sheet
+from bot.content.tables.spoilt_cells import why_lost
+from bot.content.tables.student_rows import StudentRows, users_in_rows
 from bot.core import phrases
 from bot.core.blocks import Listing, Row
 from bot.core.command import (
@@ -47,11 +52,6 @@ from bot.core.messages import Button, Reply, Role
 from bot.core.naming import People
 from bot.core.richtext import Content
 from bot.replies import NAME_SEARCH, PAGE, button, card, paginate, read_page, saved_card, searched
-from bot.tables import csv_files
-from bot.tables.columns import PERSON_COLUMNS, find_columns
-from bot.tables.csv_files import BadSheet, Problem, Sheet
-from bot.tables.spoilt_cells import why_lost
-from bot.tables.student_rows import StudentRows, users_in_rows
 from protos.limits import QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 from protos.shared.name_order import by_family_name
 from protos.shared.name_search import fit

@@ -5,13 +5,13 @@ from __future__ import annotations
 import secrets
 from collections.abc import Mapping, Sequence
 
-from bot.course_folder.answers import Answer, with_answer
-from bot.course_folder.export import exported_files
-from bot.course_folder.folder import read_archive
-from bot.course_folder.plan import carry_out, plan_for
-from bot.course_folder.report import describe, targets_of
-from bot.course_folder.steps import Plan
-from bot.files.sent_archives import pieces_of
+from bot.content.course_folder.answers import Answer, with_answer
+from bot.content.course_folder.export import exported_files
+from bot.content.course_folder.folder import read_archive
+from bot.content.course_folder.plan import carry_out, plan_for
+from bot.content.course_folder.report import describe, targets_of
+from bot.content.course_folder.steps import Plan
+from bot.content.files.sent_archives import pieces_of
 from tests.bot.commands.chatting import Chat
 from tests.bot.course_folder.test_contents import zipped
 

@@ -13,16 +13,16 @@ import pytest
 
 from bot.arguments.weeks import numbered_week
 from bot.config import Config
+from bot.content.course_folder.answers import with_answer
+from bot.content.course_folder.contents import Contents, read_contents
+from bot.content.course_folder.folder import read_archive
+from bot.content.course_folder.lines import Section
+from bot.content.course_folder.plan import carry_out
+from bot.content.course_folder.questions import questions_of
+from bot.content.course_folder.report import all_lines, targets_of
+from bot.content.course_folder.summary import to_schedule
 from bot.core.command import AMENDMENTS, PREPARED, BadValue, Card
 from bot.core.dates import Calendar
-from bot.course_folder.answers import with_answer
-from bot.course_folder.contents import Contents, read_contents
-from bot.course_folder.folder import read_archive
-from bot.course_folder.lines import Section
-from bot.course_folder.plan import carry_out
-from bot.course_folder.questions import questions_of
-from bot.course_folder.report import all_lines, targets_of
-from bot.course_folder.summary import to_schedule
 from bot.sync_directory import add_arguments, run_sync
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
@@ -185,7 +185,7 @@ async def test_what_an_earlier_release_published_counts_as_chosen(
     files["course.toml"] = f'{START}[[material]]\nfile = "extra/b.md"\n[[material]]\nfile = "all"\n'
     files |= texts("all/f.md")
     with monkeypatch.context() as patched:
-        patched.setattr("bot.course_folder.choices.Choices.records", lambda _self: [])
+        patched.setattr("bot.content.course_folder.choices.Choices.records", lambda _self: [])
         plan = await planned(grace, files, "publish more/d.md")
         await carry_out(plan, plan.changes, request_id())
     assert [each.path for each in await grace.lms.file_decisions()] == ["more/d.md", "/upgraded"]
@@ -214,7 +214,7 @@ async def test_a_moved_file_does_not_open_early_and_chooses_no_folder(
     kept = texts("syllabus.md")
     with monkeypatch.context() as patched:
         if not has_choices:
-            patched.setattr("bot.course_folder.choices.Choices.records", lambda _self: [])
+            patched.setattr("bot.content.course_folder.choices.Choices.records", lambda _self: [])
         plan = await planned(grace, kept | {"week9/a.md": "One."}, "start 2026-10-05", asks=True)
         await carry_out(plan, plan.changes, request_id())
     for asks in (False, True, False):
@@ -329,9 +329,9 @@ async def test_the_summary_of_a_large_folder_fits_one_screen_and_the_list_has_ev
 
 
 async def test_only_a_long_sync_tells_its_progress(chat: Chats, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("bot.course_folder.progress.MANY_FILES", 3)
-    monkeypatch.setattr("bot.course_folder.progress.STEPS_PER_REPORT", 2)
-    monkeypatch.setattr("bot.course_folder.progress.REMINDER_SECONDS", 3600)
+    monkeypatch.setattr("bot.content.course_folder.progress.MANY_FILES", 3)
+    monkeypatch.setattr("bot.content.course_folder.progress.STEPS_PER_REPORT", 2)
+    monkeypatch.setattr("bot.content.course_folder.progress.REMINDER_SECONDS", 3600)
     grace = await chat("grace")
     for count in (2, 5):
         file = (grace.attach("c.zip", zipped({f"notes/{n}.md": f"{n}" for n in range(count)})),)

@@ -12,10 +12,10 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from bot.arguments.weeks import Weeks, week_in
+from bot.content.course_folder.contents import Contents, read_contents
+from bot.content.course_folder.folder import read_archive, read_directory
 from bot.core.command import BadFiles
 from bot.core.dates import Calendar
-from bot.course_folder.contents import Contents, read_contents
-from bot.course_folder.folder import read_archive, read_directory
 from documents.student_copy import student_text
 
 BERLIN = ZoneInfo("Europe/Berlin")

@@ -16,8 +16,8 @@ from bot.client import (
     assignment_change,
     weights_change,
 )
+from bot.content.course_folder.plan import carry_out
 from bot.core.command import BadValue
-from bot.course_folder.plan import carry_out
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 from tests.bot.commands.sync.test_sync import TERM, Chats, titles

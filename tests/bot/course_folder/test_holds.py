@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from bot.course_folder.plan import carry_out
+from bot.content.course_folder.plan import carry_out
 from tests.bot.commands.sync.test_sync import Chats
 from tests.bot.course_folder.syncing import planned, request_id, synced
 from tests.bot.course_folder.test_choices import START, published, texts
@@ -38,7 +38,7 @@ async def test_what_an_earlier_release_may_have_held_waits_for_an_answer(
     grace, ada = await chat("grace"), await chat("ada")
     files = texts("week1/a.md week1/hw1.Rmd misc/b.md") | {"course.toml": START}
     with monkeypatch.context() as as_earlier_releases:
-        as_earlier_releases.setattr("bot.course_folder.upgrade.Upgrade.records", lambda _self: [])
+        as_earlier_releases.setattr("bot.content.course_folder.upgrade.Upgrade.records", lambda _self: [])
         await synced(grace, files)
     held = {"week1/hw1.Rmd": "It is 4.", "week3/week3.md": "# Midterm", "week3/hw2.Rmd": "It is 5."}
     files |= held | {"week1/a.md": "Corrected."}
@@ -62,7 +62,7 @@ async def test_after_an_upgrade_only_the_new_files_of_an_assignment_wait(
     entry = f'\n[[assignment]]\nfile = "week*/{task}"\nfiles = "*.py"\npoints = 5\ndue = "fri 18:00"\n'
     grace, files = await chat("grace"), texts(f"week9/{task} week9/a.py") | {"course.toml": START + entry}
     with monkeypatch.context() as as_earlier_releases:
-        as_earlier_releases.setattr("bot.course_folder.upgrade.Upgrade.records", lambda _self: [])
+        as_earlier_releases.setattr("bot.content.course_folder.upgrade.Upgrade.records", lambda _self: [])
         await synced(grace, files)
     assert len(await grace.lms.assignments()) == 1
     plan = await planned(grace, files | texts("week9/b.py"))

@@ -10,10 +10,10 @@ from pathlib import PurePosixPath
 import pytest
 from matplotlib.figure import Figure
 
-from bot.course_folder.folder import Folder, FolderFile
-from bot.course_folder.names import is_private
-from bot.course_folder.screening import Screening
-from bot.course_folder.upgrade import Upgrade
+from bot.content.course_folder.folder import Folder, FolderFile
+from bot.content.course_folder.names import is_private
+from bot.content.course_folder.screening import Screening
+from bot.content.course_folder.upgrade import Upgrade
 from tests.bot.course_folder.test_contents import zipped
 from tests.lms_cluster.course_files import word_xml
 

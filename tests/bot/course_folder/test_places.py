@@ -6,9 +6,9 @@ import json
 
 import pytest
 
+from bot.content.course_folder.entries import default_title
+from bot.content.course_folder.summary import summarize
 from bot.core.dates import Calendar
-from bot.course_folder.entries import default_title
-from bot.course_folder.summary import summarize
 from tests.bot.commands.chatting import labels
 from tests.bot.commands.sync.test_sync import Chats
 from tests.bot.course_folder.syncing import planned, synced
@@ -161,7 +161,7 @@ async def test_neither_an_upgrade_nor_another_file_changes_a_title(
     grace, files = await chat("grace"), {f"notes/{name}.md": f"# Birds\n{name}" for name in ("one", "two")}
     with monkeypatch.context() as as_earlier_releases:
         as_earlier_releases.setattr(
-            "bot.course_folder.folder_materials.titles_of",
+            "bot.content.course_folder.folder_materials.titles_of",
             lambda found, *_: {x: default_title(x) for x in found},
         )
         await synced(grace, files)

@@ -6,9 +6,9 @@ import io
 
 import pytest
 
+from bot.content.course_folder.folder import read_archive
 from bot.core.command import BadFiles
 from bot.core.dates import Calendar
-from bot.course_folder.folder import read_archive
 from documents.archives import ArchiveError, zip_of_tar
 from tests.bot.commands.chatting import labels
 from tests.bot.commands.sync.test_sync import Chats

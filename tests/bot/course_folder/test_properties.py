@@ -22,7 +22,7 @@ from bot.client import (
     assignment_change,
     weights_change,
 )
-from bot.course_folder.lines import Section
+from bot.content.course_folder.lines import Section
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 from tests.bot.commands.sync.test_sync import Chats

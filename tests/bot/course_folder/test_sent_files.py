@@ -9,8 +9,8 @@ from datetime import timedelta
 
 import pytest
 
-from bot.course_folder.names import Meant, meant_by
-from bot.course_folder.screening import Doubt
+from bot.content.course_folder.names import Meant, meant_by
+from bot.content.course_folder.screening import Doubt
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 from tests.bot.course_folder.syncing import planned, synced

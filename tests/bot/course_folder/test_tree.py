@@ -7,11 +7,11 @@ from datetime import timedelta
 import pytest
 
 from bot.client import AssignmentContent, NewMaterial, assignment_change
+from bot.content.course_folder.plan import carry_out
+from bot.content.course_folder.report import targets_of
+from bot.content.course_folder.steps import Plan
+from bot.content.course_folder.tree import tree_of, with_ticks
 from bot.core.command import AMENDMENTS, PREPARED, BadValue
-from bot.course_folder.plan import carry_out
-from bot.course_folder.report import targets_of
-from bot.course_folder.steps import Plan
-from bot.course_folder.tree import tree_of, with_ticks
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.sync import test_sync
 from tests.bot.commands.sync.test_sync import Chats

@@ -6,10 +6,10 @@ import pytest
 
 from bot.commands.sync.cards import summary_card
 from bot.commands.sync.review import review_of
+from bot.content.course_folder.lines import Section
+from bot.content.course_folder.report import targets_of
+from bot.content.course_folder.steps import Plan
 from bot.core.messages import Reply
-from bot.course_folder.lines import Section
-from bot.course_folder.report import targets_of
-from bot.course_folder.steps import Plan
 from documents.archives import Archive
 from tests.bot.course_folder.syncing import planned, synced
 from tests.bot.course_folder.test_contents import START, read

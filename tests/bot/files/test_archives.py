@@ -9,9 +9,9 @@ import zipfile
 
 import pytest
 
+from bot.content.files import archives
+from bot.content.files.archives import NamesInFolder, ReceivedArchive, portable_name
 from bot.core.command import BadFiles
-from bot.files import archives
-from bot.files.archives import NamesInFolder, ReceivedArchive, portable_name
 
 
 @pytest.mark.parametrize(

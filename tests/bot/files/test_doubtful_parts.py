@@ -13,9 +13,9 @@ import openpyxl
 import pptx
 import pytest
 
-from bot.course_folder.sent_files import doubts_about_material
-from bot.files.doubtful_parts import doubt_inside
-from bot.files.unfiltered_files import hidden_in
+from bot.content.course_folder.sent_files import doubts_about_material
+from bot.content.files.doubtful_parts import doubt_inside
+from bot.content.files.unfiltered_files import hidden_in
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 from tests.bot.course_folder.syncing import planned, synced

@@ -7,10 +7,10 @@ from datetime import UTC, datetime
 
 import pytest
 
+from bot.content.files.archives import ArchiveWriter
+from bot.content.files.previews import SHOWN_CHARACTERS, Preview
 from bot.core.messages import OutgoingFile
 from bot.core.richtext import Style, lines
-from bot.files.archives import ArchiveWriter
-from bot.files.previews import SHOWN_CHARACTERS, Preview
 from documents.archives import MEMBERS_MAX
 
 PNG = b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR"

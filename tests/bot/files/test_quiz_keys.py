@@ -12,8 +12,8 @@ import pytest
 from docx.shared import RGBColor
 from openpyxl.styles import PatternFill
 
-from bot.course_folder.sent_files import doubts_about_material
-from bot.files.doubtful_parts import doubt_inside
+from bot.content.course_folder.sent_files import doubts_about_material
+from bot.content.files.doubtful_parts import doubt_inside
 from tests.bot.commands.chatting import Chat
 from tests.bot.course_folder.syncing import synced
 

@@ -12,10 +12,10 @@ from random import Random
 
 import pytest
 
+from bot.content.quiz_formats.display import to_answer
+from bot.content.quiz_formats.quiz_files import ALL, read_quiz_file
+from bot.content.quiz_formats.quiz_text import parse_questions, source
 from bot.core.command import BadValue
-from bot.quiz_formats.display import to_answer
-from bot.quiz_formats.quiz_files import ALL, read_quiz_file
-from bot.quiz_formats.quiz_text import parse_questions, source
 from tests.bot.quiz_formats.test_quiz_files import zipped
 
 STRAYS = [

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from bot.quiz_formats.quiz_files import read_questions
-from bot.quiz_formats.quiz_text import parse_questions, source
+from bot.content.quiz_formats.quiz_files import read_questions
+from bot.content.quiz_formats.quiz_text import parse_questions, source
 
 LOOP = "```python\nwhile n:\n    b.pop()\n\n    # Next\n1. x\n---\nanswer: int = 2\n```"
 OTHER = "```\npass\n```"

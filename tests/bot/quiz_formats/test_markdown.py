@@ -8,12 +8,12 @@ import re
 import pytest
 
 from bot.client import QuizQuestion
+from bot.content.quiz_formats.markdown import formatted
+from bot.content.quiz_formats.quiz_files import read_questions
+from bot.content.quiz_formats.quiz_text import parse_choices, parse_questions, source
 from bot.core.command import BadValue
 from bot.core.i18n import using_language
 from bot.core.richtext import Style
-from bot.quiz_formats.markdown import formatted
-from bot.quiz_formats.quiz_files import read_questions
-from bot.quiz_formats.quiz_text import parse_choices, parse_questions, source
 
 ANSWERS = "\n- no\n* yes"
 

@@ -7,11 +7,11 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.client import QuizQuestion
+from bot.content.quiz_formats.display import describe
+from bot.content.quiz_formats.quiz_text import parse_choices, parse_questions, source
+from bot.content.quiz_formats.typed_answers import parse_number
 from bot.core.command import BadValue
 from bot.core.i18n import using_language
-from bot.quiz_formats.display import describe
-from bot.quiz_formats.quiz_text import parse_choices, parse_questions, source
-from bot.quiz_formats.typed_answers import parse_number
 
 ONE = QuizQuestion(text="Who elects a leader?", points=1, choices=("the client", "a majority"), right=(1,))
 ALL = QuizQuestion(

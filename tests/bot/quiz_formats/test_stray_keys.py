@@ -7,10 +7,10 @@ from html import escape
 
 import pytest
 
+from bot.content.quiz_formats.quiz_files import read_questions, read_quiz_file
+from bot.content.tables import csv_files
+from bot.content.tables.workbooks import write_workbook
 from bot.core.command import BadValue
-from bot.quiz_formats.quiz_files import read_questions, read_quiz_file
-from bot.tables import csv_files
-from bot.tables.workbooks import write_workbook
 
 LABELS = ["ANSWER", "Answer", "Correct answer", "Ans", "Solution", "Answer key", "Richtige Antwort", "Lösung"]
 OTHERS = ["Key: B", "Correct: b)", "Answer - B", "The answer is B.", "So B is right.", "Richtig ist B"]

@@ -5,10 +5,10 @@ from __future__ import annotations
 import pytest
 
 from bot.client.quizzes import new_quiz
+from bot.content.quiz_formats.quiz_text import parse_questions, source
+from bot.content.quiz_formats.typed_answers import parse_answer_number, parse_number
 from bot.core.command import BadValue
 from bot.core.i18n import using_language
-from bot.quiz_formats.quiz_text import parse_questions, source
-from bot.quiz_formats.typed_answers import parse_answer_number, parse_number
 from lms_cluster.classroom.quiz_content.quiz_questions import is_right, without_right_answers
 from lms_cluster.classroom.quiz_content.typed_answers import is_number, is_tolerance
 from lms_cluster.classroom.rules_versions import RULES_VERSION

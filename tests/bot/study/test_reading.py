@@ -5,9 +5,9 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 from bot.client import Material, Placement, Study
-from bot.study.items import materials_to_outline, taught
-from bot.study.kinds import NOT_UNDERSTOOD, Request, has_trouble_handing_in, request_in
-from bot.study.tasks import task_meant, tasks_in
+from bot.content.study.items import materials_to_outline, taught
+from bot.content.study.kinds import NOT_UNDERSTOOD, Request, has_trouble_handing_in, request_in
+from bot.content.study.tasks import task_meant, tasks_in
 from documents.model import Section
 
 NOW = datetime(2026, 11, 3, tzinfo=UTC)

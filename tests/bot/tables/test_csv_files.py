@@ -9,9 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.core.command import BadValue
-from bot.core.richtext import without_control_characters
-from bot.tables.csv_files import (
+from bot.content.tables.csv_files import (
     CELL_CHARACTERS_MAX,
     COLUMNS_MAX,
     FILE_BYTES_MAX,
@@ -21,6 +19,8 @@ from bot.tables.csv_files import (
     read,
     write,
 )
+from bot.core.command import BadValue
+from bot.core.richtext import without_control_characters
 
 
 def problems(content: bytes) -> list[str]:

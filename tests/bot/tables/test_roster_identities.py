@@ -8,8 +8,8 @@ from datetime import UTC, datetime
 import pytest
 
 from bot.client import LmsClient, LmsError, new_term
+from bot.content.tables.csv_files import BadSheet
 from bot.core.command import PREPARED, BadValue, Card
-from bot.tables.csv_files import BadSheet
 from tests.bot.commands.chatting import Chat
 
 

@@ -10,8 +10,8 @@ import pytest
 
 from bot.client import AssignmentRules, RubricLine
 from bot.commands.grading.rubric_input import parse_marks
+from bot.content.files.archives import ArchiveWriter
 from bot.core.command import PREPARED, BadValue, Card
-from bot.files.archives import ArchiveWriter
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 from tests.bot.commands.submissions.test_download import Chats, rows, unpacked

@@ -8,12 +8,12 @@ from datetime import date
 import pytest
 from openpyxl import Workbook
 
-from bot.quiz_formats.quiz_files import read_quiz_file
-from bot.tables import csv_files
-from bot.tables.csv_files import BadSheet
-from bot.tables.grade_files import read_grades
-from bot.tables.roster_files import Roster, read_roster
-from bot.tables.roster_identities import listed_twice
+from bot.content.quiz_formats.quiz_files import read_quiz_file
+from bot.content.tables import csv_files
+from bot.content.tables.csv_files import BadSheet
+from bot.content.tables.grade_files import read_grades
+from bot.content.tables.roster_files import Roster, read_roster
+from bot.content.tables.roster_identities import listed_twice
 from tests.bot.commands.gradebook.test_gradebook import TITLED
 from tests.documents.test_tables import saved
 

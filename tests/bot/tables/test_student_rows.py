@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from bot.client import User
+from bot.content.tables.student_rows import StudentRows
 from bot.core.command import BadValue
-from bot.tables.student_rows import StudentRows
 from documents.tables import Row
 
 STUDENTS = StudentRows(

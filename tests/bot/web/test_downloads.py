@@ -15,8 +15,8 @@ import pytest
 from PIL import Image
 
 from bot.client import AssignmentRules, LmsError
+from bot.content.files.sent_archives import streamed_archive
 from bot.core.messages import ArchiveMember, StoredFile
-from bot.files.sent_archives import streamed_archive
 from documents.large_files import MB
 from lms_cluster.api.files import FileTransfers
 from lms_cluster.api.student_copies import StudentCopies, StudentCopy
@@ -107,7 +107,7 @@ async def test_a_failed_download_never_looks_complete(room: Room, course: Course
 async def test_submissions_and_exports_are_one_archive_of_which_the_bot_keeps_no_copy(
     room: Room, course: Course, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("bot.files.sent_archives.ARCHIVE_BYTES_MAX", MB)
+    monkeypatch.setattr("bot.content.files.sent_archives.ARCHIVE_BYTES_MAX", MB)
     monkeypatch.setattr("bot.commands.submissions.download.DOWNLOAD_BYTES_MAX", MB)
     task = await course.assign(files={"sheet.bin": LARGE})
     await course.hand_in("ada", task, {"Übung.pdf": LARGE}, "Done.")

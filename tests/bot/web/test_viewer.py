@@ -27,11 +27,11 @@ from bot.adapters.web.viewer.highlighting import LINES_MAX
 from bot.adapters.web.viewer.pictures import SIDE_PIXELS, picture_data
 from bot.adapters.web.viewer.tables import ROWS_MAX
 from bot.client import Recipient
+from bot.content.quiz_formats.markdown import formatted
+from bot.content.reading.blocks import text_of as text_of_blocks
+from bot.content.reading.reading import read_blocks
+from bot.content.tables.workbooks import write_workbook
 from bot.core.richtext import Span, Style, Text
-from bot.quiz_formats.markdown import formatted
-from bot.reading.blocks import text_of as text_of_blocks
-from bot.reading.reading import read_blocks
-from bot.tables.workbooks import write_workbook
 from documents import worker
 from tests.bot.web.client import Json, Page, Refused, text_of
 from tests.bot.web.documents import DRAWING, HOSTILE, LAB, NOTES, SCRIPT, SORT, Course, in_days, notebook, png

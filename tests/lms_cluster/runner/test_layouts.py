@@ -11,9 +11,9 @@ from unittest.mock import Mock
 
 import pytest
 
-from bot.autograder import findings
 from bot.client import RunFinding
 from bot.client.types import from_message
+from bot.content.autograder import findings
 from documents.archives import ArchiveError, Fault
 from lms_cluster.classroom.autograding.reports import score_of
 from lms_cluster.classroom.autograding.visibility import shown_report

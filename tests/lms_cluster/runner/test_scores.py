@@ -9,7 +9,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from bot.autograder.differences import translated_message, translated_output
+from bot.content.autograder.differences import translated_message, translated_output
 from bot.core.i18n import using_language
 from lms_cluster.runner import causes, left_out
 from lms_cluster.runner.inputs import Suite

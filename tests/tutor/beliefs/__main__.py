@@ -5,7 +5,7 @@ from collections import Counter
 from dataclasses import replace
 from pathlib import Path
 
-from bot.study.kinds import request_in
+from bot.content.study.kinds import request_in
 from tutor.__main__ import WEIGHTS
 from tutor.cancellation import Stop
 from tutor.evaluation.course import open_course

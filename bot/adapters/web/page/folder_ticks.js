@@ -1,4 +1,4 @@
-// The files of a folder, and the ticks that are not sent yet. bot/course_folder/tree.py gives them their meaning.
+// The files of a folder, and the ticks that are not sent yet. bot/content/course_folder/tree.py gives them their meaning.
 
 /**
  * @typedef {"new" | "changed" | "published" | "private" | "held"} State

@@ -15,10 +15,10 @@ from bot.adapters.web.viewer.pictures import loses_frames, page_element, picture
 from bot.adapters.web.viewer.prose import Prose
 from bot.adapters.web.viewer.quotes import mark
 from bot.adapters.web.viewer.tables import csv_table, table_element, workbook_table
+from bot.content.files.previews import by_path, own_work_in, text_in
+from bot.content.reading.reading import instruction_parts, read_parts
 from bot.core.command import BadFiles
 from bot.core.i18n import _
-from bot.files.previews import by_path, own_work_in, text_in
-from bot.reading.reading import instruction_parts, read_parts
 from bot.replies import doubtful_notes
 from documents.addresses import PICTURES, find_by_path, path_key
 from documents.errors import ExtractionError

@@ -10,11 +10,11 @@ from bot.adapters.web.viewer.jobs import Job, Place
 from bot.arguments.sections import describe_sections, only_sections
 from bot.chat import Chat
 from bot.client import PAGE_SIZE, Progress
+from bot.content.tables.gradebook import grades_table, read_scores, zeros_left_out
 from bot.core.i18n import _
 from bot.core.messages import GRADEBOOK, Role
 from bot.replies import read_page
 from bot.replies.people_lists import in_name_order, nobody_matches
-from bot.tables.gradebook import grades_table, read_scores, zeros_left_out
 
 CELLS = 800
 """A page has about this many scores, whatever the size of the class."""

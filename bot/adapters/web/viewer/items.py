@@ -13,14 +13,14 @@ from bot.adapters.web.viewer.jobs import INSTRUCTIONS, TYPED, Job, Place, Shown
 from bot.adapters.web.viewer.reports import report_view
 from bot.arguments import is_item_id
 from bot.arguments.titles import submission_label
-from bot.autograder import trials
 from bot.chat import Chat
 from bot.client import Assignment, File, Material, Scheduled, Submission
+from bot.content.autograder import trials
+from bot.content.files.stored_content import content_of
+from bot.content.reading.display import Display
 from bot.core.i18n import _
 from bot.core.messages import ATTACHMENT_BYTES_MAX, GRADEBOOK, OutgoingFile, Role, StoredFile
 from bot.core.references import plain_titles, reference
-from bot.files.stored_content import content_of
-from bot.reading.display import Display
 from documents.addresses import FIGURES, is_picture, path_key, recording_type, written_paths
 from documents.errors import TOO_BIG, ExtractionError
 from documents.formats import Format, format_of

@@ -8,11 +8,11 @@ from urllib.parse import unquote
 from bot.adapters.web.viewer.elements import note
 from bot.adapters.web.viewer.highlighting import code_element
 from bot.adapters.web.viewer.tables import output_table
+from bot.content.reading.blocks import Block, Kind
+from bot.content.reading.chat_blocks import embedded_block
+from bot.content.reading.display import INLINE_PICTURE
 from bot.core.i18n import _
 from bot.core.phrases import excerpt
-from bot.reading.blocks import Block, Kind
-from bot.reading.chat_blocks import embedded_block
-from bot.reading.display import INLINE_PICTURE
 from documents.addresses import is_external, is_web_address
 from documents.formats.markdown.reader import commonmark_blocks
 from documents.model import Element, Node, element, text_of, within

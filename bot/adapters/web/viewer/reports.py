@@ -6,8 +6,8 @@ from __future__ import annotations
 import json
 from collections.abc import Sequence
 
-from bot.autograder import reports
 from bot.client import TestReport
+from bot.content.autograder import reports
 from bot.core.phrases import capitalize
 from documents.model import Element, element
 

@@ -29,7 +29,7 @@ from bot.adapters.web.viewer.gradebook import gradebook_view
 from bot.adapters.web.viewer.jobs import Place
 from bot.adapters.web.viewer.workers import WORKERS
 from bot.adapters.web.visitors import ADAPTER, signed_in
-from bot.commented_pdf import commented_pdf
+from bot.content.commented_pdf import commented_pdf
 from bot.core.command import BadValue
 from bot.core.conversation import ChatConversation
 from bot.core.i18n import _

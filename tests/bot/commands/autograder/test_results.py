@@ -10,11 +10,11 @@ from uuid import uuid4
 import pytest
 
 from bot import client
-from bot.autograder.exercises import hand_in_lines, setup_lines, unfit_environment
 from bot.client import AssignmentRules, Event, Exercise, RubricLine
 from bot.commands.assignments.extensions import preview_extension
 from bot.commands.grading.release import preview_release
 from bot.commands.grading.rubric_input import parse_marks
+from bot.content.autograder.exercises import hand_in_lines, setup_lines, unfit_environment
 from bot.core.errors import BadArgument
 from bot.core.messages import FileRef, Reply
 from bot.core.richtext import Style
@@ -367,7 +367,7 @@ async def test_stored_tests_stay_as_they_are_and_an_old_client_cannot_drop_an_ex
 
 
 async def test_the_card_for_handing_in_names_missing_and_moved_files(lab: Lab, monkeypatch) -> None:
-    monkeypatch.setattr("bot.autograder.exercises.SECONDS_MAX", 600)
+    monkeypatch.setattr("bot.content.autograder.exercises.SECONDS_MAX", 600)
     await set_exercise(lab)
     lab.ada.contents["work"] = content = zipped({"a/b/Sort (2).py": ""})
     file = FileRef(handle="work", name="work.zip", media_type="application/zip", size=len(content))

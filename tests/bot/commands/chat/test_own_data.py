@@ -48,7 +48,7 @@ async def test_large_files_come_in_several_archives(
 ) -> None:
     ada = await handed_in(chat, clock)
     whole = unpacked(await ada.run("whoami", export=True))
-    monkeypatch.setattr("bot.files.sent_archives.ARCHIVE_BYTES_MAX", 4_000)
+    monkeypatch.setattr("bot.content.files.sent_archives.ARCHIVE_BYTES_MAX", 4_000)
     last = await ada.run("whoami", export=True)
     assert ada.said
     assert unpacked(*ada.said, last) == whole

@@ -10,11 +10,11 @@ import pytest
 from bot.client import LatePolicy, LmsClient, LmsError
 from bot.commands.gradebook import grade_import, grade_requests
 from bot.commands.grading.rubric_input import Marks
+from bot.content.tables import csv_files
+from bot.content.tables.csv_files import BadSheet, row_problems
 from bot.core.command import PREPARED, BadValue, Card
 from bot.core.i18n import N_, using_language
 from bot.core.messages import Reply
-from bot.tables import csv_files
-from bot.tables.csv_files import BadSheet, row_problems
 from storage.state.models.grading import GradeVersion
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock

@@ -15,16 +15,16 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.client import Assignment, AssignmentRules, Grade, Placement, RubricScore, User
+from bot.content.tables import csv_files
+from bot.content.tables.csv_files import ROWS_MAX, BadSheet
+from bot.content.tables.gaps import FILES_MAX, table_files
+from bot.content.tables.grade_columns import guess_columns, parse_grade_columns
+from bot.content.tables.grade_export import canvas_rows, canvas_tables, long_rows, workbook_rows
+from bot.content.tables.grade_files import FoundGrade, FoundGrades, read_grades
+from bot.content.tables.gradebook import Gradebook, without_withdrawn
+from bot.content.tables.moodle import tables_without_gaps, whole_table
+from bot.content.tables.workbooks import write_workbook
 from bot.core.command import BadValue
-from bot.tables import csv_files
-from bot.tables.csv_files import ROWS_MAX, BadSheet
-from bot.tables.gaps import FILES_MAX, table_files
-from bot.tables.grade_columns import guess_columns, parse_grade_columns
-from bot.tables.grade_export import canvas_rows, canvas_tables, long_rows, workbook_rows
-from bot.tables.grade_files import FoundGrade, FoundGrades, read_grades
-from bot.tables.gradebook import Gradebook, without_withdrawn
-from bot.tables.moodle import tables_without_gaps, whole_table
-from bot.tables.workbooks import write_workbook
 
 NOW = datetime(2026, 11, 3, 12, 30, tzinfo=UTC)
 ADA = User(username="ada", display_name="=Ada", role="student", sourced_id="007")

@@ -9,9 +9,9 @@ from functools import partial
 import pytest
 
 from bot.client import NewMaterial
+from bot.content.course_folder.plan import carry_out
 from bot.core.context import using
 from bot.core.effects import CONSENT, Consent, EffectsChanged, Preview, collecting_previews
-from bot.course_folder.plan import carry_out
 from lms_cluster.node.replication import Proposer
 from protos.problems import SOLUTION_WAITS
 from tests.bot.commands.chatting import Chat

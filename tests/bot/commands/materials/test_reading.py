@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
+from bot.content.reading.blocks import PAGE_UNITS, Block, Kind, pages, text_of
+from bot.content.reading.reading import read_blocks
 from bot.core.richtext import Span, Style, bold, units
-from bot.reading.blocks import PAGE_UNITS, Block, Kind, pages, text_of
-from bot.reading.reading import read_blocks
 from documents.formats import Format
 from tests.documents.reading import extract
 

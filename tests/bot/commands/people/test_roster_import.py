@@ -5,11 +5,11 @@ from __future__ import annotations
 import pytest
 
 from bot.client import RosterRow
+from bot.content.tables import csv_files
+from bot.content.tables.columns import parse_columns
+from bot.content.tables.roster_files import Roster, find_unknown_column, read_roster
+from bot.content.tables.workbooks import write_workbook
 from bot.core.command import BadValue
-from bot.tables import csv_files
-from bot.tables.columns import parse_columns
-from bot.tables.roster_files import Roster, find_unknown_column, read_roster
-from bot.tables.workbooks import write_workbook
 from tests.lms_cluster.course_files import zipped
 
 

@@ -8,9 +8,9 @@ from typing import NoReturn
 import pytest
 
 from bot.client import LmsClient, LmsError, RosterRow
+from bot.content.tables import csv_files
 from bot.core.command import BadValue, Registry
 from bot.core.messages import Reply, Role
-from bot.tables import csv_files
 from tests.bot.commands.chatting import Chat, labels
 
 Chats = Callable[[str], Awaitable[Chat]]

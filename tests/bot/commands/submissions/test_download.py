@@ -12,10 +12,10 @@ import pytest
 
 from bot.commands.grading.rubric_input import Marks
 from bot.commands.submissions import download
+from bot.content.files.archives import ArchiveWriter
+from bot.content.tables import csv_files
 from bot.core.command import PREPARED, BadValue, Card
 from bot.core.messages import OutgoingFile, Reply
-from bot.files.archives import ArchiveWriter
-from bot.tables import csv_files
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
 
@@ -109,7 +109,7 @@ async def test_earlier_attempts_are_sent_on_request(grace: Chat, chat: Chats) ->
 
 
 async def test_large_downloads_come_in_several_archives(grace: Chat, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("bot.files.sent_archives.ARCHIVE_BYTES_MAX", 800)
+    monkeypatch.setattr("bot.content.files.sent_archives.ARCHIVE_BYTES_MAX", 800)
     monkeypatch.setattr(download, "ANNOUNCED_BYTES_MIN", 1)
     reply = await grace.run("download", assignment="A1")
     announced, *parts = [said for said in grace.said if isinstance(said, Reply)]

@@ -1,0 +1,53 @@
+"""Packs the files of tests, because the nodes store them as one zip archive."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from datetime import UTC, datetime
+from pathlib import PurePosixPath
+
+from bot.client import AutograderSettings, TestKind, TestLayout
+from bot.content.files.archives import ArchiveWriter, ReceivedArchive
+from bot.core.command import BadFiles
+from bot.core.i18n import _
+
+ARCHIVE_NAME = "tests.zip"
+ZIP = "application/zip"
+CHECKED_BYTES_MAX = 2 * 1024 * 1024
+"""Larger tests are not searched for test functions."""
+
+_CLUTTER = re.compile(r"\.DS_Store|\._.*|Thumbs\.db|desktop\.ini|.*~|#.*#|.*\.(?:pyc|swp)", re.IGNORECASE)
+_NO_DATE = datetime(1980, 1, 1, tzinfo=UTC)
+
+
+def is_clutter(path: PurePosixPath) -> bool:
+    """Whether a system or an editor has added the file. Tests may need other hidden files."""
+    return _CLUTTER.fullmatch(path.name) is not None
+
+
+def remarks_on_tests(settings: AutograderSettings, files: Mapping[str, bytes]) -> list[str]:
+    """Warns if pytest would plainly find no test in these files, which can be zips."""
+    is_other_kind = settings.exercise and settings.exercise.kind is not TestKind.PYTEST
+    if is_other_kind or settings.layout is TestLayout.GRADESCOPE or settings.command:
+        return []
+    sources = [content for name, content in files.items() if name.endswith(".py")]
+    try:
+        for name in (name for name in files if name.lower().endswith(".zip")):
+            archive = ReceivedArchive(name, files[name], lambda path: path.endswith(".py"))
+            if sum(file.size for file in archive.files) > CHECKED_BYTES_MAX:
+                return []
+            sources += map(archive.read, archive.files)
+    except BadFiles:
+        return []
+    if not sources or any(re.search(rb"def\s+(?:test|runTest)", source) for source in sources):
+        return []
+    return [_("I see no function whose name starts with test. Without one, pytest gives no result.")]
+
+
+def packed(files: Mapping[PurePosixPath, bytes]) -> bytes:
+    """The same files always give the same bytes, so a digest shows whether tests have changed."""
+    archive = ArchiveWriter()
+    for path in sorted(files):
+        archive.add(str(path), files[path], _NO_DATE)
+    return archive.finish()

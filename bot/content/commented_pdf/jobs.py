@@ -1,0 +1,35 @@
+"""What the bot asks of the worker, and what it gets back."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+from bot.client import File, Grade
+from bot.core.i18n import using_language
+from documents.large_files import Content
+
+
+@dataclass(frozen=True, slots=True)
+class Job:
+    language: str
+    grade: Grade
+    text: str
+    files: tuple[File, ...]
+    contents: Mapping[str, Content]
+    """The keys are digests. A file without its content is left out, with a note."""
+
+
+@dataclass(frozen=True, slots=True)
+class Written:
+    content: bytes
+    notes: list[str]
+    """They say what the PDF lacks."""
+
+
+def write(job: Job) -> Written:
+    """Runs in the worker. The bot loads none of its libraries."""
+    from bot.content.commented_pdf.document import Document  # noqa: PLC0415
+
+    with using_language(job.language):
+        return Document(job).write()

@@ -1,0 +1,254 @@
+"""The course as a folder. Reading it again changes nothing, and another `start` moves all its dates."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+from itertools import count
+from pathlib import PurePosixPath
+from typing import Any
+
+import tomli_w
+
+from bot.arguments.letter_scales import scale_text
+from bot.arguments.weeks import NOW, WEEK, Weeks, week_in
+from bot.client import (
+    Assignment,
+    AutograderSettings,
+    CourseRules,
+    File,
+    GradeGroup,
+    LmsClient,
+    NewMaterial,
+    Placement,
+    Quiz,
+    current_term,
+)
+from bot.content.autograder.options import OPTIONS
+from bot.content.autograder.packing import ARCHIVE_NAME
+from bot.content.course_folder.choices import MATERIALS
+from bot.content.course_folder.folder import COURSE_FILE, folder_name
+from bot.content.course_folder.folder_tests import TEST_KEYS
+from bot.content.course_folder.origins import digest
+from bot.content.course_folder.plan_assignments import existing_assignments
+from bot.content.files.archives import portable_name
+from bot.content.quiz_formats.quiz_text import source
+from bot.content.reading.reading import WITH_PICTURES
+from bot.core.dates import Calendar
+from bot.core.errors import ignoring
+from bot.core.messages import ArchiveMember, StoredFile
+from bot.replies.assignment_changes import late_words
+from documents.formats import Format, format_of
+
+READS_MAX = 3
+
+
+@dataclass(frozen=True, slots=True)
+class _Stored:
+    item_id: str
+    file: File
+
+
+async def exported_files(lms: LmsClient, calendar: Calendar) -> list[ArchiveMember]:
+    """The course file comes first. Raises LmsError."""
+    with current_term():
+        export = await _read_with_retries(lms, calendar)
+    now = calendar.now().astimezone(calendar.zone)
+    return [
+        ArchiveMember(path, now, file)
+        if isinstance(file, bytes)
+        else ArchiveMember(path, now, StoredFile(file.item_id, file.file.sha256), file.file.size)
+        for path, file in {COURSE_FILE: "\n".join(export.tables).encode(), **export.files}.items()
+    ]
+
+
+async def _read_with_retries(lms: LmsClient, calendar: Calendar) -> _Export:
+    """Starts again if a listed item is gone, as a scheduled one is when it opens."""
+    for _attempt in range(READS_MAX - 1):
+        with ignoring("NO_SUCH_ITEM"):
+            return await _read(lms, calendar)
+    return await _read(lms, calendar)
+
+
+async def _read(lms: LmsClient, calendar: Calendar) -> _Export:
+    scheduled = await lms.scheduled()
+    materials = await lms.materials()
+    announcements = [each for each in await lms.announcements() if not each.recipients]
+    assignments = [(each, quiz) for each, quiz in await existing_assignments(lms) if not each.withdrawn]
+    weights = await lms.grade_weights()
+    groups = weights.groups if weights else ()
+    dates = [each.at for each in scheduled if each.at] + [each.announced_at for each in announcements]
+    dates += [each.rules.opens or each.everybodys_due for each, _quiz in assignments]
+    first = min(dates, default=calendar.now()).astimezone(calendar.course_zone).date()
+    start = first - timedelta(first.weekday())
+    placements = [each.placement for items in (scheduled, materials) for each in items]
+    placements += [each.placement for each, _quiz in assignments]
+    if known := [(each.week, each.week_start) for each in placements if each.week and each.week_start]:
+        week, beginning = min(known)
+        start = beginning.astimezone(calendar.course_zone).date() - (week - 1) * WEEK
+    entry_ids = await _entry_ids(lms, [each for each, _quiz in assignments])
+    export = _Export(Weeks(calendar.course_zone, start), await lms.course_rules(), entry_ids)
+    for group in groups:
+        weight = group.weight + group.weight_hundredths / 100 if group.weight_hundredths else group.weight
+        export.add(
+            "group",
+            name=group.name,
+            weight=weight,
+            drop=group.drop_lowest or None,
+            extra_credit=group.extra_credit or None,
+        )
+    for each in materials:
+        if each.file and not each.withdrawn:
+            content = NewMaterial(
+                title=each.title, topic=each.topic, file=each.file, unquotable=each.unquotable
+            )
+            in_full = await lms.material(each.id) if format_of(each.file.name) in WITH_PICTURES else each
+            export.add_material(each.id, content, each.published_at, in_full.placement)
+    for waiting in scheduled:
+        if waiting.material and waiting.at:
+            placement = (await lms.scheduled_item(waiting.id)).placement
+            export.add_material(waiting.id, waiting.material, waiting.at, placement, waiting.material_id)
+    for assignment, quiz in assignments:
+        tests = (await lms.autograder(assignment.id)).settings if assignment.autograded else None
+        export.add_assignment(assignment, quiz, groups, tests)
+    texts = [(each.announced_at, each.text, each.sections) for each in announcements]
+    texts += [
+        (each.at, each.announcement.text, each.announcement.sections)
+        for each in scheduled
+        if each.announcement and each.at
+    ]
+    for at, text, sections in sorted(texts):
+        export.add("announcement", at=export.weeks.written(at), sections=list(sections) or None, text=text)
+    return export
+
+
+async def _entry_ids(lms: LmsClient, assignments: Sequence[Assignment]) -> dict[str, str]:
+    """Maps items to the ids that a course file gave them. Assignments that share a title get new ones."""
+    titles = Counter(each.title.strip().casefold() for each in assignments)
+    new = {
+        each.id: digest((each.id, each.created_at))
+        for each in assignments
+        if titles[each.title.strip().casefold()] > 1
+    }
+    origins = await lms.origins()
+    return new | {each.item_id: each.entry_id for each in origins if each.entry_id}
+
+
+class _Export:
+    def __init__(self, weeks: Weeks, rules: CourseRules, entry_ids: Mapping[str, str]) -> None:
+        self._entry_ids = entry_ids
+        self.weeks = weeks
+        settings = {
+            "start": weeks.start,
+            "late_days": rules.late_days.days,
+            "late_days_per_assignment": rules.late_days.per_assignment,
+            "letters": scale_text(rules.letters),
+            "round": rules.letters.rounded,
+        }
+        self.tables = [tomli_w.dumps({key: value for key, value in settings.items() if value})]
+        self.files: dict[str, _Stored | bytes] = {}
+
+    def add(self, kind: str, /, **values: Any) -> None:
+        given = {key: value for key, value in values.items() if value is not None}
+        self.tables.append(f"[[{kind}]]\n{tomli_w.dumps(given, multiline_strings=True)}")
+
+    def add_material(
+        self, item_id: str, content: NewMaterial, at: datetime, placement: Placement, material_id: str = ""
+    ) -> None:
+        """A synced material keeps its path, because links and pictures depend on that."""
+        default_folder = _week_folder(week_in(PurePosixPath(content.topic))) or MATERIALS
+        folder = _folder_of(placement.path) if placement.path else default_folder
+        self._store_embedded(item_id, placement)
+        self.add(
+            "material",
+            file=self._store(folder, content.file.name, _Stored(item_id, content.file)),
+            id=self._entry_ids.get(material_id or item_id),
+            title=content.title,
+            topic=content.topic,
+            week=placement.week,
+            opens=self.weeks.written(at) if self._is_after_start(at) else NOW,
+            tutor=not content.unquotable,
+            notify=False if content.silent else None,
+        )
+
+    def add_assignment(
+        self,
+        item: Assignment,
+        quiz: Quiz | None,
+        groups: Sequence[GradeGroup],
+        tests: AutograderSettings | None,
+    ) -> None:
+        rules, due = item.rules, item.everybodys_due
+        folder = f"{_week_folder(item.placement.week) or 'assignments'}/{folder_name(item.title)}"
+        late, _space, minimum = late_words(rules.late).partition(" min=") if rules.late else ("", "", "")
+        source_path = PurePosixPath(item.placement.path)
+        # The addresses in the instructions count from the folder of the file.
+        was_synced = item.placement.path or item.placement.embedded
+        own_folder = _folder_of(item.placement.path) if was_synced else folder
+        self._store_embedded(item.id, item.placement)
+        own: Mapping[str, Any]
+        if quiz:
+            name = f"{source_path.stem or 'questions'}.txt"
+            path = self._store(own_folder, name, source(quiz.questions).encode())
+            own = {"instructions": item.instructions or None, "practice": quiz.practice}
+        else:
+            # Markdown would drop a # at the end of the heading.
+            heading = f"# {item.title} #" if item.title.endswith("#") else f"# {item.title}"
+            is_markdown = format_of(source_path.name) is Format.MARKDOWN
+            name = source_path.name if is_markdown else f"{source_path.stem or 'task'}.md"
+            path = self._store(own_folder, name, f"{heading}\n\n{item.instructions.strip()}\n".encode())
+            rubric = ", ".join(f"{line.criterion}:{line.points}" for line in rules.rubric)
+            own = {"points": item.points, "rubric": rubric or None}
+        self.add(
+            "quiz" if quiz else "assignment",
+            file=path,
+            id=self._entry_ids.get(item.id),
+            title=item.title,
+            week=item.placement.week,
+            **own,
+            files=[self._store(folder, file.name, _Stored(item.id, file)) for file in rules.files] or None,
+            opens=self.weeks.written(rules.opens) if rules.opens else NOW,
+            due=self.weeks.written(due),
+            cutoff=self.weeks.written(rules.cutoff) if rules.cutoff else None,
+            attempts=rules.attempts_max if rules.attempts_max or quiz else None,
+            late=late or None,
+            min=minimum or None,
+            paper=rules.on_paper or None,
+            best=rules.best_attempt or None,
+            late_days=rules.late_days_max,
+            group=next((group.name for group in groups if item.id in group.assignment_ids), None),
+            **(self._tests(folder, item.id, tests) if tests else {}),
+        )
+
+    def _tests(self, folder: str, item_id: str, settings: AutograderSettings) -> dict[str, object]:
+        values = {key: (OPTIONS[name], OPTIONS[name].of(settings)) for key, name in TEST_KEYS.items()}
+        return {"tests": self._store(folder, ARCHIVE_NAME, _Stored(item_id, settings.tests))} | {
+            key: option.written(value) for key, (option, value) in values.items() if value != option.default
+        }
+
+    def _is_after_start(self, at: datetime) -> bool:
+        return self.weeks.start is None or at.astimezone(self.weeks.zone).date() >= self.weeks.start
+
+    def _store_embedded(self, item_id: str, placement: Placement) -> None:
+        for each in placement.embedded:
+            path = PurePosixPath(_folder_of(each.path), portable_name(each.file.name))
+            self.files.setdefault(str(path), _Stored(item_id, each.file))
+
+    def _store(self, folder: str, name: str, file: _Stored | bytes) -> str:
+        """Adds a file and returns its path. If the path is in use, the file goes into a numbered folder."""
+        used, name = {path.casefold() for path in (COURSE_FILE, *self.files)}, portable_name(name)
+        paths = (str(PurePosixPath(folder, str(number) if number > 1 else "", name)) for number in count(1))
+        path = next(path for path in paths if path.casefold() not in used)
+        self.files[path] = file
+        return path
+
+
+def _folder_of(path: str) -> str:
+    """The folder of the path, changed so that it cannot lead out of the export."""
+    return "/".join(map(folder_name, PurePosixPath(path.lstrip("/")).parent.parts))
+
+
+def _week_folder(week: int | None) -> str:
+    return "" if week is None else f"week{week:02}"

@@ -1,0 +1,74 @@
+"""The weights, late days and letter grades in a course file."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from dataclasses import dataclass
+
+from bot import arguments
+from bot.arguments.letter_scales import parse_scale
+from bot.client import GradeGroup, LateDayBudget, LetterScale
+from bot.content.course_folder.course_file import CourseFile, Table
+from bot.core.command import BadValue
+from bot.core.i18n import _
+from bot.core.phrases import shorten
+from protos.limits import LATE_DAYS_MAX, WEIGHTS_ROUNDING_MAX
+from protos.shared.numbers import parse_percent
+
+SYLLABUS_KEYS = ("group", "late_days", "late_days_per_assignment", "letters", "round")
+
+
+@dataclass(frozen=True, slots=True)
+class FolderSyllabus:
+    """What is empty or None stays as it is in the course."""
+
+    groups: list[GradeGroup]
+    """Without their assignments."""
+    late_days: LateDayBudget | None
+    letters: LetterScale | None
+
+
+def read_syllabus(file: CourseFile) -> FolderSyllabus:
+    top = file.top
+    groups = [_group(table) for table in file.entries("group")]
+    total = sum(100 * each.weight + each.weight_hundredths for each in groups if not each.extra_credit)
+    if groups and abs(total - 100 * 100) > WEIGHTS_ROUNDING_MAX:
+        top.wrong("group", _("The weights add up to {total}, not to 100.", total=f"{total / 100:g}"))
+    for key, needed in (("late_days_per_assignment", "late_days"), ("round", "letters")):
+        if key in top.values:
+            top.require(needed)
+    days, each = (
+        top.get(key, arguments.whole_number(0, LATE_DAYS_MAX))
+        for key in ("late_days", "late_days_per_assignment")
+    )
+    letters = top.get("letters", lambda words: parse_scale(words) if words else ())
+    rounded = bool(top.get("round", arguments.yes_or_no) and letters)
+    return FolderSyllabus(
+        groups,
+        None if days is None else LateDayBudget(days=days, per_assignment=(each or 0) if days else 0),
+        None if letters is None else LetterScale(letters=letters, rounded=rounded),
+    )
+
+
+def _group(table: Table) -> GradeGroup:
+    table.allow(("name", "weight", "drop", "extra_credit"))
+    table.require("name", "weight")
+    weight, hundredths = divmod(table.get("weight", _percent) or 0, 100)
+    drop = table.get("drop", arguments.whole_number(0, 99)) or 0
+    is_extra = bool(table.get("extra_credit", arguments.yes_or_no))
+    return GradeGroup(
+        name=table.get("name", str.strip) or "",
+        weight=weight,
+        assignment_ids=(),
+        drop_lowest=drop,
+        weight_hundredths=hundredths,
+        extra_credit=is_extra,
+    )
+
+
+def _percent(words: str) -> int:
+    """Parses a percentage into hundredths of a percent."""
+    with suppress(ValueError):
+        if (hundredths := parse_percent(words.strip().removeprefix("+"))) <= 100 * 100:
+            return hundredths
+    raise BadValue(_("“{words}” is not a percentage.", words=shorten(words)))

@@ -1,0 +1,138 @@
+"""Compares a folder with the course, and carries out the difference.
+
+Each step is an ordinary request, followed by the origin of its item. A run that was interrupted between the
+two is simply repeated: the item equals its entry, and is recognized by that.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import hashlib
+import secrets
+import shlex
+from collections.abc import Sequence
+from datetime import datetime
+from functools import partial
+
+from bot.client import LmsClient, LmsError, Material, Origin, Scheduled, current_term
+from bot.content.course_folder.answers import Answer, Verb
+from bot.content.course_folder.chosen_tasks import is_chosen_task
+from bot.content.course_folder.contents import Earlier, read_contents
+from bot.content.course_folder.folder import Folder
+from bot.content.course_folder.lines import Step
+from bot.content.course_folder.plan_announcements import plan_announcements
+from bot.content.course_folder.plan_assignments import plan_assignments
+from bot.content.course_folder.plan_materials import plan_materials
+from bot.content.course_folder.plan_syllabus import plan_rules, plan_weights
+from bot.content.course_folder.plan_tests import plan_tests
+from bot.content.course_folder.progress import SILENT, Progress
+from bot.content.course_folder.steps import Plan
+from bot.core.command import SHARED_READS
+from bot.core.context import using
+from bot.core.dates import Calendar
+from bot.core.effects import CONSENT, Consent, EffectsChanged, Preview
+from bot.core.i18n import _
+from bot.core.messages import Role
+from bot.core.rehearsal import rehearse
+from protos.effects import SHOWS_SOLUTION
+
+READINGS_MAX = 20
+READING_PAUSE_SECONDS = 0.2
+
+
+async def plan_for(
+    folder: Folder,
+    lms: LmsClient,
+    calendar: Calendar,
+    answers: Sequence[Answer] = (),
+    *,
+    asks: bool = False,
+    progress: Progress = SILENT,
+) -> Plan:
+    """Changes nothing. `asks`: somebody sees the questions before the plan is carried out. Raises BadFiles
+    and LmsError."""
+    with current_term():
+        earlier = await _read_earlier(lms, calendar.now())
+        contents = await progress.checking(
+            folder, partial(read_contents, folder, calendar, earlier, answers, asks=asks)
+        )
+        scheduled, materials, origins = await _read_course(lms)
+        plan = Plan(lms, calendar, origins, answers, contents)
+        await plan_materials(plan, materials, scheduled)
+        await plan_announcements(plan, scheduled)
+        ids = await plan_assignments(plan)
+        await plan_tests(plan, ids)
+        await plan_weights(plan, ids)
+        await plan_rules(plan)
+    contents.embedder.list_unused()
+    return plan
+
+
+async def _read_earlier(lms: LmsClient, now: datetime) -> Earlier:
+    """Reading the folder can take minutes, so the course is read again after that. Raises LmsError."""
+    decisions = await lms.file_decisions()
+    scheduled, materials, origins = await _read_course(lms)
+    assignments = await lms.assignments(counts=False)
+    synced = [origins[each.id] for each in assignments if each.id in origins]
+    tasks = [(each, await lms.assignment(each.item_id)) for each in synced if is_chosen_task(each)]
+    if shared := SHARED_READS.get():
+        shared.clear()
+    files = [each.file for each in materials if each.file and not each.withdrawn]
+    later = [each.material.file for each in scheduled if each.material]
+    for assignment in (each for each in assignments if not each.withdrawn):
+        has_opened = assignment.rules.opens is None or assignment.rules.opens <= now
+        (files if has_opened else later).extend(assignment.rules.files)
+    attached = {origins[each.id].path: each.rules.files for each in assignments if each.id in origins}
+    digests = frozenset(file.sha256 for file in files)
+    bytes_max = await lms.file_bytes_max(Role.INSTRUCTOR)
+    return Earlier(decisions, list(origins.values()), digests, attached, tasks, later, bytes_max)
+
+
+async def _read_course(lms: LmsClient) -> tuple[list[Scheduled], list[Material], dict[str, Origin]]:
+    """Reads again if a scheduled item is published meanwhile. It gets another id then, and would look like
+    two items. Raises LmsError."""
+    for _reading in range(READINGS_MAX):
+        scheduled = await lms.scheduled()
+        materials = await lms.materials()
+        origins = await lms.origins()
+        if shared := SHARED_READS.get():
+            shared.clear()
+        if scheduled == await lms.scheduled():
+            return scheduled, materials, {each.item_id: each for each in origins}
+        await asyncio.sleep(READING_PAUSE_SECONDS)
+    raise LmsError("UNAVAILABLE", "COURSE_CHANGED", _("The course has changed meanwhile."))
+
+
+async def carry_out(
+    plan: Plan, steps: Sequence[Step], request_id: str, progress: Progress = SILENT, *, as_shown: bool = True
+) -> list[str]:
+    """Stores the answers, and runs these steps of the plan. Returns why steps were refused; the others are
+    done. `as_shown` refuses a step with effects that the plan lacks. Raises LmsError without the nodes."""
+    with using(CONSENT, None):
+        await plan.lms.record_sync(plan.new_origins, plan.records())
+    refusals = []
+    for place, step in enumerate(sorted(steps, key=lambda each: each.runs_last)):
+        if not as_shown and (why := await _unagreed_solution(plan, step)):
+            refusals.append(f"{step.name}: {why}")
+            continue
+        try:
+            with using(CONSENT, Consent(effects=step.effects) if as_shown else None):
+                await step.run(hashlib.sha256(f"{request_id} {place} {step.key}".encode()).hexdigest())
+        except EffectsChanged:
+            why = _("It would now do more than the list has shown. Sync again to see that.")
+            refusals.append(f"{step.name}: {why}")
+        except LmsError as error:
+            refusals.append(f"{step.name}: {plan.refusal(error)}")
+        await progress.made(place + 1, len(steps))
+    return refusals
+
+
+async def _unagreed_solution(plan: Plan, step: Step) -> str:
+    """Nobody reads a script's list, so an early solution is an open question until it has an answer."""
+    if not step.runs_last or any(each.verb == Verb.PUBLISH and each.key == step.key for each in plan.answers):
+        return ""
+    effect = Preview.sum_of(await rehearse(lambda: step.run(secrets.token_hex(16)))).effect(SHOWS_SOLUTION)
+    if effect is None:
+        return ""
+    answer = shlex.quote(f"{Verb.PUBLISH} {step.key}")
+    return _("{why}. To publish it anyway, add --answer {answer}", why=str(effect.text), answer=answer)

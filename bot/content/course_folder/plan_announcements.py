@@ -1,0 +1,139 @@
+"""The steps for announcements. One whose time has passed is not sent late, and one that was sent stays."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from bot.client import LmsClient, NewAnnouncement, Scheduled
+from bot.content.course_folder.contents import TimedAnnouncement
+from bot.content.course_folder.lines import Line, Section, Step
+from bot.content.course_folder.origins import Entry, Item, Settings, digest, opening
+from bot.content.course_folder.plan_schedule import cancellation, cancelled_items, describe_move
+from bot.content.course_folder.steps import Plan, overwritten
+from bot.core.i18n import N_, _
+from bot.replies.scheduled import name_of
+
+_LABELS = {"text": N_("Text"), "sections": N_("Sections"), "at": N_("Time")}
+
+
+def _settings(timed: TimedAnnouncement) -> Settings:
+    return {
+        "text": _text_digest(timed.content.text),
+        "sections": digest(sorted(map(str.casefold, timed.content.sections))),
+        "at": opening(timed.at),
+    }
+
+
+def _text_digest(text: str) -> str:
+    return digest(text.strip().splitlines())
+
+
+async def plan_announcements(plan: Plan, scheduled: Sequence[Scheduled]) -> None:
+    now = plan.calendar.now()
+    items = [
+        _item(plan, each.id, TimedAnnouncement(each.at, each.announcement))
+        for each in scheduled
+        if each.announcement and each.at
+    ]
+    items += cancelled_items(plan, scheduled, with_setting="text")
+    pairs, missing = await plan.match(await _unsent(plan, items), items)
+    for entry, item in pairs:
+        if item is None:
+            await _schedule(plan, entry, entry.value, "", [plan.calendar.absolute(entry.value.at)])
+        elif item.value.at > now:
+            await _change(plan, entry, item)
+    for item in missing:
+        if item.value.at > now:
+            await plan.add(cancellation(plan, item, item.id, f"{item.id}: {item.name}"))
+
+
+async def _unsent(plan: Plan, items: Sequence[Item[TimedAnnouncement]]) -> list[Entry[TimedAnnouncement]]:
+    """The entries that are still to come and were not sent early, or that the chat put off or cancelled."""
+    entries = list(map(_entry, plan.contents.announcements))
+    sent = await plan.lms.announcements() if entries else []
+    sent_origins = [plan.origins[each.id] for each in sent if each.id in plan.origins]
+    sent_entries = {origin.settings for origin in sent_origins}
+    sent_times = {origin.path for origin in sent_origins}
+    sent_texts = {_text_digest(each.text) for each in sent}
+    waiting_times = {item.origin.path for item in items if item.origin}
+    unsent = []
+    for entry in entries:
+        is_ahead = entry.value.at > plan.calendar.now()
+        if entry.origin("").settings in sent_entries:
+            if is_ahead:
+                plan.remarks.append(
+                    Line(Section.KEPT, name_of(entry.value.content), [_("It was sent early.")])
+                )
+        elif is_ahead or entry.path in waiting_times:
+            unsent.append(entry)
+        elif entry.path not in sent_times and entry.content not in sent_texts:
+            _too_late(plan, entry)
+    return unsent
+
+
+def _too_late(plan: Plan, entry: Entry[TimedAnnouncement]) -> None:
+    plan.screening.leave_out(entry.key, _("The time of this announcement has passed."))
+
+
+def _entry(new: TimedAnnouncement) -> Entry[TimedAnnouncement]:
+    settings = _settings(new)
+    return Entry(
+        value=new, key=new.place, path=settings["at"], title="", content=settings["text"], settings=settings
+    )
+
+
+def _item(plan: Plan, scheduled_id: str, old: TimedAnnouncement) -> Item[TimedAnnouncement]:
+    return Item(
+        value=old,
+        id=scheduled_id,
+        origin=plan.origins.get(scheduled_id),
+        name=name_of(old.content),
+        title="",
+        content=_text_digest(old.content.text),
+        settings=_settings(old),
+    )
+
+
+async def _change(plan: Plan, entry: Entry[TimedAnnouncement], item: Item[TimedAnnouncement]) -> None:
+    new, old, differences = entry.value, item.value, plan.compare(entry, item)
+    plan.keep(item.name, (_LABELS[name] for name in differences.from_chat))
+    changed = differences.from_folder
+    if not changed:
+        plan.remember(entry.origin(item.id))
+        return
+    content = NewAnnouncement(
+        text=(new if "text" in changed else old).content.text,
+        sections=(new if "sections" in changed else old).content.sections,
+    )
+    details = [_("new content")] if content != old.content else []
+    details += [describe_move(plan, old.at, new.at)] if "at" in changed else []
+    details += overwritten(_LABELS[name] for name in differences.from_both)
+    await _schedule(
+        plan, entry, TimedAnnouncement(new.at if "at" in changed else old.at, content), item.id, details
+    )
+
+
+async def _schedule(
+    plan: Plan,
+    entry: Entry[TimedAnnouncement],
+    new: TimedAnnouncement,
+    scheduled_id: str,
+    details: Sequence[str],
+) -> None:
+    """`scheduled_id` is empty for a new announcement."""
+    if new.at <= plan.calendar.now():
+        _too_late(plan, entry)
+        return
+
+    async def post(lms: LmsClient, request_id: str) -> str:
+        receipt = await lms.schedule_announcement(request_id, new.at, new.content, scheduled_id=scheduled_id)
+        return receipt.item.id
+
+    async def preview(request_id: str) -> None:
+        await post(plan.lms.previewing, request_id)
+
+    async def run(request_id: str) -> None:
+        await plan.lms.record_sync([entry.origin(await post(plan.lms, request_id))])
+
+    section = Section.CHANGE if scheduled_id else Section.SCHEDULE
+    await plan.add(Step(section, name_of(new.content), details, entry.key, run=run), preview)

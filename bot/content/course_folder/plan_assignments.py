@@ -1,0 +1,339 @@
+"""The steps for assignments and quizzes."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass, fields, replace
+from functools import partial
+
+from bot.client import (
+    Assignment,
+    AssignmentChange,
+    AssignmentContent,
+    AssignmentRules,
+    File,
+    LmsClient,
+    Quiz,
+    QuizQuestion,
+    assignment_change,
+    quiz_change,
+)
+from bot.content.course_folder.answers import Verb
+from bot.content.course_folder.embedding import Embedded
+from bot.content.course_folder.folder_assignments import FolderAssignment
+from bot.content.course_folder.identity import words_of
+from bot.content.course_folder.lines import Section, Step, WorkSoFar
+from bot.content.course_folder.origins import Entry, Item, Settings, digest, opening
+from bot.content.course_folder.sent_files import doubt_about_instructions
+from bot.content.course_folder.steps import Plan, overwritten, section_of_missing
+from bot.content.files.archives import portable_name
+from bot.content.files.hidden_parts import removed_from_file, removed_from_text
+from bot.core.effects import Preview, collecting_previews
+from bot.core.i18n import N_, _, ngettext
+from bot.core.phrases import title_among
+from bot.core.score_changes import change_lines
+from bot.replies import previewed
+from bot.replies.assignment_changes import LABELS, describe_change, describe_effects, early_marks
+from bot.replies.early_reading import readable_exam, solutions_before_new_end
+
+Existing = tuple[Assignment, Quiz | None]
+_RULES = tuple(each.name for each in fields(AssignmentRules))
+_LABELS = {**LABELS, "practice": N_("For practice")}
+
+
+@dataclass(frozen=True, slots=True)
+class _Task:
+    """An assignment or a quiz, of the folder or the course."""
+
+    content: AssignmentContent
+    questions: tuple[QuizQuestion, ...]
+    practice: bool
+
+    @property
+    def kind(self) -> str:
+        return "quiz" if self.questions else "assignment"
+
+    @property
+    def files(self) -> frozenset[str]:
+        return frozenset(file.sha256 for file in self.content.rules.files)
+
+    @property
+    def fingerprint(self) -> str:
+        parts = self.content.instructions.split(), sorted(self.files), self.questions
+        return digest(parts) if any(parts) else ""
+
+    @property
+    def text(self) -> tuple[str, ...]:
+        texts = [text for question in self.questions for text in (question.text, *question.choices)]
+        found = words_of(*texts) if texts else words_of(self.content.instructions, *sorted(self.files))
+        return found or words_of(self.content.title)
+
+    @property
+    def settings(self) -> Settings:
+        """Values that mean the same to students are equal, so that nobody is notified of them."""
+        content, rules = self.content, self.content.rules
+        values: dict[str, object] = {
+            "title": content.title.strip(),
+            "instructions": content.instructions.strip().splitlines(),
+            "due": content.due,
+        }
+        if self.questions:
+            values |= {"quiz": self.questions, "practice": self.practice}
+        else:
+            values["points"] = content.points
+        values |= {name: getattr(rules, name) for name in _RULES}
+        values["files"] = [(file.sha256, portable_name(file.name)) for file in rules.files]
+        return {name: digest(value) for name, value in values.items()} | {"opens": opening(rules.opens)}
+
+    def with_settings_of(self, new: _Task, names: Collection[str]) -> _Task:
+        own = [name for name in ("title", "instructions", "due") if name in names]
+        own += ["points", "hundredths"] if "points" in names or "quiz" in names else []
+        content = replace(self.content, **{name: getattr(new.content, name) for name in own})
+        rules = {name: getattr(new.content.rules, name) for name in _RULES if name in names}
+        return _Task(
+            replace(content, rules=replace(content.rules, **rules)),
+            new.questions if "quiz" in names else self.questions,
+            new.practice if "practice" in names else self.practice,
+        )
+
+
+def _of_folder(new: FolderAssignment) -> _Task:
+    return _Task(new.content, new.questions, new.practice)
+
+
+def _of_course(old: Assignment, quiz: Quiz | None) -> _Task:
+    content = AssignmentContent(
+        old.title, old.instructions, old.points, old.everybodys_due, old.rules, old.hundredths
+    )
+    return _Task(content, quiz.questions, quiz.practice) if quiz else _Task(content, (), practice=False)
+
+
+async def existing_assignments(lms: LmsClient) -> list[Existing]:
+    """All assignments with their quizzes, including withdrawn ones."""
+    listed = await lms.assignments(counts=False)
+    return [
+        (await lms.assignment(each.id), await lms.quiz(each.id) if each.questions else None)
+        for each in listed
+    ]
+
+
+async def _doubt_about_typed(new: FolderAssignment, old: Assignment | None) -> str:
+    """Only a file can get a yes. Instructions that the assignment has already are not checked again."""
+    if " ".join(new.typed.split()) in " ".join(old.instructions.split() if old else ()):
+        return ""
+    why = await doubt_about_instructions(new.typed)
+    return why and _("{why} To publish these instructions, move them from course.toml into a file.", why=why)
+
+
+async def plan_assignments(plan: Plan) -> dict[str, str]:
+    """Returns the ids by FolderAssignment.place. That of a new one is empty until its step has run."""
+    existing = await existing_assignments(plan.lms)
+    titles = [each.title for each, _quiz in existing]
+    pairs, missing = await plan.match(
+        await asyncio.to_thread(lambda: [_entry(plan, each) for each in plan.contents.assignments]),
+        [_item(plan, each, titles) for each in existing],
+    )
+    ids = {}
+    for entry, item in pairs:
+        content = entry.value.content
+        if why := await _doubt_about_typed(entry.value, item.value[0] if item else None):
+            plan.screening.leave_out(entry.key, why, decides_points=True)
+            if item and not item.value[0].withdrawn:
+                ids[entry.key] = item.id
+        elif item is not None:
+            if await _change(plan, entry, item):
+                ids[entry.key] = item.id
+        elif content.due <= plan.calendar.now() and not content.rules.on_paper:
+            plan.screening.leave_out(entry.key, _("Its due date has passed."), decides_points=True)
+        elif await _create(plan, entry, ids):
+            ids[entry.key] = ""
+    for item in missing:
+        withdraw = partial(plan.lms.withdraw_assignment, assignment_id=item.id)
+        details = [WorkSoFar(item.work)] if item.work else []
+        step = Step(section_of_missing(item), item.name, details, item.id, run=withdraw, decides_points=True)
+        await plan.add(step, partial(_scores_after_withdrawal, plan, item.id))
+    return ids
+
+
+async def _scores_after_withdrawal(plan: Plan, assignment_id: str, request_id: str) -> list[str]:
+    """A withdrawal returns late days, which other work then spends. It is confirmed separately, so these
+    scores are listed in its own line."""
+    with collecting_previews() as previews:
+        await previewed(plan.lms.previewing.withdraw_assignment(request_id, assignment_id))
+    return [line for each in Preview.sum_of(previews).scores for line in change_lines(each)]
+
+
+def _entry(plan: Plan, new: FolderAssignment) -> Entry[FolderAssignment]:
+    task = _of_folder(new)
+    return Entry(
+        value=new,
+        key=new.place,
+        week=new.week,
+        week_start=plan.contents.weeks.beginning(new.week),
+        path=str(new.source.path) if new.source else "",
+        entry_id=new.entry_id,
+        document=new.source.sha256 if new.source and new.source in new.attachments else "",
+        kind=task.kind,
+        title=new.content.title,
+        content=task.fingerprint,
+        settings=task.settings,
+        text=task.text,
+    )
+
+
+def _item(plan: Plan, existing: Existing, titles: Sequence[str]) -> Item[Existing]:
+    old, task, now = existing[0], _of_course(*existing), plan.calendar.now()
+    work = [ngettext("{count} submission", "{count} submissions", old.submissions)] if old.submissions else []
+    work += [ngettext("{count} grade", "{count} grades", old.graded)] if old.graded else []
+    # Instructors do not see the answers of unfinished attempts.
+    may_have_answers = bool(old.questions) and (old.rules.opens or now) <= now
+    return Item(
+        value=existing,
+        id=old.id,
+        origin=plan.origins.get(old.id),
+        name=title_among(old.id, old.title, titles),
+        withdrawn=old.withdrawn,
+        protected=bool(work or old.drafts or may_have_answers or old.withdrawn),
+        work=", ".join(work),
+        files=task.files,
+        kind=task.kind,
+        title=old.title,
+        content=task.fingerprint,
+        settings=task.settings,
+        text=task.text,
+    )
+
+
+async def _create(plan: Plan, entry: Entry[FolderAssignment], ids: dict[str, str]) -> bool:
+    """Returns whether the plan has the step."""
+    new, content, calendar = entry.value, entry.value.content, plan.calendar
+    embedded = await _embedded(plan, entry, content)
+
+    async def post(lms: LmsClient, request_id: str, rules: AssignmentRules) -> str:
+        task = request_id, content.title, content.instructions
+        if new.questions:
+            quiz = await lms.add_quiz(*task, content.due, rules, new.questions, practice=new.practice)
+            return quiz.item.id
+        return (await lms.add_assignment(*task, content.points, content.due, rules)).item.id
+
+    async def preview(request_id: str) -> list[str]:
+        await post(plan.lms.previewing, request_id, replace(content.rules, files=()))
+        return await asyncio.to_thread(_hidden_parts, new)
+
+    async def run(request_id: str) -> None:
+        await _upload(plan, new, ())
+        ids[entry.key] = await post(plan.lms, request_id, content.rules)
+        await plan.record(entry, ids[entry.key], embedded)
+
+    opens = content.rules.opens
+    when = [calendar.absolute(opens)] if opens is not None and opens > calendar.now() else []
+    due = ngettext(
+        "{count} point, due {due}",
+        "{count} points, due {due}",
+        content.maximum / 100,
+        due=calendar.absolute(content.due),
+    )
+    name = (
+        _("Quiz “{title}”", title=content.title)
+        if new.questions
+        else _("Assignment “{title}”", title=content.title)
+    )
+    details = [*when, due, *(file.name for file in content.rules.files), *embedded.details(), *new.remarks]
+    details += early_marks(content.rules.attempts_max) if new.questions and not new.practice else []
+    details += readable_exam(content, calendar.now())
+    section = Section.SCHEDULE if when else Section.PUBLISH
+    return await plan.add(Step(section, name, details, entry.key, run=run, decides_points=True), preview)
+
+
+async def _change(plan: Plan, entry: Entry[FolderAssignment], item: Item[Existing]) -> bool:
+    """Returns False if the change is struck or refused."""
+    lms, new, old = plan.lms, entry.value, item.value[0]
+    differences = plan.compare(entry, item)
+    plan.keep(item.name, (_LABELS[name] for name in differences.from_chat))
+    changed = list(differences.from_folder)
+    if "due" in changed and "opens" not in changed and old.rules.opens and old.rules.opens >= new.content.due:
+        changed.append("opens")
+    before = _of_course(*item.value)
+    after = before.with_settings_of(_of_folder(new), changed)
+    embedded = await _embedded(plan, entry, after.content)
+    if not changed:
+        await plan.record_unchanged(item.name, entry, item.id, embedded, old.placement)
+        return True
+
+    async def preview(request_id: str) -> list[str]:
+        """Lists hidden parts and the effects on grades. It leaves out new files, which are not uploaded."""
+        found = await asyncio.to_thread(_hidden_parts, new) if {"instructions", "files"} & {*changed} else []
+        if changed != ["files"]:
+            request = _request(old, after.with_settings_of(before, ["files"]))
+            effects = (await lms.change_assignment(request_id, request, dry_run=True)).item.effects
+            regraded = ngettext("{count} grade changes.", "{count} grades change.", effects.quiz_grades)
+            found += [*describe_effects(effects), *([regraded] if effects.quiz_grades else [])]
+        return found
+
+    async def run(request_id: str) -> None:
+        if "files" in changed:
+            await _upload(plan, new, old.rules.files)
+        await lms.change_assignment(request_id, _request(old, after))
+        await plan.record(entry, item.id, embedded, old.placement)
+
+    details = _describe(plan, changed, before, after)
+    details += embedded.details(old.placement)
+    details += overwritten(_LABELS[name] for name in differences.from_both)
+    details += [WorkSoFar(_("has {work}", work=item.work))] if item.work else []
+    details += new.remarks if "quiz" in changed else []
+    details += (
+        early_marks(new.content.rules.attempts_max) if new.questions and "attempts_max" in changed else []
+    )
+    now = plan.calendar.now()
+    details += await solutions_before_new_end(lms, old, after.content)
+    details += readable_exam(after.content, now) if {"instructions", "files", "opens"} & {*changed} else []
+    hides = (old.rules.opens or now) <= now < (after.content.rules.opens or now)
+    section = Section.HIDE if hides else Section.CHANGE
+    step = Step(section, item.name, details, entry.key, [Verb.NEW], item.id, run=run, decides_points=True)
+    return await plan.add(step, preview)
+
+
+async def _embedded(plan: Plan, entry: Entry[FolderAssignment], content: AssignmentContent) -> Embedded:
+    now = plan.calendar.now()
+    opens, attached = max(content.rules.opens or now, now), {file.name for file in content.rules.files}
+    return await asyncio.to_thread(
+        plan.contents.embedder.for_instructions, entry.path, content.instructions, entry.week, opens, attached
+    )
+
+
+def _describe(plan: Plan, changed: Sequence[str], before: _Task, after: _Task) -> list[str]:
+    names = [name for name in changed if name != "practice"]
+    names += ["points"] if after.questions and before.content.maximum != after.content.maximum else []
+    change = AssignmentChange(
+        changed_at=plan.calendar.now(),
+        author="",
+        fields=tuple(names),
+        before=before.content,
+        after=after.content,
+    )
+    practice = f"{_LABELS['practice']}: {_('yes') if after.practice else _('no')}"
+    return [*describe_change(change, plan.calendar), *([practice] if "practice" in changed else [])]
+
+
+def _request(old: Assignment, new: _Task) -> str:
+    content = new.content
+    if not new.questions:
+        return assignment_change(old.id, old.version, content)
+    task = replace(old, title=content.title, instructions=content.instructions)
+    task = replace(task, everybodys_due=content.due, rules=content.rules)
+    return quiz_change(task, new.questions, practice=new.practice)
+
+
+def _hidden_parts(new: FolderAssignment) -> list[str]:
+    found = [removed_from_text(new.content.instructions)]
+    for file in new.attachments:
+        if removed := removed_from_file(file.path.name, file.content()):
+            found.append(f"{file.path.name}: {removed}")
+    return [each for each in found if each]
+
+
+async def _upload(plan: Plan, new: FolderAssignment, known: Sequence[File]) -> None:
+    for source, file in zip(new.attachments, new.content.rules.files, strict=True):
+        if file not in known:
+            await plan.upload(source)

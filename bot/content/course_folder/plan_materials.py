@@ -1,0 +1,284 @@
+"""The steps for materials, which are published or scheduled."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from datetime import datetime
+from functools import partial
+
+from bot.client import LmsClient, Material, NewMaterial, Placement, Scheduled
+from bot.content.course_folder.answers import Verb
+from bot.content.course_folder.embedding import Embedded
+from bot.content.course_folder.file_checks import notes_on_slides, scans_among
+from bot.content.course_folder.folder import FolderFile
+from bot.content.course_folder.folder_materials import FolderMaterial
+from bot.content.course_folder.lines import Section, Step
+from bot.content.course_folder.names import is_named_as_solution
+from bot.content.course_folder.origins import Entry, Item, Settings, digest, opening
+from bot.content.course_folder.plan_schedule import cancellation, cancelled_items, describe_move
+from bot.content.course_folder.steps import Plan, overwritten, section_of_missing
+from bot.content.files.archives import portable_name
+from bot.content.files.doubtful_parts import explained
+from bot.content.files.hidden_parts import removed_from_file
+from bot.content.reading.reading import WITH_PICTURES
+from bot.core.errors import ignoring
+from bot.core.i18n import N_, _
+from bot.core.phrases import quoted, title_among
+from documents.formats import format_of
+from protos.limits import FILE_BYTES_MAX
+
+_LABELS = {
+    "title": N_("Title"),
+    "topic": N_("Topic"),
+    "file": N_("File"),
+    "name": N_("File"),
+    "tutor": N_("Tutor"),
+    "opens": N_("Opens"),
+}
+
+
+@dataclass(frozen=True, slots=True)
+class _Existing:
+    id: str
+    """The id of the material, or of its scheduled item until it is published."""
+    content: NewMaterial
+    at: datetime | None = None
+    """The scheduled time, or None if the material is published."""
+    withdrawn: bool = False
+
+
+async def plan_materials(plan: Plan, materials: Sequence[Material], scheduled: Sequence[Scheduled]) -> None:
+    items = [*_items(plan, materials, scheduled), *cancelled_items(plan, scheduled, with_setting="file")]
+    pairs, missing = await plan.match([_entry(plan, each) for each in plan.contents.materials], items)
+    new_files = [entry.value.source for entry, item in pairs if item is None or item.content != entry.content]
+    notes = await asyncio.to_thread(_notes, new_files)
+    for entry, item in pairs:
+        about_file = notes.get(entry.value.source, [])
+        if item:
+            await _change(plan, entry, item, about_file)
+        else:
+            await _create(plan, entry, about_file)
+    for item in missing:
+        if item.value.at is None:
+            withdraw = partial(plan.lms.withdraw_material, material_id=item.id)
+            await plan.add(Step(section_of_missing(item), item.name, key=item.id, run=withdraw))
+        elif item.value.at > plan.calendar.now():
+            await plan.add(cancellation(plan, item, item.value.id, item.name))
+
+
+def _items(
+    plan: Plan, materials: Sequence[Material], scheduled: Sequence[Scheduled]
+) -> list[Item[_Existing]]:
+    existing = {}
+    for each in materials:
+        if each.file:
+            content = NewMaterial(
+                title=each.title, topic=each.topic, file=each.file, unquotable=each.unquotable
+            )
+            existing[each.id] = _Existing(each.id, content, withdrawn=each.withdrawn)
+    for waiting in scheduled:
+        if waiting.material:
+            # A material that is hidden until a date keeps its id.
+            existing[waiting.material_id or waiting.id] = _Existing(waiting.id, waiting.material, waiting.at)
+    titles = [old.content.title for old in existing.values() if not old.withdrawn]
+    return [
+        Item(
+            value=old,
+            id=id_,
+            origin=plan.origins.get(id_),
+            name=title_among(old.id, old.content.title, titles),
+            title=old.content.title,
+            content=old.content.file.sha256,
+            settings=_settings(old.content, old.at),
+            hint=_hint(old.content),
+            withdrawn=old.withdrawn,
+            files=frozenset({old.content.file.sha256}),
+        )
+        for id_, old in existing.items()
+    ]
+
+
+def _entry(plan: Plan, new: FolderMaterial) -> Entry[FolderMaterial]:
+    return Entry(
+        value=new,
+        key=str(new.source.path),
+        path=str(new.source.path),
+        entry_id=new.entry_id,
+        title=new.content.title,
+        content=new.content.file.sha256,
+        settings=_settings(new.content, new.opens),
+        hint=_hint(new.content),
+        week=new.week,
+        week_start=plan.contents.weeks.beginning(new.week),
+    )
+
+
+def _settings(content: NewMaterial, opens: datetime | None) -> Settings:
+    return {
+        "title": digest(content.title.strip()),
+        "topic": digest(content.topic.strip()),
+        "file": digest(content.file.sha256),
+        "name": digest(portable_name(content.file.name)),
+        "tutor": digest(content.unquotable),
+        "opens": opening(opens),
+    }
+
+
+def _hint(content: NewMaterial) -> str:
+    return f"{content.topic}/{portable_name(content.file.name).casefold()}"
+
+
+async def _create(plan: Plan, entry: Entry[FolderMaterial], about_file: list[str]) -> None:
+    lms, new, content = plan.lms, entry.value, entry.value.content
+    later = new.opens if new.opens and new.opens > plan.calendar.now() else None
+    embedded = await _embedded(plan, new, content, later)
+
+    async def run(request_id: str) -> None:
+        await plan.upload(new.source)
+        if later:
+            id_ = (await lms.schedule_material(request_id, later, content)).item.id
+        else:
+            id_ = (await lms.add_material(request_id, content)).item.id
+        await plan.record(entry, id_, embedded)
+
+    details = [*([plan.calendar.absolute(later)] if later else []), *about_file, *embedded.details()]
+    section = Section.SCHEDULE if later else Section.PUBLISH
+    runs_last = not later and _may_be_solution(content)
+    await plan.add(Step(section, entry.key, details, entry.key, [Verb.PRIVATE], run=run, runs_last=runs_last))
+
+
+async def _change(
+    plan: Plan, entry: Entry[FolderMaterial], item: Item[_Existing], about_file: list[str]
+) -> None:
+    lms, new, old, now = plan.lms, entry.value, item.value, plan.calendar.now()
+    differences = plan.compare(entry, item)
+    plan.keep(entry.key, (_LABELS[name] for name in differences.from_chat))
+    content = _merged(old.content, new.content, differences.from_folder)
+    opens = new.opens if "opens" in differences.from_folder else old.at
+    later = opens if opens and opens > now else None
+    details = _describe(old.content, content)
+    details += about_file if "file" in differences.from_folder else []
+    if old.at and old.at > now and old.content.silent != content.silent:
+        details.append(_("Notification: changed"))
+    only_moves = old.at is not None and not details
+    if "opens" in differences.from_folder:
+        details.append(describe_move(plan, old.at, later))
+    embedded, before = await _embedded(plan, new, content, later, old), await _placement(lms, old)
+    if not details:
+        await plan.record_unchanged(entry.key, entry, item.id, embedded, before)
+        return
+
+    async def run(request_id: str) -> None:
+        if only_moves:
+            await lms.change_schedule(request_id, old.id, later or now)
+        else:
+            # A file from the chat is uploaded again, because a colleague may have sent it.
+            is_in_folder = content.file.sha256 == new.content.file.sha256
+            await (plan.upload(new.source) if is_in_folder else lms.upload_again(old.id, content.file))
+            if old.at is not None:
+                await lms.schedule_material(request_id, later or now, content, scheduled_id=old.id)
+            elif later:
+                await lms.schedule_material(request_id, later, content, material_id=old.id)
+            else:
+                silent = content.silent or content.file.sha256 == old.content.file.sha256
+                await lms.replace_material(request_id, old.id, replace(content, silent=silent))
+        await plan.record(entry, item.id, embedded, before)
+
+    details += embedded.details(before)
+    details += overwritten(_LABELS[name] for name in differences.from_both)
+    section = Section.HIDE if old.at is None and later else Section.CHANGE
+    runs_last = not later and _may_be_solution(content)
+    await plan.add(
+        Step(
+            section,
+            entry.key,
+            details,
+            entry.key,
+            [Verb.PRIVATE, Verb.NEW],
+            item.id,
+            run=run,
+            runs_last=runs_last,
+        )
+    )
+
+
+def _may_be_solution(content: NewMaterial) -> bool:
+    return is_named_as_solution(content.title, content.file.name) or content.unquotable
+
+
+def _merged(old: NewMaterial, new: NewMaterial, changed: Sequence[str]) -> NewMaterial:
+    """Takes the changed settings from `new`. A file from the chat keeps its name, which gives its format."""
+    is_renamed = "name" in changed and old.file.sha256 == new.file.sha256
+    return NewMaterial(
+        title=new.title if "title" in changed else old.title,
+        topic=new.topic if "topic" in changed else old.topic,
+        file=new.file if "file" in changed or is_renamed else old.file,
+        silent=new.silent,
+        unquotable=new.unquotable if "tutor" in changed else old.unquotable,
+    )
+
+
+async def _read(lms: LmsClient, content: NewMaterial, new: FolderMaterial, old: _Existing) -> bytes:
+    """The file of `content`, from the folder or the course."""
+    if content.file.sha256 == new.content.file.sha256:
+        return new.source.read()
+    return (await lms.download(old.id, content.file.sha256))[1]
+
+
+async def _embedded(
+    plan: Plan,
+    new: FolderMaterial,
+    content: NewMaterial,
+    later: datetime | None,
+    old: _Existing | None = None,
+) -> Embedded:
+    """The pictures and includes of the file that the course will have, which may be one from the chat."""
+    if format_of(content.file.name) not in WITH_PICTURES or content.file.size > FILE_BYTES_MAX:
+        return Embedded(content.file.sha256)
+    data = await _read(plan.lms, content, new, old) if old else new.source.read()
+    path, opens = str(new.source.path), later or plan.calendar.now()
+    embedder = plan.contents.embedder
+    return await asyncio.to_thread(embedder.for_file, path, content.file.name, data, new.week, opens)
+
+
+async def _placement(lms: LmsClient, old: _Existing) -> Placement:
+    """Reads the item's embedded files, which lists of items leave out."""
+    if format_of(old.content.file.name) not in WITH_PICTURES:
+        return Placement()
+    if old.at is None:
+        return (await lms.material(old.id)).placement
+    with ignoring("NOT_FOUND"):
+        return (await lms.scheduled_item(old.id)).placement
+    return Placement()  # it was published a moment ago
+
+
+def _notes(files: Sequence[FolderFile]) -> dict[FolderFile, list[str]]:
+    """Says what students and the tutor do not get of each file, and what slides bring along."""
+    scans, in_slides = scans_among(files), notes_on_slides(files)
+    notes = {}
+    for file in files:
+        if format_of(file.path.name) is None:
+            notes[file] = [_("only for download: the tutor cannot read it")]
+        elif file.path in scans:
+            notes[file] = [_("looks like a scan, which the tutor cannot read")]
+        elif in_slides.get(file.path):
+            notes[file] = [explained(in_slides[file.path])]
+        elif removed := removed_from_file(file.path.name, file.content()):
+            notes[file] = [removed]
+    return notes
+
+
+def _describe(old: NewMaterial, new: NewMaterial) -> list[str]:
+    details = [_("new content")] if old.file.sha256 != new.file.sha256 else []
+    if portable_name(old.file.name) != portable_name(new.file.name):
+        details.append(_("was {name}", name=old.file.name))
+    for label, before, after in ((_("Title"), old.title, new.title), (_("Topic"), old.topic, new.topic)):
+        if before != after:
+            details.append(
+                _("{field}: {before} → {after}", field=label, before=quoted(before), after=quoted(after))
+            )
+    if old.unquotable != new.unquotable:
+        details.append(_("the tutor does not use it") if new.unquotable else _("the tutor may quote it"))
+    return details

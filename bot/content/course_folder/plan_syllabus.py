@@ -1,0 +1,124 @@
+"""The steps for the weights, late days and letter grades. Each has an origin under its name."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from typing import Any
+
+from bot.arguments.letter_scales import exact_percent, scale_text
+from bot.client import GradeGroup, Origin, weights_change
+from bot.content.course_folder.folder import COURSE_FILE
+from bot.content.course_folder.lines import Line, Section, Step
+from bot.content.course_folder.origins import Settings, compare, digest, encoded, remembered
+from bot.content.course_folder.steps import Plan, overwritten
+from bot.core.i18n import _
+from bot.replies.late_day_lines import budget_lines
+
+_WEIGHTS = "weights"
+
+
+async def plan_rules(plan: Plan) -> None:
+    wanted = plan.contents.syllabus
+    if wanted.late_days is None and wanted.letters is None:
+        return
+    old = await plan.lms.course_rules()
+    if (budget := wanted.late_days) is not None:
+        details = budget_lines(budget) if budget.days else [_("none")]
+        section = Section.CHANGE if old.late_days.days else Section.PUBLISH
+        await _set_rule(plan, Line(section, _("Late days"), details, "late_days"), budget, old.late_days)
+    if (scale := wanted.letters) is not None:
+        section = Section.CHANGE if old.letters.letters else Section.PUBLISH
+        line = Line(section, _("Letter grades"), [scale_text(scale) or _("none")], "letters")
+        await _set_rule(plan, line, scale, old.letters)
+
+
+async def _set_rule(plan: Plan, line: Line, new: Any, old: object) -> None:
+    """The key of the line is the name of the rule."""
+    rule, lms = line.key, plan.lms
+    settings = {rule: digest(new)}
+    origin = Origin(item_id=rule, settings=encoded(settings))
+    differences = compare(settings, {rule: digest(old)}, plan.origins.get(rule), plan.calendar.now())
+    plan.keep(COURSE_FILE, [line.name] if differences.from_chat else [])
+    if not differences.from_folder:
+        plan.remember(origin)
+        return
+
+    async def preview(request_id: str) -> None:
+        await lms.set_course_rules(request_id, dry_run=True, **{rule: new})
+
+    async def run(request_id: str) -> None:
+        await lms.set_course_rules(request_id, **{rule: new})
+        await lms.record_sync([origin])
+
+    details = [*line.details, *overwritten([line.name] if differences.from_both else [])]
+    await plan.add(Step(line.section, line.name, details, rule, run=run, decides_points=True), preview)
+
+
+class _Weights:
+    """Merges the groups of the folder with those of the course. The list of groups is one setting, and so is
+    the group of each assignment. Assignments that the folder lacks stay in their groups."""
+
+    def __init__(self, plan: Plan, ids: Mapping[str, str], old: Sequence[GradeGroup]) -> None:
+        tasks = [each for each in plan.contents.assignments if ids.get(each.place)]
+        wanted = {ids[each.place]: each.group for each in tasks if each.group is not None}
+        current = dict.fromkeys(wanted, "") | {id_: each.name for each in old for id_ in each.assignment_ids}
+        settings, stored = _settings(plan.contents.syllabus.groups, wanted), plan.origins.get(_WEIGHTS)
+        self.differences = compare(settings, _settings(old, current), stored, plan.calendar.now())
+        groups = plan.contents.syllabus.groups if _WEIGHTS in self.differences.from_folder else old
+        names = {"", *(each.name for each in groups)}
+        # Either side can have removed or renamed a group.
+        for id_, name in wanted.items():
+            if name in names and (id_ in self.differences.from_folder or current[id_] not in names):
+                current[id_] = name
+        self.groups = [
+            replace(each, assignment_ids=tuple(id_ for id_, name in current.items() if name == each.name))
+            for each in groups
+        ]
+        self.origin = Origin(item_id=_WEIGHTS, settings=encoded({**remembered(stored), **settings}))
+
+
+def _settings(groups: Sequence[GradeGroup], names_by_id: Mapping[str, str]) -> Settings:
+    shares = digest([replace(each, assignment_ids=()) for each in groups])
+    return {_WEIGHTS: shares} | {id_: digest(name) for id_, name in names_by_id.items()}
+
+
+async def plan_weights(plan: Plan, ids: Mapping[str, str]) -> None:
+    """Adds the step for the weights, if they differ. `ids` is the result of `plan_assignments`."""
+    if not plan.contents.syllabus.groups:
+        return
+    lms, stored = plan.lms, await plan.lms.grade_weights()
+    old = stored.groups if stored else ()
+    weights = _Weights(plan, ids, old)
+    plan.keep(COURSE_FILE, [_("Weights")] if weights.differences.from_chat else [])
+    joining = Counter(each.group for each in plan.contents.assignments if ids.get(each.place) == "")
+    if _comparable(weights.groups) == _comparable(old) and not any(joining[each.name] for each in old):
+        plan.remember(weights.origin)
+        return
+
+    async def preview(request_id: str) -> None:
+        """The new assignments do not exist yet. A group that they make large enough drops none here."""
+        groups = [
+            replace(each, drop_lowest=0)
+            if each.drop_lowest < len(each.assignment_ids) + joining[each.name]
+            else each
+            for each in weights.groups
+        ]
+        await lms.previewing.set_grade_weights(request_id, weights_change(groups))
+
+    async def run(request_id: str) -> None:
+        with_new_ids = _Weights(plan, ids, old)
+        await lms.set_grade_weights(request_id, weights_change(with_new_ids.groups))
+        await lms.record_sync([with_new_ids.origin])
+
+    details = [
+        f"{each.name} {exact_percent(100 * each.weight + each.weight_hundredths)}" for each in weights.groups
+    ]
+    details += overwritten([_("Weights")] if weights.differences.from_both else [])
+    section = Section.CHANGE if old else Section.PUBLISH
+    await plan.add(Step(section, _("Weights"), details, _WEIGHTS, run=run, decides_points=True), preview)
+
+
+def _comparable(groups: Sequence[GradeGroup]) -> list[GradeGroup]:
+    return [replace(each, assignment_ids=tuple(sorted(each.assignment_ids))) for each in groups]

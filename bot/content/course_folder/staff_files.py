@@ -1,0 +1,134 @@
+"""Finds what a folder for students brings along by accident: class lists, passwords, drafts and quizzes."""
+
+from __future__ import annotations
+
+import re
+from contextlib import suppress
+
+from bot.content.course_folder.file_checks import MARKUP_BYTES_MAX, texts_of
+from bot.content.course_folder.folder import FolderFile
+from bot.content.course_folder.kinds import Kind
+from bot.content.course_folder.names import any_of, is_private, is_syllabus, words_of
+from bot.content.reading.reading import shown_text
+from bot.core.file_content import part_of
+from bot.core.i18n import _
+from bot.core.phrases import shorten
+from documents.archives import Archive, ArchiveError
+from documents.formats import Format, format_of
+from documents.formats.notebook.cells import sources_of
+from documents.large_files import Content
+from documents.student_copy import UNPACKED_BYTES_MAX
+from documents.tables.workbook import first_texts
+from protos.limits import FILE_BYTES_MAX
+
+BYTES_READ = 100_000
+COLUMN_WORDS_MAX = 4
+
+_ADDRESSES_MIN = {Kind.DATA: 1, Kind.OTHER: 1, Kind.CODE: 4, Kind.DOCUMENT: 10}
+"""Code names its authors, and a page the staff."""
+_ADDRESS = re.compile(r"(?<![\w.+-])[\w.+-]{1,64}+@[a-z][\w-]{0,63}+(?:\.[a-z]{2,24}+){1,4}")
+_LIST_NAME = any_of(r"(?:class|student|participant) ?lists?|attendance|enroll?ment list|teilnehme\w+")
+_TABLE_NAME = any_of(r"students|participants|enroll?ment|marks|grade|teams|groups|studierende|punkte")
+_ID_COLUMN = any_of(
+    r"(?:student|sis|net) ?(?:id|number|no|name|login)|matrikel\w*|e ?mail|github|\w+ members"
+)
+_NAME_COLUMN = any_of(r"(?:first|last|sur|user|vor|nach)? ?name|student")
+_GRADE_COLUMN = any_of(r"grade|marks?|hw|homework|quiz|exam|midterm|section|note|punkte")
+_SECRET_NAME = any_of(r"secrets?|credentials?|passwords?")
+_SECRET = re.compile(
+    r"(?:token|password|secret|api_?key)[\"']?\s{0,9}[:=]\s{0,9}[\"'](?=[^\"'\s]{0,99}\d)[\w./+-]{16,200}[\"']"
+    r"|BEGIN [A-Z ]{0,20}PRIVATE KEY",
+    re.IGNORECASE,
+)
+_QUIZ_SUFFIXES = frozenset({".txt", ".md", ".gift", ".xml", ".csv"})
+_QUIZ_ANSWER = re.compile(
+    rb"^\* .*\n- |^- .*\n\* |\?\s*+(?:- \[ \].*\n){0,9}- \[x\]|^\*[a-eA-E][.)] |[?.]\r?\n= ?\w"  # choices
+    rb"|^ANSWER: [A-Z]\r?$|\{\s*+[=~][^{}=~]++[=~]|<answer fraction="  # Aiken, GIFT and Moodle's XML
+    rb"|^\[\*\] |^Quiz title:|^\d{1,4}\.\s.*\?\r?\n(?:\*\s{2}|=\s+\[)|^\[matching\]"  # text2qti, and pairs
+    rb"|<questestinterop"  # QTI
+    rb"|\A(?i:\W*+question\b.*[,;]\W?(?:answer|correct|right))",  # a table
+    re.MULTILINE,
+)
+_GAP = re.compile(
+    r"(?i)\b(?:your|ihre?|deine?) (?:code|answer|solution|antwort|lösung)(?: goes)? (?:here|hier)\b"
+)
+_FRONT_MATTER = re.compile(rb"(?:\xef\xbb\xbf)?(---|\+\+\+)\r?\n(.*?)\n\1", re.DOTALL)
+_DRAFT = re.compile(rb"(?im)^(?:published *+[:=] *+false|draft *+[:=] *+true)")
+
+
+def marked_for_staff(file: FolderFile) -> str:
+    """Returns a sentence for a quiz file, a draft page, and an archive with a doubtful name in it."""
+    format_ = format_of(file.path.name)
+    names = paths_in(file.content()) if format_ is Format.ZIP else []
+    text = texts_of([file]).get(file.path, "") if format_ is Format.WORD else ""
+    if (
+        has_quiz_answers(file)
+        or _QUIZ_ANSWER.search(text.encode(errors="replace"))
+        or "imsmanifest.xml" in names
+    ):
+        return _("It looks like a quiz with its answers.")
+    mark = next(filter(is_private, names), "")
+    if format_ in {Format.MARKDOWN, Format.HTML} and (front := _FRONT_MATTER.match(file.read())):
+        mark = b"".join(_DRAFT.findall(front[2])[:1]).decode()
+    return _("It contains “{words}”.", words=shorten(mark, 60)) if mark else ""
+
+
+def paths_in(archive: Content) -> list[str]:
+    """Nothing is unpacked, so its files may have any size. Empty if it is damaged."""
+    paths: list[str] = []
+    with suppress(ArchiveError):
+        Archive(archive, 0, only=paths.append)
+    return paths
+
+
+def filled_in(task: FolderFile) -> str:
+    """Returns a sentence if a notebook has a saved result in a cell that students are to fill in."""
+    if format_of(task.path.name) is Format.NOTEBOOK:
+        if task.size > FILE_BYTES_MAX:  # mostly because of its saved results
+            return _("I cannot check it for notes, comments and solutions.")
+        with suppress(ValueError):
+            for cell in sources_of(shown_text(task.path.name, task.read())):
+                if cell.has_output and (gap := _GAP.search(cell.text)):
+                    return _("It may be solved: a cell with “{words}” has a result.", words=gap[0])
+    return ""
+
+
+def has_quiz_answers(file: FolderFile) -> bool:
+    suffix = file.path.suffix.lower() if file.size <= MARKUP_BYTES_MAX else ""
+    return suffix in _QUIZ_SUFFIXES and _QUIZ_ANSWER.search(file.read()) is not None
+
+
+def personal_or_secret(file: FolderFile, kind: Kind) -> str:
+    """A sentence if the file may list people or hold a password; otherwise empty."""
+    name, kind = words_of(file.path.stem), Kind.DATA if file.path.suffix.lower() == ".txt" else kind
+    is_table = kind in {Kind.DATA, Kind.OTHER}
+    text = _beginning(file) if kind in _ADDRESSES_MIN else ""
+    if _SECRET.search(text) or (is_table and _SECRET_NAME.search(name)):
+        return _("It may contain a password or a key.")
+    if _LIST_NAME.search(name) or (is_table and (_TABLE_NAME.search(name) or _has_students(text))):
+        return _("It may be a list of students.")
+    if len(set(_ADDRESS.findall(text))) >= _ADDRESSES_MIN.get(kind, 1) and not is_syllabus(file.path):
+        return _("It contains email addresses.")
+    return ""
+
+
+def _has_students(table: str) -> bool:
+    """Judges by the first line. Names alone are common in data sets, unless there is little else."""
+    columns = [words_of(each) for each in re.split(r"[,;|\t]", table.partition("\n")[0], maxsplit=100)]
+    short = [each for each in columns if each.count(" ") < COLUMN_WORDS_MAX]
+    names = [each for each in short if _NAME_COLUMN.fullmatch(each)]
+    has_little_else = len(names) > 1 and len(columns) <= 2 * len(names)
+    has_grades = bool(names) and any(map(_GRADE_COLUMN.search, short))
+    return has_little_else or has_grades or any(map(_ID_COLUMN.search, short))
+
+
+def _beginning(file: FolderFile) -> str:
+    """The start of a text, or of a workbook's texts on one line. Empty for other files."""
+    content = file.content()
+    if format_of(file.path.name) is Format.WORKBOOK:
+        with suppress(ArchiveError):
+            return ",".join(first_texts(Archive(content, UNPACKED_BYTES_MAX), BYTES_READ))
+    start = part_of(content, 0, BYTES_READ)
+    if start.startswith((b"\xff\xfe", b"\xfe\xff")):
+        return start.decode("utf-16", errors="replace")
+    return "" if b"\0" in start else start.decode(errors="replace")

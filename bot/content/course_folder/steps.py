@@ -1,0 +1,224 @@
+"""A plan while it is made: its steps, its questions, and what the course has to remember."""
+
+from __future__ import annotations
+
+import asyncio
+import secrets
+from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from typing import Any
+
+from bot.client import EmbeddedFile, File, FileDecision, LmsClient, LmsError, Origin, Placement
+from bot.content.course_folder.answers import ABOUT_IDENTITY, Answer, Verb
+from bot.content.course_folder.choices import Choices
+from bot.content.course_folder.contents import Contents
+from bot.content.course_folder.embedding import Embedded
+from bot.content.course_folder.entries import described
+from bot.content.course_folder.folder import FolderFile
+from bot.content.course_folder.identity import Matching, New, Old
+from bot.content.course_folder.lines import Line, Section, Step
+from bot.content.course_folder.origins import Differences, Entry, Item, compare
+from bot.content.course_folder.screening import Screening
+from bot.core.dates import Calendar
+from bot.core.effects import Preview, collecting_previews, report
+from bot.core.i18n import _
+from bot.core.phrases import quoted
+from bot.core.rehearsal import REHEARSING, rehearse
+from protos.effects import SHOWS_SOLUTION
+
+_WARNINGS = frozenset({"CHANGES_UNIT"})
+"""A step's own words do not describe these effects."""
+_REFUSALS = frozenset(
+    {"INVALID_ARGUMENT", "FAILED_PRECONDITION", "ABORTED", "NOT_FOUND", "PERMISSION_DENIED"}
+)
+
+StepPreview = Callable[[str], Awaitable[Sequence[str] | None]]
+"""Gets a request id, and changes nothing. Returns further details. Raises LmsError as the step would."""
+
+
+@dataclass(slots=True)
+class Plan:
+    lms: LmsClient
+    calendar: Calendar
+    origins: Mapping[str, Origin]
+    """The stored origins, by the id of their item."""
+    answers: Sequence[Answer]
+    contents: Contents
+    changes: list[Step] = field(default_factory=list)
+    withdrawals: list[Step] = field(default_factory=list)
+    """The steps for items that the course has and the folder lacks. They are confirmed separately."""
+    remarks: list[Line] = field(default_factory=list)
+    new_origins: list[Origin] = field(default_factory=list)
+    """The origins to store for items without a step. A step stores the origin of its item itself."""
+    _uploaded: set[str] = field(default_factory=set)
+
+    @property
+    def screening(self) -> Screening:
+        return self.contents.screening
+
+    @property
+    def choices(self) -> Choices:
+        return self.contents.choices
+
+    def lines(self, *sections: Section) -> list[Line]:
+        """The lines of these sections, or of all if none is given."""
+        found = [*self.changes, *self.withdrawals, *self.screening.lines.values(), *self.remarks]
+        found.sort(key=lambda line: not line.decides_points)
+        return [line for section in sections or Section for line in found if line.section is section]
+
+    def withdrawals_in(self, section: Section) -> list[Step]:
+        return [step for step in self.withdrawals if step.section is section]
+
+    def records(self) -> list[FileDecision]:
+        """The changes of the stored answers about files and folders."""
+        return [*self.choices.records(), *self.screening.records(), *self.screening.upgrade.records()]
+
+    async def add(self, step: Step, preview: StepPreview | None = None) -> bool:
+        """Adds the step, unless the user skips it or the nodes would refuse it. Returns whether it did."""
+        step = replace(step, verbs=(Verb.SKIP, *step.verbs))
+        if any(answer.verb == Verb.SKIP and answer.key == step.key for answer in self.answers):
+            self.remarks.append(replace(step, section=Section.LEFT_OUT, details=[_("Skipped this time.")]))
+            return False
+        try:
+            with collecting_previews() as previews:
+                details = await preview(secrets.token_hex(16)) if preview else None
+        except LmsError as error:
+            self.remarks.append(replace(step, section=Section.REFUSED, details=[self.refusal(error)]))
+            return False
+        if not any(each.digests for each in previews):
+            previews = await rehearse(lambda: step.run(secrets.token_hex(16))) or previews
+        found = Preview.sum_of(previews)
+        warnings = [str(each.text) for each in found.effects if each.reason in _WARNINGS]
+        step = replace(step, details=[*warnings, *step.details, *(details or ())], effects=found.digests)
+        if step.section in {Section.WITHDRAW, Section.UNSYNCED}:
+            self.withdrawals.append(step)
+        else:
+            self.changes.append(step)
+            # The step's line says what it replaces.
+            effects = (replace(each, listed=each.reason == SHOWS_SOLUTION) for each in found.effects)
+            report(replace(found, effects=tuple(effects)))
+        return True
+
+    def refusal(self, error: LmsError) -> str:
+        """Why the nodes refuse one step. Raises the error if it would stop the other steps too."""
+        if error.code not in _REFUSALS:
+            raise error
+        reasons = [f"{name}: {why}" for name, why in error.violations.items() if why != error.message]
+        return self.calendar.reread("; ".join(reasons) or str(error.message), self.calendar.absolute)
+
+    def remember(self, origin: Origin) -> None:
+        if origin != self.origins.get(origin.item_id):
+            self.new_origins.append(origin)
+
+    async def upload(self, source: FolderFile) -> File:
+        """Sends the same content only once, also if many items use it."""
+        file = described(source)
+        if file.sha256 not in self._uploaded and not REHEARSING.get():
+            await self.lms.upload(file.name, file.media_type, source.content())
+            self._uploaded.add(file.sha256)
+        return file
+
+    async def record(
+        self, entry: Entry[Any], item_id: str, embedded: Embedded, before: Placement | None = None
+    ) -> None:
+        """Ends a step: stores the item's pictures and includes, and its origin."""
+        if embedded.files or (before and before.embedded):
+            files = [
+                EmbeddedFile(path=str(each.path), file=await self.upload(each)) for each in embedded.files
+            ]
+            await self.lms.record_embedded(item_id, embedded.text_sha256, files)
+        await self.lms.record_sync([entry.origin(item_id)])
+
+    async def record_unchanged(
+        self, name: str, entry: Entry[Any], item_id: str, embedded: Embedded, before: Placement
+    ) -> None:
+        """An item without other changes needs a step only if its pictures or includes differ."""
+
+        async def run(_request_id: str) -> None:
+            await self.record(entry, item_id, embedded, before)
+
+        if embedded.changes(before):
+            details = embedded.details(before)
+            await self.add(Step(Section.CHANGE, name, details, entry.key, item_id=item_id, run=run))
+        else:
+            self.remember(entry.origin(item_id))
+
+    def compare(self, entry: Entry[Any], item: Item[Any]) -> Differences:
+        return compare(entry.settings, item.settings, item.origin, self.calendar.now())
+
+    def keep(self, name: str, labels: Iterable[object]) -> None:
+        """Lists the settings that stay as the chat has set them."""
+        if settings := ", ".join(dict.fromkeys(map(str, labels))):
+            self.remarks.append(Line(Section.KEPT, name, [settings]))
+
+    async def match(
+        self, entries: Sequence[Entry[New]], items: Sequence[Item[Old]]
+    ) -> tuple[list[tuple[Entry[New], Item[Old] | None]], list[Item[Old]]]:
+        """Returns the entries that may be applied, each with its item unless it is new, and the items that
+        may be withdrawn. The others get a line: they wait for an answer, or stay withdrawn."""
+        matching = await asyncio.to_thread(Matching, entries, items, self.answers, self.calendar.now())
+        pairs = []
+        for entry in entries:
+            item = matching.pairs.get(entry)
+            if entry in matching.questions:
+                self._ask(entry, matching.questions[entry])
+            elif entry in matching.waiting:
+                why = _("It waits for your answer about {name}.", name=quoted(matching.waiting[entry].name))
+                self.screening.leave_out(entry.key, why)
+            elif item and item.withdrawn:
+                why = _("It stays withdrawn.")
+                self.remarks.append(Line(Section.KEPT, entry.key, [why], entry.key, [Verb.NEW], item.id))
+                self.remember(entry.origin(item.id))
+            else:
+                pairs.append((entry, item))
+        for item in items:
+            if item.origin and item in matching.in_doubt:
+                self.remember(replace(item.origin, in_doubt=True))
+        self._release_paths_and_ids(matching.missing, entries)
+        return pairs, [item for item in matching.missing if not (item.withdrawn or self._is_held_back(item))]
+
+    def _ask(self, entry: Entry[Any], item: Item[Any]) -> None:
+        details = [_("Is this {name}, or new?", name=quoted(item.name))]
+        if item.origin is None:
+            details.append(_("That was made in the chat, or synced by an earlier release."))
+        elif item.origin.path not in {"", entry.path}:
+            details.append(_("That came from {path}.", path=item.origin.path))
+        details += [_("That is withdrawn.")] if item.withdrawn else []
+        details += [_("It has {work}.", work=item.work)] if item.work else []
+        question = [" ".join(details)]
+        name = entry.key if entry.path else entry.title or entry.key
+        self.remarks.append(Line(Section.QUESTION, name, question, entry.key, ABOUT_IDENTITY, item.id))
+
+    def _release_paths_and_ids(self, missing: Iterable[Item[Any]], entries: Sequence[Entry[Any]]) -> None:
+        """An item that the folder lacks gives up a path or an id that now belongs to another item."""
+        paths, ids = {entry.path for entry in entries}, {entry.entry_id for entry in entries}
+        for origin in (item.origin for item in missing if item.origin):
+            path = "" if origin.path in paths else origin.path
+            entry_id = "" if origin.entry_id in ids else origin.entry_id
+            self.remember(replace(origin, path=path, entry_id=entry_id))
+
+    def _is_held_back(self, item: Item[Any]) -> bool:
+        """Whether the item's file is held back, or may have moved to a folder that is not chosen yet. Its
+        line then gets a warning, and the item stays, because a withdrawal cannot be undone."""
+        origin = item.origin.path if item.origin else ""
+        held = (
+            path
+            for path, sha256 in self.screening.held_back.items()
+            if sha256 in item.files or path == origin
+        )
+        path = next(held, "") or (self.choices.moved_to(item.origin) if item.origin else "")
+        if path in self.screening.lines:
+            self.screening.add_to_doubt(
+                path, _("The course has it already, as {name}.", name=quoted(item.name))
+            )
+        return path in self.screening.lines
+
+
+def section_of_missing(item: Item[Any]) -> Section:
+    return Section.WITHDRAW if item.origin else Section.UNSYNCED
+
+
+def overwritten(labels: Iterable[object]) -> list[str]:
+    """The detail for settings that both the folder and the chat have changed."""
+    settings = ", ".join(dict.fromkeys(map(str, labels)))
+    return [_("replaces what was changed in the chat: {settings}", settings=settings)] if settings else []

@@ -1,0 +1,120 @@
+"""Moodle XML."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from functools import partial
+
+from bot.client import QuizQuestion
+from bot.content.quiz_formats.accounting import Aside, Imported
+from bot.content.quiz_formats.imported import (
+    PICTURE,
+    choice_key,
+    decimal_of,
+    essay_key,
+    import_question,
+    lost_feedback,
+    lost_share,
+    lost_solution,
+    number_key,
+    other_kind,
+    true_or_false,
+    without_wildcards,
+)
+from bot.content.quiz_formats.markup import Element, XmlLines, html_text, inner_xml, moodle_text
+from bot.content.quiz_formats.matching import matching_key
+from bot.content.quiz_formats.typed_answers import text_key
+from bot.core.i18n import _
+
+_ANSWER_TEXTS = "answer/text"
+_READ = {
+    "multichoice": f"{_ANSWER_TEXTS} | single",
+    "truefalse": _ANSWER_TEXTS,
+    "shortanswer": f"{_ANSWER_TEXTS} | usecase",
+    "numerical": f"{_ANSWER_TEXTS} | units/unit[1]",
+    "matching": "subquestion/text | subquestion/answer/text",
+}
+"""What `_key` reads of each kind of question."""
+_OF_ALL_KINDS = "name | questiontext/text | defaultgrade | generalfeedback/text | answer/tolerance"
+_SETTINGS = (
+    "penalty | hidden | idnumber | tags | shuffleanswers | answernumbering | showstandardinstruction"
+    " | shownumcorrect | unitgradingtype | unitpenalty | showunits | unitsleft | responseformat"
+    " | responserequired | responsefieldlines | attachments | attachmentsrequired | maxbytes | filetypeslist"
+)
+_LOST_UNITS = "units/unit[position() > 1] | self::*[unitgradingtype > 0]/units/unit/unit_name"
+_FEEDBACK = "answer/feedback | correctfeedback | partiallycorrectfeedback | incorrectfeedback"
+
+
+def read_moodle_xml(root: Element, lines: XmlLines) -> Iterator[Imported | Aside]:
+    for question in root.iter("question"):
+        if question.get("type") == "category":
+            yield Aside(lines.within([question]))
+            continue
+        # Older exports have the picture beside the text.
+        has_picture = any((each.text or "").strip() for each in question.xpath("image|image_base64"))
+        read = question.xpath(f"{_OF_ALL_KINDS} | {_READ.get(question.get('type', ''), 'name')}")
+        losses = [
+            lost_feedback(lines.within(question.xpath(_FEEDBACK))),
+            lost_solution(lines.within(question.findall("graderinfo"))),
+            Aside(lines.within(question.xpath(_SETTINGS))),
+            Aside(
+                lines.within(question.xpath(_LOST_UNITS)),
+                _("Students are told the first unit, and type a number in it. No unit is graded."),
+            ),
+        ]
+        for answer in question.findall("answer"):
+            losses += lost_share(answer.get("fraction", ""), lines.within(answer.findall("text")))
+        imported = import_question(
+            _text(question.find("questiontext")) + (PICTURE if has_picture else ""),
+            partial(_key, question),
+            lines.within(read),
+            title=question.findtext("name/text", ""),
+            points=question.findtext("defaultgrade", ""),
+            explanation=_text(question.find("generalfeedback")),
+            losses=losses,
+        )
+        yield imported if imported.question else replace(imported, lines=lines.within([question]))
+
+
+def _text(element: Element | None) -> str:
+    if element is None:
+        return ""
+    text = element.find("text")
+    if text is None or not len(text):
+        return moodle_text(_plain(element), element.get("format", "html").removesuffix("_auto_format"))
+    # HTML that was written without escaping it.
+    return html_text(inner_xml(text))
+
+
+def _plain(element: Element) -> str:
+    return str(element.findtext("text", "")).strip()
+
+
+def _key(question: Element) -> QuizQuestion:
+    """An answer with a part of the points counts as wrong, unless students choose several."""
+    kind, answers = question.get("type", ""), question.findall("answer")
+    shares = {answer: decimal_of(answer.get("fraction") or "0") for answer in answers}
+    right = [answer for answer in answers if shares[answer] >= 100]
+    if kind == "multichoice":
+        several = question.findtext("single", "").strip() in {"false", "0"}
+        choices = [(_text(each), share > 0 if several else share >= 100) for each, share in shares.items()]
+        return choice_key(choices, choose_all=several)
+    if kind == "truefalse" and right:
+        word = _plain(right[0]).lower()
+        return true_or_false(is_true=word == "true" or (word != "false" and right[0] is answers[0]))
+    if kind == "shortanswer":
+        match_case = question.findtext("usecase", "").strip() in {"1", "true"}
+        return text_key(without_wildcards(list(map(_plain, right))), match_case=match_case)
+    if kind == "numerical":
+        ranges = [
+            (decimal_of(_plain(answer)), decimal_of(answer.findtext("tolerance", "").strip() or "0"))
+            for answer in right
+        ]
+        return number_key(ranges, question.findtext("units/unit/unit_name", "").strip())
+    if kind == "matching":
+        pairs = question.findall("subquestion")
+        return matching_key([(_text(each), each.findtext("answer/text", "")) for each in pairs])
+    if kind == "essay" and not question.xpath("responseformat[. = 'noinline'] | attachmentsrequired[. > 0]"):
+        return essay_key()
+    raise other_kind(_("file upload") if kind == "essay" else kind)

@@ -1,0 +1,188 @@
+"""QTI 1.2, as Canvas exports quizzes and courses."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from dataclasses import replace
+from decimal import Decimal
+from functools import partial
+
+from bot.client import QuizQuestion
+from bot.content.quiz_formats.accounting import Aside, Imported
+from bot.content.quiz_formats.imported import (
+    GAP,
+    PICTURE,
+    between,
+    choice_key,
+    decimal_of,
+    essay_key,
+    import_question,
+    lost_feedback,
+    lost_share,
+    number_key,
+    opinion_key,
+    other_kind,
+)
+from bot.content.quiz_formats.markup import Element, XmlLines, html_text, inner_xml
+from bot.content.quiz_formats.matching import matching_key
+from bot.content.quiz_formats.typed_answers import text_key
+from bot.core.command import BadValue
+from bot.core.i18n import _
+
+_KINDS = re.compile(r"(multiple_(choice|answers|response)|true_false|short_answer|numerical|fib)\b")
+_WITH_GAPS = ("fill_in_multiple_blanks", "multiple_dropdowns")
+"""These kinds of questions are read only if they have a single gap."""
+_SCORES = ".//respcondition/setvar[1][. > 0][not(@action = 'Subtract' or @varname = 'Respondus_Incorrect')]"
+"""Selects the score of each condition that gives points. Respondus also counts wrong pairs."""
+_POINTS = ("points_possible", "cc_weighting", "respondusapi_qpoints")
+_READ = "presentation//material | resprocessing | itemfeedback[@ident='general_fb']//material"
+_SETTINGS = ".//qtimetadata | .//selection_ordering | .//qticomment"
+
+
+def read_qti(root: Element, lines: XmlLines, *, is_survey: bool = False) -> Iterator[Imported | Aside]:
+    """In a survey, Canvas marks a choice as right although none is."""
+    points_by_group = {
+        group: group.findtext("selection_ordering//points_per_item") for group in root.iter("section")
+    }
+    yield Aside(lines.within(root.xpath(_SETTINGS)))
+    picks = root.xpath(".//section[item]/selection_ordering//selection_number[. < count(../../../item)]")
+    yield Aside(lines.within(picks), _("Students get all questions of a group."))
+    for item in root.iter("item", "sourcebank_ref", "bankentry_item"):
+        if item.tag != "item":
+            why = _("It is drawn from a question bank. Export that bank too.")
+            title = next(item.iterancestors("section"), item).get("title", "")
+            yield Imported(title, None, lines.within([item]), why)
+            continue
+        fields = {
+            field.findtext("fieldlabel", "").strip(): field.findtext("fieldentry", "").strip()
+            for field in item.iter("qtimetadatafield", "qti_metadatafield")
+        }
+        kind = fields.get("question_type") or fields.get("cc_profile", "")
+        kind = kind.removeprefix("cc.").removesuffix(".v0p1").removesuffix("_question")
+        if fields.get("respondusapi_qtype") in {"essay", "matching"}:
+            kind = fields["respondusapi_qtype"]
+        of_group = points_by_group.get(item.getparent())
+        points = of_group or next(filter(None, map(fields.get, _POINTS)), "")
+        is_opinion = is_survey or (re.fullmatch(r"0(\.0*)?", points) is not None and not item.xpath(_SCORES))
+        imported = import_question(
+            _question_text(item, kind),
+            partial(_key, item, kind, is_opinion=is_opinion),
+            lines.within(item.xpath(_READ)),
+            title=re.sub(r"^(Question|Frage) ?\d*$", "", item.get("title", "")),
+            points=points,
+            explanation=_text(item.xpath("itemfeedback[@ident='general_fb']//material")),
+            losses=_losses(item, "opinion" if is_opinion else kind, lines),
+        )
+        yield imported if imported.question else replace(imported, lines=lines.within([item]))
+
+
+def _losses(item: Element, kind: str, lines: XmlLines) -> list[Aside]:
+    scores = item.xpath(_SCORES)
+    is_partial = kind == "multiple_answers" or len({score.text for score in scores}) > 1
+    negative = item.xpath(".//respcondition/setvar[. < 0 or (@action = 'Subtract' and . > 0)]")
+    return [
+        *lost_share("50", lines.within(scores if is_partial and kind not in {"matching", "opinion"} else ())),
+        *lost_share("-50", lines.within(negative)),
+        lost_feedback(lines.within(item.xpath("itemfeedback[not(@ident = 'general_fb')]"))),
+    ]
+
+
+def _question_text(item: Element, kind: str) -> str:
+    """The text beside the choices is either the name of a gap, or a part of the question."""
+    text = _text(item.xpath("presentation//material[not(ancestor::response_lid)]"))
+    if kind == "matching":
+        return text
+    beside = _text(item.xpath("presentation//response_lid//material[not(ancestor::response_label)]"))
+    names_gap = beside and (kind in _WITH_GAPS or f"[{beside}]" in text)
+    return text.replace(f"[{beside}]", GAP) if names_gap else f"{text}\n{beside}"
+
+
+def _text(materials: list[Element]) -> str:
+    parts = (part for material in materials for part in material)
+    return "\n".join(map(_part_text, parts)).strip()
+
+
+def _part_text(part: Element) -> str:
+    if part.tag in {"matbreak", "altmaterial", "qticomment"}:
+        return ""
+    if part.tag not in {"mattext", "matemtext"}:
+        return PICTURE
+    text = inner_xml(part) if len(part) else part.text or ""
+    return html_text(text) if len(part) or "html" in part.get("texttype", "") else text
+
+
+def _key(item: Element, kind: str, *, is_opinion: bool) -> QuizQuestion:
+    if kind == "essay" or (is_opinion and kind == "short_answer"):
+        return essay_key()
+    if kind == "matching":
+        return matching_key(_pairs(item))
+    return _key_of_response(item, kind, is_opinion=is_opinion)
+
+
+def _key_of_response(item: Element, kind: str, *, is_opinion: bool) -> QuizQuestion:
+    responses = item.xpath("presentation//*[starts-with(name(), 'response_') and name() != 'response_label']")
+    if len(responses) != 1 or (kind and not _KINDS.match(kind) and kind not in _WITH_GAPS):
+        raise other_kind(kind.replace("_", " ") or "QTI")
+    if responses[0].get("rcardinality") == "Ordered":
+        raise other_kind("ordering")
+    choose_all = kind == "multiple_answers" or responses[0].get("rcardinality") == "Multiple"
+    conditions = _rewarded(item, choose_all=choose_all)
+    values = [
+        (equal.text or "").strip()
+        for condition in conditions
+        for equal in condition.xpath(".//varequal[not(ancestor::not)]")
+    ]
+    if kind == "numerical" or item.xpath(".//render_fib[@fibtype='Decimal' or @fibtype='Integer']"):
+        return number_key([each for condition in conditions for each in _ranges(condition)])
+    if responses[0].tag != "response_lid":
+        return text_key(values, match_case=bool(item.xpath(".//respcondition//varequal[@case='Yes']")))
+    right = set(values)
+    choices = [
+        (_text(label.findall(".//material")), label.get("ident") in right)
+        for label in responses[0].iter("response_label")
+    ]
+    texts = [text for text, _is_right in choices]
+    if kind == "fill_in_multiple_blanks":
+        return text_key(texts)
+    if is_opinion:
+        return opinion_key(texts, choose_all=choose_all)
+    return choice_key(choices, choose_all=choose_all)
+
+
+def _pairs(item: Element) -> list[tuple[str, str]]:
+    """Each response is an item, and lists all choices."""
+    right = {
+        equal.get("respident"): (equal.text or "").strip()
+        for score in item.xpath(_SCORES)
+        for equal in score.getparent().iter("varequal")
+    }
+    pairs = []
+    for response in item.iter("response_lid"):
+        choices = {
+            each.get("ident"): _text(each.findall(".//material")) for each in response.iter("response_label")
+        }
+        pairs.append((_text(response.findall("material")), choices.get(right.get(response.get("ident")), "")))
+        pairs += [("", choice) for choice in choices.values()]
+    return pairs
+
+
+def _rewarded(item: Element, *, choose_all: bool) -> list[Element]:
+    """The conditions that give the most points and, if students choose several, all that add points."""
+    scores = {score: decimal_of(score.text or "0") for score in item.xpath(_SCORES)}
+    most = max(scores.values(), default=0)
+    return [
+        score.getparent()
+        for score, points in scores.items()
+        if points == most or (choose_all and score.get("action") == "Add")
+    ]
+
+
+def _ranges(condition: Element) -> list[tuple[Decimal, Decimal]]:
+    low, high, exact = (
+        [decimal_of(limit.text or "") for limit in condition.iter(*tags)]
+        for tags in (("vargte", "vargt"), ("varlte", "varlt"), ("varequal",))
+    )
+    if len(low) != len(high):
+        raise BadValue(_("It has several right numbers."))
+    return [*map(between, low, high), *((number, Decimal(0)) for number in exact)]

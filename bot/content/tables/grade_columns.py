@@ -1,0 +1,286 @@
+"""Finds out which column of a gradebook has the students, and which ones the grades for which assignment.
+
+Systems add something to the titles of assignments: `Clocks (448213)` is from Canvas, `Assignment: Clocks
+(Real)` from Moodle, and `Clocks [Total Pts: 10 Score] |574262` from Blackboard.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+
+from bot.arguments import YES_WORDS
+from bot.arguments.titles import id_of
+from bot.client import Assignment, User
+from bot.content.tables.columns import (
+    NAME_CHARACTERS_READ,
+    PERSON_COLUMNS,
+    UNUSED_COLUMNS,
+    find_columns,
+    parse_columns,
+    plain,
+    unknown_column,
+)
+from bot.content.tables.csv_files import Sheet
+from bot.content.tables.student_rows import StudentRows
+from bot.core import phrases
+from bot.core.command import BadValue, Part
+from bot.core.i18n import N_, _
+from documents.tables import Row
+from protos.shared.name_search import plain_words
+
+STUDENT = "student"
+"""The meaning of the column with the students. The others are ids of assignments."""
+
+_EXAMPLE = N_("Type the columns like this: student: Login, “Clocks”: Homework 1")
+_ID_AFTER_TITLE = re.compile(r".*\((A[1-9]\d{0,8})\)(?:\s*\(\d+\))?", re.IGNORECASE)
+"""`Clocks (A1)`, or `Clocks (A1) (448213)`: Canvas appends its own id to the name."""
+_ID_AT_START = re.compile(r"(A[1-9]\d{0,8})(?::.*)?", re.IGNORECASE)
+_MAXIMUM_IN_NAME = re.compile(r"(?:total pts|gesamtpunktzahl|maxpoints): ?([\d.,]+)", re.IGNORECASE)
+_MAXIMUM_COLUMN = re.compile(
+    r"max(?:imum)?[ _]?(?:points|grade|score)|points[ _](?:max|possible)", re.IGNORECASE
+)
+_AFTER_TITLE = re.compile(
+    r" ?(?:\(\d+\)|\((?:real|punkte)\)|\[(?:total pts|gesamtpunktzahl)[^]]*score[^]]*\])? ?(?:\| ?\d+)?$",
+    re.IGNORECASE,
+)
+_BEFORE_TITLE = re.compile(r"^[^\W\d_]+:\s+")
+_TOTAL = re.compile(
+    r".*\b(?:current|final) (?:score|points|grade)|.*\b(?:total|gesamt)\b(?! pts).*", re.I | re.S
+)
+_COMPUTED = re.compile(
+    rf"{_TOTAL.pattern}|.* - (?:max points|submission time|lateness.*)"
+    r"|.*\((?:percentage|letter|prozentsatz|buchstabe)\)|.*\bpercentage\].*"
+    r"|\d[\d.]*: .* \([\d.]+ pts\)"  # one question in Gradescope
+    rf"|{_MAXIMUM_COLUMN.pattern}|view count|submission (?:id|count)|unnamed: \d+|#|nr\.?",
+    re.IGNORECASE | re.DOTALL,
+)
+"""Columns with numbers that are not the points for one assignment."""
+_IN_ENGLISH = {
+    "benutzername": "username",
+    "kennung": "username",
+    "aufgabe": "assignment",
+    "punkte": "points",
+    "rückmeldung": "feedback",
+    "kommentar": "feedback",
+}
+"""The German names of the columns of a file with one row per grade."""
+_NUMBER = re.compile(r"\d{1,5}(?:[.,]\d*)?", re.ASCII)
+
+
+@dataclass(frozen=True, slots=True)
+class GradeColumns:
+    student: Mapping[str, int]
+    """The position of each column about the student, by its meaning in PERSON_COLUMNS."""
+    assignments: Sequence[tuple[str, int]]
+    """The id of an assignment and the position of its column. The id may not exist, or be there twice."""
+    others: Sequence[int]
+    """The positions of the columns that are skipped."""
+
+
+def long_columns(names: Sequence[str]) -> dict[str, int]:
+    """The position of each column of a file with one row per grade, by its English name."""
+    return {_IN_ENGLISH.get(name, name): place for place, name in enumerate(map(str.casefold, names))}
+
+
+def has_row_per_grade(columns: Mapping[str, int]) -> bool:
+    """`columns`: as `long_columns` returns them."""
+    return columns.keys() >= {"username", "assignment", "points"}
+
+
+def find_grade_columns(
+    sheet: Sheet, assignments: Sequence[Assignment], students: Sequence[User], chosen: Mapping[str, str]
+) -> GradeColumns:
+    """`chosen`: the names of columns by their meaning, as the user gave them."""
+    student = student_columns(sheet, chosen)
+    if student.keys() == {"name"}:
+        student = {_student_identifier(sheet.rows, student["name"], students) or "name": student["name"]}
+    places = {name: place for place, name in enumerate(sheet.columns)}
+    named = [
+        (meant if meant.startswith("A") else id_of(meant, assignments) or meant, places[name])
+        for meant, name in chosen.items()
+        if meant != STUDENT and name in places
+    ]
+    free = [place for place in places.values() if place not in student.values()]
+    if not named:
+        with_ids = ((_id_in(sheet.columns[place], assignments), place) for place in free)
+        named = [(id_, place) for id_, place in with_ids if id_]
+    grade_places = {place for _, place in named}
+    others = [
+        place for place in free if place not in grade_places and not is_about_students(sheet.columns[place])
+    ]
+    return GradeColumns(student, named, others)
+
+
+def student_columns(sheet: Sheet, chosen: Mapping[str, str]) -> Mapping[str, int]:
+    """The columns about the student, identified by their names. `chosen`: as in `find_grade_columns`."""
+    if has_row_per_grade(columns := long_columns(sheet.columns)):
+        return {"username": columns["username"]}
+    if chosen.get(STUDENT) in sheet.columns:
+        return {"name": sheet.columns.index(chosen[STUDENT])}
+    return find_columns(sheet.columns, PERSON_COLUMNS)
+
+
+def is_about_students(name: str) -> bool:
+    return plain(name) in UNUSED_COLUMNS or bool(find_columns([name], PERSON_COLUMNS))
+
+
+def parse_grade_columns(words: str) -> Mapping[str, str]:
+    """Reads "student: Login, A1: HW 1", also with a title in quotes for the id. Raises BadValue."""
+    found = parse_columns(words, (STUDENT, r"A[1-9]\d{0,8}", r'["“„][^"“”]+["“”]'), _EXAMPLE)
+    return {meaning.upper() if meaning[0] in "aA" else meaning: name for meaning, name in found.items()}
+
+
+@dataclass(frozen=True, slots=True)
+class GuessedColumns:
+    """Columns that nothing identifies, with a guess for each."""
+
+    names: Sequence[str]
+    """The columns of the file."""
+    student: str
+    """The column that has the students. Empty if it is known, or if no column has them."""
+    grades: Mapping[str, Assignment | None]
+    """The columns with grades, and the likeliest assignment of each."""
+    known: Mapping[str, str]
+    """The other columns, as in `find_grade_columns`."""
+
+    def question(self) -> Part:
+        examples = [f"{phrases.quoted(each.title)}: {name}" for name, each in self.grades.items() if each]
+        examples += [f"{phrases.quoted(_('Title'))}: {name}" for name in self.grades]
+        example = examples[0] if examples else f"{STUDENT}: {self.student}"
+        if not self.is_complete:
+            names = ", ".join(map(phrases.shorten, self.grades))
+            ask = _(
+                "Which assignment has these grades: {names}? Type for example: {example}",
+                names=names,
+                example=example,
+            )
+            return Part(ask, self._read_answer)
+        students, skipped = _("the students"), _("not imported")
+        lines = [
+            _("I do not know these columns. Is this right?"),
+            *([f"{phrases.shorten(self.student)}: {students}"] if self.student else []),
+            *(
+                f"{phrases.shorten(name)}: {phrases.item_label(each.id, each.title) if each else skipped}"
+                for name, each in self.grades.items()
+            ),
+            _("To change this, type all columns to import, for example: {example}", example=example),
+        ]
+        return Part("\n".join(lines), self._read_answer)
+
+    @property
+    def is_complete(self) -> bool:
+        """Whether the guess is enough for an import."""
+        return bool(self.known) or any(self.grades.values())
+
+    def _read_answer(self, answer: str) -> str:
+        student = {STUDENT: self.student} if self.student else {}
+        if self.is_complete and answer.strip().lower() in YES_WORDS:
+            chosen = {**self.known} | {each.id: name for name, each in self.grades.items() if each}
+        else:
+            chosen = {**parse_grade_columns(answer)}
+            for name in chosen.values():
+                if name not in self.names:
+                    raise BadValue(unknown_column(name, self.names))
+        return ", ".join(f"{meaning}: {name}" for meaning, name in {**student, **chosen}.items())
+
+
+def guess_columns(
+    sheet: Sheet, assignments: Sequence[Assignment], students: Sequence[User]
+) -> GuessedColumns | None:
+    """Guesses what unknown columns contain. Returns None if there is nothing to ask the user."""
+    if has_row_per_grade(long_columns(sheet.columns)):
+        return None
+    columns = find_grade_columns(sheet, assignments, students, {})
+    known = {id_: sheet.columns[place] for id_, place in columns.assignments}
+    unmatched = [each for each in assignments if each.id not in known and not each.withdrawn]
+    others = [sheet.columns[place] for place in columns.others if _has_numbers(sheet.rows, place)]
+    named = [name for name in others if not _COMPUTED.fullmatch(_shortened(name))]
+    if not named and not known:  # the export of one assignment, where the total is its points
+        named = [name for name in others if _TOTAL.fullmatch(_shortened(name))]
+    # If "Lab 1" is known to be A6, the numbers of the other columns say nothing about their ids.
+    by_number = all(_id_by_number(name) in {"", id_} for id_, name in known.items())
+    grades = {}
+    for name in named:
+        grades[name] = guess = _most_similar(name, unmatched, by_number=by_number)
+        unmatched = [each for each in unmatched if each is not guess]
+    student = ""
+    if not columns.student:
+        free = (place for place in columns.others if sheet.columns[place] not in grades)
+        student = next(
+            (sheet.columns[place] for place in free if _student_identifier(sheet.rows, place, students)), ""
+        )
+    has_question = (student or any(grades.values())) if known else grades
+    return GuessedColumns(sheet.columns, student, grades, known) if has_question else None
+
+
+def column_name(assignment: Assignment, assignments: Sequence[Assignment]) -> str:
+    """The title, by which Canvas finds its own assignment. It gets the id if an import would not find it."""
+    title = assignment.title
+    is_clear = _id_in(title, assignments) == assignment.id
+    return title if is_clear else f"{title} ({assignment.id})"
+
+
+def stated_maxima(sheet: Sheet, place: int) -> list[str]:
+    """For each row, the maximum of the points in this column, or an empty text. Blackboard and Brightspace
+    have it in the column's name, Gradescope and Moodle in another column."""
+    name = sheet.columns[place].casefold()
+    for at, other in enumerate(sheet.columns):
+        if _MAXIMUM_COLUMN.fullmatch(other.casefold().removeprefix(f"{name} - ")):
+            return [row.cells[at] for row in sheet.rows]
+    match = _MAXIMUM_IN_NAME.search(_shortened(name))
+    return [match[1] if match else ""] * len(sheet.rows)
+
+
+def _id_in(name: str, assignments: Sequence[Assignment]) -> str:
+    """The id of the assignment that a column names, or an empty text. A title such as "A2" goes before the
+    id A2, which instructors rarely see."""
+    name = _shortened(name)
+    if match := _ID_AFTER_TITLE.fullmatch(name):
+        return match[1].upper()
+    leading_id = match[1].upper() if (match := _ID_AT_START.fullmatch(name)) else ""
+    if _COMPUTED.fullmatch(name) or is_about_students(name):
+        return leading_id
+    title = _AFTER_TITLE.sub("", name)
+    return id_of(title, assignments) or id_of(_BEFORE_TITLE.sub("", title), assignments) or leading_id
+
+
+def _shortened(name: str) -> str:
+    return " ".join(name[:NAME_CHARACTERS_READ].split())
+
+
+def _most_similar(name: str, assignments: Sequence[Assignment], *, by_number: bool) -> Assignment | None:
+    """The likeliest assignment for a column, by words of its title or by a number: "HW 2" may be A2."""
+    words = set(plain_words(_AFTER_TITLE.sub("", _shortened(name))))
+    shared = {each.id: len(words & set(plain_words(each.title))) for each in assignments}
+    best = max(assignments, key=lambda each: shared[each.id], default=None)
+    if best is not None and 2 * shared[best.id] >= len(plain_words(best.title)):
+        return best
+    id_ = _id_by_number(name) if by_number else ""
+    return next((each for each in assignments if each.id == id_), None)
+
+
+def _id_by_number(name: str) -> str:
+    number = re.search(r"\d+", _AFTER_TITLE.sub("", _shortened(name)))
+    return f"A{int(number[0])}" if number else ""
+
+
+def _has_numbers(rows: Sequence[Row], place: int) -> bool:
+    filled = [row.cells[place] for row in rows if row.cells[place]]
+    return bool(filled) and 2 * sum(_NUMBER.fullmatch(cell) is not None for cell in filled) > len(filled)
+
+
+def _student_identifier(rows: Sequence[Row], place: int, students: Sequence[User]) -> str:
+    """What identifies the students in a column, by its meaning in PERSON_COLUMNS. Empty if nothing does."""
+    usernames = {each.username for each in students}
+    sourced_ids = {each.sourced_id.lstrip("0") for each in students if each.sourced_id}
+    people = StudentRows({}, students)
+    cells = [row.cells[place] for row in rows if row.cells[place]]
+    matches = {
+        "username": sum(cell.lower().partition("@")[0] in usernames for cell in cells),
+        "sourced_id": sum(cell.lstrip("0") in sourced_ids for cell in cells),
+        "name": sum(bool(people.called(cell)) for cell in cells),
+    }
+    best = max(matches, key=lambda meaning: matches[meaning])
+    return best if 2 * matches[best] >= len(cells) > 0 else ""

@@ -1,0 +1,110 @@
+"""The gradebook as a file: a column for each assignment, as in Canvas, or a row for each grade."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+
+from bot.client import Grade
+from bot.content.tables.gaps import without_gaps
+from bot.content.tables.grade_columns import column_name
+from bot.content.tables.gradebook import Gradebook
+from bot.core.phrases import plain_points
+from bot.replies.grade_lines import is_from_tests
+
+CANVAS_COLUMNS = ("Student", "ID", "SIS User ID", "SIS Login ID", "Section")
+POINTS_POSSIBLE = "Points Possible"
+CANVAS_EXCUSED = "EX"
+"""Canvas uses these names in every language. "Points Possible" marks the row with the maximum points."""
+CANVAS_TOTAL = "Current Score"
+"""In percent. Canvas calculates this column itself and ignores it in imports."""
+CANVAS_LETTER = "Current Grade"
+TOTAL_COLUMN = "course_total"
+LETTER_COLUMN = "letter"
+_STUDENT_COLUMNS = ("username", "name", "sis_id")
+GRADE_COLUMNS: Mapping[str, Callable[[Grade], str]] = {
+    "assignment": lambda grade: grade.assignment_id,
+    "title": lambda grade: grade.assignment_title,
+    "submission": lambda grade: grade.id,
+    "points": lambda grade: "excused" if grade.excused else plain_points(grade.earned),
+    "points_max": lambda grade: plain_points(grade.maximum),
+    "late_percent": lambda grade: str(grade.late_percent),
+    "deducted": lambda grade: plain_points(grade.deducted_hundredths),
+    "score": lambda grade: "" if grade.excused else plain_points(grade.score_hundredths),
+    "state": lambda grade: "released" if grade.released else "draft",
+    "version": lambda grade: str(grade.version),
+    "grader": lambda grade: "(tests)" if is_from_tests(grade) else grade.grader,
+    "graded_at": lambda grade: grade.graded_at.strftime("%Y-%m-%dT%H:%M:%SZ"),
+    "rubric": lambda grade: ", ".join(
+        f"{each.criterion}:{plain_points(each.earned)}" for each in grade.rubric
+    ),
+    "feedback": lambda grade: grade.feedback,
+    "files": lambda grade: ", ".join(file.name for file in grade.files),
+}
+"""The columns of a file with a row for each grade, and how each gets its cell."""
+SUBMISSION_COLUMNS = ("folder", "attempt", "submitted_at", "late")
+"""Columns that only the files of /download have."""
+LONG_COLUMNS = (*_STUDENT_COLUMNS, *GRADE_COLUMNS)
+
+
+def canvas_rows(book: Gradebook) -> list[list[str]]:
+    titles = [f"{each.title} ({each.id})" for each in book.assignments]
+    possible = [plain_points(each.maximum) for each in book.assignments]
+    last = _total_columns(book, CANVAS_TOTAL, CANVAS_LETTER)
+    rows = [
+        [*CANVAS_COLUMNS, *titles, *last],
+        [f"    {POINTS_POSSIBLE}", "", "", "", "", *possible, *("" for _name in last)],
+    ]
+    for student in book.students:
+        scores = [_canvas_score(book.grade_for(student.username, each.id)) for each in book.assignments]
+        totals = _total_cells(book, student.username)
+        person = (student.display_name, "", student.sourced_id, student.username, ", ".join(student.sections))
+        rows.append([*person, *scores, *totals])
+    return rows
+
+
+def canvas_tables(book: Gradebook) -> list[bytes]:
+    """The CSV files for Canvas. They have the titles that it matches, and neither gaps nor totals."""
+    head = [*CANVAS_COLUMNS, *(column_name(each, book.assignments) for each in book.assignments)]
+    rows = [head, *(row[: len(head)] for row in canvas_rows(book)[1:])]
+    return without_gaps(rows, head_rows=2, scores=len(book.assignments), gap="")
+
+
+def workbook_rows(book: Gradebook) -> list[list[str | float]]:
+    """The rows of the Canvas export, with numbers that spreadsheets can calculate with."""
+    head, *rows = canvas_rows(book)
+    first, end = len(CANVAS_COLUMNS), len(head) - book.has_letters
+    return [[*head], *([*row[:first], *map(_number_or_text, row[first:end]), *row[end:]] for row in rows)]
+
+
+def _number_or_text(cell: str) -> str | float:
+    return cell if not cell or cell == CANVAS_EXCUSED else float(cell)
+
+
+def long_rows(book: Gradebook) -> list[list[str]]:
+    rows = [[*LONG_COLUMNS, *_total_columns(book, TOTAL_COLUMN, LETTER_COLUMN)]]
+    for student in book.students:
+        for assignment in book.assignments:
+            if grade := book.grade_for(student.username, assignment.id):
+                totals = _total_cells(book, student.username)
+                person = (student.username, student.display_name, student.sourced_id)
+                rows.append([*person, *(cell(grade) for cell in GRADE_COLUMNS.values()), *totals])
+    return rows
+
+
+def _total_columns(book: Gradebook, total: str, letter: str) -> list[str]:
+    """Returns `total` if the course has a total, and `letter` if it has letter grades."""
+    return [*([total] if book.totals else []), *([letter] if book.has_letters else [])]
+
+
+def _total_cells(book: Gradebook, student: str) -> list[str]:
+    """The total in percent and its letter. They are empty if no grade counts yet."""
+    total = book.totals.get(student)
+    if total is None or total.percent_hundredths is None:
+        return _total_columns(book, "", "")
+    return _total_columns(book, plain_points(total.percent_hundredths), total.letter)
+
+
+def _canvas_score(grade: Grade | None) -> str:
+    if grade is None:
+        return ""
+    return CANVAS_EXCUSED if grade.excused else plain_points(grade.score_hundredths)

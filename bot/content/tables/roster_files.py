@@ -1,0 +1,409 @@
+"""Reads rosters: tables of users as school systems export them, and as people write them."""
+
+from __future__ import annotations
+
+import re
+import unicodedata
+from collections.abc import Mapping, Sequence, Set
+from dataclasses import dataclass, replace
+from itertools import chain, product
+from types import MappingProxyType
+
+from bot import arguments
+from bot.arguments.sections import listed
+from bot.client import RosterRow
+from bot.content.files.archives import ReceivedArchive
+from bot.content.tables import csv_files
+from bot.content.tables.columns import (
+    PERSON_COLUMNS,
+    PLACEHOLDERS,
+    UNUSED_COLUMNS,
+    find_columns,
+    plain,
+    unknown_column,
+)
+from bot.content.tables.csv_files import BadSheet, Problem, Sheet
+from bot.content.tables.grade_export import POINTS_POSSIBLE
+from bot.content.tables.roster_sections import count_members, read_sections, section_columns
+from bot.content.tables.spoilt_cells import may_be_spoilt, please_check, repaired_id, why_lost
+from bot.core import phrases
+from bot.core.command import BadFiles
+from bot.core.i18n import N_, AnyText, LazyText, _, ngettext
+from documents.tables import Row
+from documents.tables.workbook import is_workbook
+from protos.limits import DISPLAY_NAME_CHARACTERS_MAX, EMAIL_CHARACTERS_MAX, SOURCED_ID_CHARACTERS_MAX
+from protos.texts import search_words
+
+_COLUMNS: Mapping[str, Sequence[str]] = {
+    **PERSON_COLUMNS,
+    "given_name": (*PERSON_COLUMNS["given_name"], "preferredfirstname", "preferred/firstname"),
+    "role": ("role", "role1", "rolle"),
+    "enabled": ("enableduser", "enabled", "availability", "aktiv"),
+    "disabled": ("suspended", "deleted", "gesperrt", "gelöscht", "droppedon"),
+    "waiting": ("waitlistposition", "wartelistenplatz"),
+    "status": ("status", "enrollmentstatus", "registrationstatus", "registrationtype"),
+    "password": ("password", "passwort"),
+}
+"""The usual names of the columns, by meaning."""
+_MEANINGS: Mapping[str, LazyText] = {
+    "username": N_("user names"),
+    "name": N_("people's names"),
+}
+"""The columns that every roster needs."""
+_OTHER_ROLES = frozenset(
+    {
+        *("parent", "guardian", "relative", "aide", "observer", "counselor", "proctor", "guest", "user"),
+        *("eltern", "elternteil", "gast"),
+    }
+)
+_YES = frozenset(
+    {"", "true", "yes", "1", "y", "wahr", "ja", "vrai", "oui", "verdadero", "sí", "si", "vero", "waar"}
+)
+_NO = frozenset({"false", "no", "0", "n", "falsch", "nein", "faux", "non", "falso", "onwaar", "nee"})
+_ACTIVE = frozenset({"", "active", "enrolled", "registered", "aktiv", "angemeldet"})
+_INACTIVE = frozenset(
+    {"tobedeleted", "inactive", "deleted", "suspended", "dropped", "withdrawn", "waitlist", "waitlisted"}
+    | {"inaktiv", "gelöscht", "gesperrt", "abgemeldet", "warteliste"}
+)
+_FULL_NAME = re.compile(r"[^\W\d_][^\d@]*[ ,][^\d@]*")
+_IS_DATA = re.compile(r"\d+|[^\s@]+@[^\s@]+")
+"""Matches cells that cannot be the name of a column: numbers and e-mail addresses."""
+_EMAIL = re.compile(r"[^\s'\"„“‘;,:<(@][^;:<(@\n]*@[\w-]+(?:\.[\w-]+)+")
+"""Only a separator begins an address. Its end alone, as lee@ of "anna lee@", may be somebody else's."""
+_TOTAL = re.compile(r"(?i)(?:(?:grand |sub)?total|sum|count|(?:ins)?gesamt|summe|anzahl):?(?:\s\d[^\t@]*+)+")
+"""The cells of a row that sums up, joined by tabs. Somebody called Sum has a cell that is no number."""
+_USERS_FILE, _ROLES_FILE = "users.csv", "roles.csv"
+"""The files of an export in the format of OneRoster 1.2 or School Data Sync 2.1."""
+_IN_USERS_FILE = frozenset({"usermasteridentifier", "activedirectorymatchid"})
+"""These columns identify the users.csv of such an export."""
+
+
+@dataclass(frozen=True, slots=True)
+class Roster:
+    rows: tuple[RosterRow, ...]
+    lines: tuple[int, ...]
+    """The line number of each row."""
+    with_roles: bool
+    """Whether the file has a column for the role."""
+    left_out: int
+    """The number of skipped rows, which are not enabled."""
+    remarks: tuple[AnyText, ...]
+    id_column: str = ""
+    """The name of the column with the student numbers."""
+    with_addresses: bool = False
+    """Whether the file has a column for the e-mail address."""
+
+
+@dataclass(frozen=True, slots=True)
+class UnknownColumn:
+    """A column that the roster needs, and that has none of the usual names."""
+
+    meaning: str
+    candidates: Mapping[str, str]
+    """The names of columns with the first cell of each, the most likely column first."""
+
+    @property
+    def question(self) -> str:
+        return _("Which column has the {meaning}?", meaning=_MEANINGS[self.meaning])
+
+
+def find_unknown_column(content: bytes, chosen: Mapping[str, str]) -> UnknownColumn | None:
+    """The next column to ask for. `chosen`: the names of columns by meaning. Raises BadFiles, BadSheet."""
+    sheet = _sheet(content)
+    columns = _columns(sheet.columns, chosen)
+    missing = _missing(columns)
+    if not missing:
+        return None
+    free = [place for place in range(len(sheet.columns)) if place not in columns.values()]
+    form = arguments.USERNAME if missing == "username" else _FULL_NAME
+
+    def fitting(place: int) -> int:
+        return sum(form.fullmatch(row.cells[place].lower()) is not None for row in sheet.rows)
+
+    if not free or 2 * max(map(fitting, free)) < len(sheet.rows):
+        return None  # this is no roster
+    if data := next((name for name in sheet.columns if _IS_DATA.fullmatch(name)), None):
+        raise BadFiles(
+            _(
+                "The first row must have the names of the columns, such as username and name. It has {cell}.",
+                cell=phrases.shorten(data),
+            )
+        )
+    likely = sorted(free, key=fitting, reverse=True)
+    return UnknownColumn(missing, {sheet.columns[place]: sheet.rows[0].cells[place] for place in likely})
+
+
+def read_roster(content: bytes, chosen: Mapping[str, str] = MappingProxyType({})) -> Roster:
+    """`chosen` has the names of the columns that the user chose, by meaning. Raises BadFiles, and BadSheet
+    with all errors."""
+    sheet = _sheet(content)
+    columns = _columns(sheet.columns, chosen)
+    if missing := _missing(columns):
+        raise BadFiles(_("The column with the {meaning} is missing.", meaning=_MEANINGS[missing]))
+    stray = [str(row.line) for row in sheet.rows if _is_header_or_total(row, sheet.columns)]
+    cells = [(row, _cells(row, columns)) for row in sheet.rows if str(row.line) not in stray]
+    cells = [(row, each) for row, each in cells if not _is_of_gradebook(row, each)]
+    enabled = [(row.line, each) for row, each in cells if _is_enabled(each)]
+    people = [(line, each) for line, each in enabled if _role(each) != ""]
+    if not people:
+        raise BadFiles(_("Nothing to import: no user in the file is enabled."))
+    remarks: list[AnyText] = [sheet.remark] if sheet.remark else []
+    if stray:
+        remarks.append(_("Skipped lines with column names or a total: {lines}", lines=listed(stray)))
+    if "role" not in columns:
+        remarks.append(_("The file has no column role: new users become students."))
+    if others := sorted({each["role"] for _, each in enabled if _role(each) == ""}):
+        remarks.append(
+            ngettext(
+                "Skipped {count} person with another role: {roles}.",
+                "Skipped {count} people with other roles: {roles}.",
+                len(enabled) - len(people),
+                roles=", ".join(map(phrases.shorten, others)),
+            )
+        )
+    statuses = {phrases.shorten(each.get("status", "")) for _, each in people}
+    if unknown := sorted(status for status in statuses if plain(status) not in _ACTIVE):
+        remarks.append(_("Rows with this status are imported too: {statuses}", statuses=listed(unknown)))
+    if any("@" in each["username"] for _, each in people):
+        remarks.append(_("User names are the part of the e-mail address before the @."))
+    if any(each.get("password") for _, each in cells):
+        remarks.append(_("The file contains passwords. They are not imported; please delete the file."))
+    places = _section_places(sheet.columns, chosen)
+    sections = _sections(sheet, places)
+    if sizes := count_members(sections[line] for line, _each in people):
+        quoted = ", ".join(f"“{sheet.columns[place]}”" for place in places)
+        counts = [f"{phrases.shorten(name)} ({count})" for name, count in sizes]
+        remarks.append(_("Sections, from {columns}: {sections}", columns=quoted, sections=listed(counts)))
+    if unused := _unused(sheet.columns, [*columns.values(), *places]):
+        remarks.append(_("Not used: {columns}.", columns=", ".join(map(phrases.shorten, unused))))
+    id_column = phrases.shorten(sheet.columns[columns["sourced_id"]]) if "sourced_id" in columns else ""
+    problems, doubtful = _spoilt_cells(sheet, dict(people).keys(), columns, places)
+    rows = _rows(people, id_column, sections, problems)
+    if problems:
+        raise BadSheet(sorted(problems, key=lambda problem: problem.line))
+    return Roster(
+        tuple(rows.values()),
+        tuple(rows),
+        "role" in columns,
+        len(cells) - len(enabled),
+        (*doubtful, *remarks),
+        id_column,
+        "email" in columns,
+    )
+
+
+def _section_places(names: Sequence[str], chosen: Mapping[str, str]) -> list[int]:
+    """Raises BadFiles."""
+    if "section" not in chosen:
+        return section_columns(names)
+    places = [place for place, name in enumerate(names) if plain(name) == plain(chosen["section"])]
+    if not places and chosen["section"] != arguments.NONE:
+        raise BadFiles(unknown_column(chosen["section"], names))
+    return places
+
+
+def _sections(sheet: Sheet, places: Sequence[int]) -> Mapping[int, tuple[str, ...]]:
+    """The sections of each row, by line number."""
+    cells = [[row.cells[place] for place in places] for row in sheet.rows]
+    found = read_sections([sheet.columns[place] for place in places], cells)
+    return {row.line: own for row, own in zip(sheet.rows, found, strict=True)}
+
+
+def _sheet(content: bytes) -> Sheet:
+    """The table of users. In the newer formats of OneRoster and School Data Sync, the roles are in another
+    file."""
+    if not content.startswith(b"PK\x03\x04") or is_workbook(content):
+        sheet = csv_files.read(content)
+        names = {name.casefold() for name in sheet.columns}
+        if names & _IN_USERS_FILE and "role" not in names:
+            raise BadFiles(
+                _(
+                    "This file has no roles: they are in roles.csv. Send the whole export as a zip file, "
+                    "with users.csv and roles.csv."
+                )
+            )
+        return sheet
+    archive = ReceivedArchive("zip", content)
+    files = {file.name.casefold(): file for file in archive.files}
+    if _USERS_FILE not in files:
+        raise BadFiles(_("The zip file has no {name}.", name=_USERS_FILE))
+    users = csv_files.read(archive.read(files[_USERS_FILE]))
+    if _ROLES_FILE not in files:
+        return users
+    roles = csv_files.read(archive.read(files[_ROLES_FILE]))
+    return _with_roles(users, roles)
+
+
+def _with_roles(users: Sheet, roles: Sheet) -> Sheet:
+    """Adds each user's primary role, or else the first."""
+    place = {name.casefold(): place for place, name in enumerate(roles.columns)}
+    if not {"usersourcedid", "role"} <= place.keys() or "sourcedid" not in map(str.casefold, users.columns):
+        raise BadFiles(_("{name} does not have the columns of OneRoster.", name=_ROLES_FILE))
+    role_of: dict[str, str] = {}
+    kind = place.get("roletype", place["role"])
+    for row in sorted(roles.rows, key=lambda row: row.cells[kind].casefold() != "primary"):
+        role_of.setdefault(row.cells[place["usersourcedid"]], row.cells[place["role"]])
+    id_place = [name.casefold() for name in users.columns].index("sourcedid")
+    rows = (replace(row, cells=(*row.cells, role_of.get(row.cells[id_place], ""))) for row in users.rows)
+    return replace(users, columns=(*users.columns, "role"), rows=tuple(rows))
+
+
+def _unused(names: Sequence[str], places: Sequence[int]) -> list[str]:
+    """The names of the ignored columns, except those that common systems always export."""
+    known = {*UNUSED_COLUMNS, *chain.from_iterable(_COLUMNS.values())}
+    return [name for place, name in enumerate(names) if place not in places and plain(name) not in known]
+
+
+def _columns(names: Sequence[str], chosen: Mapping[str, str]) -> dict[str, int]:
+    """The position of each known column."""
+    found = find_columns(names, _COLUMNS)
+    found |= {meaning: names.index(name) for meaning, name in chosen.items() if name in names}
+    if "email" in found:
+        found.setdefault("username", found["email"])
+    return found
+
+
+def _missing(columns: Mapping[str, int]) -> str:
+    """The meaning of a necessary column that was not found, else empty."""
+    if "username" not in columns:
+        return "username"
+    return "" if columns.keys() & {"name", "given_name", "family_name"} else "name"
+
+
+def _cells(row: Row, columns: Mapping[str, int]) -> dict[str, str]:
+    cells = {meaning: " ".join(row.cells[place].split()) for meaning, place in columns.items()}
+    return cells | {
+        meaning: repaired_id(cells[meaning]) for meaning in cells.keys() & {"username", "sourced_id"}
+    }
+
+
+def _spoilt_cells(
+    sheet: Sheet, lines: Set[int], columns: Mapping[str, int], section_places: Sequence[int]
+) -> tuple[list[Problem], list[str]]:
+    """The errors for cells in these lines that have lost their value, and remarks on doubtful ones."""
+    meanings = dict.fromkeys(section_places, "section")
+    meanings |= {place: meaning for meaning, place in columns.items() if meaning in PERSON_COLUMNS}
+    lost, doubtful = [], []
+    for row, (place, meaning) in product((row for row in sheet.rows if row.line in lines), meanings.items()):
+        cell = row.cells[place]
+        # A look-up gives #N/A for those who have none.
+        is_none = meaning in {"section", "sourced_id", "email"} and plain(cell) in PLACEHOLDERS
+        if not is_none and (why := why_lost(cell, row)):
+            lost.append(Problem(row.line, f"{phrases.shorten(sheet.columns[place])}: {why}"))
+        elif may_be_spoilt(cell, row, meaning):
+            doubtful.append(phrases.capitalize(str(Problem(row.line, please_check(cell)))))
+    return lost, phrases.first_lines(doubtful, csv_files.PROBLEMS_SHOWN)
+
+
+def _is_header_or_total(row: Row, names: Sequence[str]) -> bool:
+    """Lists that were pasted together have the column names several times."""
+    filled = [cell for cell in row.cells if cell]
+    repeated = {*map(plain, filled)} & {*map(plain, names)}
+    return len(repeated) > max(1, len(filled) / 2) or _TOTAL.fullmatch("\t".join(filled)) is not None
+
+
+def _is_of_gradebook(row: Row, cells: Mapping[str, str]) -> bool:
+    """Rows of Canvas that are about no person: instructors also send its gradebook as a list of students."""
+    if cells["username"]:
+        name = cells.get("name") or f"{cells.get('family_name')} {cells.get('given_name')}"
+        return search_words(name) == ["student", "test"]
+    names = {cells.get(meaning) for meaning in ("name", "family_name", "given_name")}
+    return POINTS_POSSIBLE in names or all(cell.endswith("Posting") for cell in row.cells if cell)
+
+
+def _is_enabled(cells: Mapping[str, str]) -> bool:
+    status, enabled, *marks = (
+        plain(cells.get(each, "")) for each in ("status", "enabled", "disabled", "waiting")
+    )
+    return status not in _INACTIVE and enabled not in _NO and set(marks) <= _NO | PLACEHOLDERS
+
+
+def _role(cells: Mapping[str, str]) -> str | None:
+    """The role in the classroom, empty for people who have none here, and None for an unknown word."""
+    word = plain(cells.get("role", "student"))
+    return "" if word in _OTHER_ROLES else arguments.ROLE_NAMES.get(word)
+
+
+def _rows(
+    enabled: Sequence[tuple[int, Mapping[str, str]]],
+    id_column: str,
+    sections: Mapping[int, tuple[str, ...]],
+    problems: list[Problem],
+) -> dict[int, RosterRow]:
+    """The people by line number. The rows of a person are merged if they differ only in the section.
+    Errors are added to `problems`."""
+    rows: dict[int, RosterRow] = {}
+    seen: dict[str, int] = {}
+    for line, cells in enabled:
+        row = replace(_row(line, cells, id_column, problems), sections=sections[line])
+        first = rows.get(seen.get(row.username, 0))
+        if first and row.sections and replace(first, sections=row.sections) == row:
+            rows[seen[row.username]] = replace(
+                first, sections=tuple(dict.fromkeys(first.sections + row.sections))
+            )
+            continue
+        if row.username in seen:
+            repeated = _(
+                "{username} is already in line {line}", username=row.username, line=seen[row.username]
+            )
+            problems.append(Problem(line, f"username: {repeated}"))
+        elif row.username:
+            seen[row.username] = line
+        rows[line] = row
+    return rows
+
+
+def _row(line: int, cells: Mapping[str, str], id_column: str, problems: list[Problem]) -> RosterRow:
+    """Errors are added to `problems`."""
+
+    def wrong(field: str, sentence: AnyText) -> None:
+        problems.append(Problem(line, f"{field}: {sentence}"))
+
+    username = cells["username"].lower().partition("@")[0]
+    if not username:
+        wrong("username", _("the user name is missing"))
+    elif not arguments.USERNAME.fullmatch(username):
+        wrong(
+            "username",
+            _(
+                "“{value}” is not a user name: use 2 to 32 of a-z, 0-9, dot, underscore and hyphen",
+                value=phrases.shorten(cells["username"]),
+            ),
+        )
+    name = cells.get("name") or " ".join(
+        part for part in (cells.get("given_name", ""), cells.get("family_name", "")) if part
+    )
+    if not name:
+        wrong("name", _("the name is missing"))
+    elif len(name) > DISPLAY_NAME_CHARACTERS_MAX:
+        wrong("name", _("a name has at most {count} characters", count=DISPLAY_NAME_CHARACTERS_MAX))
+    role = _role(cells)
+    if role is None:
+        wrong(
+            "role",
+            _(
+                "“{value}” is not a role; write student, assistant, instructor or administrator",
+                value=phrases.shorten(cells["role"]),
+            )
+            if cells["role"]
+            else _("the role is missing; write student, assistant, instructor or administrator"),
+        )
+    enabled = cells.get("enabled", "")
+    if enabled.casefold() not in _YES:
+        wrong("enabledUser", _("“{value}” is neither true nor false", value=phrases.shorten(enabled)))
+    sourced_id = cells.get("sourced_id", "")
+    if plain(sourced_id) in PLACEHOLDERS:
+        sourced_id = ""
+    elif len(sourced_id) > SOURCED_ID_CHARACTERS_MAX:
+        wrong(id_column, _("an id has at most {count} characters", count=SOURCED_ID_CHARACTERS_MAX))
+    return RosterRow(
+        username=username, display_name=name, role=role or "", sourced_id=sourced_id, email=_email(cells)
+    )
+
+
+def _email(cells: Mapping[str, str]) -> str:
+    """The first address. Lists have "n/a" or "-" for none, and some have addresses as user names."""
+    text = f"{cells.get('email', '')};{cells['username']}"[: 2 * EMAIL_CHARACTERS_MAX]
+    visible = "".join(each for each in text if unicodedata.category(each) != "Cf")
+    found = _EMAIL.search(unicodedata.normalize("NFC", visible))
+    return found[0] if found and len(found[0]) <= EMAIL_CHARACTERS_MAX else ""
