@@ -110,7 +110,7 @@ learn_new_examples() {
 
 # Everything else works without it. Arguments: pip's options for the versions.
 install_site_generator() {
-    local requirements=bot/manual/requirements.txt
+    local requirements=bot/tools/manual/requirements.txt
     .venv/bin/python -m pip install --no-compile --disable-pip-version-check --only-binary zensical "$@" -r $requirements >/dev/null 2>&1 ||
         echo "The web chat shows the manual as plain text until this succeeds: .venv/bin/pip install -r $requirements" >&2
 }
@@ -184,7 +184,7 @@ case "$command" in
     generate)
         need dev
         # Each one needs the files of those before it.
-        for module in protos bot.generate_values lms_cluster.generate bot.generate tests.docs; do
+        for module in protos bot.tools.generate_values lms_cluster.generate bot.tools.generate tests.docs; do
             echo "== $module"
             .venv/bin/python -m "$module"
         done

@@ -15,7 +15,7 @@ from babel.messages.catalog import Catalog
 from babel.messages.pofile import read_po
 
 import bot
-from bot import arguments, generate
+from bot import arguments
 from bot.client import Recipient
 from bot.core.chat_state import ChatState, Session, Settings, using_locale
 from bot.core.command import BadValue, Registry
@@ -24,6 +24,7 @@ from bot.core.errors import LmsError
 from bot.core.i18n import LANGUAGES, N_, _, current_language, ngettext, translation, using_language
 from bot.core.messages import Incoming, Reply, Role
 from bot.core.richtext import bold, lines, plain
+from bot.tools import generate
 from tests.bot.catalog import catalog, forms, placeholders
 from tests.bot.place import Chatting, Place, as_shown
 
@@ -183,7 +184,7 @@ def texts(tmp_path_factory: pytest.TempPathFactory) -> Catalog:
 @pytest.mark.parametrize("language", TRANSLATED)
 def test_every_text_is_translated_and_no_other(language: str, texts: Catalog) -> None:
     translated = {message.id for message in catalog(language) if all(forms(message.string))}
-    assert translated == {message.id for message in texts if message.id}, "run `python -m bot.generate`"
+    assert translated == {message.id for message in texts if message.id}, "run `python -m bot.tools.generate`"
 
 
 @pytest.mark.parametrize("language", TRANSLATED)

@@ -27,10 +27,10 @@ from bot.core.engine import Engine
 from bot.core.messages import Handler, OutgoingFile, Reply
 from bot.core.phrases import format_size
 from bot.core.shown_answers import ShownAnswers
-from bot.manual.pages import TYPED_COMMAND
 from bot.notifications.approvals import Approvals
 from bot.notifications.notifier import Notifier
 from bot.state.store import BotStore
+from bot.tools.manual.pages import TYPED_COMMAND
 from bot.transcript import Expect, Step
 from bot.transcript_player import ScriptAdapter, Transcript, TranscriptFailed
 from tests.docs.pages import DOCS

@@ -11,7 +11,7 @@ from functools import cache
 from itertools import pairwise
 from pathlib import Path
 
-from bot.manual.pages import parse
+from bot.tools.manual.pages import parse
 
 ROOT = Path(__file__).parents[2]
 DOCS = ROOT / "docs"

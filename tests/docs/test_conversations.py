@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.generate import full_registry
+from bot.tools.generate import full_registry
 from tests.docs.conversations import TRANSCRIPTS, transcript_of, typed_commands, with_conversations
 from tests.docs.pages import DOCS, PAGES
 

@@ -11,10 +11,10 @@ import pytest
 from lxml import html
 from playwright.async_api import expect
 
-from bot.generate import full_registry
-from bot.manual import site
-from bot.manual.build import COMMAND_PAGES, BuildFailed, build
-from bot.manual.pages import command_pages, guides
+from bot.tools.generate import full_registry
+from bot.tools.manual import site
+from bot.tools.manual.build import COMMAND_PAGES, BuildFailed, build
+from bot.tools.manual.pages import command_pages, guides
 from tests.bot.commands.chatting import Chat
 from tests.bot.web.browser.tabs import PHONE, chromium, opened
 from tests.bot.web.serving import PUBLIC, serving

@@ -12,7 +12,7 @@ import numpy as np
 import pytest
 
 from bot.core.messages import Role
-from bot.generate import full_registry
+from bot.tools.generate import full_registry
 from bot.understanding import training
 from bot.understanding.current_model import FILE, model_for
 from bot.understanding.intents import NONE, QUESTION, intents, value_names

@@ -14,9 +14,9 @@ from aiohttp import web
 
 from bot.adapters.web.settings import WebSettings
 from bot.adapters.web.static import StaticFile
-from bot.manual import site
-from bot.manual.build import COMMAND_PAGES
-from bot.manual.pages import CommandPages
+from bot.tools.manual import site
+from bot.tools.manual.build import COMMAND_PAGES
+from bot.tools.manual.pages import CommandPages
 
 _INLINE_SCRIPT = re.compile(rb"<script>(.*?)</script>", re.DOTALL)
 

@@ -7,9 +7,9 @@ from random import Random
 
 import pytest
 
-from bot import generate_values
 from bot.client import AssignmentRules, JoinMatch, JoinRequest, Query, QueryState
 from bot.client.types import VALUES, file_from, from_message, to_message
+from bot.tools import generate_values
 from protos import lms_pb2
 
 MESSAGES = lms_pb2.DESCRIPTOR.message_types_by_name

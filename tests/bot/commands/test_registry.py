@@ -6,7 +6,6 @@ import re
 
 import pytest
 
-from bot import generate
 from bot.app import menus
 from bot.client import User
 from bot.commands.chat.help import usage
@@ -20,6 +19,7 @@ from bot.core.completion import Completer
 from bot.core.conversation import ChatConversation
 from bot.core.i18n import LANGUAGES, using_language
 from bot.core.messages import PERMISSIONS, Incoming, Reply, Role
+from bot.tools import generate
 from protos import lms_pb2
 from protos.shared.topics import TOPIC_OF_EVENT
 from tests.bot.commands.chatting import Chat
@@ -155,7 +155,7 @@ def test_the_reference_has_each_command_once_and_no_other(registry: Registry) ->
 def test_the_reference_in_the_tree_is_current() -> None:
     """So a change of who may use a command shows on that page."""
     current = generate.commands_page(generate.full_registry())
-    assert generate.COMMANDS_PAGE.read_text("utf-8") == current, "run `python -m bot.generate`"
+    assert generate.COMMANDS_PAGE.read_text("utf-8") == current, "run `python -m bot.tools.generate`"
 
 
 @pytest.mark.parametrize("language", LANGUAGES)

@@ -8,7 +8,7 @@ from bot.core import dialog
 from bot.core.command import FIELDS_MIN
 from bot.core.forms import asks_secret
 from bot.core.parser import quote
-from bot.generate import full_registry
+from bot.tools.generate import full_registry
 from tests.bot.web.client import Json, Page, buttons_of, text_of
 
 pytestmark = pytest.mark.slow

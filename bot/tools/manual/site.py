@@ -7,8 +7,8 @@ import logging
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from bot.manual.build import COMMAND_PAGES, HERE, ROOT, BuildFailed, build
-from bot.manual.pages import command_pages
+from bot.tools.manual.build import COMMAND_PAGES, HERE, ROOT, BuildFailed, build
+from bot.tools.manual.pages import command_pages
 
 log = logging.getLogger(__name__)
 

@@ -1,4 +1,4 @@
-"""`python -m bot.generate` updates docs/commands.md, and the translations in `bot/locale/`.
+"""`python -m bot.tools.generate` updates docs/commands.md, and the translations in `bot/locale/`.
 
 Texts without a translation are shown in English.
 """
@@ -31,7 +31,7 @@ from bot.understanding.intents import intents
 from protos.errors import ERRORS, FIELD_ERRORS
 from protos.texts import TEXTS, WORDS
 
-COMMANDS_PAGE = Path(__file__).parents[1] / "docs" / "commands.md"
+COMMANDS_PAGE = Path(__file__).parents[2] / "docs" / "commands.md"
 
 OPENING = """\
 # Commands
@@ -48,7 +48,7 @@ OPENING = """\
 - The bot asks for required arguments that you leave out. It always asks for files and passwords.
 - In a class group you can only use the commands that say so. All others need a private chat.
 
-This page is generated: after changing a command, run `python -m bot.generate`.
+This page is generated: after changing a command, run `python -m bot.tools.generate`.
 """
 
 COMMON = """\

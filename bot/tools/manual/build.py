@@ -20,7 +20,15 @@ from tempfile import TemporaryDirectory
 
 from markdown_it.token import Token
 
-from bot.manual.pages import MARKDOWN, CommandPages, command_pages, guides, linked_files, parse, target_of
+from bot.tools.manual.pages import (
+    MARKDOWN,
+    CommandPages,
+    command_pages,
+    guides,
+    linked_files,
+    parse,
+    target_of,
+)
 
 HERE = Path(__file__).parent
 ROOT = HERE.parents[1]

@@ -1,15 +1,15 @@
-"""`python -m bot.manual FOLDER` builds the manual for any web server. A broken link or anchor fails it."""
+"""`python -m bot.tools.manual FOLDER` builds the manual for any web server. A broken link or anchor fails it."""
 
 from __future__ import annotations
 
 import argparse
 from pathlib import Path
 
-from bot.manual.build import BuildFailed, build
+from bot.tools.manual.build import BuildFailed, build
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(prog="python -m bot.manual", description=__doc__)
+    parser = argparse.ArgumentParser(prog="python -m bot.tools.manual", description=__doc__)
     parser.add_argument("folder", type=Path, help="a folder that does not exist yet")
     try:
         build(parser.parse_args().folder, strict=True)

@@ -10,12 +10,12 @@ from pathlib import Path
 from setuptools.build_meta import *  # noqa: F403
 from setuptools.command.build_py import build_py
 
-ROOT = Path(__file__).parents[1]
+ROOT = Path(__file__).parents[2]
 FOR_THE_MODEL = ("babel", "numpy")
 
 
 def get_requires_for_build_wheel(config_settings: object = None) -> list[str]:
-    for_the_site = (ROOT / "bot/manual/requirements.txt").read_text("utf-8").splitlines()
+    for_the_site = (ROOT / "bot/tools/manual/requirements.txt").read_text("utf-8").splitlines()
     project = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["project"]
     return [
         *(line for line in for_the_site if not line.startswith("#")),
@@ -29,8 +29,8 @@ class BuildWithGeneratedFiles(build_py):  # type: ignore[misc]
         if self.editable_mode:
             return
         # These need the requirements above.
-        from bot.manual.build import build  # noqa: PLC0415
-        from bot.manual.site import PACKAGED  # noqa: PLC0415
+        from bot.tools.manual.build import build  # noqa: PLC0415
+        from bot.tools.manual.site import PACKAGED  # noqa: PLC0415
         from bot.understanding.current_model import FILE, load_model  # noqa: PLC0415
 
         site = Path(self.build_lib) / PACKAGED.relative_to(ROOT)

@@ -1,0 +1,1 @@
+"""Builds the wheel, the manual and the generated files."""
