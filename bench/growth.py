@@ -25,6 +25,8 @@ from zipfile import ZipFile
 from bench.cluster import cpu_seconds
 from bench.large_class import ASSIGNMENTS_MIN, OVERDUE, PASSWORD, QUIZ, TEAMWORK, Size, write_class
 from bench.prepared_state import copy_contents
+from bot.adapters.transcript import Press, parse_action
+from bot.adapters.transcript_player import ScriptAdapter
 from bot.adapters.web.viewer.gradebook import gradebook_view
 from bot.app import STORE_FILE, Classroom, open_classroom, run_adapter, sign_in
 from bot.commands.overview.source import begin
@@ -32,8 +34,6 @@ from bot.config import from_file
 from bot.core.conversation import ChatConversation
 from bot.core.messages import Handler, Incoming, Reply
 from bot.state.store import BotStore
-from bot.transcript import Press, parse_action
-from bot.transcript_player import ScriptAdapter
 from lms_cluster.config import CLUSTER_FILE
 from lms_cluster.dev_cluster.cluster import LocalCluster
 from lms_cluster.node.data_dir import restore_node

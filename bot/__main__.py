@@ -18,6 +18,9 @@ from typing import Any
 
 import structlog
 
+from bot.adapters.sync_directory import add_arguments, run_sync
+from bot.adapters.transcript import TranscriptError
+from bot.adapters.transcript_player import Transcript, TranscriptFailed
 from bot.adapters.web import settings as web_settings
 from bot.app import ConsoleOptions, run_console, run_script, run_telegram, run_web
 from bot.client import LmsError
@@ -31,9 +34,6 @@ from bot.config import (
     telegram_settings,
 )
 from bot.state.store import StoreUnreadable
-from bot.sync_directory import add_arguments, run_sync
-from bot.transcript import TranscriptError
-from bot.transcript_player import Transcript, TranscriptFailed
 
 EXIT_FAILED = 1
 EXIT_MISUSED = 2

@@ -20,6 +20,7 @@ from typing import cast
 from bot.adapters.console.adapter import ConsoleAdapter
 from bot.adapters.console.input import PipedLines, PromptLines
 from bot.adapters.console.output import JsonPrinter, Output, TextPrinter
+from bot.adapters.transcript_player import ScriptAdapter, Transcript
 from bot.adapters.web.settings import WebSettings
 from bot.client import LmsClient
 from bot.commands.registry import build_registry
@@ -50,7 +51,6 @@ from bot.state.standby.seals import Seal
 from bot.state.standby.shared_drafts import SharedDrafts
 from bot.state.state_lock import only_one
 from bot.state.store import BotStore
-from bot.transcript_player import ScriptAdapter, Transcript
 
 log = logging.getLogger(__name__)
 

@@ -9,7 +9,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import NoReturn
 
-from bot.sync_directory import add_arguments as add_sync_arguments
+from bot.adapters.sync_directory import add_arguments as add_sync_arguments
 from demo import own_course, programming
 from demo.classroom import (
     Account,

@@ -8,11 +8,11 @@ from collections import deque
 from collections.abc import Container, Sequence
 from itertools import takewhile
 
+from bot.adapters.transcript import Action, Line, Press, SendFiles
 from bot.core.blocks import Table
 from bot.core.dispatcher import parse_command
 from bot.core.messages import Button, Reply
 from bot.core.vocabulary import CONFIRM_WORDS, cancels
-from bot.transcript import Action, Line, Press, SendFiles
 
 # These labels are what the releases showed, so they do not follow the catalog.
 _CONFIRM = frozenset({"Confirm", "Bestätigen"})

@@ -18,6 +18,7 @@ from pathlib import Path
 
 from bot.adapters.earlier_scripts import EarlierScript
 from bot.adapters.former_buttons import former_button
+from bot.adapters.transcript import Press, ReplyTo
 from bot.core.file_content import content_at
 from bot.core.i18n import _
 from bot.core.messages import (
@@ -31,7 +32,6 @@ from bot.core.messages import (
     Reply,
 )
 from bot.core.phrases import format_size
-from bot.transcript import Press, ReplyTo
 from documents.large_files import Content
 
 MESSAGES_MAX = 50

@@ -9,11 +9,11 @@ import tempfile
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from bot import transcript
+from bot.adapters import transcript
+from bot.adapters.transcript_player import ScriptAdapter, Transcript, TranscriptFailed
 from bot.app import STORE_FILE, open_classroom, run_adapter
 from bot.config import from_file
 from bot.state.store import BotStore
-from bot.transcript_player import ScriptAdapter, Transcript, TranscriptFailed
 from demo.classroom import Account, open_or_create, start
 from lms_cluster.config import CLUSTER_FILE
 from lms_cluster.dev_cluster.classrooms import exists

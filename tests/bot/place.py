@@ -7,6 +7,7 @@ from dataclasses import dataclass, field, replace
 from itertools import count
 from pathlib import Path
 
+from bot.adapters.transcript import shown
 from bot.core.chat_state import Session
 from bot.core.command import (
     EVERYONE,
@@ -38,7 +39,6 @@ from bot.core.messages import (
 )
 from bot.core.richtext import plain
 from bot.state.store import BotStore
-from bot.transcript import shown
 
 FILE_BYTES_MAX = 20 * 1024 * 1024
 STUDENT = frozenset({Role.STUDENT})

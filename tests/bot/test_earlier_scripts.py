@@ -7,8 +7,8 @@ import re
 import pytest
 
 from bot.adapters.earlier_scripts import EarlierScript
+from bot.adapters.transcript import parse_action
 from bot.core.messages import Button
-from bot.transcript import parse_action
 from tests.bot.test_pipe import Pipe
 from tests.solo.classroom import seated
 from tests.transcripts.plays import FOLDER

@@ -7,12 +7,12 @@ from pathlib import Path
 
 import pytest
 
-from bot import transcript
+from bot.adapters import transcript
+from bot.adapters.transcript_player import ScriptAdapter, Transcript, TranscriptFailed
 from bot.core.engine import Engine
 from bot.core.messages import OutgoingFile, Reply
 from bot.core.richtext import plain
 from bot.state.store import BotStore
-from bot.transcript_player import ScriptAdapter, Transcript, TranscriptFailed
 from tests.bot.place import Classroom, registry
 
 

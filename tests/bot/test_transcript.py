@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from bot.transcript import (
+from bot.adapters.transcript import (
     Do,
     Expect,
     Line,

@@ -18,9 +18,11 @@ from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from zoneinfo import ZoneInfo
 
-from bot import transcript
+from bot.adapters import transcript
 from bot.adapters.console.output import render
 from bot.adapters.local import is_notification
+from bot.adapters.transcript import Expect, Step
+from bot.adapters.transcript_player import ScriptAdapter, Transcript, TranscriptFailed
 from bot.commands.registry import build_registry
 from bot.core.dates import Calendar
 from bot.core.engine import Engine
@@ -31,8 +33,6 @@ from bot.notifications.approvals import Approvals
 from bot.notifications.notifier import Notifier
 from bot.state.store import BotStore
 from bot.tools.manual.pages import TYPED_COMMAND
-from bot.transcript import Expect, Step
-from bot.transcript_player import ScriptAdapter, Transcript, TranscriptFailed
 from tests.docs.pages import DOCS
 from tests.solo.classroom import SoloClassroom, seated
 from tests.transcripts.leap_runner import leap_runner

@@ -26,8 +26,8 @@ from playwright.async_api import Page, async_playwright, expect
 from bench.browser import BROWSER, MISSING, launch_options
 from bench.cluster import connect
 from bench.tutor import DOWNLOAD_SECONDS_MAX, POLL_SECONDS, indexed_passages, wait_for_models
+from bot.adapters.transcript_player import TranscriptFailed
 from bot.client import LmsClient
-from bot.transcript_player import TranscriptFailed
 from demo.classroom import load_accounts, load_course, open_or_create
 from demo.tour.play import ClusterActions, read_transcript
 from lms_cluster.config import CLUSTER_FILE

@@ -14,8 +14,8 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
+from bot.adapters.transcript_player import Transcript, TranscriptFailed
 from bot.client import LmsClient
-from bot.transcript_player import Transcript, TranscriptFailed
 from lms_cluster.dev_cluster.cluster import LocalCluster
 from lms_cluster.dev_cluster.process import POLL_SECONDS
 from tests.bot.telegram.chatting import Chatting

@@ -10,7 +10,7 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from bot.transcript_player import Transcript
+from bot.adapters.transcript_player import Transcript
 from lms_cluster.dev_cluster.cluster import LocalCluster
 from tests.system.conftest import ask_the_tutor_at, connect
 from tests.system.forked import ForkedCluster

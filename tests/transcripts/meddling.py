@@ -10,9 +10,9 @@ from datetime import UTC, datetime, timedelta
 from functools import partial
 from typing import Any, cast
 
+from bot.adapters.transcript_player import TranscriptFailed
 from bot.client import AssignmentRules, LatePolicy, LmsClient, LmsError
 from bot.core.command import MADE_AT
-from bot.transcript_player import TranscriptFailed
 from tests.world import move_into_the_past, sign_in
 
 Act = Callable[[str], Awaitable[None]]

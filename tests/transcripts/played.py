@@ -8,7 +8,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from zoneinfo import ZoneInfo
 
-from bot.transcript_player import Transcript, TranscriptFailed
+from bot.adapters.transcript_player import Transcript, TranscriptFailed
 from tests.solo.classroom import seated
 from tests.transcripts import recording
 from tests.transcripts.meddling import meddling, without_nodes

@@ -13,6 +13,8 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from bot.adapters.local import is_notification
+from bot.adapters.transcript import Do, Expect, Say, Step
+from bot.adapters.transcript_player import Acts, ScriptAdapter, Transcript
 from bot.app import Classroom, run_adapter
 from bot.client import LmsClient
 from bot.commands.registry import build_registry
@@ -22,8 +24,6 @@ from bot.core.dates import Calendar
 from bot.core.messages import Handler, Incoming, Reply, StreamedReply
 from bot.core.shown_answers import ShownAnswers
 from bot.state.store import BotStore
-from bot.transcript import Do, Expect, Say, Step
-from bot.transcript_player import Acts, ScriptAdapter, Transcript
 from tests.transcripts.recording import RecordingPlayer
 from tests.transcripts.shown_ids import shown_ids
 

@@ -8,9 +8,9 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
 
+from bot.adapters.transcript import Expect, Memory, TranscriptError
+from bot.adapters.transcript_player import Player, Stage, TranscriptFailed
 from bot.core.messages import NOTIFICATION_MARK
-from bot.transcript import Expect, Memory, TranscriptError
-from bot.transcript_player import Player, Stage, TranscriptFailed
 from tests.transcripts import patterns
 
 WAIT_SECONDS = 15.0

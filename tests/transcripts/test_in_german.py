@@ -10,12 +10,12 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
+from bot.adapters.transcript import Action, Expect, Say, Step
+from bot.adapters.transcript_player import Acts, ScriptAdapter, Transcript
 from bot.app import run_adapter
 from bot.core.messages import Incoming, Reply
 from bot.core.richtext import plain
 from bot.state.store import BotStore
-from bot.transcript import Action, Expect, Say, Step
-from bot.transcript_player import Acts, ScriptAdapter, Transcript
 from tests.solo.classroom import seated
 from tests.transcripts.english import English
 from tests.transcripts.meddling import meddling, without_nodes

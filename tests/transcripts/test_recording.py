@@ -2,8 +2,8 @@
 
 import pytest
 
-from bot.transcript import parse
-from bot.transcript_player import TranscriptFailed
+from bot.adapters.transcript import parse
+from bot.adapters.transcript_player import TranscriptFailed
 from tests.transcripts import recording
 from tests.transcripts.played import Played
 

@@ -21,6 +21,7 @@ from bot.adapters.console.input import (
     paths_of_files,
 )
 from bot.adapters.console.output import JsonPrinter, PrintedReply, Printer, SavedFile, beginning, render
+from bot.adapters.transcript import Action, Line, Press, ReplyTo, SendFiles, parse_action
 from bot.client.uploads import UPLOAD_PROGRESS
 from bot.core.completion import Suggestion
 from bot.core.context import using
@@ -28,7 +29,6 @@ from bot.core.errors import LmsError
 from bot.core.i18n import _, set_language
 from bot.core.messages import ChatGone, FileUnavailable, Handler, Incoming, OutgoingFile, Reply, StreamedReply
 from bot.core.richtext import Text
-from bot.transcript import Action, Line, Press, ReplyTo, SendFiles, parse_action
 
 Completions = Callable[[str, str], Awaitable[Sequence[Suggestion]]]
 """Returns the completions of a line in a chat."""

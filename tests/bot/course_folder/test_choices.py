@@ -11,6 +11,7 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
+from bot.adapters.sync_directory import add_arguments, run_sync
 from bot.arguments.weeks import numbered_week
 from bot.config import Config
 from bot.content.course_folder.answers import with_answer
@@ -23,7 +24,6 @@ from bot.content.course_folder.report import all_lines, targets_of
 from bot.content.course_folder.summary import to_schedule
 from bot.core.command import AMENDMENTS, PREPARED, BadValue, Card
 from bot.core.dates import Calendar
-from bot.sync_directory import add_arguments, run_sync
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
 from tests.bot.commands.sync.test_sync import Chats

@@ -6,9 +6,9 @@ from collections.abc import Awaitable, Callable
 from pathlib import Path
 from string import ascii_lowercase
 
+from bot.adapters.transcript import Action, Line, Press, ReplyTo, SendFiles, shown
+from bot.adapters.transcript_player import Player, TranscriptFailed
 from bot.core.messages import NOTIFICATION_MARK
-from bot.transcript import Action, Line, Press, ReplyTo, SendFiles, shown
-from bot.transcript_player import Player, TranscriptFailed
 from tests.bot.telegram.chatting import Chatting
 from tests.bot.telegram.people import Person
 from tests.bot.telegram.protocol import BotMessage, Json

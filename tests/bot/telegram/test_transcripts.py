@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.transcript_player import Transcript
+from bot.adapters.transcript_player import Transcript
 from lms_cluster.dev_cluster.process import free_ports
 from tests.bot.telegram.chatting import Chatting
 from tests.bot.telegram.running import running, webhook_at

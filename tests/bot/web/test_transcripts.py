@@ -11,14 +11,14 @@ from pathlib import Path
 import pytest
 
 from bot.adapters.local import RecentMessages
+from bot.adapters.transcript import Action, Line, Press, ReplyTo, SendFiles, shown
+from bot.adapters.transcript_player import Acts, Player, Transcript, TranscriptFailed
 from bot.adapters.web.arrivals import Arrivals
 from bot.commands.questions import ask
 from bot.core.engine import Engine
 from bot.core.messages import Button, Reply
 from bot.core.richtext import plain
 from bot.state.history import IDS_PER_SECOND
-from bot.transcript import Action, Line, Press, ReplyTo, SendFiles, shown
-from bot.transcript_player import Acts, Player, Transcript, TranscriptFailed
 from tests.bot.web.client import PATIENCE_SECONDS, Json, Page, Refused, buttons_of, text_of
 from tests.bot.web.serving import PUBLIC, serving
 from tests.solo.classroom import seated

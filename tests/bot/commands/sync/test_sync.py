@@ -12,12 +12,12 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
+from bot.adapters.sync_directory import add_arguments, run_sync
 from bot.client import LmsError, NewMaterial
 from bot.config import Config, ConfigError
 from bot.core.command import Card
 from bot.core.messages import Reply
 from bot.core.score_changes import collecting_scores
-from bot.sync_directory import add_arguments, run_sync
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 from tests.bot.course_folder.test_contents import zipped

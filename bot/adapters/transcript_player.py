@@ -8,10 +8,8 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Protocol
 
-from bot import transcript
-from bot.adapters import local
-from bot.core.messages import FileRef, FileUnavailable, Handler, Incoming, Reply, StreamedReply
-from bot.transcript import (
+from bot.adapters import local, transcript
+from bot.adapters.transcript import (
     Action,
     Do,
     Expect,
@@ -24,6 +22,7 @@ from bot.transcript import (
     Step,
     TranscriptError,
 )
+from bot.core.messages import FileRef, FileUnavailable, Handler, Incoming, Reply, StreamedReply
 
 REPLY_SECONDS = 60.0
 
