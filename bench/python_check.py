@@ -6,8 +6,8 @@ import argparse
 from collections import Counter
 from pathlib import Path
 
-from bot.python_check.causes import cause_of
-from bot.python_check.faults import faults_in_file, faults_in_message
+from bot.replies.python_check.causes import cause_of
+from bot.replies.python_check.faults import faults_in_file, faults_in_message
 
 
 def main() -> None:

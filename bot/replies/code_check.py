@@ -13,10 +13,10 @@ from bot.client import Assignment
 from bot.core.i18n import _
 from bot.core.messages import FileRef
 from bot.core.richtext import Text, code, lines, without_control_characters
-from bot.python_check.causes import cause_of
-from bot.python_check.faults import FAULTS_MAX, NAME_ERROR, Fault
-from bot.python_check.pasted import find_python
-from bot.python_check.process import BYTES_MAX, check
+from bot.replies.python_check.causes import cause_of
+from bot.replies.python_check.faults import FAULTS_MAX, NAME_ERROR, Fault
+from bot.replies.python_check.pasted import find_python
+from bot.replies.python_check.process import BYTES_MAX, check
 
 log = logging.getLogger(__name__)
 

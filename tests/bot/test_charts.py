@@ -11,10 +11,21 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot import charts
-from bot.charts import RANGES_MAX, Bar, Cell, as_rows, bars, heading_lines, histogram, picture, ranges, table
 from bot.core.i18n import ngettext, using_language
 from bot.core.phrases import shorten
+from bot.replies import charts
+from bot.replies.charts import (
+    RANGES_MAX,
+    Bar,
+    Cell,
+    as_rows,
+    bars,
+    heading_lines,
+    histogram,
+    picture,
+    ranges,
+    table,
+)
 
 if TYPE_CHECKING:
     from matplotlib.figure import Figure

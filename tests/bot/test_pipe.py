@@ -14,9 +14,9 @@ from typing import Any
 import pytest
 import pytest_asyncio
 
-from bot import charts
 from bot.__main__ import main
 from bot.client import AssignmentRules, NewMaterial, QuizQuestion
+from bot.replies import charts
 from bot.state.store import BotStore
 from tests import programs
 from tests.solo.classroom import SoloClassroom, seated

@@ -7,10 +7,10 @@ from pathlib import Path
 
 import pytest
 
-from bot.python_check import process
-from bot.python_check.causes import cause_of
-from bot.python_check.faults import faults_in_file, faults_in_message
-from bot.python_check.pasted import last_line_of_traceback
+from bot.replies.python_check import process
+from bot.replies.python_check.causes import cause_of
+from bot.replies.python_check.faults import faults_in_file, faults_in_message
+from bot.replies.python_check.pasted import last_line_of_traceback
 
 MESSAGES = ("{}", "Why does this fail?\n{}\nI have tried it twice.", "Help: ```python\n{}\n``` Thanks!")
 

@@ -34,7 +34,7 @@ from bot.core.command import Arg, BadValue
 from bot.core.dates import Calendar
 from bot.core.messages import OutgoingFile
 from bot.core.parser import LINE_CHARACTERS_MAX, BadLine, parse_arguments
-from bot.python_check.pasted import find_python, last_line_of_traceback
+from bot.replies.python_check.pasted import find_python, last_line_of_traceback
 from documents.archives import ArchiveError
 from documents.errors import CannotCheck, ExtractionError
 from documents.exercises.github import CLASSROOM_FILE

@@ -10,7 +10,6 @@ from functools import partial
 
 from bot import arguments
 from bot.arguments.sections import SECTION, by_section
-from bot.charts import Cell, heading_lines, table
 from bot.chat import Chat
 from bot.client import Assignment, Grade, Progress
 from bot.commands.gradebook import router
@@ -42,6 +41,7 @@ from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import GRADEBOOK, Document, OutgoingFile, Reply
 from bot.core.richtext import Content, lines, plain
 from bot.replies import NAME_SEARCH, PAGE, button, card, read_page, searched
+from bot.replies.charts import Cell, heading_lines, table
 from bot.replies.people_lists import nobody_matches
 
 STUDENTS_SHOWN = 16

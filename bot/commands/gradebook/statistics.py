@@ -13,7 +13,6 @@ from bot.arguments.people import (
     unknown_student,
 )
 from bot.arguments.sections import SECTION, by_section
-from bot.charts import Bar, as_rows, bars, histogram, ranges
 from bot.chat import Chat
 from bot.client import Part, Progress
 from bot.commands.assignments.assignments import (
@@ -39,6 +38,7 @@ from bot.core.messages import OutgoingFile, Reply, Role
 from bot.core.richtext import Content
 from bot.core.richtext import label as one_line
 from bot.replies import NAME_SEARCH, PAGE, button, card, read_page, searched
+from bot.replies.charts import Bar, as_rows, bars, histogram, ranges
 from bot.replies.grade_lines import grade_points, total_and_letter
 from bot.replies.people_lists import nobody_matches
 

@@ -57,12 +57,12 @@ from bot.core.errors import unless_failed
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import Button, Reply, Role, StreamedReply, Topic
 from bot.core.richtext import Text, italic, lines, quote
-from bot.python_check.causes import search_words
-from bot.python_check.faults import FAULTS_MAX, NAME_ERROR
-from bot.python_check.pasted import last_line_of_traceback
 from bot.replies import as_saved, button, card, in_rows, saved_card, upload_files
 from bot.replies.code_check import Finding, check_code, is_python
 from bot.replies.mark_lines import about_mark
+from bot.replies.python_check.causes import search_words
+from bot.replies.python_check.faults import FAULTS_MAX, NAME_ERROR
+from bot.replies.python_check.pasted import last_line_of_traceback
 from protos.limits import QUESTION_CHARACTERS_MAX
 from protos.shared.code_in_prose import read_code_in_prose
 from protos.shared.typed_text import has_code

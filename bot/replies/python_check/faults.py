@@ -14,9 +14,9 @@ from importlib.util import decode_source
 from pyflakes.checker import Checker
 from pyflakes.messages import UndefinedName
 
-from bot.python_check.newer_syntax import may_need_newer_python
-from bot.python_check.pasted import Pasted, find_python, is_statement, prints_unquoted_text
-from bot.python_check.paths import Paths
+from bot.replies.python_check.newer_syntax import may_need_newer_python
+from bot.replies.python_check.pasted import Pasted, find_python, is_statement, prints_unquoted_text
+from bot.replies.python_check.paths import Paths
 
 FAULTS_MAX = 3
 SHOWN_CHARACTERS = 200

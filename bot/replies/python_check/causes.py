@@ -6,8 +6,8 @@ import keyword
 import re
 
 from bot.core.i18n import N_, AnyText, _
-from bot.python_check.faults import NAME_ERROR, Fault
-from bot.python_check.pasted import bare_code, prints_unquoted_text
+from bot.replies.python_check.faults import NAME_ERROR, Fault
+from bot.replies.python_check.pasted import bare_code, prints_unquoted_text
 
 _COLON = N_("Python expects a colon (:) in this line, before the block begins.")
 _COMPARE = N_("A single = stores a value. To compare two values, write ==.")

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 from functools import partial
 
-from bot.python_check.faults import Fault, faults_in_file, faults_in_message
+from bot.replies.python_check.faults import Fault, faults_in_file, faults_in_message
 from documents import worker
 from documents.errors import ExtractionError
 from documents.worker.limits import Limits
