@@ -1,4 +1,4 @@
-"""`python -m bot.tools.generate_values` writes `bot/client/values.py`: a dataclass or an enum for everything that
+"""`python -m bot.tools.generate_values` writes `bot/client/values.py`: a dataclass or an enum for all that
 the nodes can answer. It does not import the client, so it also works while that file is outdated."""
 
 from __future__ import annotations

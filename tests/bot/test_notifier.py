@@ -429,9 +429,8 @@ def hand_in(feed: Feed, number: int) -> None:
 async def test_a_question_does_not_wait_behind_hundreds_of_submissions(
     bot: Bot, feed: Feed, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(
-        "bot.notifications.notifier.BURST_SECONDS", 15.0
-    )  # a busy machine reads the burst slowly
+    # A busy machine reads the burst slowly.
+    monkeypatch.setattr("bot.notifications.notifier.BURST_SECONDS", 15.0)
     send = bot.place.send
 
     async def slow(chat: str, reply: Reply) -> tuple[str, ...]:

@@ -1,4 +1,5 @@
-"""`python -m bot.tools.manual FOLDER` builds the manual for any web server. A broken link or anchor fails it."""
+"""`python -m bot.tools.manual FOLDER` builds the manual for any web server.
+A broken link or anchor fails it."""
 
 from __future__ import annotations
 

@@ -31,7 +31,7 @@ from bot.tools.manual.pages import (
 )
 
 HERE = Path(__file__).parent
-ROOT = HERE.parents[1]
+ROOT = HERE.parents[2]
 COMMAND_PAGES = "commands.json"
 SECONDS_MAX = 300
 
@@ -58,7 +58,7 @@ def sources(root: Path) -> dict[Path, Path]:
                 name = "-".join(target.relative_to(root).parts).removesuffix(".md").lstrip(".")
                 found.setdefault(target, Path("source", f"{name}.md"))
     return found | {
-        path: Path(path.name) for path in (HERE / "manual.css", HERE.parent / "adapters/web/page/icon.svg")
+        path: Path(path.name) for path in (HERE / "manual.css", ROOT / "bot/adapters/web/page/icon.svg")
     }
 
 
