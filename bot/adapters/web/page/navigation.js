@@ -36,6 +36,8 @@ const KEY = "homeroom-address";
 
 export const navigation = new Store({
   address: OVERVIEW,
+  /** The address of the place that the user is in. It stays while the chat is in front of it. */
+  place: OVERVIEW,
   /** The panel covers the chat, and has an entry of its own in the history. */
   isCovered: false,
   /** A new object after each Back, Forward and reload, with the reply that the address has. */
@@ -165,6 +167,10 @@ function renew({ id, openedBy }) {
 export function followAddress() {
   const isReload = history.state !== null;
   let usesLink = false;
+  navigation.subscribe(() => {
+    const { address, place } = navigation.state;
+    if (address !== CHAT && address !== place) navigation.set({ place: address });
+  });
   const kept = takeKeptAddress();
   navigation.set({ address: addressIn(location.hash || (location.search && kept) || "") });
 
