@@ -141,6 +141,7 @@ ACTIONS = {
     "withdraw_assignment": "withdraw assignments",
     "withdraw_join_request": "withdraw a request to join",
     "withdraw_material": "withdraw materials",
+    "withdraw_regrade": "withdraw a regrade request",
 }
 """By the field of Command, or by the Kind of a Get."""
 

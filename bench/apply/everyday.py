@@ -198,6 +198,8 @@ def _grading(course: LocalCourse, size: Size) -> None:
     regrade = course.send(student, request_regrade=lms.NewRegrade(assignment_id=RELEASED, reason="Page 2."))
     reply = lms.NewRegradeReply(regrade_id=regrade.item.id, text="You are right.", resolve=True)
     course.send(INSTRUCTOR, reply_regrade=reply)
+    regrade = course.send(student, request_regrade=lms.NewRegrade(assignment_id=RELEASED, reason="Page 3."))
+    course.send(student, withdraw_regrade=lms.NewRegradeWithdrawal(regrade_id=regrade.item.id))
     course.send(INSTRUCTOR, divide_grading=lms.NewDivision(assignment_id=UNGRADED, evenly=True))
     piece = course.send(ASSISTANT, claim=lms.NewClaim(assignment_id=UNGRADED)).piece
     grade = lms.NewPieceGrade(submission_id=piece.submission_id, earned=piece.earned)

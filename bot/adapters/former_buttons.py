@@ -27,6 +27,7 @@ _RENAMED = {
     "Grade in a row|Am Stück bewerten": r"gradenext(:A\d+)?",
     "Add it to .+": rf"{_PICK}v\d.*",
     "Answer": r"resolve:R\d+:close=no",
+    "Resolved|Erledigt": r"resolve:Q\d+",
     "Close it|Abschließen": r"resolve:R\d+",
     "Ask to look again|Um Durchsicht bitten|Add something|Etwas hinzufügen": r"regrade:A\d+",
     "Give more time|Mehr Zeit geben": r"extend:A\d+",

@@ -22,6 +22,7 @@ from bot.client.values import (
     GroupTotalFields,
     ProgressFields,
     QueryFields,
+    QueryState,
     QuizFields,
     QuizQuestionFields,
     Recipient,
@@ -233,6 +234,23 @@ class Query(QueryFields):
     def with_instructors(self) -> bool:
         """Whether the instructors were asked, at first or later."""
         return self.recipient is Recipient.INSTRUCTOR or bool(self.follow_ups)
+
+    @property
+    def can_be_withdrawn(self) -> bool:
+        if self.time_request is not None:
+            return self.time_request.waits
+        return self._lacks_staff_answer and self.state is not QueryState.RESOLVED
+
+    @property
+    def is_withdrawn(self) -> bool:
+        """Whether it was closed before the staff answered."""
+        if self.time_request is not None:
+            return self.time_request.state is TimeRequestState.WITHDRAWN
+        return self._lacks_staff_answer and self.state is QueryState.RESOLVED
+
+    @property
+    def _lacks_staff_answer(self) -> bool:
+        return self.with_instructors and all(each.by_tutor and not each.endorsed_by for each in self.answers)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -251,6 +251,9 @@ class GradingCalls(Calls):
         new = lms_pb2.NewRegradeReply(regrade_id=regrade_id, text=text, resolve=resolve)
         return await self._write(Regrade, request_id, new)
 
+    async def withdraw_regrade(self, request_id: str, regrade_id: str) -> Receipt[Regrade]:
+        return await self._write(Regrade, request_id, lms_pb2.NewRegradeWithdrawal(regrade_id=regrade_id))
+
     async def regrades(self, *, pending: bool) -> list[Regrade]:
         return await self._list(Regrade, lms_pb2.KIND_REGRADE, lms_pb2.Filter(pending=pending))
 

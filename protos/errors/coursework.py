@@ -145,6 +145,7 @@ ERRORS = {
         "{regrade} has {max} messages already; talk to each other.",
     ),
     "ALREADY_RESOLVED": (Code.FAILED_PRECONDITION, "{item} is resolved already."),
+    "REGRADE_WITHDRAWN": (Code.FAILED_PRECONDITION, "The request was withdrawn."),
 }
 
 FIELD_ERRORS = {

@@ -272,7 +272,25 @@ async def request_regrade(chat: Chat, values: Values) -> Reply:
         headline,
         *about_mark(regrade.messages[-1].mark),
         _("The instructors are notified. You will be notified when they answer."),
-        buttons=[button(_("Open the request"), "regrades", regrade.id), menu_button("grades")],
+        buttons=[
+            button(_("Open the request"), "regrades", regrade.id),
+            menu_button("grades"),
+            withdraw_button(regrade),
+        ],
+    )
+
+
+def withdraw_button(regrade: Regrade) -> Button:
+    return button(_("Withdraw the request"), "resolve", regrade.id).dangerous
+
+
+async def withdraw_regrade(chat: Chat, regrade_id: str) -> Reply:
+    receipt = await chat.lms.withdraw_regrade(chat.request_id, regrade_id)
+    return saved_card(
+        receipt,
+        _("Withdrew your regrade request for {work}", work=_regrade_label(chat, receipt.item)),
+        _("You can request a regrade again."),
+        buttons=[menu_button("grades")],
     )
 
 
@@ -404,7 +422,7 @@ def _request_buttons(regrade: Regrade, role: Role) -> list[Button]:
     if role is not Role.INSTRUCTOR:
         if regrade.resolved:
             return [menu_button("grades")]
-        return [button(_("Add a comment"), "regrade", regrade.assignment_id)]
+        return [button(_("Add a comment"), "regrade", regrade.assignment_id), withdraw_button(regrade)]
     look = button(_("Open {item}", item=_work(regrade)), "submissions", regrade.submission_id)
     if regrade.resolved:
         return [look]
@@ -428,7 +446,8 @@ def _regrade_label(chat: Chat, regrade: Regrade) -> str:
 
 def _regrade_row(chat: Chat, regrade: Regrade) -> Row:
     work, when = _regrade_label(chat, regrade), chat.calendar.day(regrade.requested_at)
-    badge = Badge(_("Closed")) if regrade.resolved else Badge(_("Waiting"), Tone.WARNING)
+    closed = _("Withdrawn") if regrade.withdrawn else _("Closed")
+    badge = Badge(closed) if regrade.resolved else Badge(_("Waiting"), Tone.WARNING)
     call = (
         ("gradenext", f"request={regrade.id}") if chat.role is Role.INSTRUCTOR else ("regrades", regrade.id)
     )
@@ -437,6 +456,8 @@ def _regrade_row(chat: Chat, regrade: Regrade) -> Row:
 
 def _regrade_headline(chat: Chat, regrade: Regrade) -> str:
     work = _regrade_label(chat, regrade)
+    if regrade.withdrawn:
+        return _("Regrade request for {work}, withdrawn", work=work)
     if regrade.resolved:
         return _("Regrade request for {work}, closed", work=work)
     return _("Regrade request for {work}, open", work=work)

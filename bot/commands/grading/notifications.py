@@ -62,7 +62,9 @@ def _grade_notice(grade: Grade, headline: str, details: Text | str) -> Notice:
 
 
 @router.notification(Regrade, lms.EVENT_KIND_REGRADE_REQUESTED)
-def regrade_requested(event: Event, regrade: Regrade, calendar: Calendar) -> Notice:
+def regrade_requested(event: Event, regrade: Regrade, calendar: Calendar) -> Notice | None:
+    if regrade.withdrawn:
+        return None
     message = of_event(
         event, [each for each in regrade.messages if each.by_student], lambda each: each.written_at
     )

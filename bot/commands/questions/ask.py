@@ -36,6 +36,7 @@ from bot.commands.questions.answers import (
     unfinished_answer,
 )
 from bot.commands.questions.attachments import FILES, anonymous_file_lines, file_lines, without_text
+from bot.commands.questions.personal_threads import withdrawal_buttons
 from bot.commands.questions.study import STEP, StudyQuestion, pressed_step, typed_study
 from bot.commands.questions.study_replies import step_buttons
 from bot.commands.routing import menu_button
@@ -392,7 +393,11 @@ async def ask(chat: Chat, values: Values) -> Reply | StreamedReply:
             quote(typed),
             *sent_lines(receipt.item.files),
             *((PRIVATE,) if private else ()),
-            buttons=[button(_("Open the question"), "questions", receipt.item.id), menu_button("questions")],
+            buttons=[
+                button(_("Open the question"), "questions", receipt.item.id),
+                menu_button("questions"),
+                *withdrawal_buttons(receipt.item),
+            ],
         )
         return replace(asked, on_reply=f"followup:{receipt.item.id}")
     with chat.shown_answers.asking(chat.incoming.chat):

@@ -140,7 +140,10 @@ async def send_follow_up(chat: Chat, values: Values) -> Reply:
             _("Sent to the instructors under your name"),
             quote(values["text"]),
             *file_lines(files),
-            buttons=[personal_threads.thread_button(receipt.item)],
+            buttons=[
+                personal_threads.thread_button(receipt.item),
+                *personal_threads.withdrawal_buttons(receipt.item),
+            ],
         )
     else:
         sent = saved_card(
@@ -150,7 +153,10 @@ async def send_follow_up(chat: Chat, values: Values) -> Reply:
             *((WITH_EARLIER,) if receipt.item.continues else ()),
             *sent_lines(receipt.item.follow_ups[-1].files),
             *((ONLY_TEXT,) if _hands_over_without_files(receipt.item) else ()),
-            buttons=[button(phrases.open_item(receipt.item.id), "questions", receipt.item.id)],
+            buttons=[
+                button(phrases.open_item(receipt.item.id), "questions", receipt.item.id),
+                *personal_threads.withdrawal_buttons(receipt.item),
+            ],
         )
     return replace(sent, on_reply=f"followup:{receipt.item.id}")
 

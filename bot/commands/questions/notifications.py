@@ -18,7 +18,9 @@ from protos import lms_pb2 as lms
 
 
 @router.notification(Query, lms.EVENT_KIND_QUERY_ASKED)
-def asked(event: Event, query: Query, calendar: Calendar) -> Notice:
+def asked(event: Event, query: Query, calendar: Calendar) -> Notice | None:
+    if query.is_withdrawn:
+        return None
     to_files = ((Button(_("Open the attachments"), f"questions:{query.id}"),),) if query.files else ()
     if query.is_personal:
         details = lines(*personal_threads.message_lines(query, calendar))
@@ -34,7 +36,9 @@ def asked(event: Event, query: Query, calendar: Calendar) -> Notice:
 
 
 @router.notification(Query, lms.EVENT_KIND_QUERY_FOLLOWED_UP)
-def followed_up(event: Event, query: Query, calendar: Calendar) -> Notice:
+def followed_up(event: Event, query: Query, calendar: Calendar) -> Notice | None:
+    if query.is_withdrawn:
+        return None
     follow_up = of_event(event, query.follow_ups, lambda each: each.asked_at)
     words = follow_up.text if follow_up else ""
     files = file_lines(follow_up.files if follow_up else ())

@@ -5,7 +5,7 @@ from __future__ import annotations
 from bot import arguments
 from bot.chat import Chat
 from bot.client import Rating
-from bot.commands.grading.grades import ask_before_closing, open_regrades, reply_to_regrade
+from bot.commands.grading.grades import ask_before_closing, open_regrades, reply_to_regrade, withdraw_regrade
 from bot.commands.questions import personal_threads, router
 from bot.commands.questions.ask import WITH_EARLIER, handover_button
 from bot.commands.questions.earlier_messages import (
@@ -22,6 +22,7 @@ from bot.commands.questions.questions import (
     explaining_not_own,
     read_latest,
 )
+from bot.commands.questions.threads import closed_word
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.command import PREPARED, STAFF, STUDENTS, Arg, BadValue, Card, Choice, Values
@@ -36,8 +37,8 @@ _RATINGS = {Rating.HELPFUL: N_("Helpful"), Rating.WRONG: N_("Wrong")}
 
 async def _open_items(chat: Chat, values: Values) -> list[Choice]:
     """For staff, the regrade requests come first."""
-    regrades = await open_regrades(chat) if chat.role is Role.INSTRUCTOR else []
-    return [*regrades, *as_choices(await read_latest(chat))][:CHOICES_MAX]
+    regrades, questions = await open_regrades(chat), as_choices(await read_latest(chat))
+    return (regrades + questions if chat.role is Role.INSTRUCTOR else questions + regrades)[:CHOICES_MAX]
 
 
 async def _rateable_choices(chat: Chat, values: Values) -> list[Choice]:
@@ -114,9 +115,11 @@ async def rate(chat: Chat, values: Values) -> Reply:
 )
 async def resolve(chat: Chat, values: Values) -> Reply:
     if values["item"].startswith("R"):
-        if chat.role is not Role.INSTRUCTOR:
-            raise BadValue(_("Only instructors can close regrade requests."))
-        return await reply_to_regrade(chat, values)
+        if chat.role is Role.INSTRUCTOR:
+            return await reply_to_regrade(chat, values)
+        if values["text"] or values["close"] is not None:
+            raise BadValue(_("/resolve only withdraws your request. To add a comment, use /regrade."))
+        return await withdraw_regrade(chat, values["item"])
     instructor = chat.role is Role.INSTRUCTOR
     if values["text"] or values["close"] is not None:
         raise BadValue(_only_closes(values["item"], for_staff=instructor))
@@ -125,13 +128,17 @@ async def resolve(chat: Chat, values: Values) -> Reply:
     where = "inbox" if instructor else "questions"
     if receipt.item.is_personal:
         request = receipt.item.time_request
-        closed = _("Resolved") if request is None else personal_threads.outcome(request, chat.calendar)
+        closed = (
+            closed_word(receipt.item) if request is None else personal_threads.outcome(request, chat.calendar)
+        )
         return saved_card(
             receipt, personal_threads.headline(receipt.item), closed, buttons=[menu_button(where)]
         )
     return saved_card(
         receipt,
-        _("Resolved {query}", query=receipt.item.label),
+        _("Withdrew {query}", query=receipt.item.label)
+        if receipt.item.is_withdrawn
+        else _("Resolved {query}", query=receipt.item.label),
         *(() if instructor else (_("A follow-up reopens it."),)),
         buttons=[menu_button(where)],
     )

@@ -9,7 +9,7 @@ from bot.chat import Chat
 from bot.client import Query, Receipt, Recipient
 from bot.commands.questions import router
 from bot.commands.questions.attachments import FILES, file_lines, without_text
-from bot.commands.questions.personal_threads import message_lines, readers, thread_button
+from bot.commands.questions.personal_threads import message_lines, readers, thread_button, withdrawal_buttons
 from bot.core.command import STUDENTS, Arg, Values
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
@@ -69,6 +69,6 @@ def sent_card(chat: Chat, receipt: Receipt[Query]) -> Reply:
         _("Your due date stays the same until the request is granted. You will be notified of the decision.")
         if query.time_request
         else _("You will be notified when it is answered."),
-        buttons=[thread_button(query)],
+        buttons=[thread_button(query), *withdrawal_buttons(query)],
     )
     return replace(sent, on_reply=f"followup:{query.id}")

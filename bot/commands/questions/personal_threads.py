@@ -119,5 +119,12 @@ def staff_buttons(query: Query) -> list[Button]:
     ]
 
 
+def withdrawal_buttons(query: Query) -> list[Button]:
+    """For the student, until the staff has answered or decided."""
+    label = _("Withdraw the message") if query.is_personal else _("Withdraw the question")
+    label = _("Withdraw the request") if query.time_request else label
+    return [button(label, "resolve", query.id).dangerous] if query.can_be_withdrawn else []
+
+
 def thread_button(query: Query) -> Button:
     return button(_("Open the conversation"), "questions", query.id)

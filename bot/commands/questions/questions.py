@@ -201,6 +201,8 @@ def _is_unsure(query: Query) -> bool:
 def _state(query: Query) -> AnyText:
     if query.time_request is not None:
         return personal_threads.STATES[query.time_request.state]
+    if query.is_withdrawn:
+        return _("withdrawn")
     if _is_unsure(query):
         return _STATES["unsure" if any(answer.citations for answer in query.answers) else "unfound"]
     return _STATES[query.state.value]

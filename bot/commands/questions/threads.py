@@ -52,8 +52,7 @@ def personal_thread(chat: Chat, query: Query) -> Reply:
     if query.own:
         buttons = [button(_("Follow up"), "followup", query.id)]
         if is_open:
-            close = button(_("Withdraw the request") if waits else _("Resolved"), "resolve", query.id)
-            buttons.append(close.dangerous if waits else close)
+            buttons += _closing_buttons(query)
     else:
         buttons = personal_threads.staff_buttons(query)
         if query.answers:
@@ -66,10 +65,18 @@ def personal_thread(chat: Chat, query: Query) -> Reply:
         *_messages(chat, query),
         *([_("Not decided yet.")] if waits else [] if query.answers or request else [_("Not answered yet.")]),
         italic(personal_threads.readers(asks_for_time=request is not None)),
-        *([] if is_open or request else [italic(_("Resolved"))]),
+        *([] if is_open or request else [italic(closed_word(query))]),
         buttons=[*buttons, menu_button("questions" if query.own else "inbox")],
     )
     return replace(shown, on_reply=f"{'followup' if query.own else 'answer'}:{query.id}")
+
+
+def _closing_buttons(query: Query) -> list[Button]:
+    return personal_threads.withdrawal_buttons(query) or [button(_("Resolved"), "resolve", query.id)]
+
+
+def closed_word(query: Query) -> str:
+    return _("Withdrawn") if query.is_withdrawn else _("Resolved")
 
 
 def _messages(chat: Chat, query: Query) -> list[Text]:
@@ -98,7 +105,7 @@ def _remarks(query: Query) -> list[Text]:
         (query.private, PRIVATE),
         (query.published and not query.wording, _("In the FAQ.")),
         (query.published and bool(query.wording), _("In the FAQ as: “{question}”", question=query.wording)),
-        (query.state is QueryState.RESOLVED, _("Resolved")),
+        (query.state is QueryState.RESOLVED, closed_word(query)),
     ]
     remarks = [italic(str(words)) for applies, words in conditions if applies]
     if query.rating is not None:
@@ -115,7 +122,7 @@ def _student_buttons(query: Query, withdrawn: set[str]) -> tuple[tuple[Button, .
     rows = list(answer_buttons(query, withdrawn)) if query.recipient is Recipient.TUTOR else []
     last = [] if query.is_about_feedback else [button(_("Follow up"), "followup", query.id)]
     if query.state is not QueryState.RESOLVED:
-        last.append(button(_("Resolved"), "resolve", query.id))
+        last += _closing_buttons(query)
     return (*rows, *([tuple(last)] if last else []), (menu_button("questions"),))
 
 

@@ -31,7 +31,7 @@ from storage.state.models.submissions import Submission
 from storage.state.models.syllabus import ExtraLateDays
 from storage.state.sets import among
 
-without_effects("correct_grades", "claim", "divide_grading", "request_regrade")
+without_effects("correct_grades", "claim", "divide_grading", "request_regrade", "withdraw_regrade")
 
 
 def score_effect(change: ScoreChange) -> Effect:

@@ -71,8 +71,7 @@ def reply_regrade(data: lms.NewRegradeReply, context: ApplyContext) -> lms.PostR
     regrade = ids.REGRADE.existing(Regrade, data.regrade_id)
     require_text("text", data.text, TEXT_CHARACTERS_MAX, optional=data.resolve)
     id_ = ids.REGRADE.id(regrade.number)
-    if regrade.resolved:
-        raise lms_error("ALREADY_RESOLVED", item=id_)
+    _require_open(regrade)
     if data.text:
         _add_message(regrade, data.text, context)
     if data.resolve:
@@ -80,6 +79,33 @@ def reply_regrade(data: lms.NewRegradeReply, context: ApplyContext) -> lms.PostR
         regrade.save()
     context.notify(lms.EVENT_KIND_REGRADE_REPLIED, id_, Audience.PERSON, regrade.submission.student_id)
     return context.accepted(_regrade_items([regrade])[0])
+
+
+@command(
+    "withdraw_regrade",
+    posted="regrade_withdrawal",
+    roles=STUDENT,
+    action="withdraw a regrade request",
+    label="a student withdraws a regrade request",
+    since=13,
+)
+def withdraw_regrade(data: lms.NewRegradeWithdrawal, context: ApplyContext) -> lms.PostResponse:
+    """Only their own, while it is open. They can ask again."""
+    own = Regrade.select().join(Submission).where(Submission.student == context.author.username)
+    regrade = own.where(Regrade.number == ids.REGRADE.number(data.regrade_id)).get_or_none()
+    if regrade is None:
+        raise lms_error("NO_SUCH_ITEM", kind=ids.REGRADE.noun, id=data.regrade_id)
+    _require_open(regrade)
+    regrade.resolved = regrade.withdrawn = True
+    regrade.save()
+    return context.accepted(_regrade_items([regrade])[0])
+
+
+def _require_open(regrade: Regrade) -> None:
+    if regrade.withdrawn:
+        raise lms_error("REGRADE_WITHDRAWN")
+    if regrade.resolved:
+        raise lms_error("ALREADY_RESOLVED", item=ids.REGRADE.id(regrade.number))
 
 
 def open_request(submissions: Sequence[int]) -> str:
@@ -148,6 +174,7 @@ def _regrade_items(rows: Sequence[Regrade]) -> list[lms.Item]:
             student=row.submission.student_id,
             student_name=shown_name(row.submission.student),
             resolved=row.resolved,
+            withdrawn=row.withdrawn,
             requested_at=timestamp(row.requested_ms),
         )
         for row in rows

@@ -151,6 +151,7 @@ class Regrade(BaseModel):
     submission_id: int
     resolved = BooleanField()
     requested_ms = PastTimeField()
+    withdrawn = since(12, BooleanField(default=False))
 
     class Meta:
         personal = Owned("submission", Fate.KEPT)

@@ -113,3 +113,22 @@ def test_a_thread_is_bounded_and_can_still_be_closed(released: Course) -> None:
     more = NewRegrade(assignment_id="A1", reason="One more.")
     assert released.refused("ann", request_regrade=more).reason == "TOO_MANY_MESSAGES"
     assert answer(released, "", resolve=True).resolved
+
+
+def test_a_withdrawn_request_leaves_the_open_ones_and_the_student_can_ask_again(released: Course) -> None:
+    ask(released, "ann")
+    regrade = released.accepted("ann", withdraw_regrade={"regrade_id": "R1"}).item.regrade
+    assert (regrade.withdrawn, regrade.resolved) == (True, True)
+    assert released.ids("grace", KIND_REGRADE, filter={"pending": True}) == []
+    late = NewRegradeReply(regrade_id="R1", text="Which page?")
+    assert released.refused("grace", reply_regrade=late).reason == "REGRADE_WITHDRAWN"
+    assert ask(released, "ann") == "R2"
+
+
+def test_only_its_student_withdraws_a_request_and_only_while_it_is_open(released: Course) -> None:
+    ask(released, "ann")
+    for other in ("R1", "R9", "Q1", ""):
+        assert released.refused("bob", withdraw_regrade={"regrade_id": other}).reason == "NO_SUCH_ITEM"
+    assert released.refused("grace", withdraw_regrade={"regrade_id": "R1"}).reason == "WRONG_ROLE"
+    answer(released, "It stands.", resolve=True)
+    assert released.refused("ann", withdraw_regrade={"regrade_id": "R1"}).reason == "ALREADY_RESOLVED"

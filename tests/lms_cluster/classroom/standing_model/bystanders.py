@@ -30,6 +30,8 @@ def examples(run: Run) -> Iterator[Example]:
 def _grading(run: Run) -> Iterator[Example]:
     yield "ann", "request_regrade", {"assignment_id": "A1", "reason": "See page 2."}
     yield "grace", "reply_regrade", {"regrade_id": "R1", "text": "It stays.", "resolve": True}
+    yield "ann", "request_regrade", {"assignment_id": "A1", "reason": "See page 3."}
+    yield "ann", "withdraw_regrade", {"regrade_id": "R2"}
     yield "grace", "divide_grading", {"assignment_id": "A1", "evenly": True}
     comment = {"text": "No tests.", "deductions": [{"amount": 100}]}
     yield "grace", "claim", {"submission_id": "S2", "new_comment": comment}
