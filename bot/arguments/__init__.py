@@ -7,7 +7,7 @@ import string
 import unicodedata
 from collections.abc import Awaitable, Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager, suppress
-from typing import Any, TypeVar
+from typing import Any, Literal, TypeVar
 
 from bot.client import Assignment, Material, Recipient
 from bot.core import phrases
@@ -127,9 +127,13 @@ def never_text(parse: Callable[[str], str]) -> Callable[[str], str]:
     return refusing
 
 
-def or_no(parse: Callable[[str], Any]) -> Callable[[str], Any]:
+def or_no(parse: Callable[[str], T]) -> Callable[[str], T | Literal[""]]:
     """Extends a parser to accept "no", for which it returns an empty text."""
-    return lambda word: "" if word.strip().lower() in _NO_WORDS else parse(word)
+
+    def extended(word: str) -> T | Literal[""]:
+        return "" if word.strip().lower() in _NO_WORDS else parse(word)
+
+    return extended
 
 
 def one_of(*words: str) -> Callable[[str], str]:

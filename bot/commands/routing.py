@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pkgutil
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass, field, replace
 from functools import cache
 from importlib import import_module
@@ -12,12 +12,14 @@ from typing import Any, TypedDict, TypeVar, Unpack
 from bot.chat import Chat
 from bot.client import Event
 from bot.commands.topics import Topic
-from bot.core.command import Amend, Arg, Command, Confirm, Present, Run, Subject, Values
+from bot.core.command import Amend, Arg, ButtonOption, Command, Confirm, Declared, Present, Run, Subject
 from bot.core.dates import Calendar
 from bot.core.i18n import LazyText
 from bot.core.messages import (
     Button,
+    Reply,
     Role,
+    StreamedReply,
     Unfinished,
 )
 from bot.core.richtext import Text
@@ -73,7 +75,20 @@ class Options(TypedDict, total=False):
     begun_by_question: bool
     lists: tuple[str, ...]
     label: LazyText
-    present: Callable[[Chat, Values], Awaitable[Present | None]]
+    present: Callable[[Chat, Declared], Awaitable[Present | None]]
+
+
+@dataclass(frozen=True, slots=True)
+class Translating:
+    """The handler of a command from which options of earlier releases were removed."""
+
+    handler: Run
+    translation: Run
+    options: tuple[ButtonOption, ...]
+
+    async def __call__(self, chat: Chat, values: Mapping[str, object]) -> Reply | StreamedReply:
+        is_earlier = any(values[option.name] is not None for option in self.options)
+        return await (self.translation if is_earlier else self.handler)(chat, values)
 
 
 @dataclass(slots=True)
@@ -99,6 +114,19 @@ class Router:
             command = Command(name, summary, example, handler, roles, topic=self.topic.key, **options)
             self._declared.append((command, args))
             return handler
+
+        return declare
+
+    def released(self, name: str, *options: ButtonOption) -> Callable[[Handler], Handler]:
+        """Keeps options of `/name` working that only earlier releases send. A call with one of them goes to
+        the function, which translates it. The command must have been declared."""
+
+        def declare(translation: Handler) -> Handler:
+            place = [command.name for command, _args in self._declared].index(name)
+            command, args = self._declared[place]
+            run = Translating(command.run, translation, options)
+            self._declared[place] = (replace(command, run=run), (*args, *options))
+            return translation
 
         return declare
 

@@ -10,7 +10,7 @@ from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
 from contextvars import ContextVar
 from dataclasses import dataclass, field
 from datetime import datetime
-from typing import TYPE_CHECKING, Any, Protocol, Self, TypeVar
+from typing import TYPE_CHECKING, Any, Final, Protocol, Self, TypeAlias, TypedDict, TypeVar
 
 from bot.core.chat_state import Account, ChatState, Dialog, Prompt, Session, Settings
 from bot.core.i18n import N_, AnyText, LazyText, _, duration
@@ -140,14 +140,15 @@ class Present:
 
 FIELDS_MIN = 3
 """Fewer arguments are faster to answer one by one."""
-PREPARED = "basis"
+PREPARED: Final = "basis"
 """The key is stored with open dialogs."""
-AMENDMENTS = "amendments"
+AMENDMENTS: Final = "amendments"
 """The key of the value that Command.amend has returned last."""
 AMEND = "amend"
-SENT_AT = "sent_at"
+SENT_AT: Final = "sent_at"
 """Among the values of a command that `collects`: when the chat service got the last part of the text and
 the files, in seconds since the epoch. Missing if unknown."""
+_ONLY_BUTTONS = N_("This option is for buttons. Send the command without it.")
 _ALWAYS_CONFIRMS = N_("Asks for confirmation.")
 
 
@@ -424,17 +425,26 @@ class Conversation(Protocol[Client_co]):
         ...
 
 
+class Prepared(TypedDict, total=False):
+    """A base for the arguments of a command that reads values[PREPARED]."""
+
+    basis: str
+
+
 Values = Mapping[str, Any]
+Declared: TypeAlias = Any
+"""The TypedDict in which a handler or a hook declares the arguments that it gets. The core fills it from the
+`Arg`s, and tests/bot/commands/test_argument_types.py compares the two."""
 Parse = Callable[[str], Any]
-Choices = Callable[[Conversation[Any], Values], Awaitable[list[Choice]]]
-Count = Callable[[Conversation[Any], Values], Awaitable[int]]
-Parts = Callable[[Conversation[Any], Values], Awaitable[Part | None]]
+Choices = Callable[[Conversation[Any], Declared], Awaitable[list[Choice]]]
+Count = Callable[[Conversation[Any], Declared], Awaitable[int]]
+Parts = Callable[[Conversation[Any], Declared], Awaitable[Part | None]]
 RevokeSecret = Callable[[Conversation[Any], str], Awaitable[Reply]]
 """Invalidates the password or code in a message. Returns the reply for the group."""
 Check = Callable[[Conversation[Any], Any], Awaitable[object]]
-Confirm = Callable[[Conversation[Any], Values], Awaitable[Reply | Card | NoCard | None]]
-Amend = Callable[[Values, str], str | None]
-Run = Callable[[Conversation[Any], Values], Awaitable[Reply | StreamedReply]]
+Confirm = Callable[[Conversation[Any], Declared], Awaitable[Reply | Card | NoCard | None]]
+Amend = Callable[[Declared, str], str | None]
+Run = Callable[[Conversation[Any], Declared], Awaitable[Reply | StreamedReply]]
 
 
 @dataclass(frozen=True, slots=True)
@@ -457,8 +467,6 @@ class Arg:
     """A text follows the value only if that is in quotes or in figures: "Friday is too soon" is no date."""
     named: bool = False
     """Given as `name=value` only, before or after the rest of the line."""
-    in_help: bool = True
-    """False if buttons and pages fill it in. Then only the reference of the commands lists it."""
     replaces_message: bool = False
     """The reply replaces the message whose button was pressed, as for the next page of a list."""
     hides_passwords: bool = False
@@ -496,18 +504,18 @@ class Arg:
     """Counts the choices, so that a long list is not read for buttons. Must not exceed their number."""
     list_button: Callable[[], Button] | None = None
     """Leads to the list of the choices, if `count_choices` finds too many for buttons."""
-    other_ways: Callable[[Conversation[Any], Values], Sequence[Button]] | None = None
+    other_ways: Callable[[Conversation[Any], Declared], Sequence[Button]] | None = None
     """Buttons below the question, for a user who has no such value."""
     parts: Parts | None = None
     """The question for the next part of the value; None if it is complete, or not asked for in parts."""
     after_files: bool = False
     """Optional, but `parts` may ask for it when all files and required values are there."""
-    known: Callable[[Conversation[Any], Values], Awaitable[str | None]] | None = None
+    known: Callable[[Conversation[Any], Declared], Awaitable[str | None]] | None = None
     """Returns the value if the bot need not ask for it, else None."""
     check: Check | None = None
     """Checks the value with the classroom as soon as it is given, before the user sends files. Raises
     BadValue."""
-    check_with_others: Callable[[Values], None] | None = None
+    check_with_others: Callable[[Declared], None] | None = None
     """Checks the value against the other arguments as soon as it is given. Raises BadValue."""
     names_item: bool = False
     """It is optional, and chooses the item whose present values the form shows."""
@@ -530,7 +538,7 @@ class Arg:
     """The word that removes a stored value. A form sends it for a field that was emptied."""
     former_value: str = ""
     """The choice that an earlier release made without asking. A script that does not answer gets it."""
-    means_former: Callable[[Conversation[Any], Values], Awaitable[bool]] | None = None
+    means_former: Callable[[Conversation[Any], Declared], Awaitable[bool]] | None = None
     """Whether the other values imply `former_value`."""
     label_on_card: Callable[[Mapping[str, str]], str] | None = None
     """With `decides`: returns the label of an only choice below the card, from the dialog's words."""
@@ -571,9 +579,10 @@ class Option(Arg):
 
 @dataclass(frozen=True, slots=True)
 class ButtonOption(Option):
-    """An option that buttons and pages send, so /help leaves it out. One that a release has listed stays."""
+    """An option that only buttons, pages and the readings of sentences send. It is never offered to people,
+    and the bot asks for it only if it `decides`."""
 
-    in_help: bool = False
+    prompt: LazyText = field(default=_ONLY_BUTTONS, kw_only=True)
 
 
 @dataclass(frozen=True, slots=True)
@@ -643,9 +652,13 @@ class Command:
     """The label of a button that starts it."""
     topic: str = ""
     """Where the help lists it."""
-    present: Callable[[Conversation[Any], Values], Awaitable[Present | None]] | None = None
+    present: Callable[[Conversation[Any], Declared], Awaitable[Present | None]] | None = None
     """For a command that changes only what it is given. It gets the required values, and returns None if
     the user gets no form."""
+
+    @property
+    def args_for_people(self) -> list[Arg]:
+        return [arg for arg in self.args if not isinstance(arg, ButtonOption)]
 
     @property
     def fields(self) -> list[Arg]:

@@ -134,7 +134,7 @@ async def _place_after(conversation: ChatConversation, command: Command, before:
             given = await conversation.arguments(command, before[: key.start() if key else None].strip())
     except (BadLine, TimeoutError):
         return _Place()
-    typed = [arg for arg in command.args if not (arg.secret or arg.files)]
+    typed = [arg for arg in command.args_for_people if not (arg.secret or arg.files)]
     free = [arg for arg in typed if arg.name not in given.words]
     last = command.arg([*given.words][-1]) if given.words else None
     if key:

@@ -22,6 +22,7 @@ from bot.core.command import (
     Arg,
     BadFiles,
     BadValue,
+    ButtonOption,
     Command,
     Registry,
     asks_secret,
@@ -378,6 +379,9 @@ class DialogRunner:
         if known is not None:
             self._unasked = known
             await self.advance(steps.fill(dialog, arg, known, self._secrets))
+            return
+        if isinstance(arg, ButtonOption) and not arg.decides:
+            await self.refuse(f"{error}\n{arg.prompt}")
             return
         if not self._conversation.incoming.private:
             # The next message can be from anybody.

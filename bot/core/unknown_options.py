@@ -75,7 +75,7 @@ def find(
 
 
 def question(command: Command, dialog: Dialog) -> Reply:
-    names = ", ".join(f"{arg.name}=" for arg in _as_called(command, dialog).args if arg.named)
+    names = ", ".join(f"{arg.name}=" for arg in _as_called(command, dialog).args_for_people if arg.named)
     called = f"/{command.name}"
     text = lines(
         _(

@@ -14,7 +14,7 @@ from bot.client import File, LmsError, Part, Receipt, Window
 from bot.client.uploads import described
 from bot.core import phrases
 from bot.core.blocks import Attached, Search, row_buttons
-from bot.core.command import Arg, BadValue, Option
+from bot.core.command import Arg, BadValue, ButtonOption, Option
 from bot.core.errors import ignoring
 from bot.core.file_content import spooled
 from bot.core.i18n import N_, AnyText, _, ngettext
@@ -46,9 +46,7 @@ PAGE_ITEMS = 8
 """The items on a page of a list. Each has a button."""
 PAGES_MAX = 9_999
 
-PAGE = Option(
-    "page", N_("Which page of the list?"), parse=arguments.whole_number(1, PAGES_MAX), replaces_message=True
-)
+PAGE = ButtonOption("page", arguments.whole_number(1, PAGES_MAX), replaces_message=True)
 NAME_SEARCH = Option(
     "search",
     N_("Whom do you look for? A part of the name."),

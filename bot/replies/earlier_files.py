@@ -6,19 +6,20 @@ from bot import arguments
 from bot.chat import Chat
 from bot.client import Assignment, Material
 from bot.core import phrases
-from bot.core.command import BadValue, Option
-from bot.core.i18n import N_, _
+from bot.core.command import BadValue, ButtonOption
+from bot.core.i18n import _
 from bot.core.messages import Button, Reply
 from bot.replies import attached_files, button, card, file_card
 
 LISTED_MAX = 10
 _LIST = "all"
 
-EARLIER = Option(
-    "earlier",
-    N_("Which earlier file? Its number, or all for a list. Only for instructors."),
-    parse=lambda word: 0 if word == _LIST else arguments.whole_number(1, 50)(word),
-)
+
+def _number_or_list(word: str) -> int:
+    return 0 if word == _LIST else arguments.whole_number(1, 50)(word)
+
+
+EARLIER = ButtonOption("earlier", _number_or_list)
 
 
 def earlier_button(command: str, item: Assignment | Material) -> list[Button]:

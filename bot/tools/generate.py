@@ -44,7 +44,6 @@ OPENING = """\
   the line.
 - Name an assignment or a material by its title, in quotes if more follows: `/submit "Clocks on paper"`. Ids
   such as `A1` work too. The bot shows them where two titles are the same, and in the data of buttons.
-- Some options for buttons and pages are listed below their command, but not in its usage line.
 - The bot asks for required arguments that you leave out. It always asks for files and passwords.
 - In a class group you can only use the commands that say so. All others need a private chat.
 
@@ -119,7 +118,7 @@ def _described(command: Command, common: Sequence[str]) -> str:
 
 
 def _arguments(command: Command) -> list[str]:
-    return [f"- `{arg.name}`: {' '.join(str(arg.prompt).split())}" for arg in command.args]
+    return [f"- `{arg.name}`: {' '.join(str(arg.prompt).split())}" for arg in command.args_for_people]
 
 
 def extract_texts(template: Path) -> None:

@@ -37,6 +37,7 @@ from bot.core.command import (
     Arg,
     BadFiles,
     BadValue,
+    ButtonOption,
     Choice,
     Option,
     OptionalFiles,
@@ -180,8 +181,8 @@ async def preview_tests(chat: Chat, values: Values) -> Reply | None:
         )
         for name, each in OPTIONS.items()
     ),
-    Option("trial", N_("Which trial? Its buttons name it."), parse=arguments.item_id("V")),
-    Option("archive", N_("Which tests that are not saved yet? The bot fills this in."), parse=_uploaded),
+    ButtonOption("trial", arguments.item_id("V")),
+    ButtonOption("archive", _uploaded),
     PAGE,
     OptionalFiles(
         "files",

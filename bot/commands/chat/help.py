@@ -24,9 +24,9 @@ from bot.core.command import (
     STUDENTS,
     Arg,
     BadValue,
+    ButtonOption,
     Choice,
     Command,
-    Option,
     Values,
 )
 from bot.core.i18n import N_, _
@@ -88,7 +88,7 @@ def _topic(word: str) -> str:
         required=False,
         choices=_available_commands,
     ),
-    Option("topic", N_("Which topic?"), parse=_topic, replaces_message=True),
+    ButtonOption("topic", _topic, replaces_message=True),
     aside=True,
     label=N_("Help"),
 )
@@ -105,11 +105,12 @@ async def show_help(chat: Chat, values: Values) -> Reply:
             )
         )
     command = available[name]
+    line = usage(command, for_program=chat.incoming.may_be_program)
     return card(
         phrases.capitalize(command.summary),
         *([str(command.confirms)] if command.confirm is not None else []),
-        facts((_("Usage"), code(usage(command))), (_("Example"), code(command.example))),
-        Listing([Row(_argument_name(arg), [str(arg.prompt)]) for arg in command.args if arg.in_help]),
+        facts((_("Usage"), code(line)), (_("Example"), code(command.example))),
+        Listing([Row(_argument_name(arg), [str(arg.prompt)]) for arg in command.args_for_people]),
         *_manual_link(chat, name),
         buttons=[menu_button("help")],
     )
@@ -168,11 +169,12 @@ def _overview(chat: Chat, available: Mapping[str, Command], topic: str | None) -
     return replace(card(headline, content), buttons=(*in_rows(steps, _BUTTONS_IN_ROW), *in_rows(runs)))
 
 
-def usage(command: Command) -> str:
-    """`/grade <submission> <points> [feedback]`, without passwords, which are never typed on the line."""
+def usage(command: Command, *, for_program: bool = False) -> str:
+    """`/grade <submission> <points> [feedback]`, without passwords, which are never typed on the line.
+    A program learns from this line what it may send, so it gets the options of buttons too."""
     words = [f"/{command.name}"]
-    for arg in command.args:
-        if arg.in_help and (arg.inline or not arg.secret):
+    for arg in command.args if for_program else command.args_for_people:
+        if arg.inline or not arg.secret:
             name = f"{arg.name}=" if arg.named else _argument_name(arg)
             words.append(f"<{name}>" if arg.required else f"[{name}]")
     return " ".join(words)

@@ -32,7 +32,7 @@ from bot.commands.gradebook.total_questions import TOTAL_ARGS, answer_about_tota
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Badge, Facts, Listing, Row, Table, facts
-from bot.core.command import MAY_RELEASE, STAFF, STUDENTS, Option, Values
+from bot.core.command import MAY_RELEASE, STAFF, STUDENTS, ButtonOption, Option, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply, Role
 from bot.core.richtext import Content
@@ -157,7 +157,7 @@ def _released(title: str, released: int, expected: int) -> str:
     EXAMPLE,
     STUDENTS | STAFF,
     PAGE,
-    Option("grade", N_("With a student: the assignment whose grade comes first."), parse=ASSIGNMENT.parse),
+    ButtonOption("grade", ASSIGNMENT.parse),
     STUDENT,
     SECTION,
     NAME_SEARCH,

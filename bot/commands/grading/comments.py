@@ -26,7 +26,7 @@ from bot.commands.grading.comment_input import (
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, facts
-from bot.core.command import PREPARED, STAFF, BadValue, Card, Option, Present, Values
+from bot.core.command import PREPARED, STAFF, BadValue, ButtonOption, Card, Present, Values
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply
 from bot.core.richtext import quote
@@ -101,11 +101,7 @@ async def _present(chat: Chat, values: Values) -> Present | None:
     POINTS,
     MERGE,
     arguments.yes_no_option("delete", N_("Delete the comment from all grades? yes or no.")),
-    Option(
-        "change",
-        N_("What should I ask you for? text, points or merge."),
-        arguments.one_of("text", "points", "merge"),
-    ),
+    ButtonOption("change", arguments.one_of("text", "points", "merge")),
     PAGE,
     TEXT,
     confirm=preview_change,

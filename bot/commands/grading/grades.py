@@ -19,7 +19,7 @@ from bot.commands.routing import menu_button
 from bot.commands.submissions.submissions import grade_of
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Tone, facts
-from bot.core.command import STAFF, STUDENTS, Arg, BadValue, Choice, Option, Values
+from bot.core.command import STAFF, STUDENTS, Arg, BadValue, ButtonOption, Choice, Values
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _, ngettext, percentage
 from bot.core.messages import Button, Reply, Role
@@ -71,11 +71,7 @@ REGRADE_ID = arguments.item_id("R")
     Arg("assignment", N_("Which assignment's grade?"), parse=arguments.item_id("A"), required=False),
     FILE_NUMBER,
     PAGE,
-    Option(
-        "about",
-        N_("What do you want to know? graded: whether your work has its grade."),
-        parse=arguments.one_of("graded"),
-    ),
+    ButtonOption("about", arguments.one_of("graded")),
     WORD_SEARCH,
     DEDUCTION,
     aside=True,

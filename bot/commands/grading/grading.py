@@ -52,8 +52,8 @@ from bot.core.command import (
     Arg,
     BadFiles,
     BadValue,
+    ButtonOption,
     Choice,
-    Option,
     OptionalFiles,
     Values,
 )
@@ -208,7 +208,7 @@ class VersionArgument:
 
     def arg(self) -> Arg:
         parse = parse_versions if self.for_teams else parse_version
-        return Option(self.name, self.prompt, parse=parse, choices=self._newest, decides=True)
+        return ButtonOption(self.name, parse, prompt=self.prompt, choices=self._newest, decides=True)
 
     async def conflict(self, error: LmsError, chat: Chat, values: Values) -> LmsError:
         """Turns an edit conflict into an invalid value of this argument: the bot asks for it again and keeps

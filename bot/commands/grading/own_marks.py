@@ -7,8 +7,8 @@ from bot.chat import Chat
 from bot.client import Grade, Mark, TutorPolicy
 from bot.core import phrases
 from bot.core.blocks import facts
-from bot.core.command import BadValue, Option
-from bot.core.i18n import N_, _
+from bot.core.command import BadValue, ButtonOption
+from bot.core.i18n import _
 from bot.core.messages import Button, Reply
 from bot.core.richtext import quote
 from bot.replies import button, card
@@ -16,11 +16,7 @@ from bot.replies.commented_work import commented_pdf_buttons, document_at
 from bot.replies.mark_lines import comment_label, comment_line, place_texts
 
 MARK_ID_CHARACTERS_MAX = 30
-DEDUCTION = Option(
-    "deduction",
-    N_("Which deduction? Open your grade with /grades, and choose it there."),
-    arguments.bounded(MARK_ID_CHARACTERS_MAX),
-)
+DEDUCTION = ButtonOption("deduction", arguments.bounded(MARK_ID_CHARACTERS_MAX))
 
 
 async def own_mark(chat: Chat, assignment_id: str, mark_id: str) -> tuple[Grade, Mark]:

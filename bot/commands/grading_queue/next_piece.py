@@ -67,50 +67,32 @@ def _mark_id(word: str) -> str:
     Option("add", N_("Which comment does it get?"), _mark_id),
     Option("remove", N_("Which comment do you take back?"), _mark_id),
     Option("forget", N_("Which comment should no longer be offered?"), arguments.bounded(100)),
-    ButtonOption(
-        "comment", N_("What are the words of a new comment?"), arguments.bounded(COMMENT_CHARACTERS_MAX)
-    ),
-    ButtonOption("points", N_("What does it deduct or add? For example -2 or +1."), marking.signed_points),
+    ButtonOption("comment", arguments.bounded(COMMENT_CHARACTERS_MAX)),
+    ButtonOption("points", marking.signed_points),
     Option("criterion", N_("Which criterion?"), arguments.bounded(CRITERION_CHARACTERS_MAX)),
-    ButtonOption("only_here", N_("Is the comment only for this work: yes or no?"), arguments.yes_or_no),
-    ButtonOption(
-        "same",
-        N_("If its words are saved with other points: change all, only here, or use the saved ones?"),
-        arguments.one_of(FOR_ALL, ONLY_HERE, AS_SAVED),
-    ),
-    ButtonOption(
-        "at",
-        N_("Where does the comment belong? For example sort.py:12 or “page 2”."),
-        arguments.bounded(5_000),
-    ),
-    ButtonOption("not_at", N_("Which of its places do you remove?"), arguments.bounded(5_000)),
+    ButtonOption("only_here", arguments.yes_or_no),
+    ButtonOption("same", arguments.one_of(FOR_ALL, ONLY_HERE, AS_SAVED)),
+    ButtonOption("at", arguments.bounded(5_000)),
+    ButtonOption("not_at", arguments.bounded(5_000)),
     Option("adjust", N_("What is the adjustment? For example -2, +1 or 0."), marking.signed_points),
     Option("feedback", N_("What is your feedback?"), arguments.bounded(FEEDBACK_CHARACTERS_MAX)),
-    ButtonOption(
-        "clear",
-        N_("What do you remove: the feedback, or all changes since it was saved?"),
-        arguments.one_of("feedback", "changes"),
-    ),
+    ButtonOption("clear", arguments.one_of("feedback", "changes")),
     Option("save", N_("How many points do its comments give?"), arguments.points),
     Option(
         "answer",
         N_("What is your answer to its regrade request?"),
         arguments.bounded(FEEDBACK_CHARACTERS_MAX),
     ),
-    ButtonOption("close", N_("Close its regrade request without an answer: yes or no?"), arguments.yes_or_no),
+    ButtonOption("close", arguments.yes_or_no),
     Option("then", N_("Leave it without a grade: skip or stop?"), arguments.one_of(SKIP, STOP)),
     replace(FILE_NUMBER, named=True),
     PAGE,
-    ButtonOption("of", N_("Which part and version did its card show? The bot fills this in."), Scope.parse),
-    ButtonOption(SHOWN, N_("Which comments did its card show? The bot fills this in."), _large_number),
-    ButtonOption(
-        "read", N_("How many messages of the request did it show? The bot fills this in."), _large_number
-    ),
-    ButtonOption(
-        "once", N_("Which number makes a repeated save count once? The bot fills this in."), _large_number
-    ),
-    Option("unapplied", N_("Which line was not applied? The bot fills this in."), str),
-    Option("meaning", N_("Which meaning of that line? Its buttons name it."), arguments.bounded(8)),
+    ButtonOption("of", Scope.parse),
+    ButtonOption(SHOWN, _large_number),
+    ButtonOption("read", _large_number),
+    ButtonOption("once", _large_number),
+    ButtonOption("unapplied", str),
+    ButtonOption("meaning", arguments.bounded(8)),
     arguments.text_arg(
         "text", N_("A comment, or the points with your feedback."), FEEDBACK_CHARACTERS_MAX, required=False
     ),

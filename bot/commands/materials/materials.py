@@ -33,6 +33,7 @@ from bot.core.command import (
     SIGNED_IN,
     Arg,
     BadValue,
+    ButtonOption,
     Option,
     Values,
 )
@@ -83,11 +84,10 @@ _PAGE_NUMBER = arguments.whole_number(1, PAGES_MAX)
     PAGE,
     EARLIER,
     PREVIEW,
-    Option("read", N_("Which page of the material?"), parse=_PAGE_NUMBER, replaces_message=True),
-    Option("text", N_("Which page of the material, in a new message?"), parse=_PAGE_NUMBER),
-    Option("beside", N_("Which material? I list those of its topic."), parse=arguments.item_id("M")),
-    arguments.yes_no_option("pdf", N_("The original file? Type yes.")),
-    arguments.yes_no_option("file", N_("The original file? Type yes.")),
+    ButtonOption("read", _PAGE_NUMBER, replaces_message=True),
+    ButtonOption("text", _PAGE_NUMBER),
+    ButtonOption("beside", arguments.item_id("M")),
+    ButtonOption("file", arguments.yes_or_no),
     arguments.text_arg(
         "which", N_("Which material? Words to search for."), TITLE_CHARACTERS_MAX, required=False
     ),
@@ -103,7 +103,7 @@ async def list_materials(chat: Chat, values: Values) -> Reply:
     if arguments.is_item_id(material_id, "M"):
         if values["preview"] and chat.role is Role.INSTRUCTOR:
             return await preview_material(chat, await chat.lms.material(material_id), values["page"])
-        if values["read"] or values["text"] or values["pdf"] or values["file"]:
+        if values["read"] or values["text"] or values["file"]:
             return await _page_or_file(chat, material_id, values)
         return await _open(chat, material_id, values["earlier"])
     if values["beside"]:
@@ -111,6 +111,12 @@ async def list_materials(chat: Chat, values: Values) -> Reply:
     if (week := week_named(which)) is not None and (listed := await week_list(chat, week, values["page"])):
         return listed
     return await _list(chat, which, values)
+
+
+@router.released("materials", ButtonOption("pdf", arguments.yes_or_no))
+async def _pdf_as_file(chat: Chat, values: Values) -> Reply:
+    values = {**values, "file": values["file"] or values["pdf"]}
+    return await list_materials(chat, values)
 
 
 async def _list(chat: Chat, which: str, values: Values) -> Reply:
@@ -190,10 +196,10 @@ async def _original(chat: Chat, material: Material) -> list[OutgoingFile]:
 
 
 async def _page_or_file(chat: Chat, material_id: str, values: Values) -> Reply:
-    """A page of the text, or the original file. Buttons of earlier releases send `pdf`."""
+    """A page of the text, or the original file."""
     material = await chat.lms.material(material_id)
     label = phrases.item_label(material.id, material.title)
-    if values["file"] or values["pdf"]:
+    if values["file"]:
         return card(label, files=await _original(chat, material))
     display = Display(chat, material)
     if not (pages := await display.pages()):

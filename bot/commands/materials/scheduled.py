@@ -55,10 +55,13 @@ def scheduled_card(chat: Chat, receipt: Receipt[Scheduled], *details: str) -> Re
 
 
 def _change_arg(calendar: Calendar) -> Arg:
+    def parse(words: str) -> str | datetime:
+        return _WORDS.get(words.strip().lower()) or calendar.parse(words)
+
     return Arg(
         "change",
         N_("When is it published? Type a date, now or cancel."),
-        parse=lambda words: _WORDS.get(words.strip().lower()) or calendar.parse(words),
+        parse=parse,
         canonical=lambda value: value if isinstance(value, str) else calendar.canonical(value),
         goes_on=continues_date,
         required=False,

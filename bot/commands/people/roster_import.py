@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import json
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from bot.arguments.people import user_label
@@ -129,6 +129,10 @@ async def preview_roster(chat: Chat, values: Values) -> Card:
     return Card(card(_import_question(counts.added, counts.changed), *details), json.dumps(names))
 
 
+def _parse_columns(words: str) -> Mapping[str, str]:
+    return parse_columns(words, ("username", "name", "section"), _COLUMNS_EXAMPLE)
+
+
 @router.command(
     "importusers",
     N_("import users from a CSV file or workbook"),
@@ -147,7 +151,7 @@ async def preview_roster(chat: Chat, values: Values) -> Card:
     Option(
         "columns",
         N_("Which columns? For example username: Login, name: Person"),
-        parse=lambda words: parse_columns(words, ("username", "name", "section"), _COLUMNS_EXAMPLE),
+        parse=_parse_columns,
         after_files=True,
         parts=_next_column,
         choices=_column_choices,

@@ -37,7 +37,7 @@ from bot.commands.questions.answers import (
 )
 from bot.commands.questions.attachments import FILES, anonymous_file_lines, file_lines, without_text
 from bot.commands.questions.personal_threads import withdrawal_buttons
-from bot.commands.questions.study import STEP, StudyQuestion, pressed_step, typed_study
+from bot.commands.questions.study import STEP, WHICH_STEP, StudyQuestion, pressed_step, typed_study
 from bot.commands.questions.study_replies import step_buttons
 from bot.commands.routing import menu_button
 from bot.core import phrases
@@ -382,7 +382,7 @@ async def ask(chat: Chat, values: Values) -> Reply | StreamedReply:
     if values["deduction"] and (recipient is Recipient.INSTRUCTOR or chat.role is Role.GROUP):
         raise BadValue(_("Open your grade with /grades in the private chat, and choose the deduction there."))
     if values["step"] and recipient is Recipient.INSTRUCTOR:
-        raise BadValue(STEP.prompt)
+        raise BadValue(WHICH_STEP)
     typed = values["question"]
     if recipient is Recipient.INSTRUCTOR:
         files = await upload_files(chat, values["files"])

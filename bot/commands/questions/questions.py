@@ -15,7 +15,7 @@ from bot.commands.questions.threads import personal_thread, question_thread
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Search, Tone
-from bot.core.command import STAFF, STUDENTS, Arg, Choice, Option, Values
+from bot.core.command import STAFF, STUDENTS, Arg, ButtonOption, Choice, Values
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import Reply, Role
@@ -57,12 +57,8 @@ QUESTION_ID = arguments.item_id("Q")
     Arg("question", WHICH_QUESTION, parse=QUESTION_ID, required=False),
     Arg("file", N_("Which file? Its number."), parse=arguments.whole_number(1, 99), required=False),
     PAGE,
-    arguments.yes_no_option("asker", N_("Show how an administrator finds out who asked? Type yes.")),
-    Option(
-        "about",
-        N_("What do you want to know? answered: whether an instructor has answered your latest question."),
-        parse=arguments.one_of("answered"),
-    ),
+    ButtonOption("asker", arguments.yes_or_no),
+    ButtonOption("about", arguments.one_of("answered")),
     WORD_SEARCH,
     aside=True,
     lists=("questions", "faq"),

@@ -16,7 +16,7 @@ from bot.content.study.items import assignments_to_help_with, has_tasks, is_feed
 from bot.content.study.kinds import Request
 from bot.content.study.tasks import TASK_NUMBER, Task, own_words, place_in, task_meant
 from bot.core import phrases
-from bot.core.command import BadValue, Option
+from bot.core.command import BadValue, ButtonOption
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply, Role
@@ -30,17 +30,17 @@ TITLE_WORDS_MAX = 6
 TASK_CHARACTERS_MAX = 1_200
 """So much of a task is shown and searched for."""
 
-_WHICH_STEP = N_("Which next step? The buttons below an answer of the tutor name it.")
+WHICH_STEP = N_("Which next step? The buttons below an answer of the tutor name it.")
 _STEP = re.compile(r"M\d{1,9}|A\d{1,9}(?:/\d\d?)?|Q\d{1,9}/[a-z_]{1,20}", re.ASCII)
 
 
 def _step(word: str) -> str:
     if not _STEP.fullmatch(word):
-        raise BadValue(_WHICH_STEP)
+        raise BadValue(WHICH_STEP)
     return word
 
 
-STEP = Option("step", _WHICH_STEP, _step)
+STEP = ButtonOption("step", _step)
 
 
 @dataclass(frozen=True, slots=True)

@@ -43,9 +43,9 @@ from bot.core.command import (
     STUDENTS,
     Arg,
     BadValue,
+    ButtonOption,
     Choice,
     MayBeAnswer,
-    Option,
     Subject,
     Values,
 )
@@ -107,6 +107,10 @@ def _revisions(word: str) -> list[int]:
     return [*map(int, word.split())]
 
 
+def _revision(word: str) -> int:
+    return _revisions(word)[0]
+
+
 def _quiz_or_practice(word: str) -> str:
     return (
         PRACTICE if word.strip().lower() in _PRACTICE_WORDS else arguments.never_text(ASSIGNMENT.parse)(word)
@@ -154,25 +158,14 @@ async def _note_held(chat: Chat, text: str) -> None:
         choices=_choices,
         known=_only_one,
     ),
-    Option(
-        "question", N_("Which question, and in which attempt? For example 2/1."), parse=_question_and_attempt
-    ),
-    Option("round", N_("Which round of practice? Its buttons name it."), parse=Round.parse),
-    Option("ask", N_("Should the text stay open to changes until you save it?"), parse=arguments.yes_or_no),
-    Option("draft", N_("What should happen to your text? Its buttons name it."), parse=_draft_step),
-    Option("step", N_("Show, clear, review or hand in? The buttons of a quiz name it."), parse=_step),
-    Option("field", N_("Which kind of field has the answer? The page of a quiz names it."), parse=_field),
-    Option(
-        "replaces",
-        N_("Which revision of your answer does this one replace? The quiz names it."),
-        parse=lambda word: _revisions(word)[0],
-    ),
-    Option(
-        "revisions",
-        N_("Which revisions of your answers do you hand in? The page of a quiz names them."),
-        parse=_revisions,
-        replaces_message=True,
-    ),
+    ButtonOption("question", _question_and_attempt),
+    ButtonOption("round", Round.parse),
+    ButtonOption("ask", arguments.yes_or_no),
+    ButtonOption("draft", _draft_step),
+    ButtonOption("step", _step),
+    ButtonOption("field", _field),
+    ButtonOption("replaces", _revision),
+    ButtonOption("revisions", _revisions, replaces_message=True),
     Arg(
         "answer",
         N_("What is your answer to that question? After practice: which topic?"),

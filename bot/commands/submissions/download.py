@@ -25,7 +25,7 @@ from bot.content.submission_archives.submission_folders import (
 )
 from bot.content.tables import csv_files
 from bot.core import phrases
-from bot.core.command import STAFF, Arg, BadValue, Option, Values
+from bot.core.command import STAFF, Arg, BadValue, ButtonOption, Values
 from bot.core.i18n import N_, _, megabytes, ngettext, unless_zero
 from bot.core.messages import ArchiveMember, Button, OutgoingFile, Reply, StoredFile
 from bot.replies import button, card
@@ -49,7 +49,7 @@ ALL = "all"
         parse=arguments.one_of(ALL),
         required=False,
     ),
-    Option("after", N_("After which student? This continues a large download."), parse=people.person_name),
+    ButtonOption("after", people.person_name),
     arguments.yes_no_option("mine", N_("Only your share of the grading: yes or no?")),
     SECTION,
     lists=("assignments",),

@@ -131,7 +131,10 @@ def test_help_explains_each_command_as_the_reference_does(registry: Registry) ->
             in described
         )
         assert f"Example: `{command.example}`" in described or command.example == f"/{command.name}"
-        assert all(f"`{arg.name}`: {' '.join(str(arg.prompt).split())}" in described for arg in command.args)
+        assert all(
+            f"`{arg.name}`: {' '.join(str(arg.prompt).split())}" in described
+            for arg in command.args_for_people
+        )
 
 
 async def test_help_and_reference_say_when_a_command_asks_for_confirmation(registry: Registry) -> None:
@@ -188,7 +191,7 @@ def test_what_files_alone_can_be_for_has_a_button(registry: Registry) -> None:
 
 def test_the_usage_shows_what_is_needed_and_never_a_password(registry: Registry) -> None:
     commands = registry.commands
-    assert usage(commands["grade"]) == "/grade <submission> <points> [replaces=] [feedback] [files]"
+    assert usage(commands["grade"]) == "/grade <submission> <points> [feedback] [files]"
     assert usage(commands["submit"]) == "/submit <assignment> [text] [files]"
     assert usage(commands["login"]) == "/login <username>"
     assert usage(commands["password"]) == "/password"
