@@ -186,7 +186,7 @@ def refusal(assignment: Assignment, calendar: Calendar, sent: datetime | None = 
         case Access.NOT_OPEN if opens := assignment.opens_later:
             reason = _("{assignment} opens on {when}.", assignment=title, when=calendar.absolute(opens))
         case Access.CLOSED if (closes := assignment.closes) and not assignment.closed_after(sent):
-            reason = _("{assignment} closed on {when}.", assignment=title, when=calendar.absolute(closes))
+            reason = _("{assignment} closed on {when}.", assignment=title, when=calendar.deadline(closes))
         case Access.ATTEMPTS_USED | Access.CLOSED if assignment.attempts_left == 0:
             reason = ngettext(
                 "You have used your only attempt at {assignment}. An instructor can allow another one.",

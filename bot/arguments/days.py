@@ -38,7 +38,7 @@ class Days:
 
 
 def day_of(moment: datetime, calendar: Calendar) -> date:
-    return date.fromisoformat(calendar.canonical(moment).partition(" ")[0])
+    return date.fromisoformat(calendar.on_clock(moment).partition(" ")[0])
 
 
 def read_days(calendar: Calendar, typed: str) -> Days:
@@ -67,7 +67,7 @@ def read_days(calendar: Calendar, typed: str) -> Days:
 
 def on_day(moment: datetime, calendar: Calendar) -> str:
     """ "today at 13:03", or "on Fri 6 Nov 2026 18:00 CET" if it is more than a day away."""
-    time = calendar.canonical(moment).partition(" ")[2]
+    time = calendar.on_clock(moment).partition(" ")[2]
     match (day_of(moment, calendar) - day_of(calendar.now(), calendar)).days:
         case -1:
             return _("yesterday at {time}", time=time)

@@ -41,11 +41,13 @@ class When:
 
     words: str
     zone: str = ""
-    """Follows a time of day. A page leaves it out if the browser's clock has the same `offset_minutes`."""
-    offset_minutes: int = 0
+    """Follows a time of day. A page leaves it out while the chat's time zone is `zone_key`."""
+    zone_key: str = ""
+    course_time: str = ""
 
     def __str__(self) -> str:
-        return f"{self.words} {self.zone}".rstrip()
+        own = f"{self.words} {self.zone}".rstrip()
+        return f"{own} ({self.course_time})" if self.course_time else own
 
 
 @dataclass(frozen=True, slots=True)

@@ -243,6 +243,8 @@ class ChatState:
     time. 0 afterwards."""
     language: str = ""
     """The last Incoming.language."""
+    browser_zone: str = ""
+    """The time zone that the chat's page has named last."""
     settings: Settings = field(default_factory=Settings)
     sent_once: dict[str, int] = field(default_factory=dict)
     """How many messages of the running command were sent (send_once), by its request id."""
@@ -284,6 +286,16 @@ class ChatState:
     def username(self) -> str:
         """The user who is signed in; empty if nobody is."""
         return self.session.username if self.session else ""
+
+    @property
+    def time_zone(self) -> str:
+        """The one that the user has set, or else the browser's. Empty for the course's."""
+        return self.settings.time_zone or self.browser_zone
+
+    @property
+    def local_settings(self) -> Settings:
+        """The settings with the time zone in which their times of day apply."""
+        return replace(self.settings, time_zone=self.time_zone)
 
     @property
     def token(self) -> str:
@@ -391,11 +403,14 @@ def count_wrong_password(state: ChatState, now: float) -> ChatState:
 @contextmanager
 def using_locale(state: ChatState) -> Iterator[None]:
     """Use the chat's language and time zone until the block ends, also in tasks that are started in it."""
-    with using_language(state.settings.language, state.language), using_time_zone(state.settings.time_zone):
+    with (
+        using_language(state.settings.language, state.language),
+        using_time_zone(state.time_zone, beside_course=bool(state.browser_zone)),
+    ):
         yield
 
 
 def set_locale(state: ChatState) -> None:
     """Switch to changed settings within `using_locale`."""
     set_language(state.settings.language, state.language)
-    set_time_zone(state.settings.time_zone)
+    set_time_zone(state.time_zone, beside_course=bool(state.browser_zone))

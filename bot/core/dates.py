@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import UTC, datetime, time, timedelta, tzinfo
 from zoneinfo import ZoneInfo
 
@@ -13,7 +13,7 @@ from babel.dates import get_day_names, get_month_names
 from bot.core.blocks import When
 from bot.core.command import Arg, BadValue
 from bot.core.date_phrases import BEGINNING_OF_DAY, END_OF_DAY, corrected, is_date, read_date, read_span
-from bot.core.i18n import LazyText, _, current_language, ngettext, time_zone
+from bot.core.i18n import LazyText, _, current_language, ngettext, shows_course_time, time_zone
 from bot.core.inputs import Input, Kind
 from bot.core.phrases import shorten
 
@@ -71,7 +71,13 @@ class Calendar:
         return moment
 
     def canonical(self, moment: datetime) -> str:
-        """A text that the parsers read as this minute, whenever they run."""
+        """A text that the parsers read as this minute, whenever they run. An hour is repeated when summer
+        time ends, and its second run names the zone."""
+        local = self._local(moment)
+        return self.on_clock(moment) + (f" {_zone_name(local, self.zone)}" if local.fold else "")
+
+    def on_clock(self, moment: datetime) -> str:
+        """ "2026-11-06 18:00", in the chat's time zone."""
         return self._local(moment).replace(tzinfo=None).isoformat(" ", "minutes")
 
     def in_utc(self, moment: datetime) -> str:
@@ -99,13 +105,28 @@ class Calendar:
         return When(f"{word} {_('{day} {month}', day=local.day, month=month)} {year}".strip())
 
     def when(self, moment: datetime, word: str = "") -> When:
-        """ "Fri 6 Nov 18:00" behind the word, for a deadline in a list. A history keeps it, so it is never
+        """ "Fri 6 Nov 18:00" behind the word, for a row of a list. A history keeps it, so it is never
         "tomorrow"."""
         local = self._local(moment)
         weekday = get_day_names("abbreviated", "stand-alone", current_language())[local.weekday()]
         words = f"{self.day(moment, f'{word} {weekday}').words} {local:%H:%M}"
-        offset = (local.utcoffset() or timedelta()) // timedelta(minutes=1)
-        return When(words, _zone_name(local, self.zone), offset)
+        return When(words, _zone_name(local, self.zone), self.zone.key)
+
+    def when_due(self, moment: datetime, word: str = "") -> When:
+        """Like `when`, with the course's time."""
+        return replace(self.when(moment, word), course_time=self._course_time(moment))
+
+    def deadline(self, moment: datetime) -> str:
+        """ "Fri 6 Nov 2026 18:00 IST (course time: Fri 13:30)"."""
+        return _with_remarks(self.absolute(moment), self._course_time(moment))
+
+    def _course_time(self, moment: datetime) -> str:
+        """Empty unless the chat is in a browser whose clock differs from the course's at that moment."""
+        there = self._local(moment, self.course_zone)
+        if not shows_course_time() or there.utcoffset() == self._local(moment).utcoffset():
+            return ""
+        weekday = get_day_names("abbreviated", "stand-alone", current_language())[there.weekday()]
+        return _("course time: {time}", time=f"{weekday} {there:%H:%M}")
 
     def relative(self, moment: datetime) -> str:
         """ "in 3 days", "2 hours ago"."""
@@ -114,11 +135,11 @@ class Calendar:
         return _ago(minutes) if seconds <= 0 else _ahead(minutes)
 
     def due(self, moment: datetime) -> str:
-        return f"{self._time_left(moment)} ({self.absolute(moment)})"
+        return _with_remarks(self._time_left(moment), self.absolute(moment), self._course_time(moment))
 
     def until(self, moment: datetime) -> str:
         """ "Fri 6 Nov 2026 18:00 IST (in 3 days)"."""
-        return f"{self.absolute(moment)} ({self._time_left(moment)})"
+        return _with_remarks(self.absolute(moment), self._time_left(moment), self._course_time(moment))
 
     def _time_left(self, deadline: datetime) -> str:
         """Like `relative`, but a deadline is ahead until its minute ends."""
@@ -156,6 +177,7 @@ class Calendar:
             moment = self.now().astimezone(UTC) + span + timedelta(seconds=59)
             return moment.replace(second=0, microsecond=0)
         now = self.now().astimezone(self.zone).replace(tzinfo=None)
+        typed = words.strip()
         for month in (1, 7):  # with and without summer time
             zone = _zone_name(datetime(now.year, month, 1, tzinfo=self.zone), self.zone)
             words = words.strip().removesuffix(zone)
@@ -163,17 +185,23 @@ class Calendar:
         if in_utc := _IN_UTC.search(words):
             words, zone_typed = words[: in_utc.start()], UTC
             now = self.now().astimezone(UTC).replace(tzinfo=None)
-        moment = read_date(words, now, default_time, back=back).replace(tzinfo=zone_typed).astimezone(UTC)
+        first = read_date(words, now, default_time, back=back).replace(tzinfo=zone_typed)
+        second = first.replace(fold=1)  # differs in the hour in which the clocks change
+        moment = (second if typed.endswith(_zone_name(second, self.zone)) else first).astimezone(UTC)
         # Some time zones cannot represent the first and the last day.
         _ = moment - timedelta(days=1), moment + timedelta(days=1)
         return moment
 
-    def _local(self, moment: datetime) -> datetime:
+    def _local(self, moment: datetime, zone: ZoneInfo | None = None) -> datetime:
         try:
-            return moment.astimezone(self.zone)
+            return moment.astimezone(zone or self.zone)
         except OverflowError:
             # The date does not exist in this time zone.
             return moment.astimezone(UTC)
+
+
+def _with_remarks(text: str, *remarks: str) -> str:
+    return f"{text} ({'; '.join(filter(None, remarks))})" if any(remarks) else text
 
 
 def _no_date(words: str, examples: str) -> str:

@@ -27,9 +27,7 @@ def in_chat_zone(registry: Registry, dialog: Dialog) -> Dialog:
         with suppress(BadValue):
             with using_time_zone(dialog.zone):
                 moment = calendar.parse_any(words[name])
-            local = calendar.canonical(moment)
-            # When summer time ends, a local time occurs twice.
-            words[name] = local if calendar.parse_any(local) == moment else calendar.in_utc(moment)
+            words[name] = calendar.canonical(moment)
     return replace(dialog, words=words, zone=calendar.zone.key)
 
 

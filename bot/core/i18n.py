@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import gettext
 from collections.abc import Callable
-from contextlib import AbstractContextManager
+from contextlib import AbstractContextManager, suppress
 from contextvars import ContextVar
 from datetime import datetime
 from functools import cache
@@ -31,7 +31,7 @@ LANGUAGES = {ENGLISH: "English", "de": "Deutsch"}
 """The name of each language in that language, by its tag."""
 
 _language: ContextVar[str] = ContextVar("language", default=ENGLISH)
-_time_zone: ContextVar[str] = ContextVar("time_zone", default="")
+_time_zone: ContextVar[tuple[str, bool]] = ContextVar("time_zone", default=("", False))
 
 
 class LazyText:
@@ -45,7 +45,7 @@ class LazyText:
         self._values = values
 
     def __str__(self) -> str:
-        return self.with_times("{:%Y-%m-%d %H:%M UTC}".format)
+        return self.with_times(_in_figures)
 
     def with_times(self, shown: Callable[[datetime], str]) -> str:
         """The translation, with `shown(time)` for each time among the values."""
@@ -102,18 +102,31 @@ def using_language(*wanted: str) -> AbstractContextManager[None]:
     return using(_language, _first_supported(wanted))
 
 
-def set_time_zone(name: str) -> None:
-    """`name` is one of the tz database; empty for the default."""
-    _time_zone.set(name)
+def set_time_zone(name: str, *, beside_course: bool = False) -> None:
+    """`name` is one of the tz database; empty for the default. With `beside_course`, deadlines also have the
+    course's time."""
+    _time_zone.set((name, beside_course))
 
 
-def using_time_zone(name: str) -> AbstractContextManager[None]:
-    return using(_time_zone, name)
+def using_time_zone(name: str, *, beside_course: bool = False) -> AbstractContextManager[None]:
+    return using(_time_zone, (name, beside_course))
+
+
+def shows_course_time() -> bool:
+    return _time_zone.get()[1]
 
 
 def time_zone(default: ZoneInfo) -> ZoneInfo:
-    name = _time_zone.get()
+    name = _time_zone.get()[0]
     return ZoneInfo(name) if name else default
+
+
+def _in_figures(moment: datetime) -> str:
+    """In UTC, as the nodes write it. A browser has only its own clock."""
+    if shows_course_time():
+        with suppress(OverflowError):
+            return f"{moment.astimezone(time_zone(ZoneInfo('UTC'))):%Y-%m-%d %H:%M %Z}"
+    return f"{moment:%Y-%m-%d %H:%M UTC}"
 
 
 class LazyTimeZone:

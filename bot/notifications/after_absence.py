@@ -27,7 +27,9 @@ async def after_absence(
             state, now = store.load(chat), calendar.now()
             if session.role is Role.GROUP or not may_have_lost_press(state, absence):
                 continue
-            if was_open(state, absence) or not state.settings.are_quiet_hours(now, calendar.course_zone):
+            if was_open(state, absence) or not state.local_settings.are_quiet_hours(
+                now, calendar.course_zone
+            ):
                 await engine.handle(Incoming(adapter, chat, f"absence {absence.since}", absence=absence))
         except Exception:
             log.exception("chat %s was not asked again", chat)

@@ -91,7 +91,9 @@ class Alerts:
             known = reported[chat]
             begun = [each for each in lasting if _is_news(each, known.get(_key(each)))]
             ended = [each for key, each in known.items() if now - absent.get(key, now) >= ENDED_SECONDS]
-            if self.store.load(chat).settings.are_quiet_hours(self.calendar.now(), self.calendar.course_zone):
+            if self.store.load(chat).local_settings.are_quiet_hours(
+                self.calendar.now(), self.calendar.course_zone
+            ):
                 begun, ended = ([each for each in both if each.critical] for both in (begun, ended))
             try:
                 if (begun or ended) and await self._administers(session, survey):

@@ -68,7 +68,7 @@ class DraftReminders:
             with using_locale(state):
                 if now < remind_at(due, changed_at, calendar.zone):
                     return
-                if state.settings.are_quiet_hours(now, calendar.course_zone):
+                if state.local_settings.are_quiet_hours(now, calendar.course_zone):
                     return
                 if await self._has_changed_elsewhere(chat, draft):
                     return

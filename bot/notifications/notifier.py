@@ -250,7 +250,7 @@ class ChatStream:
         is_sent = event.cursor in self._notified.ahead or await self._is_shown(event)
         state = self._store.load(self._chat)
         now = self._calendar.now()
-        due = now if is_awaited(event, state.active_at, now) else self._due(event, state.settings, now)
+        due = now if is_awaited(event, state.active_at, now) else self._due(event, state.local_settings, now)
         with using_locale(state):
             # Relative dates count from the time when the notification is read.
             calendar = replace(self._calendar, now=lambda: due)

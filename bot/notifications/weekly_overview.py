@@ -60,7 +60,7 @@ class WeeklyOverview:
         state, now = self._store.load(chat), self._calendar.now()
         if not state.settings.weekly or session.role is Role.GROUP:
             return
-        monday = latest_monday(state.settings, now, self._calendar.course_zone)
+        monday = latest_monday(state.local_settings, now, self._calendar.course_zone)
         week = monday.date().isoformat()
         if not monday <= now < monday + LATE_MAX or self._store.overview_sent(chat) == week:
             return
@@ -100,7 +100,7 @@ def _row(assignment: Assignment, role: Role, calendar: Calendar) -> Row:
     is_handed_in = role is Role.STUDENT and assignment.submissions and not on_paper
     return Row(
         assignment.label,
-        when=calendar.when(assignment.due, _("on paper,") if on_paper else _("due")),
+        when=calendar.when_due(assignment.due, _("on paper,") if on_paper else _("due")),
         badge=Badge(_("Handed in"), Tone.GOOD) if is_handed_in else None,
         button=open_button(assignment),
     )

@@ -74,11 +74,11 @@ def _value(name: str, content: AssignmentContent, calendar: Calendar) -> str:  #
         case "points":
             return phrases.format_points(content.maximum)
         case "due":
-            return calendar.absolute(content.due)
+            return calendar.deadline(content.due)
         case "opens":
             return calendar.absolute(rules.opens) if rules.opens else _("immediately")
         case "cutoff":
-            return calendar.absolute(rules.cutoff) if rules.cutoff else _("no limit")
+            return calendar.deadline(rules.cutoff) if rules.cutoff else _("no limit")
         case "attempts_max":
             return str(rules.attempts_max) if rules.attempts_max else _("no limit")
         case "late":

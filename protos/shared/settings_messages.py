@@ -23,13 +23,18 @@ def language_tag(language: str) -> str:
     return found[0].lower() if found else ""
 
 
+def known_zone(name: str) -> str:
+    """Returns the name if the tz database has it, and otherwise an empty string."""
+    return name if name and name in _zones() else ""
+
+
 def settings_of(message: lms.ChatSettings) -> Settings:
     """Drops the values that are invalid here."""
     quiet = message.quiet_from, message.quiet_until
     quiet_from, quiet_until = quiet if all(map(_TIME.fullmatch, quiet)) else ("", "")
     return Settings(
         language_tag(message.language),
-        message.time_zone if message.time_zone and message.time_zone in _zones() else "",
+        known_zone(message.time_zone),
         tuple(topic for topic in dict.fromkeys(message.muted) if topic in TOPICS),
         quiet_from,
         quiet_until,

@@ -97,6 +97,10 @@ class Overviews:
             if any(writes) or _shown_of(before) != _shown_of(conversation.state):
                 self._changed(chat, entry)
 
+    def note_change(self, chat: str) -> None:
+        if entry := self._entries.get(chat):
+            self._changed(chat, entry)
+
     def forget(self, chat: str) -> None:
         self._entries.pop(chat, None)
 

@@ -61,7 +61,7 @@ def assignment_row(chat: Chat, assignment: Assignment, own: OwnWork) -> Row:
     if badge == Badge(_("To do")) and elapsed(chat.calendar.now(), assignment.due) <= DUE_SOON:
         badge = Badge(_("Due soon"), Tone.WARNING)
     word = _("on paper,") if assignment.rules.on_paper else _("due")
-    return replace(row, when=chat.calendar.when(assignment.due, word), badge=badge, details=details)
+    return replace(row, when=chat.calendar.when_due(assignment.due, word), badge=badge, details=details)
 
 
 def overdue_row(chat: Chat, assignment: Assignment, own: OwnWork) -> Row:

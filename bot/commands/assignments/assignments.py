@@ -154,7 +154,7 @@ def _all_for_calendar(chat: Chat, assignments: Sequence[Assignment]) -> Reply:
 
 def _calendar_row(chat: Chat, assignment: Assignment) -> Row:
     opens = button(assignment.label, "assignments", "calendar=yes", assignment.id)
-    return Row(assignment.label, when=chat.calendar.when(assignment.due), button=opens)
+    return Row(assignment.label, when=chat.calendar.when_due(assignment.due), button=opens)
 
 
 def _one_for_calendar(chat: Chat, assignment: Assignment) -> Reply:
@@ -241,7 +241,7 @@ async def _facts(chat: Chat, assignment: Assignment, about: str | None, *, with_
     if about != first_lines.DUE:
         pairs.append(assignment_rules.due_fact(due, rules, calendar))
     pairs += [
-        (_("Due for {section}", section=each.section), calendar.absolute(each.due))
+        (_("Due for {section}", section=each.section), calendar.deadline(each.due))
         for each in assignment.section_dues
         if assignment.extended_due is None
     ]
@@ -271,7 +271,7 @@ def _extended(chat: Chat, assignment: Assignment) -> list[str]:
         return []
     if assignment.due_section:
         return [_("This is the due date of {section}.", section=assignment.due_section)]
-    when = chat.calendar.absolute(assignment.everybodys_due)
+    when = chat.calendar.deadline(assignment.everybodys_due)
     return [_("You have an extension. For everyone else it is due {when}", when=when)]
 
 
@@ -282,7 +282,9 @@ async def _extensions(chat: Chat, assignment: Assignment) -> Listing:
         Row(each.student_name, [ngettext("{count} attempt", "{count} attempts", each.attempts_max)])
         for each in assignment.extra_attempts
     ]
-    rows += [Row(each.student_name, when=chat.calendar.when(each.due, _("due"))) for each in active.values()]
+    rows += [
+        Row(each.student_name, when=chat.calendar.when_due(each.due, _("due"))) for each in active.values()
+    ]
     return Listing(sorted(rows, key=lambda row: by_family_name(row.title)), _("Exceptions"))
 
 

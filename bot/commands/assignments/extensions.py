@@ -86,7 +86,7 @@ async def extension_warnings(chat: Chat, assignment: Assignment, student: str, d
 
 async def preview_extension(chat: Chat, values: Values) -> Reply:
     assignment = await find_assignment(chat, values["assignment"])
-    everybodys = chat.calendar.absolute(assignment.everybodys_due)
+    everybodys = chat.calendar.deadline(assignment.everybodys_due)
     if values["due"] < assignment.everybodys_due:
         raise _before_everybodys(chat, assignment, values["due"])
     if section := await section_called(chat, values["student"]):
@@ -112,7 +112,7 @@ async def preview_extension(chat: Chat, values: Values) -> Reply:
             _(
                 "{student} keeps a later date: {when}",
                 student=each.student_name,
-                when=chat.calendar.absolute(each.due),
+                when=chat.calendar.deadline(each.due),
             )
             for each in later
         ),
@@ -126,9 +126,9 @@ def _before_everybodys(chat: Chat, assignment: Assignment, given: datetime) -> L
         _(
             "{given} is too early: {assignment} is due {due} for everyone. Give a later date, for "
             "example {later}; +3d means three days from today.",
-            given=chat.calendar.absolute(given),
+            given=chat.calendar.deadline(given),
             assignment=assignment.label,
-            due=chat.calendar.absolute(assignment.everybodys_due),
+            due=chat.calendar.deadline(assignment.everybodys_due),
             later=chat.calendar.canonical(assignment.everybodys_due + timedelta(days=3)),
         ),
     )
@@ -164,7 +164,7 @@ async def extend(chat: Chat, values: Values) -> Reply:
         _(
             "{student} has until {when} for {assignment}",
             student=extension.student_name,
-            when=chat.calendar.absolute(extension.due),
+            when=chat.calendar.deadline(extension.due),
             assignment=phrases.item_label(extension.assignment_id),
         ),
         *details,
@@ -200,7 +200,7 @@ async def preview_attempt(chat: Chat, values: Values) -> Reply:
             )
         )
     if assignment.closed_since and not due:
-        when = chat.calendar.absolute(assignment.closes or assignment.due)
+        when = chat.calendar.deadline(assignment.closes or assignment.due)
         raise BadArgument("due", _("{assignment} closed on {when}.", assignment=title, when=when))
     if due and due < assignment.everybodys_due:
         raise _before_everybodys(chat, assignment, values["due"])
@@ -232,7 +232,7 @@ async def _new_due_date(chat: Chat, values: Values) -> Part | None:
         _(
             "{assignment} was due {when}. Until when can {student} hand in? For example +2d.",
             assignment=assignment.label,
-            when=chat.calendar.absolute(assignment.due),
+            when=chat.calendar.deadline(assignment.due),
             student=student,
         ),
         keep=str,

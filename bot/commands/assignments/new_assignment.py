@@ -97,7 +97,7 @@ def _due_or_exam_arg(calendar: Calendar) -> Arg:
 
     def check(values: Values) -> None:
         if not values["paper"] and values["due"] <= calendar.now():
-            raise BadValue(_("{when} is in the past.", when=calendar.absolute(values["due"])))
+            raise BadValue(_("{when} is in the past.", when=calendar.deadline(values["due"])))
 
     return replace(due_arg(calendar), parse=calendar.parse_any, check_with_others=check)
 
@@ -269,7 +269,7 @@ def _described(
 def _late_opening(chat: Chat, opens: datetime | None, due: datetime) -> dict[str, str]:
     if opens is None or opens < due:
         return {}
-    return {"opens": _("must be before the due date ({due})", due=chat.calendar.absolute(due))}
+    return {"opens": _("must be before the due date ({due})", due=chat.calendar.deadline(due))}
 
 
 def _require_consistent(chat: Chat, values: Values) -> None:
@@ -277,7 +277,7 @@ def _require_consistent(chat: Chat, values: Values) -> None:
     due = values["due"]
     wrong = _late_opening(chat, values["opens"], due)
     if values["cutoff"] is not None and values["cutoff"] < due:
-        wrong["cutoff"] = _("must not be before the due date ({due})", due=chat.calendar.absolute(due))
+        wrong["cutoff"] = _("must not be before the due date ({due})", due=chat.calendar.deadline(due))
     if values["min"] is not None and values["late"] is None:
         wrong["late"] = _("min= requires a late policy")
     elif values["latedays"] and values["late"] is None:

@@ -47,7 +47,7 @@ def changed(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
     change = of_event(event, assignment.changes, lambda each: each.changed_at)
     details = describe_change(change, calendar) if change else []
     if change and "due" in change.fields and assignment.extended_due is not None:
-        when = calendar.absolute(assignment.extended_due)
+        when = calendar.deadline(assignment.extended_due)
         details.append(_("Your own due date stays the same: {when}", when=when))
     return Notice(headline, lines(*details), open_item_button("assignments", assignment.id, assignment.title))
 

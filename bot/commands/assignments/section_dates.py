@@ -48,7 +48,7 @@ async def reopening_warnings(chat: Chat, assignment: Assignment, until: datetime
 
 def new_date_line(chat: Chat, due: datetime) -> str:
     if chat.calendar.is_past(due):
-        return _("The new date has passed: {when}", when=chat.calendar.absolute(due))
+        return _("The new date has passed: {when}", when=chat.calendar.deadline(due))
     return _("It will be due {when}", when=chat.calendar.due(due))
 
 
@@ -59,7 +59,7 @@ async def preview_for(chat: Chat, assignment: Assignment, section: Section, due:
     return card(
         f"{question} {new_date_line(chat, due)}",
         ngettext("{count} student", "{count} students", section.students),
-        _("Due date for everyone else: {when}", when=chat.calendar.absolute(assignment.everybodys_due)),
+        _("Due date for everyone else: {when}", when=chat.calendar.deadline(assignment.everybodys_due)),
         *([_("The cut-off moves with it.")] if assignment.closes else []),
         _("Later extensions stay. A team has the latest date of its members' sections."),
         *map(bold, await reopening_warnings(chat, assignment, due)),
@@ -76,7 +76,7 @@ async def extend_for(chat: Chat, assignment_id: str, section: Section, due: date
         _(
             "{section} has until {when} for {assignment}",
             section=section.id,
-            when=chat.calendar.absolute(due),
+            when=chat.calendar.deadline(due),
             assignment=phrases.item_label(assignment_id),
         ),
         *([notified] if effects.notified else []),

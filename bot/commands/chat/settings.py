@@ -71,6 +71,7 @@ TOPIC_NAMES = {
 _ALL_WORDS = words_in_all_languages(N_("all"))
 _OFF_WORDS = words_in_all_languages(N_("off"))
 _is_on = arguments.translated({True: N_("on"), False: N_("off")}, N_("Type on or off."))
+_COURSE = "course"
 _COURSE_WORDS = words_in_all_languages(N_("course"))
 _AUTO_WORDS = words_in_all_languages(N_("auto"))
 _LANGUAGE_WORDS = {"en": words_in_all_languages(N_("english")), "de": words_in_all_languages(N_("german"))}
@@ -199,9 +200,11 @@ def _digest(word: str) -> str:
 
 
 def _zone(word: str) -> str:
-    """A name of the tz database, or empty for the course's time zone."""
+    """A name of the tz database, _COURSE, or empty for automatic."""
     wanted = word.strip().replace(" ", "_")
     if wanted.lower() in _COURSE_WORDS:
+        return _COURSE
+    if wanted.lower() in _AUTO_WORDS:
         return ""
     known = _zones()
     if wanted.lower() in known:
@@ -266,12 +269,12 @@ async def _present(chat: Chat, values: Values) -> Present:
     ),
     Arg(
         "zone",
-        N_("Which time zone? For example Europe/Berlin, or course."),
+        N_("Which time zone? For example Europe/Berlin, course, or auto."),
         parse=_zone,
         required=False,
         label=N_("Time zone"),
-        hint=N_("For example Europe/Berlin. Leave it empty for that of the course."),
-        none_word="course",
+        hint=N_("For example Europe/Berlin. Leave it empty for that of this browser."),
+        none_word="auto",
     ),
     Arg(
         "language",
@@ -310,11 +313,13 @@ async def change_settings(chat: Chat, values: Values) -> Reply:
         await chat.lms.set_mail(chat.request_id, on=values["mail"])
     before = chat.settings
     changed = _changed(before, values)
+    if changed.time_zone == _COURSE:
+        changed = replace(changed, time_zone=chat.calendar.course_zone.key if chat.browser_zone else "")
     # First, because the reply has to be in the new language.
     chat.change_settings(changed)
     headline = _("Settings of this chat") if changed == before else _("Changed the settings of this chat")
     mail_lines, mail_buttons = await _mail_setting(chat)
-    shown, steps = _facts(chat, changed), _next_steps(changed)
+    shown, steps = _facts(chat, changed), _next_steps(chat, changed)
     rows = [
         Row(fact.label, [fact.value.plain], actions=[step] if step else [], action_label=verb)
         for fact, step, verb in zip(shown.facts, steps, _verbs(changed), strict=True)
@@ -360,6 +365,8 @@ def _facts(chat: Chat, settings: Settings) -> Facts:
             _("Time zone"),
             _("{name} (now {now})", name=zone, now=now)
             if settings.time_zone
+            else _("{name}, as in this browser (now {now})", name=zone, now=now)
+            if chat.browser_zone
             else _("{name}, as for the course (now {now})", name=zone, now=now),
         ),
         (_("Muted"), muted) if muted else (_("Notifications"), _("all are on")),
@@ -377,8 +384,8 @@ def _changed(settings: Settings, values: Values) -> Settings:
     return replace(settings, **given)
 
 
-def _next_steps(settings: Settings) -> Sequence[Button | None]:
-    """One for each of `_facts`. The time zone has to be typed."""
+def _next_steps(chat: Chat, settings: Settings) -> Sequence[Button | None]:
+    """One for each of `_facts`. Another time zone has to be typed."""
     other = _other_language()
     switches = [
         (LANGUAGES[other], f"language={other}"),
@@ -394,7 +401,8 @@ def _next_steps(settings: Settings) -> Sequence[Button | None]:
         else (_("Overview on Mondays"), "weekly=yes"),
     ]
     language, *others = (button(label, "settings", option) for label, option in switches)
-    return [language, None, *others]
+    to_browser = button(_("Use this browser's time zone"), "settings", "zone=auto")
+    return [language, to_browser if settings.time_zone and chat.browser_zone else None, *others]
 
 
 def _verbs(settings: Settings) -> list[str]:

@@ -149,7 +149,7 @@ def _dates(chat: Chat, copies: Sequence[MovedAssignment], weeks: int) -> list[Co
 
 
 def _copy_row(calendar: Calendar, copy: MovedAssignment) -> Row:
-    opens, due = calendar.absolute(copy.dates.opens), calendar.absolute(copy.dates.due)
+    opens, due = calendar.absolute(copy.dates.opens), calendar.deadline(copy.dates.due)
     return Row(copy.title, [f"{_('opens')} {opens}", f"{_('due')} {due}"])
 
 

@@ -87,7 +87,7 @@ async def preview_missing(chat: Chat, values: Values) -> Card:
     assignment = await find_changeable(chat, values["assignment"])
     title = assignment.label
     if not assignment.past_due:
-        when = chat.calendar.absolute(assignment.everybodys_due)
+        when = chat.calendar.deadline(assignment.everybodys_due)
         raise BadValue(_("{assignment} is not due until {when}.", assignment=title, when=when))
     missing = await chat.lms.students_without_work(assignment.id)
     waiting = await sent_earlier.waiting_students(chat, assignment.id)

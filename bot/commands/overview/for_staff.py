@@ -90,7 +90,7 @@ async def _outstanding(chat: Chat, assignment: Assignment) -> Row | None:
     return Row(
         assignment.label,
         [ngettext("{count} student", "{count} students", missing.total)],
-        chat.calendar.when(assignment.due, _("was due") if assignment.past_due else _("due")),
+        chat.calendar.when_due(assignment.due, _("was due") if assignment.past_due else _("due")),
         body=plain(names),
         button=button(assignment.label, "outstanding", assignment.id),
         actions=message_buttons(chat, assignment),

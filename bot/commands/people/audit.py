@@ -71,7 +71,7 @@ async def show_audit(chat: Chat, values: Values) -> Reply:
     when = "" if since is None else chat.calendar.absolute(since)
     step = menu_button("audit" if of or when else "users")
     # No button holds a colon; a point between hours and minutes is read as well.
-    words = [] if since is None else [f"since={chat.calendar.canonical(since).replace(':', '.')}"]
+    words = [] if since is None else [f"since={chat.calendar.on_clock(since).replace(':', '.')}"]
     field = Search(":".join(("audit", f"{PAGE.name}=1", *words)), _("Search by name"), of)
     search = [field] if of or has_more or number > 1 else []
     if not shown:

@@ -70,10 +70,10 @@ async def _require_assignment(chat: Chat, assignment_id: str) -> None:
 
 
 def later_dates(calendar: Calendar, due: datetime) -> list[Choice]:
-    """One day, three days and a week after the due date, at the same time of day. If it has passed, they are
-    counted from today."""
-    local = due.astimezone(calendar.zone)
-    passed = max(0, (calendar.now().astimezone(calendar.zone).date() - local.date()).days)
+    """One day, three days and a week after the due date, at the same time of day in the course. If it has
+    passed, they are counted from today."""
+    local = due.astimezone(calendar.course_zone)
+    passed = max(0, (calendar.now().astimezone(calendar.course_zone).date() - local.date()).days)
     return [
         Choice(
             calendar.in_utc(later),
@@ -97,7 +97,7 @@ def _as_personal_message(chat: Chat, values: Values) -> Sequence[Button]:
 
 async def preview_request(chat: Chat, values: Values) -> Reply:
     assignment, due = await find_assignment(chat, values["assignment"]), values["due"]
-    title, shown = phrases.quoted(assignment.title), chat.calendar.absolute
+    title, shown = phrases.quoted(assignment.title), chat.calendar.deadline
     if due <= chat.calendar.now():
         raise BadArgument("due", _("{when} is in the past.", when=shown(due)))
     if due <= assignment.due:

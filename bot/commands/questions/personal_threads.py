@@ -67,12 +67,12 @@ def message_lines(query: Query, calendar: Calendar, *, in_thread: bool = False) 
     if (request := query.time_request) is None:
         files = files_in_thread(query, query.files) if in_thread else file_lines(query.files)
         return [quote(query.text), *files]
-    requested = _("Requested"), calendar.absolute(request.requested_due)
+    requested = _("Requested"), calendar.deadline(request.requested_due)
     words = [quote(request.text)] if request.text else []
     if not request.waits:
         return [facts(requested), *words, outcome(request, calendar)]
     return [
-        facts((_("Current due date"), calendar.absolute(request.current_due)), requested),
+        facts((_("Current due date"), calendar.deadline(request.current_due)), requested),
         *words,
         *([_("An extension applies to the whole team.")] if request.in_team else []),
         *([_("It replaces an earlier request.")] if request.replaces else []),
@@ -83,7 +83,7 @@ def outcome(request: TimeRequest, calendar: Calendar) -> str:
     """What has become of a request that no longer waits."""
     match request.state:
         case TimeRequestState.GRANTED:
-            when = calendar.absolute(request.granted_due or request.requested_due)
+            when = calendar.deadline(request.granted_due or request.requested_due)
             return _("{instructor} has granted time until {when}.", instructor=request.decided_by, when=when)
         case TimeRequestState.DECLINED:
             return _("{instructor} has declined the request.", instructor=request.decided_by)

@@ -63,7 +63,7 @@ async def _decision_choices(chat: Chat, values: Values) -> list[Choice]:
     _query, request = await _waiting(chat, values["request"])
     return [
         *later_dates(chat.calendar, request.current_due),
-        Choice(GRANT, _("As requested: {when}", when=chat.calendar.absolute(request.requested_due))),
+        Choice(GRANT, _("As requested: {when}", when=chat.calendar.deadline(request.requested_due))),
         Choice(DECLINE, _("Decline")),
     ]
 
@@ -75,7 +75,7 @@ async def preview_decision(chat: Chat, values: Values) -> Reply | NoCard:
     is_other_date = isinstance(decision, datetime)
     due = decision if is_other_date else request.requested_due
     if is_other_date and due <= request.current_due:
-        when = chat.calendar.absolute(request.current_due)
+        when = chat.calendar.deadline(request.current_due)
         raise BadArgument(
             "decision", _("{student} already has until {when}.", student=query.pseudonym, when=when)
         )
@@ -131,7 +131,7 @@ async def decide(chat: Chat, values: Values) -> Reply:
     named = {
         "student": query.pseudonym,
         "assignment": phrases.quoted(request.assignment_title),
-        "when": chat.calendar.absolute(request.current_due),
+        "when": chat.calendar.deadline(request.current_due),
     }
     details = [_("{student} is notified.", student=query.pseudonym)]
     buttons: list[Button] = []

@@ -74,7 +74,7 @@ _FORMAT = N_(
 async def preview_quiz(chat: Chat, values: Values) -> Reply:
     read = await _read(chat, values)
     if values["opens"] is not None and values["opens"] >= values["closes"]:
-        why = _("must be before it closes ({when})", when=chat.calendar.absolute(values["closes"]))
+        why = _("must be before it closes ({when})", when=chat.calendar.deadline(values["closes"]))
         raise BadArgument("opens", f"opens: {why}")
     return card(
         _("Publish the quiz “{title}”?", title=values["title"]),

@@ -677,8 +677,8 @@ def _about(chat: Chat, assignment: Assignment, quiz: Quiz) -> Facts:
         (_("Questions"), str(len(quiz.questions))),
         (_("Points"), phrases.format_points(sum(each.maximum for each in quiz.questions))),
         (_("Attempt"), _("{number} of {count}", number=quiz.attempt, count=attempts) if attempts else None),
-        (_("Due"), chat.calendar.absolute(assignment.due) if closes > assignment.due else None),
-        (_("Closes"), chat.calendar.absolute(closes)),
+        (_("Due"), chat.calendar.deadline(assignment.due) if closes > assignment.due else None),
+        (_("Closes"), chat.calendar.deadline(closes)),
     )
 
 

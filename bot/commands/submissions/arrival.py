@@ -229,7 +229,7 @@ def _overview(chat: Chat, works: Sequence[_Work]) -> Reply:
 
 def _row(chat: Chat, work: _Work) -> Row:
     assignment, arrived = work.assignment, work.arrived
-    when = chat.calendar.when(assignment.due, _("due"))
+    when = chat.calendar.when_due(assignment.due, _("due"))
     row = Row(assignment.label, when=when, badge=Badge(_("Not handed in")), button=open_button(assignment))
     if work.is_begun:
         answered = _("{done} of {count} questions answered", done=work.answered, count=assignment.questions)

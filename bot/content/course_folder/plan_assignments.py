@@ -232,7 +232,7 @@ async def _create(plan: Plan, entry: Entry[FolderAssignment], ids: dict[str, str
         "{count} point, due {due}",
         "{count} points, due {due}",
         content.maximum / 100,
-        due=calendar.absolute(content.due),
+        due=calendar.deadline(content.due),
     )
     name = (
         _("Quiz “{title}”", title=content.title)

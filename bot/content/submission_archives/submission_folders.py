@@ -110,7 +110,7 @@ def sheet_rows(
             newest = work.newest
             submitted = [
                 *(folder.name, work.name, work.student, assignment_id, newest.id, str(newest.attempt)),
-                *(calendar.canonical(newest.submitted_at), "yes" if newest.late else "no"),
+                *(calendar.on_clock(newest.submitted_at), "yes" if newest.late else "no"),
             ]
             grade = grades.get(newest.id)
             rows.append([*submitted, *score_cells(grade, rubric), *_grade_cells(grade)])

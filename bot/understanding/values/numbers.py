@@ -267,8 +267,8 @@ async def find_due(source: Source) -> str:
             return ""
         source.take(periods[-1])
         span = -period(periods[-1]) if is_earlier else period(periods[-1])
-        # In local time, so that the time of day stays when summer time begins or ends.
-        return calendar.canonical(old.astimezone(calendar.zone) + span)
+        # In the course's zone, so that the time of day stays when summer time begins or ends.
+        return calendar.canonical(old.astimezone(calendar.course_zone) + span)
     if date is not None and old is not None and not is_earlier:
         with suppress(BadValue):
             end_of_day = old.astimezone(calendar.zone).replace(hour=23, minute=59)

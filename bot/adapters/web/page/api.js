@@ -55,6 +55,7 @@ export function readResponse(status, text, retryAfter) {
 /**
  * @typedef {object} Options
  * @property {unknown} [body] is sent as JSON, with POST
+ * @property {Record<string, string>} [headers]
  * @property {AbortSignal} [signal] ends the request like a lost connection
  */
 
@@ -64,13 +65,13 @@ export function readResponse(status, text, retryAfter) {
  * @param {Options} [options]
  * @returns {Promise<{status: number, body: any}>}
  */
-export async function exchange(path, { body, signal } = {}) {
+export async function exchange(path, { body, headers: added, signal } = {}) {
   const controller = new AbortController();
   const abort = () => controller.abort();
   const timer = setTimeout(abort, TIMEOUT_SECONDS * 1000);
   signal?.addEventListener("abort", abort);
   if (signal?.aborted) abort();
-  const get = { headers: { "Homeroom-Cursor": shown.cursor } };
+  const get = { headers: { "Homeroom-Cursor": shown.cursor, ...added } };
   const post = {
     method: "POST",
     headers: { ...get.headers, "Content-Type": "application/json" },

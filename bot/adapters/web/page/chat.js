@@ -3,6 +3,7 @@
 import { RequestError, request, shown, TIMEOUT_SECONDS } from "./api.js";
 import { Store } from "./store.js";
 import { setLanguage } from "./texts.js";
+import { browserZone, setZones } from "./times.js";
 
 /** @import { Changes, Message, Snapshot, Span } from "./protocol.js" */
 
@@ -58,6 +59,7 @@ const waitingForSnapshot = [];
 /** @type {Set<() => void>} */
 const sleepers = new Set();
 let serverAheadMs = 0;
+let sentZone = "";
 
 /** The server's time in milliseconds, also without a connection. The device's clock can be wrong. */
 export function serverNow() {
@@ -128,7 +130,7 @@ export function refresh() {
 export async function follow() {
   for (let failures = 0; ; ) {
     poll = new AbortController();
-    const readsSnapshot = needsSnapshot || waitingForSnapshot.length > 0;
+    const readsSnapshot = needsSnapshot || waitingForSnapshot.length > 0 || sentZone !== browserZone();
     try {
       await (readsSnapshot ? readSnapshot() : readChanges(poll.signal));
       if (!readsSnapshot) failures = 0;
@@ -147,7 +149,8 @@ export async function follow() {
 
 async function readSnapshot() {
   const waiting = waitingForSnapshot.length;
-  const { texts, ...snapshot } = /** @type {Snapshot} */ (await request("api/chat"));
+  const headers = { "Homeroom-Zone": browserZone() };
+  const { texts, zones, ...snapshot } = /** @type {Snapshot} */ (await request("api/chat", { headers }));
   noteServerTime(snapshot.moment);
   const known = chat.state;
   let news = known.loaded ? newsIn(snapshot.messages.slice(-1), []) : [];
@@ -164,6 +167,8 @@ async function readSnapshot() {
     await probe();
   }
   setLanguage(snapshot.language, texts);
+  setZones(zones);
+  sentZone = headers["Homeroom-Zone"];
   needsSnapshot = false;
   shown.cursor = snapshot.cursor;
   const generation = known.generation + (continues(snapshot, known) ? 0 : 1);
@@ -206,6 +211,7 @@ async function readChanges(signal) {
   const response = await request(`api/events?${query}`, { signal });
   // A response that has waited in a sleeping device has an old time.
   if (response.moment && Date.now() - sentMs < TIMEOUT_SECONDS * 1000) noteServerTime(response.moment);
+  setZones(response.zones);
   if (response.reset) needsSnapshot = true;
   else if (response.pause) await sleep(response.pause);
   else applyChanges(response);

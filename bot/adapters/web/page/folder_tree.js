@@ -10,6 +10,7 @@ import { openPanel, side } from "./side.js";
 import { Spans } from "./spans.js";
 import { useStore } from "./store.js";
 import { _ } from "./texts.js";
+import { dayOf, zones } from "./times.js";
 import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from "./ui.js";
 import { loadStyles } from "./viewer/styles.js";
 
@@ -351,8 +352,8 @@ function TaskFields({ zone, onClose }) {
     first.current?.focus();
     first.current?.form?.scrollIntoView({ block: "nearest" });
   }, []);
-  const today = new Date().toLocaleDateString("sv", { timeZone: zone }); // Sweden writes 2027-02-19
-  const isOwnZone = zone === Intl.DateTimeFormat().resolvedOptions().timeZone;
+  const today = dayOf(Date.now(), zone);
+  const isOnlyZone = zone === zones.state.own && zone === zones.state.course;
   /** @param {SubmitEvent & {target: HTMLFormElement}} event */
   function submit(event) {
     event.preventDefault();
@@ -370,7 +371,7 @@ function TaskFields({ zone, onClose }) {
         <input class="input" name="day" type="date" min=${today} max="2199-12-31" required />
       </label>
       <label class="field">
-        <span class="field-label">${_("Time")}${!isOwnZone && html` <span class="field-hint">${zone}</span>`}</span>
+        <span class="field-label">${_("Time")}${!isOnlyZone && html` <span class="field-hint">${zone}</span>`}</span>
         <input class="input" name="time" type="time" required defaultValue="23:59" />
       </label>
       <div>

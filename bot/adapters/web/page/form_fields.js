@@ -27,7 +27,8 @@ import { Upload } from "./uploads.js";
 
 const RADIOS_MAX = 4;
 const SUGGESTION_MILLISECONDS = 150;
-const DATE = /^(\d{4,}-\d\d-\d\d)?(?: (\d\d:\d\d))?$/;
+/** A time names its zone in the hour that is repeated when summer time ends. */
+const DATE = /^(\d{4,}-\d\d-\d\d)?(?: (\d\d:\d\d)(?: (?!UTC)[A-Z].*)?)?$/;
 
 /** @param {Props} props */
 export function FormField(props) {

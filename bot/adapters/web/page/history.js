@@ -8,7 +8,8 @@ import { navigation } from "./navigation.js";
 import { outbox } from "./outbox.js";
 import { Scrolling } from "./scrolling.js";
 import { useChanges, useStore } from "./store.js";
-import { _, locale } from "./texts.js";
+import { _ } from "./texts.js";
+import { dayName, dayOf, zones } from "./times.js";
 import { html, useLayoutEffect, useMemo, useRef, useState } from "./ui.js";
 
 /** @import { Subject } from "./protocol.js" */
@@ -16,16 +17,6 @@ import { html, useLayoutEffect, useMemo, useRef, useState } from "./ui.js";
 const LOAD_OLDER_PIXELS = 400;
 /** As long as a double click may take. */
 const SETTLING_MILLISECONDS = 500;
-
-/** @param {Date} date */
-function dayName(date) {
-  const day = new Date();
-  const year = date.getFullYear() === day.getFullYear() ? undefined : "numeric";
-  if (date.toDateString() === day.toDateString()) return _("Today");
-  day.setDate(day.getDate() - 1);
-  if (date.toDateString() === day.toDateString()) return _("Yesterday");
-  return date.toLocaleDateString(locale(), { weekday: "long", day: "numeric", month: "long", year });
-}
 
 /**
  * Tells `scrolling` what arrives. The reply to the user's own action is shown wherever they are.
@@ -101,6 +92,7 @@ function useSettling() {
  */
 export function History({ covered, onOpen, children }) {
   const { course, user, messages, more, writing, failure } = useStore(chat);
+  useStore(zones);
   const { items } = useStore(outbox);
   const scrolling = useMemo(() => new Scrolling(), []);
   const list = useRef(/** @type {HTMLElement | null} */ (null));
@@ -153,12 +145,12 @@ export function History({ covered, onOpen, children }) {
   }
 
   const rows = messages.flatMap((message, n) => {
-    const date = new Date(message.time);
-    const day = date.toDateString();
     const pressed = items.find((item) => item.press && item.pressedOn === message.id)?.press;
     const row = html`<${SentMessage} key=${message.id} message=${message} pressed=${pressed} onOpen=${onOpen} />`;
-    const isSameDay = n > 0 && new Date(messages[n - 1].time).toDateString() === day;
-    return isSameDay ? [row] : [html`<h2 key="day-${message.id}" class="day">${dayName(date)}</h2>`, row];
+    const isSameDay = n > 0 && dayOf(messages[n - 1].time) === dayOf(message.time);
+    return isSameDay
+      ? [row]
+      : [html`<h2 key="day-${message.id}" class="day">${dayName(message.time)}</h2>`, row];
   });
   const arrived = new Set(messages.map((message) => message.request));
   const unsent = items.filter(

@@ -25,7 +25,8 @@ export interface Block {
 export interface When {
   words: string;
   zone: string;
-  offsetMinutes: number;
+  zoneKey?: string;
+  courseTime?: string;
 }
 
 export interface Row {
@@ -129,6 +130,7 @@ export interface Snapshot {
   pageVersion?: string;
   language: string;
   texts: Record<string, string>;
+  zones?: { own: string; course: string };
   user: string;
   owner: string;
   browser: string;

@@ -48,7 +48,7 @@ async def test_an_assignment_is_created_and_changed_with_its_forms(site) -> None
     await form.get_by_label("Late penalty").fill("10%/day")
     await form.get_by_label("Opens: time").fill("23:59")
     card = await grace.press("Publish", "It opens only at the end of that day")
-    await expect(card).to_contain_text("Tue 3 Nov 2037 18:00 UTC")
+    await expect(card).to_contain_text("Tue 3 Nov 2037 18:00 JST; course time: Tue 09:00")
     await expect(card).to_contain_text("task.txt")
     await grace.screenshot("form-card-phone")
     await grace.button("Edit").click()
@@ -56,7 +56,7 @@ async def test_an_assignment_is_created_and_changed_with_its_forms(site) -> None
     await form.get_by_label("Title").fill("Essay 1")
     await form.get_by_label("Opens: time").fill("08:00")
     await expect(await grace.press("Publish", "Published Essay 1")).to_contain_text(
-        "Mon 2 Nov 2037 08:00 UTC"
+        "Mon 2 Nov 2037 08:00 JST"
     )
     await expect(grace.button("Edit")).to_have_count(0)
     await expect(grace.box).to_have_value("")

@@ -1,0 +1,103 @@
+// The times that the page formats itself. They have the same time zone as those in the bot's texts.
+
+import { Store } from "./store.js";
+import { _, locale } from "./texts.js";
+
+const DAY_MS = 86_400_000;
+/** A date that is further away has its year. */
+const NEAR_MS = 150 * DAY_MS;
+/** @type {Intl.DateTimeFormatOptions} */
+const CLOCK = { hour: "2-digit", minute: "2-digit", hourCycle: "h23" };
+
+/** The server names both. `own` is the browser's, unless the user has set another. */
+export const zones = new Store({ own: "", course: "" });
+
+/** @type {Map<string, Intl.DateTimeFormat>} */
+const formats = new Map();
+
+export function browserZone() {
+  return Intl.DateTimeFormat().resolvedOptions().timeZone ?? "";
+}
+
+/** @param {{own: string, course: string} | undefined} named a server of 0.6.0 names none */
+export function setZones(named) {
+  if (named && (named.own !== zones.state.own || named.course !== zones.state.course)) zones.set(named);
+}
+
+/**
+ * Formats are kept, because making one is too slow for each row of a list.
+ * @param {number} ms
+ * @param {Intl.DateTimeFormatOptions} options
+ */
+function format(ms, options, zone = zones.state.own, language = locale()) {
+  const key = JSON.stringify([options, zone, language]);
+  let known = formats.get(key);
+  if (!known) {
+    try {
+      known = new Intl.DateTimeFormat(language, { ...options, timeZone: zone || undefined });
+    } catch {
+      // The zone is newer than the browser.
+      known = new Intl.DateTimeFormat(language, { ...options, timeZoneName: options.hour && "short" });
+    }
+    formats.set(key, known);
+  }
+  return known.format(ms);
+}
+
+/**
+ * "2027-02-19", as Sweden writes it.
+ * @param {number} ms
+ */
+export function dayOf(ms, zone = zones.state.own) {
+  return format(ms, {}, zone, "sv");
+}
+
+/**
+ * "Today", "Yesterday" or "Friday 19 February".
+ * @param {number} ms
+ */
+export function dayName(ms) {
+  const [day, today] = [dayOf(ms), dayOf(Date.now())];
+  if (day === today) return _("Today");
+  if (Date.parse(today) - Date.parse(day) === DAY_MS) return _("Yesterday");
+  const year = day.slice(0, 4) === today.slice(0, 4) ? undefined : "numeric";
+  return format(ms, { weekday: "long", day: "numeric", month: "long", year });
+}
+
+/**
+ * "18:00".
+ * @param {number} ms
+ */
+export function clockText(ms) {
+  return format(ms, CLOCK);
+}
+
+/**
+ * "Fri 19 Feb 18:00".
+ * @param {number} ms
+ */
+export function timeText(ms) {
+  const year = Math.abs(ms - Date.now()) > NEAR_MS ? "numeric" : undefined;
+  return `${format(ms, { weekday: "short", day: "numeric", month: "short", year })} ${clockText(ms)}`;
+}
+
+/**
+ * "Sat 20 Feb 07:59 (course time: Fri 23:59)". The course's time is left out if it is the same at that moment.
+ * @param {number} ms
+ */
+export function deadlineText(ms) {
+  /** @param {string} zone */
+  const inZone = (zone) => `${format(ms, { weekday: "short" }, zone)} ${format(ms, CLOCK, zone)}`;
+  const time = inZone(zones.state.course);
+  if (time === inZone(zones.state.own)) return timeText(ms);
+  return `${timeText(ms)} (${_("course time: {time}", { time })})`;
+}
+
+/**
+ * A date that the bot has written. It names its zone if the chat has got another one since.
+ * @param {import("./protocol.js").When} when
+ */
+export function whenText({ words, zone, zoneKey, courseTime }) {
+  const own = zone && zoneKey !== zones.state.own ? `${words} ${zone}` : words;
+  return courseTime ? `${own} (${courseTime})` : own;
+}
