@@ -5,9 +5,10 @@ import { icon } from "./icons.js";
 import { commandLine } from "./outbox.js";
 import { Spans, table, tappable } from "./spans.js";
 import { _ } from "./texts.js";
+import { whenText } from "./times.js";
 import { html, useEffect, useState } from "./ui.js";
 
-/** @import { Block, Button, Fact, Row, Span, When } from "./protocol.js" */
+/** @import { Block, Button, Fact, Row, Span } from "./protocol.js" */
 
 /**
  * What a block can do in the place where it is shown.
@@ -110,11 +111,6 @@ export function buttonsIn(value) {
   return Object.values(value).flatMap(buttonsIn);
 }
 
-/** @param {When} when */
-function shortDate({ words, zone, offsetMinutes }) {
-  return zone && offsetMinutes !== -new Date().getTimezoneOffset() ? `${words} ${zone}` : words;
-}
-
 /** @param {{block: {rows: Row[], heading: string}, controls: Controls}} props */
 export function Listing({ block: { rows, heading }, controls }) {
   if (rows.length === 0) return null;
@@ -128,7 +124,7 @@ export function Listing({ block: { rows, heading }, controls }) {
 /** @param {{row: Row, controls: Controls}} props */
 function ListRow({ row: { title, details, when, badge, body, button, actions, actionLabel }, controls }) {
   const target = button && controls.offers(button) && { label: title, data: button.data };
-  const below = [when && shortDate(when), ...details].filter(Boolean);
+  const below = [when && whenText(when), ...details].filter(Boolean);
   const offered = actions.filter(controls.offers);
   /** @param {Button} action */
   function actionButton(action) {

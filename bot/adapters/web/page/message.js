@@ -11,6 +11,7 @@ import { side } from "./side.js";
 import { leavesPage } from "./sign_in.js";
 import { Spans } from "./spans.js";
 import { _, locale } from "./texts.js";
+import { clockText, zones } from "./times.js";
 import { html, useMemo, useState } from "./ui.js";
 
 /** @import { Controls } from "./blocks.js" */
@@ -157,12 +158,12 @@ export function SentMessage({ message, pressed, onOpen }) {
             ${message.takesReply && action([icon("reply"), _("Reply")], () => replyTo(message))}
             <span class="state">
               ${mark && html`<span key=${mark} class="mark-${mark}">${mark === "saved" && icon("check")}${marks[mark]}</span>`}
-              <time datetime=${time.toISOString()}>${time.toLocaleTimeString(language, { timeStyle: "short" })}</time>
+              <time datetime=${time.toISOString()}>${clockText(message.time)}</time>
             </span>
           </div>
         </div>
       </div>`;
-  }, [message, pressed, onOpen, language, isWhole]);
+  }, [message, pressed, onOpen, language, zones.state, isWhole]);
 }
 
 /** @param {{item: Item}} props */
