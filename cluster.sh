@@ -184,7 +184,7 @@ case "$command" in
     generate)
         need dev
         # Each one needs the files of those before it.
-        for module in protos bot.tools.generate_values lms_cluster.generate bot.tools.generate tests.docs; do
+        for module in protos bot.tools.generate_values bot.tools.generate_actions lms_cluster.generate bot.tools.generate tests.docs; do
             echo "== $module"
             .venv/bin/python -m "$module"
         done

@@ -11,7 +11,7 @@ from bot.commands.chat.help import ESSENTIALS
 from bot.commands.chat.session import FIRST_STEPS
 from bot.commands.overview import source
 from bot.commands.people.exposed_secrets import revoke_secret
-from bot.commands.routing import routers
+from bot.commands.routing import actions, routers
 from bot.commands.topics import TOPICS
 from bot.core.command import Registry, Services
 from bot.core.dates import Calendar
@@ -38,6 +38,7 @@ def build_registry(
         titles=CourseTitles(),
         revoke_secret=revoke_secret,
         distress_texts=distress,
+        actions=actions(),
         overviews=source,
         services=Services(client, calendar, shown_answers, course_title or "Homeroom", web_url, ways),
         unlisted=frozenset(name for name, works in optional.items() if not works),

@@ -12,6 +12,7 @@ from typing import Any, TypedDict, TypeVar, Unpack
 from bot.chat import Chat
 from bot.client import Event
 from bot.commands.topics import Topic
+from bot.core.actions import Action, Adapt, Perform
 from bot.core.command import Amend, Arg, ButtonOption, Command, Confirm, Declared, Present, Run, Subject
 from bot.core.dates import Calendar
 from bot.core.i18n import LazyText
@@ -29,6 +30,7 @@ from protos.lms_pb2 import EventKind
 
 Handler = TypeVar("Handler", bound=Run)
 Item = TypeVar("Item")
+Performer = TypeVar("Performer", bound=Perform)
 AnyArg = Arg | Callable[[Calendar], Arg]
 """An argument with a date is a function of the course's calendar."""
 
@@ -96,6 +98,7 @@ class Router:
     """Each package has one, named `router`, in its `__init__.py`."""
 
     topic: Topic
+    actions: list[Action] = field(default_factory=list)
     notifications: dict[EventKind.ValueType, Notification] = field(default_factory=dict)
     _declared: list[tuple[Command, tuple[AnyArg, ...]]] = field(default_factory=list)
 
@@ -130,6 +133,23 @@ class Router:
 
         return declare
 
+    def action(
+        self, name: str, roles: frozenset[Role], *, adapt: Adapt | None = None, writes: bool = True
+    ) -> Callable[[Performer], Performer]:
+        """Lets the page call the function, whose annotations name the dataclasses of request and result."""
+
+        def declare(perform: Performer) -> Performer:
+            self.actions.append(Action(name, roles, perform, writes, adapt))
+            return perform
+
+        return declare
+
+    def query(
+        self, name: str, roles: frozenset[Role], *, adapt: Adapt | None = None
+    ) -> Callable[[Performer], Performer]:
+        """Declares an action that only reads. It does not wait for the chat's turn."""
+        return self.action(name, roles, adapt=adapt, writes=False)
+
     def notification(
         self, item: type[Item], *kinds: EventKind.ValueType
     ) -> Callable[[Notify[Item]], Notify[Item]]:
@@ -162,6 +182,15 @@ def labels() -> dict[str, LazyText]:
     """Command.label by the name of the command."""
     declared = (command for router in routers() for command, _args in router._declared)
     return {command.name: command.label for command in declared if command.label}
+
+
+@cache
+def actions() -> dict[str, Action]:
+    found: dict[str, Action] = {}
+    for action in (each for router in routers() for each in router.actions):
+        if found.setdefault(action.name, action) is not action:
+            raise ValueError(f"two actions are named {action.name}")
+    return found
 
 
 @cache

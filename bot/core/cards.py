@@ -29,7 +29,7 @@ from bot.core.errors import BadArgument, LmsError
 from bot.core.i18n import AnyText, LazyText, _, decimal
 from bot.core.messages import Button, FileUnavailable, Reply
 from bot.core.rehearsal import ReadOnlyChat, rehearse
-from bot.core.richtext import Content, bold, lines, plain
+from bot.core.richtext import Content, Text, bold, lines, plain
 from bot.core.score_changes import describe_score_changes
 
 EFFECTS_SHOWN = 10
@@ -214,6 +214,11 @@ class Cards:
         elif card is None:
             card = Reply(bold(_("Continue with {command}?", command=f"/{command.name}")))
         return replace(card, text=lines(card.text, *added)) if added else card
+
+    def question_about(self, preview: Preview) -> Text:
+        """Lists all effects of an action, which has no card of its own."""
+        effects = self._effect_lines(preview, are_described=False)
+        return lines(*effects or [_("Nothing was saved, because a part of what you saw no longer applies.")])
 
     def _effect_lines(self, preview: Preview, *, are_described: bool) -> list[Content]:
         listed = [

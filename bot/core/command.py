@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import TYPE_CHECKING, Any, Final, Protocol, Self, TypeAlias, TypedDict, TypeVar
 
+from bot.core.actions import Action
 from bot.core.chat_state import Account, ChatState, Dialog, Prompt, Session, Settings
 from bot.core.i18n import N_, AnyText, LazyText, _, duration
 from bot.core.inputs import Input, Kind, Parser
@@ -756,6 +757,8 @@ class Registry:
     revoke_secret: RevokeSecret | None = None
     """Called when a message with a password or a sign-in code stays readable in a group."""
     distress_texts: DistressTexts | None = None
+    actions: Mapping[str, Action] = field(default_factory=dict)
+    """The actions and queries of the page."""
     overviews: OverviewSource | None = None
     essentials: Mapping[frozenset[Role], Sequence[str]] = field(default_factory=dict)
     """The most important commands of each role."""

@@ -16,6 +16,7 @@ from functools import partial
 from typing import Any
 
 from bot.core import distress, prompts
+from bot.core.action_runner import ActionCall, ActionConversation, ActionOutcome, run_action
 from bot.core.chat_state import (
     NEXT_MESSAGE,
     Account,
@@ -109,6 +110,29 @@ class Engine:
             if self.draft_copies:
                 await self.draft_copies.before(incoming)
             await self._handle(incoming)
+
+    async def act(self, incoming: Incoming, call: ActionCall) -> ActionOutcome:
+        """Runs an action in the chat's turn. A repetition runs again, and gets the nodes' stored outcome.
+        Raises LmsError."""
+        chat = incoming.chat
+        async with self.turn(chat):
+            before = self._chats.load(chat)
+            state = replace(before, language=incoming.language or before.language)
+            conversation = ActionConversation(self._registry, self._adapter, incoming, state)
+            self._answering[chat] = conversation
+            try:
+                return await run_action(conversation, call)
+            finally:
+                del self._answering[chat]
+                self.on_handled(conversation, before)
+                after = self._dated(before, conversation.state)
+                if conversation.notified_at:
+                    after = with_notification(after, conversation.notified_at)
+                if after != before:
+                    with self._chats.transaction(syncs=not self._adapter.capabilities.syncs_store):
+                        self._chats.save(chat, after)
+                if after.settings != before.settings:
+                    self.on_session(chat, after.session)
 
     async def send(self, chat: str, reply: Reply) -> tuple[str, ...]:
         """Sends a notification. A "yes" below it may be meant for it, so it no longer confirms the open card.

@@ -5,12 +5,13 @@ from __future__ import annotations
 import asyncio
 import re
 import time
-from collections.abc import Awaitable, Callable, Container, Sequence
+from collections.abc import Awaitable, Callable, Container, Coroutine, Sequence
 from contextlib import suppress
 from contextvars import Context, ContextVar
 from dataclasses import asdict, dataclass, field, replace
 from functools import partial
 from itertools import takewhile
+from typing import Any, TypeVar
 
 from bot.adapters.local import is_notification
 from bot.adapters.web import drawing, forms
@@ -26,6 +27,7 @@ from bot.client import Event, LmsClient
 from bot.client.uploads import UPLOAD_PROGRESS
 from bot.core import command as commands
 from bot.core import dispatcher, draft_versions, prompts
+from bot.core.action_runner import ActionCall, ActionOutcome
 from bot.core.chat_state import NEXT_MESSAGE, ChatState, Session
 from bot.core.command import Registry
 from bot.core.conversation import ChatConversation
@@ -56,6 +58,8 @@ from bot.state.standby.draft_keeper import DraftKeeper
 from bot.state.standby.shared_drafts import SharedDrafts
 from bot.state.store import BotStore
 from documents.large_files import Content
+
+T = TypeVar("T")
 
 QUOTED_CHARACTERS_MAX = 100
 RECENT_MESSAGES = 4
@@ -127,7 +131,7 @@ class WebAdapter:
         self.is_stopping = False
         self.arrivals = Arrivals()
         self.idle_time = IdleTime()
-        self._running: dict[str, asyncio.Task[Json | None]] = {}
+        self._running: dict[str, asyncio.Task[Any]] = {}
         self._syncing: set[str] = set()
         """The chats whose message is handled, and waits for the disk."""
 
@@ -174,8 +178,8 @@ class WebAdapter:
 
     # --- from the page ---
 
-    def running(self, chat: str) -> asyncio.Task[Json | None] | None:
-        """The task that handles a message of the chat now."""
+    def running(self, chat: str) -> asyncio.Task[Any] | None:
+        """The task that handles a message or an action of the chat now."""
         return self._running.get(chat)
 
     async def until_durable(self, chat: str) -> None:
@@ -242,7 +246,24 @@ class WebAdapter:
         if is_typed and not self._may_be_secret(state, incoming.text):
             # In memory only, until the core has seen that it is neither a password nor a sign of distress.
             self.timelines.add(chat, self._own_message(incoming, state, replied), transient=True)
-        task = asyncio.create_task(self._answer(incoming, state, turn), context=Context())
+        return self._start(chat, self._answer(incoming, state, turn))
+
+    def act(self, incoming: Incoming, call: ActionCall) -> asyncio.Task[ActionOutcome]:
+        """Has the core run an action, under the same conditions as a message in `receive`."""
+
+        async def run() -> ActionOutcome:
+            try:
+                with self.idle_time.busy():
+                    outcome = await self.engine.act(incoming, call)
+                await self.store.sync()
+            finally:
+                self._syncing.discard(incoming.chat)
+            return outcome
+
+        return self._start(incoming.chat, run())
+
+    def _start(self, chat: str, work: Coroutine[None, None, T]) -> asyncio.Task[T]:
+        task = asyncio.create_task(work, context=Context())
         self._running[chat] = task
         # The callbacks of a task run in a row, so the next message begins only after those of the caller.
         task.add_done_callback(lambda _done: self._running.pop(chat))

@@ -59,7 +59,7 @@ PRESS_CHARACTERS_MAX = 200
 VIEW_REQUESTS_MAX = 16
 COMPLETED_CHARACTERS_MAX = 500
 
-_REQUEST_ID = re.compile(r"[A-Za-z0-9-]{16,64}")
+REQUEST_ID = re.compile(r"[A-Za-z0-9-]{16,64}")
 _MESSAGE_ID = re.compile(r"[0-9]{1,18}")
 _UPLOAD_ID = re.compile(r"[0-9a-f]{32}")
 _LINK = re.compile(r"https?://[^\s#]+#start=([\w-]+)")
@@ -213,7 +213,7 @@ class ChatRoutes:
     async def _post(self, request: web.Request) -> web.Response:
         browser, body = browser_of(request), await body_of(request)
         chat, request_id = browser.chat, field_of(body, "id", "")
-        if not _REQUEST_ID.fullmatch(request_id):
+        if not REQUEST_ID.fullmatch(request_id):
             raise bad_request()
         # Only now: a client that sends its body slowly must not get an earlier time.
         sent_at = self._sent_at(chat, body)
@@ -288,8 +288,7 @@ class ChatRoutes:
         if adapter.is_stopping:
             raise limits.too_busy()
         self._refuse_copy(request, state, body["id"])
-        if field_of(body, "owner", "") != _owner(chat, state):
-            raise Refusal(409, _("Somebody has signed in or out here meanwhile, so I did not send that."))
+        require_owner(body, chat, state)
         if field_of(body, "secret", False) and not adapter.asked_secret(state):
             raise Refusal(409, _("I was no longer waiting for a password, so I ignored that."))
         incoming = Incoming(adapter.name, chat, body["id"], language=language_of(request), sent_at=sent_at)
@@ -434,13 +433,19 @@ def _view_in(body: Json) -> View | None:
 
     def request_ids(name: str) -> frozenset[str]:
         ids = field_of(view, name, list[object]())[-VIEW_REQUESTS_MAX:]
-        return frozenset(each for each in ids if isinstance(each, str) and _REQUEST_ID.fullmatch(each))
+        return frozenset(each for each in ids if isinstance(each, str) and REQUEST_ID.fullmatch(each))
 
     return View(moment("sent"), moment("began"), request_ids("before"), request_ids("meanwhile"))
 
 
 def _owner(chat: str, state: ChatState) -> str:
     return digest(f"{chat} {state.token}")[:16]
+
+
+def require_owner(body: Json, chat: str, state: ChatState) -> None:
+    """Raises Refusal if the page has made the request for another session."""
+    if field_of(body, "owner", "") != _owner(chat, state):
+        raise Refusal(409, _("Somebody has signed in or out here meanwhile, so I did not send that."))
 
 
 def _leaves_dialog(incoming: Incoming) -> bool:

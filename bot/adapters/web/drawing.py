@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from dataclasses import fields, is_dataclass
+from datetime import datetime
 from enum import Enum
 from functools import cache
 from itertools import groupby, pairwise
@@ -11,7 +12,9 @@ from typing import Any
 
 from bot.core.blocks import Attached, InPanel, Rearranged
 from bot.core.command import Choice
+from bot.core.i18n import LazyText
 from bot.core.messages import Button, Reply, Weight
+from bot.core.references import plain_titles
 from bot.core.richtext import Block, Span, Style, Text
 from bot.state.history import Json
 from documents.formulas import FORMULA
@@ -93,25 +96,32 @@ def _fields(value: Any) -> Json:
         return {"value": value.value, "label": value.label}
     if isinstance(value, InPanel):
         content = [] if value.opener else _blocks(value.content)
-        return {"blocks": content, "opener": value.opener, "buttons": _value(value.buttons)}
-    return {_camel_case(each.name): _value(getattr(value, each.name)) for each in fields(value)}
+        return {"blocks": content, "opener": value.opener, "buttons": as_json(value.buttons)}
+    return {camel_case(each.name): as_json(getattr(value, each.name)) for each in fields(value)}
 
 
-def _value(value: object) -> object:
+def as_json(value: object) -> object:
     match value:
-        case None:
-            return None
         case Text():
             return spans(value)
         case Button():
             return button(value)
+        case tuple() | list():
+            return [*map(as_json, value)]
+    return _fields(value) if is_dataclass(value) else _scalar(value)
+
+
+def _scalar(value: object) -> object:
+    match value:
         case Enum():
             return value.value
-        case tuple() | list():
-            return [*map(_value, value)]
-    return _fields(value) if is_dataclass(value) else value
+        case datetime():
+            return round(1000 * value.timestamp())
+        case LazyText():
+            return plain_titles(str(value))
+    return value.hex() if isinstance(value, bytes) else value
 
 
 @cache
-def _camel_case(name: str) -> str:
+def camel_case(name: str) -> str:
     return _NEXT_WORD.sub(lambda found: found[1].upper(), name)

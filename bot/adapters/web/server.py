@@ -15,6 +15,7 @@ from aiohttp.typedefs import Handler, Middleware
 from yarl import URL
 
 from bot.adapters.web import downloads, limits, provider_routes, retention, static, unsubscribe_routes
+from bot.adapters.web.action_routes import ActionRoutes
 from bot.adapters.web.adapter import WebAdapter
 from bot.adapters.web.browsers import Browser
 from bot.adapters.web.chat_routes import ChatRoutes
@@ -102,6 +103,7 @@ def application(adapter: WebAdapter) -> web.Application:
     routes.get("/healthz")(_healthy)
     static.add_routes(routes)
     ChatRoutes(adapter).add_to(routes)
+    ActionRoutes(adapter).add_to(routes)
     UploadRoutes(adapter).add_to(routes)
     downloads.add_routes(routes)
     ManualRoutes(adapter.settings).add_to(routes)

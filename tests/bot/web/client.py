@@ -127,6 +127,13 @@ class Page:
         while (await self.request("POST", "api/messages", json=body))["status"] == 202:
             pass
 
+    async def act(self, name: str, data: object, **fields: Any) -> Json:
+        """Returns the outcome of an action or a query. Raises Refused."""
+        body = {"id": str(uuid4()), "owner": self.chat["owner"], "data": data, **fields}
+        while (outcome := await self.request("POST", f"api/actions/{name}", json=body)).pop("status") == 202:
+            pass
+        return outcome
+
     async def say(self, text: str = "", **fields: Any) -> Json:
         """Returns the latest reply. The end of a message is always an event, so the poll does not wait."""
         await self.post(text=text, secret=bool(self.chat["secret"]), **fields)

@@ -3,6 +3,7 @@
 import { chat, follow, reconnect } from "./chat.js";
 import { Composer, DropZone } from "./composer.js";
 import { followDesk, LoadedDesk, showsDesk } from "./desk/entrance.js";
+import { FailedActions } from "./failed_actions.js";
 import { input, isTouch, keepFocus, typeIntoInput } from "./focus.js";
 import { History } from "./history.js";
 import { icon } from "./icons.js";
@@ -103,7 +104,7 @@ function Connection() {
   const hint = pageVersion !== loadedVersion && _("Homeroom was updated. Please reload this page.");
   const text =
     failure?.isOutage && !failure.retryAfter ? _("No connection. Trying again…") : (failure?.message ?? hint);
-  return html`<div role="status">${text && html`<p class="banner">${text}</p>`}<${StorageWarning} /></div>`;
+  return html`<div role="status">${text && html`<p class="banner">${text}</p>`}<${StorageWarning} /><${FailedActions} /></div>`;
 }
 
 /** For screen readers. If the list were the live region, they would also read older messages as these load. */

@@ -13,6 +13,7 @@ import { forgetOtherFiles, keepFile } from "./kept_files.js";
  * @property {import("./outbox.js").Item[]} items
  * @property {import("./filled.js").Filled[]} [forms]
  * @property {import("./saves.js").Save[]} [saves]
+ * @property {import("./actions.js").Item[]} [actions]
  * @property {import("./desk/typed.js").Typed[]} [atDesk]
  * @property {import("./filled.js").Ticked | null} [folder]
  *
@@ -80,7 +81,7 @@ export async function forgetFailedFiles() {
  * Keeps the text of an ended session apart from what this tab's next user writes. Resolves as `saveCopy`.
  * @param {Unsent["draft"]} draft
  * @param {Keys} keys
- * @param {Pick<Unsent, "forms" | "saves" | "atDesk">} [fields]
+ * @param {Pick<Unsent, "forms" | "saves" | "actions" | "atDesk">} [fields]
  */
 export async function setAside(draft, keys, fields) {
   try {

@@ -1,6 +1,7 @@
 // Keeps the draft, the outbox and the fields over a reload and a closed tab, and deletes them when the chat gets
 // another owner. If a session ends without a sign-out, they wait for the same account, encrypted.
 
+import { actions, dropActions, lastingActions, resumeActions } from "./actions.js";
 import { randomId } from "./api.js";
 import { chat } from "./chat.js";
 import {
@@ -71,6 +72,7 @@ function hasUnsentWork() {
     !contents.every(isEmpty) ||
     typed.state.entries.length > 0 ||
     saves.state.items.some(isUnderWay) ||
+    lastingActions().length > 0 ||
     copies().some(({ name, owner }) => name !== TAB && owner === chat.state.owner)
   );
 }
@@ -85,6 +87,7 @@ export function keepUnsent() {
       void settleCopies();
     } else if (owner !== before.owner || (before.user && !user)) {
       const unsaved = packed(saves.state.items.filter(isUnderWay));
+      const lasting = lastingActions();
       const left = changeOwner(before.user);
       const { forms } = filled.state;
       const atDesk = typed.state.entries;
@@ -93,8 +96,12 @@ export function keepUnsent() {
       discardFilled(() => true);
       if (user === before.user || !wasSignedOut(before)) {
         keepInterrupted(before, left);
-        if (forms.length + unsaved.length + atDesk.length > 0 && before.storageKey)
-          void setAside(EMPTY, { storageKey: before.storageKey }, { forms, saves: unsaved, atDesk });
+        if (forms.length + unsaved.length + lasting.length + atDesk.length > 0 && before.storageKey)
+          void setAside(
+            EMPTY,
+            { storageKey: before.storageKey },
+            { forms, saves: unsaved, actions: lasting, atDesk },
+          );
       } else if (before.user) deleteCopies((copy) => copy.owner === before.owner);
       void settleCopies();
     } else if (secret && !before.secret) hideEarlyPassword();
@@ -115,6 +122,7 @@ export function keepUnsent() {
   chat.subscribe(giveBackOrphans);
   saves.subscribe(giveBackOrphans);
   saves.subscribe(save);
+  actions.subscribe(save);
   draft.subscribe(() => {
     if (isEmpty(draft.state)) draftIsOlder = false;
     save();
@@ -137,7 +145,7 @@ export function keepUnsent() {
   addEventListener("beforeunload", (event) => {
     const files = [draft.state, ...outbox.state.items].flatMap((content) => content.files);
     const isWaiting = outbox.state.items.some((item) => !item.hidden && !isSignOut(item));
-    const isSaving = saves.state.items.some(isUnderWay);
+    const isSaving = saves.state.items.some(isUnderWay) || lastingActions().some(({ failure }) => !failure);
     const isAtRisk =
       isWaiting ||
       isSaving ||
@@ -219,6 +227,7 @@ function changeOwner(previousUser) {
     ...textsOf(saves.state.items),
     { ...draft.state, ...(text && { text: "" }) },
   ];
+  dropActions();
   replaceSaves([]);
   discardDraft();
   draft.set({ text });
@@ -312,11 +321,22 @@ function save() {
   const { forms } = filled.state;
   const unsaved = packed(saves.state.items.filter(({ isRead }) => !isRead));
   const atDesk = typed.state.entries;
+  const lasting = lastingActions();
   const folder = offersTree() ? ticked.state.folder : null;
   const hasUnsent =
-    user && (text || folder || [files, items, forms, unsaved, atDesk].some((each) => each.length > 0));
+    user &&
+    (text || folder || [files, items, forms, unsaved, lasting, atDesk].some((each) => each.length > 0));
   const unsent = hasUnsent
-    ? { owner, draft: { text, files, replyTo, view }, items, forms, saves: unsaved, atDesk, folder }
+    ? {
+        owner,
+        draft: { text, files, replyTo, view },
+        items,
+        forms,
+        saves: unsaved,
+        actions: lasting,
+        atDesk,
+        folder,
+      }
     : null;
   isSaved = false;
   const saving = saveCopy(sessionKey && !items.some(isSignOut) ? unsent : null, chat.state, isClosed);
@@ -366,6 +386,7 @@ async function settleCopies() {
     if (unsent.folder && !ticked.state.folder) ticked.set({ folder: unsent.folder });
     unsent.saves = unpacked(unsent.saves ?? []);
     resumeSaves(isSameSession ? unsent.saves : unsent.saves.filter(isUnderWay));
+    resumeActions(unsent.actions ?? []);
     if (tab === TAB) resume(unsent.draft);
     else takeOver(unsent, savedAt, name === reloaded);
     if (!(isSameSession && chat.state.more)) for (const form of filled.state.forms) giveBackIfGone(form);

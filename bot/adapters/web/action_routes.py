@@ -1,0 +1,119 @@
+"""The one route of all actions and queries. DESIGN.md has the protocol."""
+
+from __future__ import annotations
+
+import asyncio
+import re
+from dataclasses import replace
+from functools import partial
+
+from aiohttp import web
+
+from bot.adapters.web import drawing, limits
+from bot.adapters.web.action_data import decoded
+from bot.adapters.web.adapter import WebAdapter
+from bot.adapters.web.chat_routes import ANSWER_SECONDS, GIVEN_UP_SECONDS, REQUEST_ID, require_owner
+from bot.adapters.web.responses import Refusal, bad_request, body_of, field_of, json_response
+from bot.adapters.web.visitors import browser_of, language_of, page_cursor, signed_in
+from bot.client import LmsError
+from bot.core.action_runner import ActionCall, ActionOutcome, run_action
+from bot.core.actions import Action
+from bot.core.conversation import ChatConversation
+from bot.core.i18n import _
+from bot.core.messages import Incoming
+from bot.state.history import Json
+
+_FIELDS = frozenset({"id", "owner", "data", "effects", "repeatsAfterMs"})
+_DIGEST = re.compile(r"[0-9a-f]{1,16}")
+
+
+class ActionRoutes:
+    def __init__(self, adapter: WebAdapter) -> None:
+        self._adapter = adapter
+        self._running: dict[tuple[str, str], asyncio.Task[ActionOutcome]] = {}
+        """By the chat and the page's id, so that a repetition waits for the first attempt."""
+
+    def add_to(self, routes: web.RouteTableDef) -> None:
+        routes.post("/api/actions/{name}")(self._post)
+
+    async def _post(self, request: web.Request) -> web.Response:
+        action = self._adapter.registry.actions.get(request.match_info["name"])
+        if action is None:
+            raise Refusal(404, _("Homeroom was updated. Please reload this page."))
+        body = await body_of(request)
+        chat = _admitted(request, action, body)
+        call = self._call(action, body)
+        try:
+            async with asyncio.timeout(ANSWER_SECONDS):
+                outcome = await (
+                    self._write(request, call, body) if action.writes else run_action(chat, call)
+                )
+        except TimeoutError:
+            if action.writes:
+                return json_response({}, 202)
+            raise limits.too_busy() from None
+        except LmsError as error:
+            if error.code == "UNAUTHENTICATED":
+                await self._adapter.engine.report_ended(chat.incoming.chat, chat.token)
+            raise
+        require_owner(body, chat.incoming.chat, self._adapter.store.load(chat.incoming.chat))
+        is_foreign = self._adapter.timelines.is_foreign(page_cursor(request))
+        return json_response(_shown(outcome) | ({"reset": True} if is_foreign else {}))
+
+    def _call(self, action: Action, body: Json) -> ActionCall:
+        """Raises Refusal and BadValue."""
+        effects, age_ms = field_of(body, "effects", "0"), field_of(body, "repeatsAfterMs", 0)
+        lacks_id = action.writes and not REQUEST_ID.fullmatch(field_of(body, "id", ""))
+        if lacks_id or body.keys() - _FIELDS or not _DIGEST.fullmatch(effects):
+            raise bad_request()
+        now_ms = int(1000 * self._adapter.clock())
+        first_sent = max(1000, now_ms - age_ms) / 1000 if age_ms > 0 else 0.0
+        return ActionCall(
+            action, decoded(action.request_type, body.get("data")), int(effects, 16), first_sent
+        )
+
+    async def _write(self, request: web.Request, call: ActionCall, body: Json) -> ActionOutcome:
+        """Takes its turn among the messages of the chat."""
+        adapter, browser, age = self._adapter, browser_of(request), self._adapter.arrivals.age_seconds()
+        key, sent_at = (browser.chat, body["id"]), adapter.clock() - age
+        adapter.browsers.note_use(browser)
+        while key not in self._running and (earlier := adapter.running(browser.chat)):
+            await asyncio.wait([earlier])
+        if (task := self._running.get(key)) is None:
+            state = _admitted(request, call.action, body).state
+            is_copy = adapter.browsers.may_be_copy(browser, state, body["id"])
+            if adapter.is_stopping or is_copy or age > GIVEN_UP_SECONDS:
+                raise limits.too_busy()
+            incoming = Incoming(
+                adapter.name, *key, draws_blocks=True, language=language_of(request), sent_at=sent_at
+            )
+            task = self._running[key] = adapter.act(incoming, call)
+            task.add_done_callback(partial(self._forget, key))
+        await asyncio.wait([task])
+        if task.cancelled():
+            raise limits.too_busy()
+        return task.result()
+
+    def _forget(self, key: tuple[str, str], task: asyncio.Task[ActionOutcome]) -> None:
+        del self._running[key]
+        if not task.cancelled():
+            task.exception()  # If no request waits for it, the page's repetition meets the error again.
+
+
+def _admitted(request: web.Request, action: Action, body: Json) -> ChatConversation:
+    """Raises Refusal."""
+    chat = signed_in(request)
+    require_owner(body, chat.incoming.chat, chat.state)
+    if not chat.roles & action.roles:
+        raise Refusal(403, _("Your role in this course does not allow that."))
+    chat.incoming = replace(chat.incoming, draws_blocks=True)
+    chat.state = replace(chat.state, language=language_of(request) or chat.state.language)
+    return chat
+
+
+def _shown(outcome: ActionOutcome) -> Json:
+    reply = outcome.reply
+    if outcome.effects is not None:
+        return {"question": {"spans": drawing.spans(reply.text), "effects": f"{outcome.effects:x}"}}
+    result = {} if reply.result is None else {"result": drawing.as_json(reply.result)}
+    return result | ({"refusal": reply.text.plain, "reason": outcome.reason} if reply.refused else {})

@@ -1,0 +1,137 @@
+// The one queue of all that the page writes: messages, actions, and the fields of a quiz. It sends them in
+// order, and repeats each until the server has handled or refused it.
+
+import { exchange, RequestError } from "./api.js";
+import { backOff, chat, refresh } from "./chat.js";
+import { Store } from "./store.js";
+
+/** A refusal with a longer Retry-After is shown. */
+const SILENT_WAIT_SECONDS_MAX = 5;
+/** After these, the chat may have another owner. */
+const SESSION_STATUSES = [401, 403, 409];
+
+/** @typedef {{position?: number}} Entry its position in the queue is stored with it */
+
+/**
+ * What the queue needs to know about a kind of entries.
+ * @template Item
+ * @typedef {object} Rules
+ * @property {() => Item | undefined} next the entry of this kind that can be sent now
+ * @property {(item: Item) => boolean} [isUrgent] it neither waits for other kinds nor holds them up
+ * @property {(item: Item) => {path: string, body: object}} request is called for each attempt
+ * @property {(item: Item, body: any) => void | Promise<void>} settle an entry that stays is sent again
+ * @property {(item: Item, error: RequestError) => void} refuse
+ * @property {(item: Item, error?: RequestError) => void} wait without an error, the server is still working
+ */
+
+/** @type {{item: Entry, kind: Kind<any, any>}[]} */
+let queue = [];
+let lastPosition = 0;
+/**
+ * One entry of each kind can be on its way.
+ * @type {Map<object, Entry>}
+ */
+const sending = new Map();
+/** The server has these and cannot finish them now. Other kinds pass them, so the chat can say what is wrong. */
+const stalled = new WeakSet();
+
+/**
+ * Shows the queue's entries of one kind as `items`.
+ * @template {Entry} Item
+ * @template {object} More
+ * @extends {Store<{items: Item[]} & More>}
+ */
+export class Kind extends Store {
+  /**
+   * @param {Rules<Item>} rules
+   * @param {More} more further state
+   */
+  constructor(rules, more) {
+    super({ items: [], ...more });
+    this.rules = rules;
+  }
+
+  /**
+   * Makes these the queue's entries of this kind. New ones go to its end.
+   * @param {Item[]} items
+   * @param {Partial<More>} [more]
+   */
+  replace(items, more) {
+    for (const item of items) {
+      item.position ??= Math.max(lastPosition + 1, Date.now());
+      lastPosition = Math.max(lastPosition, item.position);
+    }
+    queue = [...queue.filter(({ kind }) => kind !== this), ...items.map((item) => ({ item, kind: this }))];
+    queue.sort((a, b) => Number(a.item.position) - Number(b.item.position));
+    const own = queue.filter(({ kind }) => kind === this).map(({ item }) => item);
+    this.set({ ...this.state, ...more, items: own });
+    advance();
+  }
+
+  /** @param {Item} item */
+  remove(item) {
+    this.replace(this.state.items.filter((other) => other !== item));
+  }
+}
+
+/** Sends what is ready, once the caller has finished: a new owner first removes the entries of all kinds. */
+export function advance() {
+  queueMicrotask(() => {
+    const kinds = [...new Set(queue.map(({ kind }) => kind))];
+    const ready = kinds.flatMap((kind) => [sending.get(kind), kind.rules.next()]);
+    let isBehind = false;
+    for (const { item, kind } of queue.filter((each) => ready.includes(each.item))) {
+      const isUrgent = kind.rules.isUrgent?.(item);
+      if (!sending.has(kind) && (isUrgent || !isBehind)) void send(kind, item);
+      isBehind ||= !isUrgent && !stalled.has(item);
+    }
+  });
+}
+
+/**
+ * @param {Kind<any, any>} kind
+ * @param {Entry} item
+ */
+async function send(kind, item) {
+  sending.set(kind, item);
+  try {
+    await deliver(kind.rules, item);
+  } finally {
+    sending.delete(kind);
+  }
+  advance();
+}
+
+/**
+ * Repeats the request until its outcome is certain, or the entry has left the queue.
+ * @param {Rules<Entry>} rules `request` and `settle` may throw a RequestError too
+ * @param {Entry} item
+ */
+async function deliver(rules, item) {
+  const isQueued = () => queue.some((each) => each.item === item);
+  /** @param {RequestError} [error] */
+  function wait(error) {
+    if (!error || error.status === 503) stalled.add(item);
+    rules.wait(item, error);
+    advance();
+  }
+  for (let failures = 0; isQueued(); ) {
+    const { owner } = chat.state;
+    try {
+      const request = rules.request(item);
+      const { status, body } = await exchange(request.path, { body: { ...request.body, owner } });
+      if (body.reset) await refresh();
+      if (status === 202) wait();
+      else if (isQueued()) return await rules.settle(item, body);
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+      if (error.isOutage || (error.retryAfter > 0 && error.retryAfter <= SILENT_WAIT_SECONDS_MAX)) {
+        wait(error);
+        await backOff(failures++, error);
+        continue;
+      }
+      if (SESSION_STATUSES.includes(error.status)) await refresh();
+      if (isQueued()) return rules.refuse(item, error);
+    }
+  }
+}
