@@ -2,12 +2,13 @@
 
 import { chat, follow, reconnect } from "./chat.js";
 import { Composer, DropZone } from "./composer.js";
-import { followDesk, LoadedDesk, showsDesk } from "./desk/entrance.js";
+import { followDesk, showsDesk } from "./desk/entrance.js";
 import { FailedActions } from "./failed_actions.js";
 import { input, isTouch, keepFocus, typeIntoInput } from "./focus.js";
 import { History } from "./history.js";
 import { icon } from "./icons.js";
 import { followAddress, navigation } from "./navigation.js";
+import { LoadedDesk } from "./on_demand.js";
 import { isSignOut, outbox, press } from "./outbox.js";
 import { Bar, followOverview, noteFirstStep, Overview, showsOverview } from "./overview.js";
 import { followDocuments, openPanel, Side, side } from "./side.js";

@@ -25,14 +25,10 @@ import { html, useEffect, useState } from "./ui.js";
 
 /**
  * The kinds that few replies have. Each module exports a component with the kind's name.
+ * `on_demand` lists them, because they import this module.
  * @type {Record<string, () => Promise<Record<string, unknown>>>}
  */
-const MODULES = {
-  Desk: () => import("./desk/in_chat.js"),
-  FolderTree: () => import("./folder_tree.js"),
-  Form: () => import("./form.js"),
-  QuizPage: () => import("./quiz.js"),
-};
+export const MODULES = {};
 
 /** @type {Record<string, Function>} */
 const components = { Text, Listing, Search, Facts, Table, InPanel };

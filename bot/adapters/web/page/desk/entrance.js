@@ -1,13 +1,9 @@
-// Opens the desk, and loads its modules when it is first shown.
+// Opens the desk.
 
-import { importInTurn } from "../api.js";
 import { chat } from "../chat.js";
-import { focusChat } from "../focus.js";
 import { CHAT, DESK, go, navigation, redirect } from "../navigation.js";
 import { outbox } from "../outbox.js";
 import { Store } from "../store.js";
-import { _ } from "../texts.js";
-import { html, useEffect, useState } from "../ui.js";
 
 /** @import { Desk } from "./block.js" */
 
@@ -96,17 +92,4 @@ export function followDesk() {
     if (showsDesk() && entrance.state.bookmark.call) entrance.set({ visit: {} });
     else redirect(CHAT);
   });
-}
-
-export function LoadedDesk() {
-  const [module, setModule] = useState(/** @type {{Screen: Function} | "failed" | null} */ (null));
-  useEffect(() => {
-    importInTurn(() => import("./screen.js")).then(setModule, () => setModule("failed"));
-    return () => queueMicrotask(focusChat);
-  }, []);
-  if (module && module !== "failed") return html`<${module.Screen} />`;
-  return html`
-    <main class="placeholder">
-      <p role="status">${module ? _("This part cannot be shown. Reload the page.") : _("Loading…")}</p>
-    </main>`;
 }
