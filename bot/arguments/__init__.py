@@ -20,7 +20,6 @@ from bot.core.command import (
     Conversation,
     NotThisArgument,
     Option,
-    Values,
 )
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, LazyText, _, words_in_all_languages
@@ -277,10 +276,10 @@ def has_words(words: str, *texts: str) -> bool:
     return all(word in text for word in words.casefold().split())
 
 
-def fixed_choices(labels: Mapping[str, LazyText]) -> Callable[[object, Values], Awaitable[list[Choice]]]:
+def fixed_choices(labels: Mapping[str, LazyText]) -> Callable[[object, object], Awaitable[list[Choice]]]:
     """The buttons of a question that are the same in every chat. `labels` has a label for each answer."""
 
-    async def choices(chat: object, values: Values) -> list[Choice]:
+    async def choices(chat: object, values: object) -> list[Choice]:
         return [Choice(answer, str(label)) for answer, label in labels.items()]
 
     return choices
@@ -294,10 +293,10 @@ def item_choices(items: Iterable[Assignment | Material], if_none: str) -> list[C
     raise BadValue(if_none)
 
 
-def only_choice(choices: Choices) -> Callable[[Conversation[Any], Values], Awaitable[str | None]]:
+def only_choice(choices: Choices) -> Callable[[Conversation[Any], object], Awaitable[str | None]]:
     """Returns an Arg.known that spares people a question with one choice. The next question names it."""
 
-    async def known(chat: Conversation[Any], values: Values) -> str | None:
+    async def known(chat: Conversation[Any], values: object) -> str | None:
         with suppress(BadValue):
             if not chat.incoming.may_be_program and len(found := await choices(chat, values)) == 1:
                 return found[0].value

@@ -6,14 +6,14 @@ import zlib
 from collections.abc import Awaitable, Callable, Collection, Sequence
 from dataclasses import replace
 from functools import wraps
-from typing import TypeVar, cast
+from typing import TypedDict, TypeVar, cast
 
 from bot import arguments
 from bot.chat import Chat
 from bot.client import User
 from bot.core import phrases
 from bot.core.blocks import Search
-from bot.core.command import SECTIONS, BadValue, Card, Option, Values
+from bot.core.command import SECTIONS, BadValue, Card, Option
 from bot.core.i18n import N_, _, unless_zero
 from bot.core.messages import BUTTON_BYTES_MAX, Button, Reply, Role
 from bot.core.richtext import lines, rewritten
@@ -21,8 +21,14 @@ from protos.limits import SECTION_CHARACTERS_MAX, SECTIONS_MAX
 from protos.shared.context_values import ContextValue
 from protos.shared.name_search import Fit, called, plain_words
 
+
+class InSection(TypedDict):
+    section: str | None
+
+
+Args = TypeVar("Args", bound=InSection)
 Result = TypeVar("Result")
-Step = Callable[[Chat, Values], Awaitable[Result]]
+Step = Callable[[Chat, Args], Awaitable[Result]]
 
 ALL = "all"
 NAMES_SHOWN = 12
@@ -104,16 +110,18 @@ def only_sections(names: Sequence[str]) -> ContextValue[tuple[str, ...]]:
     return ContextValue(SECTIONS, tuple(names))
 
 
-def by_section(command: str, unless: Sequence[str] = ()) -> Callable[[Step[Result]], Step[Result]]:
+def by_section(
+    command: str, unless: Sequence[str] = ()
+) -> Callable[[Step[Args, Result]], Step[Args, Result]]:
     """Decorates the `run` and the `confirm` of a command with the argument SECTION. It limits the lists that
     they read, and says so in the reply. `unless`: arguments that name one student or item, in any section."""
     _commands_by_section.add(command)
 
-    def decorate(step: Step[Result]) -> Step[Result]:
+    def decorate(step: Step[Args, Result]) -> Step[Args, Result]:
         @wraps(step)
-        async def limited(chat: Chat, values: Values) -> Result:
-            words = values[SECTION.name]
-            if any(values[name] for name in unless):
+        async def limited(chat: Chat, values: Args) -> Result:
+            words = values["section"]
+            if any(values.get(name) for name in unless):
                 return await step(chat, values)
             sections = await chosen_sections(chat, words)
             try:

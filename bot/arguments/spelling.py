@@ -11,7 +11,7 @@ from typing import Generic, TypeVar
 
 from bot.chat import Chat
 from bot.client import CorrectedWord, LmsClient, LmsError, Spelling
-from bot.core.command import PREPARED, Values
+from bot.core.command import PREPARED, Prepared
 from bot.core.i18n import N_, _
 from bot.core.messages import Button
 from bot.core.richtext import Text, bold, join
@@ -73,7 +73,7 @@ class Found(Generic[T]):
 
 
 async def search(
-    chat: Chat, values: Values, words: str, find: Callable[[str], Awaitable[list[T]]]
+    chat: Chat, values: Prepared, words: str, find: Callable[[str], Awaitable[list[T]]]
 ) -> Found[T]:
     """The results for the words as typed, or for the corrected words if there are none."""
     items = await find(words)

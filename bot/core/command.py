@@ -432,6 +432,10 @@ class Prepared(TypedDict, total=False):
     basis: str
 
 
+class WithFiles(TypedDict):
+    files: tuple[FileRef, ...]
+
+
 Values = Mapping[str, Any]
 Declared: TypeAlias = Any
 """The TypedDict in which a handler or a hook declares the arguments that it gets. The core fills it from the

@@ -16,7 +16,7 @@ from functools import partial
 from cachetools import TTLCache
 
 from bot.core import parser
-from bot.core.command import SHARED_READS, Arg, BadValue, Choice, Command, Registry, Values
+from bot.core.command import SHARED_READS, Arg, BadValue, Choice, Command, Registry
 from bot.core.context import using
 from bot.core.conversation import ChatConversation
 from bot.core.errors import LmsError
@@ -188,7 +188,7 @@ async def _place_of(
     return _Place([Choice(*each) for each in labels.items()], (), names is not None, person_fit)
 
 
-def _values(command: Command, words: dict[str, str]) -> Values:
+def _values(command: Command, words: dict[str, str]) -> dict[str, object]:
     """The valid values so far; None for the others."""
     values: dict[str, object] = {arg.name: () if arg.files else None for arg in command.args}
     for arg in command.args:

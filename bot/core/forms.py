@@ -11,7 +11,7 @@ from enum import Enum
 
 from bot.core import dialog as steps
 from bot.core.chat_state import Dialog
-from bot.core.command import Arg, BadValue, Choice, Command, Present, Values, asks_secret
+from bot.core.command import Arg, BadValue, Choice, Command, Present, asks_secret
 from bot.core.conversation import ChatConversation
 from bot.core.errors import LmsError
 from bot.core.i18n import AnyText, _
@@ -261,7 +261,12 @@ class Forms:
         )
 
     async def _field(
-        self, command: Command, dialog: Dialog, arg: Arg, values: Values, present: Present | None
+        self,
+        command: Command,
+        dialog: Dialog,
+        arg: Arg,
+        values: Mapping[str, object],
+        present: Present | None,
     ) -> Field:
         stored = present.words.get(arg.name, "") if present else ""
         given = {**(present.given if present else {}), **dialog.words}
@@ -304,7 +309,7 @@ class Forms:
             time=arg.declared_input.time,
         )
 
-    async def _choices(self, command: Command, arg: Arg, values: Values) -> list[Choice]:
+    async def _choices(self, command: Command, arg: Arg, values: Mapping[str, object]) -> list[Choice]:
         """Without them, the value is typed."""
         titles = self._conversation.registry.titles
         with suppress(BadValue, LmsError):

@@ -213,9 +213,13 @@ def with_tests(settings: AutograderSettings | None, tests: File) -> AutograderSe
     return replace(settings, tests=tests, full_score=0, exercise=Exercise())
 
 
-def changed(settings: AutograderSettings, given: Mapping[str, Any]) -> AutograderSettings:
+def given(values: Mapping[str, object]) -> dict[str, object]:
+    return {name: values[name] for name in OPTIONS if values[name] is not None}
+
+
+def changed(settings: AutograderSettings, values: Mapping[str, Any]) -> AutograderSettings:
     """The settings with the options that are not None. The nodes find the layout again."""
-    fields = {each.field: given[name] for name, each in OPTIONS.items() if given.get(name) is not None}
+    fields = {each.field: values[name] for name, each in OPTIONS.items() if values.get(name) is not None}
     fields["kind"] = fields.get("kind", settings.kind) or None
     limits = {name: fields.pop(name) for name in RUN_LIMITS_MAX if name in fields}
     return replace(settings, layout=None, limits=replace(settings.limits, **limits), **fields)
