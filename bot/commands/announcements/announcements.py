@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from datetime import datetime
+from typing import TypedDict
+
 from bot import arguments
 from bot.arguments.assignment_rules import refusal
 from bot.arguments.sections import SECTION, by_section, describe_sections
@@ -22,7 +25,6 @@ from bot.core.command import (
     Arg,
     BadValue,
     Option,
-    Values,
 )
 from bot.core.i18n import N_, LazyText, _, ngettext
 from bot.core.messages import Button, Reply, Role
@@ -35,6 +37,25 @@ from protos.limits import TEXT_CHARACTERS_MAX
 NAMES_SHOWN = 30
 EXCERPT_CHARACTERS = 300
 """For each announcement in a list, so that a page fits one Telegram message."""
+
+
+async def show_announcement(chat: Chat, announcement_id: str) -> Reply:
+    announcement = await chat.lms.announcement(announcement_id)
+    edit = [_edit_button(announcement)] if chat.role is Role.INSTRUCTOR else []
+    when = chat.calendar.absolute(announcement.announced_at)
+    return card(
+        _("Announcement by {author}, {when}", author=announcement.author, when=when),
+        *describe_readers(chat, announcement),
+        quote(announcement.text),
+        *describe_edits(announcement.edits, chat.calendar),
+        buttons=[*edit, menu_button("announcements")],
+    )
+
+
+class AnnouncementsArgs(TypedDict):
+    page: int | None
+    announcement: str | None
+    search: str | None
 
 
 @router.command(
@@ -54,19 +75,10 @@ EXCERPT_CHARACTERS = 300
     lists=("announcements",),
     label=N_("Announcements"),
 )
-async def list_announcements(chat: Chat, values: Values) -> Reply:
+async def list_announcements(chat: Chat, values: AnnouncementsArgs) -> Reply:
     if values["announcement"] is not None:
-        announcement = await chat.lms.announcement(values["announcement"])
-        edit = [_edit_button(announcement)] if chat.role is Role.INSTRUCTOR else []
-        when = chat.calendar.absolute(announcement.announced_at)
-        return card(
-            _("Announcement by {author}, {when}", author=announcement.author, when=when),
-            *describe_readers(chat, announcement),
-            quote(announcement.text),
-            *describe_edits(announcement.edits, chat.calendar),
-            buttons=[*edit, menu_button("announcements")],
-        )
-    if words := values[WORD_SEARCH.name]:
+        return await show_announcement(chat, values["announcement"])
+    if words := values["search"] or "":
         everything = reversed(await chat.lms.announcements())
         found = [each for each in everything if arguments.has_words(words, each.text, each.author)]
         page = paginate(found, values["page"], "announcements", *searched(words))
@@ -123,15 +135,22 @@ def _excerpt_of(announcement: Announcement) -> str:
     return phrases.excerpt(announcement.text, EXCERPT_CHARACTERS)
 
 
+class AnnounceArgs(TypedDict):
+    text: str
+    section: str | None
+    at: datetime | None
+    outstanding: str | None
+
+
 @by_section("announce")
-async def preview_announcement(chat: Chat, values: Values) -> Reply:
+async def preview_announcement(chat: Chat, values: AnnounceArgs) -> Reply:
     sections = SECTIONS.get()
     if not chat.roles & MAY_ANNOUNCE and not (
         sections and {*sections} <= {*(await chat.lms.account()).sections}
     ):
         raise BadValue(str(LazyText(ERRORS["NOT_OWN_SECTIONS"][1])))
     if values["outstanding"]:
-        return await _preview_for_outstanding(chat, values)
+        return await _preview_for_outstanding(chat, values["outstanding"], values)
     with current_term():
         students, instructors = [
             (await chat.lms.enabled_users(role.value, Part(0, 1))).total
@@ -158,10 +177,10 @@ async def preview_announcement(chat: Chat, values: Values) -> Reply:
     )
 
 
-async def _preview_for_outstanding(chat: Chat, values: Values) -> Reply:
+async def _preview_for_outstanding(chat: Chat, assignment_id: str, values: AnnounceArgs) -> Reply:
     if values["at"]:
         raise BadValue(str(LazyText(ERRORS["WITHOUT_WORK_NOW"][1])))
-    assignment = await find_changeable(chat, values["outstanding"])
+    assignment = await find_changeable(chat, assignment_id)
     if assignment.rules.on_paper or assignment.opens_later:
         raise BadValue(refusal(assignment, chat.calendar))
     with current_term():
@@ -199,7 +218,7 @@ async def _preview_for_outstanding(chat: Chat, values: Values) -> Reply:
     confirm=preview_announcement,
 )
 @by_section("announce")
-async def announce(chat: Chat, values: Values) -> Reply:
+async def announce(chat: Chat, values: AnnounceArgs) -> Reply:
     without_work = values["outstanding"] or ""
     if values["at"]:
         content = NewAnnouncement(

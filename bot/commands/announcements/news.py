@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime, timedelta
+from typing import TypedDict
 
 from bot.arguments.days import since_arg
 from bot.chat import Chat
@@ -15,7 +16,7 @@ from bot.commands.materials.overview import material_row
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Listing, Row
-from bot.core.command import STAFF, STUDENTS, Values
+from bot.core.command import STAFF, STUDENTS
 from bot.core.dates import elapsed
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply, Role
@@ -30,6 +31,10 @@ NEWEST_READ = 50
 EXCERPT_CHARACTERS = 300
 
 
+class NewsArgs(TypedDict):
+    since: datetime | None
+
+
 @router.command(
     "news",
     N_("show what is new, by default in the last seven days"),
@@ -38,7 +43,7 @@ EXCERPT_CHARACTERS = 300
     since_arg,
     aside=True,
 )
-async def show_news(chat: Chat, values: Values) -> Reply:
+async def show_news(chat: Chat, values: NewsArgs) -> Reply:
     since = values["since"] or chat.calendar.now() - LATELY
     assignments = await chat.lms.assignments()
     sections = {
