@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
+from typing import TypedDict
 
 from bot import arguments
 from bot.arguments import assignment_rules
@@ -19,7 +20,7 @@ from bot.content.files.hidden_parts import removed_from_assignment
 from bot.content.reading.display import ShownPage, assignment_document, shown_instructions
 from bot.core import phrases
 from bot.core.blocks import Attached, Listing, Row, Search, facts, in_panel
-from bot.core.command import GROUP, SIGNED_IN, Arg, BadValue, Choice, Option, Values
+from bot.core.command import GROUP, SIGNED_IN, Arg, BadValue, Choice, Option
 from bot.core.dates import Calendar
 from bot.core.errors import ignoring
 from bot.core.i18n import N_, _, ngettext, unless_zero
@@ -68,6 +69,18 @@ def _when(calendar: Calendar) -> Arg:
     )
 
 
+class AssignmentsArgs(TypedDict):
+    page: int | None
+    earlier: int | None
+    preview: bool | None
+    calendar: bool | None
+    about: str | None
+    when: Days | None
+    assignment: str | None
+    file: int | None
+    title: str | None
+
+
 @router.command(
     "assignments",
     N_("list assignments and due dates"),
@@ -87,9 +100,9 @@ def _when(calendar: Calendar) -> Arg:
     aside=True,
     label=N_("Assignments"),
 )
-async def list_assignments(chat: Chat, values: Values) -> Reply:
+async def list_assignments(chat: Chat, values: AssignmentsArgs) -> Reply:
     if values["assignment"]:
-        return await _open(chat, values)
+        return await _open(chat, values["assignment"], values)
     found = await chat.lms.assignments()
     about, days = values["about"], values["when"]
     if not found and not (about == _LEFT and chat.role is Role.INSTRUCTOR):
@@ -105,7 +118,7 @@ async def list_assignments(chat: Chat, values: Values) -> Reply:
                 buttons=[menu_button("assignments")],
             )
         if len(found) == 1:
-            return await _open(chat, {**values, "assignment": found[0].id})
+            return await _open(chat, found[0].id, values)
     if about in {_LEFT, _OVERDUE, first_lines.DUE} or days:
         return await _agenda(chat, found, about, days)
     return await _list(chat, found, values)
@@ -119,7 +132,7 @@ async def _agenda(chat: Chat, found: Sequence[Assignment], about: str | None, da
     return await agenda.what_is_due(chat, found, days)
 
 
-async def _list(chat: Chat, found: Sequence[Assignment], values: Values) -> Reply:
+async def _list(chat: Chat, found: Sequence[Assignment], values: AssignmentsArgs) -> Reply:
     words = values["title"]
     soonest_first = sorted(found, key=_urgency)
     if values["calendar"]:
@@ -169,9 +182,9 @@ def _one_for_calendar(chat: Chat, assignment: Assignment) -> Reply:
     )
 
 
-async def _open(chat: Chat, values: Values) -> Reply:
+async def _open(chat: Chat, assignment_id: str, values: AssignmentsArgs) -> Reply:
     """The assignment, or one of its files."""
-    assignment = await find_assignment(chat, values["assignment"])
+    assignment = await find_assignment(chat, assignment_id)
     if values["calendar"]:
         return _one_for_calendar(chat, assignment)
     if values["preview"] and chat.role is Role.INSTRUCTOR:
@@ -183,10 +196,10 @@ async def _open(chat: Chat, values: Values) -> Reply:
     if values["earlier"] is not None:
         return await show_earlier(chat, "assignments", assignment, values["earlier"])
     about = first_lines.OPEN if values["about"] == _OVERDUE else values["about"]
-    return await _assignment_card(chat, assignment, about)
+    return await assignment_card(chat, assignment, about)
 
 
-async def _assignment_card(chat: Chat, assignment: Assignment, about: str | None) -> Reply:
+async def assignment_card(chat: Chat, assignment: Assignment, about: str | None = None) -> Reply:
     chat.opened_id = assignment.id
     is_hidden = chat.role in {Role.STUDENT, Role.GROUP} and assignment.opens_later is not None
     files = assignment.rules.files
@@ -393,7 +406,7 @@ async def active_extensions(chat: Chat, assignment: Assignment) -> dict[str, Ext
     return {who: each for who, each in newest.items() if each.due > assignment.everybodys_due}
 
 
-async def assignment_choices(chat: Chat, values: Values) -> list[Choice]:
+async def assignment_choices(chat: Chat, values: object) -> list[Choice]:
     """All assignments as choices, without withdrawn ones. Raises BadValue if there are none."""
     found = await chat.lms.assignments(counts=False)
     why_none = _("All assignments were withdrawn.") if found else _("There are no assignments yet.")

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Sequence
 from dataclasses import replace
+from typing import Final, TypedDict
 
 from bot import arguments
 from bot.arguments import assignment_rules
@@ -55,14 +56,14 @@ from bot.core.command import (
     Choice,
     OptionalFiles,
     Part,
+    Prepared,
     Present,
-    Values,
 )
 from bot.core.dates import Calendar
 from bot.core.errors import BadArgument, BadArguments
 from bot.core.i18n import N_, LazyText, _, unless_zero
 from bot.core.inputs import Kind
-from bot.core.messages import Reply
+from bot.core.messages import FileRef, Reply
 from bot.core.phrases import plain_points
 from bot.core.richtext import bold
 from bot.replies import card, saved_card, upload_files
@@ -87,7 +88,7 @@ _BUTTONS = {
 }
 """More buttons than these are not shown."""
 FIELDS = (*_BUTTONS, "opens", "attempts", "best", "latedays", "paper")
-_OPTIONS = (
+_OPTIONS: Final = (
     *("title", "instructions", "due", "opens", "cutoff", "rubric", "points"),
     *("attempts", "late", "min", "best", "latedays", "paper", "nofiles"),
 )
@@ -110,7 +111,28 @@ _QUESTIONS = {
 }
 
 
-async def preview_change(chat: Chat, values: Values) -> Card:
+class ChangeAssignmentArgs(Prepared):
+    assignment: str
+    field: str | None
+    value: str | None
+    files: tuple[FileRef, ...]
+    title: str | None
+    points: str | None
+    due: str | None
+    opens: str | None
+    cutoff: str | None
+    attempts: str | None
+    late: str | None
+    min: str | None
+    rubric: str | None
+    best: str | None
+    latedays: str | None
+    paper: str | None
+    instructions: str | None
+    nofiles: str | None
+
+
+async def preview_change(chat: Chat, values: ChangeAssignmentArgs) -> Card:
     assignment = await find_assignment(chat, values["assignment"])
     files = await upload_files(chat, values["files"])
     field, changes = values["field"], _changes(values)
@@ -138,9 +160,9 @@ async def preview_change(chat: Chat, values: Values) -> Card:
     return Card(reply, prepared)
 
 
-def _changes(values: Values) -> dict[str, str]:
+def _changes(values: ChangeAssignmentArgs) -> dict[str, str]:
     """The words for each thing that is changed, in the order in which they apply."""
-    changes = {name: values[name] for name in _OPTIONS if values.get(name) is not None}
+    changes = {name: words for name in _OPTIONS if (words := values[name]) is not None}
     if arguments.yes_or_no(changes.pop("nofiles", "no")) and not values["files"]:
         changes["files"] = NONE
     return changes | ({values["field"]: values["value"]} if values["field"] and values["value"] else {})
@@ -169,7 +191,7 @@ def _date_option(arg: Callable[[Calendar], Arg], *, removable: bool = True) -> C
     return lambda calendar: _option(replace(arg(calendar), parse=calendar.parse_any), removable=removable)
 
 
-async def _present(chat: Chat, values: Values) -> Present:
+async def _present(chat: Chat, values: ChangeAssignmentArgs) -> Present:
     assignment = await find_assignment(chat, values["assignment"])
     rules, late, dated = assignment.rules, assignment.rules.late, chat.calendar.canonical
     words = {
@@ -196,14 +218,14 @@ async def _present(chat: Chat, values: Values) -> Present:
     return Present(words | ({"nofiles": ""} if rules.files else {}), given)
 
 
-async def _ask_for_value(chat: Chat, values: Values) -> Part | None:
+async def _ask_for_value(chat: Chat, values: ChangeAssignmentArgs) -> Part | None:
     field = values["field"]
     if field is None or values["value"] is not None:
         return None
     return Part(due_question(chat.calendar) if field == "due" else _QUESTIONS[field], str, whole=True)
 
 
-async def _values_as_choices(chat: Chat, values: Values) -> list[Choice]:
+async def _values_as_choices(chat: Chat, values: ChangeAssignmentArgs) -> list[Choice]:
     match values["field"]:
         case "files":
             return [Choice(NEW, _("New files")), Choice(NONE, _("No files"))]
@@ -253,7 +275,7 @@ async def _values_as_choices(chat: Chat, values: Values) -> list[Choice]:
     present=_present,
     confirm=preview_change,
 )
-async def change_assignment(chat: Chat, values: Values) -> Reply:
+async def change_assignment(chat: Chat, values: ChangeAssignmentArgs) -> Reply:
     receipt = await send_change(chat, values[PREPARED], "value" if values["field"] else "")
     assignment = receipt.item.assignment
     return saved_card(
@@ -265,7 +287,11 @@ async def change_assignment(chat: Chat, values: Values) -> Reply:
     )
 
 
-async def preview_withdrawal(chat: Chat, values: Values) -> Reply:
+class WithdrawAssignmentArgs(TypedDict):
+    assignment: str
+
+
+async def preview_withdrawal(chat: Chat, values: WithdrawAssignmentArgs) -> Reply:
     assignment = await find_assignment(chat, values["assignment"])
     return card(
         _("Withdraw {assignment}?", assignment=assignment.label),
@@ -286,7 +312,7 @@ async def preview_withdrawal(chat: Chat, values: Values) -> Reply:
     confirm_label=N_("Withdraw"),
     is_dangerous=True,
 )
-async def withdraw_assignment(chat: Chat, values: Values) -> Reply:
+async def withdraw_assignment(chat: Chat, values: WithdrawAssignmentArgs) -> Reply:
     receipt = await chat.lms.withdraw_assignment(chat.request_id, values["assignment"])
     assignment = receipt.item
     return saved_card(

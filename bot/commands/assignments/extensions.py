@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 from datetime import datetime, timedelta
+from typing import Literal, TypedDict
 
 from bot import arguments
 from bot.arguments import people
@@ -28,7 +29,7 @@ from bot.commands.assignments.section_dates import (
     section_called,
 )
 from bot.core import phrases
-from bot.core.command import MAY_EXTEND, Arg, BadValue, Choice, Part, Values
+from bot.core.command import MAY_EXTEND, Arg, BadValue, Choice, Part
 from bot.core.dates import continues_date, date_arg
 from bot.core.errors import BadArgument, unless_failed
 from bot.core.i18n import N_, _, ngettext
@@ -46,11 +47,11 @@ async def _require_student_or_section(chat: Chat, words: str) -> None:
         await student_name(chat, words)
 
 
-async def _count_students(chat: Chat, values: Values) -> int:
+async def _count_students(chat: Chat, values: object) -> int:
     return (await chat.lms.enabled_users(Role.STUDENT.value, ListPart(0, 1))).total
 
 
-async def _students_as_choices(chat: Chat, values: Values) -> list[Choice]:
+async def _students_as_choices(chat: Chat, values: object) -> list[Choice]:
     students = await people.student_names(chat.lms)
     if not students:
         raise BadValue(_("There are no students yet."))
@@ -84,7 +85,13 @@ async def extension_warnings(chat: Chat, assignment: Assignment, student: str, d
     return warnings
 
 
-async def preview_extension(chat: Chat, values: Values) -> Reply:
+class ExtendArgs(TypedDict):
+    assignment: str
+    student: str
+    due: datetime
+
+
+async def preview_extension(chat: Chat, values: ExtendArgs) -> Reply:
     assignment = await find_assignment(chat, values["assignment"])
     everybodys = chat.calendar.deadline(assignment.everybodys_due)
     if values["due"] < assignment.everybodys_due:
@@ -153,7 +160,7 @@ def _before_everybodys(chat: Chat, assignment: Assignment, given: datetime) -> L
     ),
     confirm=preview_extension,
 )
-async def extend(chat: Chat, values: Values) -> Reply:
+async def extend(chat: Chat, values: ExtendArgs) -> Reply:
     if section := await section_called(chat, values["student"]):
         return await extend_for(chat, values["assignment"], section, values["due"])
     receipt = await chat.lms.extend(chat.request_id, values["assignment"], values["student"], values["due"])
@@ -185,7 +192,13 @@ async def extension_effects(chat: Chat, extension: Extension) -> tuple[list[str]
     return details, [open_button(assignment)] if assignment else []
 
 
-async def preview_attempt(chat: Chat, values: Values) -> Reply:
+class AllowAttemptArgs(TypedDict):
+    assignment: str
+    student: str
+    due: datetime | Literal[""] | None
+
+
+async def preview_attempt(chat: Chat, values: AllowAttemptArgs) -> Reply:
     assignment = await chat.lms.assignment_for(values["assignment"], values["student"])
     student, due = await student_name(chat, values["student"]), values["due"]
     title = assignment.label
@@ -203,7 +216,7 @@ async def preview_attempt(chat: Chat, values: Values) -> Reply:
         when = chat.calendar.deadline(assignment.closes or assignment.due)
         raise BadArgument("due", _("{assignment} closed on {when}.", assignment=title, when=when))
     if due and due < assignment.everybodys_due:
-        raise _before_everybodys(chat, assignment, values["due"])
+        raise _before_everybodys(chat, assignment, due)
     names = [*(await _with_team(chat, assignment.id, values["student"], student)).values()]
     is_late = not due and assignment.past_due
     when = chat.calendar.due(due or assignment.due)
@@ -220,7 +233,7 @@ async def preview_attempt(chat: Chat, values: Values) -> Reply:
     )
 
 
-async def _new_due_date(chat: Chat, values: Values) -> Part | None:
+async def _new_due_date(chat: Chat, values: AllowAttemptArgs) -> Part | None:
     """Asks for a date if the work would be late or refused."""
     if values["due"] is not None:
         return None
@@ -239,7 +252,7 @@ async def _new_due_date(chat: Chat, values: Values) -> Part | None:
     )
 
 
-async def _keep_due_date(chat: Chat, values: Values) -> list[Choice]:
+async def _keep_due_date(chat: Chat, values: AllowAttemptArgs) -> list[Choice]:
     assignment = await chat.lms.assignment_for(values["assignment"], values["student"])
     if assignment.closed_since:
         return []
@@ -270,7 +283,7 @@ async def _keep_due_date(chat: Chat, values: Values) -> list[Choice]:
     confirm=preview_attempt,
     confirm_label=N_("Allow"),
 )
-async def allow_attempt(chat: Chat, values: Values) -> Reply:
+async def allow_attempt(chat: Chat, values: AllowAttemptArgs) -> Reply:
     student = await student_name(chat, values["student"])
     team = await _with_team(chat, values["assignment"], values["student"], student)
     names = list(team.values())

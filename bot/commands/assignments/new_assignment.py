@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
+from typing import TypedDict
 
 from bot import arguments
 from bot.arguments import assignment_rules
@@ -18,7 +19,9 @@ from bot.client import (
     AutograderSettings,
     File,
     Receipt,
+    RubricLine,
 )
+from bot.client.derived import LatePolicy
 from bot.client.quizzes import encoded_assignment
 from bot.commands.assignments import router
 from bot.commands.assignments.assignment_lines import open_button
@@ -28,7 +31,16 @@ from bot.content.course_folder.sent_files import doubts_about_copy, doubts_about
 from bot.content.files.hidden_parts import removed_from_assignment
 from bot.core import phrases
 from bot.core.blocks import facts, rearranged
-from bot.core.command import MAY_ASSIGN, PREPARED, Arg, BadValue, Card, Option, OptionalFiles, Values
+from bot.core.command import (
+    MAY_ASSIGN,
+    PREPARED,
+    Arg,
+    BadValue,
+    Card,
+    Option,
+    OptionalFiles,
+    Prepared,
+)
 from bot.core.date_phrases import END_OF_DAY
 from bot.core.dates import Calendar, date_arg
 from bot.core.errors import BadArguments, unless_failed
@@ -92,10 +104,27 @@ def due_arg(calendar: Calendar) -> Arg:
     return date_arg(calendar, "due", due_question(calendar), label=N_("Due date"))
 
 
+class NewAssignmentArgs(TypedDict):
+    title: str
+    points: int
+    due: datetime
+    opens: datetime | None
+    cutoff: datetime | None
+    attempts: int | None
+    late: LatePolicy | None
+    min: int | None
+    rubric: tuple[RubricLine, ...] | None
+    best: bool | None
+    latedays: int | None
+    paper: bool | None
+    instructions: str | None
+    files: tuple[FileRef, ...]
+
+
 def _due_or_exam_arg(calendar: Calendar) -> Arg:
     """Only an exam on paper can be in the past: it is often entered when its grades are there."""
 
-    def check(values: Values) -> None:
+    def check(values: NewAssignmentArgs) -> None:
         if not values["paper"] and values["due"] <= calendar.now():
             raise BadValue(_("{when} is in the past.", when=calendar.deadline(values["due"])))
 
@@ -119,7 +148,7 @@ def cutoff_arg(calendar: Calendar) -> Arg:
     return date_arg(calendar, "cutoff", CUTOFF_QUESTION, named=True, label=N_("Late work accepted until"))
 
 
-async def preview_assignment(chat: Chat, values: Values) -> Reply:
+async def preview_assignment(chat: Chat, values: NewAssignmentArgs) -> Reply:
     _require_consistent(chat, values)
     doubts = await doubts_about_new(chat, values["title"], values["files"], values["instructions"] or "")
     return _publication_card(chat, _content(values), values["files"], doubts=doubts)
@@ -146,7 +175,7 @@ async def preview_assignment(chat: Chat, values: Values) -> Reply:
     submit_label=N_("Publish"),
     label=N_("New assignment"),
 )
-async def create_assignment(chat: Chat, values: Values) -> Reply:
+async def create_assignment(chat: Chat, values: NewAssignmentArgs) -> Reply:
     files = await upload_files(chat, values["files"])
     content = _content(values)
     task = content.title, content.instructions, content.points, content.due
@@ -155,7 +184,14 @@ async def create_assignment(chat: Chat, values: Values) -> Reply:
     )
 
 
-async def preview_copy(chat: Chat, values: Values) -> Card:
+class CopyAssignmentArgs(Prepared):
+    assignment: str
+    title: str
+    due: datetime
+    opens: datetime | None
+
+
+async def preview_copy(chat: Chat, values: CopyAssignmentArgs) -> Card:
     template = await find_assignment(chat, values["assignment"])
     content = _copied(chat, template, values)
     quiz = await chat.lms.quiz(template.id) if template.questions else None
@@ -182,7 +218,7 @@ async def preview_copy(chat: Chat, values: Values) -> Card:
     opens_arg,
     confirm=preview_copy,
 )
-async def copy_assignment(chat: Chat, values: Values) -> Reply:
+async def copy_assignment(chat: Chat, values: CopyAssignmentArgs) -> Reply:
     template = await find_assignment(chat, values["assignment"])
     tests = await _copied_tests(chat, template)
     # The card of an earlier release has prepared nothing.
@@ -203,7 +239,7 @@ async def _copied_tests(chat: Chat, template: Assignment) -> AutograderSettings 
     return settings
 
 
-def _copied(chat: Chat, template: Assignment, values: Values) -> AssignmentContent:
+def _copied(chat: Chat, template: Assignment, values: CopyAssignmentArgs) -> AssignmentContent:
     """Raises LmsError if the copy would open after its due date."""
     due = values["due"]
     # A copy that opened at once would show students the task of a template that has not opened.
@@ -272,7 +308,7 @@ def _late_opening(chat: Chat, opens: datetime | None, due: datetime) -> dict[str
     return {"opens": _("must be before the due date ({due})", due=chat.calendar.deadline(due))}
 
 
-def _require_consistent(chat: Chat, values: Values) -> None:
+def _require_consistent(chat: Chat, values: NewAssignmentArgs) -> None:
     """Raises LmsError for arguments that contradict each other."""
     due = values["due"]
     wrong = _late_opening(chat, values["opens"], due)
@@ -294,7 +330,7 @@ def _require_consistent(chat: Chat, values: Values) -> None:
         raise BadArguments(wrong)
 
 
-def _content(values: Values) -> AssignmentContent:
+def _content(values: NewAssignmentArgs) -> AssignmentContent:
     """What the arguments of /newassignment say, without the files."""
     late = values["late"]
     rules = AssignmentRules(
