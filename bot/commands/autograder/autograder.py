@@ -7,6 +7,7 @@ import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from pathlib import PurePosixPath
+from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
@@ -42,7 +43,6 @@ from bot.core.command import (
     Option,
     OptionalFiles,
     Present,
-    Values,
 )
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, AnyText, LazyText, _, ngettext, unless_zero
@@ -70,7 +70,12 @@ async def _for_programs(chat: Chat) -> list[Assignment]:
     return [each for each in listed if not (each.withdrawn or each.questions or each.rules.on_paper)]
 
 
-async def _only_assignment(chat: Chat, values: Values) -> str | None:
+class TestsSoFar(TypedDict):
+    action: str | None
+    trial: str | None
+
+
+async def _only_assignment(chat: Chat, values: TestsSoFar) -> str | None:
     """If it has tests already, or if tests are tried, they may be for one that is not published yet."""
     if chat.incoming.may_be_program or values["action"] or values["trial"]:
         return None
@@ -78,7 +83,7 @@ async def _only_assignment(chat: Chat, values: Values) -> str | None:
     return found[0].id if len(found) == 1 and not found[0].autograded else None
 
 
-async def _assignment_choices(chat: Chat, values: Values) -> list[Choice]:
+async def _assignment_choices(chat: Chat, values: TestsSoFar) -> list[Choice]:
     """The newest assignments for which programs can be handed in."""
     choices = [Choice(each.id, each.label) for each in await _for_programs(chat)]
     if values["trial"] and not choices:
@@ -107,20 +112,31 @@ def _files_question(words: Mapping[str, str]) -> AnyText:
     return _TESTS_QUESTION if "trial" not in words and (action == SET or is_unpublished) else ""
 
 
-def _action(values: Values) -> str:
+class TestsArgs(TypedDict):
+    """The settings are read through their table, with `options.given`."""
+
+    assignment: str
+    action: str | None
+    trial: str | None
+    archive: File | None
+    page: int | None
+    files: tuple[FileRef, ...]
+
+
+def _action(values: TestsArgs) -> str:
     """Files and options alone set the tests. Without an assignment, tests are sent before their solution."""
     has_tests = values["assignment"] != NONE or values["archive"] or values["trial"]
     if values["action"] == TRY and not has_tests:
         return SET
-    has_settings = values["files"] or any(values[name] is not None for name in (*OPTIONS, "trial"))
-    action: str = values["action"] or (SET if has_settings else "")
-    is_option_given = any(values[name] is not None for name in OPTIONS)
+    is_option_given = bool(options.given(values))
+    has_settings = values["files"] or is_option_given or values["trial"]
+    action = values["action"] or (SET if has_settings else "")
     if action not in {SET, TRY} and (values["files"] or is_option_given):
         raise BadValue(_("Change the tests first. {action} takes no files and no settings.", action=action))
     return action
 
 
-async def _present(chat: Chat, values: Values) -> Present | None:
+async def _present(chat: Chat, values: TestsArgs) -> Present | None:
     """Only setting the tests has a form. It leaves out "set", which would ask for new files."""
     if (action := _action(values)) not in {SET, ""}:
         return None
@@ -131,7 +147,7 @@ async def _present(chat: Chat, values: Values) -> Present | None:
     return Present(words | {"files": base.tests.name if base else ""}, implied=("action",))
 
 
-async def preview_tests(chat: Chat, values: Values) -> Reply | None:
+async def preview_tests(chat: Chat, values: TestsArgs) -> Reply | None:
     action = _action(values)
     if action == TRY:
         return await _trial_question(chat, values)
@@ -199,7 +215,7 @@ async def preview_tests(chat: Chat, values: Values) -> Reply | None:
     lists=("assignments",),
     label=N_("Tests"),
 )
-async def manage_tests(chat: Chat, values: Values) -> Reply:  # noqa: PLR0911 -- one for each action
+async def manage_tests(chat: Chat, values: TestsArgs) -> Reply:  # noqa: PLR0911 -- one for each action
     action, assignment_id = _action(values), values["assignment"]
     if action == SET:
         return await (_offer_trial if assignment_id == NONE else _save)(chat, values)
@@ -252,13 +268,13 @@ async def _overview(chat: Chat, assignment: Assignment) -> Reply:
     )
 
 
-async def _settings_question(chat: Chat, values: Values) -> Reply | None:
+async def _settings_question(chat: Chat, values: TestsArgs) -> Reply | None:
     """None if nothing changes."""
     current, settings = await _settings(chat, values, values["files"])
     if current and options.comparable(current) == options.comparable(settings):
         return None
     tests = await _set(chat, values, settings)
-    if values["environment"] is None and (
+    if "environment" not in options.given(values) and (
         why := exercises.unfit_environment(tests.settings, await chat.lms.test_environments())
     ):
         raise BadArgument("environment", why)
@@ -302,7 +318,7 @@ def _needs_rerun(before: AutograderSettings | None, tests: Autograder) -> bool:
     return bool(has_other_rules and tests.failed and not tests.outdated)
 
 
-async def _save(chat: Chat, values: Values) -> Reply:
+async def _save(chat: Chat, values: TestsArgs) -> Reply:
     current, settings = await _settings(chat, values, values["files"])
     receipt = await chat.lms.set_autograder(chat.request_id, values["assignment"], settings)
     tests = receipt.item
@@ -320,7 +336,7 @@ async def _save(chat: Chat, values: Values) -> Reply:
     )
 
 
-async def _set(chat: Chat, values: Values, settings: AutograderSettings) -> Autograder:
+async def _set(chat: Chat, values: TestsArgs, settings: AutograderSettings) -> Autograder:
     """What the nodes would make of the settings. The bot asks again for what they refuse."""
     try:
         return (
@@ -330,7 +346,7 @@ async def _set(chat: Chat, values: Values, settings: AutograderSettings) -> Auto
         raise _about_argument(error, values) from error
 
 
-def _about_argument(error: LmsError, values: Values) -> Exception:
+def _about_argument(error: LmsError, values: TestsArgs) -> Exception:
     names = {each.field: name for name, each in OPTIONS.items()}
     for field, why in error.violations.items():
         if "tests" in field.split(".") and values["files"] and _action(values) == SET:
@@ -344,7 +360,7 @@ def _about_argument(error: LmsError, values: Values) -> Exception:
     return error
 
 
-async def _offer_trial(chat: Chat, values: Values) -> Reply:
+async def _offer_trial(chat: Chat, values: TestsArgs) -> Reply:
     _current, settings = await _settings(chat, values, values["files"])
     return card(
         _("Got {name}. Nothing is published.", name=settings.tests.name),
@@ -352,19 +368,15 @@ async def _offer_trial(chat: Chat, values: Values) -> Reply:
     )
 
 
-def _try_first(chat: Chat, values: Values, settings: AutograderSettings, label: str) -> Button:
+def _try_first(chat: Chat, values: TestsArgs, settings: AutograderSettings, label: str) -> Button:
     """A button that tries settings which are not saved."""
-    words = {
-        name: str(each.written(values[name]) or NONE)
-        for name, each in OPTIONS.items()
-        if values[name] is not None
-    }
+    words = {name: str(OPTIONS[name].written(value) or NONE) for name, value in options.given(values).items()}
     archive = f"{settings.tests.sha256} {settings.tests.size} {settings.tests.name}"
     words |= {"assignment": values["assignment"], "action": TRY, "archive": archive}
     return chat.instead(label, COMMAND, words, with_files=False)
 
 
-async def _trial_question(chat: Chat, values: Values) -> Reply:
+async def _trial_question(chat: Chat, values: TestsArgs) -> Reply:
     if not values["files"]:
         raise BadFiles(_("There is no new file yet."))
     _current, settings = await _settings(chat, values, ())
@@ -375,7 +387,7 @@ async def _trial_question(chat: Chat, values: Values) -> Reply:
     )
 
 
-async def _start_trial(chat: Chat, values: Values) -> Reply:
+async def _start_trial(chat: Chat, values: TestsArgs) -> Reply:
     _current, settings = await _settings(chat, values, ())
     assignment_id = "" if values["assignment"] == NONE else values["assignment"]
     solution = await upload_files(chat, values["files"])
@@ -463,7 +475,7 @@ def _changes(tests: Autograder, page: int | None) -> Reply:
 
 
 async def _stored_settings(
-    chat: Chat, values: Values
+    chat: Chat, values: TestsArgs
 ) -> tuple[AutograderSettings | None, AutograderSettings | None]:
     """Returns the settings of the assignment, and those that the arguments change, which a trial can give."""
     current = None
@@ -473,7 +485,7 @@ async def _stored_settings(
 
 
 async def _settings(
-    chat: Chat, values: Values, files: Sequence[FileRef]
+    chat: Chat, values: TestsArgs, files: Sequence[FileRef]
 ) -> tuple[AutograderSettings | None, AutograderSettings]:
     """The settings that the assignment has, and those that the arguments ask for. `files` are new tests."""
     current, base = await _stored_settings(chat, values)
