@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import TypedDict
 
 from bot.chat import Chat
 from bot.client import NodeStatus
@@ -12,7 +13,7 @@ from bot.commands.chat import router
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Table, facts
-from bot.core.command import ADMINISTRATORS, EVERYONE, Arg, BadValue, Values
+from bot.core.command import ADMINISTRATORS, EVERYONE, Arg, BadValue
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _, ngettext, percentage, unless_zero
 from bot.core.messages import Button, Reply, Role
@@ -46,7 +47,7 @@ TRANSFER = "transfer"
     aside=True,
     label=N_("Course servers"),
 )
-async def status(chat: Chat, values: Values) -> Reply:
+async def status(chat: Chat, values: object) -> Reply:
     """Only administrators get details."""
     nodes = await chat.client.status()
     refresh = button(_("Refresh"), "status")
@@ -74,7 +75,12 @@ async def _refused_mail_lines(chat: Chat) -> list[str]:
     ]
 
 
-async def preview_transfer(chat: Chat, values: Values) -> Reply | None:
+class ClusterArgs(TypedDict):
+    action: str | None
+    node: str | None
+
+
+async def preview_transfer(chat: Chat, values: ClusterArgs) -> Reply | None:
     """Returns no card without an action: showing the servers needs no confirmation."""
     if values["action"] is None:
         return None
@@ -113,7 +119,7 @@ def _action(word: str) -> str:
     confirms=N_("Asks for confirmation before a transfer."),
     label=N_("Server details"),
 )
-async def cluster(chat: Chat, values: Values) -> Reply:
+async def cluster(chat: Chat, values: ClusterArgs) -> Reply:
     if values["action"] == TRANSFER:
         leader = await chat.lms.transfer_leadership(values["node"] or "")
         return card(_("{node} is the leader now", node=leader), buttons=[menu_button("cluster")])
@@ -133,7 +139,7 @@ async def cluster(chat: Chat, values: Values) -> Reply:
     )
 
 
-async def preview_backup(chat: Chat, values: Values) -> Reply:
+async def preview_backup(chat: Chat, values: object) -> Reply:
     return card(
         _("Save a backup of the whole classroom?"),
         _(
@@ -147,7 +153,7 @@ async def preview_backup(chat: Chat, values: Values) -> Reply:
 @router.command(
     "backup", N_("save a backup on a course server"), "/backup", ADMINISTRATORS, confirm=preview_backup
 )
-async def backup(chat: Chat, values: Values) -> Reply:
+async def backup(chat: Chat, values: object) -> Reply:
     saved = await chat.lms.save_backup()
     return card(
         _("Saved a backup on {node}, up to entry {index}", node=saved.node_id, index=saved.index),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
+from typing import TypedDict
 from urllib.parse import urlsplit
 
 from bot.chat import Chat
@@ -27,7 +28,6 @@ from bot.core.command import (
     ButtonOption,
     Choice,
     Command,
-    Values,
 )
 from bot.core.i18n import N_, _
 from bot.core.messages import PERMISSIONS, Reply, Role
@@ -53,7 +53,7 @@ _GUIDES = {"students": STUDENTS, "instructors": STAFF, "administrators": ADMINIS
 """The parts of the manual, and their readers."""
 
 
-async def _available_commands(chat: Chat, values: Values) -> list[Choice]:
+async def _available_commands(chat: Chat, values: object) -> list[Choice]:
     return [Choice(each.name, str(each.summary)) for each in chat.registry.for_roles(chat.roles)]
 
 
@@ -76,6 +76,11 @@ def _topic(word: str) -> str:
     return topic
 
 
+class HelpArgs(TypedDict):
+    command: str | None
+    topic: str | None
+
+
 @router.command(
     "help",
     N_("list the commands"),
@@ -92,7 +97,7 @@ def _topic(word: str) -> str:
     aside=True,
     label=N_("Help"),
 )
-async def show_help(chat: Chat, values: Values) -> Reply:
+async def show_help(chat: Chat, values: HelpArgs) -> Reply:
     available = {command.name: command for command in chat.registry.for_roles(chat.roles)}
     name = values["command"]
     if name is None:

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from typing import TypedDict
+
 from bot.chat import Chat
 from bot.commands.chat import router
 from bot.commands.routing import menu_button
-from bot.core.command import NOT_SIGNED_IN, Arg, BadValue, Values
+from bot.core.command import NOT_SIGNED_IN, Arg, BadValue
 from bot.core.i18n import N_, _, current_language
 from bot.core.messages import Button, Reply
 from bot.replies import card
@@ -24,6 +26,10 @@ def _address(word: str) -> str:
     return address
 
 
+class MailLoginArgs(TypedDict):
+    address: str
+
+
 @router.command(
     "maillogin",
     N_("get a sign-in link by e-mail"),
@@ -32,7 +38,7 @@ def _address(word: str) -> str:
     Arg("address", N_("What is your e-mail address in the class list?"), parse=_address),
     label=N_("Sign in by e-mail"),
 )
-async def mail_login(chat: Chat, values: Values) -> Reply:
+async def mail_login(chat: Chat, values: MailLoginArgs) -> Reply:
     await chat.client.mail_sign_in_link(values["address"], current_language(), chat.incoming.chat)
     return card(
         _("Check your e-mail"),

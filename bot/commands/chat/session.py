@@ -7,6 +7,7 @@ import re
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
+from typing import TypedDict
 
 from bot import arguments
 from bot.arguments.piece_scope import Scope, submission_in
@@ -32,7 +33,7 @@ from bot.core.command import (
     Arg,
     BadValue,
     Card,
-    Values,
+    Prepared,
 )
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
@@ -109,7 +110,11 @@ def _link_code(word: str) -> str:
     return code
 
 
-async def _ask_before_link(chat: Chat, values: Values) -> Card | None:
+class StartArgs(Prepared):
+    code: str | None
+
+
+async def _ask_before_link(chat: Chat, values: StartArgs) -> Card | None:
     """Anybody can send a link to their own account, and read what is handed in there. The page of the web
     chat asks by itself."""
     if (
@@ -153,9 +158,9 @@ async def _session_has_ended(chat: Chat) -> bool:
     confirms=N_("In Telegram, a sign-in link asks first if you are signed in."),
     confirm_label=N_("Sign in with this link"),
 )
-async def start(chat: Chat, values: Values) -> Reply:
+async def start(chat: Chat, values: StartArgs) -> Reply:
     if chat.incoming.provider_response:
-        return await _sign_in_by_provider(chat, values["code"])
+        return await _sign_in_by_provider(chat, values["code"] or "")
     if values["code"] is not None:
         return await _sign_in_by_link(chat, values["code"])
     if values.get(PREPARED):  # The code was only in the memory of the bot that asked.
@@ -176,6 +181,15 @@ async def start(chat: Chat, values: Values) -> Reply:
     return card(welcome, _START_DETAILS[roles - PERMISSIONS], buttons=buttons, menu=roles)
 
 
+def _other_ways(chat: Chat, values: object) -> list[Button]:
+    return [*provider.sign_in_buttons(chat), *mail_buttons(chat)]
+
+
+class LoginArgs(TypedDict):
+    username: str
+    password: str
+
+
 @router.command(
     "login",
     N_("sign in"),
@@ -185,12 +199,12 @@ async def start(chat: Chat, values: Values) -> Reply:
         "username",
         N_("What is your user name?"),
         parse=arguments.username,
-        other_ways=lambda chat, values: [*provider.sign_in_buttons(chat), *mail_buttons(chat)],
+        other_ways=_other_ways,
     ),
     Arg("password", N_("What is your password?"), secret=True),
     label=N_("Sign in"),
 )
-async def login(chat: Chat, values: Values) -> Reply:
+async def login(chat: Chat, values: LoginArgs) -> Reply:
     await chat.before_sign_in()
     session = await chat.client.login(values["username"], values["password"], chat.incoming.chat)
     return await signed_in(chat, session)
@@ -327,12 +341,17 @@ async def _continue_last_chat(chat: Chat, session: Session) -> str:
     return max(reversed(ended), key=lambda each: each.used_at).cursor or session.first_cursor
 
 
-async def _no_password_yet(chat: Chat, values: Values) -> str | None:
+async def _no_password_yet(chat: Chat, values: object) -> str | None:
     """Raises BadValue, so that nobody types a password that the nodes will refuse."""
     user = await chat.lms.account()
     if not provider.may_have_password(chat, user):
         raise BadValue(_(ERRORS["PASSWORDS_OFF"][1]))
     return "" if user.without_password else None
+
+
+class PasswordArgs(TypedDict):
+    old_password: str
+    new_password: str
 
 
 @router.command(
@@ -355,7 +374,7 @@ async def _no_password_yet(chat: Chat, values: Values) -> str | None:
     ),
     label=N_("Choose a password"),
 )
-async def change_password(chat: Chat, values: Values) -> Reply:
+async def change_password(chat: Chat, values: PasswordArgs) -> Reply:
     was_connected = bool(chat.ways.provider) and (await chat.lms.account()).connected
     try:
         receipt = await chat.lms.set_password(chat.request_id, values["old_password"], values["new_password"])
@@ -384,7 +403,7 @@ def _has_other_way(chat: Chat, user: User) -> bool:
     return provider.is_connected(chat, user) or (gets_links and not user.email_unproved)
 
 
-async def _warn_without_password(chat: Chat, values: Values) -> Reply | None:
+async def _warn_without_password(chat: Chat, values: object) -> Reply | None:
     """People sign out as a matter of course."""
     if chat.incoming.was_offline:
         return None  # The next person at the computer would get the question, and the account.
@@ -412,7 +431,7 @@ async def _warn_without_password(chat: Chat, values: Values) -> Reply | None:
     confirm_label=N_("Sign out"),
     label=N_("Sign out"),
 )
-async def logout(chat: Chat, values: Values) -> Reply:
+async def logout(chat: Chat, values: object) -> Reply:
     """Also works while the nodes are down: the chat forgets the token, and the bot ends the session
     later."""
     if not chat.signed_in:
@@ -461,6 +480,10 @@ async def _sign_out_elsewhere(chat: Chat) -> Reply:
     )
 
 
+class WhoamiArgs(TypedDict):
+    export: str | None
+
+
 @router.command(
     "whoami",
     N_("who is signed in here; with export, download all your data"),
@@ -474,7 +497,7 @@ async def _sign_out_elsewhere(chat: Chat) -> Reply:
     ),
     aside=True,
 )
-async def whoami(chat: Chat, values: Values) -> Reply:
+async def whoami(chat: Chat, values: WhoamiArgs) -> Reply:
     if chat.role is Role.ANYONE:
         return card(_("Nobody is signed in here."), buttons=[menu_button("login")])
     if values["export"] == provider.LINK:
@@ -506,7 +529,7 @@ async def whoami(chat: Chat, values: Values) -> Reply:
 
 
 @router.command("cancel", N_("cancel the current command"), "/cancel", EVERYONE)
-async def cancel(chat: Chat, values: Values) -> Reply:
+async def cancel(chat: Chat, values: object) -> Reply:
     """Runs only without an open dialog: the core cancels those. Leaves a quiz, or grading in a row."""
     if chat.expected:
         command, item, *_rest = chat.expected.split(":")

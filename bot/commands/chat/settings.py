@@ -8,6 +8,7 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from functools import cache
+from typing import Literal, TypedDict
 from zoneinfo import available_timezones
 
 from bot import arguments
@@ -18,7 +19,7 @@ from bot.commands.chat.session import ACCOUNT_SECONDS
 from bot.commands.routing import menu_button
 from bot.core.blocks import Facts, Listing, Row, facts, rearranged
 from bot.core.chat_state import Settings
-from bot.core.command import EVERYONE, SIGNED_IN, Arg, BadValue, Option, Present, Values
+from bot.core.command import EVERYONE, SIGNED_IN, Arg, BadValue, Option, Present
 from bot.core.i18n import LANGUAGES, N_, AnyText, LazyText, _, current_language, words_in_all_languages
 from bot.core.inputs import Input, Kind
 from bot.core.messages import Button, Reply, Role
@@ -38,14 +39,6 @@ _BETWEEN_HOURS = {
     "+8:45": "Australia/Eucla",
     "+9:30": "Australia/Darwin",
 }
-_FIELDS = {
-    "mute": "muted",
-    "zone": "time_zone",
-    "language": "language",
-    "digest": "digest_at",
-    "weekly": "weekly",
-}
-"""The field of Settings for each argument."""
 _TOPICS = {
     "materials": N_("new materials"),
     "assignments": N_("new assignments and extensions"),
@@ -111,7 +104,7 @@ _TUTOR_BUTTONS = {
 class _Switch:
     """An option of /tutor. It is on until an instructor turns it off."""
 
-    name: str
+    name: Literal["code", "protect"]
     off_field: str
     """The field of Tutoring that is true while it is off."""
     label: LazyText
@@ -229,7 +222,7 @@ def _language(word: str) -> str:
     return tag
 
 
-async def _present(chat: Chat, values: Values) -> Present:
+async def _present(chat: Chat, values: object) -> Present:
     settings = chat.settings
     return Present(
         {
@@ -241,6 +234,16 @@ async def _present(chat: Chat, values: Values) -> Present:
             "weekly": "yes" if settings.weekly else "",
         }
     )
+
+
+class SettingsArgs(TypedDict):
+    mute: tuple[str, ...] | None
+    quiet: tuple[str, str] | None
+    zone: str | None
+    language: str | None
+    digest: str | None
+    weekly: bool | None
+    mail: bool | None
 
 
 @router.command(
@@ -304,7 +307,7 @@ async def _present(chat: Chat, values: Values) -> Present:
     aside=True,
     present=_present,
 )
-async def change_settings(chat: Chat, values: Values) -> Reply:
+async def change_settings(chat: Chat, values: SettingsArgs) -> Reply:
     if values["mail"] is not None:
         if not chat.ways.mail:
             raise BadValue(_(ERRORS["MAIL_OFF"][1]))
@@ -376,12 +379,19 @@ def _facts(chat: Chat, settings: Settings) -> Facts:
     )
 
 
-def _changed(settings: Settings, values: Values) -> Settings:
+def _changed(settings: Settings, values: SettingsArgs) -> Settings:
     """The settings with the new values. None keeps the old value."""
-    given = {field: values[name] for name, field in _FIELDS.items() if values[name] is not None}
-    if values["quiet"] is not None:
-        given["quiet_from"], given["quiet_until"] = values["quiet"]
-    return replace(settings, **given)
+    quiet_from, quiet_until = values["quiet"] or (settings.quiet_from, settings.quiet_until)
+    return replace(
+        settings,
+        quiet_from=quiet_from,
+        quiet_until=quiet_until,
+        muted=settings.muted if values["mute"] is None else values["mute"],
+        time_zone=settings.time_zone if values["zone"] is None else values["zone"],
+        language=settings.language if values["language"] is None else values["language"],
+        digest_at=settings.digest_at if values["digest"] is None else values["digest"],
+        weekly=settings.weekly if values["weekly"] is None else values["weekly"],
+    )
 
 
 def _next_steps(chat: Chat, settings: Settings) -> Sequence[Button | None]:
@@ -455,12 +465,18 @@ def _tutor_policy(words: str) -> TutorPolicy:
     raise BadValue(not_a_choice(words))
 
 
-async def _present_tutoring(chat: Chat, values: Values) -> Present | None:
+async def _present_tutoring(chat: Chat, values: object) -> Present | None:
     if not _may_set_policy(chat.roles):
         return None
     current = await chat.lms.tutoring()
     switches = {each.name: "off" if getattr(current, each.off_field) else "on" for each in _SWITCHES}
     return Present(switches | {"policy": current.policy.value})
+
+
+class TutorArgs(TypedDict):
+    code: bool | None
+    protect: bool | None
+    policy: TutorPolicy | None
 
 
 @router.command(
@@ -481,7 +497,7 @@ async def _present_tutoring(chat: Chat, values: Values) -> Present | None:
     present=_present_tutoring,
     aside=True,
 )
-async def tutor(chat: Chat, values: Values) -> Reply:
+async def tutor(chat: Chat, values: TutorArgs) -> Reply:
     switched = {each.off_field: not values[each.name] for each in _SWITCHES if values[each.name] is not None}
     if values["policy"] is None and not switched:
         current = await chat.lms.tutoring()
