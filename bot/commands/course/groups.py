@@ -10,7 +10,7 @@ from bot.commands.course import router
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.chat_state import Session
-from bot.core.command import INSTRUCTORS, BadValue, Values
+from bot.core.command import INSTRUCTORS, BadValue
 from bot.core.errors import NotSignedIn, ignoring
 from bot.core.i18n import N_, _, current_language
 from bot.core.messages import Button, Opens, Reply, Role
@@ -22,7 +22,7 @@ TITLE_CHARACTERS_MAX = 60
 @router.command(
     "linkgroup", N_("link a group chat to the course"), "/linkgroup", INSTRUCTORS, for_sender=True, aside=True
 )
-async def link_group(chat: Chat, values: Values) -> Reply:
+async def link_group(chat: Chat, values: object) -> Reply:
     if chat.has_history:
         return card(
             _("Link the group chat of your class"),
@@ -74,7 +74,7 @@ async def link_group(chat: Chat, values: Values) -> Reply:
     for_sender=True,
     aside=True,
 )
-async def unlink_group(chat: Chat, values: Values) -> Reply:
+async def unlink_group(chat: Chat, values: object) -> Reply:
     if chat.role is not Role.GROUP:
         raise BadValue(_("Type /unlinkgroup in the group."))
     if not chat.signed_in:

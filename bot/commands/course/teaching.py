@@ -5,7 +5,7 @@ from __future__ import annotations
 from bot.chat import Chat
 from bot.commands.chat.session import first_steps
 from bot.commands.course import router
-from bot.core.command import ADMINISTRATORS, Values
+from bot.core.command import ADMINISTRATORS
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 from bot.replies import card, saved_card
@@ -15,7 +15,7 @@ _MAY_REVEAL = N_(
 )
 
 
-async def preview_teaching(chat: Chat, values: Values) -> Reply | None:
+async def preview_teaching(chat: Chat, values: object) -> Reply | None:
     """Only a script is asked, because it answers by position."""
     if not chat.incoming.may_be_program or (await chat.lms.account()).administers:
         return None
@@ -31,7 +31,7 @@ async def preview_teaching(chat: Chat, values: Values) -> Reply | None:
     confirms=N_("Asks a script for confirmation the first time."),
     label=N_("Teach this course"),
 )
-async def teach(chat: Chat, values: Values) -> Reply:
+async def teach(chat: Chat, values: object) -> Reply:
     receipt = await chat.lms.start_teaching(chat.request_id)
     user = receipt.item
     chat.change_role(user)

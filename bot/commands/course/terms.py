@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import date, datetime, time, timedelta
+from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
@@ -27,7 +28,7 @@ from bot.core.command import (
     Arg,
     BadValue,
     Card,
-    Values,
+    Prepared,
 )
 from bot.core.dates import Calendar, date_arg
 from bot.core.errors import BadArgument
@@ -50,7 +51,7 @@ def _day(calendar: Calendar, name: str, prompt: LazyText, label: LazyText) -> Ar
     return replace(date, parse=calendar.parse_any, known=known, input=Input(Kind.DAY))
 
 
-async def _known_start(chat: Chat, values: Values) -> str | None:
+async def _known_start(chat: Chat, values: object) -> str | None:
     current = await _current(chat)
     if current is None or current.starts is None:
         return None
@@ -63,7 +64,13 @@ async def _current(chat: Chat) -> Term | None:
     return next((term for term in terms if term.ended_at is None), None)
 
 
-async def preview_term(chat: Chat, values: Values) -> Card:
+class NewTermArgs(Prepared):
+    term: str
+    starts: datetime
+    began: datetime
+
+
+async def preview_term(chat: Chat, values: NewTermArgs) -> Card:
     starts, began = (values[name].astimezone(chat.calendar.zone).date() for name in ("starts", "began"))
     weeks = (_monday(starts) - _monday(began)) // timedelta(weeks=1)
     if weeks < 1:
@@ -117,7 +124,7 @@ async def preview_term(chat: Chat, values: Values) -> Card:
     confirm=preview_term,
     is_dangerous=True,
 )
-async def start_term(chat: Chat, values: Values) -> Reply:
+async def start_term(chat: Chat, values: NewTermArgs) -> Reply:
     receipt = await chat.lms.start_term(chat.request_id, values[PREPARED], dry_run=chat.dry_run)
     chat.show_term(0, "")
     imports = Role.ADMINISTRATOR in chat.roles
@@ -199,6 +206,10 @@ def _unfinished(effects: TermEffects) -> list[str]:
     return [_("Not finished: {items}. You can do this later.", items=", ".join(items))] if items else []
 
 
+class TermArgs(TypedDict):
+    term: str | None
+
+
 @router.command(
     "term",
     N_("show a past term"),
@@ -210,7 +221,7 @@ def _unfinished(effects: TermEffects) -> list[str]:
     aside=True,
     label=N_("Terms"),
 )
-async def show_term(chat: Chat, values: Values) -> Reply:
+async def show_term(chat: Chat, values: TermArgs) -> Reply:
     terms = await chat.lms.terms()
     past = [term for term in terms if term.ended_at is not None]
     if values["term"] is None:
