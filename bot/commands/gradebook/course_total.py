@@ -23,7 +23,7 @@ from bot.commands.gradebook import router
 from bot.commands.gradebook.open_work import not_counted, with_open_work
 from bot.core import phrases
 from bot.core.blocks import Badge, Facts, Listing, Row, Table, facts
-from bot.core.command import MAY_ASSIGN, PREPARED, BadValue, Card, Present, Values
+from bot.core.command import MAY_ASSIGN, PREPARED, BadValue, Card, Prepared, Present
 from bot.core.errors import asking_again, unless_failed
 from bot.core.i18n import N_, _, unless_zero, words_in_all_languages
 from bot.core.messages import Reply
@@ -169,7 +169,11 @@ def _group_row(group: GradeGroup) -> Row:
     )
 
 
-async def preview_weights(chat: Chat, values: Values) -> Card | None:
+class WeightsArgs(Prepared):
+    groups: str | None
+
+
+async def preview_weights(chat: Chat, values: WeightsArgs) -> Card | None:
     if values["groups"] is None:
         return None
     if values["groups"].lower() in arguments.NONE_WORDS:
@@ -185,7 +189,7 @@ async def preview_weights(chat: Chat, values: Values) -> Card | None:
     return Card(reply, change)
 
 
-async def _present(chat: Chat, values: Values) -> Present:
+async def _present(chat: Chat, values: object) -> Present:
     weights, assignments = await chat.lms.grade_weights(), await chat.lms.assignments(counts=False)
     groups = weights.groups if weights else ()
     return Present({"groups": "\n".join(_as_typed(group, assignments) for group in groups)})
@@ -222,7 +226,7 @@ def _as_typed(group: GradeGroup, assignments: Sequence[Assignment]) -> str:
     confirm=preview_weights,
     confirms=N_("Asks for confirmation before it changes the definition."),
 )
-async def set_weights(chat: Chat, values: Values) -> Reply:
+async def set_weights(chat: Chat, values: WeightsArgs) -> Reply:
     if values["groups"] is None:
         return await _show_weights(chat)
     receipt = await _send_weights(chat, values[PREPARED])

@@ -37,9 +37,9 @@ from bot.content.tables.gradebook import Gradebook, empty_gradebook, with_grades
 from bot.content.tables.student_rows import users_in_rows
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Tone
-from bot.core.command import PREPARED, STAFF, Arg, BadValue, Card, Choice, Option, Part, Values
+from bot.core.command import PREPARED, STAFF, Arg, BadValue, Card, Choice, Option, Part, Prepared
 from bot.core.i18n import N_, _, ngettext, unless_zero
-from bot.core.messages import Button, Reply
+from bot.core.messages import Button, FileRef, Reply
 from bot.core.richtext import Content, Text, with_formulas
 from bot.replies import button, card, saved_card
 from bot.replies.grade_lines import excuse_warning, grade_points, points_after_lateness
@@ -67,17 +67,22 @@ class CheckedSheet:
     """Why there is nothing to import."""
 
 
-async def _ask_for_columns(chat: Chat, values: Values) -> Part | None:
+class ImportGradesArgs(Prepared):
+    file: tuple[FileRef, ...]
+    columns: Mapping[str, str] | None
+
+
+async def _ask_for_columns(chat: Chat, values: ImportGradesArgs) -> Part | None:
     guessed = await _guessed(chat, values)
     return None if guessed is None else guessed.question()
 
 
-async def _column_choices(chat: Chat, values: Values) -> list[Choice]:
+async def _column_choices(chat: Chat, values: ImportGradesArgs) -> list[Choice]:
     guessed = await _guessed(chat, values)
     return [Choice("yes", _("Yes"))] if guessed is not None and guessed.is_complete else []
 
 
-async def _guessed(chat: Chat, values: Values) -> GuessedColumns | None:
+async def _guessed(chat: Chat, values: ImportGradesArgs) -> GuessedColumns | None:
     if not values["file"] or values["columns"]:
         return None
     sheet = await asyncio.to_thread(csv_files.read, await chat.fetch(values["file"][0]))
@@ -92,9 +97,9 @@ async def _assignments_and_users(
     return assignments, await users_in_rows(chat.lms, sheet.rows, student_columns(sheet, columns))
 
 
-async def preview_import(chat: Chat, values: Values) -> Card:
+async def preview_import(chat: Chat, values: ImportGradesArgs) -> Card:
     (file,) = values["file"]
-    columns = values.get("columns") or {}
+    columns = values["columns"] or {}
     checked = await check_sheet(chat, await chat.fetch(file), columns)
     if checked.nothing is not None:
         raise checked.nothing
@@ -134,10 +139,10 @@ async def preview_import(chat: Chat, values: Values) -> Card:
     confirm_label=N_("Import"),
     label=N_("Import grades"),
 )
-async def import_grades(chat: Chat, values: Values) -> Reply:
+async def import_grades(chat: Chat, values: ImportGradesArgs) -> Reply:
     (file,) = values["file"]
     receipt, assignments = await run_import(
-        chat, await chat.fetch(file), values[PREPARED], values.get("columns") or {}
+        chat, await chat.fetch(file), values[PREPARED], values["columns"] or {}
     )
     counts = receipt.item.counts
     return saved_card(

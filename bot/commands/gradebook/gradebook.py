@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
 from functools import partial
+from typing import TypedDict
 
 from bot import arguments
 from bot.arguments.sections import SECTION, by_section
@@ -36,7 +37,7 @@ from bot.content.tables.gradebook import (
 from bot.content.tables.moodle import moodle_advice, tables_without_gaps, whole_table
 from bot.core import phrases
 from bot.core.blocks import SEPARATOR, Badge, Listing, Row, facts, only_in_panel
-from bot.core.command import MAY_ASSIGN, SECTIONS, STAFF, Arg, BadValue, Values
+from bot.core.command import MAY_ASSIGN, SECTIONS, STAFF, Arg, BadValue
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import GRADEBOOK, Document, OutgoingFile, Reply
 from bot.core.richtext import Content, lines, plain
@@ -66,6 +67,14 @@ def _form(word: str) -> str:
     return form
 
 
+class GradebookArgs(TypedDict):
+    form: str | None
+    page: int | None
+    section: str | None
+    search: str | None
+    drafts: bool | None
+
+
 @router.command(
     "gradebook",
     N_("show all grades, or export them as a spreadsheet"),
@@ -84,7 +93,7 @@ def _form(word: str) -> str:
     aside=True,
 )
 @by_section("gradebook")
-async def show_gradebook(chat: Chat, values: Values) -> Reply:
+async def show_gradebook(chat: Chat, values: GradebookArgs) -> Reply:
     form, with_drafts = values["form"], values["drafts"]
     is_for_students = form in {CANVAS, MOODLE, MOODLE_WHOLE}
     if with_drafts is False and not is_for_students:

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+from typing import TypedDict
+
 from bot import arguments
 from bot.chat import Chat
 from bot.client import Event
 from bot.commands.gradebook import router
 from bot.commands.routing import Notice
-from bot.core.command import INSTRUCTORS, Values
+from bot.core.command import INSTRUCTORS
 from bot.core.dates import Calendar
 from bot.core.effects import CONSENT
 from bot.core.i18n import N_, _, ngettext
@@ -43,7 +45,11 @@ def grades_outdated(event: Event, outdated: ScoreChanges, calendar: Calendar) ->
     )
 
 
-async def preview_correction(chat: Chat, values: Values) -> Reply | None:
+class CorrectGradesArgs(TypedDict):
+    count: int | None
+
+
+async def preview_correction(chat: Chat, values: CorrectGradesArgs) -> Reply | None:
     """Asks for confirmation, unless nothing changes or the user has typed the number of changes."""
     count = (await chat.lms.previewing.correct_grades(chat.request_id)).item
     return None if count in {0, values["count"]} else card(_("Correct the scores?"))
@@ -59,7 +65,7 @@ async def preview_correction(chat: Chat, values: Values) -> Reply | None:
     confirms=N_("Asks for confirmation if scores change."),
     confirm_label=N_("Correct all"),
 )
-async def correct_grades(chat: Chat, values: Values) -> Reply:
+async def correct_grades(chat: Chat, values: CorrectGradesArgs) -> Reply:
     if values["count"] and (consent := CONSENT.get()):
         consent.keeps_scores = False  # the user has typed how many change
     receipt = await chat.lms.correct_grades(chat.request_id)

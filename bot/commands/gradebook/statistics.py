@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from functools import partial
+from typing import TypedDict
 
 from bot import arguments
 from bot.arguments.people import (
@@ -32,7 +33,7 @@ from bot.commands.gradebook.total_questions import TOTAL_ARGS, answer_about_tota
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Badge, Facts, Listing, Row, Table, facts
-from bot.core.command import MAY_RELEASE, STAFF, STUDENTS, ButtonOption, Option, Values
+from bot.core.command import MAY_RELEASE, STAFF, STUDENTS, ButtonOption, Option
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply, Role
 from bot.core.richtext import Content
@@ -45,6 +46,12 @@ from bot.replies.people_lists import nobody_matches
 EXAMPLE = "/progress"
 CHART_NAME = "progress.png"
 FAILED_TESTS_SHOWN = 5
+
+
+class StatsArgs(TypedDict):
+    assignment: str
+    about: str | None
+    section: str | None
 
 
 @router.command(
@@ -61,7 +68,7 @@ FAILED_TESTS_SHOWN = 5
     SECTION,
 )
 @by_section("stats")
-async def show_statistics(chat: Chat, values: Values) -> Reply:
+async def show_statistics(chat: Chat, values: StatsArgs) -> Reply:
     assignment = await find_assignment(chat, values["assignment"])
     stats = await chat.lms.statistics(assignment.id)
     title = assignment.label
@@ -151,6 +158,17 @@ def _released(title: str, released: int, expected: int) -> str:
     return phrases.yes_or_no(True, sentence) if released == expected else sentence
 
 
+class ProgressArgs(TypedDict):
+    page: int | None
+    grade: str | None
+    student: str | None
+    section: str | None
+    search: str | None
+    about: str | None
+    goal: str | None
+    on: str | None
+
+
 @router.command(
     "progress",
     N_("show what was read, handed in and graded"),
@@ -166,8 +184,8 @@ def _released(title: str, released: int, expected: int) -> str:
     label=N_("Progress"),
 )
 @by_section("progress", unless=("student",))
-async def show_progress(chat: Chat, values: Values) -> Reply:
-    asks_about_total = any(values[arg.name] is not None for arg in TOTAL_ARGS)
+async def show_progress(chat: Chat, values: ProgressArgs) -> Reply:
+    asks_about_total = any(values[name] is not None for name in ("about", "goal", "on"))
     if values["student"]:
         require_instructor(chat, values["student"], EXAMPLE)
         progress = await _progress_of(chat, values["student"])

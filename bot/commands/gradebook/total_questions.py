@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from typing import TypedDict
 
 from bot import arguments
 from bot.arguments.letter_scales import exact_percent
@@ -16,7 +17,7 @@ from bot.commands.gradebook.open_work import not_counted
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Table, Tone
-from bot.core.command import BadValue, Option, Values
+from bot.core.command import BadValue, Option
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply, Role
@@ -49,7 +50,13 @@ TOTAL_ARGS = (
 )
 
 
-async def answer_about_total(chat: Chat, student: str, values: Values) -> Reply:
+class TotalArgs(TypedDict):
+    about: str | None
+    goal: str | None
+    on: str | None
+
+
+async def answer_about_total(chat: Chat, student: str, values: TotalArgs) -> Reply:
     """`student`: the username, or empty if students ask for themselves."""
     if not student and chat.role is not Role.STUDENT:
         raise BadValue(_("Name a student. Example: {example}", example="/progress ada goal=B"))
