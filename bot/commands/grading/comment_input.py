@@ -5,13 +5,14 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
+from typing import Final, Literal
 
 from bot import arguments
 from bot.chat import Chat
 from bot.client import Assignment, Comment, Deduction
 from bot.commands.assignments.assignments import find_assignment
 from bot.core import phrases
-from bot.core.command import PREPARED, Arg, BadValue, Choice, Option, Part, Values
+from bot.core.command import PREPARED, Arg, BadValue, Choice, Option, Part, Prepared
 from bot.core.i18n import N_, LazyText, _
 from bot.core.inputs import Input, Kind
 from bot.core.questions import CHOICES_MAX
@@ -19,8 +20,11 @@ from bot.replies.mark_lines import amounts, comment_label
 from protos.limits import COMMENT_CHARACTERS_MAX
 from protos.shared.name_search import Fit, called
 
-CHANGES = ("text", "points", "merge", "delete")
+CHANGES: Final = ("text", "points", "merge", "delete")
 """These arguments change the comment."""
+
+_Naming = Literal["comment", "merge"]
+"""These arguments name a comment."""
 
 _AMOUNT = r"(?:(?P<sign>[-−–+]) ?)?(?P<number>\d{1,4}(?:[.,]\d{1,2})?|\.\d{1,2})"
 _CRITERION_FIRST = re.compile(rf"(?P<criterion>.{{1,200}}?)[\s:]{{1,3}}{_AMOUNT}", re.ASCII)
@@ -29,20 +33,35 @@ _BETWEEN_AMOUNTS = re.compile(r"(?<=\d),(?!\d)|;")
 _UNIT = re.compile(r"(?<=\d) ?(?:points?|punkte?)\b", re.IGNORECASE)
 
 
-def is_change(values: Values) -> bool:
-    return any(values[name] for name in (*CHANGES, "change"))
+class DeductionsArgs(Prepared):
+    assignment: str
+    comment: str | None
+    points: tuple[Amount, ...] | None
+    merge: str | None
+    delete: bool | None
+    change: str | None
+    page: int | None
+    text: str | None
+
+
+def is_change(values: DeductionsArgs) -> bool:
+    return bool(values["change"]) or any(values[name] for name in CHANGES)
 
 
 def most_used_first(comments: Sequence[Comment]) -> list[Comment]:
     return sorted(comments, key=lambda each: -each.uses)
 
 
-async def comments_called(chat: Chat, values: Values, name: str) -> list[Comment]:
+async def comments_called(chat: Chat, values: DeductionsArgs, name: _Naming) -> list[Comment]:
     """Returns the comments that the argument can mean. Without a value, it can mean all."""
+    return _called(values[name], await _candidates(chat, values, name))
+
+
+async def _candidates(chat: Chat, values: DeductionsArgs, name: _Naming) -> list[Comment]:
     comments = most_used_first(await chat.lms.comments(values["assignment"]))
     if name == "merge" and len(merged := _called(values["comment"], comments)) == 1:
         comments.remove(merged[0])
-    return _called(values[name], comments)
+    return comments
 
 
 def _called(words: str | None, comments: Sequence[Comment]) -> list[Comment]:
@@ -53,7 +72,7 @@ def _called(words: str | None, comments: Sequence[Comment]) -> list[Comment]:
     return called(words, {each: each.text for each in comments}, Fit.BEGINNING)
 
 
-async def the_comment(chat: Chat, values: Values, name: str = "comment") -> Comment:
+async def the_comment(chat: Chat, values: DeductionsArgs, name: _Naming = "comment") -> Comment:
     """Raises BadValue if the argument no longer means exactly one comment."""
     found = await comments_called(chat, values, name)
     if len(found) != 1:
@@ -61,21 +80,21 @@ async def the_comment(chat: Chat, values: Values, name: str = "comment") -> Comm
     return found[0]
 
 
-def _comment_arg(name: str, prompt: LazyText) -> Arg:
-    async def choices(chat: Chat, values: Values) -> list[Choice]:
+def _comment_arg(name: _Naming, prompt: LazyText) -> Arg:
+    async def choices(chat: Chat, values: DeductionsArgs) -> list[Choice]:
         await find_assignment(chat, values["assignment"])
         found = await comments_called(chat, values, name)
-        if not (found := found or await comments_called(chat, {**values, name: None}, name)):
+        if not (found := found or await _candidates(chat, values, name)):
             raise BadValue(_("There is no comment to choose from."))
         return [Choice(each.id, comment_label(each)) for each in found[:CHOICES_MAX]]
 
-    async def question(chat: Chat, values: Values) -> Part | None:
+    async def question(chat: Chat, values: DeductionsArgs) -> Part | None:
         if _has_had_card(values):
             return None
-        if not values[name]:
+        if not (typed := values[name]):
             is_needed = is_change(values) if name == "comment" else values["change"] == name
             return Part(prompt, str, whole=True) if is_needed else None
-        count, words = len(await comments_called(chat, values, name)), phrases.shorten(values[name])
+        count, words = len(await comments_called(chat, values, name)), phrases.shorten(typed)
         if count == 1:
             return None
         if count:
@@ -88,7 +107,7 @@ def _comment_arg(name: str, prompt: LazyText) -> Arg:
     return Option(name, prompt, parse, choices=choices, parts=question, after_files=True)
 
 
-def _has_had_card(values: Values) -> bool:
+def _has_had_card(values: DeductionsArgs) -> bool:
     """After the card, a retry must reach the nodes, although the change may have removed the comment."""
     return PREPARED in values
 
@@ -162,7 +181,7 @@ def repriced(comment: Comment, typed: Sequence[Amount], assignment: Assignment) 
     return replace(comment, deductions=tuple(new.values()), bonuses=())
 
 
-async def _doubt(chat: Chat, values: Values) -> tuple[str, dict[str, str]]:
+async def _doubt(chat: Chat, values: DeductionsArgs) -> tuple[str, dict[str, str]]:
     """Returns the open question about the points, and for each answer's label the points that it means."""
     typed = [each for each in values["points"] or () if each.hundredths]
     if not all(each.sign for each in typed):
@@ -180,13 +199,13 @@ async def _doubt(chat: Chat, values: Values) -> tuple[str, dict[str, str]]:
     return "", {}
 
 
-async def _points_choices(chat: Chat, values: Values) -> list[Choice]:
+async def _points_choices(chat: Chat, values: DeductionsArgs) -> list[Choice]:
     """The values are positions, because the name of a criterion may not fit into a button."""
     _question, meanings = await _doubt(chat, values)
     return [Choice(f"#{at}", phrases.shorten(label)) for at, label in enumerate(meanings)]
 
 
-async def _points_question(chat: Chat, values: Values) -> Part | None:
+async def _points_question(chat: Chat, values: DeductionsArgs) -> Part | None:
     if _has_had_card(values) or not values["comment"]:
         return None
     if not values["points"]:
@@ -196,7 +215,7 @@ async def _points_question(chat: Chat, values: Values) -> Part | None:
     return Part(question, lambda answer: chosen.get(answer, answer), whole=True) if question else None
 
 
-async def _text_question(chat: Chat, values: Values) -> Part | None:
+async def _text_question(chat: Chat, values: DeductionsArgs) -> Part | None:
     return Part(TEXT.prompt, str, whole=True) if values["change"] == "text" and not values["text"] else None
 
 

@@ -17,6 +17,7 @@ from bot.commands.grading.comment_input import (
     MERGE,
     POINTS,
     TEXT,
+    DeductionsArgs,
     is_change,
     most_used_first,
     repriced,
@@ -26,7 +27,7 @@ from bot.commands.grading.comment_input import (
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, facts
-from bot.core.command import PREPARED, STAFF, BadValue, ButtonOption, Card, Present, Values
+from bot.core.command import PREPARED, STAFF, BadValue, ButtonOption, Card, Present
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply
 from bot.core.richtext import quote
@@ -38,7 +39,7 @@ from bot.replies.people_lists import in_name_order
 COMMAND = "deductions"
 
 
-async def preview_change(chat: Chat, values: Values) -> Card | None:
+async def preview_change(chat: Chat, values: DeductionsArgs) -> Card | None:
     """The card names the change of the comment. The core adds the grades that change with it."""
     if not is_change(values):
         return None
@@ -64,7 +65,7 @@ async def preview_change(chat: Chat, values: Values) -> Card | None:
     return Card(replace(shown, is_dangerous=bool(values["delete"])), json.dumps(asdict(change)))
 
 
-def _replacement(old: Comment, values: Values, assignment: Assignment) -> Comment:
+def _replacement(old: Comment, values: DeductionsArgs, assignment: Assignment) -> Comment:
     new = replace(old, text=values["text"] or old.text)
     if values["points"]:
         with arguments.blaming("points"):
@@ -84,7 +85,7 @@ def _prepared_change(prepared: str) -> CommentChange:
     return CommentChange(**change)
 
 
-async def _present(chat: Chat, values: Values) -> Present | None:
+async def _present(chat: Chat, values: DeductionsArgs) -> Present | None:
     if not values["comment"]:
         return None
     comment = await the_comment(chat, values)
@@ -109,7 +110,7 @@ async def _present(chat: Chat, values: Values) -> Present | None:
     present=_present,
     label=N_("Deductions"),
 )
-async def deductions(chat: Chat, values: Values) -> Reply:
+async def deductions(chat: Chat, values: DeductionsArgs) -> Reply:
     if is_change(values):
         return await _change(chat, values["assignment"], _prepared_change(values[PREPARED]))
     assignment = await find_assignment(chat, values["assignment"])

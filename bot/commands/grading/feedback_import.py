@@ -29,9 +29,9 @@ from bot.content.submission_archives.returned_feedback import (
 )
 from bot.content.submission_archives.submission_folders import Work
 from bot.core.blocks import Row
-from bot.core.command import PREPARED, STAFF, Arg, BadFiles, BadValue, Card, Values
+from bot.core.command import PREPARED, STAFF, Arg, BadFiles, BadValue, Card, Prepared
 from bot.core.i18n import N_, _, duration, ngettext, unless_zero
-from bot.core.messages import Reply
+from bot.core.messages import FileRef, Reply
 from bot.core.phrases import and_more
 from bot.core.richtext import Content, lines
 from bot.replies import card, saved_card
@@ -57,7 +57,11 @@ class _Chosen(NamedTuple):
     """The positions of the files in that folder."""
 
 
-async def preview_feedback(chat: Chat, values: Values) -> Card:
+class ImportFeedbackArgs(Prepared):
+    files: tuple[FileRef, ...]
+
+
+async def preview_feedback(chat: Chat, values: ImportFeedbackArgs) -> Card:
     """It prepares a digest of the archive, the place and the rows of the sheet with new grades, the
     feedback, and its assignments."""
     archives = ReturnedArchives(chat, values["files"])
@@ -130,7 +134,7 @@ async def _check_sheets(chat: Chat, contents: Contents) -> tuple[int, CheckedShe
     confirm_label=N_("Import"),
     label=N_("Return feedback"),
 )
-async def import_feedback(chat: Chat, values: Values) -> Reply:
+async def import_feedback(chat: Chat, values: ImportFeedbackArgs) -> Reply:
     """Imports what the card has shown, so that a retry sends the same request."""
     archives = ReturnedArchives(chat, values["files"])
     contents = await archives.contents()

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 from contextlib import suppress
+from typing import TypedDict
 
 from bot import arguments
 from bot.arguments.people import (
@@ -20,7 +21,7 @@ from bot.client import Grade, Submission
 from bot.client import Part as ListPart
 from bot.commands.routing import menu_button
 from bot.commands.submissions.submissions import SUBMISSION_ID, grade_of, newest_attempts
-from bot.core.command import Arg, BadValue, Choice, Choices, Part, Subject, Values
+from bot.core.command import Arg, BadValue, Choice, Choices, Part, Subject
 from bot.core.i18n import N_, _
 from bot.core.naming import People
 from protos.shared.person_names import people_called
@@ -41,15 +42,16 @@ def _student_follows(so_far: str, word: str) -> bool:
     return _ASSIGNMENT.fullmatch(so_far) is not None and " " not in word
 
 
-def work_arg(submissions: Choices) -> Arg:
-    """`submissions` are the choices as long as nothing is given."""
+class WorkSoFar(TypedDict):
+    submission: str | None
 
-    async def choices(chat: Chat, values: Values) -> list[Choice]:
-        if _is_complete(values["submission"]):
-            return await submissions(chat, values)
-        submitted = {each.student for each in await chat.lms.submissions(values["submission"])}
-        return [Choice(user.username, user.name) for user in await students_except(chat, submitted)]
 
+async def students_without_work(chat: Chat, assignment_id: str) -> list[Choice]:
+    submitted = {each.student for each in await chat.lms.submissions(assignment_id)}
+    return [Choice(user.username, user.name) for user in await students_except(chat, submitted)]
+
+
+def work_arg(choices: Choices) -> Arg:
     return Arg(
         "submission",
         N_("Which submission? Or the title of an assignment and the name of a student."),
@@ -98,7 +100,7 @@ async def submission_of_work(chat: Chat, work: str) -> Submission | None:
 
 
 async def _name_of_work(chat: Chat, words: Mapping[str, str]) -> str:
-    if "submission" not in words or not _is_complete(work := parse_work(words["submission"])):
+    if "submission" not in words or needs_student(work := parse_work(words["submission"])):
         return ""
     submission = await submission_of_work(chat, work)
     return submission_label(submission, for_staff=True) if submission else work.partition(" ")[2]
@@ -113,17 +115,17 @@ async def next_ungraded(chat: Chat, assignment_id: str = "") -> tuple[Submission
     return next(iter(window.items), None), window.total
 
 
-async def _count_ungraded(chat: Chat, values: Values) -> int:
+async def _count_ungraded(chat: Chat, values: WorkSoFar) -> int:
     """The number of submissions to choose from, or 0 if the choices are students."""
-    if not _is_complete(values["submission"]):
+    if needs_student(values["submission"]):
         return 0
     _oldest, count = await next_ungraded(chat)
     return count
 
 
-async def _next_question(chat: Chat, values: Values) -> Part | None:
+async def _next_question(chat: Chat, values: WorkSoFar) -> Part | None:
     work = values["submission"]
-    if _is_complete(work):
+    if not needs_student(work):
         return None
     names = await student_names(chat.lms)
 
@@ -139,6 +141,6 @@ async def _next_question(chat: Chat, values: Values) -> Part | None:
     return Part(_("Which student?"), keep)
 
 
-def _is_complete(work: str | None) -> bool:
-    """False for an assignment that still needs its student."""
-    return work is None or " " in work or arguments.is_item_id(work, "S")
+def needs_student(work: str | None) -> str:
+    """Returns the assignment, if that is all that was given."""
+    return "" if work is None or " " in work or arguments.is_item_id(work, "S") else work

@@ -6,6 +6,7 @@ from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
+from typing import TypedDict
 
 from bot import arguments
 from bot.arguments.sections import SECTION, by_section
@@ -19,7 +20,7 @@ from bot.commands.routing import menu_button
 from bot.commands.submissions.submissions import grade_of
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Tone, facts
-from bot.core.command import STAFF, STUDENTS, Arg, BadValue, ButtonOption, Choice, Values
+from bot.core.command import STAFF, STUDENTS, Arg, BadValue, ButtonOption, Choice
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _, ngettext, percentage
 from bot.core.messages import Button, Reply, Role
@@ -63,6 +64,15 @@ LATEST_SHOWN = 3
 REGRADE_ID = arguments.item_id("R")
 
 
+class GradesArgs(TypedDict):
+    assignment: str | None
+    file: int | None
+    page: int | None
+    about: str | None
+    search: str | None
+    deduction: str | None
+
+
 @router.command(
     "grades",
     N_("your grades and feedback"),
@@ -78,7 +88,7 @@ REGRADE_ID = arguments.item_id("R")
     lists=("assignments",),
     label=N_("My grades"),
 )
-async def list_grades(chat: Chat, values: Values) -> Reply:
+async def list_grades(chat: Chat, values: GradesArgs) -> Reply:
     grades = await chat.lms.grades()
     # Sorted by attempt: the newest graded one overwrites the others, unless a better one counts.
     newest = {grade.assignment_id: grade for grade in grades if not grade.outdone}
@@ -100,7 +110,7 @@ async def list_grades(chat: Chat, values: Values) -> Reply:
         return await _one_grade(chat, newest[wanted])
     if not grades:
         return card(_("You have no grades yet."), buttons=[menu_button("submissions")])
-    return await _grade_list(chat, newest.values(), values["page"], values[WORD_SEARCH.name])
+    return await _grade_list(chat, newest.values(), values["page"], values["search"])
 
 
 async def _grade_list(chat: Chat, grades: Iterable[Grade], page: int | None, words: str | None) -> Reply:
@@ -220,7 +230,7 @@ def _open_grade(grade: Grade) -> Button:
     return button(grade.assignment_label, "grades", grade.assignment_id)
 
 
-async def _graded_assignments(chat: Chat, values: Values) -> list[Choice]:
+async def _graded_assignments(chat: Chat, values: object) -> list[Choice]:
     grades = await chat.lms.grades()
     if not grades:
         raise BadValue(_("You have no grades yet."))
@@ -229,6 +239,12 @@ async def _graded_assignments(chat: Chat, values: Values) -> list[Choice]:
         Choice(each, phrases.item_label(each, grade.assignment_title), grade.graded_at)
         for each, grade in newest.items()
     ]
+
+
+class RegradeArgs(TypedDict):
+    assignment: str
+    reason: str
+    deduction: str | None
 
 
 @router.command(
@@ -253,7 +269,7 @@ async def _graded_assignments(chat: Chat, values: Values) -> list[Choice]:
     DEDUCTION,
     lists=("grades",),
 )
-async def request_regrade(chat: Chat, values: Values) -> Reply:
+async def request_regrade(chat: Chat, values: RegradeArgs) -> Reply:
     receipt = await chat.lms.request_regrade(
         chat.request_id, values["assignment"], values["reason"], values["deduction"] or ""
     )
@@ -290,6 +306,13 @@ async def withdraw_regrade(chat: Chat, regrade_id: str) -> Reply:
     )
 
 
+class RegradesArgs(TypedDict):
+    request: str | None
+    page: int | None
+    section: str | None
+    search: str | None
+
+
 @router.command(
     "regrades",
     N_("list regrade requests"),
@@ -304,12 +327,12 @@ async def withdraw_regrade(chat: Chat, regrade_id: str) -> Reply:
     label=N_("Regrade requests"),
 )
 @by_section("regrades", unless=("request",))
-async def list_regrades(chat: Chat, values: Values) -> Reply:
+async def list_regrades(chat: Chat, values: RegradesArgs) -> Reply:
     if values["request"]:
         regrade = await chat.lms.regrade(values["request"])
         return regrade_thread(chat, regrade)
     instructor = chat.role is Role.INSTRUCTOR
-    if words := values[NAME_SEARCH.name]:
+    if words := values["search"]:
         requests = await chat.lms.regrades(pending=instructor)
         found = in_name_order(requests, lambda each: (each.student_name, each.student), words)
         shown = paginate(found, values["page"], "regrades", *searched(words))
@@ -361,7 +384,13 @@ def regrade_thread(chat: Chat, regrade: Regrade) -> Reply:
     return shown
 
 
-async def ask_before_closing(chat: Chat, values: Values) -> Reply | None:
+class ResolveArgs(TypedDict):
+    item: str
+    close: bool | None
+    text: str | None
+
+
+async def ask_before_closing(chat: Chat, values: ResolveArgs) -> Reply | None:
     """A card if the student would hear that the request is closed, and still see the old grade."""
     if not values["item"].startswith("R") or chat.role is not Role.INSTRUCTOR or values["close"] is False:
         return None
@@ -389,7 +418,7 @@ def _not_released(draft: Grade) -> str:
     )
 
 
-async def reply_to_regrade(chat: Chat, values: Values) -> Reply:
+async def reply_to_regrade(chat: Chat, values: ResolveArgs) -> Reply:
     """Reply with values["text"], close the request, or both. Raises LmsError."""
     close = values["close"] is not False
     if not close and not values["text"]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import logging
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, replace
+from typing import TypedDict
 
 from bot import arguments
 from bot.arguments.sections import SECTION, by_section
@@ -17,16 +18,20 @@ from bot.commands.assignments.staff_tasks import drafts_of
 from bot.commands.grading import router
 from bot.commands.grading.graded_work import (
     GRADED_WORK,
+    WorkSoFar,
     check_work,
     grade_of_work,
+    needs_student,
     next_ungraded,
+    students_without_work,
     work_arg,
 )
-from bot.commands.grading.rubric_input import points_arg, put_grade, scored
+from bot.commands.grading.rubric_input import Marks, points_arg, put_grade, scored
 from bot.commands.grading.shares import DIVIDE, divide, shares_of
 from bot.commands.grading.team_grades import (
     MemberGrade,
     Recipients,
+    Versions,
     describe_grades,
     parse_version,
     parse_versions,
@@ -54,13 +59,14 @@ from bot.core.command import (
     BadValue,
     ButtonOption,
     Choice,
+    Choices,
     OptionalFiles,
-    Values,
+    WithFiles,
 )
 from bot.core.effects import remember, with_digest
 from bot.core.errors import BadArgument, unless_failed
 from bot.core.i18n import N_, LazyText, _, ngettext, unless_zero
-from bot.core.messages import Button, Reply, Weight
+from bot.core.messages import Button, FileRef, Reply, Weight
 from bot.core.questions import CHOICES_MAX
 from bot.core.richtext import lines
 from bot.replies import NAME_SEARCH, PAGE, button, card, read_page, saved_card, searched, upload_files
@@ -198,28 +204,26 @@ class VersionArgument:
     bot asks for it."""
 
     name: str
-    grade: Callable[[Chat, Values], Awaitable[Grade | None]]
-    """The current grade of the submission that the other arguments name."""
+    grade: Callable[[Chat, str], Awaitable[Grade | None]]
+    """The current grade of the work."""
     prompt: LazyText
-    label: Callable[[Grade, Values], str]
-    """The label of the button that confirms the overwriting."""
     for_teams: bool = False
     """Asks whose grade to replace, if the submission is that of a team."""
 
-    def arg(self) -> Arg:
+    def arg(self, choices: Choices) -> Arg:
         parse = parse_versions if self.for_teams else parse_version
-        return ButtonOption(self.name, parse, prompt=self.prompt, choices=self._newest, decides=True)
+        return ButtonOption(self.name, parse, prompt=self.prompt, choices=choices, decides=True)
 
-    async def conflict(self, error: LmsError, chat: Chat, values: Values) -> LmsError:
+    async def conflict(self, error: LmsError, chat: Chat, work: str) -> LmsError:
         """Turns an edit conflict into an invalid value of this argument: the bot asks for it again and keeps
         the others."""
         if error.code != "ABORTED":
             return error
         # A script's "yes" to the card of a sentence must not replace the grade of a colleague or a team.
         needs_own_answer = chat.dry_run and chat.incoming.may_be_program
-        if team := await self._team(chat, values):
+        if team := await self._team(chat, work):
             return error if needs_own_answer else BadArgument(self.name, describe_grades(team))
-        current = await self.grade(chat, values)
+        current = await self.grade(chat, work)
         if current is None:
             return error
         if needs_own_answer and {current.grader, *current.other_graders} != {(await chat.lms.account()).name}:
@@ -239,55 +243,62 @@ class VersionArgument:
             message += " " + _("Its feedback: “{feedback}”", feedback=feedback)
         return BadArgument(self.name, message)
 
-    async def _team(self, chat: Chat, values: Values) -> Sequence[MemberGrade]:
-        if not self.for_teams or not (values["submission"] or "").startswith("S"):
-            return ()
-        return await team_grades(chat, values["submission"])
+    async def _team(self, chat: Chat, work: str) -> Sequence[MemberGrade]:
+        return await team_grades(chat, work) if self.for_teams and work.startswith("S") else ()
 
-    async def _newest(self, chat: Chat, values: Values) -> list[Choice]:
-        if team := await self._team(chat, values):
+    async def choices(self, chat: Chat, work: str, label: Callable[[Grade], str]) -> list[Choice]:
+        """`label` is for the button that confirms the overwriting."""
+        if team := await self._team(chat, work):
             return whose_grades(team)
-        current = await self.grade(chat, values)
-        return [] if current is None else [Choice(version_word(current), self.label(current, values))]
+        current = await self.grade(chat, work)
+        return [] if current is None else [Choice(version_word(current), label(current))]
 
 
-def _overwrite_label(current: Grade, values: Values) -> str:
+def _overwrite_label(current: Grade) -> str:
     if is_from_tests(current):
         return _("Overwrite {points} from the tests", points=grade_points(current))
     return _("Overwrite {points} by {grader}", points=grade_points(current), grader=current.grader)
 
 
-def _feedback_label(current: Grade, values: Values) -> str:
+class FeedbackArgs(TypedDict):
+    submission: str
+    replaces: Versions | None
+    points: Marks | None
+    text: str | None
+    files: tuple[FileRef, ...]
+
+
+def _feedback_label(current: Grade, values: FeedbackArgs) -> str:
     if values["points"] is not None:
-        return _overwrite_label(current, values)
+        return _overwrite_label(current)
     if current.written_feedback and values["text"]:
         return _("Replace the feedback")
     return _("Add the feedback to {points}", points=grade_points(current))
 
 
-async def _latest_graded(chat: Chat, values: Values) -> list[Choice]:
+async def _versions_for_feedback(chat: Chat, values: FeedbackArgs) -> list[Choice]:
+    return await _VERSION_FOR_FEEDBACK.choices(
+        chat, values["submission"], lambda current: _feedback_label(current, values)
+    )
+
+
+async def _latest_graded(chat: Chat, values: object) -> list[Choice]:
     latest = await chat.lms.submissions_part(Part(0, CHOICES_MAX, newest_first=True, one_per_team=True))
     return [Choice(each.id, submission_label(each, for_staff=True)) for each in latest.items if each.graded]
 
 
-_VERSION_FOR_FEEDBACK = VersionArgument(
-    "replaces",
-    lambda chat, values: grade_of(chat, values["submission"]),
-    CONTINUE_ANYWAY_PROMPT,
-    label=_feedback_label,
-    for_teams=True,
-)
+_VERSION_FOR_FEEDBACK = VersionArgument("replaces", grade_of, CONTINUE_ANYWAY_PROMPT, for_teams=True)
 
 
 _CONFIRMS_FILES = N_("Asks for confirmation if a file has hidden parts.")
 
 
-async def _attachments(chat: Chat, values: Values) -> Sequence[File]:
+async def _attachments(chat: Chat, values: WithFiles) -> Sequence[File]:
     """A preview has none, because the nodes would miss the files before they report a conflict."""
     return () if chat.dry_run else await upload_files(chat, values["files"])
 
 
-async def _preview_files(chat: Chat, values: Values) -> Reply | None:
+async def _preview_files(chat: Chat, values: WithFiles) -> Reply | None:
     hidden = await hidden_in_attachments(chat, values["files"], is_feedback=True)
     return card(_("Attach these files unchanged?"), *hidden) if hidden else None
 
@@ -303,7 +314,7 @@ async def _preview_files(chat: Chat, values: Values) -> Reply | None:
         parse=SUBMISSION_ID,
         choices=_latest_graded,
     ),
-    _VERSION_FOR_FEEDBACK.arg(),
+    _VERSION_FOR_FEEDBACK.arg(_versions_for_feedback),
     points_arg(required=False),
     arguments.text_arg("text", N_("What is your feedback?"), FEEDBACK_CHARACTERS_MAX, required=False),
     OptionalFiles("files", FEEDBACK_OR_FILES_PROMPT),
@@ -313,7 +324,7 @@ async def _preview_files(chat: Chat, values: Values) -> Reply | None:
     lists=("submissions",),
     label=N_("Add feedback"),
 )
-async def give_feedback(chat: Chat, values: Values) -> Reply:
+async def give_feedback(chat: Chat, values: FeedbackArgs) -> Reply:
     if not values["text"] and not values["files"]:
         raise BadFiles(_("Please send your feedback as text or files."))
     files = await _attachments(chat, values)
@@ -325,7 +336,7 @@ async def give_feedback(chat: Chat, values: Values) -> Reply:
         if error.code == "FAILED_PRECONDITION":
             # There is no grade yet: ask for the points, and save the feedback with them.
             raise BadArgument("points", error.message) from error
-        raise await _VERSION_FOR_FEEDBACK.conflict(error, chat, values) from error
+        raise await _VERSION_FOR_FEEDBACK.conflict(error, chat, values["submission"]) from error
     return await _feedback_card(chat, receipt, with_points=values["points"] is not None)
 
 
@@ -344,7 +355,7 @@ async def _feedback_card(chat: Chat, receipt: Receipt[Grade], *, with_points: bo
     )
 
 
-async def _save_feedback(chat: Chat, values: Values, files: Sequence[File]) -> Receipt[Grade]:
+async def _save_feedback(chat: Chat, values: FeedbackArgs, files: Sequence[File]) -> Receipt[Grade]:
     submission_id, words = values["submission"], values["text"] or ""
     version, replaced = await replaced_grades(chat, submission_id, values["replaces"])
     if values["points"] is None:
@@ -362,12 +373,16 @@ def grade_saved(grade: Grade, students: str) -> str:
 
 
 _VERSION_TO_OVERWRITE = VersionArgument(
-    "replaces",
-    lambda chat, values: grade_of_work(chat, values["submission"]),
-    N_("Overwrite it? (/cancel keeps the current grade.)"),
-    label=_overwrite_label,
-    for_teams=True,
+    "replaces", grade_of_work, N_("Overwrite it? (/cancel keeps the current grade.)"), for_teams=True
 )
+
+
+class PendingArgs(TypedDict):
+    assignment: str | None
+    page: int | None
+    section: str | None
+    divide: str | None
+    search: str | None
 
 
 @router.command(
@@ -384,7 +399,7 @@ _VERSION_TO_OVERWRITE = VersionArgument(
     label=N_("To grade"),
 )
 @by_section("pending", unless=("divide",))
-async def pending(chat: Chat, values: Values) -> Reply:
+async def pending(chat: Chat, values: PendingArgs) -> Reply:
     wanted = values["assignment"] or ""
     if wanted:
         await find_assignment(chat, wanted)
@@ -453,13 +468,33 @@ def _drafts_row(assignment: Assignment, count: int, release: Button) -> Row:
     return Row(assignment.label, [drafts], actions=[release], action_label=_("Release"))
 
 
-async def _ungraded(chat: Chat, values: Values) -> list[Choice]:
+class GradeSoFar(WorkSoFar):
+    points: Marks | None
+    feedback: str | None
+    files: tuple[FileRef, ...]
+
+
+async def _ungraded(chat: Chat, values: GradeSoFar) -> list[Choice]:
+    if assignment_id := needs_student(values["submission"]):
+        return await students_without_work(chat, assignment_id)
     waiting = await ungraded_submissions(chat)
     if not (waiting or values["points"] or values["feedback"] or values["files"]):
         raise BadValue(
             _("Nothing to grade. For work that was not handed in here, type /grade “Title” name points.")
         )
     return [Choice(each.id, submission_label(each, for_staff=True)) for each in waiting]
+
+
+class GradeArgs(TypedDict):
+    submission: str
+    points: Marks
+    replaces: Versions | None
+    feedback: str | None
+    files: tuple[FileRef, ...]
+
+
+async def _versions_to_overwrite(chat: Chat, values: GradeArgs) -> list[Choice]:
+    return await _VERSION_TO_OVERWRITE.choices(chat, values["submission"], _overwrite_label)
 
 
 @router.command(
@@ -470,7 +505,8 @@ async def _ungraded(chat: Chat, values: Values) -> list[Choice]:
     work_arg(_ungraded),
     points_arg(required=True),
     replace(
-        _VERSION_TO_OVERWRITE.arg(), label_on_card=lambda words: _("Save {points}", points=words["points"])
+        _VERSION_TO_OVERWRITE.arg(_versions_to_overwrite),
+        label_on_card=lambda words: _("Save {points}", points=words["points"]),
     ),
     arguments.text_arg("feedback", N_("What is your feedback?"), FEEDBACK_CHARACTERS_MAX, required=False),
     OptionalFiles("files", FEEDBACK_OR_FILES_PROMPT, unasked=True),
@@ -479,7 +515,7 @@ async def _ungraded(chat: Chat, values: Values) -> list[Choice]:
     subject=GRADED_WORK,
     lists=("pending",),
 )
-async def give_grade(chat: Chat, values: Values) -> Reply:
+async def give_grade(chat: Chat, values: GradeArgs) -> Reply:
     work = values["submission"]
     await check_work(chat, work)
     given = await scored(chat, work, values["points"], values["feedback"] or "")
@@ -491,7 +527,7 @@ async def give_grade(chat: Chat, values: Values) -> Reply:
     except LmsError as error:
         if redirect := await _redirect_to_newest(error, chat, work):
             return redirect
-        raise await _VERSION_TO_OVERWRITE.conflict(error, chat, values) from error
+        raise await _VERSION_TO_OVERWRITE.conflict(error, chat, values["submission"]) from error
     grade = receipt.item
     graded = await recipients(chat, grade)
     offers = []

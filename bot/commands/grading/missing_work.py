@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import TypedDict
 
 from bot.arguments.assignment_rules import refusal
 from bot.arguments.sections import SECTION, by_section
@@ -21,7 +22,7 @@ from bot.commands.grading.grading import release_buttons
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, facts
-from bot.core.command import PREPARED, STAFF, BadValue, Card, Values
+from bot.core.command import PREPARED, STAFF, BadValue, Card, Prepared
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply
 from bot.replies import NAME_SEARCH, PAGE, button, card, paginate, saved_card, searched
@@ -31,6 +32,13 @@ from protos.shared.name_order import by_family_name
 STUDENTS_SHOWN = 50
 STUDENTS_ON_PAGE = 20
 _ARE_DRAFTS = N_("These grades are drafts: students see them after you release them.")
+
+
+class OutstandingArgs(TypedDict):
+    assignment: str
+    section: str | None
+    page: int | None
+    search: str | None
 
 
 @router.command(
@@ -44,7 +52,7 @@ _ARE_DRAFTS = N_("These grades are drafts: students see them after you release t
     NAME_SEARCH,
 )
 @by_section("outstanding")
-async def list_outstanding(chat: Chat, values: Values) -> Reply:
+async def list_outstanding(chat: Chat, values: OutstandingArgs) -> Reply:
     assignment = await find_assignment(chat, values["assignment"])
     if assignment.rules.on_paper:
         return card(refusal(assignment, chat.calendar), buttons=[button(_("Gradebook"), "gradebook")])
@@ -55,7 +63,7 @@ async def list_outstanding(chat: Chat, values: Values) -> Reply:
         return card(_("Everybody has handed in {assignment}.", assignment=label), buttons=[submissions])
     is_required = not (assignment.withdrawn or assignment.extra_credit)
     is_over = is_required and assignment.past_due
-    words = values["search"]
+    words = values["search"] or ""
     found = users_in_order(missing, words)
     shown = paginate(
         found, values["page"], "outstanding", assignment.id, *searched(words), size=STUDENTS_ON_PAGE
@@ -82,8 +90,13 @@ async def list_outstanding(chat: Chat, values: Values) -> Reply:
     )
 
 
+class MissingArgs(Prepared):
+    assignment: str
+    section: str | None
+
+
 @by_section("missing")
-async def preview_missing(chat: Chat, values: Values) -> Card:
+async def preview_missing(chat: Chat, values: MissingArgs) -> Card:
     assignment = await find_changeable(chat, values["assignment"])
     title = assignment.label
     if not assignment.past_due:
@@ -146,8 +159,8 @@ async def preview_missing(chat: Chat, values: Values) -> Card:
     confirm_label=N_("Give 0 points"),
 )
 @by_section("missing")
-async def grade_missing_work(chat: Chat, values: Values) -> Reply:
-    assignment_id: str = values["assignment"]
+async def grade_missing_work(chat: Chat, values: MissingArgs) -> Reply:
+    assignment_id = values["assignment"]
     zeros = [
         ImportedGrade(assignment_id, student, version=0, earned=0, recorded=True)
         for student in values[PREPARED].split(",")

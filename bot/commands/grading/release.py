@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable
-from typing import TypeVar
+from typing import TypedDict, TypeVar
 
 from bot import arguments
 from bot.arguments.sections import SECTION, by_section
 from bot.chat import Chat
-from bot.client import LmsError
+from bot.client import Grade, LmsError
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import find_assignment
 from bot.commands.assignments.staff_tasks import drafts_of
@@ -30,7 +30,7 @@ from bot.commands.submissions.submissions import grade_of
 from bot.content.autograder.overview import shown_tests_lines
 from bot.core import phrases
 from bot.core.blocks import facts
-from bot.core.command import MAY_RELEASE, Arg, BadValue, Choice, Values
+from bot.core.command import MAY_RELEASE, Arg, BadValue, Choice
 from bot.core.effects import Preview, collecting_previews, report
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import Reply
@@ -41,14 +41,7 @@ from bot.replies.grade_lines import grade_details, grade_points
 
 T = TypeVar("T")
 
-_VERSION = VersionArgument(
-    "version",
-    lambda chat, values: grade_of(chat, values["item"]),
-    CONTINUE_ANYWAY_PROMPT,
-    label=lambda current, _values: phrases.shorten(
-        _("Release {points} to {student}", points=grade_points(current), student=current.student_name)
-    ),
-)
+_VERSION = VersionArgument("version", grade_of, CONTINUE_ANYWAY_PROMPT)
 
 
 async def _shown_tests(chat: Chat, assignment_id: str, submission_id: str) -> list[str]:
@@ -58,11 +51,18 @@ async def _shown_tests(chat: Chat, assignment_id: str, submission_id: str) -> li
     return shown_tests_lines([each for each in tests.after_shown_ids if each == submission_id])
 
 
+class ReleaseArgs(TypedDict):
+    item: str
+    count: int | None
+    version: int | None
+    section: str | None
+
+
 @by_section("release")
-async def preview_release(chat: Chat, values: Values) -> Reply | None:
+async def preview_release(chat: Chat, values: ReleaseArgs) -> Reply | None:
     """Asks for confirmation, except for a single grade or if the user has given the number of grades and
     nothing needs a warning. It always asks if a grade has unsaved changes."""
-    item: str = values["item"]
+    item = values["item"]
     if item.startswith("S"):
         one, effects = await _with_effects(chat.lms.previewing.release_grade(chat.request_id, item))
         shown = await _shown_tests(chat, one.item.assignment_id, item) if one and one.item else []
@@ -115,14 +115,18 @@ def _unsaved(chat: Chat, preview: Preview) -> list[str]:
     ]
 
 
-async def _only_one_with_drafts(chat: Chat, values: Values) -> str | None:
+class ReleaseSoFar(TypedDict):
+    count: int | None
+
+
+async def _only_one_with_drafts(chat: Chat, values: ReleaseSoFar) -> str | None:
     if chat.incoming.may_be_program or values["count"] is not None:  # with a count, no card follows
         return None
     found = [each.id for each in await chat.lms.assignments() if each.drafts and not each.withdrawn]
     return found[0] if len(found) == 1 else None
 
 
-async def _assignment_choices(chat: Chat, values: Values) -> list[Choice]:
+async def _assignment_choices(chat: Chat, values: object) -> list[Choice]:
     """All assignments with their number of draft grades. Of many, only those with drafts get buttons."""
     assignments = await chat.lms.assignments()
     if not assignments:
@@ -143,6 +147,15 @@ async def _assignment_choices(chat: Chat, values: Values) -> list[Choice]:
     ]
 
 
+async def _versions(chat: Chat, values: ReleaseArgs) -> list[Choice]:
+    def label(grade: Grade) -> str:
+        return phrases.shorten(
+            _("Release {points} to {student}", points=grade_points(grade), student=grade.student_name)
+        )
+
+    return await _VERSION.choices(chat, values["item"], label)
+
+
 @router.command(
     "release",
     N_("release draft grades to the students"),
@@ -156,19 +169,19 @@ async def _assignment_choices(chat: Chat, values: Values) -> list[Choice]:
         known=_only_one_with_drafts,
     ),
     arguments.number_option("count", N_("How many grades do you expect to release?")),
-    _VERSION.arg(),
+    _VERSION.arg(_versions),
     SECTION,
     confirm=preview_release,
     confirms=N_("Asks for confirmation before it releases the grades of an assignment."),
     confirm_label=N_("Release"),
     lists=("pending",),
 )
-async def release(chat: Chat, values: Values) -> Reply:
+async def release(chat: Chat, values: ReleaseArgs) -> Reply:
     return await (_release_one if values["item"].startswith("S") else _release_all)(chat, values)
 
 
 @by_section("release")
-async def _release_all(chat: Chat, values: Values) -> Reply:
+async def _release_all(chat: Chat, values: ReleaseArgs) -> Reply:
     pending = menu_button("pending")
     assignment = await find_assignment(chat, values["item"])
     weights = await chat.lms.grade_weights()
@@ -188,14 +201,14 @@ async def _release_all(chat: Chat, values: Values) -> Reply:
     return saved_card(receipt, headline, *partly, *ungrouped, buttons=[pending])
 
 
-async def _release_one(chat: Chat, values: Values) -> Reply:
+async def _release_one(chat: Chat, values: ReleaseArgs) -> Reply:
     team = await team_grades(chat, values["item"])
     try:
         released = await chat.lms.release_grade(
             chat.request_id, values["item"], values["version"] or 0, team=bool(team)
         )
     except LmsError as error:
-        raise await _VERSION.conflict(error, chat, values) from error
+        raise await _VERSION.conflict(error, chat, values["item"]) from error
     grade = released.item
     graded, points = recipients_in(team, grade), grade_points(grade)
     return saved_card(

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
+from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
@@ -12,7 +13,7 @@ from bot.client import Assignment, File, GivenGrade, Grade, LmsError, Receipt, R
 from bot.commands.grading.graded_work import submission_of_work
 from bot.commands.submissions.submissions import essays_wait
 from bot.core import phrases
-from bot.core.command import Arg, BadValue, Part, Values
+from bot.core.command import Arg, BadValue, Part
 from bot.core.errors import BadArgument
 from bot.core.grader_words import DEDUCTION, NUMBER_IN_WORDS, leaves_points_alone
 from bot.core.i18n import N_, _, decimal
@@ -439,8 +440,13 @@ async def put_grade(
         raise BadArgument("points", why) from error
 
 
-async def _next_question(chat: Chat, values: Values) -> Part | None:
-    given: Marks | None = values["points"]
+class PointsSoFar(TypedDict):
+    submission: str
+    points: Marks | None
+
+
+async def _next_question(chat: Chat, values: PointsSoFar) -> Part | None:
+    given = values["points"]
     if given is not None and given.points is not None and not given.rest:
         return None
     assignment = await _assignment(chat, values["submission"])
