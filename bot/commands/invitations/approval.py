@@ -28,7 +28,7 @@ from bot.commands.invitations.requests import (
     waiting_requests,
 )
 from bot.core.blocks import Listing
-from bot.core.command import ADMINISTRATORS, PREPARED, STAFF, Arg, BadValue, Card, NoCard, Values
+from bot.core.command import ADMINISTRATORS, PREPARED, STAFF, Arg, BadValue, Card, NoCard, Prepared
 from bot.core.i18n import N_, _, ngettext, unless_zero, words_in_all_languages
 from bot.core.messages import Reply
 from bot.core.naming import People
@@ -62,7 +62,14 @@ def _prepared(
     return json.dumps([approvals, take_over, bring_back])
 
 
-async def _approval_card(chat: Chat, values: Values) -> Card | NoCard | None:
+class ApproveArgs(Prepared):
+    page: int | None
+    request: str | None
+    new: bool | None
+    student: str | None
+
+
+async def _approval_card(chat: Chat, values: ApproveArgs) -> Card | NoCard | None:
     """Returns None if the command only shows requests."""
     if not values["request"]:
         return _bulk_card(chat, await waiting_requests(chat))
@@ -71,7 +78,7 @@ async def _approval_card(chat: Chat, values: Values) -> Card | NoCard | None:
     request = await require_request(chat, values["request"])
     if request.revoked:
         raise BadValue(str(REVOKED))
-    if values["new"]:
+    if values["new"] or not values["student"]:
         return NoCard(_prepared([(request.id, "")]))
     with current_term():
         names = await student_names(chat.lms, [values["student"]])
@@ -153,7 +160,7 @@ def _bulk_card(chat: Chat, requests: Sequence[JoinRequest]) -> Card | None:
     confirms=N_("Asks for confirmation for several requests, and for an account that is in use."),
     label=N_("Approve requests"),
 )
-async def approve(chat: Chat, values: Values) -> Reply:
+async def approve(chat: Chat, values: ApproveArgs) -> Reply:
     if values.get(PREPARED):
         # A card from release 0.3.0 has only the first two values.
         approvals, take_over, *bring_back = json.loads(values[PREPARED])
@@ -176,7 +183,11 @@ def _request_ids(words: str) -> tuple[str, ...]:
     return tuple(dict.fromkeys(map(_request_id, re.split(r"[\s,;]+", words.strip(" ,;")))))
 
 
-async def _rejection_card(chat: Chat, values: Values) -> Card | NoCard:
+class RejectArgs(Prepared):
+    requests: tuple[str, ...]
+
+
+async def _rejection_card(chat: Chat, values: RejectArgs) -> Card | NoCard:
     if values["requests"]:
         return NoCard(" ".join([(await require_request(chat, each)).id for each in values["requests"]]))
     requests = sorted(await waiting_requests(chat), key=lambda each: each.match not in CLEAR)
@@ -200,7 +211,7 @@ async def _rejection_card(chat: Chat, values: Values) -> Card | NoCard:
     confirms=N_("Asks for confirmation for all."),
     is_dangerous=True,
 )
-async def reject(chat: Chat, values: Values) -> Reply:
+async def reject(chat: Chat, values: RejectArgs) -> Reply:
     receipt = await chat.lms.reject(chat.request_id, values[PREPARED].split())
     count = receipt.item.rejected
     return await _decided(

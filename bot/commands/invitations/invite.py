@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from datetime import datetime
+from typing import TypedDict
+
 from bot import arguments
 from bot.chat import Chat
 from bot.client import Admission, Invitation, current_term
@@ -10,7 +13,7 @@ from bot.commands.invitations.join import start_code
 from bot.commands.routing import menu_button
 from bot.content.tables import csv_files
 from bot.core.blocks import facts
-from bot.core.command import ADMINISTRATORS, INSTRUCTORS, STAFF, Arg, Present, Values
+from bot.core.command import ADMINISTRATORS, INSTRUCTORS, STAFF, Arg, Present
 from bot.core.dates import date_arg
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, OutgoingFile, Reply
@@ -34,7 +37,13 @@ _ADMISSIONS = {
 }
 
 
-async def _present(chat: Chat, values: Values) -> Present | None:
+class InviteArgs(TypedDict):
+    action: str | None
+    until: datetime | None
+    approval: bool | None
+
+
+async def _present(chat: Chat, values: InviteArgs) -> Present | None:
     if not chat.roles & (INSTRUCTORS | ADMINISTRATORS) or values["action"] == "missing":
         return None
     with current_term():
@@ -74,18 +83,18 @@ async def _present(chat: Chat, values: Values) -> Present | None:
     aside=True,
     label=N_("Invite the class"),
 )
-async def invite(chat: Chat, values: Values) -> Reply:
+async def invite(chat: Chat, values: InviteArgs) -> Reply:
     action, until, approval = values["action"], values["until"], values["approval"]
     with current_term():
         if action == "missing":
             return await _not_arrived(chat)
         invitation = await chat.lms.invitation()
-    if invitation and not invitation.revoked and action is until is approval is None:
+    if invitation and not invitation.revoked and action is None and until is None and approval is None:
         return _card(chat, invitation)
     receipt = await chat.lms.set_invitation(
         chat.request_id,
         expires=until,
-        admission={True: Admission.APPROVAL, False: Admission.OPEN}.get(approval),
+        admission={True: Admission.APPROVAL, False: Admission.OPEN, None: None}[approval],
         off=invitation.off if invitation and action is None else action == "off",
         new_code=action == "new",
     )

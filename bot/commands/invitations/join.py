@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+from typing import TypedDict
+
 from bot import arguments
 from bot.chat import Chat
 from bot.client import LmsError, User
 from bot.commands.chat.session import first_steps, signed_in, waiting_card
 from bot.commands.invitations import router
 from bot.commands.routing import Notice, menu_button
-from bot.core.command import NOT_SIGNED_IN, STUDENTS, Arg, Values
+from bot.core.command import NOT_SIGNED_IN, STUDENTS, Arg
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
@@ -39,6 +41,11 @@ def _introduction(words: str) -> str:
     return arguments.bounded(INTRODUCTION_CHARACTERS_MAX)(" ".join(words.split()))
 
 
+class JoinArgs(TypedDict):
+    code: str
+    who: str
+
+
 @router.command(
     "join",
     N_("join the class with an invitation"),
@@ -53,7 +60,7 @@ def _introduction(words: str) -> str:
     ),
     label=N_("Join with a code"),
 )
-async def join(chat: Chat, values: Values) -> Reply:
+async def join(chat: Chat, values: JoinArgs) -> Reply:
     await chat.before_sign_in()
     code, who = values["code"], values["who"]
     try:
