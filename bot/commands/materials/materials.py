@@ -6,7 +6,7 @@ import logging
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
-from typing import Any
+from typing import Any, TypedDict
 
 from bot import arguments
 from bot.arguments import spelling
@@ -17,7 +17,7 @@ from bot.client import File, LmsError, Material, NewMaterial, Part, Receipt
 from bot.commands.assignments.student_view import PREVIEW, preview_button, preview_material
 from bot.commands.materials import router
 from bot.commands.materials.overview import course_list, material_row, search_field, topic_list, week_list
-from bot.commands.materials.replacement import REPLACES, uploaded_material
+from bot.commands.materials.replacement import REPLACES, UploadArgs, uploaded_material
 from bot.commands.materials.scheduled import at_arg, scheduled_card
 from bot.commands.routing import menu_button
 from bot.content.course_folder.sent_files import doubts_about_material, notes_about_material
@@ -35,7 +35,7 @@ from bot.core.command import (
     BadValue,
     ButtonOption,
     Option,
-    Values,
+    Prepared,
 )
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _, ngettext
@@ -76,6 +76,17 @@ _OPEN_AS_TEXT = frozenset(
 _PAGE_NUMBER = arguments.whole_number(1, PAGES_MAX)
 
 
+class MaterialsArgs(Prepared):
+    page: int | None
+    earlier: int | None
+    preview: bool | None
+    read: int | None
+    text: int | None
+    beside: str | None
+    file: bool | None
+    which: str | None
+
+
 @router.command(
     "materials",
     N_("list, search and open the course materials"),
@@ -95,7 +106,7 @@ _PAGE_NUMBER = arguments.whole_number(1, PAGES_MAX)
     lists=("materials",),
     label=N_("Materials"),
 )
-async def list_materials(chat: Chat, values: Values) -> Reply:
+async def list_materials(chat: Chat, values: MaterialsArgs) -> Reply:
     which = values["which"] or ""
     material_id = arguments.plain_id(which)
     if which and not arguments.is_item_id(material_id, "M") and week_named(which) is None:
@@ -113,13 +124,17 @@ async def list_materials(chat: Chat, values: Values) -> Reply:
     return await _list(chat, which, values)
 
 
+class EarlierArgs(MaterialsArgs):
+    pdf: bool | None
+
+
 @router.released("materials", ButtonOption("pdf", arguments.yes_or_no))
-async def _pdf_as_file(chat: Chat, values: Values) -> Reply:
+async def _pdf_as_file(chat: Chat, values: EarlierArgs) -> Reply:
     values = {**values, "file": values["file"] or values["pdf"]}
     return await list_materials(chat, values)
 
 
-async def _list(chat: Chat, which: str, values: Values) -> Reply:
+async def _list(chat: Chat, which: str, values: MaterialsArgs) -> Reply:
     found = await spelling.search(chat, values, which, chat.lms.materials)
     if not found.items:
         return _nothing_found(chat.role, which)
@@ -195,7 +210,7 @@ async def _original(chat: Chat, material: Material) -> list[OutgoingFile]:
     return [replace(file, picture=file.name.lower().endswith(PHOTOS))]
 
 
-async def _page_or_file(chat: Chat, material_id: str, values: Values) -> Reply:
+async def _page_or_file(chat: Chat, material_id: str, values: MaterialsArgs) -> Reply:
     """A page of the text, or the original file."""
     material = await chat.lms.material(material_id)
     label = phrases.item_label(material.id, material.title)
@@ -204,7 +219,7 @@ async def _page_or_file(chat: Chat, material_id: str, values: Values) -> Reply:
     display = Display(chat, material)
     if not (pages := await display.pages()):
         raise BadValue(_("{material} has no text that I can show.", material=label))
-    return await _page(chat, material, display, pages, values["read"] or values["text"])
+    return await _page(chat, material, display, pages, values["read"] or values["text"] or 1)
 
 
 async def _page(
@@ -263,14 +278,18 @@ def _details(chat: Chat, material: Material, *, is_attached: bool = False) -> li
 _NOTIFY_CHOICES = arguments.fixed_choices({"yes": N_("Publish and notify"), "no": N_("Publish silently")})
 
 
-async def _without_students(chat: Chat, values: Values) -> str | None:
+class UploadSoFar(TypedDict):
+    at: datetime | None
+
+
+async def _without_students(chat: Chat, values: UploadSoFar) -> str | None:
     """Nobody is asked whether to notify an empty class."""
     if chat.incoming.may_be_program or values["at"]:
         return None
     return None if (await chat.lms.enabled_users(Role.STUDENT.value, Part(0, 1))).total else "yes"
 
 
-async def preview_upload(chat: Chat, values: Values) -> Reply | None:
+async def preview_upload(chat: Chat, values: UploadArgs) -> Reply | None:
     new = await uploaded_material(chat, File(name=values["file"][0].name), values)
     is_chosen = bool(values["title"] or values["replaces"])
     doubts = await doubts_about_material(chat, new.title, values["file"][0], is_chosen=is_chosen)
@@ -326,7 +345,7 @@ async def preview_upload(chat: Chat, values: Values) -> Reply | None:
     submit_label=N_("Publish"),
     label=N_("Upload a material"),
 )
-async def upload(chat: Chat, values: Values) -> Reply:
+async def upload(chat: Chat, values: UploadArgs) -> Reply:
     if values["at"] and values["replaces"]:
         raise BadValue(_("A new version cannot be scheduled. Leave out at= or replaces=."))
     (file,) = await upload_files(chat, values["file"])

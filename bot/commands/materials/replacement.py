@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from datetime import datetime
+from typing import TypedDict
+
 from bot import arguments
 from bot.arguments.titles import title_of
 from bot.chat import Chat
@@ -9,13 +12,24 @@ from bot.client import File, Material, NewMaterial
 from bot.content.course_folder.names import is_named_as_solution
 from bot.content.reading.display import published_materials
 from bot.core import phrases
-from bot.core.command import Choice, Option, Part, Values
+from bot.core.command import Choice, Option, Part
 from bot.core.i18n import N_, _
+from bot.core.messages import FileRef
 
 OFFERED_MAX = 3
 
 
-async def uploaded_material(chat: Chat, file: File, values: Values) -> NewMaterial:
+class UploadArgs(TypedDict):
+    title: str | None
+    topic: str | None
+    notify: bool
+    tutor: bool | None
+    at: datetime | None
+    replaces: str | None
+    file: tuple[FileRef, ...]
+
+
+async def uploaded_material(chat: Chat, file: File, values: UploadArgs) -> NewMaterial:
     """A replacement keeps the title, the topic and whether the tutor may quote it, unless they are given.
     By default, the tutor does not quote a material that becomes a solution."""
     title, topic, unquotable, was_solution = title_of(file.name), "", False, False
@@ -34,7 +48,7 @@ async def uploaded_material(chat: Chat, file: File, values: Values) -> NewMateri
     )
 
 
-async def _question(chat: Chat, values: Values) -> Part | None:
+async def _question(chat: Chat, values: UploadArgs) -> Part | None:
     """Asks whether the upload replaces a material, if one has its file name or title."""
     if values["replaces"] is not None or values["at"]:
         return None
@@ -47,7 +61,7 @@ async def _question(chat: Chat, values: Values) -> Part | None:
     return Part(_("Does this replace one of these materials?"), keep=str)
 
 
-async def _choices(chat: Chat, values: Values) -> list[Choice]:
+async def _choices(chat: Chat, values: UploadArgs) -> list[Choice]:
     found = await _matching(chat, values)
     replaced = [
         Choice(each.id, _("Replaces {material}", material=phrases.item_label(each.id, each.title)))
@@ -56,7 +70,7 @@ async def _choices(chat: Chat, values: Values) -> list[Choice]:
     return [*replaced, Choice("no", _("A new material"))]
 
 
-async def _matching(chat: Chat, values: Values) -> list[Material]:
+async def _matching(chat: Chat, values: UploadArgs) -> list[Material]:
     """The newest materials with the same file name or title; none before there is a file."""
     if not values["file"]:
         return []
@@ -71,9 +85,9 @@ async def _matching(chat: Chat, values: Values) -> list[Material]:
     return found[:OFFERED_MAX]
 
 
-async def _has_own_title(chat: Chat, values: Values) -> bool:
+async def _has_own_title(chat: Chat, values: UploadArgs) -> bool:
     titles = {each.title.casefold() for each in await published_materials(chat)}
-    return bool(values["title"]) and values["title"].casefold() not in titles
+    return values["title"] is not None and values["title"].casefold() not in titles
 
 
 REPLACES = Option(

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 from datetime import UTC, datetime
+from typing import TypedDict
 
 from bot import arguments
 from bot.arguments.sections import describe_sections
@@ -16,7 +17,7 @@ from bot.content.files.hidden_parts import removed_from_stored
 from bot.content.reading.display import material_document
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Tone, facts
-from bot.core.command import STAFF, Arg, Values
+from bot.core.command import STAFF, Arg
 from bot.core.dates import Calendar, continues_date, date_arg
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import Reply
@@ -68,7 +69,14 @@ def _change_arg(calendar: Calendar) -> Arg:
     )
 
 
-async def preview_scheduled(chat: Chat, values: Values) -> Reply | None:
+class ScheduledArgs(TypedDict):
+    page: int | None
+    preview: bool | None
+    item: str | None
+    change: datetime | str | None
+
+
+async def preview_scheduled(chat: Chat, values: ScheduledArgs) -> Reply | None:
     if values["item"] is None or values["change"] not in {NOW, CANCEL}:
         return None
     label = _label(await chat.lms.scheduled_item(values["item"]))
@@ -91,7 +99,7 @@ async def preview_scheduled(chat: Chat, values: Values) -> Reply | None:
     lists=("scheduled",),
     label=N_("Scheduled"),
 )
-async def scheduled(chat: Chat, values: Values) -> Reply:
+async def scheduled(chat: Chat, values: ScheduledArgs) -> Reply:
     id_, change = values["item"], values["change"]
     if id_ is None:
         return await _list(chat, values["page"])
@@ -100,7 +108,7 @@ async def scheduled(chat: Chat, values: Values) -> Reply:
     if change is None:
         return await _show(chat, await chat.lms.scheduled_item(id_))
     receipt = await chat.lms.change_schedule(
-        chat.request_id, id_, {NOW: _LONG_AGO, CANCEL: None}.get(change, change)
+        chat.request_id, id_, {NOW: _LONG_AGO, CANCEL: None}[change] if isinstance(change, str) else change
     )
     if change not in {NOW, CANCEL}:
         return scheduled_card(chat, receipt)

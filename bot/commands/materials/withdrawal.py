@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import TypedDict
+
 from bot import arguments
 from bot.chat import Chat
 from bot.client import Material
@@ -9,7 +11,7 @@ from bot.commands.materials import router
 from bot.commands.routing import menu_button
 from bot.content.reading.display import published_materials
 from bot.core import phrases
-from bot.core.command import MAY_PUBLISH, Arg, BadValue, Choice, Values
+from bot.core.command import MAY_PUBLISH, Arg, BadValue, Choice
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 from bot.replies import button, card, saved_card
@@ -20,11 +22,15 @@ _CONSEQUENCE = N_(
 )
 
 
-async def _material_choices(chat: Chat, values: Values) -> list[Choice]:
+async def _material_choices(chat: Chat, values: object) -> list[Choice]:
     return arguments.item_choices(reversed(await published_materials(chat)), _("There are no materials yet."))
 
 
-async def preview_withdrawal(chat: Chat, values: Values) -> Reply:
+class WithdrawMaterialArgs(TypedDict):
+    material: str
+
+
+async def preview_withdrawal(chat: Chat, values: WithdrawMaterialArgs) -> Reply:
     material = await chat.lms.material(values["material"])
     label = phrases.item_label(material.id, material.title)
     if material.withdrawn:
@@ -53,7 +59,7 @@ async def preview_withdrawal(chat: Chat, values: Values) -> Reply:
     is_dangerous=True,
     lists=("materials",),
 )
-async def withdraw_material(chat: Chat, values: Values) -> Reply:
+async def withdraw_material(chat: Chat, values: WithdrawMaterialArgs) -> Reply:
     receipt = await chat.lms.withdraw_material(chat.request_id, values["material"])
     material = receipt.item
     return saved_card(
