@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from datetime import datetime
 from functools import partial
+from typing import TypedDict
 
 from bot.arguments.days import since_arg
 from bot.chat import Chat
@@ -13,7 +14,7 @@ from bot.commands.people import router
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Listing, Row, Search
-from bot.core.command import ADMINISTRATORS, Arg, BadValue, Values
+from bot.core.command import ADMINISTRATORS, Arg, BadValue
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 from bot.core.naming import People
@@ -51,6 +52,12 @@ _OF = Arg(
 )
 
 
+class AuditArgs(TypedDict):
+    page: int | None
+    since: datetime | None
+    of: str | None
+
+
 @router.command(
     "audit",
     N_("show who did what"),
@@ -62,7 +69,7 @@ _OF = Arg(
     aside=True,
     label=N_("Audit"),
 )
-async def show_audit(chat: Chat, values: Values) -> Reply:
+async def show_audit(chat: Chat, values: AuditArgs) -> Reply:
     """Lists the newest entries first. There is no total, because that would need all entries."""
     of, since, number = values["of"] or "", values["since"], values["page"] or 1
     start, end = (number - 1) * PAGE_ITEMS, number * PAGE_ITEMS

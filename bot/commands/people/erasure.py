@@ -12,7 +12,7 @@ from bot.commands.course.terms import past_term_named, term_label
 from bot.commands.people import router
 from bot.commands.routing import menu_button
 from bot.core import phrases
-from bot.core.command import ADMINISTRATORS, PREPARED, BadValue, Card, Option, Values
+from bot.core.command import ADMINISTRATORS, PREPARED, BadValue, Card, Option, Prepared
 from bot.core.i18n import N_, AnyText, _, ngettext, unless_zero
 from bot.core.messages import Reply, Role
 from bot.replies import card, saved_card
@@ -27,14 +27,20 @@ _OF_STAFF = (
 )
 
 
-async def preview_erasure(chat: Chat, values: Values) -> Card:
-    if bool(values["username"]) == bool(values["term"]):
+class EraseArgs(Prepared):
+    username: str | None
+    term: str | None
+
+
+async def preview_erasure(chat: Chat, values: EraseArgs) -> Card:
+    username = values["username"] or ""
+    if bool(username) == bool(values["term"]):
         raise BadValue(_("Name one person, as in /erase barbara, or one past term, as in /erase term=1."))
     if values["term"]:
         term = await past_term_named(chat, values["term"])
         erasure = await chat.lms.preview_erasure(past_term=int(term.id))
     else:
-        user = await require_user(chat, values["username"])
+        user = await require_user(chat, username)
         erasure = await chat.lms.preview_erasure(username=user.username)
     if erasure is None:
         raise BadValue(_("There is nobody to erase."))
@@ -112,7 +118,7 @@ def _in_materials(erasure: Erasure) -> list[AnyText]:
     confirm_label=N_("Erase"),
     is_dangerous=True,
 )
-async def erase(chat: Chat, values: Values) -> Reply:
+async def erase(chat: Chat, values: EraseArgs) -> Reply:
     receipt = await chat.lms.erase(chat.request_id, values[PREPARED])
     return saved_card(
         receipt,

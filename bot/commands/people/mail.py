@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+from typing import TypedDict
+
 from bot.chat import Chat
 from bot.client import MailedInvitations
 from bot.commands.people import router
 from bot.commands.people.sign_in_links import ENDS_ACCESS, NEWCOMERS, WHO
 from bot.core import phrases
 from bot.core.blocks import Listing
-from bot.core.command import ADMINISTRATORS, BadValue, Values
+from bot.core.command import ADMINISTRATORS, BadValue
 from bot.core.i18n import N_, _, current_language, ngettext
 from bot.core.messages import Reply
 from bot.core.richtext import Content, lines
@@ -16,12 +18,16 @@ from bot.replies import card
 from bot.replies.people_lists import account_rows
 
 
-async def _invite(chat: Chat, values: Values, *, dry_run: bool) -> MailedInvitations:
+class MailInviteArgs(TypedDict):
+    who: tuple[str, ...]
+
+
+async def _invite(chat: Chat, values: MailInviteArgs, *, dry_run: bool) -> MailedInvitations:
     usernames = () if values["who"] == (NEWCOMERS,) else values["who"]
     return await chat.lms.mail_invitations(chat.request_id, usernames, current_language(), dry_run=dry_run)
 
 
-async def preview_invitations(chat: Chat, values: Values) -> Reply:
+async def preview_invitations(chat: Chat, values: MailInviteArgs) -> Reply:
     mailed = await _invite(chat, values, dry_run=True)
     if not mailed.count:
         everybody = _("Everyone can already sign in, or has an invitation. To send one again, name the user.")
@@ -45,7 +51,7 @@ async def preview_invitations(chat: Chat, values: Values) -> Reply:
     confirm_label=N_("Send"),
     label=N_("Invite by e-mail"),
 )
-async def mail_invitations(chat: Chat, values: Values) -> Reply:
+async def mail_invitations(chat: Chat, values: MailInviteArgs) -> Reply:
     mailed = await _invite(chat, values, dry_run=False)
     return card(
         ngettext("{count} invitation is being sent", "{count} invitations are being sent", mailed.count),

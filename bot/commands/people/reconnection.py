@@ -6,7 +6,7 @@ from bot.chat import Chat
 from bot.commands.people import router
 from bot.core import phrases
 from bot.core.blocks import Listing
-from bot.core.command import ADMINISTRATORS, Values
+from bot.core.command import ADMINISTRATORS
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply
 from bot.core.richtext import Content
@@ -15,7 +15,7 @@ from bot.replies.people_lists import account_rows
 from protos.limits import RECONNECTION_DAYS
 
 
-async def preview_reconnection(chat: Chat, values: Values) -> Reply:
+async def preview_reconnection(chat: Chat, values: object) -> Reply:
     planned = await chat.lms.reconnect(chat.request_id, dry_run=True)
     left_out: list[Content] = [
         _("These people sign in with a password or a link, and then press Connect in /whoami:"),
@@ -43,7 +43,7 @@ async def preview_reconnection(chat: Chat, values: Values) -> Reply:
     confirm=preview_reconnection,
     label=N_("Reconnect university accounts"),
 )
-async def reconnect(chat: Chat, values: Values) -> Reply:
+async def reconnect(chat: Chat, values: object) -> Reply:
     count = (await chat.lms.reconnect(chat.request_id)).count
     return card(
         ngettext("{count} person can sign in again", "{count} people can sign in again", count),

@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
+from typing import TypedDict
+
 from bot import arguments
 from bot.arguments.people import USER, require_user, user_label
 from bot.chat import Chat
 from bot.commands.people import router
 from bot.core import phrases
 from bot.core.blocks import facts
-from bot.core.command import ADMINISTRATORS, Arg, BadValue, Values
+from bot.core.command import ADMINISTRATORS, Arg, BadValue
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 from bot.replies import button, card, saved_card
@@ -25,7 +27,12 @@ def _new_name(words: str) -> tuple[str, str]:
     return (first, read_name(others)) if arguments.USERNAME.fullmatch(first) else ("", read_name(words))
 
 
-async def preview_renaming(chat: Chat, values: Values) -> Reply:
+class RenameArgs(TypedDict):
+    username: str
+    name: tuple[str, str]
+
+
+async def preview_renaming(chat: Chat, values: RenameArgs) -> Reply:
     user = await require_user(chat, values["username"])
     username, name = values["name"]
     username, name = username or user.username, name or user.display_name
@@ -61,7 +68,7 @@ async def preview_renaming(chat: Chat, values: Values) -> Reply:
     ),
     confirm=preview_renaming,
 )
-async def rename(chat: Chat, values: Values) -> Reply:
+async def rename(chat: Chat, values: RenameArgs) -> Reply:
     username, name = values["name"]
     receipt = await chat.lms.rename(chat.request_id, values["username"], username or values["username"], name)
     user = receipt.item

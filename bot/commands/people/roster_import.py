@@ -38,10 +38,10 @@ from bot.core.command import (
     Choice,
     Option,
     Part,
-    Values,
+    Prepared,
 )
 from bot.core.i18n import N_, AnyText, _, ngettext, unless_zero
-from bot.core.messages import Reply, Role
+from bot.core.messages import FileRef, Reply, Role
 from bot.core.richtext import Content
 from bot.replies import card, saved_card
 from bot.replies.links import newcomer_buttons
@@ -56,7 +56,12 @@ Renames = Sequence[Sequence[str]]
 _COLUMNS_EXAMPLE = N_("Type the columns like this: username: Login, name: Person")
 
 
-async def _next_column(chat: Chat, values: Values) -> Part | None:
+class ImportUsersArgs(Prepared):
+    file: tuple[FileRef, ...]
+    columns: Mapping[str, str] | None
+
+
+async def _next_column(chat: Chat, values: ImportUsersArgs) -> Part | None:
     unknown = await _unknown_column(chat, values)
     if unknown is None:
         return None
@@ -72,7 +77,7 @@ async def _next_column(chat: Chat, values: Values) -> Part | None:
     return Part(unknown.question, keep)
 
 
-async def _column_choices(chat: Chat, values: Values) -> list[Choice]:
+async def _column_choices(chat: Chat, values: ImportUsersArgs) -> list[Choice]:
     unknown = await _unknown_column(chat, values)
     if unknown is None:
         return []
@@ -80,13 +85,13 @@ async def _column_choices(chat: Chat, values: Values) -> list[Choice]:
     return [Choice(name, f"{name} ({cell})" if cell else name) for name, cell in candidates]
 
 
-async def _unknown_column(chat: Chat, values: Values) -> UnknownColumn | None:
+async def _unknown_column(chat: Chat, values: ImportUsersArgs) -> UnknownColumn | None:
     if not values["file"]:
         return None
     return await asyncio.to_thread(find_unknown_column, await _content(chat, values), values["columns"] or {})
 
 
-async def preview_roster(chat: Chat, values: Values) -> Card:
+async def preview_roster(chat: Chat, values: ImportUsersArgs) -> Card:
     """The prepared input has the old and the new user names of those who are renamed."""
     roster = await _roster(chat, values)
     people = [each for row in roster.rows for each in (row.username, row.sourced_id) if each]
@@ -159,7 +164,7 @@ def _parse_columns(words: str) -> Mapping[str, str]:
     confirm=preview_roster,
     label=N_("Import a roster"),
 )
-async def import_roster(chat: Chat, values: Values) -> Reply:
+async def import_roster(chat: Chat, values: ImportUsersArgs) -> Reply:
     renames = json.loads(values.get(PREPARED) or "[]")
     roster = await _with_roles(chat, await _roster(chat, values), renames)
     receipt = await _import(chat, roster, renames)
@@ -172,13 +177,13 @@ async def import_roster(chat: Chat, values: Values) -> Reply:
     )
 
 
-async def _content(chat: Chat, values: Values) -> bytes:
+async def _content(chat: Chat, values: ImportUsersArgs) -> bytes:
     """A school's export can contain passwords, so the bot does not keep it."""
     chat.expire_file(values["file"][0])
     return await chat.fetch(values["file"][0])
 
 
-async def _roster(chat: Chat, values: Values) -> Roster:
+async def _roster(chat: Chat, values: ImportUsersArgs) -> Roster:
     return await asyncio.to_thread(read_roster, await _content(chat, values), values["columns"] or {})
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Sequence
 from dataclasses import replace
+from typing import TypedDict
 
 from bot import arguments
 from bot.arguments.people import USER, named_users, require_user, unknown_users
@@ -12,7 +13,7 @@ from bot.chat import Chat
 from bot.client import LinkCode, LmsError, Receipt, User
 from bot.commands.people import router
 from bot.content.tables import csv_files
-from bot.core.command import ADMINISTRATORS, PREPARED, Arg, BadValue, Values
+from bot.core.command import ADMINISTRATORS, PREPARED, Arg, BadValue, Prepared
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply
 from bot.core.naming import People
@@ -67,6 +68,10 @@ WHO = Arg(
 )
 
 
+class LinkCodeArgs(Prepared):
+    who: tuple[str, ...]
+
+
 @router.command(
     "linkcode",
     N_("create one-time sign-in links"),
@@ -74,8 +79,8 @@ WHO = Arg(
     ADMINISTRATORS,
     WHO,
 )
-async def make_links(chat: Chat, values: Values) -> Reply:
-    who: tuple[str, ...] = values["who"]
+async def make_links(chat: Chat, values: LinkCodeArgs) -> Reply:
+    who = values["who"]
     users = await _users(chat, who)
     if PREPARED in values:
         receipt = await _replace_links(chat, values[PREPARED].split())
@@ -181,7 +186,11 @@ def _file(chat: Chat, links: Sequence[LinkCode], users: dict[str, User]) -> Outg
     return OutgoingFile(_LINKS_FILE, "text/csv", csv_files.write([_LINK_COLUMNS, *rows]))
 
 
-async def preview_reset(chat: Chat, values: Values) -> Reply:
+class ResetPasswordArgs(TypedDict):
+    username: str
+
+
+async def preview_reset(chat: Chat, values: ResetPasswordArgs) -> Reply:
     user = await require_user(chat, values["username"])
     if user.username == chat.username:
         raise BadValue(
@@ -213,7 +222,7 @@ async def preview_reset(chat: Chat, values: Values) -> Reply:
     confirm=preview_reset,
     is_dangerous=True,
 )
-async def reset_password(chat: Chat, values: Values) -> Reply:
+async def reset_password(chat: Chat, values: ResetPasswordArgs) -> Reply:
     receipt = await chat.lms.reset_password(chat.request_id, values["username"])
     shown = one_link(chat, receipt.item)
     return saved_card(

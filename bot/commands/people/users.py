@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import TypedDict
+
 from bot import arguments
 from bot.arguments.people import USER, find_user, require_user, user_label
 from bot.arguments.sections import SECTION, by_section
@@ -12,7 +14,7 @@ from bot.commands.people.sign_in_links import one_link
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Badge, Facts, Listing, Row, Tone, facts
-from bot.core.command import ADMINISTRATORS, Arg, BadValue, Choice, Values
+from bot.core.command import ADMINISTRATORS, Arg, BadValue, Choice
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply
@@ -30,11 +32,18 @@ async def _require_new(chat: Chat, username: str) -> None:
         )
 
 
-async def _role_choices(chat: Chat, values: Values) -> list[Choice]:
+async def _role_choices(chat: Chat, values: object) -> list[Choice]:
     return [Choice(role, phrases.capitalize(phrases.role_name(role))) for role in phrases.ROLES]
 
 
-async def _ask_about_past_student(chat: Chat, values: Values) -> Reply | None:
+class AddUserArgs(TypedDict):
+    username: str
+    role: str
+    display_name: str
+    password: str
+
+
+async def _ask_about_past_student(chat: Chat, values: AddUserArgs) -> Reply | None:
     """Schools give a user name again, often to somebody with the same name."""
     if (user := await find_user(chat.lms, values["username"])) is None or not user.left:
         return None
@@ -71,7 +80,7 @@ async def _ask_about_past_student(chat: Chat, values: Values) -> Reply | None:
     confirms=N_("It asks first if a past student has the user name."),
     label=N_("Add a user"),
 )
-async def add_user(chat: Chat, values: Values) -> Reply:
+async def add_user(chat: Chat, values: AddUserArgs) -> Reply:
     receipt = await chat.lms.add_user(
         chat.request_id, values["username"], values["display_name"], values["role"], values["password"]
     )
@@ -100,6 +109,12 @@ async def _sign_in_link(chat: Chat, username: str) -> ShownLinks:
     return one_link(chat, receipt.item[0])
 
 
+class UsersArgs(TypedDict):
+    page: int | None
+    who: str | None
+    section: str | None
+
+
 @router.command(
     "users",
     N_("list and search users"),
@@ -117,7 +132,7 @@ async def _sign_in_link(chat: Chat, username: str) -> ShownLinks:
     label=N_("Users"),
 )
 @by_section("users")
-async def list_users(chat: Chat, values: Values) -> Reply:
+async def list_users(chat: Chat, values: UsersArgs) -> Reply:
     who = values["who"] or ""
     # The field of the list sends a page: whoever searches there for "ben" means every Ben.
     if who and not values["page"] and (user := await chat.lms.user_once_named(who.lower())):
@@ -169,7 +184,11 @@ def _user_card(chat: Chat, user: User) -> Reply:
     )
 
 
-async def preview_disabling(chat: Chat, values: Values) -> Reply:
+class DisableArgs(TypedDict):
+    username: str
+
+
+async def preview_disabling(chat: Chat, values: DisableArgs) -> Reply:
     user = await require_user(chat, values["username"])
     if user.disabled:
         raise BadValue(_("{username} is already disabled.", username=user.username))
@@ -190,7 +209,7 @@ async def preview_disabling(chat: Chat, values: Values) -> Reply:
     confirm=preview_disabling,
     is_dangerous=True,
 )
-async def disable(chat: Chat, values: Values) -> Reply:
+async def disable(chat: Chat, values: DisableArgs) -> Reply:
     receipt = await chat.lms.set_disabled(chat.request_id, values["username"], True)
     again = button(_("Enable"), "enable", receipt.item.username)
     return saved_card(
@@ -201,7 +220,11 @@ async def disable(chat: Chat, values: Values) -> Reply:
     )
 
 
-async def preview_enabling(chat: Chat, values: Values) -> Reply:
+class EnableArgs(TypedDict):
+    username: str
+
+
+async def preview_enabling(chat: Chat, values: EnableArgs) -> Reply:
     user = await require_user(chat, values["username"])
     if not user.disabled:
         raise BadValue(_("{username} is not disabled.", username=user.username))
@@ -214,7 +237,7 @@ async def preview_enabling(chat: Chat, values: Values) -> Reply:
 @router.command(
     "enable", N_("enable a disabled user"), "/enable barbara", ADMINISTRATORS, USER, confirm=preview_enabling
 )
-async def enable(chat: Chat, values: Values) -> Reply:
+async def enable(chat: Chat, values: EnableArgs) -> Reply:
     receipt = await chat.lms.set_disabled(chat.request_id, values["username"], False)
     return saved_card(
         receipt,
