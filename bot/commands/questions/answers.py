@@ -3,20 +3,21 @@
 from __future__ import annotations
 
 import re
-from collections import Counter, defaultdict
+from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 from itertools import groupby, islice, pairwise
+from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
 from bot.client import Answer, Citation, LmsClient, LmsError, Material, Outdated, Part, Query, Study
-from bot.commands.announcements.announcements import list_announcements
-from bot.commands.assignments.assignments import list_assignments
+from bot.commands.announcements.announcements import show_announcement
+from bot.commands.assignments.assignments import assignment_card, find_assignment
 from bot.commands.questions import router
 from bot.commands.questions.study_replies import outline_lines, study_line
 from bot.core import phrases
-from bot.core.command import GROUP, SIGNED_IN, Arg, BadValue, Values
+from bot.core.command import GROUP, SIGNED_IN, Arg, BadValue
 from bot.core.dates import Calendar
 from bot.core.errors import ignoring
 from bot.core.i18n import N_, _, ngettext
@@ -55,6 +56,11 @@ QUESTION_CHARACTERS_MAX = 200
 _FENCED_CODE = re.compile(r"```[\w+#-]*\n(.*?)\n?(?:```|\Z)", re.DOTALL)
 
 
+class SourceArgs(TypedDict):
+    question: str | None
+    number: int | None
+
+
 @router.command(
     "source",
     N_("open a source that an answer cites"),
@@ -69,7 +75,7 @@ _FENCED_CODE = re.compile(r"```[\w+#-]*\n(.*?)\n?(?:```|\Z)", re.DOTALL)
     ),
     aside=True,
 )
-async def open_source(chat: Chat, values: Values) -> Reply:
+async def open_source(chat: Chat, values: SourceArgs) -> Reply:
     query_id, number = values["question"], values["number"] or 1
     if query_id is None:
         own = (
@@ -95,14 +101,12 @@ async def open_source(chat: Chat, values: Values) -> Reply:
     cited = sources[number - 1]
     cited_id = cited[0].material_id
     if arguments.is_item_id(cited_id, "A"):
-        # Without the options of /assignments.
-        opened: Values = defaultdict(lambda: None, assignment=cited_id)
-        reply = await list_assignments(chat, opened)
+        reply = await assignment_card(chat, await find_assignment(chat, cited_id))
         # Facts such as the deadline are not in the instructions.
         quotes = _best_parts(each for each in cited if not each.facts)
         return replace(reply, document=reply.document and replace(reply.document, quotes=quotes))
     if arguments.is_item_id(cited_id, "N"):
-        return await list_announcements(chat, {"announcement": cited_id})
+        return await show_announcement(chat, cited_id)
     material = await chat.lms.material(cited_id)
     heading = ", ".join(
         part for part in (cited[0].heading, _place(cited[0])) if part not in {"", material.title}

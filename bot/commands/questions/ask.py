@@ -52,11 +52,11 @@ from bot.core.command import (
     Choice,
     NoCard,
     NotThisArgument,
-    Values,
+    Prepared,
 )
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, AnyText, _, ngettext
-from bot.core.messages import Button, Reply, Role, StreamedReply, Topic
+from bot.core.messages import Button, FileRef, Reply, Role, StreamedReply, Topic
 from bot.core.richtext import Text, italic, lines, quote
 from bot.replies import as_saved, button, card, in_rows, saved_card, upload_files
 from bot.replies.code_check import Finding, check_code, is_python
@@ -254,7 +254,7 @@ class Similar:
 _QUESTION = arguments.bounded(QUESTION_CHARACTERS_MAX)
 
 
-async def _recipients(chat: Chat, values: Values) -> list[Choice]:
+async def _recipients(chat: Chat, values: object) -> list[Choice]:
     off = await _is_off(chat)
     asked = [each for each in Recipient if not (off and each is Recipient.TUTOR)]
     return [Choice(each.value, str(_RECIPIENTS[each.value])) for each in asked]
@@ -276,13 +276,27 @@ async def _is_off(chat: Chat) -> bool:
         return False
 
 
-async def preview_question(chat: Chat, values: Values) -> Card | NoCard:
+class AskArgs(Prepared):
+    to: Recipient
+    anon: bool | None
+    question: str | None
+    files: tuple[FileRef, ...]
+    deduction: tuple[str, str] | None
+    step: str | None
+
+
+def _typed(values: AskArgs) -> str:
+    """A button for a deduction or a step needs no question."""
+    return values["question"] or ""
+
+
+async def preview_question(chat: Chat, values: AskArgs) -> Card | NoCard:
     """A question to the instructors gets a card if it has files, if the student has not typed the command, if
     similar questions have answers, or if the matter sounds personal. A question to the tutor gets none,
     because the tutor quotes the FAQ itself. The prepared input is the corrected question."""
     if values["deduction"] or values["step"]:
         return NoCard(_AS_TYPED)
-    read = await spelling.corrected(chat.lms, values["question"])
+    read = await spelling.corrected(chat.lms, _typed(values))
     prepared = spelling.as_prepared(read)
     if values["to"] is Recipient.TUTOR:
         return NoCard(prepared)
@@ -291,10 +305,10 @@ async def preview_question(chat: Chat, values: Values) -> Card | NoCard:
         return NoCard(prepared)
     buttons = []
     if chat.role is Role.STUDENT:
-        buttons.append(chat.instead(_("Send under my name"), "personal", {"text": values["question"]}))
+        buttons.append(chat.instead(_("Send under my name"), "personal", {"text": _typed(values)}))
     shown = card(
         _("Send this to the instructors without your name?"),
-        quote(values["question"]),
+        quote(_typed(values)),
         *(anonymous_file_lines(values["files"]) or [_("Nobody sees who asked.")]),
         PRIVATE if values["anon"] else _("An instructor may add it to the FAQ, which the whole class reads."),
         Listing([_similar_row(each) for each in found], _("Similar questions have been answered:")),
@@ -308,9 +322,9 @@ def _similar_row(similar: Similar) -> Row:
     return Row(title, body=quote(similar.answer), button=button(title, similar.opened_by, similar.query_id))
 
 
-async def _sounds_personal(chat: Chat, values: Values) -> bool:
+async def _sounds_personal(chat: Chat, values: AskArgs) -> bool:
     """Nobody could help without knowing who asks. With `anon`, the student has chosen."""
-    reader, text = chat.registry.understanding, values["question"]
+    reader, text = chat.registry.understanding, _typed(values)
     reading = (
         await reader.read(chat, text) if reader and _ONESELF.search(text) and not values["anon"] else None
     )
@@ -323,11 +337,11 @@ def _mark_of_grade(word: str) -> tuple[str, str]:
     return arguments.item_id("A")(assignment), DEDUCTION.parse(mark)
 
 
-async def _known_recipient(chat: Chat, values: Values) -> str | None:
+async def _known_recipient(chat: Chat, values: object) -> str | None:
     return Recipient.TUTOR.value if chat.role is Role.GROUP else None
 
 
-async def _question_choices(chat: Chat, values: Values) -> list[Choice]:
+async def _question_choices(chat: Chat, values: AskArgs) -> list[Choice]:
     return await without_text(chat, values) if values["to"] is Recipient.INSTRUCTOR else []
 
 
@@ -374,8 +388,8 @@ async def _question_choices(chat: Chat, values: Values) -> list[Choice]:
     begun_by_question=True,
     label=N_("Ask a question"),
 )
-async def ask(chat: Chat, values: Values) -> Reply | StreamedReply:
-    recipient: Recipient = values["to"]
+async def ask(chat: Chat, values: AskArgs) -> Reply | StreamedReply:
+    recipient = values["to"]
     private = bool(values["anon"])
     if chat.role is Role.GROUP and (private or recipient is Recipient.INSTRUCTOR):
         raise BadValue(_("In a group only the tutor answers. Ask an instructor in the private chat with me."))
@@ -383,7 +397,7 @@ async def ask(chat: Chat, values: Values) -> Reply | StreamedReply:
         raise BadValue(_("Open your grade with /grades in the private chat, and choose the deduction there."))
     if values["step"] and recipient is Recipient.INSTRUCTOR:
         raise BadValue(WHICH_STEP)
-    typed = values["question"]
+    typed = _typed(values)
     if recipient is Recipient.INSTRUCTOR:
         files = await upload_files(chat, values["files"])
         receipt = await _asking(chat).ask(chat.request_id, typed, recipient, private, files=files)
@@ -408,13 +422,13 @@ def _asking(chat: Chat) -> LmsClient:
     return chat.lms.comparing_password if chat.may_get_unseen_password else chat.lms
 
 
-async def _ask_tutor(chat: Chat, values: Values) -> Reply | StreamedReply:
+async def _ask_tutor(chat: Chat, values: AskArgs) -> Reply | StreamedReply:
     """The cluster does not get the files. The chat keeps them for a hand-over to the instructors."""
     if values["deduction"]:
-        return await _ask_about_mark(chat, values)
+        return await _ask_about_mark(chat, values["deduction"], values)
     if values["step"]:
         return await _study(chat, values, await pressed_step(chat, values["step"]), Spelling(""))
-    typed, private, prepared = values["question"], bool(values["anon"]), values.get(PREPARED)
+    typed, private, prepared = _typed(values), bool(values["anon"]), values.get(PREPARED)
     programs = [file for file in values["files"] if is_python(file)]
     read, findings, error = Spelling(typed), [], ""
     if prepared != _AS_TYPED:
@@ -460,12 +474,12 @@ async def _ask_tutor(chat: Chat, values: Values) -> Reply | StreamedReply:
     return _tutor_reply(chat, receipt, [*remarks, *read_as, *readers], [*hand_in, *as_typed], paste)
 
 
-async def _typed_study(chat: Chat, values: Values, read: Spelling) -> Reply | StreamedReply | None:
+async def _typed_study(chat: Chat, values: AskArgs, read: Spelling) -> Reply | StreamedReply | None:
     """A correction can destroy the words that show the kind of a message, as with "year" for "yeah".
     A program that sends the command relies on a stored question with its own text."""
     is_program = chat.incoming.may_be_program and not chat.began_plainly
     opened_id = chat.opened_id  # a choice of tasks opens its assignment
-    for each in (*([read] if read.words else []), Spelling(values["question"])):
+    for each in (*([read] if read.words else []), Spelling(_typed(values))):
         if study := await typed_study(chat, each.text):
             if is_program:
                 if isinstance(study, Reply):
@@ -477,7 +491,7 @@ async def _typed_study(chat: Chat, values: Values, read: Spelling) -> Reply | St
 
 
 async def _study(
-    chat: Chat, values: Values, study: StudyQuestion | Reply, read: Spelling
+    chat: Chat, values: AskArgs, study: StudyQuestion | Reply, read: Spelling
 ) -> Reply | StreamedReply:
     if isinstance(study, Reply):
         typed = (
@@ -487,7 +501,7 @@ async def _study(
     request, private = study.request, bool(values["anon"])
     receipt = await _asking(chat).ask(
         chat.request_id,
-        study.text or values["question"],
+        study.text or _typed(values),
         Recipient.TUTOR,
         private,
         request.subject,
@@ -506,10 +520,10 @@ async def _study(
     return _tutor_reply(chat, receipt, remarks, as_typed, ())
 
 
-async def _ask_about_mark(chat: Chat, values: Values) -> StreamedReply:
+async def _ask_about_mark(chat: Chat, deduction: tuple[str, str], values: AskArgs) -> StreamedReply:
     """The question is the comment itself, followed by the student's own words if there are any."""
-    grade, mark = await own_mark(chat, *values["deduction"])
-    question = _QUESTION(" ".join(filter(None, (mark.comment.text, values["question"]))))
+    grade, mark = await own_mark(chat, *deduction)
+    question = _QUESTION(" ".join(filter(None, (mark.comment.text, _typed(values)))))
     receipt = await chat.lms.ask(
         chat.request_id, question, Recipient.TUTOR, opened_id=grade.id, new_subject=True, quotes_grade=True
     )

@@ -8,7 +8,7 @@ from bot.chat import Chat
 from bot.client import File, Query
 from bot.core import phrases
 from bot.core.blocks import Attached
-from bot.core.command import Choice, OptionalFiles, Values
+from bot.core.command import Choice, OptionalFiles, WithFiles
 from bot.core.i18n import N_, _
 from bot.core.messages import FileRef
 from bot.core.richtext import Content
@@ -19,7 +19,7 @@ FILES = OptionalFiles(
 )
 
 
-async def without_text(chat: Chat, values: Values) -> list[Choice]:
+async def without_text(chat: Chat, values: WithFiles) -> list[Choice]:
     """A voice note needs no words, but lists and notifications need something to show."""
     return [Choice(_("See the attachment."), _("Without text"))] if values["files"] else []
 

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from typing import TypedDict
+
 from bot import arguments
 from bot.chat import Chat
 from bot.commands.questions import router
-from bot.core.command import ADMINISTRATORS, INSTRUCTORS, Values
+from bot.core.command import ADMINISTRATORS, INSTRUCTORS
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 from bot.core.richtext import quote
@@ -16,7 +18,11 @@ _PUBLIC = N_("Anybody who writes to the bot can read it, also without signing in
 _WITHOUT = N_("Students in distress are referred to the local emergency number and findahelpline.com.")
 
 
-async def preview_contact(chat: Chat, values: Values) -> Reply | None:
+class ContactArgs(TypedDict):
+    text: str | None
+
+
+async def preview_contact(chat: Chat, values: ContactArgs) -> Reply | None:
     if values["text"] is None:
         return None
     if values["text"] == arguments.NONE:
@@ -38,7 +44,7 @@ async def preview_contact(chat: Chat, values: Values) -> Reply | None:
     confirm=preview_contact,
     confirms=N_("Asks for confirmation before it changes the contact."),
 )
-async def contact(chat: Chat, values: Values) -> Reply:
+async def contact(chat: Chat, values: ContactArgs) -> Reply:
     if values["text"] is None:
         return _current(await chat.client.read_support_contact())
     if values["text"] == arguments.NONE:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Sequence
 from dataclasses import dataclass
+from typing import TypedDict
 
 from bot import arguments
 from bot.arguments.people import student_names
@@ -24,7 +25,7 @@ from bot.core.command import (
     Card,
     Choice,
     Part,
-    Values,
+    Prepared,
 )
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, Reply
@@ -52,7 +53,14 @@ class _Published:
     recipients: int = 0
 
 
-async def preview_edit(chat: Chat, values: Values) -> Card:
+class EditArgs(Prepared):
+    item: str
+    answer: int | None
+    notify: bool | None
+    text: str
+
+
+async def preview_edit(chat: Chat, values: EditArgs) -> Card:
     item_id = values["item"]
     now = await _published(chat, item_id, values["answer"])
     text, label = corrected(now.text, values["text"]), phrases.item_label(item_id)
@@ -74,7 +82,13 @@ async def preview_edit(chat: Chat, values: Values) -> Card:
     return Card(reply, json.dumps([now.place, now.edits, text]))
 
 
-async def _ask_for_text(chat: Chat, values: Values) -> Part | None:
+class EditSoFar(TypedDict):
+    item: str
+    answer: int | None
+    text: str | None
+
+
+async def _ask_for_text(chat: Chat, values: EditSoFar) -> Part | None:
     if values["text"] is not None or values["item"] is None:
         return None
     now = await _published(chat, values["item"], values["answer"])
@@ -86,7 +100,7 @@ async def _ask_for_text(chat: Chat, values: Values) -> Part | None:
     return Part(prompt, str, whole=True)
 
 
-async def _announcement_choices(chat: Chat, values: Values) -> list[Choice]:
+async def _announcement_choices(chat: Chat, values: object) -> list[Choice]:
     newest = await chat.lms.announcements_part(ListPart(0, CHOICES_MAX, newest_first=True))
     return [Choice(each.id, phrases.item_label(each.id, each.text)) for each in newest.items]
 
@@ -116,7 +130,7 @@ async def _announcement_choices(chat: Chat, values: Values) -> list[Choice]:
     confirm=preview_edit,
     lists=("announcements", "questions"),
 )
-async def edit(chat: Chat, values: Values) -> Reply:
+async def edit(chat: Chat, values: EditArgs) -> Reply:
     item_id, silent = values["item"], values["notify"] is False
     place, edits, text = json.loads(values[PREPARED])
     is_announcement = item_id.startswith("N")
@@ -131,7 +145,12 @@ async def edit(chat: Chat, values: Values) -> Reply:
     )
 
 
-async def preview_rephrasing(chat: Chat, values: Values) -> Card:
+class RephraseArgs(Prepared):
+    question: str
+    text: str
+
+
+async def preview_rephrasing(chat: Chat, values: RephraseArgs) -> Card:
     query = await _public_question(chat, values["question"])
     text = corrected(query.public_text, values["text"])
     if text == query.public_text:
@@ -150,7 +169,12 @@ async def preview_rephrasing(chat: Chat, values: Values) -> Card:
     return Card(card(headline, *shown, *names), json.dumps([text, publishes]))
 
 
-async def _ask_for_question(chat: Chat, values: Values) -> Part | None:
+class RephraseSoFar(TypedDict):
+    question: str
+    text: str | None
+
+
+async def _ask_for_question(chat: Chat, values: RephraseSoFar) -> Part | None:
     if values["text"] is not None or values["question"] is None:
         return None
     query = await _public_question(chat, values["question"])
@@ -178,7 +202,7 @@ async def _ask_for_question(chat: Chat, values: Values) -> Part | None:
     confirm=preview_rephrasing,
     lists=("questions",),
 )
-async def rephrase(chat: Chat, values: Values) -> Reply:
+async def rephrase(chat: Chat, values: RephraseArgs) -> Reply:
     text, publishes = json.loads(values[PREPARED])
     receipt = await chat.lms.reword(chat.request_id, values["question"], text, publish=publishes)
     query = receipt.item
@@ -256,10 +280,10 @@ def rephrase_button(query: Query) -> Button:
     return button(_("Change the question"), "rephrase", query.id)
 
 
-async def names_card(chat: Chat, values: Values) -> Reply | None:
+async def names_card(chat: Chat, query_id: str, typed: str = "") -> Reply | None:
     """Asks before the FAQ names students, in the question or in the answer, which is typed or the tutor's."""
-    query = await chat.lms.query(values["question"])
-    question, answer = "" if query.published else query.public_text, values.get("text") or _explanation(query)
+    query = await chat.lms.query(query_id)
+    question, answer = "" if query.published else query.public_text, typed or _explanation(query)
     if query.private or not (names := await names_warning(chat, question, answer)):
         return None
     return card(

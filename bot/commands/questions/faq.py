@@ -14,12 +14,17 @@ from bot.commands.questions.personal_threads import ROW_CHARACTERS
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Listing, Row, Search
-from bot.core.command import GROUP, SIGNED_IN, Values
+from bot.core.command import GROUP, SIGNED_IN, Prepared
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Text, quote
 from bot.replies import PAGE, ListPage, button, card, paginate, read_page
 from protos.limits import TITLE_CHARACTERS_MAX
+
+
+class FaqArgs(Prepared):
+    page: int | None
+    which: str | None
 
 
 @router.command(
@@ -33,7 +38,7 @@ from protos.limits import TITLE_CHARACTERS_MAX
     lists=("faq",),
     label=N_("FAQ"),
 )
-async def show_faq(chat: Chat, values: Values) -> Reply:
+async def show_faq(chat: Chat, values: FaqArgs) -> Reply:
     which = values["which"] or ""
     if arguments.is_item_id(question_id := arguments.plain_id(which), "Q"):
         known = await chat.lms.known_answer(question_id)

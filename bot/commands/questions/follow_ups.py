@@ -32,7 +32,7 @@ from bot.commands.questions.questions import (
     explaining_not_own,
 )
 from bot.core import phrases
-from bot.core.command import PREPARED, STUDENTS, Arg, BadValue, Card, Choice, NoCard, Values
+from bot.core.command import PREPARED, STUDENTS, Arg, BadValue, Card, Choice, NoCard, Prepared
 from bot.core.i18n import N_, _
 from bot.core.messages import FileRef, Reply
 from bot.core.richtext import quote
@@ -44,7 +44,7 @@ _ALONE_WITH_FILES = "alone_with_files"
 """The bases of a follow-up: whether the student has agreed to send the files that the tutor was sent."""
 
 
-async def _own_choices(chat: Chat, values: Values) -> list[Choice]:
+async def _own_choices(chat: Chat, values: object) -> list[Choice]:
     queries = await chat.lms.queries()
     if not queries:
         raise BadValue(_("You have no questions yet. Ask one with /ask."))
@@ -56,7 +56,13 @@ def _follow_up_text(words: str) -> str:
     return words and arguments.bounded(QUESTION_CHARACTERS_MAX)(words)
 
 
-async def _files_sent_to_tutor(chat: Chat, values: Values) -> list[FileRef]:
+class FollowUpArgs(Prepared):
+    question: str
+    text: str
+    files: tuple[FileRef, ...]
+
+
+async def _files_sent_to_tutor(chat: Chat, values: FollowUpArgs) -> list[FileRef]:
     """The files of a conversation with the tutor, up to this question, that were not handed over yet: the
     latest ones that fit into one message with the new files."""
     files: list[FileRef] = []
@@ -77,7 +83,7 @@ async def _files_sent_to_tutor(chat: Chat, values: Values) -> list[FileRef]:
     return files[max(0, excess) :]
 
 
-async def preview_follow_up(chat: Chat, values: Values) -> Card | NoCard | Reply | None:
+async def preview_follow_up(chat: Chat, values: FollowUpArgs) -> Card | NoCard | Reply | None:
     """Every hand-over passes here, so each of its buttons shows the earlier messages, and offers the files
     that the tutor was sent."""
     if (query := await own_question(chat, values["question"])) is None:
@@ -125,7 +131,7 @@ async def preview_follow_up(chat: Chat, values: Values) -> Card | NoCard | Reply
     confirm_label=N_("Send"),
     lists=("questions", "faq"),
 )
-async def send_follow_up(chat: Chat, values: Values) -> Reply:
+async def send_follow_up(chat: Chat, values: FollowUpArgs) -> Reply:
     is_agreed = values.get(PREPARED) in {_WITH_EARLIER_FILES, _ALONE_WITH_FILES}
     is_alone = values.get(PREPARED) in {ALONE, _ALONE_WITH_FILES}
     earlier_files = await _files_sent_to_tutor(chat, values) if is_agreed else []

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from dataclasses import replace
+from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
@@ -24,7 +25,7 @@ from bot.core.command import (
     Card,
     Choice,
     Part,
-    Values,
+    Prepared,
 )
 from bot.core.errors import ignoring
 from bot.core.i18n import N_, _, ngettext
@@ -48,7 +49,7 @@ async def _gap(chat: Chat, query_id: str) -> Gap:
     raise BadValue(_("{query} is in no gap. /gaps lists them.", query=phrases.item_label(query_id)))
 
 
-async def _choices(chat: Chat, values: Values) -> list[Choice]:
+async def _choices(chat: Chat, values: object) -> list[Choice]:
     largest = await chat.lms.gaps_part(ListPart(0, PAGE_ITEMS))
     if not largest.items:
         raise BadValue(_NO_GAPS)
@@ -56,6 +57,11 @@ async def _choices(chat: Chat, values: Values) -> list[Choice]:
 
 
 _GAP = Arg("question", _WHICH_GAP, parse=QUESTION_ID, choices=_choices, check=_gap)
+
+
+class GapsArgs(TypedDict):
+    question: str | None
+    page: int | None
 
 
 @router.command(
@@ -68,7 +74,7 @@ _GAP = Arg("question", _WHICH_GAP, parse=QUESTION_ID, choices=_choices, check=_g
     aside=True,
     lists=("inbox",),
 )
-async def list_gaps(chat: Chat, values: Values) -> Reply:
+async def list_gaps(chat: Chat, values: GapsArgs) -> Reply:
     if values["question"]:
         return _opened(await _gap(chat, values["question"]))
     page = await read_page(chat.lms.gaps_part, values["page"], "gaps")
@@ -81,7 +87,13 @@ async def list_gaps(chat: Chat, values: Values) -> Reply:
     )
 
 
-async def preview_answer(chat: Chat, values: Values) -> Card:
+class AnswerGapArgs(Prepared):
+    question: str
+    text: str
+    faq: str
+
+
+async def preview_answer(chat: Chat, values: AnswerGapArgs) -> Card:
     gap = await _gap(chat, values["question"])
     first, wording = gap.examples[0], arguments.or_no(str)(values["faq"])
     if wording.strip().lower() in arguments.YES_WORDS:
@@ -104,7 +116,12 @@ async def preview_answer(chat: Chat, values: Values) -> Card:
     return Card(reply, json.dumps([gap.query_ids, wording]))
 
 
-async def _ask_for_wording(chat: Chat, values: Values) -> Part | None:
+class AnswerGapSoFar(TypedDict):
+    question: str
+    faq: str | None
+
+
+async def _ask_for_wording(chat: Chat, values: AnswerGapSoFar) -> Part | None:
     if values["faq"] is not None or values["question"] is None:
         return None
     first = (await _gap(chat, values["question"])).examples[0]
@@ -118,7 +135,7 @@ async def _ask_for_wording(chat: Chat, values: Values) -> Part | None:
     return Part(prompt, str, whole=True)
 
 
-async def _faq_choices(chat: Chat, values: Values) -> list[Choice]:
+async def _faq_choices(chat: Chat, values: AnswerGapSoFar) -> list[Choice]:
     first = (await _gap(chat, values["question"])).examples[0]
     keep = [] if first.private else [Choice("yes", _("Keep the question"))]
     return [*keep, Choice("no", _("Not in the FAQ"))]
@@ -141,7 +158,7 @@ async def _faq_choices(chat: Chat, values: Values) -> list[Choice]:
     ),
     confirm=preview_answer,
 )
-async def answer_gap(chat: Chat, values: Values) -> Reply:
+async def answer_gap(chat: Chat, values: AnswerGapArgs) -> Reply:
     query_ids, wording = json.loads(values[PREPARED])
     receipt = await chat.lms.answer_gap(chat.request_id, query_ids, values["text"], wording)
     in_faq = _("It is in the FAQ, and the tutor uses it for answers.")
@@ -154,7 +171,11 @@ async def answer_gap(chat: Chat, values: Values) -> Reply:
     )
 
 
-async def preview_dismissal(chat: Chat, values: Values) -> Card:
+class DismissGapArgs(Prepared):
+    question: str
+
+
+async def preview_dismissal(chat: Chat, values: DismissGapArgs) -> Card:
     gap = await _gap(chat, values["question"])
     reply = card(
         ngettext("Dismiss {count} question?", "Dismiss {count} questions?", len(gap.query_ids)),
@@ -173,7 +194,7 @@ async def preview_dismissal(chat: Chat, values: Values) -> Card:
     confirm=preview_dismissal,
     is_dangerous=True,
 )
-async def dismiss_gap(chat: Chat, values: Values) -> Reply:
+async def dismiss_gap(chat: Chat, values: DismissGapArgs) -> Reply:
     query_ids = json.loads(values[PREPARED])
     receipt = await chat.lms.dismiss_gap(chat.request_id, query_ids)
     dismissed = ngettext("Dismissed {count} question", "Dismissed {count} questions", len(query_ids))

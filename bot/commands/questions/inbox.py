@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
+from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
@@ -20,10 +21,10 @@ from bot.commands.routing import menu_button
 from bot.content.files.unfiltered_files import hidden_in_attachments
 from bot.core import phrases
 from bot.core.blocks import Listing, Row
-from bot.core.command import ADMINISTRATORS, STAFF, Arg, BadValue, Choice, Values
+from bot.core.command import ADMINISTRATORS, STAFF, Arg, BadValue, Choice
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, AnyText, _, ngettext
-from bot.core.messages import Reply
+from bot.core.messages import FileRef, Reply
 from bot.core.richtext import Text, bold, italic, lines, plain, quote
 from bot.replies import (
     PAGE,
@@ -56,6 +57,11 @@ _QUESTION = Arg("question", WHICH_QUESTION, parse=QUESTION_ID, choices=latest_qu
 _INTO_FAQ = arguments.yes_no_option("faq", N_("Add it to the FAQ: yes or no?"))
 
 
+class InboxArgs(TypedDict):
+    page: int | None
+    search: str | None
+
+
 @router.command(
     "inbox",
     N_("list questions that wait for an instructor"),
@@ -66,9 +72,9 @@ _INTO_FAQ = arguments.yes_no_option("faq", N_("Add it to the FAQ: yes or no?"))
     aside=True,
     label=N_("Inbox"),
 )
-async def inbox(chat: Chat, values: Values) -> Reply:
+async def inbox(chat: Chat, values: InboxArgs) -> Reply:
     """Lists the waiting questions, oldest first. Outside a page, each is a message."""
-    words, size = values[WORD_SEARCH.name], PAGE_ITEMS if chat.incoming.draws_blocks else INBOX_ITEMS
+    words, size = values["search"], PAGE_ITEMS if chat.incoming.draws_blocks else INBOX_ITEMS
     if words:
         waiting = sorted(await chat.lms.queries(pending=True), key=_waiting_since)
         found = [each for each in waiting if arguments.has_words(words, *_searched_texts(each))]
@@ -91,7 +97,14 @@ async def inbox(chat: Chat, values: Values) -> Reply:
     return card(count, *page.place, hint, GAPS_HINT, pager=page.pager)
 
 
-async def preview_answer(chat: Chat, values: Values) -> Reply | None:
+class AnswerArgs(TypedDict):
+    question: str
+    faq: bool | None
+    text: str
+    files: tuple[FileRef, ...]
+
+
+async def preview_answer(chat: Chat, values: AnswerArgs) -> Reply | None:
     if values["text"] != DRAFT:
         return await _answer_card(chat, values, for_faq=bool(values["faq"]))
     query, draft = await chat.lms.query(values["question"]), await _draft(chat, values["question"])
@@ -104,10 +117,16 @@ async def preview_answer(chat: Chat, values: Values) -> Reply | None:
     )
 
 
-async def _answer_card(chat: Chat, values: Values, *, for_faq: bool = True) -> Reply | None:
+class AnswerContent(TypedDict):
+    question: str
+    text: str
+    files: tuple[FileRef, ...]
+
+
+async def _answer_card(chat: Chat, values: AnswerContent, *, for_faq: bool = True) -> Reply | None:
     """While the card for files is open, more can be added."""
     if not values["files"]:
-        return await names_card(chat, values) if for_faq else None
+        return await names_card(chat, values["question"], values["text"]) if for_faq else None
     query = await chat.lms.query(values["question"])
     return card(
         _("Send this answer to {query}?", query=personal_threads.list_label(query)),
@@ -123,18 +142,23 @@ async def _answer_card(chat: Chat, values: Values, *, for_faq: bool = True) -> R
     )
 
 
-async def _waiting_choices(chat: Chat, values: Values) -> list[Choice]:
+async def _waiting_choices(chat: Chat, values: object) -> list[Choice]:
     waiting = await chat.lms.queries(pending=True)
     if not waiting:
         raise BadValue(_("No questions are waiting for an answer."))
     return as_choices(sorted(waiting, key=_waiting_since))
 
 
-async def _count_waiting(chat: Chat, values: Values) -> int:
+async def _count_waiting(chat: Chat, values: object) -> int:
     return (await chat.lms.waiting_queries(Part(0, 1))).total
 
 
-async def _draft_choice(chat: Chat, values: Values) -> list[Choice]:
+class AnswerSoFar(TypedDict):
+    question: str
+    files: tuple[FileRef, ...]
+
+
+async def _draft_choice(chat: Chat, values: AnswerSoFar) -> list[Choice]:
     query = await chat.lms.query(values["question"])
     drafts = [Choice(DRAFT, _("Send the tutor's answer"))] if tutor_draft(query) else []
     return [*drafts, *await without_text(chat, values)]
@@ -161,7 +185,7 @@ async def _draft_choice(chat: Chat, values: Values) -> list[Choice]:
     ),
     lists=("inbox",),
 )
-async def send_answer(chat: Chat, values: Values) -> Reply:
+async def send_answer(chat: Chat, values: AnswerArgs) -> Reply:
     query_id, words = values["question"], values["text"]
     if words == DRAFT:
         # The tutor answers only once, so a retry sends the same text.
@@ -190,7 +214,12 @@ async def send_answer(chat: Chat, values: Values) -> Reply:
     )
 
 
-async def preview_publication(chat: Chat, values: Values) -> Reply | None:
+class PublishArgs(TypedDict):
+    question: str
+    faq: bool | None
+
+
+async def preview_publication(chat: Chat, values: PublishArgs) -> Reply | None:
     """Shows the entry before it is published, because a question can reveal its author. None if it cannot
     be published, or is being removed."""
     if values["faq"] is False:
@@ -220,7 +249,7 @@ async def preview_publication(chat: Chat, values: Values) -> Reply | None:
     confirms=N_("Asks for confirmation before it adds a question."),
     lists=("questions",),
 )
-async def publish(chat: Chat, values: Values) -> Reply:
+async def publish(chat: Chat, values: PublishArgs) -> Reply:
     if values["faq"] is False:
         return await _withdraw(chat, values["question"])
     receipt = await chat.lms.answer(chat.request_id, values["question"], "", publish=True)
@@ -245,17 +274,25 @@ async def _withdraw(chat: Chat, query_id: str) -> Reply:
     )
 
 
+class EndorseArgs(TypedDict):
+    question: str
+
+
+async def _preview_endorsement(chat: Chat, values: EndorseArgs) -> Reply | None:
+    return await names_card(chat, values["question"])
+
+
 @router.command(
     "endorse",
     N_("endorse an answer of the tutor"),
     "/endorse Q1",
     STAFF,
     _QUESTION,
-    confirm=names_card,
+    confirm=_preview_endorsement,
     confirms=N_("Asks for confirmation if the FAQ would name a student."),
     lists=("questions",),
 )
-async def endorse(chat: Chat, values: Values) -> Reply:
+async def endorse(chat: Chat, values: EndorseArgs) -> Reply:
     receipt = await chat.lms.endorse(chat.request_id, values["question"])
     return saved_card(
         receipt,
@@ -264,6 +301,12 @@ async def endorse(chat: Chat, values: Values) -> Reply:
         *await _visibility(chat, receipt.item),
         buttons=[menu_button("inbox")],
     )
+
+
+class CorrectArgs(TypedDict):
+    question: str
+    text: str
+    files: tuple[FileRef, ...]
 
 
 @router.command(
@@ -281,7 +324,7 @@ async def endorse(chat: Chat, values: Values) -> Reply:
     ),
     lists=("questions",),
 )
-async def correct(chat: Chat, values: Values) -> Reply:
+async def correct(chat: Chat, values: CorrectArgs) -> Reply:
     files = await upload_files(chat, values["files"])
     receipt = await chat.lms.correct(chat.request_id, values["question"], values["text"], files)
     return saved_card(
@@ -388,7 +431,12 @@ def _reasons(query: Query) -> Sequence[Text]:
     return [*why, *map(plain, file_lines(query.follow_ups[-1].files if query.follow_ups else ()))]
 
 
-async def preview_reveal(chat: Chat, values: Values) -> Reply:
+class RevealArgs(TypedDict):
+    question: str
+    reason: str
+
+
+async def preview_reveal(chat: Chat, values: RevealArgs) -> Reply:
     return card(
         _(
             "Show who asked {query}? Reason: “{reason}”",
@@ -412,7 +460,7 @@ async def preview_reveal(chat: Chat, values: Values) -> Reply:
     ),
     confirm=preview_reveal,
 )
-async def reveal(chat: Chat, values: Values) -> Reply:
+async def reveal(chat: Chat, values: RevealArgs) -> Reply:
     receipt = await chat.lms.reveal(chat.request_id, values["question"], values["reason"])
     asker = receipt.item
     headline = _(

@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta
 from functools import partial
+from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
@@ -16,7 +17,7 @@ from bot.commands.questions.personal import TEXT, sent_card
 from bot.commands.questions.personal_threads import readers
 from bot.core import phrases
 from bot.core.blocks import facts
-from bot.core.command import STUDENTS, Arg, BadValue, Choice, NotThisArgument, Values
+from bot.core.command import STUDENTS, Arg, BadValue, Choice, NotThisArgument
 from bot.core.date_phrases import FOLDED_DAY_WORDS
 from bot.core.dates import Calendar, continues_date, elapsed
 from bot.core.errors import BadArgument
@@ -33,7 +34,7 @@ LATER_MAX = timedelta(days=366)
 """A later date is a typo in the year."""
 
 
-async def _assignment_choices(chat: Chat, values: Values) -> list[Choice]:
+async def _assignment_choices(chat: Chat, values: object) -> list[Choice]:
     """The assignments whose due dates are nearest to now."""
     found = [each for each in await chat.lms.assignments(counts=False) if not each.withdrawn]
     now = chat.calendar.now()
@@ -86,16 +87,30 @@ def later_dates(calendar: Calendar, due: datetime) -> list[Choice]:
     ]
 
 
-async def _date_choices(chat: Chat, values: Values) -> list[Choice]:
+class ChosenAssignment(TypedDict):
+    assignment: str
+
+
+async def _date_choices(chat: Chat, values: ChosenAssignment) -> list[Choice]:
     return later_dates(chat.calendar, (await find_assignment(chat, values["assignment"])).due)
 
 
-def _as_personal_message(chat: Chat, values: Values) -> Sequence[Button]:
+class MoreTimeSoFar(TypedDict):
+    text: str | None
+
+
+def _as_personal_message(chat: Chat, values: MoreTimeSoFar) -> Sequence[Button]:
     words = {"text": values["text"]} if values["text"] else {}
     return [chat.instead(_("Just send a personal message"), "personal", words)]
 
 
-async def preview_request(chat: Chat, values: Values) -> Reply:
+class MoreTimeArgs(TypedDict):
+    assignment: str
+    due: datetime
+    text: str | None
+
+
+async def preview_request(chat: Chat, values: MoreTimeArgs) -> Reply:
     assignment, due = await find_assignment(chat, values["assignment"]), values["due"]
     title, shown = phrases.quoted(assignment.title), chat.calendar.deadline
     if due <= chat.calendar.now():
@@ -152,7 +167,7 @@ async def preview_request(chat: Chat, values: Values) -> Reply:
     takes_any_text=True,
     label=N_("Ask for more time"),
 )
-async def request_time(chat: Chat, values: Values) -> Reply:
+async def request_time(chat: Chat, values: MoreTimeArgs) -> Reply:
     text = values["text"] or ""
     return sent_card(
         chat, await chat.lms.request_time(chat.request_id, values["assignment"], values["due"], text)

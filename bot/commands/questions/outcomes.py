@@ -5,7 +5,13 @@ from __future__ import annotations
 from bot import arguments
 from bot.chat import Chat
 from bot.client import Rating
-from bot.commands.grading.grades import ask_before_closing, open_regrades, reply_to_regrade, withdraw_regrade
+from bot.commands.grading.grades import (
+    ResolveArgs,
+    ask_before_closing,
+    open_regrades,
+    reply_to_regrade,
+    withdraw_regrade,
+)
 from bot.commands.questions import personal_threads, router
 from bot.commands.questions.ask import WITH_EARLIER, handover_button
 from bot.commands.questions.earlier_messages import (
@@ -25,7 +31,7 @@ from bot.commands.questions.questions import (
 from bot.commands.questions.threads import closed_word
 from bot.commands.routing import menu_button
 from bot.core import phrases
-from bot.core.command import PREPARED, STAFF, STUDENTS, Arg, BadValue, Card, Choice, Values
+from bot.core.command import PREPARED, STAFF, STUDENTS, Arg, BadValue, Card, Choice, Prepared
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply, Role
 from bot.core.questions import CHOICES_MAX
@@ -35,13 +41,13 @@ from protos.limits import TEXT_CHARACTERS_MAX
 _RATINGS = {Rating.HELPFUL: N_("Helpful"), Rating.WRONG: N_("Wrong")}
 
 
-async def _open_items(chat: Chat, values: Values) -> list[Choice]:
+async def _open_items(chat: Chat, values: object) -> list[Choice]:
     """For staff, the regrade requests come first."""
     regrades, questions = await open_regrades(chat), as_choices(await read_latest(chat))
     return (regrades + questions if chat.role is Role.INSTRUCTOR else questions + regrades)[:CHOICES_MAX]
 
 
-async def _rateable_choices(chat: Chat, values: Values) -> list[Choice]:
+async def _rateable_choices(chat: Chat, values: object) -> list[Choice]:
     queries = await chat.lms.queries()
     answered = [
         query for query in reversed(queries) if query.tutor_answer and query.tutor_answer.can_be_rated
@@ -51,7 +57,12 @@ async def _rateable_choices(chat: Chat, values: Values) -> list[Choice]:
     return as_choices([query for query in answered if not query.rating] or answered)
 
 
-async def _preview_rating(chat: Chat, values: Values) -> Card | None:
+class RateArgs(Prepared):
+    question: str
+    rating: Rating
+
+
+async def _preview_rating(chat: Chat, values: RateArgs) -> Card | None:
     query = await own_question(chat, values["question"]) if values["rating"] is Rating.WRONG else None
     if query is None or not earlier_lines(query):
         return None
@@ -75,7 +86,7 @@ async def _preview_rating(chat: Chat, values: Values) -> Card | None:
     confirm_label=N_("Send"),
     lists=("questions",),
 )
-async def rate(chat: Chat, values: Values) -> Reply:
+async def rate(chat: Chat, values: RateArgs) -> Reply:
     async with explaining_not_own(chat, values["question"]):
         receipt = await chat.lms.rate(
             chat.request_id,
@@ -113,7 +124,7 @@ async def rate(chat: Chat, values: Values) -> Reply:
     confirms=N_("Asks first if the new grade of a regrade request is not released."),
     lists=("questions", "regrades"),
 )
-async def resolve(chat: Chat, values: Values) -> Reply:
+async def resolve(chat: Chat, values: ResolveArgs) -> Reply:
     if values["item"].startswith("R"):
         if chat.role is Role.INSTRUCTOR:
             return await reply_to_regrade(chat, values)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
@@ -10,9 +11,9 @@ from bot.client import Query, Receipt, Recipient
 from bot.commands.questions import router
 from bot.commands.questions.attachments import FILES, file_lines, without_text
 from bot.commands.questions.personal_threads import message_lines, readers, thread_button, withdrawal_buttons
-from bot.core.command import STUDENTS, Arg, Values
+from bot.core.command import STUDENTS, Arg
 from bot.core.i18n import N_, _
-from bot.core.messages import Reply
+from bot.core.messages import FileRef, Reply
 from bot.core.richtext import quote
 from bot.replies import (
     card,
@@ -30,7 +31,12 @@ TEXT = Arg(
 )
 
 
-async def preview_personal(chat: Chat, values: Values) -> Reply:
+class PersonalArgs(TypedDict):
+    text: str
+    files: tuple[FileRef, ...]
+
+
+async def preview_personal(chat: Chat, values: PersonalArgs) -> Reply:
     # Without the name, a personal matter still stays out of the FAQ.
     anonymous = {"to": Recipient.INSTRUCTOR.value, "anon": "anon", "question": values["text"]}
     return card(
@@ -54,7 +60,7 @@ async def preview_personal(chat: Chat, values: Values) -> Reply:
     takes_any_text=True,
     label=N_("Write to an instructor"),
 )
-async def send_personal(chat: Chat, values: Values) -> Reply:
+async def send_personal(chat: Chat, values: PersonalArgs) -> Reply:
     files = await upload_files(chat, values["files"])
     return sent_card(chat, await chat.lms.send_personal_message(chat.request_id, values["text"], files))
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from dataclasses import replace
+from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
@@ -15,7 +16,7 @@ from bot.commands.questions.threads import personal_thread, question_thread
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Search, Tone
-from bot.core.command import STAFF, STUDENTS, Arg, ButtonOption, Choice, Values
+from bot.core.command import STAFF, STUDENTS, Arg, ButtonOption, Choice
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import Reply, Role
@@ -49,6 +50,15 @@ WHICH_QUESTION = N_("Which question?")
 QUESTION_ID = arguments.item_id("Q")
 
 
+class QuestionsArgs(TypedDict):
+    question: str | None
+    file: int | None
+    page: int | None
+    asker: bool | None
+    about: str | None
+    search: str | None
+
+
 @router.command(
     "questions",
     N_("list questions and answers"),
@@ -64,7 +74,7 @@ QUESTION_ID = arguments.item_id("Q")
     lists=("questions", "faq"),
     label=N_("Questions"),
 )
-async def list_questions(chat: Chat, values: Values) -> Reply:
+async def list_questions(chat: Chat, values: QuestionsArgs) -> Reply:
     if values["question"]:
         query = await chat.lms.query(values["question"])
         if values["file"]:
@@ -83,8 +93,8 @@ async def list_questions(chat: Chat, values: Values) -> Reply:
     return await _list(chat, values)
 
 
-async def _list(chat: Chat, values: Values) -> Reply:
-    if words := values[WORD_SEARCH.name]:
+async def _list(chat: Chat, values: QuestionsArgs) -> Reply:
+    if words := values["search"]:
         return await _search(chat, words, values["page"])
     page = await read_page(chat.lms.queries_part, values["page"], "questions", newest_first=True)
     if not page.total:
@@ -171,7 +181,7 @@ async def read_latest(chat: Chat) -> list[Query]:
     return list((await chat.lms.queries_part(Part(0, CHOICES_MAX, newest_first=True))).items)
 
 
-async def latest_questions(chat: Chat, values: Values) -> list[Choice]:
+async def latest_questions(chat: Chat, values: object) -> list[Choice]:
     """The latest questions as choices, without personal messages."""
     return as_choices([query for query in await read_latest(chat) if not query.is_personal])
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from datetime import datetime
 from functools import partial
+from typing import TypedDict
 
 from bot.chat import Chat
 from bot.client import Query, TimeRequest
@@ -23,7 +24,7 @@ from bot.commands.questions.personal_threads import (
 from bot.commands.questions.questions import QUESTION_ID
 from bot.commands.routing import menu_button
 from bot.core import phrases
-from bot.core.command import MAY_EXTEND, Arg, BadValue, Choice, NoCard, Values
+from bot.core.command import MAY_EXTEND, Arg, BadValue, Choice, NoCard
 from bot.core.dates import Calendar, continues_date
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _, words_in_all_languages
@@ -49,7 +50,7 @@ async def _waiting(chat: Chat, query_id: str) -> tuple[Query, TimeRequest]:
     return query, query.time_request
 
 
-async def _request_choices(chat: Chat, values: Values) -> list[Choice]:
+async def _request_choices(chat: Chat, values: object) -> list[Choice]:
     waiting = await chat.lms.queries(pending=True)
     choices = [
         Choice(each.id, list_label(each)) for each in waiting if each.time_request and each.time_request.waits
@@ -59,7 +60,11 @@ async def _request_choices(chat: Chat, values: Values) -> list[Choice]:
     return choices
 
 
-async def _decision_choices(chat: Chat, values: Values) -> list[Choice]:
+class DecideSoFar(TypedDict):
+    request: str
+
+
+async def _decision_choices(chat: Chat, values: DecideSoFar) -> list[Choice]:
     _query, request = await _waiting(chat, values["request"])
     return [
         *later_dates(chat.calendar, request.current_due),
@@ -68,12 +73,17 @@ async def _decision_choices(chat: Chat, values: Values) -> list[Choice]:
     ]
 
 
-async def preview_decision(chat: Chat, values: Values) -> Reply | NoCard:
+class DecideArgs(TypedDict):
+    request: str
+    decision: datetime | str
+
+
+async def preview_decision(chat: Chat, values: DecideArgs) -> Reply | NoCard:
     """The buttons below a request need no card, unless there is a warning or a team gets the time too."""
     query, request = await _waiting(chat, values["request"])
     decision = values["decision"]
     is_other_date = isinstance(decision, datetime)
-    due = decision if is_other_date else request.requested_due
+    due = decision if isinstance(decision, datetime) else request.requested_due
     if is_other_date and due <= request.current_due:
         when = chat.calendar.deadline(request.current_due)
         raise BadArgument(
@@ -117,7 +127,7 @@ async def preview_decision(chat: Chat, values: Values) -> Reply | NoCard:
     confirms=N_("Asks for confirmation of another date, and if the extension may not help as expected."),
     lists=("inbox",),
 )
-async def decide(chat: Chat, values: Values) -> Reply:
+async def decide(chat: Chat, values: DecideArgs) -> Reply:
     decision = values["decision"]
     receipt = await chat.lms.decide_time_request(
         chat.request_id,
