@@ -10,6 +10,7 @@ import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
@@ -18,7 +19,7 @@ from bot.commands.quizzes import router
 from bot.commands.routing import menu_button
 from bot.content.quiz_formats.quiz_text import source
 from bot.core import phrases
-from bot.core.command import MAY_ASSIGN, Arg, BadValue, Choice, Values
+from bot.core.command import MAY_ASSIGN, Arg, BadValue, Choice
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply
 from bot.replies import card
@@ -59,8 +60,12 @@ _TOO_GENERAL = frozenset(
 )
 
 
-async def _choices(chat: Chat, values: Values) -> list[Choice]:
+async def _choices(chat: Chat, values: object) -> list[Choice]:
     return arguments.item_choices(await chat.lms.materials(), _("There are no materials yet."))
+
+
+class DraftQuizArgs(TypedDict):
+    material: str
 
 
 @router.command(
@@ -76,7 +81,7 @@ async def _choices(chat: Chat, values: Values) -> list[Choice]:
     ),
     lists=("materials",),
 )
-async def draft(chat: Chat, values: Values) -> Reply:
+async def draft(chat: Chat, values: DraftQuizArgs) -> Reply:
     material = await chat.lms.material(values["material"])
     label = phrases.item_label(material.id, material.title)
     questions = draft_questions(material.title, material.text)

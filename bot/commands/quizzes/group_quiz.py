@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
@@ -20,7 +21,7 @@ from bot.content.quiz_formats.display import (
     right_answer,
 )
 from bot.core import phrases
-from bot.core.command import STAFF, Arg, BadValue, Values
+from bot.core.command import STAFF, Arg, BadValue
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply, Role
 from bot.core.richtext import bold, join, lines, spoiler
@@ -29,6 +30,11 @@ from protos.limits import QUIZ_QUESTIONS_MAX
 
 AT_ONCE = 10
 """Telegram allows twenty messages per minute in a group."""
+
+
+class GroupQuizArgs(TypedDict):
+    assignment: str
+    first: int | None
 
 
 @router.command(
@@ -45,7 +51,7 @@ AT_ONCE = 10
     ),
     for_sender=True,
 )
-async def send_polls(chat: Chat, values: Values) -> Reply:
+async def send_polls(chat: Chat, values: GroupQuizArgs) -> Reply:
     if chat.role is not Role.GROUP:
         raise BadValue(_("Type /groupquiz in the group that is linked to the course."))
     instructor = await instructor_in_group(chat)

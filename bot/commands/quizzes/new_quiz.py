@@ -7,6 +7,7 @@ import re
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
+from typing import TypedDict
 
 from bot import arguments
 from bot.arguments.assignment_rules import BEST
@@ -44,13 +45,13 @@ from bot.core.command import (
     Option,
     OptionalFiles,
     Part,
+    Prepared,
     Present,
-    Values,
 )
 from bot.core.dates import date_arg
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, LazyTimeZone, _, ngettext, unless_zero
-from bot.core.messages import Reply
+from bot.core.messages import FileRef, Reply
 from bot.core.richtext import Content
 from bot.replies import button, card, saved_card
 from bot.replies.assignment_changes import early_marks
@@ -71,7 +72,19 @@ _FORMAT = N_(
 )
 
 
-async def preview_quiz(chat: Chat, values: Values) -> Reply:
+class NewQuizArgs(TypedDict):
+    title: str
+    closes: datetime
+    opens: datetime | None
+    attempts: int | None
+    best: bool | None
+    practice: bool | None
+    only: range | None
+    questions: str | None
+    files: tuple[FileRef, ...]
+
+
+async def preview_quiz(chat: Chat, values: NewQuizArgs) -> Reply:
     read = await _read(chat, values)
     if values["opens"] is not None and values["opens"] >= values["closes"]:
         why = _("must be before it closes ({when})", when=chat.calendar.deadline(values["closes"]))
@@ -162,7 +175,7 @@ _ONLY = Option(
     confirm=preview_quiz,
     label=N_("New quiz"),
 )
-async def create_quiz(chat: Chat, values: Values) -> Reply:
+async def create_quiz(chat: Chat, values: NewQuizArgs) -> Reply:
     questions = (await _read(chat, values)).questions
     receipt = await chat.lms.add_quiz(
         chat.request_id,
@@ -188,7 +201,14 @@ async def create_quiz(chat: Chat, values: Values) -> Reply:
     )
 
 
-async def preview_change(chat: Chat, values: Values) -> Card:
+class ChangeQuizArgs(Prepared):
+    assignment: str
+    only: range | None
+    questions: str | None
+    files: tuple[FileRef, ...]
+
+
+async def preview_change(chat: Chat, values: ChangeQuizArgs) -> Card:
     assignment = await find_assignment(chat, values["assignment"])
     quiz = await chat.lms.quiz(assignment.id)
     read = await _read(chat, values)
@@ -204,7 +224,7 @@ async def preview_change(chat: Chat, values: Values) -> Card:
     return Card(reply, prepared)
 
 
-async def _quizzes(chat: Chat, values: Values) -> list[Choice]:
+async def _quizzes(chat: Chat, values: object) -> list[Choice]:
     return arguments.item_choices(await find_quizzes(chat), _("There are no quizzes yet."))
 
 
@@ -213,12 +233,12 @@ async def _require_quiz(chat: Chat, assignment_id: str) -> None:
     require_not_withdrawn(quiz, quiz.label)
 
 
-async def _present(chat: Chat, values: Values) -> Present:
+async def _present(chat: Chat, values: ChangeQuizArgs) -> Present:
     quiz = await chat.lms.quiz(values["assignment"])
     return Present({"questions": source(quiz.questions), "files": ""})
 
 
-async def _current_questions(chat: Chat, values: Values) -> Part | None:
+async def _current_questions(chat: Chat, values: ChangeQuizArgs) -> Part | None:
     """Asks for the new questions, and shows the current ones to copy."""
     if values["questions"] or values["files"]:
         return None
@@ -260,7 +280,7 @@ async def _current_questions(chat: Chat, values: Values) -> Part | None:
     present=_present,
     confirm=preview_change,
 )
-async def change_quiz(chat: Chat, values: Values) -> Reply:
+async def change_quiz(chat: Chat, values: ChangeQuizArgs) -> Reply:
     receipt = await send_change(chat, values[PREPARED], "questions")
     quiz = receipt.item.assignment
     return saved_card(
@@ -271,8 +291,8 @@ async def change_quiz(chat: Chat, values: Values) -> Reply:
     )
 
 
-def _described(chat: Chat, questions: Sequence[QuizQuestion], values: Values) -> list[Content]:
-    opens: datetime | None = values["opens"]
+def _described(chat: Chat, questions: Sequence[QuizQuestion], values: NewQuizArgs) -> list[Content]:
+    opens = values["opens"]
     if values["practice"]:
         right_answers = _("Practice: students see the right answer after each question, and can tell others.")
     else:
@@ -310,13 +330,19 @@ def _effects(effects: AssignmentEffects) -> list[str]:
     return lines
 
 
-def _attempts(values: Values) -> int:
+def _attempts(values: NewQuizArgs) -> int:
     """Returns the limit of attempts, or 0 for no limit."""
     default = 0 if values["practice"] else 1
     return values["attempts"] or default
 
 
-async def _read(chat: Chat, values: Values) -> ReadQuiz:
+class QuestionSource(TypedDict):
+    only: range | None
+    questions: str | None
+    files: tuple[FileRef, ...]
+
+
+async def _read(chat: Chat, values: QuestionSource) -> ReadQuiz:
     """Reads the questions from either the file or the text. Raises BadFiles or BadArgument."""
     places = values["only"] or ALL
     if not values["files"]:

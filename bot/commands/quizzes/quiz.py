@@ -46,8 +46,8 @@ from bot.core.command import (
     ButtonOption,
     Choice,
     MayBeAnswer,
+    Prepared,
     Subject,
-    Values,
 )
 from bot.core.dates import elapsed
 from bot.core.i18n import N_, AnyText, _, words_in_all_languages
@@ -117,11 +117,11 @@ def _quiz_or_practice(word: str) -> str:
     )
 
 
-async def _choices(chat: Chat, values: Values) -> list[Choice]:
+async def _choices(chat: Chat, values: object) -> list[Choice]:
     return arguments.item_choices(await _quizzes(chat), _("There are no quizzes yet."))
 
 
-async def _only_one(chat: Chat, values: Values) -> str | None:
+async def _only_one(chat: Chat, values: object) -> str | None:
     quizzes = await _quizzes(chat)
     return quizzes[0].id if len(quizzes) == 1 else None
 
@@ -144,6 +144,19 @@ async def _open_question(chat: Chat, reading: Reading) -> str:
 async def _note_held(chat: Chat, text: str) -> None:
     if chat.role is Role.STUDENT:
         await undecided_texts.note_held(chat, await find_quizzes(chat), text)
+
+
+class QuizArgs(Prepared):
+    assignment: str
+    question: tuple[int, ...] | None
+    round: Round | None
+    ask: bool | None
+    draft: str | None
+    step: str | None
+    field: str | None
+    replaces: int | None
+    revisions: list[int] | None
+    answer: str | None
 
 
 @router.command(
@@ -179,7 +192,7 @@ async def _note_held(chat: Chat, text: str) -> None:
     notes_held_text=_note_held,
     lists=("assignments",),
 )
-async def take_quiz(chat: Chat, values: Values) -> Reply:
+async def take_quiz(chat: Chat, values: QuizArgs) -> Reply:
     if values["assignment"] == PRACTICE:
         return await _practise(chat, values["round"], values["answer"] or "")
     if values["field"] and values["question"]:
@@ -198,7 +211,7 @@ async def take_quiz(chat: Chat, values: Values) -> Reply:
     if chat.role is Role.INSTRUCTOR:
         return results_card(assignment, quiz)
     if values["question"] is not None:
-        return await _for_question(chat, assignment, quiz, values)
+        return await _for_question(chat, assignment, quiz, values["question"], values)
     if values["draft"] != text_answers.AGAIN or not quiz.open_question:
         return await _continue(chat, assignment, quiz)
     return await _ask_for_lost_text(chat, assignment, quiz, quiz.open_question)
@@ -212,17 +225,18 @@ async def _ask_for_lost_text(chat: Chat, assignment: Assignment, quiz: Quiz, sho
     return await _continue(chat, assignment, quiz, [remark], again=True)
 
 
-async def _for_question(chat: Chat, assignment: Assignment, quiz: Quiz, values: Values) -> Reply:
-    asked = values["question"]
+async def _for_question(
+    chat: Chat, assignment: Assignment, quiz: Quiz, asked: Sequence[int], values: QuizArgs
+) -> Reply:
     if values["step"]:
-        return await _take_step(chat, assignment, quiz, values)
+        return await _take_step(chat, assignment, quiz, asked, values)
     if values["draft"] and not values["ask"]:
         return await _press(chat, assignment, quiz, asked, values["draft"])
     if values["answer"] is None:
         # Begins another attempt.
         return await _continue(chat, assignment, quiz, again=asked[1] == quiz.attempt)
     if values["ask"] or values.get(PREPARED) == text_answers.SAVE:
-        return await _plain_message(chat, assignment, quiz, values)
+        return await _plain_message(chat, assignment, quiz, asked, values)
     is_new = all(each.question != asked[0] for each in quiz.answers)
     if (is_new or values["replaces"]) and _would_make_late(chat, assignment, quiz, asked, values["answer"]):
         save = chat.choices({text_answers.SAVE: _("Save, and make the quiz late")}, {})
@@ -250,9 +264,11 @@ def _would_make_late(
     return text_answers.is_in_time(quiz)
 
 
-async def _take_step(chat: Chat, assignment: Assignment, quiz: Quiz, values: Values) -> Reply:
+async def _take_step(
+    chat: Chat, assignment: Assignment, quiz: Quiz, asked: Sequence[int], values: QuizArgs
+) -> Reply:
     """Handles a button that goes to a question or to the list of answers, clears an answer, or hands in."""
-    (place, attempt, *shown), (step, _dash, tag) = values["question"], values["step"].partition("-")
+    (place, attempt, *shown), (step, _dash, tag) = asked, (values["step"] or "").partition("-")
     is_closed = bool(assignment_rules.refusal(assignment, chat.calendar))
     if attempt != quiz.attempt or place >= len(quiz.questions) or not quiz.can_change:
         return await _continue(chat, assignment, quiz)
@@ -311,9 +327,11 @@ def _was_masked(chat: Chat, words: str) -> bool:
     return MASK in words and MASK not in chat.incoming.text
 
 
-async def _plain_message(chat: Chat, assignment: Assignment, quiz: Quiz, values: Values) -> Reply:
+async def _plain_message(
+    chat: Chat, assignment: Assignment, quiz: Quiz, asked: Sequence[int], values: QuizArgs
+) -> Reply:
     """Handles a message that may be an answer, and the button that says what it is."""
-    asked, choice, words = values["question"], values.get(PREPARED), values["answer"]
+    choice, words = values.get(PREPARED), values["answer"] or ""
     sent_again, replaces = values["draft"] == text_answers.AGAIN, values["replaces"]
     shown = quiz.questions[asked[0] : asked[0] + 1]
     if choice == undecided_texts.USE and all(each.takes_text for each in shown):
