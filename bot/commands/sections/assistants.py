@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
+from typing import TypedDict
 
 from bot import arguments
 from bot.arguments.people import require_user, user_label
@@ -14,7 +15,7 @@ from bot.commands.routing import menu_button
 from bot.commands.sections import router
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Tone
-from bot.core.command import ADMINISTRATORS, INSTRUCTORS, Arg, BadValue, Option, Values
+from bot.core.command import ADMINISTRATORS, INSTRUCTORS, Arg, BadValue, Option
 from bot.core.i18n import N_, LazyText, _, ngettext
 from bot.core.messages import Reply, Role
 from bot.core.naming import People
@@ -49,6 +50,14 @@ def _permissions(words: str) -> list[str]:
     return permissions
 
 
+class AssistantsArgs(TypedDict):
+    page: int | None
+    username: str | None
+    allow: list[str] | None
+    forbid: list[str] | None
+    role: str | None
+
+
 @router.command(
     "assistants",
     N_("list the assistants, or change what one may do"),
@@ -64,8 +73,8 @@ def _permissions(words: str) -> list[str]:
     aside=True,
     label=N_("Assistants"),
 )
-async def assistants(chat: Chat, values: Values) -> Reply:
-    username, allow, forbid, role = (values[name] for name in ("username", "allow", "forbid", "role"))
+async def assistants(chat: Chat, values: AssistantsArgs) -> Reply:
+    username, allow, forbid, role = values["username"], values["allow"], values["forbid"], values["role"]
     if not (allow or forbid or role):
         return (
             _staff_card(chat, await require_user(chat, username))

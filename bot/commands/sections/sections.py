@@ -6,6 +6,7 @@ import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from functools import partial
+from typing import Final, TypedDict
 
 from bot import arguments
 from bot.arguments.people import named_users
@@ -22,7 +23,7 @@ from bot.commands.routing import menu_button
 from bot.commands.sections import router
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Tone, facts
-from bot.core.command import ADMINISTRATORS, STAFF, BadValue, Values
+from bot.core.command import ADMINISTRATORS, STAFF, BadValue
 from bot.core.effects import several_writes
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply, Role
@@ -35,7 +36,7 @@ MEMBERS_SHOWN = 15
 PEOPLE_MAX = 50
 """The most user names in one argument."""
 _PEOPLE = People("everybody", several=True)
-_CHANGES = ("add", "move", "remove")
+_CHANGES: Final = ("add", "move", "remove")
 
 
 def _usernames(words: str) -> list[str]:
@@ -43,6 +44,15 @@ def _usernames(words: str) -> list[str]:
     if not 1 <= len(found) <= PEOPLE_MAX:
         raise BadValue(_("Give 1 to {count} user names, with commas.", count=PEOPLE_MAX))
     return found
+
+
+class SectionsArgs(TypedDict):
+    page: int | None
+    section: str | None
+    add: list[str] | None
+    move: list[str] | None
+    remove: list[str] | None
+    search: str | None
 
 
 @router.command(
@@ -59,7 +69,7 @@ def _usernames(words: str) -> list[str]:
     aside=True,
     label=N_("Sections"),
 )
-async def sections(chat: Chat, values: Values) -> Reply:
+async def sections(chat: Chat, values: SectionsArgs) -> Reply:
     if any(values[name] for name in _CHANGES):
         with current_term():
             return await _change(chat, values)
@@ -123,13 +133,13 @@ def _member_row(chat: Chat, user: User) -> Row:
     return row
 
 
-async def _change(chat: Chat, values: Values) -> Reply:
+async def _change(chat: Chat, values: SectionsArgs) -> Reply:
     """Each person is a write of their own, which a retry repeats with the same sections."""
     if Role.ASSISTANT in chat.roles:
         raise BadValue(_("Only instructors and administrators can change sections."))
     if values["section"] is None:
         raise BadValue(_("Name the section first, for example /sections Lab A add=ada."))
-    name = _section_name(values, [each.id for each in await chat.lms.sections()])
+    name = _section_name(values["section"], values, [each.id for each in await chat.lms.sections()])
     changes = {username: change for change in _CHANGES for username in values[change] or ()}
     users = await _users(chat, list(changes))
     wanted = {}
@@ -148,9 +158,8 @@ async def _change(chat: Chat, values: Values) -> Reply:
     return saved_card(receipt, headline, facts(*details), buttons=[menu_button("sections")])
 
 
-def _section_name(values: Values, names: Sequence[str]) -> str:
+def _section_name(words: str, values: SectionsArgs, names: Sequence[str]) -> str:
     """The existing section that the words mean, or else the name of a new one. Raises BadValue."""
-    words: str = values["section"]
     is_new = not sections_called(words, names) and (values["add"] or values["move"])
     return words if is_new else find_section(words, names)
 
