@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import TypedDict
 
 from bot import arguments
 from bot.arguments import people
@@ -25,7 +26,7 @@ from bot.content.submission_archives.submission_folders import (
 )
 from bot.content.tables import csv_files
 from bot.core import phrases
-from bot.core.command import STAFF, Arg, BadValue, ButtonOption, Values
+from bot.core.command import STAFF, Arg, BadValue, ButtonOption
 from bot.core.i18n import N_, _, megabytes, ngettext, unless_zero
 from bot.core.messages import ArchiveMember, Button, OutgoingFile, Reply, StoredFile
 from bot.replies import button, card
@@ -35,6 +36,14 @@ DOWNLOAD_BYTES_MAX = 1024 * 1024 * 1024
 ANNOUNCED_BYTES_MIN = 16 * 1024 * 1024
 """Larger downloads take a while in Telegram, so the bot first says what will come."""
 ALL = "all"
+
+
+class DownloadArgs(TypedDict):
+    assignment: str
+    attempts: str | None
+    after: str | None
+    mine: bool | None
+    section: str | None
 
 
 @router.command(
@@ -55,7 +64,7 @@ ALL = "all"
     lists=("assignments",),
 )
 @by_section("download", unless=("mine",))
-async def download(chat: Chat, values: Values) -> Reply:
+async def download(chat: Chat, values: DownloadArgs) -> Reply:
     """Sends several messages if there are several archives."""
     assignment = await find_assignment(chat, values["assignment"])
     mine = bool(values["mine"])
@@ -175,6 +184,6 @@ def _count_within_limit(files: Sequence[Sequence[ArchiveMember]]) -> int:
     return len(files)
 
 
-def _continue(assignment_id: str, last: Folder, values: Values) -> Button:
+def _continue(assignment_id: str, last: Folder, values: DownloadArgs) -> Button:
     options = [*([ALL] if values["attempts"] else []), *(["mine=yes"] if values["mine"] else [])]
     return button(_("Continue"), "download", assignment_id, *options, f"after={last.works[0].student}")

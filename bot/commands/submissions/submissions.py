@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from datetime import timedelta
+from typing import TypedDict
 
 from bot import arguments
 from bot.arguments import assignment_rules
@@ -33,7 +34,6 @@ from bot.core.command import (
     ButtonOption,
     NotThisArgument,
     Option,
-    Values,
     too_many_words,
 )
 from bot.core.dates import Calendar, elapsed
@@ -83,6 +83,22 @@ def _submission_id(word: str) -> str:
     return arguments.item_id("S")(word)
 
 
+class SubmissionsArgs(TypedDict):
+    page: int | None
+    submission: str | None
+    file: int | None
+    assignment: str | None
+    waiting: bool | None
+    accept: str | None
+    decline: str | None
+    about: str | None
+    latest: str | None
+    comments: bool | None
+    student: str | None
+    section: str | None
+    search: str | None
+
+
 @router.command(
     "submissions",
     N_("list submissions"),
@@ -110,7 +126,7 @@ def _submission_id(word: str) -> str:
     label=N_("Submissions"),
 )
 @by_section("submissions", unless=("submission", "student", "accept", "decline"))
-async def list_submissions(chat: Chat, values: Values) -> Reply:
+async def list_submissions(chat: Chat, values: SubmissionsArgs) -> Reply:
     wanted, student = values["assignment"] or "", values["student"] or ""
     if values["accept"] or values["decline"]:
         return await _decide(chat, values["accept"], values["decline"])
@@ -127,7 +143,7 @@ async def list_submissions(chat: Chat, values: Values) -> Reply:
     return await _list(chat, values, await find_assignment(chat, wanted) if wanted else None)
 
 
-async def _list(chat: Chat, values: Values, assignment: Assignment | None) -> Reply:
+async def _list(chat: Chat, values: SubmissionsArgs, assignment: Assignment | None) -> Reply:
     wanted, student = values["assignment"] or "", values["student"] or ""
     named = [phrases.item_label(wanted, assignment.title)] if assignment else []
     if values["waiting"]:
@@ -140,9 +156,9 @@ async def _list(chat: Chat, values: Values, assignment: Assignment | None) -> Re
         if values["about"] and assignment:
             return await arrival.arrival_of(chat, values["about"], assignment, student, name)
     instructor = chat.role is Role.INSTRUCTOR
-    if values[NAME_SEARCH.name] and not (instructor or wanted):
-        return await _own_by_title(chat, values[NAME_SEARCH.name], values["page"])
-    words = (values[NAME_SEARCH.name] or "") if instructor and not student else ""
+    if values["search"] and not (instructor or wanted):
+        return await _own_by_title(chat, values["search"], values["page"])
+    words = (values["search"] or "") if instructor and not student else ""
     of = [
         *([f"assignment={wanted}"] if wanted else []),
         *([f"student={student}"] if student else []),

@@ -8,6 +8,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta
 from functools import partial
+from typing import NotRequired
 
 from bot import arguments
 from bot.arguments import assignment_rules
@@ -36,7 +37,7 @@ from bot.core.command import (
     Card,
     Choice,
     OptionalFiles,
-    Values,
+    Prepared,
 )
 from bot.core.dates import Calendar, elapsed
 from bot.core.effects import CONSENT, Preview
@@ -163,7 +164,14 @@ async def _earlier_work(chat: Chat, assignment: Assignment, files: Sequence[File
     return await chat.lms.submissions()
 
 
-async def preview_submission(chat: Chat, values: Values) -> Card:
+class SubmitArgs(Prepared):
+    assignment: str
+    text: str | None
+    files: tuple[FileRef, ...]
+    sent_at: NotRequired[float]
+
+
+async def preview_submission(chat: Chat, values: SubmitArgs) -> Card:
     """It previews the write itself, because a rehearsal would have to fetch the files. The receipt gets the
     title from the card."""
     words, files = values["text"], values["files"]
@@ -268,7 +276,7 @@ def _work_question(words: Mapping[str, str]) -> str:
     return _("Send your work for {assignment}: photos, files or text.", assignment=assignment)
 
 
-async def _open_choices(chat: Chat, values: Values) -> list[Choice]:
+async def _open_choices(chat: Chat, values: object) -> list[Choice]:
     """The assignments that accept work from this student, by due date."""
     accepting = [
         each for each in await chat.lms.assignments() if not (each.questions or _refusal(chat, each))
@@ -296,7 +304,7 @@ async def _open_choices(chat: Chat, values: Values) -> list[Choice]:
     confirm_label=N_("Hand in"),
     collects=True,
 )
-async def submit(chat: Chat, values: Values) -> Reply:
+async def submit(chat: Chat, values: SubmitArgs) -> Reply:
     work = await ready_work(chat, values["files"])
     consent = CONSENT.get()
     shorter = await with_fewer_photos(chat, values["files"]) if consent and consent.only_time else []
@@ -338,7 +346,7 @@ async def submit(chat: Chat, values: Values) -> Reply:
     )
 
 
-def _sent_at(chat: Chat, values: Values) -> datetime | None:
+def _sent_at(chat: Chat, values: SubmitArgs) -> datetime | None:
     return sent_earlier.sent_time(values.get(SENT_AT), chat.calendar)
 
 
