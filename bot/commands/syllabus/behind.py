@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import TypedDict
+
 from bot import arguments
 from bot.arguments import assignment_rules
 from bot.arguments.letter_scales import exact_percent
@@ -11,7 +13,7 @@ from bot.client import Behind
 from bot.commands.syllabus import router
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Tone
-from bot.core.command import STAFF, Option, Values
+from bot.core.command import STAFF, Option
 from bot.core.i18n import N_, _, ngettext, percentage
 from bot.core.messages import Reply
 from bot.replies import NAME_SEARCH, PAGE, button, card, paginate, searched
@@ -20,6 +22,14 @@ from protos.limits import LOW_TOTAL_PERCENT, QUIET_DAYS
 
 TITLES_SHOWN = 3
 QUIET_DAYS_MAX = 365
+
+
+class BehindArgs(TypedDict):
+    section: str | None
+    below: int | None
+    quiet: int | None
+    page: int | None
+    search: str | None
 
 
 @router.command(
@@ -39,7 +49,7 @@ QUIET_DAYS_MAX = 365
     aside=True,
 )
 @by_section("behind")
-async def list_behind(chat: Chat, values: Values) -> Reply:
+async def list_behind(chat: Chat, values: BehindArgs) -> Reply:
     below = LOW_TOTAL_PERCENT if values["below"] is None else values["below"]
     quiet = values["quiet"] or QUIET_DAYS
     students = await chat.lms.behind(below, quiet)
@@ -52,7 +62,7 @@ async def list_behind(chat: Chat, values: Values) -> Reply:
     if not students:
         return card(_("Nobody is falling behind."), rule, buttons=[button(_("Gradebook"), "gradebook")])
     options = [f"{name}={values[name]}" for name in ("below", "quiet") if values[name] is not None]
-    words = values["search"]
+    words = values["search"] or ""
     found = in_name_order(students, lambda each: (each.student_name, each.student), words)
     shown = paginate(sorted(found, key=_urgency), values["page"], "behind", *options, *searched(words))
     return shown.card(

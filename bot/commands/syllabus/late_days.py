@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from typing import TypedDict
 
 from bot import arguments
 from bot.arguments.people import STUDENT, require_instructor, student_name, unknown_student
@@ -22,7 +23,6 @@ from bot.core.command import (
     NotThisArgument,
     Option,
     Present,
-    Values,
 )
 from bot.core.i18n import N_, _, ngettext
 from bot.core.inputs import Input, Kind, Parser
@@ -48,15 +48,26 @@ def _days_or_name(word: str) -> int:
         raise
 
 
-async def preview(chat: Chat, values: Values) -> Reply | None:
+class LateDaysArgs(TypedDict):
+    days: int | None
+    max: int | None
+    section: str | None
+    page: int | None
+    search: str | None
+    student: str | None
+
+
+async def preview(chat: Chat, values: LateDaysArgs) -> Reply | None:
     if not _is_change(values):
         return None
     if chat.role is Role.STUDENT:
         raise BadValue(_("Only instructors can change this. {command} shows it.", command="/latedays"))
-    if values[SECTION.name] is not None:
+    if values["section"] is not None:
         raise BadValue(_("All sections have the same late days. section= only limits the list."))
     if values["student"]:
-        return await _preview_extra(chat, values)
+        if values["max"] is not None or values["days"] is None:
+            raise BadValue(_("max= is the same for all students."))
+        return await _preview_extra(chat, values["student"], values["days"])
     changed = (await _set_budget(chat, values)).item
     budget = changed.rules.late_days
     notified = [_("The students are notified.")] if changed.effects.notified else []
@@ -66,7 +77,7 @@ async def preview(chat: Chat, values: Values) -> Reply | None:
     return card(question, *budget_lines(budget), *await _without_penalty(chat), *notified)
 
 
-async def _present(chat: Chat, values: Values) -> Present | None:
+async def _present(chat: Chat, values: LateDaysArgs) -> Present | None:
     if not chat.roles & INSTRUCTORS or values["student"]:
         return None
     budget = (await chat.lms.course_rules()).late_days
@@ -103,13 +114,13 @@ async def _present(chat: Chat, values: Values) -> Present | None:
     confirms=N_("Asks for confirmation before it changes the definition."),
     label=N_("Late days"),
 )
-async def late_days(chat: Chat, values: Values) -> Reply:
+async def late_days(chat: Chat, values: LateDaysArgs) -> Reply:
     if not _is_change(values):
         return await _show(chat, values)
     buttons = [menu_button("latedays")]
     if values["student"]:
         await student_name(chat, values["student"])
-        granted = await chat.lms.grant_late_days(chat.request_id, values["student"], values["days"])
+        granted = await chat.lms.grant_late_days(chat.request_id, values["student"], values["days"] or 0)
         return saved_card(granted, granted.item.student_name, *_balance(granted.item), buttons=buttons)
     receipt = await _set_budget(chat, values)
     budget = receipt.item.rules.late_days
@@ -123,11 +134,11 @@ def _no_budget() -> BadValue:
     return BadValue(_("No free late days are set for this course.") + " " + example)
 
 
-def _is_change(values: Values) -> bool:
+def _is_change(values: LateDaysArgs) -> bool:
     return values["days"] is not None or values["max"] is not None
 
 
-async def _set_budget(chat: Chat, values: Values) -> Receipt[ChangedRules]:
+async def _set_budget(chat: Chat, values: LateDaysArgs) -> Receipt[ChangedRules]:
     """Sets the budget. A number that the user has not given keeps its value."""
     current = (await chat.lms.course_rules()).late_days
     if values["days"] is None and not current.days:
@@ -139,24 +150,21 @@ async def _set_budget(chat: Chat, values: Values) -> Receipt[ChangedRules]:
     return await chat.lms.set_course_rules(chat.request_id, late_days=budget, dry_run=chat.dry_run)
 
 
-async def _preview_extra(chat: Chat, values: Values) -> Reply:
-    if values["max"] is not None:
-        raise BadValue(_("max= is the same for all students."))
-    days = await _days_of_student(chat, values)
+async def _preview_extra(chat: Chat, student: str, extra: int) -> Reply:
+    days = await _days_of_student(chat, student)
     return card(
         ngettext(
             "Give {student} {count} late day more than the others?",
             "Give {student} {count} late days more than the others?",
-            values["days"],
+            extra,
             student=days.student_name,
         ),
-        facts((_("Free late days"), f"{days.days} → {days.days - days.extra + values['days']}")),
+        facts((_("Free late days"), f"{days.days} → {days.days - days.extra + extra}")),
     )
 
 
-async def _days_of_student(chat: Chat, values: Values) -> LateDays:
+async def _days_of_student(chat: Chat, student: str) -> LateDays:
     """Raises BadValue."""
-    student = values["student"]
     await student_name(chat, student)
     for days in await chat.lms.late_days(student):
         return days
@@ -166,14 +174,14 @@ async def _days_of_student(chat: Chat, values: Values) -> LateDays:
 
 
 @by_section("latedays", unless=["student"])
-async def _show(chat: Chat, values: Values) -> Reply:
+async def _show(chat: Chat, values: LateDaysArgs) -> Reply:
     budget, buttons = (await chat.lms.course_rules()).late_days, [menu_button("assignments")]
     if not budget.days:
         how = [] if chat.role is Role.STUDENT else [_("Example: {example}", example=EXAMPLE)]
         return card(_("No free late days are set for this course."), *how, buttons=buttons)
     if values["student"]:
         require_instructor(chat, values["student"], "/latedays")
-        days = await _days_of_student(chat, values)
+        days = await _days_of_student(chat, values["student"])
         return card(days.student_name, *_balance(days), buttons=buttons)
     balances = await chat.lms.late_days()
     if chat.role is Role.STUDENT:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
+from typing import TypedDict
 
 from bot import arguments
 from bot.arguments.letter_scales import EXAMPLE, parse_scale, scale_lines, scale_text
@@ -12,7 +13,7 @@ from bot.commands.gradebook.open_work import with_open_work
 from bot.commands.routing import menu_button
 from bot.commands.syllabus import router
 from bot.core.blocks import facts
-from bot.core.command import INSTRUCTORS, STAFF, STUDENTS, BadValue, Present, Values
+from bot.core.command import INSTRUCTORS, STAFF, STUDENTS, BadValue, Present
 from bot.core.errors import asking_again
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, Reply, Role
@@ -20,7 +21,12 @@ from bot.replies import button, card, saved_card
 from protos.limits import QUESTION_CHARACTERS_MAX
 
 
-async def preview(chat: Chat, values: Values) -> Reply | None:
+class LettersArgs(TypedDict):
+    round: bool | None
+    scale: str | None
+
+
+async def preview(chat: Chat, values: LettersArgs) -> Reply | None:
     if not _is_change(values):
         return None
     scale = (await _set_scale(chat, values)).item.rules.letters
@@ -34,7 +40,7 @@ async def preview(chat: Chat, values: Values) -> Reply | None:
     )
 
 
-async def _present(chat: Chat, values: Values) -> Present | None:
+async def _present(chat: Chat, values: object) -> Present | None:
     if not chat.roles & INSTRUCTORS:
         return None
     scale = (await chat.lms.course_rules()).letters
@@ -68,7 +74,7 @@ async def _present(chat: Chat, values: Values) -> Present | None:
     confirm=preview,
     confirms=N_("Asks for confirmation before it changes the definition."),
 )
-async def letters(chat: Chat, values: Values) -> Reply:
+async def letters(chat: Chat, values: LettersArgs) -> Reply:
     if not _is_change(values):
         return await _show(chat)
     receipt = await _set_scale(chat, values)
@@ -79,11 +85,11 @@ async def letters(chat: Chat, values: Values) -> Reply:
     )
 
 
-def _is_change(values: Values) -> bool:
+def _is_change(values: LettersArgs) -> bool:
     return values["scale"] is not None or values["round"] is not None
 
 
-async def _set_scale(chat: Chat, values: Values) -> Receipt[ChangedRules]:
+async def _set_scale(chat: Chat, values: LettersArgs) -> Receipt[ChangedRules]:
     if chat.role is Role.STUDENT:
         raise BadValue(_("Only instructors can change this. {command} shows it.", command="/letters"))
     with arguments.blaming("scale"):
@@ -92,7 +98,7 @@ async def _set_scale(chat: Chat, values: Values) -> Receipt[ChangedRules]:
         return await chat.lms.set_course_rules(chat.request_id, letters=scale, dry_run=chat.dry_run)
 
 
-async def _new_scale(chat: Chat, values: Values) -> LetterScale:
+async def _new_scale(chat: Chat, values: LettersArgs) -> LetterScale:
     """The new scale. A part that the user has not given keeps its value. Raises BadValue."""
     words, current = values["scale"], (await chat.lms.course_rules()).letters
     if words is not None and words.lower() in arguments.NONE_WORDS:
