@@ -9,6 +9,7 @@ import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from itertools import filterfalse
+from typing import NotRequired
 
 from bot import arguments
 from bot.chat import Chat
@@ -46,11 +47,11 @@ from bot.core.command import (
     Card,
     NoCard,
     OptionalFiles,
-    Values,
+    Prepared,
 )
 from bot.core.effects import Preview, collecting_previews, report
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
-from bot.core.messages import OutgoingFile, Reply
+from bot.core.messages import FileRef, OutgoingFile, Reply
 from bot.core.references import plain_titles
 from bot.core.score_changes import describe_score_changes
 from bot.replies import card
@@ -64,7 +65,13 @@ _SEND = N_(
 )
 
 
-async def preview_sync(chat: Chat, values: Values) -> Card | NoCard | None:
+class SyncArgs(Prepared):
+    export: str | None
+    file: tuple[FileRef, ...]
+    amendments: NotRequired[str]
+
+
+async def preview_sync(chat: Chat, values: SyncArgs) -> Card | NoCard | None:
     """The card comes also without changes if there is a question, or the user has asked for the list."""
     if values["export"]:
         return None
@@ -89,7 +96,7 @@ async def preview_sync(chat: Chat, values: Values) -> Card | NoCard | None:
     return Card(summary_card(review, targets, chat.calendar.zone.key), prepared)
 
 
-async def _view(chat: Chat, values: Values, review: Review, views: Mapping[str, str]) -> Reply:
+async def _view(chat: Chat, values: SyncArgs, review: Review, views: Mapping[str, str]) -> Reply:
     targets, page = _targets(values), int(views.get(LIST, 1))
     if SHOW not in views:
         return list_card(review, targets, page)
@@ -100,7 +107,7 @@ async def _view(chat: Chat, values: Values, review: Review, views: Mapping[str, 
     return file_card(viewed, targets, page)
 
 
-def amend_sync(values: Values, message: str) -> str | None:
+def amend_sync(values: SyncArgs, message: str) -> str | None:
     """The amendments are the answers, and after them the view, unless that is the summary. A message can have
     an answer in each line."""
     word, _space, rest = message.strip().partition(" ")
@@ -145,7 +152,7 @@ def amend_sync(values: Values, message: str) -> str | None:
     confirms=N_("Shows the changes first, and withdraws nothing without asking."),
     label=N_("Publish a week"),
 )
-async def sync(chat: Chat, values: Values) -> Reply:
+async def sync(chat: Chat, values: SyncArgs) -> Reply:
     """The prepared input tells whether the changes were confirmed, or the withdrawals."""
     if values["export"]:
         return await _export(chat)
@@ -184,11 +191,11 @@ def _progress(chat: Chat) -> Progress:
     return Progress(lambda line: chat.send(card(line)))
 
 
-async def _plan(chat: Chat, folder: Folder, values: Values, progress: Progress) -> Plan:
+async def _plan(chat: Chat, folder: Folder, values: SyncArgs, progress: Progress) -> Plan:
     return await plan_for(folder, chat.lms, chat.calendar, _answers(values), asks=True, progress=progress)
 
 
-async def _folder(chat: Chat, values: Values) -> Folder:
+async def _folder(chat: Chat, values: SyncArgs) -> Folder:
     if not values["file"]:
         raise BadFiles(str(_SEND))
     (file,) = values["file"]
@@ -206,20 +213,20 @@ def _name_of(steps: Sequence[Step]) -> str:
     return hashlib.sha256(json.dumps(named).encode()).hexdigest()
 
 
-def _targets(values: Values) -> list[Target]:
+def _targets(values: SyncArgs) -> list[Target]:
     targets = values.get(PREPARED, "").partition(" ")[2].partition("\n")[0]
     return [Target(*each) for each in json.loads(targets or "[]")]
 
 
-def _review(values: Values) -> Review | None:
+def _review(values: SyncArgs) -> Review | None:
     return decoded(values.get(PREPARED, "").partition("\n")[2])
 
 
-def _answers(values: Values) -> list[Answer]:
+def _answers(values: SyncArgs) -> list[Answer]:
     return [each for each in _amendments(values) if each.verb not in {LIST, SHOW}]
 
 
-def _amendments(values: Values) -> list[Answer]:
+def _amendments(values: SyncArgs) -> list[Answer]:
     return [Answer(*each) for each in json.loads(values.get(AMENDMENTS, "[]"))]
 
 
