@@ -8,6 +8,7 @@ import unicodedata
 from collections.abc import Sequence, Set
 from dataclasses import replace
 from functools import partial
+from typing import TypedDict
 
 from bot import arguments
 from bot.arguments.people import require_student, student_names
@@ -43,12 +44,12 @@ from bot.core.command import (
     Card,
     Choice,
     OptionalFiles,
-    Values,
+    Prepared,
 )
 from bot.core.effects import with_digest
 from bot.core.errors import BadArgument, asking_again
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
-from bot.core.messages import Button, Reply, Role
+from bot.core.messages import Button, FileRef, Reply, Role
 from bot.core.naming import People
 from bot.core.richtext import Content
 from bot.replies import NAME_SEARCH, PAGE, button, card, paginate, read_page, saved_card, searched
@@ -72,6 +73,13 @@ _SEPARATOR = re.compile(r"(?:(?<!\s)\s+)?[,;\n]\s*")
 _TEAM_COLUMNS = ("team", "group", "teamname", "groupname", "gruppe", "gruppenname", "groups", "gruppen")
 
 
+class TeamsArgs(TypedDict):
+    assignment: str | None
+    page: int | None
+    section: str | None
+    search: str | None
+
+
 @router.command(
     "teams",
     N_("list teams"),
@@ -85,13 +93,13 @@ _TEAM_COLUMNS = ("team", "group", "teamname", "groupname", "gruppe", "gruppennam
     label=N_("Teams"),
 )
 @by_section("teams")
-async def list_teams(chat: Chat, values: Values) -> Reply:
+async def list_teams(chat: Chat, values: TeamsArgs) -> Reply:
     wanted = values["assignment"] or ""
     details = []
     if wanted:
         assignment = await find_assignment(chat, wanted)
         details = [assignment.label, *team_size(assignment)]
-    instructor, words = chat.role is Role.INSTRUCTOR, values[NAME_SEARCH.name]
+    instructor, words = chat.role is Role.INSTRUCTOR, values["search"]
     of = [wanted] if wanted else []
     if words:
         found = [team for team in await chat.lms.teams(wanted) if _has_member(team, words)]
@@ -139,11 +147,16 @@ def _has_member(team: Team, words: str) -> bool:
     return any(fit(words, name) for each in team.members for name in (each.display_name, each.username))
 
 
-async def _assignment_choices(chat: Chat, values: Values) -> list[Choice]:
+async def _assignment_choices(chat: Chat, values: object) -> list[Choice]:
     """The assignments for which students can form teams."""
     found = await chat.lms.assignments(counts=False)
     allowed = [each for each in found if each.team_max > 1]
     return arguments.item_choices(allowed, _("There is no assignment for which students can form teams."))
+
+
+class TeamArgs(TypedDict):
+    assignment: str
+    partners: str
 
 
 @router.command(
@@ -167,7 +180,7 @@ async def _assignment_choices(chat: Chat, values: Values) -> list[Choice]:
     lists=("assignments",),
     label=N_("Form a team"),
 )
-async def change_team(chat: Chat, values: Values) -> Reply:
+async def change_team(chat: Chat, values: TeamArgs) -> Reply:
     """`/team A1 linus` invites; the buttons `/team T1 join` and `/team T1 leave` answer an invitation."""
     item, words = values["assignment"], values["partners"]
     if item.startswith("A"):
@@ -189,7 +202,13 @@ async def _names_nobody(chat: Chat, words: str) -> bool:
     return bool(id_of(words, await items_of(chat, "A")))
 
 
-async def preview_teams(chat: Chat, values: Values) -> Card:
+class SetTeamsArgs(Prepared):
+    assignment: str
+    teams: str | None
+    file: tuple[FileRef, ...]
+
+
+async def preview_teams(chat: Chat, values: SetTeamsArgs) -> Card:
     assignment = await find_changeable(chat, values["assignment"])
     sheet = None
     if values["file"]:
@@ -246,7 +265,7 @@ async def preview_teams(chat: Chat, values: Values) -> Card:
     confirm=preview_teams,
     label=N_("Set teams"),
 )
-async def set_teams(chat: Chat, values: Values) -> Reply:
+async def set_teams(chat: Chat, values: SetTeamsArgs) -> Reply:
     receipt = await _send_teams(chat, values[PREPARED])
     assignment_id = values["assignment"]
     assignment = await chat.lms.assignment(assignment_id)
@@ -264,7 +283,7 @@ async def _send_teams(chat: Chat, change: str) -> Receipt[tuple[Team, ...]]:
 
 
 async def _read_teams(
-    chat: Chat, values: Values, sheet: Sheet | None
+    chat: Chat, values: SetTeamsArgs, sheet: Sheet | None
 ) -> tuple[Sequence[Sequence[str]], int | None]:
     """The members of each team, or the size up to which students can form teams. Raises LmsError, so that
     the bot asks for the teams again, and BadFiles."""
