@@ -405,7 +405,7 @@ def using_locale(state: ChatState) -> Iterator[None]:
     """Use the chat's language and time zone until the block ends, also in tasks that are started in it."""
     with (
         using_language(state.settings.language, state.language),
-        using_time_zone(state.time_zone, beside_course=bool(state.browser_zone)),
+        using_time_zone(state.time_zone, knows_browser=bool(state.browser_zone)),
     ):
         yield
 
@@ -413,4 +413,4 @@ def using_locale(state: ChatState) -> Iterator[None]:
 def set_locale(state: ChatState) -> None:
     """Switch to changed settings within `using_locale`."""
     set_language(state.settings.language, state.language)
-    set_time_zone(state.time_zone, beside_course=bool(state.browser_zone))
+    set_time_zone(state.time_zone, knows_browser=bool(state.browser_zone))

@@ -13,7 +13,7 @@ from babel.dates import get_day_names, get_month_names
 from bot.core.blocks import When
 from bot.core.command import Arg, BadValue
 from bot.core.date_phrases import BEGINNING_OF_DAY, END_OF_DAY, corrected, is_date, read_date, read_span
-from bot.core.i18n import LazyText, _, current_language, ngettext, shows_course_time, time_zone
+from bot.core.i18n import LazyText, _, current_language, knows_browser_zone, ngettext, time_zone
 from bot.core.inputs import Input, Kind
 from bot.core.phrases import shorten
 
@@ -123,7 +123,7 @@ class Calendar:
     def _course_time(self, moment: datetime) -> str:
         """Empty unless the chat is in a browser whose clock differs from the course's at that moment."""
         there = self._local(moment, self.course_zone)
-        if not shows_course_time() or there.utcoffset() == self._local(moment).utcoffset():
+        if not knows_browser_zone() or there.utcoffset() == self._local(moment).utcoffset():
             return ""
         weekday = get_day_names("abbreviated", "stand-alone", current_language())[there.weekday()]
         return _("course time: {time}", time=f"{weekday} {there:%H:%M}")

@@ -102,17 +102,17 @@ def using_language(*wanted: str) -> AbstractContextManager[None]:
     return using(_language, _first_supported(wanted))
 
 
-def set_time_zone(name: str, *, beside_course: bool = False) -> None:
-    """`name` is one of the tz database; empty for the default. With `beside_course`, deadlines also have the
-    course's time."""
-    _time_zone.set((name, beside_course))
+def set_time_zone(name: str, *, knows_browser: bool = False) -> None:
+    """`name` is one of the tz database; empty for the default. `knows_browser`: the chat's page has named
+    its zone, which need not be this one."""
+    _time_zone.set((name, knows_browser))
 
 
-def using_time_zone(name: str, *, beside_course: bool = False) -> AbstractContextManager[None]:
-    return using(_time_zone, (name, beside_course))
+def using_time_zone(name: str, *, knows_browser: bool = False) -> AbstractContextManager[None]:
+    return using(_time_zone, (name, knows_browser))
 
 
-def shows_course_time() -> bool:
+def knows_browser_zone() -> bool:
     return _time_zone.get()[1]
 
 
@@ -123,7 +123,7 @@ def time_zone(default: ZoneInfo) -> ZoneInfo:
 
 def _in_figures(moment: datetime) -> str:
     """In UTC, as the nodes write it. A browser has only its own clock."""
-    if shows_course_time():
+    if knows_browser_zone():
         with suppress(OverflowError):
             return f"{moment.astimezone(time_zone(ZoneInfo('UTC'))):%Y-%m-%d %H:%M %Z}"
     return f"{moment:%Y-%m-%d %H:%M UTC}"

@@ -20,7 +20,16 @@ from bot.commands.routing import menu_button
 from bot.core.blocks import Facts, Listing, Row, facts, rearranged
 from bot.core.chat_state import Settings
 from bot.core.command import EVERYONE, SIGNED_IN, Arg, BadValue, Option, Present
-from bot.core.i18n import LANGUAGES, N_, AnyText, LazyText, _, current_language, words_in_all_languages
+from bot.core.i18n import (
+    LANGUAGES,
+    N_,
+    AnyText,
+    LazyText,
+    _,
+    current_language,
+    knows_browser_zone,
+    words_in_all_languages,
+)
 from bot.core.inputs import Input, Kind
 from bot.core.messages import Button, Reply, Role
 from bot.core.phrases import not_a_choice, shorten
@@ -317,12 +326,12 @@ async def change_settings(chat: Chat, values: SettingsArgs) -> Reply:
     before = chat.settings
     changed = _changed(before, values)
     if changed.time_zone == _COURSE:
-        changed = replace(changed, time_zone=chat.calendar.course_zone.key if chat.browser_zone else "")
+        changed = replace(changed, time_zone=chat.calendar.course_zone.key if knows_browser_zone() else "")
     # First, because the reply has to be in the new language.
     chat.change_settings(changed)
     headline = _("Settings of this chat") if changed == before else _("Changed the settings of this chat")
     mail_lines, mail_buttons = await _mail_setting(chat)
-    shown, steps = _facts(chat, changed), _next_steps(chat, changed)
+    shown, steps = _facts(chat, changed), _next_steps(changed)
     rows = [
         Row(fact.label, [fact.value.plain], actions=[step] if step else [], action_label=verb)
         for fact, step, verb in zip(shown.facts, steps, _verbs(changed), strict=True)
@@ -369,7 +378,7 @@ def _facts(chat: Chat, settings: Settings) -> Facts:
             _("{name} (now {now})", name=zone, now=now)
             if settings.time_zone
             else _("{name}, as in this browser (now {now})", name=zone, now=now)
-            if chat.browser_zone
+            if knows_browser_zone()
             else _("{name}, as for the course (now {now})", name=zone, now=now),
         ),
         (_("Muted"), muted) if muted else (_("Notifications"), _("all are on")),
@@ -394,7 +403,7 @@ def _changed(settings: Settings, values: SettingsArgs) -> Settings:
     )
 
 
-def _next_steps(chat: Chat, settings: Settings) -> Sequence[Button | None]:
+def _next_steps(settings: Settings) -> Sequence[Button | None]:
     """One for each of `_facts`. Another time zone has to be typed."""
     other = _other_language()
     switches = [
@@ -412,7 +421,7 @@ def _next_steps(chat: Chat, settings: Settings) -> Sequence[Button | None]:
     ]
     language, *others = (button(label, "settings", option) for label, option in switches)
     to_browser = button(_("Use this browser's time zone"), "settings", "zone=auto")
-    return [language, to_browser if settings.time_zone and chat.browser_zone else None, *others]
+    return [language, to_browser if settings.time_zone and knows_browser_zone() else None, *others]
 
 
 def _verbs(settings: Settings) -> list[str]:

@@ -35,7 +35,8 @@ def parsed(command: Command, name: str, word: str) -> object:
         ("digest", "off", ""),
         ("zone", "europe/berlin", "Europe/Berlin"),
         ("zone", "America/New York", "America/New_York"),
-        ("zone", "course", ""),
+        ("zone", "course", "course"),
+        ("zone", "auto", ""),
         ("language", "DE", "de"),
         ("language", "german", "de"),
         ("language", "Deutsch", "de"),
@@ -46,7 +47,7 @@ def parsed(command: Command, name: str, word: str) -> object:
         ("mute", "Nichts", ()),
         ("quiet", "aus", ("", "")),
         ("digest", "aus", ""),
-        ("zone", "kurs", ""),
+        ("zone", "kurs", "course"),
         ("mute", "grades, materials", ("materials", "grades")),
     ],
 )
