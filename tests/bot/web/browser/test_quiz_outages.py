@@ -30,11 +30,11 @@ SERVER_AHEAD = """async () => {
 
 @pytest_asyncio.fixture(loop_scope="module")
 async def site(browser, tmp_path):
-    """The nodes' clock and the bot's are ahead by `site.ahead[0]`."""
-    ahead = [timedelta()]
-    async with seated(lambda: datetime.now(UTC) + ahead[0]) as classroom:
+    """The nodes' clock and the bot's are ahead by `site.ahead[0]`. The nodes' is behind until `publish`."""
+    ahead, behind = [timedelta()], [timedelta(minutes=1)]
+    async with seated(lambda: datetime.now(UTC) + ahead[0] - behind[0]) as classroom:
         site = Site(browser, classroom, tmp_path)
-        site.ahead = ahead
+        site.ahead, site.behind = ahead, behind
         await site.start(clock=lambda: time.time() + ahead[0].total_seconds())
         try:
             async with site.visitors:
@@ -43,10 +43,17 @@ async def site(browser, tmp_path):
             await site.stop()
 
 
+async def publish(site, grace) -> None:
+    """A minute ago. The server dates requests back by a second, and the nodes believe no time before the
+    assignment existed."""
+    await grace.press("Confirm")
+    site.behind[0] = timedelta()
+
+
 async def opened(site, change: str = "") -> Tab:
     grace = site.grace = await site.other("grace")
     await grace.say("/newquiz Raft +1h", files=[await grace.upload("q.txt", QUESTIONS)])
-    await grace.press("Confirm")
+    await publish(site, grace)
     if change:
         await grace.say(f"/changeassignment A1 {change}")
         await grace.say("yes")
@@ -352,7 +359,7 @@ async def test_the_first_late_change_needs_consent_on_the_page_and_in_the_chat(s
 async def test_work_that_waited_for_the_server_counts_if_its_time_is_accepted(site, rule, closes_tab):
     grace = await site.other("grace")
     await grace.say(f"/newassignment Essay 10 +1h {rule} Write.")
-    await grace.press("Confirm")
+    await publish(site, grace)
     ada = await site.open("ada", **PHONE)
     ada.failures_allowed = "ERR_|40|50"
     await site.stop()
