@@ -1196,6 +1196,7 @@ class MoveFiles(_message.Message):
     FETCHED_FIELD_NUMBER: _builtins.int
     END_ROUND_FIELD_NUMBER: _builtins.int
     LEAVE_FIELD_NUMBER: _builtins.int
+    MARK_FIELD_NUMBER: _builtins.int
     to_bucket: _builtins.str
     """Files belong in the bucket. Their objects get this prefix, unless the course has one."""
     to_folders: _builtins.bool
@@ -1209,6 +1210,8 @@ class MoveFiles(_message.Message):
     def stored(self) -> _containers.RepeatedCompositeFieldContainer[Global___BucketObject]:
         """These chunks leave the folders."""
 
+    @_builtins.property
+    def mark(self) -> Global___BucketMark: ...
     def __init__(
         self,
         *,
@@ -1218,14 +1221,46 @@ class MoveFiles(_message.Message):
         fetched: _builtins.bytes = ...,
         end_round: _builtins.bool = ...,
         leave: _builtins.bool = ...,
+        mark: Global___BucketMark | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["mark", b"mark"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["end_round", b"end_round", "fetched", b"fetched", "leave", b"leave", "stored", b"stored", "to_bucket", b"to_bucket", "to_folders", b"to_folders"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["end_round", b"end_round", "fetched", b"fetched", "leave", b"leave", "mark", b"mark", "stored", b"stored", "to_bucket", b"to_bucket", "to_folders", b"to_folders"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___MoveFiles: _TypeAlias = MoveFiles  # noqa: Y015
+
+@_typing.final
+class BucketMark(_message.Message):
+    """The leader is about to store a mark, by which copies of a course notice each other."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NAME_FIELD_NUMBER: _builtins.int
+    GONE_FIELD_NUMBER: _builtins.int
+    FOUND_OTHER_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
+    found_other: _builtins.bool
+    """The bucket has a mark of another copy."""
+    @_builtins.property
+    def gone(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Earlier marks that the bucket no longer has."""
+
+    def __init__(
+        self,
+        *,
+        name: _builtins.str = ...,
+        gone: _abc.Iterable[_builtins.str] | None = ...,
+        found_other: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["found_other", b"found_other", "gone", b"gone", "name", b"name"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___BucketMark: _TypeAlias = BucketMark  # noqa: Y015
 
 @_typing.final
 class PutFile(_message.Message):

@@ -11031,7 +11031,7 @@ class MoveFilesResponse(_message.Message):
     BUCKET_FIELD_NUMBER: _builtins.int
     PREFIX_FIELD_NUMBER: _builtins.int
     FAILURE_FIELD_NUMBER: _builtins.int
-    RECOVERED_FIELD_NUMBER: _builtins.int
+    SHARED_FIELD_NUMBER: _builtins.int
     to_bucket: _builtins.bool
     """Where new files go."""
     bytes_left: _builtins.int
@@ -11042,8 +11042,8 @@ class MoveFilesResponse(_message.Message):
     """Of the course's objects; empty if it uses no bucket."""
     failure: _builtins.str
     """Why the probe has failed."""
-    recovered: _builtins.bool
-    """After a recovery, no object is deleted until a move is started."""
+    shared: _builtins.bool
+    """Another copy of the course may use the same objects. None is deleted until a move is started."""
     def __init__(
         self,
         *,
@@ -11052,11 +11052,11 @@ class MoveFilesResponse(_message.Message):
         bucket: _builtins.str = ...,
         prefix: _builtins.str = ...,
         failure: _builtins.str = ...,
-        recovered: _builtins.bool = ...,
+        shared: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["bucket", b"bucket", "bytes_left", b"bytes_left", "failure", b"failure", "prefix", b"prefix", "recovered", b"recovered", "to_bucket", b"to_bucket"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["bucket", b"bucket", "bytes_left", b"bytes_left", "failure", b"failure", "prefix", b"prefix", "shared", b"shared", "to_bucket", b"to_bucket"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

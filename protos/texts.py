@@ -34,8 +34,8 @@ TEXTS: Mapping[str, str] = {
         "cluster.toml"
     ),
     "BUCKET_SHARED": (
-        "since the recovery, nothing is deleted in the bucket, not even by an erasure: if the old cluster is "
-        "gone for good, run lmsctl move-files --to bucket --only-copy"
+        "another copy of this course may use the bucket, so nothing is deleted there, not even by an "
+        "erasure: if that copy is gone for good, run lmsctl move-files --to bucket --only-copy"
     ),
     "OBJECTS_LOST": (
         "objects in the bucket are missing or damaged, and the node's log names them: see “Lost objects” in "

@@ -2,7 +2,7 @@
 
 Each chat is one row, with its state (bot.core.chat_state.ChatState) as a JSON document. The position in the
 event stream has a table of its own, because the notifier writes it. The cluster has a copy of sessions,
-settings and positions (bot.standby).
+settings and positions (bot.state.standby).
 """
 
 from __future__ import annotations
@@ -129,7 +129,7 @@ CREATE TABLE unfinished (
     UNIQUE (adapter, chat, messages)
 );
 """,
-    # For bot.history, bot.standby and bot.adapters.web.
+    # For `history`, `standby` and bot.adapters.web.
     """
 CREATE TABLE message (
     id INTEGER PRIMARY KEY,

@@ -10,6 +10,7 @@ from functools import partial
 from hashlib import sha256
 
 from lms_cluster.api.limits import Deadline
+from lms_cluster.bucket.marks import Marks
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.errors import LmsError
 from lms_cluster.node.replication import Proposer, Reader
@@ -79,12 +80,14 @@ class Moves:
         if request.probe:
             response.failure = await bucket.probe()
         if request.start:
+            if self.reader.read_now(current_use).is_shared:
+                await Marks(self.reader, self.proposer).forget_copies()
             prefix = f"{ROOT}{secrets.token_hex(8)}/"
             await self.propose(MoveFiles(to_bucket=prefix) if to_bucket else MoveFiles(to_folders=True))
         use, response.bytes_left = await self.reader.read(
             lambda: (current_use(), bytes_to_move(to_bucket=to_bucket))
         )
-        response.prefix, response.to_bucket, response.recovered = use.prefix, use.is_target, use.is_shared
+        response.prefix, response.to_bucket, response.shared = use.prefix, use.is_target, use.is_shared
         return response
 
     async def propose(self, step: MoveFiles) -> None:

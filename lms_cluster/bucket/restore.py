@@ -33,10 +33,10 @@ def restore_into(config: BucketConfig, members: Membership, backup: Backup) -> l
             while token:
                 page, token = client.page(use.prefix, token)
                 stored |= page
-            if use.prefix + IN_USE in stored:
+            if marks := ", ".join(name for name in stored if name.startswith(use.prefix + IN_USE)):
                 raise StorageFailed(
                     "a course with these addresses has already run from this backup. To add this node to it, "
-                    f"start it with an empty folder. If that course is gone, delete {use.prefix}{IN_USE} in "
+                    f"start it with an empty folder. If that course is gone, delete {marks} in "
                     "the bucket. For a second course, use other ports"
                 )
             return _store(client, use, backup, stored)

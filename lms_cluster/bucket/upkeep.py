@@ -11,6 +11,7 @@ from functools import partial
 import structlog
 from peewee import chunked
 
+from lms_cluster.bucket import marks
 from lms_cluster.bucket.moves import Moves
 from lms_cluster.classroom.people.erased_users import last_erasure
 from lms_cluster.errors import LmsError, translatable
@@ -33,7 +34,7 @@ _log = structlog.get_logger(__name__)
 
 @dataclass(eq=False, repr=False)
 class BucketUpkeep:
-    """`watch` and `lead` run until cancelled. The state is the queue, so a new leader needs no hand-over."""
+    """The public methods run until cancelled. The state is the queue, so a new leader needs no hand-over."""
 
     reader: Reader
     proposer: Proposer
@@ -42,6 +43,7 @@ class BucketUpkeep:
     def __post_init__(self) -> None:
         self._bucket = self.reader.contents.bucket
         self._moves = Moves(self.reader, self.proposer)
+        self._marks = marks.Marks(self.reader, self.proposer)
 
     async def watch(self) -> None:
         """Starts and ends the alarms, also while nobody needs a file."""
@@ -64,6 +66,14 @@ class BucketUpkeep:
                         if None in (await self.reader.contents.copies([key])).values():
                             break
             await asyncio.sleep(POLL_SECONDS)
+
+    async def mark(self) -> None:
+        while True:
+            await asyncio.sleep(POLL_SECONDS)
+            while self.proposer.leads and self.reader.read_now(current_use).prefix:
+                with suppress(LmsError):
+                    await self._marks.renew()
+                await asyncio.sleep(marks.MARK_SECONDS)
 
     async def lead(self) -> None:
         while True:
@@ -115,8 +125,7 @@ class BucketUpkeep:
         await asyncio.sleep(STRAGGLER_SECONDS)
         await self._sweep()
         if self._goes_on(False):
-            await self._bucket.delete(self.reader.read_now(current_use).prefix + IN_USE)
-            await self._moves.propose(MoveFiles(leave=True))
+            await self._marks.leave()
 
     async def _sweep(self) -> None:
         """Deletes the objects that no chunk needs, and reports those that are missing.
@@ -127,8 +136,6 @@ class BucketUpkeep:
         await self._moves.propose(MoveFiles(end_round=True))
         if not (use := self.reader.read_now(current_use)).prefix:
             return
-        if not await self._bucket.sizes(use.prefix + IN_USE):
-            await self._bucket.put(use.prefix + IN_USE, b"A course has run with this prefix.\n")
         deleted = 0
         for digit in "0123456789abcdef":
             needed = await self.reader.read(partial(objects_from, digit))
@@ -141,6 +148,10 @@ class BucketUpkeep:
                 for name in sizes.keys() - needed.keys()
                 if (key := use.earlier_chunk(name)) and key not in lost
             ]
+            if unneeded and not deleted:
+                await self._marks.wait_for_copies()
+            if unneeded and not await self._marks.renew():
+                return
             for names in chunked(unneeded, AT_ONCE):
                 await asyncio.gather(*map(self._bucket.delete, names))
             deleted += len(unneeded)

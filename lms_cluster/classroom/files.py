@@ -87,11 +87,15 @@ def move_files(data: MoveFiles, context: ApplyContext) -> lms.PostResponse:
     elif data.fetched and bucket_chunks.objects_of([sha256(data.fetched).digest()]):
         _store_chunk(data.fetched)
     elif data.to_bucket:
-        bucket_chunks.save_use(bucket_chunks.Use(use.prefix or data.to_bucket, use.round + 1, is_target=True))
+        prefix = use.prefix or data.to_bucket
+        bucket_chunks.save_use(bucket_chunks.Use(prefix, use.round + 1, is_target=True, marks=use.marks))
     elif data.to_folders:
         bucket_chunks.save_use(use._replace(is_target=False, is_shared=False))
     elif data.end_round:
         bucket_chunks.save_use(use._replace(round=use.round + 1))
+    elif data.mark.name:
+        marks = " ".join(each for each in (*use.marks.split(), data.mark.name) if each not in data.mark.gone)
+        bucket_chunks.save_use(use._replace(marks=marks, is_shared=use.is_shared or data.mark.found_other))
     elif data.leave and not (use.is_target or bucket_chunks.bytes_to_move(to_bucket=False)):
         bucket_chunks.save_use(use._replace(prefix=""))
     return context.accepted()

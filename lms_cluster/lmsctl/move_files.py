@@ -16,13 +16,19 @@ from protos.problems import DISK_LOW, DISK_LOW_BYTES, in_english
 
 POLL_SECONDS = 2.0
 STALLED_SECONDS = 30.0
-OBSTACLES = {DISK_LOW, Alarm.BUCKET_DOWN.value, Alarm.OBJECTS_LOST.value, Alarm.FILES_DAMAGED.value}
+OBSTACLES = {
+    DISK_LOW,
+    Alarm.BUCKET_DOWN.value,
+    Alarm.BUCKET_SHARED.value,
+    Alarm.OBJECTS_LOST.value,
+    Alarm.FILES_DAMAGED.value,
+}
 
 
 def add_commands(areas: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
     command = areas.add_parser("move-files", help="move the course's files into an S3 bucket, or back")
     command.add_argument("--to", required=True, choices=("bucket", "nodes"), help="where they go")
-    command.add_argument("--only-copy", action="store_true", help="after a recovery: the old cluster is gone")
+    command.add_argument("--only-copy", action="store_true", help="every other copy of the course is gone")
     command.set_defaults(run=_run)
 
 
@@ -39,16 +45,16 @@ def move_files(config: ClusterConfig, *, to_bucket: bool, is_only_copy: bool = F
     if older := [node for node, view in views.items() if view and view.rules_version < BUCKET_VERSION]:
         raise CommandFailed(f"upgrade {', '.join(older)} first; nothing was changed")
     state = client.move_files(lms.MoveFilesRequest(to_bucket=to_bucket))
-    if state.recovered and not is_only_copy:
+    if state.shared and not is_only_copy:
         raise CommandFailed(
-            "this cluster was recovered, and would delete files of the old one. If that is gone for good, "
-            "add --only-copy; nothing was changed"
+            "this would delete files that another copy of the course may need, such as the cluster before a "
+            "recovery. If that is gone for good, add --only-copy; nothing was changed"
         )
     if state.to_bucket != to_bucket:
         for node_id, view in views.items():
             if obstacle := _obstacle(config, client, view, state):
                 raise CommandFailed(f"{node_id} {obstacle}; nothing was changed")
-    if state.to_bucket != to_bucket or state.recovered:
+    if state.to_bucket != to_bucket or state.shared:
         client.move_files(lms.MoveFilesRequest(to_bucket=to_bucket, start=True))
         print("The move has begun. It goes on if you end this command; run it again to see the progress.")
     state = _wait(client, to_bucket)

@@ -482,6 +482,7 @@ class Services:
             "test runs": self.runners.watch,
             "mail": mailer.run,
             "watch of the bucket": bucket.watch,
+            "marks in the bucket": bucket.mark,
             "work on the bucket": bucket.lead,
             "uploads": UploadCleaner(self.reader, proposer, clock).run,
         }

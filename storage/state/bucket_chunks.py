@@ -15,11 +15,13 @@ from storage.state.sets import tuples, values
 
 ROOT: Final = "homeroom/"
 """The names of all objects begin with it."""
-IN_USE: Final = "in-use"
-"""This object shows that a course has run with its prefix."""
+IN_USE: Final = "in-use-"
+"""Begins the name of a mark, which shows that a course has run with its prefix."""
 _NAME: Final = re.compile(r"([0-9a-f]{64})\.([1-9][0-9]{0,17})")
 _use = CompiledStatement(
-    BucketUse.select(BucketUse.prefix, BucketUse.round, BucketUse.is_target, BucketUse.is_shared)
+    BucketUse.select(
+        BucketUse.prefix, BucketUse.round, BucketUse.is_target, BucketUse.is_shared, BucketUse.marks
+    )
 )
 _round = CompiledStatement(Chunk.select(Chunk.bucket_round).where(Chunk.sha256 == PARAMETER))
 
@@ -31,6 +33,7 @@ class Use(NamedTuple):
     round: int = 0
     is_target: bool = False
     is_shared: bool = False
+    marks: str = ""
 
     def name_of(self, key: bytes, round_: int = 0) -> str:
         """The chunk's object, by default in the current round."""
@@ -43,8 +46,8 @@ class Use(NamedTuple):
 
 
 def current_use() -> Use:
-    prefix, round_, is_target, is_shared = _use.first() or Use()
-    return Use(prefix, round_, bool(is_target), bool(is_shared))
+    prefix, round_, is_target, is_shared, marks = _use.first() or Use()
+    return Use(prefix, round_, bool(is_target), bool(is_shared), marks)
 
 
 def save_use(use: Use) -> None:

@@ -39,7 +39,9 @@ class BucketUse(BaseModel):
     is_target = BooleanField()
     """Whether files belong in the bucket, not in the nodes' folders."""
     is_shared = BooleanField()
-    """After a recovery, which may have made a copy of a running course. Then no object is deleted."""
+    """Another copy of the course was seen, or a recovery may have made one. Then no object is deleted."""
+    marks = impersonal(TextField())
+    """Its marks that may be in the bucket, the oldest first, with spaces between them."""
 
     class Meta:
         since = 12

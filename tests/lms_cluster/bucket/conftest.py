@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from lms_cluster.bucket import upkeep
+from lms_cluster.bucket import marks, upkeep
 from lms_cluster.bucket.client import BucketClient
 from lms_cluster.config import BucketConfig
 from lms_cluster.lmsctl import move_files
@@ -40,6 +40,8 @@ async def course(
     for name in ("POLL_SECONDS", "MOVE_SECONDS", "STRAGGLER_SECONDS"):
         monkeypatch.setattr(upkeep, name, 0.1)
     monkeypatch.setattr(upkeep, "WATCH_SECONDS", 1.0)
+    monkeypatch.setattr(marks, "MARK_SECONDS", 0.5)
+    monkeypatch.setattr(marks, "ANSWER_SECONDS", 0.1)
     monkeypatch.setattr(move_files, "POLL_SECONDS", 0.1)
     monkeypatch.setattr(file_upkeep, "TIDY_SECONDS", 2.0)
     course = Course(tmp_path / "course", settings)

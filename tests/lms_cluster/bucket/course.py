@@ -15,7 +15,7 @@ from lms_cluster.bucket.client import BucketClient
 from lms_cluster.config import BucketConfig, write_config
 from lms_cluster.lmsctl.move_files import move_files
 from protos import lms_pb2 as lms
-from storage.state.bucket_chunks import Use, current_use
+from storage.state.bucket_chunks import IN_USE, Use, current_use
 from tests import programs
 from tests.lms_cluster.cluster import CHUNK, RunningCluster, eventually
 from tests.s3_server import as_table
@@ -97,6 +97,9 @@ class Course(RunningCluster):
 
     def objects(self, bucket: BucketClient) -> list[str]:
         return sorted(name for name in bucket.page(self.use().prefix)[0] if "." in name)
+
+    def marks(self, bucket: BucketClient) -> set[str]:
+        return set(bucket.page(self.use().prefix + IN_USE)[0])
 
     def in_bucket(self, bucket: BucketClient) -> list[str]:
         return [Path(name).stem for name in self.objects(bucket)]

@@ -262,7 +262,7 @@ async def test_a_backup_has_the_objects_and_is_restored_beside_the_running_cours
         await course.erase("linus")
         await until(lambda: course.in_bucket(bucket) == digests(kept, later))
         if has_bucket:
-            await until(lambda: trial.use().round > 2)  # its second sweep has begun
+            await until(lambda: trial.use().round > 2 and trial.marks(bucket))  # in its second sweep
             assert (trial.on_disks(), trial.in_bucket(bucket)) == ([], digests(kept, erased))
             await trial.stop_node("n3")
             assert "has already run" in await trial.restore(backup, "n3", status=1)
@@ -293,7 +293,7 @@ async def test_a_recovered_copy_deletes_nothing_until_it_is_the_only_one(
         await copy.alerts("bucket_shared")
         await copy.check_downloads()
         assert "--only-copy" in await copy.lmsctl("move-files", "--to", "nodes", status=1)
-        assert (copy.use(), bucket.get(of_old_cluster)) == (use, b"handed in there")
+        assert (copy.use().round, bucket.get(of_old_cluster)) == (use.round, b"handed in there")
         await copy.lmsctl("move-files", "--to", "bucket", "--only-copy")
         await until(lambda: copy.in_bucket(bucket) == digests(earlier))
         await copy.alerts("bucket_shared", expected=False)

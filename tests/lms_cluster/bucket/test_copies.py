@@ -1,0 +1,94 @@
+"""Copies of a course's data folders have its prefix, and must not delete its files."""
+
+from __future__ import annotations
+
+import shutil
+from dataclasses import replace
+
+import pytest
+
+from lms_cluster.bucket import marks
+from lms_cluster.bucket.upkeep import BucketUpkeep
+from lms_cluster.node.data_dir import recover_alone
+from protos import lms_pb2 as lms
+from tests.lms_cluster.bucket.course import Course, digests, until
+from tests.lms_cluster.cluster import NODES
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.fixture
+def sweeps(monkeypatch):
+    """Those that are running."""
+    running, sweep = set(), BucketUpkeep._sweep
+
+    async def noted(upkeep):
+        running.add(upkeep)
+        try:
+            await sweep(upkeep)
+        finally:
+            running.remove(upkeep)
+
+    monkeypatch.setattr(BucketUpkeep, "_sweep", noted)
+    return running
+
+
+def copy_folders(source, target):
+    for node_id in NODES:
+        shutil.rmtree(target / node_id, ignore_errors=True)
+        shutil.copytree(source / node_id, target / node_id)
+
+
+async def restart(course, source, target):
+    await course.stop()
+    copy_folders(source, target)
+    course._channels.clear()
+    await course.start()
+
+
+async def test_an_earlier_copy_keeps_the_files_of_a_course_that_is_down(
+    course, bucket, tmp_path, sweeps, monkeypatch
+):
+    await course.move("bucket")
+    earlier = await course.hand_in("ada")
+    await restart(course, course.folder, tmp_path / "earlier")
+    later = await course.hand_in("linus")
+    before = course.marks(bucket)
+    await course.new_assignment()
+    await until(lambda: course.marks(bucket) - before)
+    assert not course.use().is_shared
+    with monkeypatch.context() as patch:
+        patch.setattr("lms_cluster.bucket.upkeep.SWEEP_SECONDS", 0)
+        patch.setattr(BucketUpkeep, "mark", BucketUpkeep.watch)  # so that a sweep comes first
+        await restart(course, tmp_path / "earlier", course.folder)
+        await course.alerts("bucket_shared")
+    await until(lambda: not sweeps)
+    assert set(course.in_bucket(bucket)) >= set(digests(earlier, later))
+    assert "--only-copy" in await course.lmsctl("move-files", "--to", "nodes", status=1)
+
+    await course.lmsctl("move-files", "--to", "nodes", "--only-copy")
+    await course.alerts("bucket_shared", expected=False)
+    assert bucket.page("homeroom/")[0] == {}
+
+
+async def test_a_copy_that_believes_it_is_alone_keeps_the_files_of_an_idle_course(
+    course, bucket, tmp_path, sweeps, monkeypatch
+):
+    await course.move("bucket")
+    await course.hand_in("ada")
+    copy = Course(tmp_path / "copy", course.config.bucket)
+    copy.work, copy.config = dict(course.work), replace(copy.config, nodes=copy.config.nodes[:1])
+    await restart(course, course.folder, copy.folder)
+    await course.hand_in("linus")
+    monkeypatch.setattr(marks, "ANSWER_SECONDS", 600)
+    recover_alone(copy.config, "n1")  # gives it another address
+    await copy.start_node("n1")
+    try:
+        await course.alerts("bucket_shared")
+        await copy.admin("n1").MoveFiles(lms.MoveFilesRequest(start=True), metadata=copy.secret)
+        await until(lambda: copy.use().is_shared and not sweeps)
+        await course.hand_in("linus")
+        await course.check_downloads()
+        await copy.check_downloads()
+    finally:
+        await copy.stop()
