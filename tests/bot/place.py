@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import count
 from pathlib import Path
+from typing import Any
 
 from bot.adapters.transcript import shown
 from bot.core.chat_state import Session
@@ -19,7 +20,6 @@ from bot.core.command import (
     Command,
     Conversation,
     Registry,
-    Values,
 )
 from bot.core.engine import Engine
 from bot.core.errors import LmsError
@@ -151,14 +151,14 @@ def code(word: str) -> str:
 def registry(classroom: Classroom) -> Registry:
     """/login, /start, /logout, /help, /cancel, and of a classroom what the tests of the core need."""
 
-    async def login(conversation: Conversation, values: Values) -> Reply:
+    async def login(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
         if values["password"] != f"password of {values['username']}":
             raise LmsError("UNAUTHENTICATED", "BAD_CREDENTIALS", "no")
         role = Role.INSTRUCTOR if values["username"] == "grace" else Role.STUDENT
         conversation.sign_in(Session(f"token of {values['username']}", values["username"], role))
         return Reply(plain(f"Welcome, {values['username']}."))
 
-    async def start(conversation: Conversation, values: Values) -> Reply:
+    async def start(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
         if values["code"] is None:
             return Reply(plain("Hello."))
         if values["code"] != "code-of-ada":
@@ -167,12 +167,12 @@ def registry(classroom: Classroom) -> Registry:
         conversation.sign_in(Session("token of ada", "ada", Role.STUDENT))
         return Reply(plain("Welcome, ada."))
 
-    async def logout(conversation: Conversation, values: Values) -> Reply:
+    async def logout(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
         conversation.sign_out()
         return Reply(plain("Signed out."))
 
-    def does(name: str) -> Callable[[Conversation, Values], Awaitable[Reply]]:
-        async def run(conversation: Conversation, values: Values) -> Reply:
+    def does(name: str) -> Callable[[Conversation, Mapping[str, Any]], Awaitable[Reply]]:
+        async def run(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
             if name != "help":
                 _ = conversation.token
             for value in values.values():
@@ -182,31 +182,31 @@ def registry(classroom: Classroom) -> Registry:
 
         return run
 
-    async def submissions(conversation: Conversation, values: Values) -> list[Choice]:
+    async def submissions(conversation: Conversation, values: Mapping[str, Any]) -> list[Choice]:
         if classroom.failures:
             raise classroom.failures.pop(0)
         return [Choice("S1", "S1 by Ada"), Choice("S2", "S2 by Linus")]
 
-    async def show(conversation: Conversation, values: Values) -> Reply:
+    async def show(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
         shown = classroom.act(conversation, f"show {values['submission']}")
         return replace(shown, on_reply=f"feedback:{values['submission']}")
 
-    async def careful(conversation: Conversation, values: Values) -> Reply | None:
+    async def careful(conversation: Conversation, values: Mapping[str, Any]) -> Reply | None:
         return Reply(plain("Is that kind?")) if "bad" in values["text"] else None
 
-    async def card(conversation: Conversation, values: Values) -> Reply:
+    async def card(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
         return Reply(plain(f"Submit {values['assignment']} with {len(values['files'])} files?"))
 
-    async def handin_card(conversation: Conversation, values: Values) -> Reply:
+    async def handin_card(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
         files = "+".join(file.name for file in values["files"])
         return Reply(
             plain(f"{values['assignment']} with {', '.join(filter(None, [files, values['text']]))}?")
         )
 
-    async def assignments(conversation: Conversation, values: Values) -> list[Choice]:
+    async def assignments(conversation: Conversation, values: Mapping[str, Any]) -> list[Choice]:
         return [Choice("A1", "A1"), Choice("A2", "A2")]
 
-    async def drill(conversation: Conversation, values: Values) -> Reply:
+    async def drill(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
         if values["answer"] is None:
             return Reply(plain("3 + 4?"), next_message="drill:sum")
         return replace(classroom.act(conversation, f"drill {values['answer']}"), next_message="")

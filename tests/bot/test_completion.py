@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Mapping
 from dataclasses import replace
 from pathlib import Path
+from typing import Any
 
 import pytest
 
 from bot.adapters.console.input import complete_directive
 from bot.core import completion
 from bot.core.chat_state import ChatState, Session
-from bot.core.command import Arg, Choice, Command, Conversation, Registry, Values
+from bot.core.command import Arg, Choice, Command, Conversation, Registry
 from bot.core.completion import Completer, Suggestion
 from bot.core.conversation import ChatConversation
 from bot.core.errors import LmsError
@@ -75,10 +77,10 @@ async def test_nothing_is_offered_where_anything_may_stand(typing: Typing, line:
 
 
 async def test_a_value_of_several_words_is_put_in_quotes(typing: Typing) -> None:
-    async def topics(conversation: Conversation, values: Values) -> list[Choice]:
+    async def topics(conversation: Conversation, values: Mapping[str, Any]) -> list[Choice]:
         return [Choice('Raft "in" one page', "a topic")]
 
-    async def run(conversation: Conversation, values: Values) -> Reply:
+    async def run(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
         return Reply(Text())
 
     found = Registry()
@@ -122,7 +124,7 @@ async def test_a_look_up_that_takes_too_long_is_given_up(
 ) -> None:
     given_up = asyncio.Event()
 
-    async def never(conversation: Conversation, values: Values) -> list[Choice]:
+    async def never(conversation: Conversation, values: Mapping[str, Any]) -> list[Choice]:
         try:
             await asyncio.Event().wait()
         finally:

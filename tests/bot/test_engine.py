@@ -5,16 +5,17 @@ from __future__ import annotations
 import asyncio
 import logging
 import tempfile
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from dataclasses import replace
 from pathlib import Path
+from typing import Any
 
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from bot.core.chat_state import ChatState
-from bot.core.command import EVERYONE, Arg, Command, Conversation, Registry, Values
+from bot.core.command import EVERYONE, Arg, Command, Conversation, Registry
 from bot.core.engine import QUEUE_MAX, Engine
 from bot.core.i18n import N_
 from bot.core.messages import FileRef, Incoming, Reply, Role
@@ -129,7 +130,7 @@ class Slow:
         registry.add([Command("wait", N_("wait"), "", self._wait, EVERYONE, (Arg("word", N_("?")),))])
         self.engine = Engine(self.place, registry, BotStore(folder / "bot.db", "place"), lambda: 0.0)
 
-    async def _wait(self, conversation: Conversation, values: Values) -> Reply:
+    async def _wait(self, conversation: Conversation, values: Mapping[str, Any]) -> Reply:
         word = values["word"]
         self.heard.append(word)
         await self.gates.setdefault(word, asyncio.Event()).wait()

@@ -2,15 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Mapping
 from dataclasses import replace
 from itertools import count
 from pathlib import Path
+from typing import Any
 
 import pytest
 
 from bot.core.chat_state import ChatState, Session
-from bot.core.command import GROUP, INSTRUCTORS, Arg, Command, Conversation, Registry, Values
+from bot.core.command import GROUP, INSTRUCTORS, Arg, Command, Conversation, Registry
 from bot.core.engine import Engine
 from bot.core.errors import LmsError
 from bot.core.i18n import N_
@@ -43,16 +44,16 @@ class Group:
         self.store = BotStore(folder / "bot.db", "place")
         self._engine = Engine(self.place, registry, self.store, lambda: 0.0)
 
-    async def _ask(self, conversation: Conversation, values: Values) -> Reply:
+    async def _ask(self, conversation: Conversation, values: Mapping[str, Any]) -> Reply:
         self.asked.append(conversation.request_id)
         if self.failures:
             raise self.failures.pop()
         return Reply(plain(f"Asked: {values['question']}"))
 
-    async def _poll(self, conversation: Conversation, values: Values) -> Reply:
+    async def _poll(self, conversation: Conversation, values: Mapping[str, Any]) -> Reply:
         return Reply(plain("Which one?"), ((Button("More", "poll:2"),),))
 
-    async def _stream(self, conversation: Conversation, values: Values) -> StreamedReply:
+    async def _stream(self, conversation: Conversation, values: Mapping[str, Any]) -> StreamedReply:
         async def pieces() -> AsyncIterator[Text]:
             yield plain("Because")
 

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from typing import Any
+
 import pytest
 
-from bot.core.command import PREPARED, Arg, BadValue, Card, Command, Conversation, Part, Values
+from bot.core.command import PREPARED, Arg, BadValue, Card, Command, Conversation, Part
 from bot.core.engine import Engine
 from bot.core.errors import LmsError
 from bot.core.i18n import N_
@@ -29,7 +32,7 @@ async def grading(chatting: Chatting) -> Chatting:
     classroom = chatting.classroom
     moved = iter(("one", "two", "three"))
 
-    async def next_line(conversation: Conversation, values: Values) -> Part | None:
+    async def next_line(conversation: Conversation, values: Mapping[str, Any]) -> Part | None:
         if classroom.failures:
             raise classroom.failures.pop(0)
         given: tuple[int, ...] = values["scores"] or ()
@@ -43,14 +46,14 @@ async def grading(chatting: Chatting) -> Chatting:
 
         return Part(f"How much for {LINES[len(given)]}?", keep)
 
-    async def score(conversation: Conversation, values: Values) -> Reply:
+    async def score(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
         return classroom.act(conversation, f"score {values['scores']}")
 
-    async def card(conversation: Conversation, values: Values) -> Card:
+    async def card(conversation: Conversation, values: Mapping[str, Any]) -> Card:
         basis = next(moved)
         return Card(Reply(plain(f"Move {basis}?")), basis)
 
-    async def move(conversation: Conversation, values: Values) -> Reply:
+    async def move(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
         return classroom.act(conversation, f"move {values[PREPARED]}")
 
     scores = Arg("scores", N_("Which scores?"), parse=numbers, parts=next_line)

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import AsyncIterator, Callable
+from collections.abc import AsyncIterator, Callable, Mapping
 from itertools import count
+from typing import Any
 
 import pytest
 
 from bot.core import conversation
-from bot.core.command import EVERYONE, Command, Conversation, Registry, Values
+from bot.core.command import EVERYONE, Command, Conversation, Registry
 from bot.core.engine import Engine
 from bot.core.errors import LmsError
 from bot.core.i18n import N_
@@ -107,11 +108,11 @@ async def test_an_outage_takes_no_buttons_away() -> None:
     assert await conversation.send_with_retry(as_it_is, in_words) == "as it is"
 
 
-async def show(conversation: Conversation, values: Values) -> Reply:
+async def show(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
     return Reply(plain("Page 1"), files=(OutgoingFile("page.md", "text/markdown", b"text"),))
 
 
-async def grow(conversation: Conversation, values: Values) -> StreamedReply:
+async def grow(conversation: Conversation, values: Mapping[str, Any]) -> StreamedReply:
     async def pieces() -> AsyncIterator[Text]:
         yield plain("Asked")
         reply.final = Reply(plain("Asked. Answered."))
@@ -120,7 +121,7 @@ async def grow(conversation: Conversation, values: Values) -> StreamedReply:
     return reply
 
 
-async def break_off(conversation: Conversation, values: Values) -> StreamedReply:
+async def break_off(conversation: Conversation, values: Mapping[str, Any]) -> StreamedReply:
     async def pieces() -> AsyncIterator[Text]:
         yield plain("Asked")
         raise LmsError("NOT_FOUND", "NO_SUCH_ITEM", "It is gone.")

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
+from typing import Any
 
 import pytest
 
-from bot.core.command import Arg, BadValue, Choice, Command, Conversation, NotThisArgument, Values
+from bot.core.command import Arg, BadValue, Choice, Command, Conversation, NotThisArgument
 from bot.core.engine import Engine
 from bot.core.i18n import N_
 from bot.core.messages import Reply
@@ -26,25 +28,25 @@ def talk(word: str) -> str:
 async def visiting(chatting: Chatting) -> Chatting:
     """Ada is signed in, and was asked which talk to /visit. What she says of one with /praise is a text."""
 
-    async def talks(conversation: Conversation, values: Values) -> list[Choice]:
+    async def talks(conversation: Conversation, values: Mapping[str, Any]) -> list[Choice]:
         return [
             Choice("T1", "T1: Five logs"),
             Choice("T2", "T2: A counter that counts once"),
             Choice("T3", "T3: Once more, with logs"),
         ]
 
-    async def visit(conversation: Conversation, values: Values) -> Reply:
+    async def visit(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
         return Reply(plain(f"Off to {values['talk']}."))
 
     known = registry(chatting.classroom)
 
-    async def praise(conversation: Conversation, values: Values) -> Reply:
+    async def praise(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
         return Reply(plain(f"Of {values['talk']}: {values['text']}"))
 
-    async def enter(conversation: Conversation, values: Values) -> Reply:
+    async def enter(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
         return Reply(plain("You are in."))
 
-    async def no_key(conversation: Conversation, values: Values) -> list[Choice]:
+    async def no_key(conversation: Conversation, values: Mapping[str, Any]) -> list[Choice]:
         return [Choice("without one", "By a link")]
 
     key = Arg("key", N_("Which key?"), parse=new_password, secret=True, choices=no_key)

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from random import Random
+from typing import Any
 
 from bot.core import parser
-from bot.core.command import Arg, BadValue, Command, Conversation, Registry, Values
+from bot.core.command import Arg, BadValue, Command, Conversation, Registry
 from bot.core.errors import LmsError
 from bot.core.messages import Role
 from tests.fuzz.fragments import CALLS, DATES, IDS, NUMBERS, WORDS, any_character, fragment
@@ -51,7 +52,9 @@ class Grammar:
                 break
         return " ".join(words)
 
-    async def value(self, command: Command, arg: Arg, conversation: Conversation, given: Values) -> str:
+    async def value(
+        self, command: Command, arg: Arg, conversation: Conversation, given: Mapping[str, Any]
+    ) -> str:
         """One that the argument takes, where one is found."""
         if arg.choices is not None and self._random.random() < 0.7:
             complete = {each.name: () if each.files else given.get(each.name) for each in command.args}

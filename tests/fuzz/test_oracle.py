@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 import logging
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
+from typing import Any
 
 import pytest
 
 from bot.adapters.console import output as console
 from bot.adapters.telegram import api_calls as telegram
 from bot.client import LmsClient
-from bot.core.command import EVERYONE, Command, Conversation, Registry, Values
+from bot.core.command import EVERYONE, Command, Conversation, Registry
 from bot.core.errors import LmsError
 from bot.core.messages import Button, Incoming, OutgoingFile, Reply
 from bot.core.richtext import Style, Text, bold, plain
@@ -27,19 +28,19 @@ class Broken:
         self.client: LmsClient
 
     async def says(self, reply: Reply, to: str = "grace") -> list[str]:
-        async def run(conversation: Conversation, values: Values) -> Reply:
+        async def run(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
             return reply
 
         return await self.found(run, to)
 
     async def raises(self, error: Exception) -> list[str]:
-        async def run(conversation: Conversation, values: Values) -> Reply:
+        async def run(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
             raise error
 
         return await self.found(run)
 
     async def writes_and_refuses(self) -> list[str]:
-        async def run(conversation: Conversation, values: Values) -> Reply:
+        async def run(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
             await self.client.as_user(conversation.token).announce(conversation.request_id, "Free ice cream.")
             raise LmsError("FAILED_PRECONDITION", "CLOSED", "There is none.")
 
@@ -120,7 +121,7 @@ async def test_a_secret_in_a_reply_or_in_the_log_isfound() -> None:
         "a password was shown"
     ]
 
-    async def run(conversation: Conversation, values: Values) -> Reply:
+    async def run(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
         logging.getLogger("bot").info("signing in with %s", PEOPLE["ada"].password)
         return Reply(plain("Fine."))
 

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from dataclasses import replace
+from typing import Any
 
 import pytest
 
 from bot.adapters.telegram import api_calls, incoming, pieces
-from bot.core.command import EVERYONE, Arg, Command, Conversation, Registry, Values
+from bot.core.command import EVERYONE, Arg, Command, Conversation, Registry
 from bot.core.errors import LmsError
 from bot.core.i18n import N_
 from bot.core.messages import Reply
@@ -72,7 +73,7 @@ async def test_this_mistake_is_noticed(
 
 
 async def test_a_refusal_that_has_written_is_found_among_those_who_write_rightly() -> None:
-    async def announce_and_refuse(conversation: Conversation, values: Values) -> Reply:
+    async def announce_and_refuse(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
         client = room.classroom.client
         await client.as_user(conversation.token).announce(conversation.request_id, "Free ice cream.")
         raise LmsError("FAILED_PRECONDITION", "CLOSED", "There is none.")
@@ -91,7 +92,7 @@ async def test_a_refusal_that_has_written_is_found_among_those_who_write_rightly
 
 @pytest.mark.slow
 async def test_each_caption_of_an_album_is_checked(monkeypatch: pytest.MonkeyPatch) -> None:
-    async def act(conversation: Conversation, values: Values) -> Reply:
+    async def act(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
         if "write" in values["how"]:
             client = room.classroom.client.as_user(conversation.token)
             await client.announce(conversation.request_id, f"News {conversation.request_id}")

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from pathlib import Path
@@ -19,7 +19,7 @@ from bot.app import Classroom, run_adapter
 from bot.client import LmsClient
 from bot.commands.registry import build_registry
 from bot.core import parser
-from bot.core.command import Command, Conversation, Values
+from bot.core.command import Command, Conversation
 from bot.core.dates import Calendar
 from bot.core.messages import Handler, Incoming, Reply, StreamedReply
 from bot.core.shown_answers import ShownAnswers
@@ -106,7 +106,7 @@ def with_leader_killed(steps: Sequence[Step]) -> list[Step]:
 
 
 def _noted(command: Command, succeeded: Counter[str]) -> Command:
-    async def run(conversation: Conversation, values: Values) -> Reply | StreamedReply:
+    async def run(conversation: Conversation, values: Mapping[str, Any]) -> Reply | StreamedReply:
         reply = await command.run(conversation, values)
         if isinstance(reply, StreamedReply) or not reply.refused:
             succeeded[command.name] += 1

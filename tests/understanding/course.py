@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import csv
 import tomllib
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Mapping
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime, timedelta
@@ -18,7 +18,7 @@ from zoneinfo import ZoneInfo
 from bot.client import AssignmentRules, LmsClient, NewMaterial, QuizQuestion, Recipient, team_change
 from bot.commands.registry import build_registry
 from bot.core.chat_state import ChatState, Dialog
-from bot.core.command import Run, Values
+from bot.core.command import Run
 from bot.core.dates import Calendar
 from bot.core.engine import Engine
 from bot.core.messages import FileRef, Incoming, Reply
@@ -105,7 +105,7 @@ class Course:
         elif kind not in _WITHOUT_TAP and not getattr(getattr(command, kind), "dry_run", False):
             self.saved.append(kind)
 
-    async def _watched(self, run: Run, chat: Any, values: Values) -> Any:
+    async def _watched(self, run: Run, chat: Any, values: Mapping[str, Any]) -> Any:
         if not REHEARSING.get():
             self.begun.append(chat.running)
         return await run(chat, values)

@@ -11,7 +11,7 @@ from typing import Any
 
 from bot.client import LmsClient
 from bot.core.chat_state import Account, Dialog, Session, Settings
-from bot.core.command import PAST_TERM, BadValue, Card, Command, NoCard, Registry, Values
+from bot.core.command import PAST_TERM, BadValue, Card, Command, NoCard, Registry
 from bot.core.errors import LmsError, NotSignedIn
 from bot.core.i18n import AnyText
 from bot.core.messages import Button, FileRef, Incoming, Reply, Role, StreamedReply
@@ -180,14 +180,14 @@ class Chat:
     def signed_in(self) -> bool:
         return bool(self._token)
 
-    def preview(self, name: str) -> Callable[[Values], Awaitable[Reply | Card | NoCard | None]]:
+    def preview(self, name: str) -> Callable[[Mapping[str, Any]], Awaitable[Reply | Card | NoCard | None]]:
         """The command's `confirm`, called as the core calls it."""
 
-        async def confirm(values: Values) -> Reply | Card | NoCard | None:
+        async def confirm(values: Mapping[str, Any]) -> Reply | Card | NoCard | None:
             self.dry_run = True
             try:
                 async with self._errors_as_shown():
-                    card = await self.command(name).confirm(self, values)
+                    card = await self.command(name).confirm(self, self._complete(name, values))
             finally:
                 self.dry_run = False
             if isinstance(card, Card):
