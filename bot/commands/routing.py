@@ -13,7 +13,18 @@ from bot.chat import Chat
 from bot.client import Event
 from bot.commands.topics import Topic
 from bot.core.actions import Action, Adapt, Perform
-from bot.core.command import Amend, Arg, ButtonOption, Command, Confirm, Declared, Present, Run, Subject
+from bot.core.command import (
+    Amend,
+    Arg,
+    ButtonOption,
+    Command,
+    Confirm,
+    Declared,
+    Present,
+    RecipientName,
+    Run,
+    Subject,
+)
 from bot.core.dates import Calendar
 from bot.core.i18n import LazyText
 from bot.core.messages import (
@@ -71,6 +82,7 @@ class Options(TypedDict, total=False):
     collects: bool
     takes_any_text: bool
     subject: Subject
+    recipient: RecipientName
     awaits_text: Callable[[Chat, Reading], Awaitable[str]]
     notes_held_text: Callable[[Chat, str], Awaitable[None]]
     aside: bool

@@ -598,6 +598,15 @@ class OptionalFiles(Arg):
     files: bool = True
 
 
+RecipientName = Callable[[Mapping[str, str], str], str]
+"""Gets the words so far, and the title of the first argument's item if there is one. May return nothing."""
+
+
+def with_item(name: LazyText) -> RecipientName:
+    """For a name that contains {item}."""
+    return lambda words, item: item and _(name.message, item=item)
+
+
 @dataclass(frozen=True, slots=True)
 class Subject:
     """What the lines that answer a command are about, such as a student's work."""
@@ -641,7 +650,8 @@ class Command:
     """Its text is an answer in a quiz, or goes to a person by name. Like collected work, it is not held if it
     shows distress."""
     subject: Subject | None = None
-    """For the question what a line is for (bot.core.held_lines). Default: the command and its item."""
+    recipient: RecipientName | None = None
+    """Says who gets its text (bot.core.recipients). Default: the subject, or the summary and the item."""
     awaits_text: Callable[[Any, Reading], Awaitable[str]] | None = None
     """Called before a plain message is followed. If it may be for this command, returns the call that gets
     it, in the form of Reply.on_reply."""

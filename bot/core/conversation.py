@@ -53,6 +53,7 @@ from bot.core.messages import (
 )
 from bot.core.naming import NameQuestion
 from bot.core.parser import Arguments, parse_arguments
+from bot.core.references import resolved
 from bot.core.richtext import Text, lines, plain
 from bot.core.shown_answers import ShownAnswers
 from bot.core.sign_in_ways import SignInWays
@@ -582,7 +583,7 @@ class ChatConversation:
     async def send_to_sender(self, reply: Reply) -> bool:
         if not self.incoming.sender:
             return False
-        reply = await self._with_titles(reply)
+        reply = await self.with_titles(reply)
         try:
             return bool(await send_with_retry(lambda: self.adapter.send(self.incoming.sender, reply)))
         except ChatGone:
@@ -609,15 +610,15 @@ class ChatConversation:
         if self.line_below and not (reply.notice or reply.poll):
             line, self.line_below = self.line_below, ""
             reply = reply.with_line(line)
-        return self.adapt(await self._with_titles(reply))
+        return self.adapt(await self.with_titles(reply))
 
-    async def _with_titles(self, reply: Reply) -> Reply:
-        return await self.registry.titles.shown(self, reply) if self.registry.titles else reply
+    async def with_titles(self, reply: Reply) -> Reply:
+        return await self.registry.titles.shown(self, reply) if self.registry.titles else resolved(reply)
 
     def _titled_stream(self, reply: StreamedReply) -> StreamedReply:
         async def pieces() -> AsyncIterator[Text]:
             async for piece in reply.pieces:
-                yield (await self._with_titles(Reply(piece))).text
+                yield (await self.with_titles(Reply(piece))).text
             titled.final = await self._for_chat(reply.final)
 
         titled = StreamedReply(pieces())

@@ -387,6 +387,17 @@ def missing_text(command: Command, dialog: Dialog) -> Arg | None:
     return next((arg for arg in texts if not _is_replaced(command, dialog, arg)), None)
 
 
+def awaited_text(command: Command, dialog: Dialog) -> Arg | None:
+    """The argument that was asked for, if any sentence would answer it. A draft only collects its text."""
+    asked = command.arg(dialog.asking)
+    if asked is None or command.collects or asked.name in dialog.words:
+        return None
+    if asked.files:
+        is_settled = asked.required or dialog.files or dialog.files_done or has_text(command, dialog)
+        return asked if text_arg(command) and not is_settled else None
+    return asked if asked.rest and not asked.secret else None
+
+
 def tag(dialog: Dialog) -> str:
     """Connects a button to its dialog, so that it has no effect on a later one."""
     return (dialog.origin or dialog.request_id)[:8]

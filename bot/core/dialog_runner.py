@@ -217,7 +217,11 @@ class DialogRunner:
 
     async def _next_question(self, command: Command, dialog: Dialog, again: Arg | None = None) -> Arg | None:
         arg = steps.earliest(command, again, steps.next_missing(command, dialog, self._secrets))
-        arg = await self._questions.incomplete(command, dialog, arg) or arg
+        arg = (
+            await self._questions.incomplete(command, dialog, arg)
+            or arg
+            or self._missing_change(command, dialog)
+        )
         if (
             arg
             and arg.decides
@@ -228,6 +232,13 @@ class DialogRunner:
             args = tuple(replace(each, required=False) if each is arg else each for each in command.args)
             return await self._next_question(replace(command, args=args), dialog) or arg
         return arg
+
+    def _missing_change(self, command: Command, dialog: Dialog) -> Arg | None:
+        """Without a value, such a command only shows something. So its card would change nothing."""
+        reader = self._registry.understanding
+        if reader and dialog.intent and command.aside and not dialog.words:
+            return command.arg(reader.wanted_arg(dialog.intent))
+        return None
 
     async def show_again(self, dialog: Dialog, why: str) -> None:
         """Shows the open card below the reason. The command does not run, but a hand-in keeps its time."""
@@ -388,7 +399,7 @@ class DialogRunner:
             hint = _("Type everything in one message, for example: {example}", example=command.example)
             await self.refuse(f"{error}\n{hint}" if error else hint)
             return
-        if command.aside and self.suspended.dialog is not None:
+        if command.aside and self.suspended.dialog is not None and (error or unclear):
             await self._refuse_input(command, dialog, unclear.as_refusal() if unclear else error)
             return
         invalid = (dialog.refusals if dialog.asking == arg.name else 0) + 1 if error else 0

@@ -5,22 +5,20 @@ The line stays in the chat. Each button has it handled again, as the answer to o
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
-from contextlib import suppress
+from collections.abc import Callable
 from dataclasses import replace
 
 from bot.core import dialog as steps
-from bot.core import prompts
+from bot.core import prompts, recipients
 from bot.core.chat_state import Dialog, Prompt
-from bot.core.command import KEEPS_TEXT, BadValue, Command
+from bot.core.command import KEEPS_TEXT
 from bot.core.conversation import ChatConversation
 from bot.core.dialog_runner import DialogRunner
-from bot.core.drafts import Drafts, item_of
-from bot.core.errors import LmsError
+from bot.core.drafts import Drafts
 from bot.core.i18n import N_, _
 from bot.core.last_message import RecentValues
 from bot.core.messages import Button, Incoming
-from bot.core.phrases import item_label, shorten
+from bot.core.phrases import shorten
 
 USE_LINE = "useline"
 """The kind of the buttons. The tag of the line and the key of a prompt follow."""
@@ -110,25 +108,11 @@ async def _label(conversation: ChatConversation, prompt: Prompt) -> str:
     registry = conversation.registry
     is_open = prompt is conversation.prompts[-1]
     if dialog := conversation.state.dialog if is_open else draft_of(conversation, prompt):
-        opened = registry.commands[dialog.command]
-        items = [each for each in item_of(opened, dialog).values() if _is_id(conversation, each)]
-        subject = await _subject(conversation, opened, dialog.words, *map(item_label, items))
-    elif (command := registry.command_of(prompt.call)) and not conversation.incoming.files:
-        subject = await _subject(conversation, command, prompts.words_of_call(command, prompt.call))
+        command, words = registry.commands[dialog.command], dialog.words
+    elif (called := registry.command_of(prompt.call)) and not conversation.incoming.files:
+        command, words = called, prompts.words_of_call(called, prompt.call)
     else:
         return _("Use it as a new message")
-    return _("For {subject}", subject=subject)
-
-
-async def _subject(
-    conversation: ChatConversation, command: Command, words: Mapping[str, str], *items: str
-) -> str:
-    with suppress(BadValue, LmsError):
-        if command.subject and (name := await command.subject.name(conversation, words)):
-            return name
-    named = [words[name] for name in command.subject.args if name in words] if command.subject else []
-    return " ".join([f"/{command.name}", *(items or named)])
-
-
-def _is_id(conversation: ChatConversation, word: str) -> bool:
-    return word[:1] in conversation.registry.items and word[1:].isdecimal()
+    if subject := await recipients.subject_of(conversation, command, words):
+        return _("For {subject}", subject=subject)
+    return await recipients.name_of(conversation, command, words)

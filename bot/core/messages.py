@@ -166,7 +166,7 @@ class Incoming:
     view: View | None = None
     """None in a chat with one screen, whose lines answer whatever is open."""
     chosen_prompt: str | None = None
-    """Of a line that was held: the key of the prompt that the user has chosen for it."""
+    """The key of the prompt that the user has chosen for the line; empty for a new message."""
     unreadable: bool = False
     """Has neither text nor a file: for example a sticker or a location."""
     addressed: bool = False

@@ -146,7 +146,7 @@ class CommandStarter:
                 replace(draft, pressed_at=draft.pressed_at or dialog.made_at)
             )
         else:
-            await self._runner.advance(dialog, given=given)
+            await self._runner.advance(dialog, arg=steps.awaited_text(command, dialog), given=given)
         await self.resume_dialog()
 
     async def _suspend_dialog(
@@ -166,6 +166,8 @@ class CommandStarter:
             self._runner.suspended.dialog = None
         elif dialog.command == command.name or code:
             await self._runner.suspended.drop()
+        else:
+            await self._runner.suspended.end_free_text()
 
     async def resume_dialog(self) -> None:
         if self._runner.suspended.dialog is not None:

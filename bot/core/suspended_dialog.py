@@ -6,14 +6,16 @@ from dataclasses import replace
 
 from bot.core.chat_state import Dialog
 from bot.core.conversation import ChatConversation
+from bot.core.dialog import awaited_text
 from bot.core.drafts import Drafts
 from bot.core.i18n import _
 from bot.core.messages import Reply
+from bot.core.recipients import name_of
 from bot.core.richtext import plain
 
 
 class SuspendedDialog:
-    """It is dropped only if the other command asks for input."""
+    """It ends if it waits for a free text, or if the other command asks for input."""
 
     def __init__(self, conversation: ChatConversation, secrets: dict[str, str]) -> None:
         self._conversation = conversation
@@ -33,6 +35,20 @@ class SuspendedDialog:
         if self.dialog is not None:
             dropped, self.dialog = self.dialog, None
             await self._report_dropped(dropped)
+
+    async def end_free_text(self) -> None:
+        """A later question for the tutor must not become that text. A page names the recipient instead."""
+        chat, dialog = self._conversation, self.dialog
+        if dialog is None or chat.incoming.draws_blocks or not chat.signed_in:
+            return
+        command = chat.registry.commands[dialog.command]
+        if awaited_text(command, dialog):
+            self.dialog = None
+            text = _(
+                "Stopped: {recipient}. Nothing was saved.",
+                recipient=await name_of(chat, command, dialog.words),
+            )
+            await chat.send(Reply(plain(text), ((chat.repeat_button(_("Continue"), dialog),),)))
 
     async def resume(self) -> None:
         """The other command may have ended the session."""

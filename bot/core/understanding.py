@@ -88,6 +88,10 @@ class Understanding(Protocol):
         """The card for a dialog with an intent, if its command shows none. None if it saves nothing."""
         ...
 
+    def wanted_arg(self, intent: str) -> str:
+        """The first argument that an intent which saves takes from its message; empty if there is none."""
+        ...
+
     async def distress_in(self, text: str, *, after_distress: bool) -> Signs | None:
         """None if the text shows no distress. Needs neither the classroom nor the tutor.
 

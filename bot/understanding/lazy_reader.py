@@ -10,6 +10,7 @@ from bot.chat import Chat
 from bot.core.chat_state import Dialog
 from bot.core.messages import Reply
 from bot.core.understanding import Reading, Signs
+from bot.understanding.intents import intents, value_names
 
 if TYPE_CHECKING:
     from bot.understanding.reader import Reader
@@ -26,6 +27,11 @@ class LazyReader:
 
     async def card(self, conversation: Chat, dialog: Dialog) -> Reply | None:
         return await (await self._loaded()).card(conversation, dialog)
+
+    def wanted_arg(self, intent: str) -> str:
+        known = intents().get(intent)
+        words = known.templates[0].words if known and known.saves else {}
+        return next((arg for arg, word in words.items() if value_names(word)), "")
 
     async def distress_in(self, text: str, *, after_distress: bool) -> Signs | None:
         """Reads one text at a time, so that the model is loaded once and uses one core."""

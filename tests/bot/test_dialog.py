@@ -93,7 +93,7 @@ async def test_another_command_that_has_something_to_ask_leaves_it(chatting: Cha
     await chatting.say("/grade S1")
     assert await chatting.say("/note S2") == ["Cancelled /grade. Nothing was saved.", "What note?"]
     assert await chatting.say("/feedback S1 bad") == [
-        "Cancelled /note. Nothing was saved.",
+        "Stopped: Note: S2. Nothing was saved. [Continue]",
         "Is that kind? [Say it] [Cancel]",
     ]
 

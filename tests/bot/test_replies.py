@@ -205,7 +205,7 @@ async def test_a_question_takes_the_next_line_as_its_answer_also_after_a_restart
 async def test_a_question_ends_the_open_dialog(chatting: Chatting) -> None:
     await chatting.sign_in("ada")
     await chatting.say("/submit A1")
-    assert await chatting.say("/drill") == ["Cancelled /submit. Nothing was saved.", "3 + 4?"]
+    assert await chatting.say("/drill") == ["Stopped: Submit: A1. Nothing was saved. [Continue]", "3 + 4?"]
     assert await chatting.say("7") == ["Done: drill 7"]
 
 

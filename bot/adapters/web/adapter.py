@@ -20,6 +20,7 @@ from bot.adapters.web.browsers import ADAPTER, Browsers
 from bot.adapters.web.idle_time import IdleTime
 from bot.adapters.web.kept_archives import encoded_members
 from bot.adapters.web.overviews import Overviews
+from bot.adapters.web.recipients import Recipients
 from bot.adapters.web.records import Records
 from bot.adapters.web.settings import WebSettings
 from bot.adapters.web.timelines import NEWEST, Timelines
@@ -123,6 +124,7 @@ class WebAdapter:
         self.timelines = Timelines(self.store, self.clock)
         self.browsers = Browsers(self.store, self.timelines, self.clock)
         self.overviews = Overviews(self.registry, self.timelines, self.clock)
+        self.recipients = Recipients(self.registry, self.store, self.clock)
         self.records = Records(self.client, self.store, self.browsers, self.timelines, self.clock)
         keeper = DraftKeeper(self.client, self.store, self.registry.commands, QUIET_SECONDS)
         self.drafts = self.records.drafts = SharedDrafts(

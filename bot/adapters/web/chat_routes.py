@@ -137,6 +137,7 @@ class ChatRoutes:
                 },
                 "accounts": [{"username": a.username, "name": a.name, "role": a.role} for a in accounts],
                 **self._position(chat, state),
+                "recipient": await self._recipient(request),
             }
         )
         if cookie:
@@ -156,7 +157,12 @@ class ChatRoutes:
             return json_response({"reset": True})
         messages, deleted = changes
         position = self._position(chat, self._store.load(chat))
-        return json_response({"messages": self._all_shown(chat, messages), "deleted": deleted, **position})
+        changed = {"messages": self._all_shown(chat, messages), "deleted": deleted, **position}
+        return json_response({**changed, "recipient": await self._recipient(request)})
+
+    async def _recipient(self, request: web.Request) -> Json | None:
+        """Await it last, so that all fields of a response describe the same moment."""
+        return await self._adapter.recipients.shown(conversation_of(request))
 
     def _all_shown(self, chat: str, messages: list[Message]) -> list[Json]:
         return [_shown(each, self._timelines.is_transient(chat, each.id)) for each in messages]
@@ -312,6 +318,8 @@ class ChatRoutes:
             files = self._uploads(field_of(body, "files", list[object]()), state.username)
             text, reply_to = _text_in(body, state), _message_id(body, "replyTo")
             incoming = replace(incoming, text=text, files=files, reply_to=reply_to, view=_view_in(body))
+            left = field_of(field_of(body, "view", dict[str, object]()), "left", "")
+            incoming = adapter.recipients.addressed(incoming, state, left)
             delay = adapter.arrivals.take_delay(file.handle for file in files)
             incoming = replace(incoming, sent_at=sent_at - delay, upload_delay=delay)
             if "view" not in body and adapter.answers_unseen(incoming, state):  # as pages of 0.5.0 expect

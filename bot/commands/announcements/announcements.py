@@ -216,6 +216,7 @@ async def _preview_for_outstanding(chat: Chat, assignment_id: str, values: Annou
         parse=arguments.item_id("A"),
     ),
     confirm=preview_announcement,
+    recipient=lambda words, item: _("Announcement"),
 )
 @by_section("announce")
 async def announce(chat: Chat, values: AnnounceArgs) -> Reply:

@@ -20,7 +20,7 @@ from bot.commands.routing import menu_button
 from bot.commands.submissions.submissions import grade_of
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Tone, facts
-from bot.core.command import STAFF, STUDENTS, Arg, BadValue, ButtonOption, Choice
+from bot.core.command import STAFF, STUDENTS, Arg, BadValue, ButtonOption, Choice, with_item
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _, ngettext, percentage
 from bot.core.messages import Button, Reply, Role
@@ -268,6 +268,7 @@ class RegradeArgs(TypedDict):
     ),
     DEDUCTION,
     lists=("grades",),
+    recipient=with_item(N_("Regrade request for {item}")),
 )
 async def request_regrade(chat: Chat, values: RegradeArgs) -> Reply:
     receipt = await chat.lms.request_regrade(

@@ -6,7 +6,7 @@ import asyncio
 import logging
 import re
 import time
-from collections.abc import AsyncIterator, Collection, Sequence
+from collections.abc import AsyncIterator, Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 
@@ -260,6 +260,13 @@ async def _recipients(chat: Chat, values: object) -> list[Choice]:
     return [Choice(each.value, str(_RECIPIENTS[each.value])) for each in asked]
 
 
+def _name_of_recipient(words: Mapping[str, str], item: str) -> str:
+    if "to" not in words:
+        return ""
+    is_tutor = arguments.recipient(words["to"]) is Recipient.TUTOR
+    return _("Question for the tutor") if is_tutor else _("Question for the instructors")
+
+
 async def _require_on(chat: Chat, recipient: Recipient) -> None:
     if recipient is Recipient.TUTOR and await _is_off(chat):
         raise BadValue(_("The tutor is off in this course."))
@@ -387,6 +394,7 @@ async def _question_choices(chat: Chat, values: AskArgs) -> list[Choice]:
     confirm_label=N_("Send"),
     begun_by_question=True,
     label=N_("Ask a question"),
+    recipient=_name_of_recipient,
 )
 async def ask(chat: Chat, values: AskArgs) -> Reply | StreamedReply:
     recipient = values["to"]

@@ -32,7 +32,7 @@ from bot.commands.questions.questions import (
     explaining_not_own,
 )
 from bot.core import phrases
-from bot.core.command import PREPARED, STUDENTS, Arg, BadValue, Card, Choice, NoCard, Prepared
+from bot.core.command import PREPARED, STUDENTS, Arg, BadValue, Card, Choice, NoCard, Prepared, with_item
 from bot.core.i18n import N_, _
 from bot.core.messages import FileRef, Reply
 from bot.core.richtext import quote
@@ -130,6 +130,7 @@ async def preview_follow_up(chat: Chat, values: FollowUpArgs) -> Card | NoCard |
     confirms=N_("Asks for confirmation before it sends files or earlier messages."),
     confirm_label=N_("Send"),
     lists=("questions", "faq"),
+    recipient=with_item(N_("To the instructors, about {item}")),
 )
 async def send_follow_up(chat: Chat, values: FollowUpArgs) -> Reply:
     is_agreed = values.get(PREPARED) in {_WITH_EARLIER_FILES, _ALONE_WITH_FILES}

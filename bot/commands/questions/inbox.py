@@ -21,7 +21,7 @@ from bot.commands.routing import menu_button
 from bot.content.files.unfiltered_files import hidden_in_attachments
 from bot.core import phrases
 from bot.core.blocks import Listing, Row
-from bot.core.command import ADMINISTRATORS, STAFF, Arg, BadValue, Choice
+from bot.core.command import ADMINISTRATORS, STAFF, Arg, BadValue, Choice, with_item
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import FileRef, Reply
@@ -184,6 +184,7 @@ async def _draft_choice(chat: Chat, values: AnswerSoFar) -> list[Choice]:
         "that names a student."
     ),
     lists=("inbox",),
+    recipient=with_item(N_("Answer to {item}")),
 )
 async def send_answer(chat: Chat, values: AnswerArgs) -> Reply:
     query_id, words = values["question"], values["text"]

@@ -17,7 +17,7 @@ from bot.commands.questions.personal import TEXT, sent_card
 from bot.commands.questions.personal_threads import readers
 from bot.core import phrases
 from bot.core.blocks import facts
-from bot.core.command import STUDENTS, Arg, BadValue, Choice, NotThisArgument
+from bot.core.command import STUDENTS, Arg, BadValue, Choice, NotThisArgument, with_item
 from bot.core.date_phrases import FOLDED_DAY_WORDS
 from bot.core.dates import Calendar, continues_date, elapsed
 from bot.core.errors import BadArgument
@@ -166,6 +166,7 @@ async def preview_request(chat: Chat, values: MoreTimeArgs) -> Reply:
     confirm_label=N_("Send"),
     takes_any_text=True,
     label=N_("Ask for more time"),
+    recipient=with_item(N_("Request for more time for {item}")),
 )
 async def request_time(chat: Chat, values: MoreTimeArgs) -> Reply:
     text = values["text"] or ""

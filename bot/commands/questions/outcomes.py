@@ -31,7 +31,7 @@ from bot.commands.questions.questions import (
 from bot.commands.questions.threads import closed_word
 from bot.commands.routing import menu_button
 from bot.core import phrases
-from bot.core.command import PREPARED, STAFF, STUDENTS, Arg, BadValue, Card, Choice, Prepared
+from bot.core.command import PREPARED, STAFF, STUDENTS, Arg, BadValue, Card, Choice, Prepared, with_item
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply, Role
 from bot.core.questions import CHOICES_MAX
@@ -123,6 +123,7 @@ async def rate(chat: Chat, values: RateArgs) -> Reply:
     confirm=ask_before_closing,
     confirms=N_("Asks first if the new grade of a regrade request is not released."),
     lists=("questions", "regrades"),
+    recipient=with_item(N_("Answer to {item}")),
 )
 async def resolve(chat: Chat, values: ResolveArgs) -> Reply:
     if values["item"].startswith("R"):

@@ -59,6 +59,7 @@ async def preview_personal(chat: Chat, values: PersonalArgs) -> Reply:
     confirm_label=N_("Send"),
     takes_any_text=True,
     label=N_("Write to an instructor"),
+    recipient=lambda words, item: _("To the instructors, under your name"),
 )
 async def send_personal(chat: Chat, values: PersonalArgs) -> Reply:
     files = await upload_files(chat, values["files"])

@@ -38,6 +38,7 @@ from bot.core.command import (
     Choice,
     OptionalFiles,
     Prepared,
+    with_item,
 )
 from bot.core.dates import Calendar, elapsed
 from bot.core.effects import CONSENT, Preview
@@ -303,6 +304,7 @@ async def _open_choices(chat: Chat, values: object) -> list[Choice]:
     confirm=preview_submission,
     confirm_label=N_("Hand in"),
     collects=True,
+    recipient=with_item(N_("Your work for {item}")),
 )
 async def submit(chat: Chat, values: SubmitArgs) -> Reply:
     work = await ready_work(chat, values["files"])

@@ -3,11 +3,16 @@
 from __future__ import annotations
 
 import re
+from functools import cache
+from zoneinfo import available_timezones
 
 from bot.commands.chat.settings import TOPIC_NAMES, TOPIC_OF
 from bot.understanding.mentions import Kind
 from bot.understanding.values.source import Source, value
 from protos.shared.words import folded, words_of
+
+_CONTINENTS = ("Africa/", "America/", "Asia/", "Europe/")
+"""Other regions have zones that are ordinary words, such as Australia/North and Indian/Christmas."""
 
 
 def _times_of_day(source: Source) -> list[str]:
@@ -49,4 +54,22 @@ def find_topics(source: Source) -> str:
 @value
 def find_zone(source: Source) -> str:
     found = re.search(r"\b\w+/\w+", source.sentence.text)
-    return found[0] if found else " ".join(source.unknown_words())
+    return found[0] if found else _zone_of_city(source) or " ".join(source.unknown_words())
+
+
+def _zone_of_city(source: Source) -> str:
+    """Returns nothing if the sentence names several."""
+    words, zones = [word.text for word in source.sentence.words], _zones_by_city()
+    spans = ((at, end) for at in range(len(words)) for end in range(at + 1, min(at + 3, len(words)) + 1))
+    found = {zones[city]: span for span in spans if (city := "_".join(words[slice(*span)])) in zones}
+    if len(found) != 1:
+        return ""
+    zone, span = found.popitem()
+    source.take_words(*span)
+    return zone
+
+
+@cache
+def _zones_by_city() -> dict[str, str]:
+    names = sorted(name for name in available_timezones() if name.startswith(_CONTINENTS))
+    return {name.rpartition("/")[2].lower(): name for name in names}

@@ -50,7 +50,7 @@ async def grace(room: Room) -> Page:
         ("/gradenext A1", "skip", ["For Ada's Essay", "For Linus's Essay"], "ada"),
         ("/gradenext A1", "stop", ["For Ada's Essay", AS_NEW], "ada"),
         ("/gradenext A1", "/grade A1 linus", ["For Ada's Essay", "For Linus's Essay"], "ada"),
-        ("/gradenext A1", "/announce", ["For Ada's Essay", "For /announce"], "ada"),
+        ("/gradenext A1", "/announce", ["For Ada's Essay", "Announcement"], "ada"),
         ("/grade S1", "/grade S2", ["For Linus's Essay"], "linus"),
         ("/grade S2", "/gradenext A1", ["For Ada's Essay"], "ada"),
         ("/whoami", "/gradenext A1", [AS_NEW, "For Ada's Essay"], ""),
@@ -196,8 +196,8 @@ async def test_a_file_reaches_the_draft_that_it_was_attached_for(room: Room, gra
     writer = Writer(ada)
     await ada.say("/submit A2")
     held = await writer.send("", files=[await ada.upload("a.txt", b"a")])
-    assert labels(held) == ["For /submit Essay", "For /submit Proof"]
-    card = text_of(await ada.press("For /submit Essay"))
+    assert labels(held) == ["Your work for Essay", "Your work for Proof"]
+    card = text_of(await ada.press("Your work for Essay"))
     assert all(words in card for words in ("Essay", "a.txt", "My text."))
 
 

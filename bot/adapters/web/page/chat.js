@@ -45,6 +45,7 @@ export const chat = new Store(
     secret: "",
     writing: null,
     asks: false,
+    recipient: null,
     overview: 0,
     limits: { textCharacters: 0, files: 0, fileBytes: 0, syncs: false },
     accounts: [],
@@ -218,14 +219,14 @@ async function readChanges(signal) {
 }
 
 /** @param {Changes} changes */
-function applyChanges({ messages: changed, deleted, cursor, moment, secret, writing, asks, overview }) {
+function applyChanges({ messages: changed, deleted, ...position }) {
   const { messages: known, more } = chat.state;
   const inView = changed.filter(({ id }) => !more || id >= (known[0]?.id ?? 0));
   const byId = new Map([...known, ...inView].map((message) => [message.id, message]));
   for (const id of deleted) byId.delete(id);
   const messages = [...byId.values()].sort((a, b) => a.id - b.id);
   if (more && messages.length === 0) needsSnapshot = true;
-  chat.set({ messages, cursor, moment, secret, writing, asks, overview, news: newsIn(inView, known) });
+  chat.set({ ...position, messages, news: newsIn(inView, known) });
 }
 
 /**

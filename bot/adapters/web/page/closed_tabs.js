@@ -10,6 +10,7 @@ import { forgetOtherFiles, keepFile } from "./kept_files.js";
  * @typedef {object} Unsent
  * @property {string} owner
  * @property {import("./draft.js").Content} draft
+ * @property {import("./draft.js").Parked[]} [drafts] for other recipients
  * @property {import("./outbox.js").Item[]} items
  * @property {import("./filled.js").Filled[]} [forms]
  * @property {import("./saves.js").Save[]} [saves]
@@ -81,7 +82,7 @@ export async function forgetFailedFiles() {
  * Keeps the text of an ended session apart from what this tab's next user writes. Resolves as `saveCopy`.
  * @param {Unsent["draft"]} draft
  * @param {Keys} keys
- * @param {Pick<Unsent, "forms" | "saves" | "actions" | "atDesk">} [fields]
+ * @param {Pick<Unsent, "drafts" | "forms" | "saves" | "actions" | "atDesk">} [fields]
  */
 export async function setAside(draft, keys, fields) {
   try {
@@ -147,6 +148,6 @@ export async function leftCopies() {
 }
 
 /** @param {Unsent} unsent */
-function filesOf({ draft, items, forms = [] }) {
-  return [draft, ...items, ...forms].flatMap(({ files }) => files);
+function filesOf({ draft, items, drafts = [], forms = [] }) {
+  return [draft, ...drafts, ...items, ...forms].flatMap(({ files }) => files);
 }

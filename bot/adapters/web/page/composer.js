@@ -7,10 +7,12 @@ import { UploadingFile } from "./files.js";
 import { input, isTouch } from "./focus.js";
 import { IconButton, icon } from "./icons.js";
 import { outbox, sendCommand, sendDraft, sendPassword } from "./outbox.js";
+import { Recipient } from "./recipient.js";
 import { useStore } from "./store.js";
 import { _ } from "./texts.js";
 import { html, useEffect, useLayoutEffect, useRef, useState } from "./ui.js";
 import { takeEarlyPassword } from "./unsent.js";
+import { currentRecipient, left } from "./view.js";
 
 /** Safari ends a composition before the key event, which then has only this code. */
 const COMPOSING_KEY_CODE = 229;
@@ -72,6 +74,7 @@ function PasswordForm({ kind }) {
 function MessageForm() {
   const { user, messages } = useStore(chat);
   const content = useStore(draft);
+  useStore(left);
   const { text, files, replyTo } = content;
   const box = useRef(/** @type {HTMLTextAreaElement | null} */ (null));
   const isTypedOver = useRef(false);
@@ -140,14 +143,7 @@ function MessageForm() {
   const label = _("Message");
   return html`
     ${completion.list}
-    ${
-      replyTo &&
-      html`<div key=${replyTo.id} class="replying">
-        ${icon("reply")}
-        <p class="quote" id="replying"><span class="visually-hidden">${_("Reply to:")} </span>${replyTo.text}</p>
-        <${IconButton} name="close" label=${_("Do not reply")} onClick=${() => draft.set({ replyTo: null })} />
-      </div>`
-    }
+    <${Recipient} />
     ${
       files.length > 0 &&
       html`<div class="attachments" role="group" aria-label=${_("Attached files")}>
@@ -158,7 +154,7 @@ function MessageForm() {
       <div class="input-box">
         <textarea id="input" ref=${box} rows="1" dir="auto" value=${text} autocomplete="off"
           autocapitalize=${isProse ? "sentences" : "none"} aria-label=${label} placeholder=${label}
-          aria-describedby=${replyTo ? "replying" : undefined} ...${completion.inputAttributes}
+          aria-describedby=${replyTo || currentRecipient() ? "recipient" : undefined} ...${completion.inputAttributes}
           onBeforeInput=${onBeforeInput} onInput=${onInput}
           onKeyDown=${onKeyDown} onPaste=${onPaste}
           onFocus=${() => setFocus(true)} onBlur=${() => setFocus(false)} />

@@ -4,7 +4,7 @@ import { chat } from "./chat.js";
 import { Store } from "./store.js";
 import { _, fileSize } from "./texts.js";
 import { Upload } from "./uploads.js";
-import { beginView } from "./view.js";
+import { beginView, currentRecipient } from "./view.js";
 
 /**
  * @typedef {object} Content
@@ -12,6 +12,8 @@ import { beginView } from "./view.js";
  * @property {Upload[]} files
  * @property {{id: number, text: string} | null} replyTo
  * @property {import("./view.js").View} [view]
+ *
+ * @typedef {Content & {to: Omit<import("./protocol.js").Recipient, "showing">}} Parked
  */
 
 /** @type {Content} */
@@ -23,7 +25,8 @@ export const draft = new Store({ ...EMPTY, problem: "" });
 // However the first character or file gets into the draft, it has its view from then until it is empty.
 draft.subscribe(() => {
   const { view } = draft.state;
-  if (isEmpty(draft.state) === Boolean(view)) draft.set({ view: view ? undefined : beginView() });
+  if (isEmpty(draft.state) === Boolean(view))
+    draft.set({ view: view ? undefined : { ...beginView(), to: currentRecipient() } });
 });
 
 /** @param {Content} content */
@@ -31,8 +34,27 @@ export function isEmpty({ text, files }) {
   return text.trim() === "" && files.length === 0;
 }
 
+/** The drafts for recipients that the user has left, one for each. */
+export const parked = new Store({ drafts: /** @type {Parked[]} */ ([]) });
+
+/** @param {Parked} entry */
+export function park(entry) {
+  const earlier = parked.state.drafts.find(({ to }) => to.key === entry.to.key);
+  const text = [earlier?.text, entry.text].filter(Boolean).join("\n");
+  const files = [...(earlier?.files ?? []), ...entry.files];
+  parked.set({
+    drafts: [...parked.state.drafts.filter((each) => each !== earlier), { ...entry, text, files }],
+  });
+}
+
+/** @param {Parked} entry */
+export function unpark(entry) {
+  parked.set({ drafts: parked.state.drafts.filter((each) => each !== entry) });
+}
+
 export function discardDraft() {
-  for (const file of draft.state.files) file.cancel();
+  for (const file of [draft.state, ...parked.state.drafts].flatMap(({ files }) => files)) file.cancel();
+  parked.set({ drafts: [] });
   draft.set({ ...EMPTY, problem: "" });
 }
 

@@ -2,10 +2,10 @@
 
 import { exchange, RequestError, randomId } from "./api.js";
 import { backOff, chat, refresh, wake } from "./chat.js";
-import { draft, EMPTY, isEmpty } from "./draft.js";
+import { draft, EMPTY, isEmpty, parked } from "./draft.js";
 import { Store } from "./store.js";
 import { _ } from "./texts.js";
-import { beginView, endView, noteRequest } from "./view.js";
+import { beginView, endView, hasLeftRecipient, noteRequest } from "./view.js";
 
 /** @import { Content } from "./draft.js" */
 
@@ -77,7 +77,7 @@ export function sendDraft() {
     });
     return draft.set({ problem });
   }
-  if (!text.trim().startsWith("/")) {
+  if (!text.trim().startsWith("/") && !hasLeftRecipient()) {
     if (editedCards.size > 0) return draft.set({ problem: _("Apply or reset your choices first.") });
     const question = _("Your changes in the form are not sent yet. Send this message without them?");
     if (editedForms.size > 0 && !confirm(question)) return;
@@ -161,7 +161,8 @@ export function resumeSignOut() {
 
 /** Whether the user has written or attached something that is not on its way to the bot. */
 export function hasUnsent() {
-  return !isEmpty(draft.state) || outbox.state.items.some((item) => item.status === "refused");
+  const isParked = parked.state.drafts.some(({ to }) => to.key === chat.state.recipient?.key);
+  return isParked || !isEmpty(draft.state) || outbox.state.items.some((item) => item.status === "refused");
 }
 
 /**

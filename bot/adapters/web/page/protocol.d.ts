@@ -125,6 +125,13 @@ export interface Account {
   role: string;
 }
 
+export interface Recipient {
+  key: string;
+  showing: string;
+  name: string;
+  press: string;
+}
+
 export interface Snapshot {
   course: string;
   pageVersion?: string;
@@ -144,13 +151,17 @@ export interface Snapshot {
   secret: "current" | "new" | "";
   writing: Span[] | null;
   asks: boolean;
+  recipient: Recipient | null;
   overview: number;
   limits: { textCharacters: number; files: number; fileBytes: number; syncs: boolean };
   accounts: Account[];
 }
 
 export interface Changes
-  extends Pick<Snapshot, "cursor" | "moment" | "messages" | "secret" | "writing" | "asks" | "overview"> {
+  extends Pick<
+    Snapshot,
+    "cursor" | "moment" | "messages" | "secret" | "writing" | "asks" | "recipient" | "overview"
+  > {
   deleted: number[];
 }
 

@@ -14,7 +14,7 @@ import {
   TAB,
 } from "./closed_tabs.js";
 import { keepTyped, typed, typedAt } from "./desk/typed.js";
-import { discardDraft, draft, EMPTY, isEmpty } from "./draft.js";
+import { discardDraft, draft, EMPTY, isEmpty, park, parked } from "./draft.js";
 import { decryptJson } from "./encryption.js";
 import { asMessage, discardFilled, filled, formsIn, keepFilled, ticked } from "./filled.js";
 import { editedCards, isSignOut, mayHoldCredentials, outbox, replaceItems, unsentChecks } from "./outbox.js";
@@ -63,6 +63,7 @@ function hasUnsentWork() {
     /^\s*\/\w*\s*$/.test(line) || mayHoldCredentials(line);
   const contents = [
     { ...EMPTY, files, text: isOnlyCommand(text) ? "" : text },
+    ...parked.state.drafts,
     ...outbox.state.items.filter(
       (item) => item.files.length > 0 || !(item.hidden || isOnlyCommand(item.text)),
     ),
@@ -88,6 +89,7 @@ export function keepUnsent() {
     } else if (owner !== before.owner || (before.user && !user)) {
       const unsaved = packed(saves.state.items.filter(isUnderWay));
       const lasting = lastingActions();
+      const { drafts } = parked.state;
       const left = changeOwner(before.user);
       const { forms } = filled.state;
       const atDesk = typed.state.entries;
@@ -96,11 +98,14 @@ export function keepUnsent() {
       discardFilled(() => true);
       if (user === before.user || !wasSignedOut(before)) {
         keepInterrupted(before, left);
-        if (forms.length + unsaved.length + lasting.length + atDesk.length > 0 && before.storageKey)
+        if (
+          drafts.length + forms.length + unsaved.length + lasting.length + atDesk.length > 0 &&
+          before.storageKey
+        )
           void setAside(
             EMPTY,
             { storageKey: before.storageKey },
-            { forms, saves: unsaved, actions: lasting, atDesk },
+            { drafts, forms, saves: unsaved, actions: lasting, atDesk },
           );
       } else if (before.user) deleteCopies((copy) => copy.owner === before.owner);
       void settleCopies();
@@ -127,6 +132,7 @@ export function keepUnsent() {
     if (isEmpty(draft.state)) draftIsOlder = false;
     save();
   });
+  parked.subscribe(save);
   filled.subscribe(save);
   typed.subscribe(save);
   ticked.subscribe(save);
@@ -143,7 +149,9 @@ export function keepUnsent() {
     });
   }
   addEventListener("beforeunload", (event) => {
-    const files = [draft.state, ...outbox.state.items].flatMap((content) => content.files);
+    const files = [draft.state, ...parked.state.drafts, ...outbox.state.items].flatMap(
+      (content) => content.files,
+    );
     const isWaiting = outbox.state.items.some((item) => !item.hidden && !isSignOut(item));
     const isSaving = saves.state.items.some(isUnderWay) || lastingActions().some(({ failure }) => !failure);
     const isAtRisk =
@@ -151,7 +159,11 @@ export function keepUnsent() {
       isSaving ||
       (!isSaved &&
         (!isEmpty(draft.state) ||
-          filled.state.forms.length + typed.state.entries.length + editedCards.size > 0));
+          parked.state.drafts.length +
+            filled.state.forms.length +
+            typed.state.entries.length +
+            editedCards.size >
+            0));
     if (isAtRisk || files.some(({ state }) => !state.id && !state.error)) event.preventDefault();
   });
 }
@@ -322,14 +334,18 @@ function save() {
   const unsaved = packed(saves.state.items.filter(({ isRead }) => !isRead));
   const atDesk = typed.state.entries;
   const lasting = lastingActions();
+  const { drafts } = parked.state;
   const folder = offersTree() ? ticked.state.folder : null;
   const hasUnsent =
     user &&
-    (text || folder || [files, items, forms, unsaved, lasting, atDesk].some((each) => each.length > 0));
+    (text ||
+      folder ||
+      [files, drafts, items, forms, unsaved, lasting, atDesk].some((each) => each.length > 0));
   const unsent = hasUnsent
     ? {
         owner,
         draft: { text, files, replyTo, view },
+        drafts,
         items,
         forms,
         saves: unsaved,
@@ -384,6 +400,7 @@ async function settleCopies() {
     const atDesk = unsent.atDesk ?? [];
     keepTyped(...atDesk.filter(({ key }) => !typedAt(key)));
     if (unsent.folder && !ticked.state.folder) ticked.set({ folder: unsent.folder });
+    for (const each of unsent.drafts ?? []) park(withUploads(each));
     unsent.saves = unpacked(unsent.saves ?? []);
     resumeSaves(isSameSession ? unsent.saves : unsent.saves.filter(isUnderWay));
     resumeActions(unsent.actions ?? []);

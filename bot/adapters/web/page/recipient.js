@@ -1,0 +1,125 @@
+// Names who gets the text in the message box, and keeps a draft for each recipient that the user has left.
+
+import { chat } from "./chat.js";
+import { draft, EMPTY, isEmpty, park, parked, unpark } from "./draft.js";
+import { input } from "./focus.js";
+import { IconButton, icon } from "./icons.js";
+import { CHAT, DESK, go, navigation, OVERVIEW } from "./navigation.js";
+import { mayHoldCredentials, press } from "./outbox.js";
+import { useStore } from "./store.js";
+import { _ } from "./texts.js";
+import { html } from "./ui.js";
+import { currentRecipient, left } from "./view.js";
+
+/** @import { Parked } from "./draft.js" */
+
+/** For whom the text in the box was written. The chat may have moved on since. */
+function addressee() {
+  const { replyTo, view } = draft.state;
+  if (replyTo) return { key: `reply ${replyTo.id}`, name: `${_("Reply to:")} ${replyTo.text}`, press: "" };
+  return view?.to ?? currentRecipient();
+}
+
+/** @param {Parked["to"] | null} to */
+function parkDraft(to) {
+  const { text, files, replyTo, view } = draft.state;
+  if (!to || isEmpty(draft.state) || mayHoldCredentials(text)) return;
+  park({ text, files, replyTo, view, to });
+  draft.set({ ...EMPTY, problem: "" });
+}
+
+/** @param {boolean} offersReturn */
+function leave(offersReturn) {
+  const recipient = currentRecipient();
+  const to = addressee();
+  if (recipient) left.set({ showing: recipient.showing, offersReturn });
+  if (!/^\/\w+(\s|$)/.test(draft.state.text)) parkDraft(to); // a command has no recipient
+  if (draft.state.replyTo) draft.set({ replyTo: null });
+}
+
+/** @param {Parked} entry */
+function restore(entry) {
+  const { text, files, replyTo, view, to } = entry;
+  // With its old view, the bot asks before the text goes to anybody else.
+  const isClosed = !replyTo && to.key !== (currentRecipient()?.key ?? "");
+  const problem = isClosed ? _("No longer open: {recipient}", { recipient: to.name }) : "";
+  draft.set({ text, files, replyTo, view: isClosed ? view : undefined, problem });
+  unpark(entry);
+}
+
+/** @param {Parked["to"]} to */
+function returnTo(to) {
+  const entry = parked.state.drafts.find((each) => each.to.key === to.key);
+  const isOpen = to.key === chat.state.recipient?.key;
+  if (entry) unpark(entry);
+  parkDraft(addressee() ?? { key: "", name: _("Message"), press: "" });
+  if (isOpen) left.set({ showing: "" });
+  if (!to.key) leave(true);
+  if (entry && to.press && !isOpen) {
+    park({ ...entry, to: { ...to, press: "" } }); // if the bot refuses, the next tap returns the text
+    press(to.press);
+  } else if (entry) restore(entry);
+  go(CHAT);
+  input()?.focus();
+}
+
+export function followRecipient() {
+  navigation.subscribe((before) => {
+    const { place, address } = navigation.state;
+    const isElsewhere = address !== before.address && (address === OVERVIEW || address === DESK);
+    if (chat.state.user && (place !== before.place || isElsewhere)) leave(true);
+  });
+  chat.subscribe((before) => {
+    const recipient = currentRecipient();
+    if (!recipient || recipient.showing === before.recipient?.showing || !isEmpty(draft.state)) return;
+    const entry = parked.state.drafts.find(({ to }) => to.key === recipient.key);
+    if (entry) restore(entry);
+  });
+}
+
+/** The lines above the message box. */
+export function Recipient() {
+  const { recipient: open } = useStore(chat);
+  const { offersReturn } = useStore(left);
+  const { drafts } = useStore(parked);
+  const { replyTo } = useStore(draft);
+  const { address } = useStore(navigation);
+  const recipient = currentRecipient();
+  const ways = drafts.map(({ to }) => ({ to, label: _("Draft: {recipient}", { recipient: to.name }) }));
+  if (open && !recipient && offersReturn && address === CHAT && !ways.some(({ to }) => to.key === open.key))
+    ways.push({ to: open, label: _("Continue: {recipient}", { recipient: open.name }) });
+
+  function close() {
+    if (replyTo) draft.set({ replyTo: null });
+    else leave(false);
+    input()?.focus();
+  }
+
+  return html`
+    ${
+      ways.length > 0 &&
+      html`<div class="parked">
+        ${ways.map(
+          ({
+            to,
+            label,
+          }) => html`<button key=${to.key} type="button" class="button quiet" onClick=${() => returnTo(to)}>
+            ${icon("edit")}<span>${label}</span>
+          </button>`,
+        )}
+      </div>`
+    }
+    ${
+      replyTo
+        ? html`<div key=${replyTo.id} class="replying">
+          ${icon("reply")}
+          <p class="quote" id="recipient"><span class="visually-hidden">${_("Reply to:")} </span>${replyTo.text}</p>
+          <${IconButton} name="close" label=${_("Do not reply")} onClick=${close} />
+        </div>`
+        : recipient &&
+          html`<div key=${recipient.name} class="recipient">
+          <p id="recipient" dir="auto">${recipient.name}</p>
+          <${IconButton} name="close" label=${_("Write something else")} onClick=${close} />
+        </div>`
+    }`;
+}
