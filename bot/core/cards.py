@@ -141,7 +141,7 @@ class Cards:
         draft, running = drawn.dialog, self._conversation.running
         is_late = any(each.reason in _LATE for preview in drawn.previews for each in preview.effects)
         is_known = draft == steps.with_refusal(draft, steps.refused_request(draft))
-        if not drawn.previews or (is_late and draft.refused) or (is_known and not is_pressed):
+        if not drawn.previews or (is_late and draft.timing.refused) or (is_known and not is_pressed):
             return drawn
         request = self._conversation.running = replace(draft, request_id=token_hex(16))
         consent = Consent(refused_request=steps.refused_request(draft), only_time=True)

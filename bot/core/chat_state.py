@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass, field, replace
 from hashlib import sha256
-from typing import Protocol
+from typing import Any, Protocol
 
 from bot.core.i18n import set_language, set_time_zone, using_language, using_time_zone
 from bot.core.messages import PERMISSIONS, FileRef, Reply, Role
@@ -16,6 +16,8 @@ from protos.shared.chat_settings import Settings as Settings  # noqa: PLC0414 --
 
 NEXT_MESSAGE = "next"
 """Instead of a message's id: ChatStore.on_reply returns the latest Reply.next_message."""
+OUT_OF_SIGHT = 2
+"""The number of the user's messages below a card after which it moves down."""
 WRONG_PASSWORDS_MAX = 5
 LOCK_SECONDS = 600.0
 
@@ -93,6 +95,49 @@ class TextPart:
 
 
 @dataclass(frozen=True, slots=True)
+class Shown:
+    """Where and how often a dialog was shown. None of it changes what a "yes" confirms."""
+
+    card: str = ""
+    """The bot's message with the buttons of the dialog. Of a draft: the one that shows it."""
+    below: int = 0
+    """The number of the user's messages below the card; OUT_OF_SIGHT after one about something else."""
+    pushed_at: float = 0.0
+    """When the first notification below the card was sent, in seconds since the epoch; 0 if there is none."""
+    waited: int = 0
+    """For how many seconds the user has waited for the questions and cards of this dialog."""
+    refusals: int = 0
+    """The number of invalid answers in a row."""
+    reminded: bool = False
+    """The user was reminded of the draft."""
+    resumed_card: str = ""
+    """The last card that has shown the draft while it was `resumed`."""
+    form: str = ""
+    """The tag that the dialog had when it first showed a form."""
+
+
+@dataclass(frozen=True, slots=True)
+class Timing:
+    """The facts by which the nodes decide from when a request counts."""
+
+    first_sent: float = 0.0
+    """When the request was first sent, if it may have to be sent again. In seconds since the epoch."""
+    made_at: float = 0.0
+    """When the user made the request, less Shown.waited. It is set with `first_sent`, or by an offer."""
+    pressed_at: float = 0.0
+    """When the user first confirmed the draft, if they had to check it again."""
+    refused: str = ""
+    """The request that was refused for a second look, and digests of the parts of its input."""
+    sent: dict[str, float] = field(default_factory=dict)
+    """Incoming.sent_at of the messages with the text and the files, by their id."""
+    typed: dict[str, float] = field(default_factory=dict)
+    """Incoming.typed_at of those messages that have waited in a page."""
+
+    def with_messages_of(self, other: Timing) -> Timing:
+        return replace(self, sent=self.sent | other.sent, typed=self.typed | other.typed)
+
+
+@dataclass(frozen=True, slots=True)
 class Dialog:
     """A command that still needs input. It never contains a secret."""
 
@@ -108,43 +153,20 @@ class Dialog:
     files_done: bool = False
     asking: str = ""
     """The argument that the bot asked for; empty while it waits for a confirmation."""
-    refusals: int = 0
-    """The number of invalid answers in a row."""
     confirmed: bool = False
     effects: int | None = 0
     """The digest of the effects that its card or button has shown. None if it was typed and has no card."""
     asks_about_effects: bool = False
     """The command has no card of its own, but got one because of its effects. With `asking`: the question
     includes the card."""
-    refused: str = ""
-    """The request that was refused for a second look, and digests of the parts of its input."""
-    first_sent: float = 0.0
-    """When the request was first sent, if it may have to be sent again. In seconds since the epoch."""
-    made_at: float = 0.0
-    """When the user made the request, less `waited`. It is set with `first_sent`, or by an offer."""
-    pressed_at: float = 0.0
-    """When the user first confirmed the draft, if they had to check it again."""
-    waited: int = 0
-    """For how many seconds the user has waited for the questions and cards of this dialog."""
     texts: tuple[TextPart, ...] = ()
     """The parts of the text, in their order."""
     message: str = ""
     """The user's last message with the value of an argument."""
     origin: str = ""
     """The first request id, which identifies a draft. Empty for a command without drafts."""
-    card: str = ""
-    """The bot's message with the buttons of the dialog. Of a draft: the one that shows it."""
-    below: int = 0
-    """The number of the user's messages below the card; drafts.OUT_OF_SIGHT after one about something
-    else."""
-    pushed_at: float = 0.0
-    """When the first notification below the card was sent, in seconds since the epoch; 0 if there is none."""
-    reminded: bool = False
-    """The user was reminded of the draft."""
     resumed: bool = False
     """The draft was opened again after an interruption, and nothing was added since."""
-    resumed_card: str = ""
-    """The last card that has shown the draft while it was `resumed`."""
     last_input: str = ""
     """Identifies the last message that has added to the draft, also when it is delivered to another bot."""
     joins: str = ""
@@ -153,22 +175,28 @@ class Dialog:
     """The open questions about names. Their arguments have no value until they are answered."""
     doubtful: tuple[str, ...] = ()
     """Words that look like options, until the user has said whether they are text."""
-    sent: dict[str, float] = field(default_factory=dict)
-    """Incoming.sent_at of the messages with the text and the files, by their id."""
-    typed: dict[str, float] = field(default_factory=dict)
-    """Incoming.typed_at of those messages that have waited in a page."""
     intent: str = ""
     """The intent of the plain message that began it. Such a command saves nothing without a card."""
     unused: tuple[str, ...] = ()
     """The parts of the user's plain messages that are in no argument. The card shows them."""
-    form: str = ""
-    """The tag that the dialog had when it first showed a form."""
     rejected: dict[str, list[str]] = field(default_factory=dict)
     """The invalid word of a form's field and the reason, by argument, until it has a value."""
     zone: str = ""
     """The time zone of the dates in `words`. Empty if the command takes none."""
     on_yes: str = ""
     """A "yes" gives this value to `asking`. It is stored because the choices can change meanwhile."""
+    shown: Shown = field(default_factory=Shown)
+    timing: Timing = field(default_factory=Timing)
+
+    def out_of_sight(self) -> Dialog:
+        """Its card is no longer the subject of the chat."""
+        return self.with_shown(below=OUT_OF_SIGHT)
+
+    def with_shown(self, **changes: Any) -> Dialog:
+        return replace(self, shown=replace(self.shown, **changes))
+
+    def with_timing(self, **changes: Any) -> Dialog:
+        return replace(self, timing=replace(self.timing, **changes))
 
     @property
     def asks_on_card(self) -> bool:
@@ -178,7 +206,7 @@ class Dialog:
     @property
     def is_offer(self) -> bool:
         """Whether this repeatable dialog is another meaning of a plain message, and has never run."""
-        return bool(self.intent) and not self.first_sent
+        return bool(self.intent) and not self.timing.first_sent
 
 
 @dataclass(frozen=True, slots=True)
@@ -387,9 +415,9 @@ def with_username(state: ChatState, username: str) -> ChatState:
 
 def with_notification(state: ChatState, sent_at: float) -> ChatState:
     """The state after a notification has pushed the open card away."""
-    if state.dialog is None or state.dialog.pushed_at:
+    if state.dialog is None or state.dialog.shown.pushed_at:
         return state
-    return replace(state, dialog=replace(state.dialog, pushed_at=sent_at))
+    return replace(state, dialog=state.dialog.with_shown(pushed_at=sent_at))
 
 
 def count_wrong_password(state: ChatState, now: float) -> ChatState:

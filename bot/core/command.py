@@ -46,7 +46,7 @@ SHARED_READS: ContextVar[dict[object, Any] | None] = ContextVar("shared_reads", 
 sentence, the checks of arguments and the card often need the same items."""
 
 MADE_AT: ContextVar[float] = ContextVar("made_at", default=0.0)
-"""While a command runs: when the user made the request (Dialog.made_at)."""
+"""While a command runs: when the user made the request (Timing.made_at)."""
 
 PAST_TERM: ContextVar[int] = ContextVar("past_term", default=0)
 """The number of the past term that lists show; 0 for the current one."""

@@ -463,7 +463,7 @@ class ChatConversation:
 
     def choices(self, labels: Mapping[str, str], words: Mapping[str, str]) -> list[Button]:
         offer = steps.instead_of(self._running, self._running.command, {**self._running.words, **words})
-        self._keep_repeatable(replace(offer, made_at=MADE_AT.get()))
+        self._keep_repeatable(offer.with_timing(made_at=MADE_AT.get()))
         return [Button(label, f"repeat:{steps.tag(offer)}:{key}") for key, label in labels.items()]
 
     def hold(self, label: AnyText) -> Button:

@@ -109,7 +109,7 @@ def without_file(dialog: Dialog, file: FileRef | None) -> Dialog:
 
 
 def new_request(dialog: Dialog) -> Dialog:
-    return replace(dialog, request_id=_digest(dialog.request_id), first_sent=0.0, made_at=0.0)
+    return replace(dialog, request_id=_digest(dialog.request_id)).with_timing(first_sent=0.0, made_at=0.0)
 
 
 def without(dialog: Dialog, arg: Arg) -> Dialog:
@@ -154,12 +154,12 @@ def after_refusal(dialog: Dialog) -> Dialog:
 
 
 def with_refusal(dialog: Dialog, request_id: str) -> Dialog:
-    return replace(dialog, refused=" ".join([request_id, *sorted(_input_parts(dialog))]))
+    return dialog.with_timing(refused=" ".join([request_id, *sorted(_input_parts(dialog))]))
 
 
 def refused_request(dialog: Dialog) -> str:
     """The id that `with_refusal` has noted; empty if the user has added to the input since."""
-    request_id, *parts = dialog.refused.split(" ")
+    request_id, *parts = dialog.timing.refused.split(" ")
     return request_id if parts and _input_parts(dialog).issubset(parts) else ""
 
 
@@ -251,27 +251,31 @@ def with_time(dialog: Dialog, incoming: Incoming) -> Dialog:
     """Note when the message was sent, if some of the text or the files came with it. An edit counts only
     if it was applied, so the dispatcher notes its time."""
     is_dated = incoming.sent_at and not incoming.edited
-    sent = {**dialog.sent, incoming.message: incoming.sent_at} if is_dated else dialog.sent
+    sent = {**dialog.timing.sent, incoming.message: incoming.sent_at} if is_dated else dialog.timing.sent
     sent = {each: sent[each] for each in source_messages(dialog) if each in sent}
-    typed = {**dialog.typed, incoming.message: incoming.typed_at}
-    return replace(dialog, sent=sent, typed={each: typed[each] for each in sent if typed.get(each)})
+    typed = {**dialog.timing.typed, incoming.message: incoming.typed_at}
+    return dialog.with_timing(sent=sent, typed={each: typed[each] for each in sent if typed.get(each)})
 
 
 def claimed_times(dialog: Dialog) -> list[float]:
     """When the user says that each part was sent. Only an instructor can make these times count."""
-    times = dialog.sent | dialog.typed
+    times = dialog.timing.sent | dialog.timing.typed
     return [times.get(message, 0.0) for message in source_messages(dialog)]
 
 
 def sent_at(dialog: Dialog) -> float:
     """When the last part of the text and the files was sent; 0 unless that is known of all of them."""
-    times = [dialog.sent.get(message, 0.0) for message in source_messages(dialog)]
+    times = [dialog.timing.sent.get(message, 0.0) for message in source_messages(dialog)]
     return max(times) if times and all(times) else 0.0
 
 
 def first_confirmed_at(dialog: Dialog) -> float:
     """The time from which a draft counts after a second look, never before its last part. Otherwise 0."""
-    return max(dialog.pressed_at, sent_at(dialog)) if dialog.pressed_at and sent_at(dialog) else 0.0
+    return (
+        max(dialog.timing.pressed_at, sent_at(dialog))
+        if dialog.timing.pressed_at and sent_at(dialog)
+        else 0.0
+    )
 
 
 def source_messages(dialog: Dialog) -> list[str]:

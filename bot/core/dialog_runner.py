@@ -34,7 +34,7 @@ from bot.core.context import using
 from bot.core.conversation import ChatConversation, with_term
 from bot.core.dialog_dates import in_chat_zone
 from bot.core.draft_versions import with_version
-from bot.core.drafts import DRAFTS_MAX, OUT_OF_SIGHT, Drafts, item_of, removal_buttons
+from bot.core.drafts import DRAFTS_MAX, Drafts, item_of, removal_buttons
 from bot.core.drafts import LIFETIME_SECONDS as DRAFT_SECONDS
 from bot.core.effects import CONSENT, Consent, EffectsChanged, digest_in, with_digest
 from bot.core.errors import LmsError, NotSignedIn
@@ -244,7 +244,7 @@ class DialogRunner:
         """Shows the open card below the reason. The command does not run, but a hand-in keeps its time."""
         command = self._registry.commands[dialog.command]
         if dialog.asking and dialog.on_yes:
-            await self.advance(replace(dialog, refusals=0), why, command.arg(dialog.asking))
+            await self.advance(dialog.with_shown(refusals=0), why, command.arg(dialog.asking))
             return
         dialog = self._with_press(dialog) if self._is_confirmation(command) else dialog
         # An earlier release has listed the scores, and had no other card for grades.
@@ -256,8 +256,12 @@ class DialogRunner:
         return incoming.press.startswith("confirm:") or confirms(incoming.text.strip(), command)
 
     def _with_press(self, dialog: Dialog) -> Dialog:
-        is_first = dialog.origin and not dialog.pressed_at
-        return replace(dialog, pressed_at=self._with_send_times(dialog).made_at) if is_first else dialog
+        is_first = dialog.origin and not dialog.timing.pressed_at
+        return (
+            dialog.with_timing(pressed_at=self._with_send_times(dialog).timing.made_at)
+            if is_first
+            else dialog
+        )
 
     async def show_other_version(self, draft: Dialog) -> None:
         """For a decision about a version of the draft that is not the current one."""
@@ -402,7 +406,7 @@ class DialogRunner:
         if command.aside and self.suspended.dialog is not None and (error or unclear):
             await self._refuse_input(command, dialog, unclear.as_refusal() if unclear else error)
             return
-        invalid = (dialog.refusals if dialog.asking == arg.name else 0) + 1 if error else 0
+        invalid = (dialog.shown.refusals if dialog.asking == arg.name else 0) + 1 if error else 0
         has_feedback = command.grades and steps.has_text(command, dialog)
         if invalid >= steps.INVALID_ANSWERS_MAX and not (dialog.files or dialog.origin or has_feedback):
             cancelled = _(
@@ -411,7 +415,8 @@ class DialogRunner:
             )
             await self.refuse(f"{error}\n{cancelled}")
             return
-        dialog = replace(steps.without_card(dialog), asking=arg.name, refusals=invalid, effects=None)
+        dialog = steps.without_card(dialog).with_shown(refusals=invalid)
+        dialog = replace(dialog, asking=arg.name, effects=None)
         buttons, others = await self._questions.buttons(command, dialog, arg, self._now)
         choices = choice_values(buttons) if arg.decides else []
         dialog = replace(dialog, on_yes=choices[0] if len(choices) == 1 else "")
@@ -501,21 +506,21 @@ class DialogRunner:
             # The bot stopped while it ran the command, and the message was delivered again.
             await self.advance(saved[0], error)
             return
-        with using(MADE_AT, dialog.made_at or steps.first_confirmed_at(dialog)):
+        with using(MADE_AT, dialog.timing.made_at or steps.first_confirmed_at(dialog)):
             cards = Cards(self._conversation, self._secrets)
             drawn = await cards.draw(command, dialog, refusal)
-            if dialog.pressed_at and not refusal:
+            if dialog.timing.pressed_at and not refusal:
                 drawn = await cards.keep_time(command, drawn, is_pressed=self._is_confirmation(command))
-            elif dialog.pressed_at and sum(file.photo for file in dialog.files) > 1:
+            elif dialog.timing.pressed_at and sum(file.photo for file in dialog.files) > 1:
                 # The refusal has noted only the PDF with all photos.
                 kept = await cards.keep_time(command, drawn, is_pressed=True)
-                drawn = replace(drawn, dialog=replace(drawn.dialog, refused=kept.dialog.refused))
+                drawn = replace(drawn, dialog=drawn.dialog.with_timing(refused=kept.dialog.timing.refused))
         if drawn.rejected and (arg := self._question_before(command, drawn)):
             why = f"{error}\n{drawn.rejected.message}".strip()
             self.forms.reject(arg, dialog.words.get(arg.name), why)
             is_error = bool(error) or not arg.decides
             await self._ask(
-                command, replace(steps.ask_again(dialog, arg), refusals=0), arg, why, refused=is_error
+                command, steps.ask_again(dialog.with_shown(refusals=0), arg), arg, why, refused=is_error
             )
         elif drawn.only_repeats_form and not (error or refusal):
             await self.advance(replace(drawn.dialog, confirmed=True))
@@ -561,7 +566,7 @@ class DialogRunner:
             # The user has not seen this card yet.
             card = replace(card, brief=None)
         card = await self.forms.for_card(command, dialog, card)
-        await self._open(replace(dialog, asking="", refusals=0), replace(card, buttons=rows))
+        await self._open(replace(dialog, asking="").with_shown(refusals=0), replace(card, buttons=rows))
 
     async def _open(self, dialog: Dialog, reply: Reply) -> None:
         """Shows a question or a card. That acknowledges the parts of a draft, so they are copied first."""
@@ -577,7 +582,7 @@ class DialogRunner:
 
     async def _show(self, dialog: Dialog, reply: Reply) -> Dialog:
         """A draft has one message. Returns the dialog with the id of its card."""
-        reply, earlier_card = self._with_offers(reply), dialog.card
+        reply, earlier_card = self._with_offers(reply), dialog.shown.card
         if dialog.origin:
             dialog = await self._drafts.show(dialog, reply)
         else:
@@ -586,12 +591,12 @@ class DialogRunner:
             stays = chat.has_history and incoming.press.startswith(f"{AMEND}:")
             messages = await (chat.send_in_place(reply, incoming.pressed_on) if stays else chat.send(reply))
             is_card = messages and (reply.buttons or has_form(reply))
-            dialog = replace(dialog, card=messages[-1] if is_card else "", below=0)
-        is_edited = dialog.card and dialog.card == earlier_card
+            dialog = dialog.with_shown(card=messages[-1] if is_card else "", below=0)
+        is_edited = dialog.shown.card and dialog.shown.card == earlier_card
         if not (is_edited and self._conversation.adapter.capabilities.edits):  # else it has not moved down
-            dialog = replace(dialog, pushed_at=0.0)
+            dialog = dialog.with_shown(pushed_at=0.0)
         since, self._waiting_since = self._waiting_since, time.monotonic()
-        return replace(dialog, waited=dialog.waited + int(self._waiting_since - since))
+        return dialog.with_shown(waited=dialog.shown.waited + int(self._waiting_since - since))
 
     def _with_offers(self, reply: Reply) -> Reply:
         return replace(reply, buttons=(*reply.buttons, *((button,) for button in self.offers)))
@@ -629,8 +634,8 @@ class DialogRunner:
         )
         try:
             with (
-                using(FIRST_SENT, dialog.first_sent),
-                using(MADE_AT, self._with_send_times(dialog).made_at),
+                using(FIRST_SENT, dialog.timing.first_sent),
+                using(MADE_AT, self._with_send_times(dialog).timing.made_at),
                 using(CONSENT, consent),
                 collecting_scores() as changes,
             ):
@@ -681,12 +686,12 @@ class DialogRunner:
         return self._conversation.repeat_button(text, self._with_send_times(dialog))
 
     def _with_send_times(self, dialog: Dialog) -> Dialog:
-        if dialog.first_sent:
+        if dialog.timing.first_sent:
             return dialog
         pressed_at = min(self._now, self._conversation.incoming.sent_at or self._now)
-        made_at = max(pressed_at - dialog.waited, min(pressed_at, steps.sent_at(dialog)))
+        made_at = max(pressed_at - dialog.shown.waited, min(pressed_at, steps.sent_at(dialog)))
         made_at = min(made_at, steps.first_confirmed_at(dialog) or made_at)
-        return replace(dialog, first_sent=self._now, made_at=dialog.made_at or made_at)
+        return dialog.with_timing(first_sent=self._now, made_at=dialog.timing.made_at or made_at)
 
     async def _continue_waiting(self) -> None:
         """Continue the dialog that was open when the session ended, if the same user is back."""
@@ -804,7 +809,7 @@ class DialogRunner:
         else:
             conversation.sign_out()
             expires_at = self._now + steps.LIFETIME_SECONDS
-            waiting = replace(self._with_send_times(dialog), expires_at=expires_at, below=OUT_OF_SIGHT)
+            waiting = replace(self._with_send_times(dialog), expires_at=expires_at).out_of_sight()
             conversation.state = replace(conversation.state, waiting=waiting)
             await self.refuse(SESSION_ENDED)
 

@@ -14,7 +14,7 @@ from bot.core.chat_state import Dialog, Prompt
 from bot.core.command import BadValue, Registry
 from bot.core.conversation import ChatConversation
 from bot.core.dialog_runner import SESSION_ENDED, DialogRunner
-from bot.core.drafts import OUT_OF_SIGHT, Drafts, draft_with, with_edited_files, with_edited_text
+from bot.core.drafts import Drafts, draft_with, with_edited_files, with_edited_text
 from bot.core.i18n import N_, _, words_in_all_languages
 from bot.core.known_passwords import MASK
 from bot.core.messages import AMBIGUOUS, NOTIFICATION_MARK, Button, Role
@@ -101,7 +101,7 @@ class Dispatcher:
             await self._runner.refuse(str(bad))
         if opened is not None and self._dialog is opened:
             # The dialog did not get the message, so its card is no longer the subject of the chat.
-            left = replace(opened, below=OUT_OF_SIGHT)
+            left = opened.out_of_sight()
             self._conversation.state = replace(self._conversation.state, dialog=left)
 
     async def _refuse_forwarded(self, call: Call) -> None:
@@ -245,7 +245,7 @@ class Dispatcher:
     async def _answer_earlier(self, prompt: Prompt, line: str) -> None:
         if draft := held_lines.draft_of(self._conversation, prompt):
             self._runner.suspended.suspend()
-            await self._plain.during(replace(draft, below=OUT_OF_SIGHT), line)
+            await self._plain.during(draft.out_of_sight(), line)
             await self._starter.resume_dialog()
         elif prompt.call and not self._incoming.files:
             await self._starter.answer(call_as_shown(prompt), line)

@@ -36,7 +36,7 @@ def is_outdated(press: str, draft: Dialog) -> bool:
 
 def precedes_reopening(line: Incoming, draft: Dialog) -> bool:
     """Whether the line was sent before the card that has opened the draft again."""
-    card = draft.resumed_card
+    card = draft.shown.resumed_card
     return line.view is not None and card.isdecimal() and line.view.sent.message < int(card)
 
 

@@ -12,7 +12,7 @@ from hashlib import sha256
 
 from bot.core import dialog as steps
 from bot.core import parser
-from bot.core.chat_state import ChatState, Dialog, TextPart
+from bot.core.chat_state import OUT_OF_SIGHT, ChatState, Dialog, TextPart
 from bot.core.command import Arg, Command
 from bot.core.conversation import ChatConversation
 from bot.core.i18n import _
@@ -26,8 +26,6 @@ DRAFTS_MAX = 8
 """A chat has at most so many drafts. A new one replaces the oldest, and the user gets a message."""
 DELETABLE_SECONDS = 47 * 3600.0
 """For so long after its last change, a draft's card can be deleted. Telegram's limit is 48 hours."""
-OUT_OF_SIGHT = 2
-"""The number of the user's messages below a card after which it moves down."""
 BUTTON_CHARACTERS_MAX = 24
 EDITABLE_UNITS_MAX = 4_000
 """A longer text may have come in several messages, of which one was edited."""
@@ -81,7 +79,7 @@ class Drafts:
         own half of the work. Only a dialog's first step asks the nodes, and only if the chat has no draft:
         with one, it has read the copy before this message."""
         copies, opened = self._conversation.draft_copies, self._conversation.dialog_before
-        if copies and dialog.origin and not dialog.first_sent:
+        if copies and dialog.origin and not dialog.timing.first_sent:
             is_first = opened is None or opened.origin != dialog.origin
             found = await copies.begun_elsewhere(self._state, reads=is_first and not self._state.own_drafts)
             self._set((*self._state.drafts, *(each for each in found if each.origin != dialog.origin)))
@@ -100,7 +98,7 @@ class Drafts:
 
     def to_ask_about(self, command: Command, dialog: Dialog) -> Dialog | None:
         """Another draft for the same item, which only the user may join with this one."""
-        if not (dialog.files or dialog.texts) or (dialog.confirmed and dialog.first_sent):
+        if not (dialog.files or dialog.texts) or (dialog.confirmed and dialog.timing.first_sent):
             return None
         item = item_of(command, dialog)
         return next((each for each in self._like(dialog) if item and item_of(command, each) == item), None)
@@ -138,43 +136,42 @@ class Drafts:
         joined = replace(
             joined,
             words={**joined.words, **item_of(command, dialog)},
-            below=OUT_OF_SIGHT,
             resumed=not (dialog.files or dialog.texts or self._is_in_progress(earlier, now)),
-        )
+        ).out_of_sight()
         is_old = now > earlier.expires_at - LIFETIME_SECONDS + DELETABLE_SECONDS
-        return replace(joined, card=dialog.card or ("" if is_old else earlier.card)), error
+        return joined.with_shown(card=dialog.shown.card or ("" if is_old else earlier.shown.card)), error
 
     async def hide(self, dialog: Dialog) -> Dialog:
         """Deletes the card, so that the next one is a new message."""
-        if dialog.card and self._conversation.adapter.capabilities.edits:
-            await self._conversation.delete(dialog.card)
-        return replace(dialog, card="")
+        if dialog.shown.card and self._conversation.adapter.capabilities.edits:
+            await self._conversation.delete(dialog.shown.card)
+        return dialog.with_shown(card="")
 
     async def show(self, dialog: Dialog, reply: Reply) -> Dialog:
         """Show the reply as the card of the draft: in place of the earlier one, or below the user's latest
         messages if that is out of sight."""
         conversation = self._conversation
-        is_pressed = bool(dialog.card) and conversation.incoming.pressed_on == dialog.card
+        is_pressed = bool(dialog.shown.card) and conversation.incoming.pressed_on == dialog.shown.card
         # A chat without edits shows each card at its end.
         is_in_sight = is_pressed or not conversation.adapter.capabilities.edits
-        below = 0 if is_in_sight else dialog.below + 1
-        if (conversation.incoming.press or dialog.pushed_at) and not is_in_sight:
+        below = 0 if is_in_sight else dialog.shown.below + 1
+        if (conversation.incoming.press or dialog.shown.pushed_at) and not is_in_sight:
             # The user looks at another message.
             below = OUT_OF_SIGHT
         # In Telegram, a reaction shows that the message below the card has arrived.
         moves = not is_in_sight and (reply.refused or below >= OUT_OF_SIGHT or conversation.has_history)
-        messages = await conversation.send_in_place(reply, "" if moves else dialog.card)
-        if messages and messages[-1] != dialog.card:
-            if moves and dialog.card:
-                await conversation.delete(dialog.card)
-            dialog, below = replace(dialog, card=messages[-1]), 0
+        messages = await conversation.send_in_place(reply, "" if moves else dialog.shown.card)
+        if messages and messages[-1] != dialog.shown.card:
+            if moves and dialog.shown.card:
+                await conversation.delete(dialog.shown.card)
+            dialog, below = dialog.with_shown(card=messages[-1]), 0
         shown = tuple(
-            replace(each, card=dialog.card, below=below) if each.origin == dialog.origin else each
+            each.with_shown(card=dialog.shown.card, below=below) if each.origin == dialog.origin else each
             for each in self._state.drafts
         )
         conversation.state = replace(self._state, drafts=shown)
-        return replace(
-            dialog, below=below, resumed_card=dialog.card if dialog.resumed else dialog.resumed_card
+        return dialog.with_shown(
+            below=below, resumed_card=dialog.shown.card if dialog.resumed else dialog.shown.resumed_card
         )
 
     @property
@@ -209,7 +206,7 @@ def recent_draft(state: ChatState, now: float) -> Dialog | None:
 
 def _with_request_id(dialog: Dialog, before: Dialog) -> Dialog:
     """If the classroom may have got the earlier content, the new one needs another request id."""
-    is_new = before.first_sent and (dialog.files, dialog.words) != (before.files, before.words)
+    is_new = before.timing.first_sent and (dialog.files, dialog.words) != (before.files, before.words)
     return steps.new_request(dialog) if is_new else dialog
 
 
@@ -327,7 +324,7 @@ def _joined(command: Command, earlier: Dialog, later: Dialog) -> tuple[Dialog, s
     """The earlier draft with the files and texts of the later one, without repeated ones. Returns also what
     was left out, and why."""
     text, files = steps.text_arg(command), steps.files_arg(command)
-    dated = replace(earlier, sent=earlier.sent | later.sent, typed=earlier.typed | later.typed)
+    dated = replace(earlier, timing=earlier.timing.with_messages_of(later.timing))
     joined, error = steps.with_unused(dated, later.unused), ""
     if text is not None:
         for message, paragraph in paragraphs(later, text):

@@ -36,7 +36,7 @@ from bot.core.dialog import input_id, is_on_card
 from bot.core.dialog_dates import with_open_dialog_in_chat_zone
 from bot.core.dialog_runner import DialogRunner
 from bot.core.dispatcher import Dispatcher
-from bot.core.drafts import OUT_OF_SIGHT, draft_with, recent_draft
+from bot.core.drafts import draft_with, recent_draft
 from bot.core.group_dispatcher import GroupDispatcher
 from bot.core.held_lines import HeldLines
 from bot.core.i18n import _
@@ -219,7 +219,7 @@ class Engine:
         conversation.draft_copies = self.draft_copies
         with using_locale(state), using(SHARED_READS, {}):
             runner = DialogRunner(conversation, {}, self._clock())
-            await runner.advance(replace(draft, resumed=True, below=OUT_OF_SIGHT))
+            await runner.advance(replace(draft, resumed=True).out_of_sight())
         if conversation.state.session == state.session:  # the next command reports an ended session
             self._chats.save(chat, conversation.state)
 

@@ -160,7 +160,7 @@ class Forms:
             if each.word and name not in dialog.words
             if self._conversation.incoming.from_form or name in dialog.rejected
         }
-        return replace(dialog, form=_tag(dialog), rejected=rejected)
+        return replace(dialog, rejected=rejected).with_shown(form=_tag(dialog))
 
     def next_rejected(self, command: Command, dialog: Dialog) -> tuple[Arg | None, str]:
         """A field whose word is still invalid, with the reason. The command must not go on without it."""
@@ -342,7 +342,7 @@ def _still_rejected(dialog: Dialog) -> dict[str, _Rejected]:
 
 
 def _tag(dialog: Dialog) -> str:
-    return dialog.form or steps.tag(dialog)
+    return dialog.shown.form or steps.tag(dialog)
 
 
 def _above(reply: Reply, form: Form | None) -> Reply:

@@ -40,7 +40,7 @@ async def ask_again(conversation: ChatConversation, absence: Absence, now: float
     dialog = before.dialog
     for each in _waiting(before, absence):
         if each.command in conversation.registry.commands:
-            await runner.advance(replace(each, below=drafts.OUT_OF_SIGHT))
+            await runner.advance(each.out_of_sight())
             if was_open(before, absence) and dialog is not None and steps.tag(each) == steps.tag(dialog):
                 return
     # What the user writes next must not be added to a draft that they had left.
@@ -59,7 +59,7 @@ def _waiting(state: ChatState, absence: Absence) -> list[Dialog]:
     return [
         each
         for each in (*recent, *opened)
-        if each.card and each.username == state.username and _shown_at(each) < absence.until
+        if each.shown.card and each.username == state.username and _shown_at(each) < absence.until
     ]
 
 

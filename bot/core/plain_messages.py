@@ -9,11 +9,11 @@ from dataclasses import dataclass, replace
 from bot.core import dialog as steps
 from bot.core import draft_questions, parser
 from bot.core.answers import UNREADABLE, AnswerHandler
-from bot.core.chat_state import Dialog
+from bot.core.chat_state import OUT_OF_SIGHT, Dialog
 from bot.core.command import Arg, Command, MayBeAnswer
 from bot.core.conversation import ChatConversation
 from bot.core.dialog_runner import DialogRunner
-from bot.core.drafts import OUT_OF_SIGHT, Drafts
+from bot.core.drafts import Drafts
 from bot.core.errors import LmsError
 from bot.core.guesses import Guesses
 from bot.core.i18n import N_, _
@@ -231,8 +231,8 @@ class PlainMessages:
     def _question_before_deciding(self, dialog: Dialog) -> str:
         """What to ask if a "yes" or "no" may not be meant for the card: it may answer what the bot has said
         since then, or be somebody else's. Empty if there is no doubt."""
-        is_reply = bool(dialog.card) and self._incoming.reply_to == dialog.card
-        is_last = dialog.below < OUT_OF_SIGHT and not self._follows_notification(dialog)
+        is_reply = bool(dialog.shown.card) and self._incoming.reply_to == dialog.shown.card
+        is_last = dialog.shown.below < OUT_OF_SIGHT and not self._follows_notification(dialog)
         if (is_reply or is_last) and not self._incoming.forwarded:
             return ""
         if dialog in Drafts(self.conversation):
@@ -244,8 +244,8 @@ class PlainMessages:
     def _follows_notification(self, dialog: Dialog) -> bool:
         """Whether a notification stood below the card when the user sent the message."""
         incoming = self._incoming
-        was_earlier = 0 < incoming.sent_at <= dialog.pushed_at - DATE_STEP_SECONDS
-        return bool(dialog.pushed_at) and not (was_earlier or incoming.typed_ahead)
+        was_earlier = 0 < incoming.sent_at <= dialog.shown.pushed_at - DATE_STEP_SECONDS
+        return bool(dialog.shown.pushed_at) and not (was_earlier or incoming.typed_ahead)
 
     async def _follow_during(self, dialog: Dialog, line: str, best: Reading) -> None:
         command = self._registry.commands[dialog.command]

@@ -51,7 +51,7 @@ def _with_files(state: ChatState) -> list[str]:
 
 
 def _cards(state: ChatState) -> list[str]:
-    return [dialog.card for dialog in _dialogs(state) if dialog.card]
+    return [dialog.shown.card for dialog in _dialogs(state) if dialog.shown.card]
 
 
 def _without(messages: Iterable[str], others: Iterable[str]) -> list[str]:

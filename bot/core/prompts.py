@@ -13,7 +13,7 @@ from hashlib import sha256
 
 from bot.core import dialog as steps
 from bot.core import parser
-from bot.core.chat_state import ChatState, Dialog, Prompt
+from bot.core.chat_state import ChatState, Dialog, Prompt, Shown
 from bot.core.command import AMENDMENTS, Command, Registry
 from bot.core.conversation import ChatConversation
 from bot.core.drafts import item_of
@@ -110,10 +110,7 @@ def _of_dialog(command: Command, dialog: Dialog) -> Prompt:
         work=_work(command, dialog.words),
         is_card=not dialog.asking,
         content=_digest(steps.tag(dialog) if command.collects else command.name, given, dialog.files),
-        # All but when and where it was shown.
-        version=_digest(
-            replace(dialog, expires_at=0, waited=0, refusals=0, card="", below=0, pushed_at=0, reminded=False)
-        ),
+        version=_digest(replace(dialog, expires_at=0, shown=Shown())),
     )
 
 
@@ -161,7 +158,7 @@ def other_prompt(
     if incoming.reply_to.isdecimal():
         if state.dialog is None:
             return None
-        if incoming.reply_to != state.dialog.card:
+        if incoming.reply_to != state.dialog.shown.card:
             replied = Moment(int(incoming.reply_to), view.sent.time)
             view = View(view.sent, began=replied, before=frozenset())
     is_decision = decides(registry, state, incoming)

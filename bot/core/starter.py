@@ -137,13 +137,13 @@ class CommandStarter:
         )
         await self._suspend_dialog(command, dialog.words)
         if choice:
-            dialog = replace(steps.with_prepared(dialog, choice), made_at=dialog.made_at, intent="")
+            dialog = replace(steps.with_prepared(dialog, choice), timing=dialog.timing, intent="")
         # The values of an offer have not been checked yet.
         given = [arg for arg in command.args if arg.name in dialog.words and dialog.is_offer]
         draft = Drafts(self._conversation).find(steps.tag(dialog))
         if dialog.confirmed and draft and version_of(draft) != version_of(dialog):
             await self._runner.show_other_version(
-                replace(draft, pressed_at=draft.pressed_at or dialog.made_at)
+                draft.with_timing(pressed_at=draft.timing.pressed_at or dialog.timing.made_at)
             )
         else:
             await self._runner.advance(dialog, arg=steps.awaited_text(command, dialog), given=given)
@@ -161,7 +161,7 @@ class CommandStarter:
         if dialog is None:
             return
         self._runner.suspended.suspend()
-        is_own_form = self._incoming.from_form and self._incoming.pressed_on == dialog.card
+        is_own_form = self._incoming.from_form and self._incoming.pressed_on == dialog.shown.card
         if dialog.command == command.name and (is_own_form or not _loses_input(command, dialog, words)):
             self._runner.suspended.dialog = None
         elif dialog.command == command.name or code:

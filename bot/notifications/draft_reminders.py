@@ -75,7 +75,8 @@ class DraftReminders:
                 await self._engine.send(chat, reminder(draft, assignment, due, calendar))
             state = self._store.load(chat)  # the notification may have changed it
             drafts = tuple(
-                replace(each, reminded=True) if each.origin == draft.origin else each for each in state.drafts
+                each.with_shown(reminded=True) if each.origin == draft.origin else each
+                for each in state.drafts
             )
             self._store.save(chat, replace(state, drafts=drafts))
 

@@ -20,7 +20,17 @@ from shutil import copytree, disk_usage, rmtree
 from tempfile import mkdtemp
 from typing import Any
 
-from bot.core.chat_state import NEXT_MESSAGE, ChatState, Dialog, Prompt, Session, Settings, TextPart
+from bot.core.chat_state import (
+    NEXT_MESSAGE,
+    ChatState,
+    Dialog,
+    Prompt,
+    Session,
+    Settings,
+    Shown,
+    TextPart,
+    Timing,
+)
 from bot.core.messages import Button, FileRef, Reply, Role, Unfinished
 from bot.core.naming import NameQuestion
 from bot.core.richtext import Span, Style, Text
@@ -723,6 +733,10 @@ def _dialog(document: dict[str, Any]) -> Dialog:
         "texts": tuple(TextPart(**part) for part in document.get("texts", ())),
         "unclear": tuple(NameQuestion(**each) for each in document.get("unclear", ())),
     }
+    for name, group in (("shown", Shown), ("timing", Timing)):
+        # Up to 0.6.0, their fields were those of the dialog.
+        former = {each: document.pop(each) for each in group.__dataclass_fields__ if each in document}
+        nested[name] = group(**document.get(name, former))
     return Dialog(**_with_tuples(document) | nested)
 
 

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.core.chat_state import ChatState, Dialog, Session, Settings
+from bot.core.chat_state import ChatState, Dialog, Session, Settings, Shown
 from bot.core.messages import FileRef, Role
 from bot.state import store as store_module
 from bot.state.store import FILES_KEPT_MAX, REPLIES_KEPT_MAX, BotStore, Notified, StoreUnreadable
@@ -22,8 +22,8 @@ DIALOG = Dialog(
     files=(FileRef("a.md", "text/markdown", 12, "handle"),),
     files_done=True,
     asking="text",
-    refusals=2,
     confirmed=True,
+    shown=Shown(refusals=2),
 )
 CHAT = ChatState(
     session=Session("token", "ada", Role.STUDENT),
@@ -154,7 +154,7 @@ def test_a_draft_of_release_0_5_is_kept_and_that_release_cannot_open_the_file_ag
         database.execute("INSERT INTO chat VALUES ('web', '1', 'token', 'ada', 'student', ?)", (state,))
     store = BotStore(path, "web")
     (kept,) = store.load("1").drafts
-    assert (kept, kept.words["text"], kept.sent) == (store.load("1").dialog, "Mine", {"7": 2.5})
+    assert (kept, kept.words["text"], kept.timing.sent) == (store.load("1").dialog, "Mine", {"7": 2.5})
     assert store.database.execute("PRAGMA user_version").fetchone() == (10,)
 
 

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import pytest
 
-from bot.core.chat_state import Dialog
+from bot.core.chat_state import Dialog, Timing
 from bot.core.messages import FileRef
 from tests.understanding.course import Course
 
@@ -77,7 +77,7 @@ async def test_every_guessed_command_offers_the_tutor(course: Course, message: s
 
 async def test_offers_do_not_push_out_a_request_with_an_unknown_outcome(course: Course) -> None:
     amara = await course.sign_in("amara")
-    unknown = Dialog("submit", "request", "amara", 0.0, first_sent=1.0, intent="submit")
+    unknown = Dialog("submit", "request", "amara", 0.0, intent="submit", timing=Timing(first_sent=1.0))
     course.store.save(amara.chat, replace(amara.state, repeatable=(unknown,)))
     for _round in range(12):
         await amara.say("what are my grades")

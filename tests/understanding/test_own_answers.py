@@ -71,7 +71,7 @@ async def test_a_card_that_is_edited_in_place_stays_above_the_notification(cours
     await amara.say("/submit Done.")
     await course.engine.send(amara.chat, NEWS)
     choice = amara.replies[-1].buttons[0][0].data
-    assert "attempt" in await amara.say("", press=choice, pressed_on=amara.state.dialog.card)
+    assert "attempt" in await amara.say("", press=choice, pressed_on=amara.state.dialog.shown.card)
     assert (await amara.say("yes")).startswith("Did you mean")
 
 

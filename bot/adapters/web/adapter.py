@@ -316,11 +316,11 @@ class WebAdapter:
     def _remove_outdated_form(self, chat: str, before: ChatState, after: ChatState, turn: _Turn) -> None:
         """Its values are saved, or a later message of the same dialog has them."""
         left, now_open = before.dialog, after.dialog
-        if left is None or (now_open and now_open.card == left.card):
+        if left is None or (now_open and now_open.shown.card == left.shown.card):
             return
         is_saved = turn.has_saved and not turn.waits and self.clock() < left.expires_at
-        if now_open.form == left.form if now_open else is_saved:
-            self._change(chat, left.card, forms.removed)
+        if now_open.shown.form == left.shown.form if now_open else is_saved:
+            self._change(chat, left.shown.card, forms.removed)
 
     def _may_be_secret(self, state: ChatState, text: str) -> bool:
         if self.asked_secret(state) and not self.is_command(text):

@@ -29,16 +29,16 @@ class Recipients:
         self._clock = clock
         self._names = RecentValues[str](clock)
 
-    def _open(self, chat: str, state: ChatState) -> Recipient | None:
-        return open_recipient(self._registry, state, self._store.on_reply(chat, NEXT_MESSAGE), self._clock())
+    def _open(self, chat: str, state: ChatState, now: float) -> Recipient | None:
+        return open_recipient(self._registry, state, self._store.on_reply(chat, NEXT_MESSAGE), now)
 
     def addressed(self, incoming: Incoming, state: ChatState, left: str) -> Incoming:
-        """Makes it a new message, if its tab has left the open recipient."""
-        recipient = self._open(incoming.chat, state) if left else None
+        """Makes it a new message, if its tab has left the open recipient. That may have expired since."""
+        recipient = self._open(incoming.chat, state, now=0) if left else None
         return replace(incoming, chosen_prompt="") if recipient and recipient.showing == left else incoming
 
     async def shown(self, chat: ChatConversation) -> Json | None:
-        if (recipient := self._open(chat.incoming.chat, chat.state)) is None:
+        if (recipient := self._open(chat.incoming.chat, chat.state, self._clock())) is None:
             return None
         with using_locale(chat.state):
             name = await self._name(chat, recipient)

@@ -96,5 +96,7 @@ def reminder(draft: Dialog, assignment: Assignment, due: datetime, calendar: Cal
 
 def drafts_to_remind(drafts: Sequence[Dialog], username: str) -> list[Dialog]:
     return [
-        each for each in drafts if each.username == username and assignment_of(each) and not each.reminded
+        each
+        for each in drafts
+        if each.username == username and assignment_of(each) and not each.shown.reminded
     ]

@@ -13,10 +13,11 @@ import math
 import re
 from collections.abc import Container, Mapping
 from dataclasses import asdict, dataclass, field, replace
+from functools import reduce
 from typing import Any
 
 from bot.core import dialog as steps
-from bot.core.chat_state import ChatState, Dialog, fingerprint
+from bot.core.chat_state import ChatState, Dialog, Timing, fingerprint
 from bot.core.command import BadValue, Command
 from bot.core.drafts import DRAFTS_MAX, part_key, part_keys, texts_of, with_texts
 from bot.core.messages import FileRef
@@ -34,18 +35,7 @@ _HANDLES = {"web": _KEY, "telegram": re.compile(r"[!-~]{1,500}")}
 SERVICES = tuple(_HANDLES)
 _REFUSED = re.compile(r"([0-9a-f]{32}( [0-9a-f]{12})+)?")
 _MESSAGE = re.compile(r"[0-9]{0,18}")
-_TIMES = ("expires_at", "first_sent", "made_at", "pressed_at")
-_COPIED_FIELDS = (
-    "command",
-    "origin",
-    "request_id",
-    "sent",
-    "typed",
-    "effects",
-    "refused",
-    "last_input",
-    *_TIMES,
-)
+_COPIED_FIELDS = ("command", "origin", "request_id", "effects", "last_input", "expires_at")
 
 
 @dataclass(frozen=True, slots=True)
@@ -105,8 +95,10 @@ def was_open(copy: DraftCopy, chat: str, draft: Dialog) -> bool:
 
 def _united(command: Command, versions: list[Dialog], dropped: Container[str]) -> Dialog:
     """The newest version, which is the last, with the parts and the press of all."""
-    pressed = next((each for each in reversed(versions) if each.pressed_at or each.refused), versions[-1])
-    newest = replace(versions[-1], pressed_at=pressed.pressed_at, refused=pressed.refused)
+    pressed = next(
+        (each for each in reversed(versions) if each.timing.pressed_at or each.timing.refused), versions[-1]
+    )
+    newest = versions[-1].with_timing(pressed_at=pressed.timing.pressed_at, refused=pressed.timing.refused)
     if {key for key in part_keys(*versions) if key not in dropped} == set(part_keys(newest)):
         return newest
     texts = {part_key(each, part[0]): part for each in versions for part in texts_of(command, each)}
@@ -114,9 +106,8 @@ def _united(command: Command, versions: list[Dialog], dropped: Container[str]) -
     kept = sorted(
         (file for key, file in files.items() if key not in dropped), key=lambda file: _order(file.message)
     )
-    sent = {message: at for each in versions for message, at in each.sent.items()}
-    typed = {message: at for each in versions for message, at in each.typed.items()}
-    united = replace(steps.new_request(newest), files=tuple(kept), sent=sent, typed=typed, card="")
+    timing = reduce(Timing.with_messages_of, (each.timing for each in versions), newest.timing)
+    united = steps.new_request(replace(newest, files=tuple(kept), timing=timing)).with_shown(card="")
     kept_texts = (part for key, part in texts.items() if key not in dropped)
     return with_texts(command, united, sorted(kept_texts, key=lambda part: _order(part[0])))
 
@@ -147,6 +138,7 @@ def written(commands: Commands, copy: DraftCopy) -> lms_pb2.SavedDrafts:
 def _written_draft(command: Command, draft: Dialog) -> dict[str, object]:
     return {
         **{name: getattr(draft, name) for name in _COPIED_FIELDS},
+        **asdict(draft.timing),
         "item": draft.words.get(command.args[0].name, ""),
         "texts": texts_of(command, draft),
         "files": [asdict(file) for file in draft.files],
@@ -186,14 +178,16 @@ def _read_draft(commands: Commands, content: dict[str, Any], username: str, serv
         {command.args[0].name: item} if item else {},
         tuple(_read_file(each, service) for each in content["files"]),
         effects=int(content["effects"] or 0) % 2**64,
-        refused=_matching(_REFUSED, content["refused"]),
         last_input=str(content["last_input"]),
-        first_sent=_seconds(content["first_sent"]),
-        made_at=_seconds(content["made_at"]),
-        pressed_at=_seconds(content["pressed_at"]),
         origin=_matching(_KEY, content["origin"]),
-        sent={message: _seconds(at) for message, at in content["sent"].items()},
-        typed={message: _seconds(at) for message, at in content.get("typed", {}).items()},
+        timing=Timing(
+            refused=_matching(_REFUSED, content["refused"]),
+            first_sent=_seconds(content["first_sent"]),
+            made_at=_seconds(content["made_at"]),
+            pressed_at=_seconds(content["pressed_at"]),
+            sent={message: _seconds(at) for message, at in content["sent"].items()},
+            typed={message: _seconds(at) for message, at in content.get("typed", {}).items()},
+        ),
     )
     return with_texts(command, draft, [(_matching(_MESSAGE, at), str(text)) for at, text in content["texts"]])
 

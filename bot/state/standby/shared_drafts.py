@@ -180,7 +180,7 @@ class SharedDrafts:
         kept = [
             replace(own[each.origin], expires_at=each.expires_at)
             if each.origin in same
-            else replace(each, card="")
+            else each.with_shown(card="")
             for each in drafts
         ]
         of_others = [each for each in before.drafts if each.origin not in own]
@@ -203,10 +203,10 @@ class SharedDrafts:
 
     async def _retire_card(self, chat: str, draft: Dialog) -> None:
         """Removes the card or its buttons, and the marks that say that its files are not saved yet."""
-        if draft.card and self.adapter.capabilities.has_history:
-            await self.adapter.delete(chat, draft.card)
-        elif draft.card:  # Telegram deletes no old message
-            self.adapter.remove_buttons(chat, draft.card, DIALOG_BUTTONS)
+        if draft.shown.card and self.adapter.capabilities.has_history:
+            await self.adapter.delete(chat, draft.shown.card)
+        elif draft.shown.card:  # Telegram deletes no old message
+            self.adapter.remove_buttons(chat, draft.shown.card, DIALOG_BUTTONS)
         self.adapter.mark(chat, [file.message for file in draft.files if file.message], Mark.NONE)
 
 
@@ -218,7 +218,7 @@ def _unknown(copy: DraftCopy, state: ChatState, total_max: int) -> list[Dialog]:
 
 
 def _content(draft: Dialog | None) -> object:
-    return draft and (version_of(draft), part_keys(draft), draft.pressed_at, draft.refused)
+    return draft and (version_of(draft), part_keys(draft), draft.timing.pressed_at, draft.timing.refused)
 
 
 def _without_dialogs_of(state: ChatState, draft: Dialog) -> ChatState:

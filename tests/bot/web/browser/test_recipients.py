@@ -43,6 +43,7 @@ async def test_leaving_the_place_ends_a_request_and_keeps_its_draft(site: Site) 
 
     # The draft also outlives its dialog.
     await tab.say("/cancel", "Cancelled /regrade")
+    await tab.page.reload()
     await tab.button(f"Draft: {REQUEST}").click()
     await expect(recipient(tab)).to_have_text(REQUEST)
     await expect(tab.box).to_have_value(REASON)
