@@ -146,10 +146,19 @@ def by_section(
 def _marked(reply: Reply, sections: Sequence[str], words: str | None) -> Reply:
     """Names the sections, and keeps them in the buttons."""
     if words is not None:
-        option = ",".join(map(handle, sections)) or ALL
+        option = section_option(sections)
+        reply = replace(reply, place=reply.place and replace(reply.place, section=option))
         reply = reply.changing_buttons(lambda each: _with_option(each, option))
         reply = replace(reply, text=rewritten(reply.text, {Search: lambda each: _searching_in(each, option)}))
     return replace(reply, text=lines(reply.text, _note(sections, words))) if sections else reply
+
+
+def section_option(sections: Sequence[str]) -> str:
+    return ",".join(map(handle, sections)) or ALL
+
+
+def with_section_in_buttons(shown: Result, sections: Sequence[str]) -> Result:
+    return rewritten(shown, {Button: lambda each: _with_option(each, section_option(sections))})
 
 
 def _searching_in(search: Search, option: str) -> Search:

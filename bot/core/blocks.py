@@ -182,6 +182,13 @@ class Rearranged(Block):
         return self.elsewhere
 
 
+@dataclass(frozen=True, slots=True)
+class Blocks:
+    """A text in the result of a query. The page gets its blocks, and not only its spans."""
+
+    content: Text
+
+
 FactPair = tuple[AnyText, Content | None]
 
 

@@ -125,6 +125,8 @@ class Engine:
             finally:
                 del self._answering[chat]
                 self.on_handled(conversation, before)
+                if conversation.opened_id:
+                    self._opened_ids[chat] = conversation.opened_id
                 after = self._dated(before, conversation.state)
                 if conversation.notified_at:
                     after = with_notification(after, conversation.notified_at)

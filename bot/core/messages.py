@@ -324,6 +324,15 @@ class Document:
 
 
 @dataclass(frozen=True, slots=True)
+class PlaceLink:
+    """A place of the web page, with the content of its search field and its section."""
+
+    address: str
+    words: str = ""
+    section: str = ""
+
+
+@dataclass(frozen=True, slots=True)
 class Poll:
     """A question with choices. Chat services with polls show it instead of the reply's text and buttons. A
     vote is a reply to the message with the letters of the options, as in "a c"."""
@@ -426,6 +435,8 @@ class Reply:
     finishes: bool = False
     """It replaces an unfinished reply. Nobody waits for it, and nothing is sent if that message is gone."""
     document: Document | None = None
+    place: PlaceLink | None = field(default=None, compare=False)
+    """The place that has the same facts. The page opens it, and shows only a link in the chat."""
     result: object = None
     """A dataclass for the fields that have sent the command. Their page gets it instead of a message."""
     is_summary: bool = False
@@ -438,7 +449,12 @@ class Reply:
     """The user for whom it was written; empty for a visitor. None: whoever is signed in."""
 
     def with_line(self, line: str) -> Reply:
-        return replace(self, text=lines(self.text, line), brief=self.brief and lines(self.brief, line))
+        """No place has the line, so a page shows the whole reply."""
+        brief = self.brief and lines(self.brief, line)
+        return replace(self, text=lines(self.text, line), brief=brief, place=None)
+
+    def at(self, place: str, item: str = "", words: str | None = None) -> Reply:
+        return replace(self, place=PlaceLink(f"{place}/{item}" if item else place, words or ""))
 
     @property
     def dangerous(self) -> Reply:

@@ -13,6 +13,9 @@ from bot.core.messages import Button, Reply
 if TYPE_CHECKING:
     from bot.core.command import Conversation
 
+TOPICS = ("materials", "work")
+"""Each place of the page follows the changes of one of these."""
+
 
 @dataclass(frozen=True, slots=True)
 class Place:
@@ -28,6 +31,8 @@ class Screen:
     places: tuple[Place, ...]
     changes_at: datetime | None = None
     """When it is outdated without any event, as at a deadline."""
+    wide_places: tuple[Button, ...] = ()
+    """Further entries of the bar, for which a phone has no room."""
 
 
 class Overview(Protocol):
@@ -48,6 +53,10 @@ class Overview(Protocol):
 
 class OverviewSource(Protocol):
     def begin(self, chat: Conversation[Any]) -> Overview: ...
+
+    def topics(self, event: Any) -> tuple[str, ...]:
+        """Returns those of TOPICS that the event changes."""
+        ...
 
     def subject(self, command: str, words: Mapping[str, str]) -> str:
         """The key of ChatState.looked_at for a reply of this call; empty if it shows nothing that can be

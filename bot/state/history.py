@@ -48,6 +48,7 @@ class Message:
     """The same as `spans`, with its structure; empty for a text that has none."""
     opened_by: str = ""
     """The data of the button that has asked for this list or item."""
+    place: Json | None = None
 
     @property
     def text(self) -> str:

@@ -70,7 +70,7 @@ async def _studying(for_readme: list[bytes], tab: Tab) -> Pictures:
     card = await _settled(tab, await tab.say("", "Hand in Clocks on paper"))
     receipt = await _settled(tab, await tab.press("Hand in", "Handed in"))
     yield "hand-in.png", _side_by_side([card, receipt])
-    await tab.say('/grades "Retry lab"', "18 / 20")
+    await tab.visit('/grades "Retry lab"', "18 / 20")
     for_readme.append(await _settled(tab))
 
 
@@ -89,8 +89,8 @@ async def _desk(tab: Tab) -> Pictures:
 
 async def _gradebook(tab: Tab) -> Pictures:
     await tab.place("Gradebook").click()
-    await expect(tab.panel).to_contain_text("Amara Diallo")
-    yield "gradebook.png", await _settled(tab, tab.panel)
+    await expect(tab.view).to_contain_text("Amara Diallo")
+    yield "gradebook.png", await _settled(tab, tab.view)
 
 
 async def _teaching(tab: Tab) -> Pictures:

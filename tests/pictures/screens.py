@@ -47,6 +47,8 @@ SCREENS = {
         "regrades": ["/regrades"],
         "regrade": ["/gradenext request=R1"],
         "gradebook": ["/gradebook"],
+        "submissions": ['/submissions "Choosing a timeout"'],
+        "submission": ["/submissions S1"],
         "statistics": ['/stats "Lost replies"'],
         "progress": ["/progress"],
         "form": ["new homework Essay due friday"],
@@ -68,6 +70,7 @@ async def take(tab: Tab, step: str) -> None:
         await tab.attach(rest, (FILES / rest).read_bytes())
     async with tab.page.expect_response("**/api/messages"):
         await (tab.button(rest).click() if kind == ":press" else tab.send("" if kind == ":file" else step))
+    await asyncio.sleep(SETTLE_SECONDS)
     if step.startswith("/gradenext"):
         await tab.page.locator("[data-ready]").wait_for()
 
@@ -86,8 +89,7 @@ async def save_screens(device: str, names: Sequence[str], folder: Path) -> None:
                         await take(tab, step)
                     if not names or name in names:
                         await expect(tab.history.locator(".working")).to_have_count(0)
-                        await asyncio.sleep(SETTLE_SECONDS)
-                        await expect(tab.panel.locator(".loading")).to_have_count(0)
+                        await expect(tab.page.locator(".loading, #place[aria-busy=true]")).to_have_count(0)
                         try:
                             await tab.check_screen(f"{device}-{username}-{name}")
                         except AssertionError as found:

@@ -467,6 +467,7 @@ class WebAdapter:
             buttons=[[*map(drawing.button, row)] for row in reply.buttons],
             files=[await self._kept(chat, reader, each) for each in reply.files],
             document=asdict(reply.document) if reply.document else None,
+            place=asdict(reply.place) if reply.place else None,
             kind=next((kind for kind, applies in kinds.items() if applies), ""),
             takes_reply=bool(reply.on_reply),
         )

@@ -492,5 +492,6 @@ def _shown(message: Message, is_transient: bool) -> Json:
         "replyTo": message.reply_to,
         "takesReply": message.takes_reply,
         "openedBy": message.opened_by,
+        "place": message.place,
         "transient": is_transient,
     }

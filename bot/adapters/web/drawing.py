@@ -10,7 +10,7 @@ from functools import cache
 from itertools import groupby, pairwise
 from typing import Any
 
-from bot.core.blocks import Attached, InPanel, Rearranged
+from bot.core.blocks import Attached, Blocks, InPanel, Rearranged
 from bot.core.command import Choice
 from bot.core.i18n import LazyText
 from bot.core.messages import Button, Reply, Weight
@@ -104,6 +104,8 @@ def as_json(value: object) -> object:
     match value:
         case Text():
             return spans(value)
+        case Blocks():
+            return _blocks(value.content)
         case Button():
             return button(value)
         case tuple() | list():

@@ -1,10 +1,11 @@
-"""The overviews of the open pages, in memory, and when a page has to ask for its own again."""
+"""The overviews of the open pages, in memory, and when a page has to read its overview or its place again."""
 
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field, replace
+from datetime import datetime
 from itertools import count
 
 from cachetools import LRUCache
@@ -15,7 +16,8 @@ from bot.client import Event
 from bot.core.chat_state import ChatState, Session
 from bot.core.command import Registry
 from bot.core.conversation import ChatConversation
-from bot.core.overview import Overview
+from bot.core.messages import Role
+from bot.core.overview import TOPICS, Overview
 from bot.state.history import Json
 
 LOOKS_MAX = 100
@@ -32,6 +34,9 @@ class _Entry:
     session: Session
     overview: Overview
     version: int
+    revisions: dict[str, int] = field(default_factory=dict)
+    """For each topic, the version in which it has last changed."""
+    changes_at: datetime | None = None
     is_reported: bool = True
     """A response has had the version."""
     reading: asyncio.Lock = field(default_factory=asyncio.Lock)
@@ -44,7 +49,8 @@ class Overviews:
         self._timelines = timelines
         self._clock = clock
         self._entries = LRUCache[str, _Entry](limits.REQUESTS_MAX)
-        self._versions = count(1)
+        self._versions = count(int(1000 * clock()))
+        """They differ from those of a process that the page has used before."""
 
     async def read(self, chat: ChatConversation, *, is_fresh: bool) -> Json:
         """`is_fresh`: nothing is taken from earlier reads. Raises LmsError and Refusal."""
@@ -56,18 +62,28 @@ class Overviews:
         async with limits.turn(TURN_SECONDS, entry.reading):
             if is_fresh:
                 entry.overview = self._source.begin(chat)
-            version = entry.version
+            has_expired = entry.changes_at is not None and entry.changes_at <= chat.calendar.now()
+            if is_fresh or has_expired or not entry.revisions:
+                entry.revisions = dict.fromkeys(TOPICS, next(self._versions))
+                entry.changes_at = None
+            version, revisions = entry.version, dict(entry.revisions)
             screen = await entry.overview.screen(chat, chat.state.looked_at)
+            # An update for another reason does not put the expiry off.
+            changes_at = entry.changes_at = min(
+                filter(None, (entry.changes_at, screen.changes_at)), default=None
+            )
         reply = self._registry.without_forbidden(screen.reply, chat.roles)
         if self._registry.titles:
             reply = await self._registry.titles.shown(chat, reply)
-        left = screen.changes_at and (screen.changes_at - chat.calendar.now()).total_seconds()
+        left = changes_at and (changes_at - chat.calendar.now()).total_seconds()
         return {
             "version": version,
             "spans": drawing.spans(reply.text),
             "blocks": drawing.blocks(reply.text),
             "buttons": [[*map(drawing.button, row)] for row in reply.buttons],
             "places": [{**drawing.button(each.button), "count": each.count} for each in screen.places],
+            "widePlaces": [*map(drawing.button, screen.wide_places)],
+            "revisions": revisions,
             "seconds": None if left is None else max(SECONDS_MIN, left),
         }
 
@@ -82,8 +98,10 @@ class Overviews:
         return entry.version
 
     def note_event(self, chat: str, event: Event) -> None:
-        if (entry := self._entries.get(chat)) and entry.overview.note_event(event):
-            self._changed(chat, entry)
+        if (entry := self._entries.get(chat)) and self._source:
+            topics = self._source.topics(event)
+            if entry.overview.note_event(event) or topics:
+                self._changed(chat, entry, topics)
 
     def note_message(self, conversation: ChatConversation, before: ChatState) -> None:
         """Notes in the chat's state what the replies have shown."""
@@ -96,6 +114,12 @@ class Overviews:
             writes = [entry.overview.note_write(command) for command in outcome.saved_by]
             if any(writes) or _shown_of(before) != _shown_of(conversation.state):
                 self._changed(chat, entry)
+            elif looks:
+                self._changed(chat, entry, ())
+        if outcome.saved_by and conversation.role in {Role.INSTRUCTOR, Role.ADMINISTRATOR}:
+            for other, each in list(self._entries.items()):
+                if other != chat and each.session.role is not Role.STUDENT:
+                    self._changed(other, each)
 
     def note_change(self, chat: str) -> None:
         if entry := self._entries.get(chat):
@@ -111,7 +135,7 @@ class Overviews:
         for chat in [each for each in self._entries if not self._timelines.is_read(each)]:
             self.forget(chat)
 
-    def _changed(self, chat: str, entry: _Entry) -> None:
+    def _changed(self, chat: str, entry: _Entry, topics: Iterable[str] = TOPICS) -> None:
         def wake() -> None:
             if not entry.is_reported:
                 self._timelines.wake(chat)
@@ -119,9 +143,10 @@ class Overviews:
         if entry.is_reported:
             asyncio.get_running_loop().call_later(WAKE_SECONDS, wake)
         entry.version, entry.is_reported = next(self._versions), False
+        entry.revisions |= dict.fromkeys(topics, entry.version)
 
 
 def _shown_of(state: ChatState) -> object:
-    """What an overview takes from the chat's state."""
+    """What the places take from the chat's state."""
     drafts = [(each.origin, each.words.get("assignment")) for each in state.own_drafts]
-    return state.session, state.settings, state.looked_at, drafts
+    return state.session, state.settings, state.past_term, drafts

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from datetime import timedelta
@@ -18,6 +19,7 @@ from bot.replies.drafts import assignment_of
 from bot.replies.grade_lines import grade_points
 
 DUE_SOON = timedelta(days=3)
+URGENT_HOURS = 12
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,6 +64,16 @@ def assignment_row(chat: Chat, assignment: Assignment, own: OwnWork) -> Row:
         badge = Badge(_("Due soon"), Tone.WARNING)
     word = _("on paper,") if assignment.rules.on_paper else _("due")
     return replace(row, when=chat.calendar.when_due(assignment.due, word), badge=badge, details=details)
+
+
+def urgent_badge(chat: Chat, assignment: Assignment) -> Badge | None:
+    """For a student's open work in its last hours. The words stay true until the deadline, but not in a
+    history."""
+    if chat.role is not Role.STUDENT or not assignment.is_owed or assignment.past_due:
+        return None
+    hours = max(1, math.ceil(elapsed(chat.calendar.now(), assignment.due) / timedelta(hours=1)))
+    words = ngettext("Due within {count} hour", "Due within {count} hours", hours)
+    return Badge(words, Tone.BAD) if hours <= URGENT_HOURS else None
 
 
 def overdue_row(chat: Chat, assignment: Assignment, own: OwnWork) -> Row:

@@ -134,7 +134,7 @@ async def _agenda(chat: Chat, found: Sequence[Assignment], about: str | None, da
 
 async def _list(chat: Chat, found: Sequence[Assignment], values: AssignmentsArgs) -> Reply:
     words = values["title"]
-    soonest_first = sorted(found, key=_urgency)
+    soonest_first = sorted(found, key=by_urgency)
     if values["calendar"]:
         return _all_for_calendar(chat, soonest_first)
     own = await own_work(chat)
@@ -145,7 +145,7 @@ async def _list(chat: Chat, found: Sequence[Assignment], values: AssignmentsArgs
         *shown.search(_("Search by title"), words),
         Listing([assignment_row(chat, each, own) for each in shown.items]),
         buttons=[to_calendar] if _upcoming(found) else [],
-    )
+    ).at("assignments", words=words)
 
 
 def _upcoming(assignments: Sequence[Assignment]) -> list[Assignment]:
@@ -196,13 +196,17 @@ async def _open(chat: Chat, assignment_id: str, values: AssignmentsArgs) -> Repl
     if values["earlier"] is not None:
         return await show_earlier(chat, "assignments", assignment, values["earlier"])
     about = first_lines.OPEN if values["about"] == _OVERDUE else values["about"]
-    return await assignment_card(chat, assignment, about)
+    reply = await assignment_card(chat, assignment, about)
+    return reply if about else reply.at("assignments", assignment.id)
 
 
-async def assignment_card(chat: Chat, assignment: Assignment, about: str | None = None) -> Reply:
+async def assignment_card(
+    chat: Chat, assignment: Assignment, about: str | None = None, *, with_content: bool = True
+) -> Reply:
+    """Without content, only its document has the instructions and the files."""
     chat.opened_id = assignment.id
     is_hidden = chat.role in {Role.STUDENT, Role.GROUP} and assignment.opens_later is not None
-    files = assignment.rules.files
+    files, document = assignment.rules.files if with_content else (), assignment_document(assignment)
     details: list[Content] = [
         *([_("Withdrawn: it accepts no work and counts in no total.")] if assignment.withdrawn else []),
         *([_("From a past term: it accepts no work.")] if assignment.past_term else []),
@@ -226,10 +230,16 @@ async def assignment_card(chat: Chat, assignment: Assignment, about: str | None 
     sent, file_buttons = await files_or_buttons(chat, "assignments", assignment.id, assignment.id, files)
     # A student's copy can be smaller than the stored file.
     details.append(Attached([phrases.file_line(each.name, each.size) for each in sent]))
-    instructions = await _instructions(chat, assignment)
+    instructions = await _instructions(chat, assignment) if with_content else ShownPage([])
     if instructions.lines:
         details.append(in_panel(*instructions.lines))
-    elif not (is_hidden or files or assignment.questions or assignment.rules.on_paper):
+    elif not (
+        is_hidden
+        or files
+        or (document and not with_content)
+        or assignment.questions
+        or assignment.rules.on_paper
+    ):
         details.append(_("No instructions."))
     return card(
         first_lines.first_line(chat, assignment, about),
@@ -242,7 +252,7 @@ async def assignment_card(chat: Chat, assignment: Assignment, about: str | None 
             *_next_steps(chat, assignment),
         ],
         files=[*instructions.pictures, *sent],
-        document=assignment_document(assignment),
+        document=document,
     )
 
 
@@ -418,7 +428,7 @@ CHOSEN_ASSIGNMENT = replace(
 )
 
 
-def _urgency(assignment: Assignment) -> tuple[int, float]:
+def by_urgency(assignment: Assignment) -> tuple[int, float]:
     """Sorts upcoming assignments by due date, then those that open later, then past ones, newest first."""
     if assignment.opens_later:
         return 1, assignment.opens_later.timestamp()

@@ -39,7 +39,7 @@ from bot.core import phrases
 from bot.core.blocks import SEPARATOR, Badge, Listing, Row, facts, only_in_panel
 from bot.core.command import MAY_ASSIGN, SECTIONS, STAFF, Arg, BadValue
 from bot.core.i18n import N_, _, ngettext, unless_zero
-from bot.core.messages import GRADEBOOK, Document, OutgoingFile, Reply
+from bot.core.messages import GRADEBOOK, Button, Document, OutgoingFile, Reply
 from bot.core.richtext import Content, lines, plain
 from bot.replies import NAME_SEARCH, PAGE, button, card, read_page, searched
 from bot.replies.charts import Cell, heading_lines, table
@@ -166,7 +166,6 @@ async def _in_the_chat(chat: Chat, page: int | None, words: str) -> Reply:
     ]
     # Any grade can have changed since the last request. The panel has its own search.
     document = None if words else Document(GRADEBOOK, secrets.token_hex(4), sections=SECTIONS.get())
-    total = [menu_button("weights"), menu_button("letters")]
     summary = facts(
         (_("Graded"), str(sum(each.graded for each in book.assignments))),
         (_("Not released yet"), str(drafts) if drafts else None),
@@ -176,18 +175,23 @@ async def _in_the_chat(chat: Chat, page: int | None, words: str) -> Reply:
         *([] if words or SECTIONS.get() else [summary]),  # It counts the whole class.
         *([only_in_panel(_("Open the gradebook"), *scores, buttons=shown.pager)] if document else scores),
         *not_counted(weights),
-        buttons=[
-            button(_("Excel workbook"), "gradebook", XLSX),
-            button(_("CSV file for Canvas"), "gradebook", CANVAS),
-            button(_("CSV file for Moodle"), "gradebook", MOODLE),
-            button(_("CSV file, one row per grade"), "gradebook", LONG),
-            *(total if chat.incoming.draws_blocks and chat.roles & MAY_ASSIGN else []),
-        ],
+        buttons=export_buttons(chat),
         pager=shown.pager,
         files=() if chat.incoming.draws_blocks else await _picture(headline, book, shown.items),
         document=document,
     )
-    return await with_open_work(chat, reply)
+    return await with_open_work(chat, reply.at("gradebook", words=words))
+
+
+def export_buttons(chat: Chat) -> list[Button]:
+    total = [menu_button("weights"), menu_button("letters")]
+    return [
+        button(_("Excel workbook"), "gradebook", XLSX),
+        button(_("CSV file for Canvas"), "gradebook", CANVAS),
+        button(_("CSV file for Moodle"), "gradebook", MOODLE),
+        button(_("CSV file, one row per grade"), "gradebook", LONG),
+        *(total if chat.incoming.draws_blocks and chat.roles & MAY_ASSIGN else []),
+    ]
 
 
 def _student_row(book: Gradebook, student: Progress) -> Row:

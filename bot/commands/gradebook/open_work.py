@@ -11,7 +11,7 @@ from bot.commands.routing import menu_button
 from bot.content.tables.gradebook import zeros_left_out
 from bot.core import phrases
 from bot.core.i18n import _, ngettext
-from bot.core.messages import Reply
+from bot.core.messages import Button, Reply
 from bot.core.richtext import lines
 from bot.replies import button
 
@@ -26,7 +26,13 @@ def not_counted(weights: GradeWeights | None) -> list[str]:
 
 
 async def with_open_work(chat: Chat, reply: Reply) -> Reply:
-    """Adds the work that still needs a zero, a grade or a decision, and the buttons that lead to it."""
+    notes, buttons = await open_work(chat)
+    rows = (*reply.buttons, *((each,) for each in buttons))
+    return replace(reply, text=lines(reply.text, *notes), buttons=rows)
+
+
+async def open_work(chat: Chat) -> tuple[list[str], list[Button]]:
+    """Returns the work that still needs a zero, a grade or a decision, and the buttons that lead to it."""
     notes, buttons = await sent_earlier.waiting(chat)
     if ungraded := (await chat.lms.submissions_part(Part(0, 1, one_per_team=True), pending=True)).total:
         notes.append(
@@ -43,5 +49,4 @@ async def with_open_work(chat: Chat, reply: Reply) -> Reply:
         button(_("Missing work: {assignment}", assignment=each.label), "missing", each.id)
         for each in missed[:BUTTONS_MAX]
     ]
-    rows = (*reply.buttons, *((each,) for each in buttons))
-    return replace(reply, text=lines(reply.text, *notes), buttons=rows)
+    return notes, buttons

@@ -188,32 +188,35 @@ async def show_progress(chat: Chat, values: ProgressArgs) -> Reply:
     asks_about_total = any(values[name] is not None for name in ("about", "goal", "on"))
     if values["student"]:
         require_instructor(chat, values["student"], EXAMPLE)
-        progress = await _progress_of(chat, values["student"])
+        progress = await progress_of(chat, values["student"])
         if asks_about_total:
             return await answer_about_total(chat, progress.student, values)
-        return await _student_card(chat, progress, values["grade"])
+        return await student_card(chat, progress, values["grade"])
     if asks_about_total:
         return await answer_about_total(chat, "", values)
     words = values["search"] or ""
     fetch = partial(chat.lms.progress_part, words=words)
     shown = await read_page(fetch, values["page"], "progress", *searched(words), by_family_name=True)
     if chat.role is Role.STUDENT and shown.total:
-        (own,) = shown.items
-        chart = await _student_chart(chat, _("Your progress"), own)
-        return card(standing(own), *_details(own), buttons=[menu_button("grades")], files=chart)
+        return await own_progress(chat, shown.items[0])
     headline = ngettext("{count} student", "{count} students", shown.total)
     return card(
         nobody_matches(words) if words and not shown.total else headline,
         *shown.name_search(words),
-        Listing([*map(_student_row, shown.items)]),
+        Listing([*map(student_row, shown.items)]),
         *shown.place,
         buttons=[menu_button("pending")],
         pager=shown.pager,
         files=await _chart(chat, headline, shown.items),
-    )
+    ).at("progress", words=words)
 
 
-async def _progress_of(chat: Chat, words: str) -> Progress:
+async def own_progress(chat: Chat, own: Progress) -> Reply:
+    chart = await _student_chart(chat, _("Your progress"), own)
+    return card(standing(own), *_details(own), buttons=[menu_button("grades")], files=chart)
+
+
+async def progress_of(chat: Chat, words: str) -> Progress:
     """`words`: a user name. Raises BadValue."""
     if found := await chat.lms.progress(words):
         return found[0]
@@ -221,16 +224,17 @@ async def _progress_of(chat: Chat, words: str) -> Progress:
     raise unknown_student(names, words)
 
 
-async def _student_card(chat: Chat, progress: Progress, assignment_id: str | None) -> Reply:
+async def student_card(chat: Chat, progress: Progress, assignment_id: str | None) -> Reply:
     grade = [await _grade_line(chat, progress.student, assignment_id)] if assignment_id else []
     first, *others = *grade, standing(progress)
-    return card(
+    reply = card(
         f"{progress.student_name}: {first}",
         *others,
         *_details(progress),
         buttons=[menu_button("submissions", f"student={progress.student}")],
         files=await _student_chart(chat, progress.student_name, progress),
     )
+    return reply if assignment_id else reply.at("progress", progress.student)
 
 
 async def _grade_line(chat: Chat, student: str, assignment_id: str) -> str:
@@ -250,7 +254,7 @@ def _details(progress: Progress) -> list[Content]:
     return [*total_details(progress.total), counts]
 
 
-def _student_row(progress: Progress) -> Row:
+def student_row(progress: Progress) -> Row:
     read, handed_in, points = (label for label, _fraction in _shares(progress))
     details = [_("read {share}", share=read), _("handed in {share}", share=handed_in)]
     state = _("{share} points", share=points) if progress.assignments_graded else _("no grades yet")

@@ -90,27 +90,34 @@ class GradesArgs(TypedDict):
 )
 async def list_grades(chat: Chat, values: GradesArgs) -> Reply:
     grades = await chat.lms.grades()
-    # Sorted by attempt: the newest graded one overwrites the others, unless a better one counts.
-    newest = {grade.assignment_id: grade for grade in grades if not grade.outdone}
+    newest = counting_grades(grades)
     wanted = values["assignment"]
     if values["about"]:
         return await _whether_graded(chat, wanted or "", newest)
     if wanted:
-        if wanted not in newest:
-            # Raises if there is no such assignment.
-            await chat.lms.assignment(wanted)
-            raise BadValue(
-                _("You have no grade for {assignment} yet.", assignment=phrases.item_label(wanted))
-            )
+        grade = await require_grade(chat, newest, wanted)
         if values["deduction"]:
             return await mark_card(chat, wanted, values["deduction"])
         if values["file"]:
-            grade, back = newest[wanted], menu_button("grades")
+            back = menu_button("grades")
             return await file_card(chat, grade.id, grade.files, values["file"], back)
-        return await _one_grade(chat, newest[wanted])
+        return (await grade_card(chat, grade)).at("grades", wanted)
     if not grades:
         return card(_("You have no grades yet."), buttons=[menu_button("submissions")])
     return await _grade_list(chat, newest.values(), values["page"], values["search"])
+
+
+def counting_grades(grades: Iterable[Grade]) -> dict[str, Grade]:
+    """By assignment. They are sorted by attempt, so the newest one stays, unless a better one counts."""
+    return {grade.assignment_id: grade for grade in grades if not grade.outdone}
+
+
+async def require_grade(chat: Chat, grades: Mapping[str, Grade], assignment_id: str) -> Grade:
+    """Raises BadValue without a grade, and LmsError if there is no such assignment."""
+    if assignment_id not in grades:
+        label = (await chat.lms.assignment(assignment_id)).label
+        raise BadValue(_("You have no grade for {assignment} yet.", assignment=label))
+    return grades[assignment_id]
 
 
 async def _grade_list(chat: Chat, grades: Iterable[Grade], page: int | None, words: str | None) -> Reply:
@@ -123,10 +130,10 @@ async def _grade_list(chat: Chat, grades: Iterable[Grade], page: int | None, wor
         standing(own) if own else _("My grades"),
         *shown.option_search(_("Search by title"), words),
         *([nothing_matches(words)] if words and not found else []),
-        Listing([_grade_row(chat, each) for each in shown.items]),
+        Listing([grade_row(chat, each) for each in shown.items]),
         *(total_details(own.total) if own else []),
         buttons=[menu_button("progress")],
-    )
+    ).at("grades", words=words)
 
 
 async def _whether_graded(chat: Chat, assignment_id: str, grades: Mapping[str, Grade]) -> Reply:
@@ -167,11 +174,11 @@ async def _what_is_graded(chat: Chat, newest: Mapping[str, Submission], grades: 
     else:
         headline = _("All your work is graded.") if latest else _("You have no grades yet.")
     return card(
-        headline, Listing([_grade_row(chat, each) for each in latest]), buttons=[menu_button("grades")]
+        headline, Listing([grade_row(chat, each) for each in latest]), buttons=[menu_button("grades")]
     )
 
 
-async def _one_grade(chat: Chat, grade: Grade) -> Reply:
+async def grade_card(chat: Chat, grade: Grade) -> Reply:
     chat.opened_id = grade.id
     assignment = await chat.lms.assignment(grade.assignment_id)
     files, file_buttons = await files_or_buttons(chat, "grades", grade.assignment_id, grade.id, grade.files)
@@ -200,7 +207,7 @@ async def _one_grade(chat: Chat, grade: Grade) -> Reply:
     )
 
 
-def _grade_row(chat: Chat, grade: Grade) -> Row:
+def grade_row(chat: Chat, grade: Grade) -> Row:
     details = [_("withdrawn: does not count")] if grade.withdrawn else []
     badge = Badge(grade_points(grade))
     if not (grade.excused or grade.ended):

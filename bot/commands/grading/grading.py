@@ -68,7 +68,7 @@ from bot.core.errors import BadArgument, unless_failed
 from bot.core.i18n import N_, LazyText, _, ngettext, unless_zero
 from bot.core.messages import Button, FileRef, Reply, Weight
 from bot.core.questions import CHOICES_MAX
-from bot.core.richtext import lines
+from bot.core.richtext import Content, lines
 from bot.replies import NAME_SEARCH, PAGE, button, card, read_page, saved_card, searched, upload_files
 from bot.replies.grade_lines import (
     grade_details,
@@ -405,7 +405,6 @@ async def pending(chat: Chat, values: PendingArgs) -> Reply:
         await find_assignment(chat, wanted)
     if values["divide"]:
         return await divide(chat, wanted, values["divide"])
-    shares = await shares_of(chat, wanted) if wanted else []
     words, of = values["search"] or "", [wanted] if wanted else []
     shown = await read_page(
         lambda part: chat.lms.submissions_part(part, wanted, pending=True, words=words),
@@ -415,32 +414,37 @@ async def pending(chat: Chat, values: PendingArgs) -> Reply:
         *searched(words),
         one_per_team=True,
     )
-    assignments = await _listed_assignments(chat, wanted)
-    unreleased = [(each, count) for each in assignments if (count := await drafts_of(chat, each))]
-    partly = partly_graded(sum(each.partly_graded for each in assignments))
-    releases = [await _release_button(chat, each, count) for each, count in unreleased]
-    if len(releases) == 1 and not (shown.total or shares):
-        releases = [releases[0].primary]
-    sent, sent_buttons = await sent_earlier.waiting(chat, wanted)
+    notes, buttons = await grading_state(chat, wanted, shown.total)
     to_grade = ngettext("{count} submission to grade", "{count} submissions to grade", shown.total)
     reply = shown.card(
         to_grade if shown.total else nobody_matches(words) if words else _("Nothing to grade."),
         *shown.name_search(words, *of),
-        *_by_assignment(chat, shown.items),
-        buttons=[
-            *([menu_button("gradenext", *of).primary] if shown.total or shares else []),
-            *sent_buttons,
-            *(releases if releases or shown.total else [menu_button("submissions")]),
-        ],
+        *waiting_by_assignment(chat, shown.items),
+        buttons=buttons,
     )
     # Added afterwards, so that the buttons for a release stay last.
+    return replace(reply, text=lines(reply.text, *notes)).at("pending", wanted, words)
+
+
+async def grading_state(chat: Chat, wanted: str, ungraded: int) -> tuple[list[Content], list[Button]]:
+    """The shares, the drafts and the next steps, of the assignment `wanted` or of all."""
+    shares = await shares_of(chat, wanted) if wanted else []
+    assignments = await _listed_assignments(chat, wanted)
+    unreleased = [(each, count) for each in assignments if (count := await drafts_of(chat, each))]
+    partly = partly_graded(sum(each.partly_graded for each in assignments))
+    releases = [await _release_button(chat, each, count) for each, count in unreleased]
+    if len(releases) == 1 and not (ungraded or shares):
+        releases = [releases[0].primary]
+    sent, sent_buttons = await sent_earlier.waiting(chat, wanted)
     drafts = [_drafts_row(*each, release) for each, release in zip(unreleased, releases, strict=True)]
-    return replace(
-        reply, text=lines(reply.text, *partly, *shares, *sent, Listing(drafts, _("Not released yet")))
-    )
+    return [*partly, *shares, *sent, Listing(drafts, _("Not released yet"))], [
+        *([menu_button("gradenext", *filter(None, [wanted])).primary] if ungraded or shares else []),
+        *sent_buttons,
+        *(releases if releases or ungraded else [menu_button("submissions")]),
+    ]
 
 
-def _by_assignment(chat: Chat, waiting: Sequence[Submission]) -> list[Listing]:
+def waiting_by_assignment(chat: Chat, waiting: Sequence[Submission]) -> list[Listing]:
     """The assignment with the oldest work comes first."""
     rows: dict[str, list[Row]] = {}
     for each in waiting:

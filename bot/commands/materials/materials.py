@@ -139,7 +139,7 @@ async def _list(chat: Chat, which: str, values: MaterialsArgs) -> Reply:
     if not found.items:
         return _nothing_found(chat.role, which)
     if not which:
-        return course_list(chat, found.items, values["page"])
+        return course_list(chat, found.items, values["page"]).at("materials")
     shown = paginate(found.items, values["page"], "materials", found.words)
     return shown.card(
         ngettext(
@@ -152,7 +152,7 @@ async def _list(chat: Chat, which: str, values: MaterialsArgs) -> Reply:
         *found.read_as,
         Listing([material_row(each) for each in shown.items]),
         buttons=found.as_typed,
-    )
+    ).at("materials", words=which)
 
 
 async def _open(chat: Chat, material_id: str, earlier: int | None) -> Reply:
@@ -166,7 +166,8 @@ async def _open(chat: Chat, material_id: str, earlier: int | None) -> Reply:
     opens_as_text = material.file is None or format_of(material.file.name) in _OPEN_AS_TEXT
     pages = await display.pages() if opens_as_text else []
     if len(pages) > 1:
-        return await _page(chat, material, display, pages, chat.page_read(material.id), removed)
+        reply = await _page(chat, material, display, pages, chat.page_read(material.id), removed)
+        return reply.at("materials", material.id)
     shown = await display.show(pages[0] if pages else [])
     read = button(_("Read the text"), "materials", f"text={chat.page_read(material.id)}", material.id)
     return card(
@@ -177,14 +178,30 @@ async def _open(chat: Chat, material_id: str, earlier: int | None) -> Reply:
         buttons=[
             *([read.primary] if material.text and not opens_as_text else []),
             *shown.links,
-            *_preview_button(material, removed),
-            *earlier_button("materials", material),
-            *_withdraw_button(chat.role, material),
+            *_staff_buttons(chat, material, removed),
             menu_button("materials"),
         ],
         files=[*shown.pictures, *await _original(chat, material)],
         document=material_document(material),
+    ).at("materials", material.id)
+
+
+async def material_facts(chat: Chat, material: Material) -> Reply:
+    """The card without the text and the file, which its document has."""
+    removed, document = await _hidden_part_lines(chat, material), material_document(material)
+    return card(
+        phrases.item_label(material.id, material.title),
+        *_details(chat, material, is_attached=True),
+        *removed,
+        *([] if document else [material.text]),
+        buttons=_staff_buttons(chat, material, removed),
+        document=document,
     )
+
+
+def _staff_buttons(chat: Chat, material: Material, removed: Sequence[str]) -> list[Button]:
+    earlier = earlier_button("materials", material)
+    return [*_preview_button(material, removed), *earlier, *_withdraw_button(chat.role, material)]
 
 
 async def _hidden_part_lines(chat: Chat, material: Material) -> list[str]:

@@ -16,7 +16,7 @@ from bot.commands.assignments.assignment_lines import assignment_row, own_work
 from bot.commands.routing import menu_button
 from bot.content.course_folder.folder import natural_order
 from bot.core import phrases
-from bot.core.blocks import Badge, Listing, Row, Search, Tone
+from bot.core.blocks import SEPARATOR, Badge, Listing, Row, Search, Tone
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Reply
 from bot.replies import PAGE, PAGE_ITEMS, button, paginate
@@ -60,6 +60,19 @@ def course_list(chat: Chat, materials: Sequence[Material], page: int | None) -> 
         size=LONG_PAGE_ITEMS,
     )
     return shown.card(_counted(materials), search_field(), Listing(shown.items))
+
+
+def material_groups(materials: Sequence[Material], now: datetime) -> list[Listing]:
+    """Every material, under its week or topic."""
+    groups = _groups(materials, now)
+    current = _current(groups, now)
+    return [
+        Listing(
+            [material_row(each, group.name) for each in group.materials],
+            group.name + SEPARATOR + _("This week") if group in current else group.name,
+        )
+        for group in groups
+    ]
 
 
 def search_field(words: str = "") -> Search:

@@ -21,7 +21,7 @@ from bot.core.richtext import plain
 from bot.replies import button
 
 FRESH = timedelta(seconds=30)
-"""No event tells of the work of other graders, so a page that is looked at asks this often."""
+"""No event tells of what colleagues save through another process, so a visible page asks this often."""
 SOON = timedelta(days=3)
 """Earlier than this, hardly anybody has handed in."""
 COMING_SHOWN = 2
@@ -58,7 +58,12 @@ async def _teaching(chat: Chat) -> Screen:
         _course(chat),
     )
     places = (_place("pending", tasks), _place("inbox", tasks), Place(button(_("Gradebook"), "gradebook")))
-    return Screen(reply, places, chat.calendar.now() + FRESH)
+    others = (
+        *map(menu_button, ("assignments", "submissions", "materials")),
+        button(_("Students"), "progress"),
+    )
+    users = [menu_button("users")] if Role.ADMINISTRATOR in chat.roles else []
+    return Screen(reply, places, chat.calendar.now() + FRESH, (*others, *users))
 
 
 def _place(command: str, tasks: Sequence[Task]) -> Place:
@@ -98,7 +103,7 @@ async def _outstanding(chat: Chat, assignment: Assignment) -> Row | None:
 
 
 def _course(chat: Chat) -> Listing:
-    """The lists that the bar has no room for. An assistant loses the buttons that need a permission."""
+    """The lists that a phone's bar lacks. An assistant loses the buttons that need a permission."""
     people = menu_button("users") if Role.ADMINISTRATOR in chat.roles else button(_("Students"), "progress")
     rows = (
         (menu_button("assignments"), menu_button("newassignment"), menu_button("newquiz")),

@@ -18,7 +18,7 @@ from bot.commands.announcements.news import (
     grade_row,
     released_at,
 )
-from bot.commands.assignments.assignment_lines import OwnWork, assignment_row
+from bot.commands.assignments.assignment_lines import OwnWork, assignment_row, urgent_badge
 from bot.commands.materials.overview import current_week, material_row
 from bot.commands.overview.kept import Kept
 from bot.commands.overview.layout import overview_reply
@@ -42,7 +42,9 @@ EXCERPT_CHARACTERS = 140
 _ABOUT_EVERYTHING = frozenset(
     {lms.EVENT_KIND_ACCOUNT_CHANGED, lms.EVENT_KIND_TERM_ENDED, lms.EVENT_KIND_TERM_STARTED}
 )
-_WITHOUT_WORK = frozenset({"ask", "followup", "personal", "rate", "regrade", "resolve", "settings"})
+_WITHOUT_WORK = frozenset(
+    {"ask", "followup", "note_look", "personal", "rate", "regrade", "resolve", "settings"}
+)
 """Frequent writes that change neither what is due nor a grade."""
 
 Item = TypeVar("Item", Announcement, Assignment, Material, Query)
@@ -239,15 +241,15 @@ def _due_lists(chat: Chat, to_do: Sequence[Assignment], own: OwnWork) -> list[Li
 
 def _due_row(chat: Chat, assignment: Assignment, own: OwnWork) -> Row:
     """The heading says what the badge would. A quiz begins on its card."""
-    row = assignment_row(chat, assignment, own)
+    row, urgent = assignment_row(chat, assignment, own), urgent_badge(chat, assignment)
     if not assignment.can_hand_in or assignment.rules.on_paper:
         return row
     if assignment.begun:
-        return replace(row, button=button(assignment.label, "quiz", assignment.id))
+        return replace(row, badge=urgent or row.badge, button=button(assignment.label, "quiz", assignment.id))
     if assignment.questions:
-        return replace(row, badge=Badge(_("Quiz")), actions=())
+        return replace(row, badge=urgent or Badge(_("Quiz")), actions=())
     hand_in = button(_("Hand in {assignment}", assignment=assignment.label), "submit", assignment.id)
-    return replace(row, badge=None, actions=[hand_in], action_label=_("Hand in"))
+    return replace(row, badge=urgent, actions=[hand_in], action_label=_("Hand in"))
 
 
 def _this_week(materials: Sequence[Material], now: datetime) -> tuple[str, list[Material]]:

@@ -5,12 +5,14 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from bot.chat import Chat
+from bot.client import Announcement, Event, Material, Query
 from bot.commands.overview.for_staff import StaffOverview
 from bot.commands.overview.for_students import StudentOverview
 from bot.core.messages import Role
-from bot.core.overview import Overview
+from bot.core.overview import TOPICS, Overview
+from protos.shared.topics import TOPIC_OF_EVENT
 
-_ITEM_ARGS = {
+ITEM_ARGS = {
     "announcements": "announcement",
     "grades": "assignment",
     "materials": "which",
@@ -23,11 +25,20 @@ def begin(chat: Chat) -> Overview:
     return StudentOverview() if chat.role is Role.STUDENT else StaffOverview()
 
 
+def topics(event: Event) -> tuple[str, ...]:
+    if not event.kind or isinstance(event.item, Announcement | Query):
+        return ()
+    if isinstance(event.item, Material):
+        return ("materials",)
+    is_about_work = TOPIC_OF_EVENT.get(event.kind) in {"assignments", "grades", "reminders", "submissions"}
+    return ("work",) if is_about_work else TOPICS
+
+
 def subject(command: str, words: Mapping[str, str]) -> str:
     """The data of the button that shows the same. A list of questions shows no answer."""
-    if command not in _ITEM_ARGS:
+    if command not in ITEM_ARGS:
         return ""
-    item = words.get(_ITEM_ARGS[command], "").upper()
+    item = words.get(ITEM_ARGS[command], "").upper()
     if item[1:].isdecimal() and len(item) <= _SUBJECT_CHARACTERS_MAX:
         return f"{command}:{item}"
     return "" if item or command == "questions" else command

@@ -136,7 +136,7 @@ async def list_users(chat: Chat, values: UsersArgs) -> Reply:
     who = values["who"] or ""
     # The field of the list sends a page: whoever searches there for "ben" means every Ben.
     if who and not values["page"] and (user := await chat.lms.user_once_named(who.lower())):
-        return _user_card(chat, user)
+        return user_card(chat, user).at("users", user.username)
     shown = await read_page(
         lambda part: chat.lms.users_part(part, who),
         values["page"],
@@ -157,12 +157,12 @@ async def list_users(chat: Chat, values: UsersArgs) -> Reply:
     return shown.card(
         matching if who else ngettext("{count} user", "{count} users", shown.total),
         *search,
-        Listing([*map(_user_row, shown.items)]),
+        Listing([*map(user_row, shown.items)]),
         buttons=[menu_button("adduser")],
-    )
+    ).at("users", words=who)
 
 
-def _user_card(chat: Chat, user: User) -> Reply:
+def user_card(chat: Chat, user: User) -> Reply:
     own = user.username == chat.username
     buttons: list[Button] = []
     if not user.disabled:
@@ -257,7 +257,7 @@ def _states(user: User) -> list[str]:
     return [state for state, applies in has_state.items() if applies]
 
 
-def _user_row(user: User) -> Row:
+def user_row(user: User) -> Row:
     roles, states = phrases.role_names(user.shown_role, administers=user.administers), _states(user)
     return Row(
         user.display_name,

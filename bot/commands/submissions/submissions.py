@@ -184,34 +184,43 @@ async def _list(chat: Chat, values: SubmissionsArgs, assignment: Assignment | No
     if not shown.total:
         buttons = [*waiting_buttons, *draft_buttons, menu_button("assignments")]
         return card(_("No submissions yet."), *named, *waiting, *drafts, buttons=buttons)
-    return card(
+    reply = card(
         ngettext("{count} submission", "{count} submissions", shown.total),
         *named,
         *search,
-        Listing([_row(chat, each, of_assignment=bool(wanted)) for each in shown.items]),
+        Listing([submission_row(chat, each, of_assignment=bool(wanted)) for each in shown.items]),
         *shown.place,
         *waiting,
         *drafts,
         buttons=[*waiting_buttons, *draft_buttons],
         pager=shown.pager,
     )
+    return reply if wanted and student else reply.at("submissions", wanted or student, words)
+
+
+async def own_with_title(chat: Chat, words: str, assignment_id: str = "") -> list[Submission]:
+    """A student's submissions, the newest first. `words` are of an assignment's title, or empty."""
+    found = (await chat.lms.submissions(assignment_id))[::-1]
+    if not words:
+        return found
+    titled = {each.id for each in await chat.lms.assignments(counts=False) if fit(words, each.title)}
+    return [each for each in found if each.assignment_id in titled]
 
 
 async def _own_by_title(chat: Chat, words: str, page: int | None) -> Reply:
-    fitting = {each.id for each in await chat.lms.assignments(counts=False) if fit(words, each.title)}
-    found = [each for each in reversed(await chat.lms.submissions()) if each.assignment_id in fitting]
+    found = await own_with_title(chat, words)
     shown = paginate(found, page, "submissions", *searched(words))
     return shown.card(
         ngettext("{count} submission", "{count} submissions", len(found))
         if found
         else nothing_matches(words),
         *shown.option_search(_("Search by title"), words),
-        Listing([_row(chat, each, of_assignment=False) for each in shown.items]),
+        Listing([submission_row(chat, each, of_assignment=False) for each in shown.items]),
         buttons=[menu_button("submissions")],
-    )
+    ).at("submissions", words=words)
 
 
-def _row(chat: Chat, submission: Submission, *, of_assignment: bool) -> Row:
+def submission_row(chat: Chat, submission: Submission, *, of_assignment: bool) -> Row:
     """In the list `of_assignment`, the row does not repeat that."""
     for_staff = chat.role is Role.INSTRUCTOR
     title = label = submission_label(submission, for_staff=for_staff)
@@ -287,11 +296,17 @@ async def _decide(chat: Chat, accept: str | None, decline: str | None) -> Reply:
 
 
 async def _open(chat: Chat, submission_id: str) -> Reply:
-    submission = await chat.lms.submission(submission_id)
+    reply = await submission_card(chat, await chat.lms.submission(submission_id))
+    return reply.at("submissions", submission_id)
+
+
+async def submission_card(chat: Chat, submission: Submission, *, with_content: bool = True) -> Reply:
+    """Without content, only its document has the text and the files."""
     assignment = await chat.lms.assignment(submission.assignment_id)
-    grade = await grade_of(chat, submission_id)
+    grade = await grade_of(chat, submission.id)
     instructor = chat.role is Role.INSTRUCTOR
-    work = await (preview_of if instructor else _as_handed_in)(chat, submission)
+    read_work = preview_of if instructor else _as_handed_in
+    work = await read_work(chat, submission) if with_content else Preview()
     run = await runs.run_of(chat, submission, assignment)
     names = [phrases.file_line(file.name, file.size) for file in submission.files]
     return card(

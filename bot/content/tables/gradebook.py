@@ -8,7 +8,7 @@ from dataclasses import dataclass, field, replace
 
 from bot.arguments import EXCUSED
 from bot.chat import Chat
-from bot.client import Assignment, CourseTotal, Grade, Progress, User
+from bot.client import PAGE_SIZE, Assignment, CourseTotal, Grade, Progress, User
 from bot.core import phrases
 from bot.core.i18n import _, ngettext
 from bot.replies.grade_lines import total_and_letter
@@ -17,6 +17,9 @@ Place = tuple[str, str]
 """A student's username and an assignment's id."""
 _NONE = "–"
 """Shown if there is no grade."""
+_CELLS = 800
+"""About this many scores are read at once, whatever the size of the class."""
+_STUDENTS_MIN = 20
 _READS_AT_ONCE = 4
 _TITLES_SHOWN = 5
 
@@ -81,6 +84,10 @@ async def read_gradebook(chat: Chat) -> Gradebook:
     progress = await chat.lms.progress()
     totals = {each.student: each.draft_total for each in progress if each.draft_total is not None}
     return replace(book, totals=totals)
+
+
+def students_at_once(assignments: Sequence[Assignment]) -> int:
+    return min(PAGE_SIZE, max(_STUDENTS_MIN, _CELLS // max(1, len(assignments))))
 
 
 async def read_scores(

@@ -174,9 +174,9 @@ async def test_an_assistant_sees_their_section_and_only_what_they_may_do(room) -
 
 async def test_no_address_ends_an_open_dialog(room) -> None:
     """Anybody can write a link."""
-    listed = (Path(drawing.__file__).parent / "page/navigation.js").read_text()
-    commands = dict(re.findall(r'^    ([a-z]+): "([A-Z]?)",$', listed, re.MULTILINE))
-    assert "assignments" in commands
+    listed = (Path(drawing.__file__).parent / "page/addresses.js").read_text().partition("const IN_CHAT")[2]
+    commands = dict(re.findall(r"([a-z]{2,})(?:\(\\/([A-Z]))?", listed.partition(";")[0]))
+    assert commands["questions"] == "Q"
     grace = await room.open("grace")
     await grace.say("/announce A long text.")
     for command, letter in commands.items():

@@ -7,12 +7,12 @@ import { FailedActions } from "./failed_actions.js";
 import { input, isTouch, keepFocus, typeIntoInput } from "./focus.js";
 import { History } from "./history.js";
 import { icon } from "./icons.js";
-import { followAddress, navigation } from "./navigation.js";
-import { LoadedDesk } from "./on_demand.js";
+import { followAddress, go, navigation } from "./navigation.js";
+import { LoadedDesk, LoadedPlace } from "./on_demand.js";
 import { isSignOut, outbox, press } from "./outbox.js";
-import { Bar, followOverview, noteFirstStep, Overview, showsOverview } from "./overview.js";
+import { Bar, followOverview, noteFirstStep, Overview, showsPlace } from "./overview.js";
 import { followRecipient } from "./recipient.js";
-import { followDocuments, openPanel, Side, side } from "./side.js";
+import { followDocuments, openFromChat, Side, side } from "./side.js";
 import { AccountsCard, AccountsDialog, begin, LinkCard } from "./sign_in.js";
 import { keepSignOut } from "./sign_out.js";
 import { spokenText } from "./spans.js";
@@ -25,11 +25,11 @@ const ANNOUNCED_MAX = 5;
 const KEYBOARD_PIXELS_MIN = 150;
 
 function App() {
-  const { loaded, owner, user, accounts, messages, secret } = useStore(chat);
+  const { loaded, owner, user, accounts, messages, secret, generation } = useStore(chat);
   const { subject, opener, isWide } = useStore(side);
-  useStore(navigation);
-  /** Where the messages are, if the overview is shown. */
-  const layout = showsOverview() ? (isWide ? "beside" : "behind") : "";
+  const { address, place, title, isBeside } = useStore(navigation);
+  /** Where the messages are, if a place is shown. */
+  const layout = showsPlace() ? (isBeside ? "beside" : "behind") : "";
   const { items } = useStore(outbox);
   useLayoutEffect(() => {
     if (loaded && !isTouch() && document.activeElement === document.body) input()?.focus();
@@ -46,9 +46,18 @@ function App() {
         <${Header} />
         <main onKeyDown=${typeIntoInput}>
           <${Connection} />
-          <div class="panes ${layout}">
-            ${layout && html`<${Overview} />`}
-            <${History} key=${owner} covered=${covered || layout === "behind"} onOpen=${openPanel}>
+          ${
+            user &&
+            place &&
+            !layout &&
+            html`<button type="button" class="way-back" onClick=${() => go(place)}>
+              ${icon("previous")}<span key=${title}>${title ? _("Back to {place}", { place: title }) : _("Back")}</span>
+            </button>`
+          }
+          <div class="panes ${layout} ${place && address === place ? "in-place" : ""}">
+            ${layout && !place && html`<${Overview} />`}
+            ${user && place && html`<${LoadedPlace} key="${generation} ${place}" address=${place} isShown=${Boolean(layout)} />`}
+            <${History} key=${owner} covered=${covered || layout === "behind"} onOpen=${openFromChat}>
               ${offersAccounts && html`<${AccountsCard} />`}
             <//>
             <div class="below">
@@ -115,8 +124,8 @@ function Announcements() {
   useChanges(chat, (before) => {
     const { news, generation } = chat.state;
     if (news === before.news) return;
-    const added = news.map(({ spans, files }) => ({
-      text: [spokenText(spans), ...files.map(({ name }) => name)].join(" "),
+    const added = news.map(({ spans, files, place }) => ({
+      text: place ? spans[0].text : [spokenText(spans), ...files.map(({ name }) => name)].join(" "),
     }));
     const keepsOld = generation === before.generation;
     setLines((old) => [...(keepsOld ? old : []), ...added].slice(-ANNOUNCED_MAX));

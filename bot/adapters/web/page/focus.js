@@ -9,7 +9,7 @@ export function input() {
 
 /** On a phone, focus in the input would open the keyboard over the reply. */
 export function focusChat() {
-  const shown = document.getElementById(document.querySelector(".behind") ? "overview" : "history");
+  const shown = /** @type {HTMLElement | null} */ (document.querySelector(".behind > .pane, #history"));
   (isTouch() ? shown : input())?.focus({ preventScroll: true });
 }
 
@@ -18,8 +18,7 @@ export function keepFocus() {
   /** @type {{element: Element, area: Element | null} | null} */
   let last = null;
   addEventListener("focusin", ({ target }) => {
-    if (target instanceof Element)
-      last = { element: target, area: target.closest(".message, .side, #overview") };
+    if (target instanceof Element) last = { element: target, area: target.closest(".message, .side, .pane") };
   });
   new MutationObserver(() => {
     if (!last || last.element.isConnected || document.activeElement !== document.body) return;
@@ -29,7 +28,7 @@ export function keepFocus() {
     const successor = buttons.find((button) => button.textContent === element.textContent);
     if (element.id === "input") input()?.focus();
     else if (successor) successor.focus({ preventScroll: true });
-    else if (area?.isConnected && area.matches(".side")) /** @type {HTMLElement} */ (area).focus();
+    else if (area?.isConnected && area.matches(".side, #place")) /** @type {HTMLElement} */ (area).focus();
     else focusChat();
   }).observe(document.body, { childList: true, subtree: true });
 }

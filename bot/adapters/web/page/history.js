@@ -27,17 +27,10 @@ function useArrivals(scrolling) {
   useLayoutEffect(() => {
     const { messages } = chat.state;
     const firstUnread = messages.find(({ id }) => id > storedLastRead());
-    const first = navigation.state.arrival.reply ?? firstUnread ?? messages.at(-1);
+    const first = firstUnread ?? messages.at(-1);
     if (first) scrolling.show(first.id);
     expectsReply.current = outbox.state.items.some((item) => item.press);
   }, []);
-  useChanges(navigation, (before) => {
-    const { arrival } = navigation.state;
-    if (arrival === before.arrival) return;
-    if (arrival.reply) scrolling.show(arrival.reply.id);
-    else scrolling.toEnd();
-    scrolling.update();
-  });
   useChanges(outbox, (before) => {
     const added = outbox.state.items.at(-1);
     if (!added || outbox.state.items.length <= before.items.length) return;
@@ -100,7 +93,7 @@ export function History({ covered, onOpen, children }) {
   const [isAtEnd, setAtEnd] = useState(true);
   const [older, setOlder] = useState(/** @type {"idle" | "loading" | "failed"} */ ("idle"));
   const isSettling = useSettling();
-  const unread = messages.filter(({ id, own }) => id > lastRead && !own);
+  const unread = messages.filter(({ id, own, place }) => id > lastRead && !own && !place);
 
   function showOlder() {
     if (older === "loading") return;

@@ -6,7 +6,8 @@ import { draft } from "./draft.js";
 import { SentFile, UploadingFile } from "./files.js";
 import { input } from "./focus.js";
 import { icon } from "./icons.js";
-import { hasUnsent, outbox, press, sendCommand, sendLine, takeBack } from "./outbox.js";
+import { choose, openPlace } from "./navigation.js";
+import { hasUnsent, outbox, sendCommand, sendLine, takeBack } from "./outbox.js";
 import { side } from "./side.js";
 import { leavesPage } from "./sign_in.js";
 import { Spans } from "./spans.js";
@@ -114,7 +115,7 @@ export function SentMessage({ message, pressed, onOpen }) {
     function pressHere(data) {
       if (waitsForUnsent(data)) return;
       if (data.startsWith("materials:read=")) setWhole(true); // the next page replaces this one
-      if (!leavesPage(data)) press(data, id);
+      if (!leavesPage(data)) choose(data, id);
     }
     /** @type {Controls} */
     const controls = {
@@ -132,6 +133,7 @@ export function SentMessage({ message, pressed, onOpen }) {
       html`<${ReplyButton} key=${each.data + each.label} button=${each} controls=${controls} />`;
     /** @param {Message["buttons"][0]} row */
     const buttonRow = (row) => html`<div class="buttons">${row.map(button)}</div>`;
+    if (message.place) return linkMessage(message, message.place, buttonRow);
     const loose = looseButtons(message);
     const label = subject && !hasOpener && message.document?.label;
     // Another list can follow the text with the number of the page.
@@ -164,6 +166,24 @@ export function SentMessage({ message, pressed, onOpen }) {
         </div>
       </div>`;
   }, [message, pressed, onOpen, language, zones.state, isWhole]);
+}
+
+/**
+ * A reply whose facts have a place is only a link, with the other meanings of the user's sentence.
+ * @param {Message} message
+ * @param {import("./protocol.js").PlaceLink} place
+ * @param {(row: Message["buttons"][0]) => unknown} buttonRow
+ */
+function linkMessage({ id, spans, buttons }, place, buttonRow) {
+  const offers = buttons.flat().filter(({ data }) => /^(repeat|instead):/.test(data));
+  return html`
+    <div class="message bot" data-id=${id}>
+      <div class="body">
+        <${Sender} own=${false} />
+        <button type="button" class="place-link" onClick=${() => openPlace(place)}>${spans[0].text}${icon("next")}</button>
+        ${offers.length > 0 && buttonRow(offers)}
+      </div>
+    </div>`;
 }
 
 /** @param {{item: Item}} props */

@@ -1,37 +1,14 @@
 // What the page shows, its address, and the browser's history. No other module writes that history.
 
+import { addressIn, CHAT, DESK, linkOf, OVERVIEW, placeAt, pressAt } from "./addresses.js";
 import { chat } from "./chat.js";
-import { draft, isEmpty } from "./draft.js";
 import { outbox, press } from "./outbox.js";
 import { Store } from "./store.js";
 
-/** @import { Message } from "./protocol.js" */
+/** @import { PlaceLink } from "./protocol.js" */
 
-export const OVERVIEW = "";
-export const CHAT = "chat";
-export const DESK = "desk";
+export { CHAT, DESK, OVERVIEW };
 
-/**
- * The commands that an address can name, each with the letter of its items. Anybody can write a link, so
- * they must only read, and leave an open dialog alone.
- */
-const READING = new Map(
-  Object.entries({
-    announcements: "N",
-    assignments: "A",
-    audit: "",
-    gradebook: "",
-    grades: "A",
-    inbox: "",
-    materials: "M",
-    pending: "A",
-    questions: "Q",
-    regrades: "R",
-    status: "",
-    submissions: "S",
-    users: "",
-  }),
-);
 const KEY = "homeroom-address";
 
 export const navigation = new Store({
@@ -40,8 +17,14 @@ export const navigation = new Store({
   place: OVERVIEW,
   /** The panel covers the chat, and has an entry of its own in the history. */
   isCovered: false,
-  /** A new object after each Back, Forward and reload, with the reply that the address has. */
-  arrival: /** @type {{reply?: Message}} */ ({}),
+  /** The title of the place, once it is read. */
+  title: "",
+  /** What has opened the place. It is null after Back, a reload, and a link from outside the page. */
+  link: /** @type {PlaceLink | null} */ (null),
+  /** The screen has room for both the place and the chat. */
+  isBeside: false,
+  /** A new object after each Back, Forward and reload. */
+  arrival: {},
   /** The number of messages that the user has not seen. */
   unread: 0,
 });
@@ -50,20 +33,14 @@ export const navigation = new Store({
 let isReturning = false;
 
 /**
- * The address of a button, such as "assignments/A3"; undefined if it has none.
- * @param {string} data
+ * @param {string} address
+ * @param {Partial<typeof navigation.state>} [changes] `place` is that behind the chat or the desk
  */
-export function addressOf(data) {
-  const [, command, item, letter] = data.match(/^([a-z]+)(?::(([A-Z])\d{1,9}))?$/) ?? [];
-  if (!READING.has(command) || (item && READING.get(command) !== letter)) return undefined;
-  return item ? `${command}/${item}` : command;
-}
-
-/** @param {string} hash */
-function addressIn(hash) {
-  return (
-    [CHAT, DESK].find((each) => hash === `#${each}`) ?? addressOf(hash.slice(1).replace("/", ":")) ?? OVERVIEW
-  );
+function setAddress(address, changes = {}) {
+  const place =
+    address === OVERVIEW || placeAt(address) ? address : (changes.place ?? navigation.state.place);
+  const ofOldPlace = place !== navigation.state.place && { title: "", link: null };
+  navigation.set({ ...ofOldPlace, ...changes, address, place });
 }
 
 function url() {
@@ -73,29 +50,46 @@ function url() {
 
 /** Also removes a link's code or a provider's response from the address. */
 export function rewriteAddress() {
-  history.replaceState({}, "", url());
+  history.replaceState({ place: navigation.state.place }, "", url());
 }
 
 function writeHistory() {
-  const { address, isCovered } = navigation.state;
+  const { address, place, isCovered } = navigation.state;
   if (isReturning) return;
   if (history.state?.panel && !isCovered) {
     isReturning = true;
     return history.back();
   }
-  if (address !== addressIn(location.hash)) history.pushState({ panel: false }, "", url());
-  if (isCovered && !history.state?.panel) history.pushState({ panel: true }, "");
+  if (address !== addressIn(location.hash)) history.pushState({ place }, "", url());
+  if (isCovered && !history.state?.panel) history.pushState({ place, panel: true }, "");
 }
 
 /** @param {string} address */
 export function go(address) {
-  navigation.set({ address });
+  setAddress(address);
   writeHistory();
+}
+
+/** @param {PlaceLink} link */
+export function openPlace(link) {
+  setAddress(link.address, { link: { ...link } });
+  writeHistory();
+}
+
+/**
+ * Opens the button's place, or sends the press if it has none.
+ * @param {string} data
+ * @param {number} [pressedOn]
+ */
+export function choose(data, pressedOn) {
+  const link = chat.state.user && linkOf(data);
+  if (link) openPlace(link);
+  else press(data, pressedOn);
 }
 
 /** @param {string} address which takes the place of the current one */
 export function redirect(address) {
-  navigation.set({ address });
+  setAddress(address);
   if (!history.state?.panel) rewriteAddress();
 }
 
@@ -124,55 +118,49 @@ function takeKeptAddress() {
   }
 }
 
-/**
- * Shows the reply for the address.
- * @param {boolean} isOwn whether this page has made the entry of the history, so that the chat may have the reply
- */
-function arrive(isOwn) {
-  const { address } = navigation.state;
-  const { user, secret, asks, messages } = chat.state;
-  const data = address.replace("/", ":");
-  let at = isOwn && address ? messages.findLastIndex(({ openedBy }) => openedBy === data) : -1;
-  while (at > 0 && messages[at - 1].openedBy === data) at -= 1;
-  // The chat's own place is where the user left it for a list, such as a quiz or a form.
-  const left = messages.findLast(
-    ({ openedBy, kind }) => kind !== "notification" && !addressOf(openedBy ?? ""),
-  );
-  const reply = address === CHAT && left !== messages.at(-1) ? left : messages[at];
-  navigation.set({ isCovered: false, arrival: { reply } });
+function arrive() {
+  const { user, secret } = chat.state;
+  navigation.set({ isCovered: false, arrival: {} });
   if (!user) return;
+  const data = pressAt(navigation.state.address);
+  if (data) setAddress(CHAT);
   rewriteAddress();
-  if (at >= 0 && !secret && !asks) renew(messages[at]);
-  if (at >= 0 || secret || !addressOf(data)) return;
-  if (isOwn || !data.startsWith("materials:")) return press(data);
-  // To open a material marks it as read, so a link only lists it.
-  redirect("materials");
-  press(data.replace(":", ":beside="));
+  if (data && !secret) press(data);
 }
 
-/**
- * Reads an assignment's card again, since the work may have been handed in meanwhile, also elsewhere. Their
- * list would lose its page and its search, so it is read only after something was saved here.
- * @param {Message} reply
- */
-function renew({ id, openedBy }) {
-  const [command, ...item] = (openedBy ?? "").split(":");
-  const hasSaved = chat.state.messages.some((later) => later.id > id && later.kind === "saved");
-  // A reply with the number of a page takes the place of the pressed one.
-  if (command === "assignments" && (item.length > 0 || hasSaved))
-    press([command, "page=1", ...item].join(":"), id);
+/** Shows the chat for what the user sends, and then the place to which its reply leads. */
+function followRequests() {
+  /** @type {import("./outbox.js").Item | null} the latest one of this tab, until its reply or the next move */
+  let asked = null;
+  outbox.subscribe((before) => {
+    const item = outbox.state.items.at(-1);
+    if (!item || before.items.includes(item) || !chat.state.user || item.press === "start") return;
+    const { address, isBeside } = navigation.state;
+    // A question beside a place does not move the text that the user is reading.
+    const stays = address === DESK || (isBeside && placeAt(address) && (!item.press || item.pressedOn));
+    if (!stays) go(CHAT);
+    asked = item;
+  });
+  navigation.subscribe((before) => {
+    if (navigation.state.address !== before.address) asked = null;
+  });
+  chat.subscribe((before) => {
+    const { news, messages } = chat.state;
+    const reply = news === before.news ? undefined : news.findLast(({ kind }) => kind !== "notification");
+    if (!reply || !asked?.posted) return;
+    const { id, text } = asked;
+    if (text && !messages.some((each) => each.request === id && each.id < reply.id)) return;
+    asked = null;
+    if (reply.place) openPlace(reply.place);
+  });
 }
 
 /** Call it before anything else reads the address. */
 export function followAddress() {
   const isReload = history.state !== null;
   let usesLink = false;
-  navigation.subscribe(() => {
-    const { address, place } = navigation.state;
-    if (address !== CHAT && address !== place) navigation.set({ place: address });
-  });
   const kept = takeKeptAddress();
-  navigation.set({ address: addressIn(location.hash || (location.search && kept) || "") });
+  setAddress(addressIn(location.hash || (location.search && kept) || ""), { place: history.state?.place });
 
   addEventListener("popstate", ({ state }) => {
     if (isReturning) {
@@ -182,8 +170,8 @@ export function followAddress() {
     if (location.hash.startsWith("#start=")) return;
     const address = addressIn(location.hash);
     const closesPanel = navigation.state.isCovered && address === navigation.state.address;
-    navigation.set({ address, isCovered: false });
-    if (!closesPanel) arrive(state !== null);
+    setAddress(address, { place: state?.place, isCovered: false });
+    if (!closesPanel) arrive();
   });
 
   chat.subscribe((before) => {
@@ -192,7 +180,7 @@ export function followAddress() {
     if (isOther && before.user) redirect(OVERVIEW);
     if (!user) return;
     const isOwn = isReload && !before.loaded;
-    if (isOther) arrive(isOwn);
+    if (isOther) arrive();
     // A question of the bot, the result of a link, or that of a command that has waited for the sign-in.
     const needsEye = isOther ? !isOwn && (asks || usesLink || before.hasEnded) : asks && !before.asks;
     if (isOther) usesLink = false;
@@ -201,19 +189,7 @@ export function followAddress() {
 
   outbox.subscribe((before) => {
     const item = outbox.state.items.at(-1);
-    if (!item || before.items.includes(item)) return;
-    usesLink ||= item.text.startsWith("/start ");
-    if (!chat.state.user || item.press === "start") return;
-    const { address } = navigation.state;
-    const command = (item.press ?? item.line ?? "").match(/[a-z]+/)?.[0];
-    // The desk shows its cards itself, and a list has further pages.
-    const stays = address === DESK || (command && command === address.split("/")[0]);
-    go(addressOf(item.press ?? "") ?? (stays ? address : CHAT));
+    if (item && !before.items.includes(item)) usesLink ||= item.text.startsWith("/start ");
   });
-
-  // The text would answer a question that the overview hides.
-  draft.subscribe((before) => {
-    const begins = isEmpty(before) && !isEmpty(draft.state);
-    if (begins && chat.state.asks && chat.state.user && navigation.state.address === OVERVIEW) go(CHAT);
-  });
+  followRequests();
 }

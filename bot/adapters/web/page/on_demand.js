@@ -1,4 +1,4 @@
-// Loads the desk and the rare blocks when they are first shown. Only `app` imports this module, so they can
+// Loads the places, the desk and rare blocks on demand. Only `app` imports this module, so they can
 // import all others without a circle.
 
 import { importInTurn } from "./api.js";
@@ -25,4 +25,26 @@ export function LoadedDesk() {
     <main class="placeholder">
       <p role="status">${module ? _("This part cannot be shown. Reload the page.") : _("Loading…")}</p>
     </main>`;
+}
+
+/** @type {{Place: Function} | null} */
+let places = null;
+
+/** @param {{address: string, isShown: boolean}} props */
+export function LoadedPlace(props) {
+  const [module, setModule] = useState(/** @type {typeof places | "failed"} */ (places));
+  useEffect(() => {
+    importInTurn(() => import("./places/place.js")).then(
+      (found) => {
+        places = found;
+        setModule(found);
+      },
+      () => setModule("failed"),
+    );
+  }, []);
+  if (module && module !== "failed") return html`<${module.Place} ...${props} />`;
+  return html`
+    <div class="pane" inert=${!props.isShown}>
+      <p class="quiet-text" role="status">${module ? _("This part cannot be shown. Reload the page.") : _("Loading…")}</p>
+    </div>`;
 }

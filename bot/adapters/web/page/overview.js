@@ -4,8 +4,8 @@ import { RequestError, request } from "./api.js";
 import { Blocks, buttonsIn, ReplyButton } from "./blocks.js";
 import { chat } from "./chat.js";
 import { icon } from "./icons.js";
-import { addressOf, CHAT, go, navigation, OVERVIEW } from "./navigation.js";
-import { press, sendCommand } from "./outbox.js";
+import { CHAT, choose, DESK, go, navigation, OVERVIEW } from "./navigation.js";
+import { sendCommand } from "./outbox.js";
 import { saves } from "./saves.js";
 import { closePanel, side } from "./side.js";
 import { Store, useStore } from "./store.js";
@@ -34,20 +34,22 @@ const ICONS = {
   grades: "award",
   inbox: "inbox",
   materials: "book",
-  pending: "tasks",
+  pending: "edit",
+  progress: "people",
+  submissions: "file",
   status: "servers",
   users: "people",
 };
 
-const overview = new Store({ screen: /** @type {Screen | null} */ (null), failure: "" });
+export const overview = new Store({ screen: /** @type {Screen | null} */ (null), failure: "" });
 
 const now = () => Date.now() / 1000;
 let scrollTop = 0;
 
-/** A wide screen has it beside the chat, unless a document is open. */
-export function showsOverview() {
-  const { isWide, subject } = side.state;
-  return Boolean(chat.state.user) && !subject && (isWide || navigation.state.address === OVERVIEW);
+/** Whether the overview or another place is visible. */
+export function showsPlace() {
+  const { address, place, isBeside } = navigation.state;
+  return Boolean(chat.state.user) && address !== DESK && (isBeside || address === place);
 }
 
 /** Tells the stylesheets when the user has left the first screen, so that they may load a font. */
@@ -74,13 +76,13 @@ export function followOverview() {
   function plan() {
     const { user, overview: version } = chat.state;
     const { screen } = overview.state;
-    const isInView = showsOverview() && !document.hidden;
+    const isInView = showsPlace() && !document.hidden;
     const staleAt = isInView ? times.fresh + FRESH_SECONDS : Infinity;
     clearTimeout(timer);
     if (!user || document.hidden || isReading) return;
     const hasChanged = !screen || !times.fresh || (version !== screen.version && version !== askedFor);
     if (hasChanged) times.late ||= now() + LATE_SECONDS * (0.5 + Math.random() / 2);
-    const isUrgent = !screen || isInView || navigation.state.address !== CHAT;
+    const isUrgent = !screen || isInView;
     const at = Math.min(times.expires, staleAt, hasChanged ? (isUrgent ? 0 : times.late) : Infinity);
     const seconds = Math.min(Math.max(at, times.earliest) - now(), WAIT_SECONDS_MAX);
     timer = setTimeout(read, Math.max(0, seconds) * 1000);
@@ -88,7 +90,7 @@ export function followOverview() {
 
   async function read() {
     const { generation, owner } = chat.state;
-    const isFresh = !times.fresh || (showsOverview() && now() >= times.fresh + FRESH_SECONDS);
+    const isFresh = !times.fresh || (showsPlace() && now() >= times.fresh + FRESH_SECONDS);
     const began = now();
     const quiz = begunQuiz;
     isReading = true;
@@ -119,6 +121,9 @@ export function followOverview() {
       scrollTop = 0;
       overview.set({ screen: null, failure: "" });
     }
+    // What the user has just saved waits for no pause.
+    const { news } = chat.state;
+    if (news !== before.news && news.some(({ kind }) => kind === "saved")) times.earliest = 0;
     // Another process of the server counts its own versions.
     if (chat.state.cursor.split("-")[0] !== before.cursor.split("-")[0]) times.expires = 0;
     plan();
@@ -137,10 +142,10 @@ export function followOverview() {
 }
 
 /** @type {Controls} */
-const CONTROLS = {
+export const CONTROLS = {
   id: 0,
   offers: () => true,
-  press: (data) => press(data),
+  press: (data) => choose(data),
   pressed: undefined,
   send: sendCommand,
   onCommand: undefined,
@@ -156,7 +161,7 @@ export function Overview() {
   const others = screen?.buttons.flat().filter(({ data }) => !shown.has(data)) ?? [];
   const isOutdated = failure && screen && !chat.state.failure;
   return html`
-    <section id="overview" ref=${frame} tabindex="0" aria-labelledby="overview-title" aria-busy=${!screen && !failure}
+    <section id="overview" class="pane" ref=${frame} tabindex="0" aria-labelledby="overview-title" aria-busy=${!screen && !failure}
       onScroll=${() => {
         scrollTop = frame.current?.scrollTop ?? 0;
       }}>
@@ -172,12 +177,13 @@ export function Overview() {
 export function Bar() {
   const { address, unread } = useStore(navigation);
   const { screen } = useStore(overview);
-  const places = (screen?.places ?? []).map(({ label, data, count }) => ({
-    target: addressOf(data) ?? CHAT,
+  const wide = (screen?.widePlaces ?? []).map((button) => ({ ...button, count: 0 }));
+  const places = [...(screen?.places ?? []), ...wide].map(({ label, data, count }) => ({
+    target: data,
     picture: ICONS[data] ?? "file",
     label,
     count,
-    open: () => press(data),
+    open: () => choose(data),
   }));
   function showOverview() {
     closePanel();
@@ -189,10 +195,11 @@ export function Bar() {
     { target: CHAT, picture: "chat", label: _("Chat"), count: unread, open: () => go(CHAT) },
     ...places,
   ];
-  const current = all.find(({ target }) => target === address.split("/")[0]) ?? all[1];
+  const current = all.find(({ target }) => target === address.split("/")[0]);
   /** @param {typeof places[0]} place */
   const link = (place) => html`
     <a key=${place.label} href="#${place.target}" aria-current=${place === current ? "page" : undefined}
+      class=${wide.some(({ data }) => data === place.target) ? "on-rail" : undefined}
       onClick=${(/** @type {MouseEvent} */ event) => {
         if (event.ctrlKey || event.metaKey || event.shiftKey) return;
         event.preventDefault();

@@ -86,12 +86,14 @@ export interface MessageFile {
   size: number;
   picture: boolean;
   url: string;
+  /** Of a file that belongs to a place, and to no message. */
+  stored?: { item: string; sha256: string };
 }
 
 export interface MessageDocument {
   item: string;
   version: string;
-  student_view: boolean;
+  student_view?: boolean;
   quotes: string[];
   position: number;
   page: number;
@@ -99,6 +101,12 @@ export interface MessageDocument {
   at_report?: boolean;
   mark?: string;
   label?: string;
+}
+
+export interface PlaceLink {
+  address: string;
+  words: string;
+  section: string;
 }
 
 export interface Message {
@@ -115,7 +123,7 @@ export interface Message {
   mark: "received" | "saved" | "";
   replyTo: { id: number; text: string } | null;
   takesReply: boolean;
-  openedBy?: string;
+  place?: PlaceLink | null;
   transient?: boolean;
 }
 
@@ -172,6 +180,8 @@ export interface Screen {
   blocks: Block[];
   buttons: Button[][];
   places: (Button & { count: number })[];
+  widePlaces: Button[];
+  revisions: { materials: number; work: number };
   seconds: number | null;
 }
 

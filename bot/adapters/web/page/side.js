@@ -3,8 +3,7 @@
 import { importInTurn } from "./api.js";
 import { chat, subjectOf } from "./chat.js";
 import { focusChat } from "./focus.js";
-import { addressOf, navigation, setCovered } from "./navigation.js";
-import { outbox, press } from "./outbox.js";
+import { CHAT, choose, DESK, go, navigation, setCovered } from "./navigation.js";
 import { Store } from "./store.js";
 import { _ } from "./texts.js";
 import { html, useEffect, useLayoutEffect, useRef, useState } from "./ui.js";
@@ -23,15 +22,29 @@ export const side = new Store({
 /** The last subject, also after it was closed. */
 let shown = "";
 
-/** @param {Subject} subject */
-export function openPanel(subject) {
+/**
+ * The panel takes the room of the place, so the chat stays.
+ * @param {Subject} subject
+ * @param {Element | null} [opener]
+ */
+export function openFromChat(subject, opener) {
+  if (subject.document?.item === "gradebook") return choose("gradebook");
+  if (navigation.state.address !== DESK) go(CHAT);
+  openPanel(subject, opener);
+}
+
+/**
+ * @param {Subject} subject
+ * @param {Element | null} [opener]
+ */
+export function openPanel(subject, opener = document.activeElement) {
   const isSame = JSON.stringify(subject) === shown;
   const canChange = !("file" in subject);
   shown = JSON.stringify(subject);
   // The panel reads each new object again.
   side.set({
     subject: (isSame && !canChange && side.state.subject) || { ...subject },
-    opener: document.activeElement,
+    opener,
   });
 }
 
@@ -45,18 +58,16 @@ export function followDocuments() {
   side.subscribe(() => {
     const isCovered = side.state.subject !== null && !side.state.isWide;
     if (isCovered !== navigation.state.isCovered) setCovered(isCovered);
+    const isBeside = side.state.isWide && !side.state.subject;
+    if (isBeside !== navigation.state.isBeside) navigation.set({ isBeside });
   });
+  navigation.set({ isBeside: wide.matches });
   navigation.subscribe((before) => {
-    const { isCovered, arrival } = navigation.state;
-    const subject = wide.matches && arrival.reply ? subjectOf(arrival.reply) : null;
-    if (arrival !== before.arrival) {
-      if (subject) shown = JSON.stringify(subject);
-      side.set({ subject, opener: null });
-    } else if (before.isCovered && !isCovered && !wide.matches) closePanel();
-  });
-  outbox.subscribe(() => {
-    // The user asks for a document that they have closed.
-    if (!side.state.subject && outbox.state.items.some((item) => addressOf(item.press ?? ""))) shown = "";
+    const { isCovered, address, place, link } = navigation.state;
+    const leavesChat = address !== before.address && address !== CHAT;
+    const hasMoved = leavesChat || place !== before.place || link !== before.link;
+    if (hasMoved) shown = "";
+    if (hasMoved || (before.isCovered && !isCovered && !wide.matches)) closePanel();
   });
   chat.subscribe((before) => {
     const { generation, news } = chat.state;
@@ -66,13 +77,14 @@ export function followDocuments() {
       return;
     }
     if (news === before.news) return;
-    const latest = news.findLast((message) => message.document && message.kind !== "notification");
+    const latest = news.findLast(
+      (message) => message.document && !message.place && message.kind !== "notification",
+    );
     // On a phone the panel covers the chat, so it opens only for a reply whose content is nowhere else.
     const opens = wide.matches || (!document.hidden && latest?.blocks?.some((block) => block.opener));
     const subject = latest && opens && subjectOf(latest);
     if (!subject || JSON.stringify(subject) === shown) return;
-    shown = JSON.stringify(subject);
-    side.set({ subject, opener: null });
+    openFromChat(subject, null);
   });
 }
 
@@ -112,7 +124,7 @@ export function Side({ subject, opener, modal }) {
   const content =
     viewer && viewer !== "failed"
       ? html`<${viewer.Panel} subject=${subject} onClose=${closePanel}
-          onPress=${(/** @type {string} */ data) => inChat(() => press(data))} />`
+          onPress=${(/** @type {string} */ data) => inChat(() => choose(data))} />`
       : html`<div class="placeholder">
           <p role="status">${viewer ? _("The document cannot be shown. Reload the page.") : _("Loading…")}</p>
           <button type="button" class="button" onClick=${closePanel}>${_("Close the document")}</button>

@@ -1,4 +1,4 @@
-"""The gradebook in the panel: a page of students, by family name."""
+"""The gradebook in the panel of released pages: a page of students, by family name."""
 
 from __future__ import annotations
 
@@ -9,16 +9,12 @@ from bot.adapters.web.viewer import workers
 from bot.adapters.web.viewer.jobs import Job, Place
 from bot.arguments.sections import describe_sections, only_sections
 from bot.chat import Chat
-from bot.client import PAGE_SIZE, Progress
-from bot.content.tables.gradebook import grades_table, read_scores, zeros_left_out
+from bot.client import Progress
+from bot.content.tables.gradebook import grades_table, read_scores, students_at_once, zeros_left_out
 from bot.core.i18n import _
 from bot.core.messages import GRADEBOOK, Role
 from bot.replies import read_page
 from bot.replies.people_lists import in_name_order, nobody_matches
-
-CELLS = 800
-"""A page has about this many scores, whatever the size of the class."""
-STUDENTS_MIN = 20
 
 
 async def gradebook_view(chat: Chat, sections: tuple[str, ...], page: int, words: str | None) -> bytes:
@@ -27,7 +23,7 @@ async def gradebook_view(chat: Chat, sections: tuple[str, ...], page: int, words
         raise Refusal(403, _("There is nothing to show here."))
     with only_sections(sections):
         assignments = await chat.lms.assignments(counts=False)
-        size = min(PAGE_SIZE, max(STUDENTS_MIN, CELLS // max(1, len(assignments))))
+        size = students_at_once(assignments)
         students, pages = await _students(chat, page, size, words)
         book = await read_scores(chat, assignments, students)
         missed = await chat.lms.assignments_lacking_zeros()

@@ -21,11 +21,13 @@ DESKTOP = {"viewport": {"width": 1280, "height": 800}}
 PHONE = {"viewport": {"width": 375, "height": 700}, "is_mobile": True, "has_touch": True}
 SCREENSHOTS = os.environ.get("HOMEROOM_SCREENSHOTS")
 
+_BACKGROUND = re.compile(r"api/(overview|actions/(assignments|materials|grades|pending)$)")
 _REPORT_VIOLATIONS = """addEventListener("securitypolicyviolation",
     (event) => console.error(`CSP: ${event.violatedDirective} ${event.blockedURI}`))"""
 _RUN_AXE = """async () => (await axe.run({resultTypes: ["violations"], preload: false})).violations.flatMap(
     ({id, nodes}) => nodes.map((node) => `${id}: ${node.html.slice(0, 200)} ${node.failureSummary}`))"""
 _TOO_WIDE = """() => [document.documentElement, document.body, ...document.querySelectorAll(
+    "#place:not(:has(.scores)), " +
     "#history, #overview, .bar, .header, .composer, .side, .desk, .desk-card-body, dialog")]
     .filter((each) => each.scrollWidth > each.clientWidth + 1).map((each) => each.cloneNode().outerHTML)"""
 
@@ -75,6 +77,8 @@ class Tab:
         self.password = page.locator("input[type=password]")
         self.history = page.locator("#history")
         self.overview = page.locator("#overview")
+        self.view = page.locator("#place")
+        self.reader = self.view.locator(".panel")
         self.panel = page.locator(".side")
         self._devtools = None
         page.on("pageerror", lambda error: self.problems.append(f"{error}\n{error.stack}"))
@@ -83,8 +87,8 @@ class Tab:
 
     def _note_console(self, message) -> None:
         failure = self.failures_allowed and f"Failed to load resource.*({self.failures_allowed})"
-        if "api/overview" in message.location["url"]:
-            return  # the page asks for it at any time, also during a sign-out or an outage
+        if _BACKGROUND.search(message.location["url"]):
+            return  # the page asks for these at any time, also during a sign-out or an outage
         if message.type == "error" and not (failure and re.match(failure, message.text)):
             self.problems.append(f"{message.text} at {message.location['url']}")
 
@@ -110,6 +114,12 @@ class Tab:
         """Waits for a reply with the words, and returns the last one."""
         await expect(self.replies(words).last).to_be_visible()
         return self.replies(words).last
+
+    async def visit(self, text: str, words: str) -> Locator:
+        """Sends a message that leads to a place, and waits for the words there."""
+        await self.send(text)
+        await expect(self.view.filter(has_text=words)).to_be_visible()
+        return self.view
 
     async def desk_shows(self, submission: str) -> None:
         """Waits until the desk takes keys for this work."""

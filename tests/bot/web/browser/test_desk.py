@@ -236,7 +236,7 @@ async def test_a_part_opens_at_the_page_last_read_and_only_in_the_tab_that_asked
     for student, pages in ("ada", 4), ("linus", 5), ("edsger", 2):
         await course.hand_in(student, task, {"a.pdf": pdf(*[[student]] * pages)})
     other = await site.open("grace")
-    await other.say("/pending", "Sorting")
+    await other.visit("/pending", "Sorting")
     tab = Tab(await other.page.context.new_page(), other.url)
     await tab.page.goto(tab.url)
     await tab.send("/gradenext A1 part=proof")

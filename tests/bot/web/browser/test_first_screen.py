@@ -60,22 +60,16 @@ async def test_a_student_on_a_phone_needs_few_taps(site) -> None:
     feedback = ada.overview.get_by_role("button", name="Warming up")
     await expect(feedback).to_be_in_viewport()
     await feedback.tap()
-    await ada.shows(FEEDBACK)
+    await expect(ada.view).to_contain_text(FEEDBACK)
     await is_at(ada, "#grades/A1")
     await expect(page.locator("html")).to_have_css("--formulas", re.compile('^"Formulas"'))
     await expect(ada.place("Grades")).to_have_text("Grades")
     await page.go_back()
 
-    # A material of this week: two taps.
+    # A material of this week: one tap.
     await ada.overview.get_by_role("button", name="Leader election").tap()
-    await ada.shows("A leader is elected.")
-    await ada.button("Open").tap()
-    await expect(ada.panel).to_contain_text("A leader is elected.")
-    await page.go_back()
-    await expect(ada.panel).to_have_count(0)
-    await ada.button("Open").tap()
-    await expect(ada.panel).to_be_visible()
-    await page.keyboard.press("Escape")
+    await expect(ada.reader).to_contain_text("A leader is elected.")
+    await expect(ada.place("Materials")).to_have_text("Materials")
     await ada.place("Overview").tap()
     await is_at(ada, "")
 
@@ -107,40 +101,38 @@ async def test_a_student_on_a_phone_needs_few_taps(site) -> None:
     await expect(ada.place("Chat")).to_be_hidden()
 
 
-async def test_addresses_only_read_and_repeat_no_reply(site) -> None:
-    await a_week(site)
+async def test_addresses_only_read_and_add_nothing_to_the_chat(site) -> None:
+    grace = await a_week(site)
     ada = await site.open("ada", fragment="#assignments/A3")
-    page, card = ada.page, ada.replies(TITLES[1])
-    await expect(ada.panel).to_contain_text(f"Compute {TITLES[1]}.")
+    page, posted = ada.page, []
+    await expect(ada.reader).to_contain_text(f"Compute {TITLES[1]}.")
     await page.reload()
-    await expect(ada.panel).to_contain_text(f"Compute {TITLES[1]}.")
-    await expect(card).to_have_count(1)
+    await expect(ada.reader).to_contain_text(f"Compute {TITLES[1]}.")
+    page.on("request", lambda sent: sent.url.endswith("api/messages") and posted.append(sent.post_data_json))
 
-    await page.keyboard.press("Escape")
-    await ada.overview.get_by_role("button", name=TITLES[1], exact=True).press("Enter")
-    await expect(ada.panel).to_contain_text(f"Compute {TITLES[1]}.")
-
-    await ada.place("Materials").click()
-    first = await (await ada.shows("1 material")).get_attribute("data-id")
     await ada.place("Materials").press("Enter")
-    await expect(ada.replies("1 material")).not_to_have_attribute("data-id", first)
-    async with page.expect_response("**/api/messages"):
-        await page.go_back()
-    await is_at(ada, "#assignments/A3")
+    await expect(ada.view.locator(".listing", has_text="Week 5")).to_contain_text("Leader election")
+    await page.keyboard.press("Tab")
+    await expect(ada.view.get_by_role("searchbox")).to_be_focused()
+    await page.go_back()
+    await expect(ada.view.get_by_role("heading", name=TITLES[1])).to_be_visible()
     await page.go_forward()
     await expect(ada.place("Materials")).to_have_attribute("aria-current", "page")
-    await expect(card).to_have_count(1)
 
-    posted = []
-    page.on("request", lambda sent: sent.url.endswith("api/messages") and posted.append(sent.post_data_json))
     for address in ("logout", "quiz/A2", "submit/A2", "assignments/A2:x", "constructor"):
         await page.goto(f"{ada.url}#{address}")
         await is_at(ada, "")
+    await page.goto(f"{ada.url}#grades/A2")
+    await expect(ada.view).to_have_text(f"You have no grade for {TITLES[0]} yet.")
     await page.goto(f"{ada.url}#materials/M1")
-    await is_at(ada, "#materials")
+    await expect(ada.reader).to_contain_text("A leader is elected.")
+    assert "Materials read: 0 of 1" in text_of(await grace.say("/progress ada"))
     await ada.say("/whoami", "Download my data")
-    assert [each.get("press") for each in posted] == ["materials:beside=M1", None]
-    await ada.screenshot("overview-desktop")
+    assert "Materials read: 1 of 1" in text_of(await grace.say("/progress ada"))
+    await ada.check_screen("material-desktop")
+    await page.goto(f"{ada.url}#announcements")
+    await ada.shows("1 announcement")
+    assert [each.get("press") for each in posted] == [None, "announcements"]
 
 
 async def test_an_instructor_writes_to_those_who_have_not_handed_in(site) -> None:
@@ -175,12 +167,12 @@ async def test_back_a_reload_and_the_overview_show_the_present_state_of_work(sit
     )
     await grace.press("Confirm")
     ada = await site.open("ada", fragment="#assignments/A1", **PHONE)
-    card = ada.replies("task.txt")
+    card = ada.view
     await ada.press("Hand in", "Send your work")
     await ada.say("My essay.", "My essay.")
     await ada.press("Hand in", "Handed in Essay")
-    await expect(card).not_to_contain_text("To do")
-    await ada.page.go_back()
+    await ada.check_screen("task-phone")
+    await ada.button("Back to Essay").tap()
     await expect(card).to_contain_text("Handed in")
     await elsewhere.say("/submit A1 A better essay.")
     await elsewhere.press("Hand in")

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import re
+from datetime import timedelta
 
 import pytest
 from playwright.async_api import expect
 
 from tests.bot.web.browser.tabs import PHONE
+from tests.bot.web.documents import Course
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -21,24 +23,55 @@ async def test_a_list_is_searched_in_its_place_and_a_row_opens_its_item(site) ->
         await grace.say(f'/newassignment "{title}" 20 +{number}d Compute it.')
         await grace.press("Confirm")
     ada = await site.open("ada", **PHONE)
-    reply = await ada.say("/assignments", "9 assignments")
-    await expect(reply.get_by_role("listitem")).to_have_count(8)
-    await expect(reply.get_by_text("Sheet 1")).to_have_count(1)
+    await grace.say("/newassignment Proof 20 +110min Prove it.")
+    await grace.press("Confirm")
+    await expect(ada.overview.locator(".badge.bad")).to_have_text("Due within 2 hours")
+    place = await ada.visit("show me all assignments", MARKUP)
+    rows, search = place.get_by_role("listitem"), place.get_by_role("searchbox")
+    await expect(rows).to_have_count(10)
+    await expect(place.locator(".badge.bad")).to_have_text("Due within 2 hours")
+    await expect(ada.replies("10 assignments")).not_to_contain_text("Sheet")
     await ada.check_screen("list-phone")
 
-    await reply.get_by_role("searchbox").fill("sheet")
-    await reply.get_by_role("searchbox").press("Enter")
-    reply = await ada.shows("8 assignments")
-    await expect(ada.replies("9 assignments")).to_have_count(0)
-    await expect(ada.own("sheet")).to_have_count(0)
-    await expect(reply.get_by_role("searchbox")).to_be_focused()
+    await search.fill("sheet")
+    await expect(rows).to_have_count(8)
+    await grace.say('/newassignment "Sheet 10" 20 +10d Count it.')
+    await grace.press("Confirm")
+    await expect(rows).to_have_count(9)
+    await expect(search).to_be_focused()
 
-    await reply.get_by_role("searchbox").fill("")
-    await reply.get_by_role("button", name="Search").click()
-    await ada.press("Next ▶", MARKUP)
-    await ada.history.locator(".badge").last.click(force=True)
-    await ada.shows("Compute it.")
+    await rows.last.click()
+    await expect(ada.reader).to_contain_text("Count it.")
     await ada.check_screen("assignment-phone")
+    await ada.page.go_back()
+    await expect(search).to_have_value("sheet")
+    await expect(rows.last).to_be_in_viewport()
+
+
+async def test_the_gradebook_scrolls_through_its_parts_and_follows_a_colleague(site, monkeypatch) -> None:
+    monkeypatch.setattr("bot.content.tables.gradebook.PAGE_SIZE", 2)
+    monkeypatch.setattr("bot.commands.overview.for_staff.FRESH", timedelta(hours=1))
+    course = Course(site.client)
+    await course.hand_in("linus", await course.assign(), {"a.txt": "My proof."})
+    grace, elsewhere = await site.open("grace", **PHONE), await site.other("grace")
+    await grace.place("Gradebook").tap()
+    names = grace.view.get_by_role("rowheader")
+    await expect(names).to_have_text(["Ada (ada)", "Edsger (edsger)", "Linus (linus)"])
+    await elsewhere.say("/grade S1 7")
+    await expect(grace.view.get_by_role("cell").last).to_have_text("7*")
+    await grace.check_screen("gradebook-phone")
+    await grace.view.get_by_role("searchbox").fill("LÍN")
+    await expect(names).to_have_text(["Linus (linus)"])
+    await grace.view.get_by_role("searchbox").fill("xyz")
+    await expect(grace.view).to_contain_text("Nothing in this list matches “xyz”.")
+
+    await grace.visit("/submissions", "1 submission")
+    await grace.view.get_by_role("listitem").tap()
+    await grace.button("Open a.txt").tap()
+    await expect(grace.panel).to_contain_text("My proof.")
+    await grace.page.go_back()
+    await expect(grace.panel).to_have_count(0)
+    await expect(grace.view).to_contain_text("Current grade")
 
 
 async def test_formulas_in_a_question_are_typeset_unless_they_define_commands(site) -> None:

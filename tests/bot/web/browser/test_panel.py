@@ -25,6 +25,10 @@ async def choose(tab: Tab, name: str) -> None:
     await tab.panel.get_by_role("button", name=name).first.click()
 
 
+async def choose_here(tab: Tab, name: str) -> None:
+    await tab.reader.get_by_role("button", name=name).first.click()
+
+
 async def test_a_student_reads_a_material_from_the_quoted_passage(site: Site) -> None:
     course = Course(site.client)
     await course.publish("plot.png", png())
@@ -33,16 +37,15 @@ async def test_a_student_reads_a_material_from_the_quoted_passage(site: Site) ->
     notes = await course.publish("clocks.md", NOTES + passage, "Clocks")
     tab = await site.open("ada")
     await tab.send(f"/materials {notes}")
-    await expect(tab.panel.locator("math")).to_have_count(3)
-    await expect(tab.panel.get_by_role("img", name="A plot")).to_have_js_property("naturalWidth", 240)
-    await tab.button("Show the text here").click()
-    await expect(tab.history.get_by_role("link", name="the paper")).to_have_attribute(
+    await expect(tab.reader.locator("math")).to_have_count(3)
+    await expect(tab.reader.get_by_role("img", name="A plot")).to_have_js_property("naturalWidth", 240)
+    await expect(tab.reader.get_by_role("link", name="the paper")).to_have_attribute(
         "href", "https://example.org/paper"
     )
-    await expect(tab.history.get_by_role("columnheader", name="event")).to_be_attached()
+    await expect(tab.reader.get_by_role("columnheader", name="event")).to_be_attached()
     await tab.check_screen("panel-markdown")
-    await tab.panel.get_by_role("link", name="sorting").click()
-    await expect(tab.panel.locator(".line")).to_have_count(6)
+    await tab.reader.get_by_role("link", name="sorting").click()
+    await expect(tab.reader.locator(".line")).to_have_count(6)
     await tab.say("/ask Which timestamp detects concurrent events?", "Who should answer")
     await tab.press("The tutor", "A vector timestamp")
     await tab.send("/source")
@@ -53,11 +56,8 @@ async def test_a_student_reads_a_material_from_the_quoted_passage(site: Site) ->
     site.classroom.set_tutor(real_tutor)  # the stand-in does not read what the student has opened
     task = await course.assign("Describe your code. The report should be two pages long.", {"sort.py": SORT})
     await tab.send(f"/assignments {task}")
-    await expect(tab.panel).to_contain_text("two pages")
-    await tab.button("Show the text here").click()
-    await tab.shows("two pages")
-    await tab.send("/ask tutor How long should the report be?")
-    await expect(tab.replies("two pages")).to_have_count(2)
+    await expect(tab.reader).to_contain_text("two pages")
+    await tab.say("/ask tutor How long should the report be?", "two pages")
     await tab.send("/source")
     await expect(tab.panel.locator("mark")).to_contain_text(["The report should be two pages long"])
     await choose(tab, "sort.py")
@@ -179,36 +179,35 @@ async def test_each_kind_of_file_fits_a_small_phone_and_runs_nothing(site: Site)
     }
     task = await course.assign("Read `all` of it.", files)
     tab = await site.open("ada", **PHONE | {"viewport": {"width": 320, "height": 600}})
-    reply = await tab.say(f"/assignments {task}", "Read all of it.")
-    await reply.locator(".action", has_text="Open").click()
+    await tab.visit(f"/assignments {task}", "Read all of it.")
 
-    await choose(tab, "hostile.md")
-    await expect(tab.panel).to_contain_text("<script>")
-    await expect(tab.panel.locator("math")).not_to_have_count(0)
-    await expect(tab.panel.locator(".prose :is([href], [src], [id], [onclick], script)")).to_have_count(0)
-    await choose(tab, "lab.ipynb")
-    await expect(tab.panel.locator("math").nth(1)).to_have_text("x∈ℝ")
-    await expect(tab.panel.locator("img").last).to_have_js_property("naturalWidth", 80)
+    await choose_here(tab, "hostile.md")
+    await expect(tab.reader).to_contain_text("<script>")
+    await expect(tab.reader.locator("math")).not_to_have_count(0)
+    await expect(tab.reader.locator(".prose :is([href], [src], [id], [onclick], script)")).to_have_count(0)
+    await choose_here(tab, "lab.ipynb")
+    await expect(tab.reader.locator("math").nth(1)).to_have_text("x∈ℝ")
+    await expect(tab.reader.locator("img").last).to_have_js_property("naturalWidth", 80)
     await tab.check_screen("panel-notebook")
 
-    await choose(tab, "slides.pdf")
-    await choose(tab, "Next page")
-    await expect(tab.panel.get_by_role("img", name="Page 2 of 2")).to_be_visible()
-    await expect(tab.panel.get_by_role("button", name="Next page")).to_be_focused()
-    await choose(tab, "Zoom in")
-    await tab.panel.get_by_text("Text of this page").click()
-    await expect(tab.panel.get_by_text("Two")).to_be_visible()
+    await choose_here(tab, "slides.pdf")
+    await choose_here(tab, "Next page")
+    await expect(tab.reader.get_by_role("img", name="Page 2 of 2")).to_be_visible()
+    await expect(tab.reader.get_by_role("button", name="Next page")).to_be_focused()
+    await choose_here(tab, "Zoom in")
+    await tab.reader.get_by_text("Text of this page").click()
+    await expect(tab.reader.get_by_text("Two")).to_be_visible()
     await tab.check_screen("panel-pdf")
 
-    await choose(tab, "data.csv")
-    await tab.panel.get_by_text("cell 59 8").scroll_into_view_if_needed()
-    await expect(tab.panel.get_by_role("columnheader", name="cell 0 8")).to_be_in_viewport()
-    await expect(tab.panel.get_by_role("rowheader", name="cell 59 0")).to_be_in_viewport()
+    await choose_here(tab, "data.csv")
+    await tab.reader.get_by_text("cell 59 8").scroll_into_view_if_needed()
+    await expect(tab.reader.get_by_role("columnheader", name="cell 0 8")).to_be_in_viewport()
+    await expect(tab.reader.get_by_role("rowheader", name="cell 59 0")).to_be_in_viewport()
     await tab.check_screen("panel-table")
 
-    await choose(tab, "a.bin")
+    await choose_here(tab, "a.bin")
     async with tab.page.expect_download() as started:
-        await tab.panel.locator(".panel-body").get_by_role("link", name="Download a.bin").click()
+        await tab.reader.locator(".panel-body").get_by_role("link", name="Download a.bin").click()
     assert (await (await started.value).path()).read_bytes() == files["a.bin"]
     assert await tab.page.title() != "ran"
 
@@ -217,7 +216,7 @@ async def test_the_chat_does_not_repeat_a_long_text_beside_the_panel(site: Site)
     course = Course(site.client)
     material = await course.publish("long.md", "A sentence of the lecture.\n\n" * 200)
     tab = await site.open("grace")
-    reply = await tab.say(f"/materials {material}", "long.md")
+    reply = await tab.say(f"/materials preview=yes {material}", "long.md")
     await expect(tab.panel).to_contain_text("lecture")
     await expect(reply).not_to_contain_text("lecture")
     await reply.get_by_role("button", name="Show the text here").click()
@@ -254,35 +253,15 @@ async def test_the_report_of_tests_is_text_and_fits_a_phone(site: Site) -> None:
     await expect(tab.panel.locator(".line")).to_have_count(6)
 
 
-async def test_on_a_phone_the_gradebook_is_one_tap_away_and_all_pages_are_searched(site, monkeypatch) -> None:
-    monkeypatch.setattr("bot.adapters.web.viewer.gradebook.PAGE_SIZE", 2)
-    await Course(site.client).assign()
-    grace = await site.open("grace", **PHONE)
-    await grace.place("Gradebook").tap()
-    names = grace.panel.get_by_role("rowheader")
-    await expect(names).to_have_text(["Ada (ada)", "Edsger (edsger)"])
-    await grace.check_screen("panel-gradebook-phone")
-    await grace.button("Next page").tap()
-    await expect(names).to_have_text(["Linus (linus)"])
-    await grace.page.go_back()
-    await expect(grace.panel).to_have_count(0)
-    reply = await grace.shows("Gradebook: 3 students")
-    await expect(reply).not_to_contain_text("Ada")
-    await expect(reply.locator("img")).to_have_count(0)
-    await grace.button("Open the gradebook").click()
-    await grace.panel.get_by_role("searchbox").fill("LÍN")
-    await expect(grace.panel.get_by_role("rowheader")).to_have_text(["Linus (linus)"])
-    await grace.panel.get_by_role("searchbox").fill("xyz")
-    await expect(grace.panel).to_contain_text("Nobody in this list matches “xyz”.")
-
-
 async def test_open_reads_the_open_document_again_and_escape_closes_it_before_a_reply(site) -> None:
     grace, ada = await site.open("grace"), await site.other("ada")
-    await Course(site.client).assign()
-    await grace.send("/gradebook")
-    await expect(grace.panel).to_contain_text("Ada")
+    course = Course(site.client)
+    await course.hand_in("ada", await course.assign(), {"sort.py": SORT})
+    await grace.send("/submissions S1")
+    await expect(grace.panel).to_contain_text("in place")
     async with grace.page.expect_request("**/api/view/item"):
-        await grace.button("Open the gradebook").click()
+        await grace.button("Open the work").click()
+    await grace.place("Chat").click()
     await ada.say("/ask instructor Is the room open?")
     await (await grace.shows("Is the room open?")).get_by_role("button", name="Reply").click()
     await grace.box.press("Escape")
@@ -332,7 +311,7 @@ async def test_a_link_opens_a_recording_which_plays_from_any_place(site: Site) -
     await expect(player).to_have_js_property("ended", True)
     await tab.check_screen("panel-sound")
     await tab.send(f"/materials {broken}")
-    await expect(tab.panel).to_contain_text("This browser cannot play the file.")
+    await expect(tab.reader).to_contain_text("This browser cannot play the file.")
 
 
 async def test_a_new_first_day_updates_the_preview_by_itself(site: Site) -> None:

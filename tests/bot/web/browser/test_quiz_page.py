@@ -90,7 +90,7 @@ async def test_answers_are_saved_changed_and_handed_in_as_shown(site) -> None:
 
     # Back returns from a list to the quiz.
     await ada.place("Grades").click()
-    await expect(await ada.shows("no grades")).to_be_in_viewport()
+    await expect(ada.view).to_contain_text("no grades")
     await ada.page.go_back()
     await expect(one).to_be_in_viewport()
 

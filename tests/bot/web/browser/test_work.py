@@ -185,7 +185,7 @@ async def test_a_student_gets_only_released_comments_in_the_panel_and_the_pdf(si
         await linus.request("POST", "api/view/item", json=asked)
 
     tab = await site.open("ada", **PHONE | {"viewport": {"width": 390, "height": 844}})
-    reply = await tab.say(f"/grades {task}", "Graded by")
+    reply = await tab.visit(f"/grades {task}", "Graded by")
     await tab.screenshot("comments-card")
     await reply.get_by_role("button", name="Open the work with comments").click()
     listed = tab.panel.get_by_role("list", name="Comments").get_by_role("listitem")

@@ -53,7 +53,6 @@ export function setBookmark(changes) {
 export function openDesk(message, block, isFresh = false) {
   const call = isFresh || block.work?.isGraded ? (block.work?.call ?? "") : block.call;
   setBookmark({ owner: chat.state.owner, message, call, pile: block.call });
-  navigation.set({ arrival: {} });
   entrance.set({ visit: isFresh ? { block } : {} });
   go(DESK);
 }
@@ -87,7 +86,7 @@ export function followDesk() {
   });
   navigation.subscribe((before) => {
     const { address, arrival } = navigation.state;
-    if (address !== DESK || arrival === before.arrival || !("reply" in arrival) || !chat.state.user) return;
+    if (address !== DESK || arrival === before.arrival || !chat.state.user) return;
     // A link must not claim a piece.
     if (showsDesk() && entrance.state.bookmark.call) entrance.set({ visit: {} });
     else redirect(CHAT);

@@ -3,7 +3,7 @@
 import { IconButton, icon } from "../icons.js";
 import { _, fileSize } from "../texts.js";
 import { html, useLayoutEffect, useMemo, useRef, useState } from "../ui.js";
-import { Choices, NameSearch, Pager, Zoom } from "./controls.js";
+import { Choices, Pager, Zoom } from "./controls.js";
 import { elementsOf, pictureSource, prose, table, textOf } from "./elements.js";
 import { Lines } from "./lines.js";
 import { Status, useResponse } from "./loading.js";
@@ -15,11 +15,8 @@ import { report } from "./report.js";
 
 /** @param {{part: Part, onPress: (data: string) => void}} props */
 export function PartView({ part, onPress }) {
-  const isGradebook = part.source.item === "gradebook";
   const [place, setPlace] = useState(
-    /** @type {{member?: number, page?: number, sheet?: number, source?: boolean, quotes?: string[], search?: string}} */ (
-      isGradebook ? { search: "" } : {}
-    ),
+    /** @type {{member?: number, page?: number, sheet?: number, source?: boolean, quotes?: string[]}} */ ({}),
   );
   const [path, setPath] = useState("");
   const [zoom, setZoom] = useState(1);
@@ -53,11 +50,10 @@ export function PartView({ part, onPress }) {
 
   const shown = useMemo(() => {
     if (!content || !root) return null;
-    return root.kind === "archive" ? members(root, openMember) : converted(content, onPress, isGradebook);
+    return root.kind === "archive" ? members(root, openMember) : converted(content, onPress);
   }, [content]);
   const isPicture = root?.kind === "page" || root?.kind === "picture";
   const sheets = content?.view.sheets ?? [];
-  const pages = content?.pages ?? 1;
   const tools = [
     place.member !== undefined &&
       html`<div class="steps member">
@@ -66,9 +62,6 @@ export function PartView({ part, onPress }) {
       </div>`,
     root?.kind === "page" &&
       html`<${Pager} page=${response.isLoading ? (place.page ?? root.number) : root.number} pages=${root.pages} onPage=${onPage} />`,
-    isGradebook &&
-      html`<${NameSearch} onSearch=${(/** @type {string} */ search) => setPlace({ search, page: 1 })} />`,
-    pages > 1 && html`<${Pager} page=${Math.min(place.page ?? 1, pages)} pages=${pages} onPage=${onPage} />`,
     isPicture && html`<${Zoom} zoom=${zoom} onZoom=${setZoom} />`,
     content?.view.hasSource &&
       !content.byStaff &&
@@ -98,9 +91,8 @@ export function PartView({ part, onPress }) {
  * Shows any content but a picture, a page or an archive.
  * @param {Content} content
  * @param {(data: string) => void} onPress
- * @param {boolean} [isGradebook]
  */
-export function converted(content, onPress, isGradebook = false) {
+export function converted(content, onPress) {
   const { root } = content.view;
   switch (root.kind) {
     case "prose":
@@ -108,7 +100,7 @@ export function converted(content, onPress, isGradebook = false) {
     case "code":
       return html`<${Lines} code=${root} />`;
     case "table":
-      return html`<div class="table-box sheet ${isGradebook ? "gradebook" : ""}">${table(root, null)}</div>`;
+      return html`<div class="table-box sheet">${table(root, null)}</div>`;
     case "video":
     case "audio":
       return html`<${Player} key=${root.address} kind=${root.kind} address=${root.address} />`;

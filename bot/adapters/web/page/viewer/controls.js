@@ -2,10 +2,9 @@
 
 import { IconButton } from "../icons.js";
 import { _ } from "../texts.js";
-import { html, useRef } from "../ui.js";
+import { html } from "../ui.js";
 
 const ZOOMS = [0.5, 0.75, 1, 1.5, 2, 3, 4];
-const TYPING_MILLISECONDS = 250;
 
 /** @param {{label: string, names: string[], chosen: number, onChoose: (at: number) => void}} props */
 export function Choices({ label, names, chosen, onChoose }) {
@@ -50,22 +49,5 @@ export function Zoom({ zoom, onZoom }) {
     <output>${100 * zoom} %</output>
     <${IconButton} name="more" label=${_("Zoom in")} isOff=${at === ZOOMS.length - 1}
       onClick=${() => onZoom(ZOOMS[at + 1])} />
-  </div>`;
-}
-
-/**
- * Searches when the user pauses.
- * @param {{onSearch: (words: string) => void}} props
- */
-export function NameSearch({ onSearch }) {
-  const timer = useRef(0);
-  /** @param {{target: HTMLInputElement}} event */
-  function onInput({ target }) {
-    clearTimeout(timer.current);
-    timer.current = setTimeout(() => onSearch(target.value.trim()), TYPING_MILLISECONDS);
-  }
-  const label = _("Search by name");
-  return html`<div class="search">
-    <input type="search" maxlength="100" aria-label=${label} placeholder=${label} onInput=${onInput} />
   </div>`;
 }

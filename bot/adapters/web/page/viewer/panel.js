@@ -16,7 +16,7 @@ import { loadStyles } from "./styles.js";
 /**
  * @typedef {object} Props
  * @property {Subject} subject
- * @property {() => void} onClose
+ * @property {() => void} [onClose] missing within a place, which has the title
  * @property {(data: string) => void} onPress presses a button of the chat
  */
 
@@ -48,7 +48,7 @@ function Opened({ subject, onClose, onPress }) {
   return html`
     <div class="panel-header">
       <div class="panel-titles">
-        <h2 key=${title} title=${title} dir=${directionOf(title)}>${title}</h2>
+        ${onClose && html`<h2 key=${title} title=${title} dir=${directionOf(title)}>${title}</h2>`}
         ${subtitle && html`<p>${subtitle}</p>`}
       </div>
       ${
@@ -56,7 +56,7 @@ function Opened({ subject, onClose, onPress }) {
         html`<a class="icon-button" href=${part.download} download=${part.name} title=${download}
           aria-label=${download}>${icon("download")}</a>`
       }
-      <${IconButton} name="close" label=${_("Close the document")} onClick=${onClose} />
+      ${onClose && html`<${IconButton} name="close" label=${_("Close the document")} onClick=${onClose} />`}
     </div>
     ${parts.length > 1 && html`<${Choices} label=${_("Files")} names=${parts.map(({ name }) => name)} chosen=${chosen} onChoose=${choose} />`}
     ${shown && !response.data && html`<${Status} response=${response} />`}
@@ -69,9 +69,9 @@ function Opened({ subject, onClose, onPress }) {
  * @param {MessageFile} file
  * @returns {Part}
  */
-function sentPart({ name, url }) {
+function sentPart({ name, url, stored }) {
   const [message, file] = url.split("/").map(Number).filter(Number.isInteger);
-  return { name, source: { message, file }, download: url };
+  return { name, source: stored ?? { message, file }, download: url };
 }
 
 /**

@@ -1,0 +1,57 @@
+// The addresses of the page, and the buttons that lead to them.
+
+export const OVERVIEW = "";
+export const CHAT = "chat";
+export const DESK = "desk";
+
+const USER = "[a-z0-9._-]{2,32}";
+/** Each place is the query of its name. The pattern is that of its items. */
+const PLACES = {
+  assignments: "A\\d{1,9}",
+  gradebook: "",
+  grades: "A\\d{1,9}",
+  materials: "M\\d{1,9}",
+  pending: "A\\d{1,9}",
+  progress: USER,
+  submissions: `[AS]\\d{1,9}|${USER}`,
+  users: USER,
+};
+/** Lists of the chat. Anybody can write a link, so these commands must only read. */
+const IN_CHAT =
+  /^(audit|inbox|status|announcements(\/N\d{1,9})?|questions(\/Q\d{1,9})?|regrades(\/R\d{1,9})?)$/;
+
+/**
+ * The parts of an address such as "assignments/A3"; undefined if it names no place.
+ * @param {string} address
+ */
+export function placeAt(address) {
+  const [first, item = "", ...rest] = address.split("/");
+  if (!Object.hasOwn(PLACES, first) || rest.length > 0) return undefined;
+  const name = /** @type {keyof typeof PLACES} */ (first);
+  return new RegExp(`^(${PLACES[name]})?$`).test(item) ? { name, item } : undefined;
+}
+
+/**
+ * The place that a button opens; undefined if it does anything else.
+ * @param {string} data
+ */
+export function linkOf(data) {
+  const [, name, section = "", item] =
+    data.match(/^([a-z]+)(?::section=([^:]+))?(?::(?:assignment=|student=)?([^:]+))?$/) ?? [];
+  const address = [name, item].filter(Boolean).join("/");
+  return placeAt(address) && { address, section, words: "" };
+}
+
+/**
+ * The button that a link to a list of the chat presses; undefined for any other address.
+ * @param {string} address
+ */
+export function pressAt(address) {
+  return IN_CHAT.test(address) ? address.replace("/", ":") : undefined;
+}
+
+/** @param {string} hash */
+export function addressIn(hash) {
+  const address = hash.slice(1);
+  return [CHAT, DESK].includes(address) || placeAt(address) || pressAt(address) ? address : OVERVIEW;
+}

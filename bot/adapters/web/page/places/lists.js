@@ -1,0 +1,116 @@
+// The rows of a place, as lists or as a table, with their search. Further parts are read as the user scrolls.
+
+import { Listing } from "../blocks.js";
+import { CONTROLS } from "../overview.js";
+import { _ } from "../texts.js";
+import { html, useLayoutEffect, useMemo, useRef, useState } from "../ui.js";
+
+/** @import { PlaceView } from "../action_types.js" */
+/** @import { Visit } from "./visits.js" */
+
+const TYPING_MILLISECONDS = 250;
+
+/** @param {{visit: Visit, view: PlaceView}} props */
+export function Filters({ visit, view: { search, sections } }) {
+  const { words, section } = visit.state;
+  const [typed, setTyped] = useState(words);
+  const timer = useRef(0);
+  useLayoutEffect(() => setTyped((old) => (old.trim() === words ? old : words)), [words]);
+  /** @param {{target: HTMLInputElement}} event */
+  function onInput({ target: { value } }) {
+    setTyped(value);
+    clearTimeout(timer.current);
+    timer.current = setTimeout(() => visit.search({ words: value.trim() }), TYPING_MILLISECONDS);
+  }
+  if (!search && sections.length === 0) return null;
+  const chosen = sections.find(({ value }) => value === section) ?? sections.find(({ isChosen }) => isChosen);
+  return html`
+    <div class="filters">
+      ${
+        search &&
+        html`<div class="search">
+          <input type="search" maxlength="100" aria-label=${search} placeholder=${search} value=${typed} onInput=${onInput} />
+        </div>`
+      }
+      ${
+        chosen &&
+        html`<select aria-label=${_("Section")} value=${chosen.value}
+          onChange=${(/** @type {{target: HTMLSelectElement}} */ { target }) => visit.search({ section: target.value })}>
+          ${sections.map(({ value, label }) => html`<option value=${value}>${label}</option>`)}
+        </select>`
+      }
+    </div>`;
+}
+
+/** @param {{visit: Visit}} props */
+export function Rows({ visit }) {
+  const { parts, words, isSearching } = visit.state;
+  const { table, groups, title } = parts[0];
+  const isEmpty = !table?.rows.length && groups.every(({ rows }) => rows.length === 0);
+  const shown = useMemo(
+    () =>
+      parts.map(
+        (view, at) => html`<${Part} key=${at} visit=${visit} number=${at} tag=${table ? "tbody" : "div"}>
+          ${view.table ? view.table.rows.map(tableRow) : listings(view, parts[at - 1])}
+        <//>`,
+      ),
+    [parts],
+  );
+  if (isEmpty) {
+    const nothing = _("Nothing in this list matches “{words}”.", { words });
+    return words && !isSearching && html`<p class="quiet-text" role="status">${nothing}</p>`;
+  }
+  return html`
+    ${
+      table
+        ? html`<table class="scores" aria-label=${title}>
+            <thead><tr>${table.head.map((cell) => html`<th key=${cell} scope="col">${cell}</th>`)}</tr></thead>
+            ${shown}
+          </table>`
+        : html`<div class="parts">${shown}</div>`
+    }
+    ${
+      parts.at(-1)?.hasMore &&
+      html`<${Part} key=${parts.length} visit=${visit} number=${parts.length} tag="div">
+        <p class="quiet-text">${_("Loading…")}</p>
+      <//>`
+    }`;
+}
+
+/** @param {string[]} cells */
+function tableRow([name, ...scores]) {
+  return html`<tr key=${name + scores}><th scope="row">${name}</th>${scores.map((cell) => html`<td>${cell}</td>`)}</tr>`;
+}
+
+/**
+ * A group that continues from the part before does not repeat its heading.
+ * @param {PlaceView} view
+ * @param {PlaceView | undefined} before
+ */
+function listings({ groups }, before) {
+  return groups.map(({ rows, heading }, at) => {
+    const continues = at === 0 && heading === before?.groups.at(-1)?.heading;
+    return html`<${Listing} key=${heading} block=${{ rows, heading: continues ? "" : heading }} controls=${CONTROLS} />`;
+  });
+}
+
+/**
+ * Tells the visit whether it is within a screen of the view.
+ * @param {{visit: Visit, number: number, tag: string, children: unknown}} props
+ */
+function Part({ visit, number, tag, children }) {
+  const frame = useRef(/** @type {HTMLElement | null} */ (null));
+  useLayoutEffect(() => {
+    const element = /** @type {HTMLElement} */ (frame.current);
+    const observer = new IntersectionObserver(
+      (entries) => visit.setNear(number, Boolean(entries.at(-1)?.isIntersecting)),
+      { root: element.closest("#place"), rootMargin: "100% 10000%" },
+    );
+    observer.observe(element);
+    return () => {
+      observer.disconnect();
+      visit.setNear(number, false);
+    };
+  }, []);
+  return html`<${tag} ref=${frame}>${children}<//>`;
+}

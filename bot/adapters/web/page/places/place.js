@@ -1,0 +1,141 @@
+// A place: its title, facts and buttons, then its rows or its document.
+
+import { act } from "../actions.js";
+import { linkOf } from "../addresses.js";
+import { importInTurn } from "../api.js";
+import { Blocks, buttonsIn, ReplyButton } from "../blocks.js";
+import { SentFile } from "../files.js";
+import { focusChat, isTouch } from "../focus.js";
+import { icon } from "../icons.js";
+import { choose, go, navigation } from "../navigation.js";
+import { CONTROLS } from "../overview.js";
+import { openPanel, side } from "../side.js";
+import { useStore } from "../store.js";
+import { _ } from "../texts.js";
+import { zones } from "../times.js";
+import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from "../ui.js";
+import { loadStyles } from "../viewer/styles.js";
+import { Filters, Rows } from "./lists.js";
+import { visitOf } from "./visits.js";
+
+/** @import { PlaceFile, PlaceView } from "../action_types.js" */
+/** @import { Subject } from "../protocol.js" */
+
+await loadStyles(new URL("places.css", import.meta.url));
+
+/**
+ * It stays in the page behind the chat, so that a document keeps its page.
+ * @param {{address: string, isShown: boolean}} props
+ */
+export function Place({ address, isShown }) {
+  const visit = useMemo(() => visitOf(address), []);
+  const { parts, failure } = useStore(visit);
+  useStore(zones);
+  const { link, address: front } = useStore(navigation);
+  const isInFront = front === address;
+  const content = useRef(/** @type {HTMLElement | null} */ (null));
+  const view = parts.at(0);
+  const frame = useRef(/** @type {HTMLElement | null} */ (null));
+  useLayoutEffect(() => (link ? visit.search(link) : undefined), [link]);
+  useLayoutEffect(() => (isShown ? visit.follow() : undefined), [isShown, link]);
+  useLayoutEffect(() => frame.current?.scrollTo(0, visit.scrollTop), []);
+  useLayoutEffect(() => {
+    const isWriting = document.activeElement?.id === "input" && !isTouch();
+    if (isInFront && !isWriting) content.current?.focus({ preventScroll: true });
+    // A task has begun.
+    else if (frame.current?.contains(document.activeElement)) focusChat();
+  }, [isInFront]);
+  useLayoutEffect(() => navigation.set({ title: view?.title ?? "" }), [view?.title]);
+  useLook(isShown && view?.notesLook ? visit.place : null);
+  const problem = view ? _("This may be out of date. {reason}", { reason: failure }) : failure;
+  return html`
+    <section id="place" class="pane" ref=${frame} tabindex="0" inert=${!isShown} aria-busy=${!view && !failure}
+      aria-label=${view?.title ?? _("Loading…")}
+      onScroll=${() => {
+        visit.scrollTop = frame.current?.scrollTop ?? 0;
+      }}>
+      <div class="place-content" ref=${content} tabindex="-1">
+        ${failure && html`<p class="problem" role="alert">${problem}</p>`}
+        ${!view && !failure && html`<p class="quiet-text">${_("Loading…")}</p>`}
+        ${
+          view &&
+          html`<${Summary} view=${view} />
+            <${Filters} visit=${visit} view=${view} />
+            <${Rows} visit=${visit} />`
+        }
+      </div>
+    </section>`;
+}
+
+/**
+ * Tells the server what a student has opened. Anybody can write a link, so that waits for the user's first step.
+ * @param {{name: string, item: string} | null} place
+ */
+function useLook(place) {
+  useLayoutEffect(() => {
+    if (!place) return;
+    const waiting = new AbortController();
+    const note = () => {
+      waiting.abort();
+      void act("note_look", { place: place.name, item: place.item }, { isTransient: true });
+    };
+    if (navigation.state.link) return note();
+    for (const type of ["pointerdown", "keydown", "wheel"])
+      addEventListener(type, note, { signal: waiting.signal, passive: true, capture: true });
+    return () => waiting.abort();
+  }, [place]);
+}
+
+/** @param {{view: PlaceView}} props */
+function Summary({ view: { title, parent, badge, details, buttons, files, document } }) {
+  const subject = useMemo(() => document && { document }, [JSON.stringify(document)]);
+  // Handed-in work needs the whole height, so it opens in the panel.
+  const work = document?.label ? subject : null;
+  useLayoutEffect(() => {
+    if (work && side.state.isWide && navigation.state.address === navigation.state.place)
+      openPanel(work, null);
+  }, [document?.item]);
+  useLayoutEffect(() => {
+    if (work && side.state.subject?.document?.item === work.document.item) openPanel(work, side.state.opener);
+  }, [work]);
+  const inRows = new Set(buttonsIn(details).map(({ data }) => data));
+  const loose = buttons.filter(({ data }) => !inRows.has(data));
+  loose.sort((a, b) => Number(b.weight === "primary") - Number(a.weight === "primary"));
+  return html`
+    <div class="summary">
+      ${
+        parent &&
+        html`<button type="button" class="way-back" onClick=${() => go(linkOf(parent.data)?.address ?? "")}>
+          ${icon("previous")}<span>${parent.label}</span>
+        </button>`
+      }
+      <div class="summary-title">
+        <h2 key=${title}>${title}</h2>
+        ${badge && html`<span key=${badge.words} class="badge ${badge.tone}">${badge.words}</span>`}
+      </div>
+      <${Blocks} blocks=${details} controls=${CONTROLS} />
+      ${files.map((file) => html`<${SentFile} key=${file.sha256} file=${withAddress(file)} onOpen=${openPanel} />`)}
+      <div class="buttons">
+        ${work && html`<button type="button" class="button" onClick=${() => openPanel(work)}>${icon("panel")}${document?.label}</button>`}
+        ${loose.map((each) => html`<${ReplyButton} key=${each.data + each.label} button=${each} controls=${CONTROLS} />`)}
+      </div>
+    </div>
+    ${subject && !work && html`<${Reader} subject=${subject} />`}`;
+}
+
+/** @param {PlaceFile} file */
+function withAddress({ item, sha256, name, size }) {
+  const stored = { item, sha256 };
+  return { name, size, stored, url: `api/view/download?${new URLSearchParams(stored)}` };
+}
+
+/** @param {{subject: Subject}} props */
+function Reader({ subject }) {
+  const [viewer, setViewer] = useState(/** @type {{Panel: Function} | "failed" | null} */ (null));
+  useEffect(
+    () => void importInTurn(() => import("../viewer/panel.js")).then(setViewer, () => setViewer("failed")),
+    [],
+  );
+  if (viewer && viewer !== "failed") return html`<${viewer.Panel} subject=${subject} onPress=${choose} />`;
+  return html`<p class="quiet-text">${viewer ? _("The document cannot be shown. Reload the page.") : _("Loading…")}</p>`;
+}

@@ -1,0 +1,136 @@
+// What a place has read, and when it reads that again. Only the parts near the screen are kept current.
+
+import { query } from "../actions.js";
+import { placeAt } from "../addresses.js";
+import { RequestError } from "../api.js";
+import { chat } from "../chat.js";
+import { overview } from "../overview.js";
+import { Store } from "../store.js";
+
+/** @import { PlaceView } from "../action_types.js" */
+
+const VISITS_MAX = 12;
+const RETRY_SECONDS = 5;
+
+/**
+ * The latest places by address, so that Back shows a list at once and where it was left.
+ * @type {Map<string, Visit>}
+ */
+const visits = new Map();
+chat.subscribe((before) => chat.state.generation === before.generation || visits.clear());
+
+/** @param {string} address */
+export function visitOf(address) {
+  const visit = visits.get(address) ?? new Visit(address);
+  visits.delete(address);
+  visits.set(address, visit);
+  for (const old of [...visits.keys()].slice(0, -VISITS_MAX)) visits.delete(old);
+  return visit;
+}
+
+/** @extends {Store<{parts: PlaceView[], words: string, section: string, failure: string, isSearching: boolean}>} */
+export class Visit extends Store {
+  scrollTop = 0;
+  /** @type {Set<number>} */
+  #near = new Set();
+  /** @type {Set<number>} the parts that were read since the last change */
+  #current = new Set();
+  #isFollowing = false;
+  #isReading = false;
+  #retry = 0;
+
+  /** @param {string} address */
+  constructor(address) {
+    super({ parts: [], words: "", section: "", failure: "", isSearching: false });
+    this.place = /** @type {NonNullable<ReturnType<typeof placeAt>>} */ (placeAt(address));
+  }
+
+  /** Reads the place, and again after each change, until the returned function is called. */
+  follow() {
+    const topic = this.place.name === "materials" ? "materials" : "work";
+    const renew = () => this.#renew();
+    const unsubscribe = overview.subscribe((before) => {
+      if (overview.state.screen?.revisions[topic] !== before.screen?.revisions[topic]) renew();
+      else if (!overview.state.screen) void this.#read();
+    });
+    document.addEventListener("visibilitychange", renew);
+    this.#isFollowing = true;
+    renew();
+    return () => {
+      this.#isFollowing = false;
+      unsubscribe();
+      document.removeEventListener("visibilitychange", renew);
+    };
+  }
+
+  /** @param {{words?: string, section?: string}} filter */
+  search({ words = this.state.words, section = this.state.section }) {
+    if (words === this.state.words && section === this.state.section) return;
+    this.set({ words, section, isSearching: true });
+    this.#renew();
+  }
+
+  /**
+   * @param {number} part
+   * @param {boolean} isNear
+   */
+  setNear(part, isNear) {
+    if (isNear) this.#near.add(part);
+    else this.#near.delete(part);
+    void this.#read();
+  }
+
+  #renew() {
+    this.#current = new Set();
+    void this.#read();
+  }
+
+  /** The first part has the heading, so it is always read. */
+  #outdatedPart() {
+    const { parts } = this.state;
+    const wanted = [0, ...[...this.#near].filter((part) => parts[part - 1]?.hasMore).sort((a, b) => a - b)];
+    return wanted.find((part) => !this.#current.has(part));
+  }
+
+  async #read() {
+    const part = this.#outdatedPart();
+    // The server notes changes from the first overview on.
+    const isEarly = !overview.state.screen && !overview.state.failure;
+    if (part === undefined || isEarly || this.#isReading || !this.#isFollowing || document.hidden) return;
+    const { words, section } = this.state;
+    const current = this.#current;
+    this.#isReading = true;
+    try {
+      const view = await query(this.place.name, { item: this.place.item, words, section, part });
+      if (words === this.state.words && section === this.state.section) this.#show(part, view);
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+      this.#fail(error);
+    } finally {
+      current.add(part);
+      this.#isReading = false;
+    }
+    void this.#read();
+  }
+
+  /**
+   * @param {number} part
+   * @param {PlaceView} view
+   */
+  #show(part, view) {
+    const { parts, isSearching } = this.state;
+    const later = view.hasMore && !isSearching ? parts.slice(part + 1) : [];
+    this.set({ parts: [...parts.slice(0, part), view, ...later], failure: "", isSearching: false });
+  }
+
+  /**
+   * After a refusal, as for a withdrawn material, nothing of the place stays.
+   * @param {RequestError} error
+   */
+  #fail({ isOutage, retryAfter, message }) {
+    if (!isOutage && !retryAfter) return this.set({ failure: message, parts: [], words: "", section: "" });
+    this.set({ failure: message });
+    clearTimeout(this.#retry);
+    this.#retry = setTimeout(() => this.#renew(), RETRY_SECONDS * 1000 * (1 + Math.random()));
+  }
+}

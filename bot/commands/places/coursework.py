@@ -1,0 +1,94 @@
+"""The assignments and the materials."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from bot.arguments import spelling
+from bot.chat import Chat
+from bot.client import Assignment, Material
+from bot.commands.assignments.assignment_lines import OwnWork, assignment_row, own_work, urgent_badge
+from bot.commands.assignments.assignments import assignment_card, by_urgency, find_assignment
+from bot.commands.materials.materials import material_facts
+from bot.commands.materials.overview import material_groups, material_row
+from bot.commands.places import router
+from bot.commands.places.views import PlaceRequest, PlaceView, card_view, details, name_term
+from bot.commands.routing import menu_button
+from bot.core.blocks import Badge, Listing, Row
+from bot.core.command import SIGNED_IN
+from bot.core.i18n import _
+from bot.core.messages import Role
+from bot.core.richtext import lines
+from bot.replies import button
+from protos.shared.name_search import fit
+
+
+@router.query("assignments", SIGNED_IN, adapt=name_term)
+async def assignments(chat: Chat, request: PlaceRequest) -> PlaceView:
+    if request.item:
+        assignment = await find_assignment(chat, request.item)
+        card = await assignment_card(chat, assignment, None, with_content=False)
+        view = card_view(card, menu_button("assignments"))
+        has_work = chat.role is Role.STUDENT and assignment.submissions
+        own_attempts = [menu_button("submissions", assignment.id)] if has_work else []
+        return replace(
+            view,
+            badge=urgent_badge(chat, assignment),
+            buttons=[*view.buttons, *own_attempts],
+            notes_look=chat.role is Role.STUDENT,
+        )
+    found, own = await chat.lms.assignments(), await own_work(chat)
+    rows: dict[str, list[Row]] = {_("To do"): [], _("Current assignments"): [], _("Opens later"): []}
+    for each in sorted(found, key=lambda each: (bool(each.withdrawn), by_urgency(each))):
+        if not request.words or fit(request.words, each.title):
+            row, heading = assignment_row(chat, each, own), _heading(chat, each, own)
+            badge = None if row.badge == Badge(heading) else row.badge
+            row = replace(row, badge=urgent_badge(chat, each) or badge)
+            rows.setdefault(heading, []).append(row)
+    new = ("newassignment", "newquiz") if chat.role is Role.INSTRUCTOR else ()
+    return PlaceView(
+        _("Assignments"),
+        details(*([] if found else [_("There are no assignments yet.")])),
+        [*map(menu_button, new), button(_("Add to my calendar"), "assignments", "calendar=yes")],
+        search=_("Search by title") if found else "",
+        groups=[Listing(each, heading) for heading, each in rows.items() if each],
+    )
+
+
+def _heading(chat: Chat, assignment: Assignment, own: OwnWork) -> str:
+    if assignment.withdrawn:
+        return _("Withdrawn")
+    if own.is_done(assignment) and not assignment.begun:
+        return _("Done")
+    if chat.role is Role.STUDENT and assignment.can_hand_in:
+        return _("To do")
+    if assignment.opens_later:
+        return _("Opens later")
+    return _("Earlier assignments") if assignment.past_due else _("Current assignments")
+
+
+@router.query("materials", SIGNED_IN, adapt=name_term)
+async def materials(chat: Chat, request: PlaceRequest) -> PlaceView:
+    if request.item:
+        card = await material_facts(chat, await chat.lms.material(request.item))
+        return replace(card_view(card, menu_button("materials")), notes_look=chat.role is Role.STUDENT)
+    found = await chat.lms.materials()
+    groups = material_groups(found, chat.calendar.now())
+    return PlaceView(
+        _("Materials"),
+        details(*([] if found else [_("There are no materials yet.")])),
+        [menu_button("upload"), menu_button("sync")] if chat.role is Role.INSTRUCTOR else [],
+        search=_("Search the materials") if found else "",
+        groups=[await _matching(chat, found, request.words)] if request.words else groups,
+        notes_look=chat.role is Role.STUDENT,
+    )
+
+
+async def _matching(chat: Chat, materials: list[Material], words: str) -> Listing:
+    """Titles come first, and match while a word is still being typed. The nodes search the texts."""
+    found = [each for each in materials if fit(words, f"{each.title} {each.topic}")]
+    found += await chat.lms.materials(words)
+    heading = ""
+    if not found and (corrected := await spelling.corrected(chat.lms, words)).words:
+        found, heading = await chat.lms.materials(corrected.text), lines(*spelling.read_as(corrected)).plain
+    return Listing([material_row(each) for each in {each.id: each for each in found}.values()], heading)

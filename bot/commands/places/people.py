@@ -1,0 +1,74 @@
+"""The students with their progress, and for administrators all accounts."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from bot.arguments.people import require_instructor
+from bot.chat import Chat
+from bot.commands.gradebook.statistics import own_progress, progress_of, student_card, student_row
+from bot.commands.people.users import user_card, user_row
+from bot.commands.places import router
+from bot.commands.places.views import (
+    PlaceRequest,
+    PlaceView,
+    card_view,
+    details,
+    has_more,
+    in_sections,
+    name_term,
+)
+from bot.commands.routing import menu_button
+from bot.core.blocks import Listing
+from bot.core.command import ADMINISTRATORS, STAFF, STUDENTS
+from bot.core.i18n import _, ngettext
+from bot.core.messages import Role
+from bot.replies import button
+
+
+@router.query("progress", STUDENTS | STAFF, adapt=name_term)
+async def progress(chat: Chat, request: PlaceRequest) -> PlaceView:
+    if request.item:
+        require_instructor(chat, request.item, "/progress")
+        card = await student_card(chat, await progress_of(chat, request.item), None)
+        return card_view(card, button(_("Students"), "progress"))
+    if chat.role is not Role.STUDENT:
+        return await in_sections(chat, request, _students)
+    if own := await chat.lms.progress():
+        return card_view(await own_progress(chat, own[0]), button(_("Grades"), "grades"))
+    return PlaceView(_("Progress"), details(_("You have no grades yet.")))
+
+
+async def _students(chat: Chat, request: PlaceRequest) -> PlaceView:
+    found = await chat.lms.progress_part(request.rows(), request.words)
+    return PlaceView(
+        _("Students"),
+        details(ngettext("{count} student", "{count} students", found.total)),
+        [menu_button("invite"), menu_button("teams")],
+        search=_("Search by name"),
+        groups=[Listing([*map(student_row, found.items)])],
+        has_more=has_more(request.rows(), found.total),
+    )
+
+
+@router.query("users", ADMINISTRATORS, adapt=name_term)
+async def users(chat: Chat, request: PlaceRequest) -> PlaceView:
+    if not request.item:
+        return await in_sections(chat, request, _users)
+    if user := await chat.lms.user_once_named(request.item):
+        return card_view(user_card(chat, user), menu_button("users"))
+    # As for /users, the item can be a role.
+    view = await in_sections(chat, replace(request, words=request.words or request.item), _users)
+    return replace(view, parent=menu_button("users"))
+
+
+async def _users(chat: Chat, request: PlaceRequest) -> PlaceView:
+    found = await chat.lms.users_part(request.rows(), request.words)
+    return PlaceView(
+        _("Users"),
+        details(ngettext("{count} user", "{count} users", found.total)),
+        [menu_button("adduser"), menu_button("invite")],
+        search=_("Search by name"),
+        groups=[Listing([*map(user_row, found.items)])],
+        has_more=has_more(request.rows(), found.total),
+    )

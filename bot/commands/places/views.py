@@ -1,0 +1,131 @@
+"""What a page asks of a place, and what it gets."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable, Sequence
+from dataclasses import dataclass, field, replace
+from typing import Annotated
+
+from bot.arguments.sections import (
+    chosen_sections,
+    listed,
+    only_sections,
+    section_option,
+    with_section_in_buttons,
+)
+from bot.chat import Chat
+from bot.client import Part
+from bot.core.blocks import Badge, Blocks, Listing, Table
+from bot.core.conversation import ChatConversation, with_term
+from bot.core.i18n import _
+from bot.core.messages import Button, Document, Reply, Role
+from bot.core.richtext import Content, Text, lines
+from bot.replies import PAGES_MAX
+
+PART_ROWS = 50
+
+
+def details(*parts: Content) -> Blocks:
+    return Blocks(lines(*parts))
+
+
+@dataclass(frozen=True, slots=True)
+class PlaceRequest:
+    item: str = ""
+    """The id or the user name in the address. Empty for the list."""
+    words: str = ""
+    """The content of the search field."""
+    section: str = ""
+    """Empty for the user's own sections."""
+    part: Annotated[int, range(PAGES_MAX)] = 0
+    """A list that grows with the class is read in parts, as the user scrolls."""
+
+    def rows(self, size: int = 0) -> Part:
+        size = size or PART_ROWS
+        return Part(self.part * size, size, by_family_name=True)
+
+
+@dataclass(frozen=True, slots=True)
+class PlaceFile:
+    item: str
+    sha256: str
+    name: str
+    size: int
+
+
+@dataclass(frozen=True, slots=True)
+class SectionChoice:
+    value: str
+    label: str
+    is_chosen: bool
+
+
+@dataclass(frozen=True, slots=True)
+class PlaceView:
+    """Of a later part, the page uses only `groups`, `table` and `has_more`."""
+
+    title: str
+    details: Blocks = field(default_factory=details)
+    buttons: Sequence[Button] = ()
+    parent: Button | None = None
+    """Leads to the list that has this item."""
+    badge: Badge | None = None
+    search: str = ""
+    """The label of the search field. Empty if there is none."""
+    sections: Sequence[SectionChoice] = ()
+    groups: Sequence[Listing] = ()
+    table: Table | None = None
+    has_more: bool = False
+    files: Sequence[PlaceFile] = ()
+    document: Document | None = None
+    notes_look: bool = False
+    """The page sends the action `note_look` when the user has opened it."""
+
+
+def name_term(chat: ChatConversation, reply: Reply) -> Reply:
+    """Adds the reminder that lists show a past term."""
+    view, reminder = reply.result, with_term(Reply(Text()), chat.state)
+    if not (isinstance(view, PlaceView) and isinstance(reminder, Reply) and reminder.text.plain):
+        return reply
+    return replace(reply, result=replace(view, details=Blocks(view.details.content + reminder.text)))
+
+
+def has_more(part: Part, total: int) -> bool:
+    return part.skip + part.size < total
+
+
+def card_view(card: Reply, parent: Button) -> PlaceView:
+    """Shows the card of an item as a place. Its headline becomes the title."""
+    buttons = (each for row in card.buttons for each in row if each.data != parent.data)
+    return PlaceView(
+        Text(card.text.parts[:1]).plain,
+        Blocks(Text(card.text.parts[2:])),
+        list(buttons),
+        parent,
+        files=[
+            PlaceFile(each.stored.item, each.stored.sha256, each.name, each.size)
+            for each in card.files
+            if each.stored
+        ],
+        document=card.document,
+    )
+
+
+async def in_sections(
+    chat: Chat, request: PlaceRequest, read: Callable[[Chat, PlaceRequest], Awaitable[PlaceView]]
+) -> PlaceView:
+    """Limits the list and its buttons to the chosen sections, and offers the others. Raises BadValue."""
+    chosen = await chosen_sections(chat, request.section or None)
+    with only_sections(chosen):
+        view = await read(chat, request)
+    if request.section:
+        view = with_section_in_buttons(view, chosen)
+    if request.part or chat.role is Role.STUDENT or not (found := await chat.lms.sections()):
+        return view
+    own = await chosen_sections(chat, None) if request.section else chosen
+    offered = dict.fromkeys([(), own, *((each.id,) for each in found), chosen])
+    choices = [
+        SectionChoice(section_option(names), listed(names) or _("All sections"), names == chosen)
+        for names in offered
+    ]
+    return replace(view, sections=choices)

@@ -1,0 +1,115 @@
+"""The places, as their queries return them."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from tests.bot.web.client import Json, Page, buttons_of, text_of
+from tests.bot.web.room import announce, set_assignment
+from tests.bot.web.test_overview import hand_in, overview, showing
+
+pytestmark = pytest.mark.slow
+
+
+async def place(page: Page, name: str, **request: object) -> Json:
+    return (await page.act(name, request))["result"]
+
+
+def titles(view: Json) -> list[str]:
+    return [row["title"] for group in view["groups"] for row in group["rows"]]
+
+
+async def test_a_place_is_read_again_only_after_a_change_of_its_topic(room) -> None:
+    grace, ada = await room.open("grace"), await room.open("ada")
+    screen = await overview(ada)
+
+    async def changed_topics(words: str) -> list[str]:
+        nonlocal screen
+        before, screen = screen, await showing(ada, await overview(ada), words)
+        return [
+            topic for topic, number in screen["revisions"].items() if number != before["revisions"][topic]
+        ]
+
+    await announce(grace, "No lecture today.")
+    assert await changed_topics("No lecture today.") == []
+    await grace.say("/upload clocks notify=yes", files=[await grace.upload("clocks.md", b"They tick.")])
+    assert await changed_topics("clocks") == ["materials"]
+    await ada.act("note_look", {"place": "materials", "item": "M1"})
+    assert await changed_topics("clocks") == []
+    await set_assignment(grace)
+    assert await changed_topics("Essay") == ["work"]
+    await hand_in(ada)
+    assert "work" in await changed_topics("Nothing is left to do.")
+
+
+async def test_lists_have_parts_and_an_assistant_begins_with_their_section(room, monkeypatch) -> None:
+    monkeypatch.setattr("bot.commands.places.views.PART_ROWS", 2)
+    root, grace, tom = await room.open("root"), await room.open("grace"), await room.open()
+    await root.say("/adduser tom assistant Tom")
+    await root.say("purple walrus tom")
+    if any(
+        each["label"] == "Confirm" for each in buttons_of(await grace.say("/sections Lab add=edsger,tom"))
+    ):
+        await grace.press("Confirm")
+    await set_assignment(grace)
+    for username in ("ada", "edsger", "linus"):
+        await hand_in(await room.open(username))
+    await tom.sign_in("tom", "purple walrus tom")
+
+    for name, item in ("progress", ""), ("submissions", "A1"), ("pending", "A1"):
+        own = await place(tom, name, item=item)
+        assert titles(own) == ["Edsger"]
+        assert [each["label"] for each in own["sections"] if each["isChosen"]] == ["Lab"]
+        parts = [await place(tom, name, item=item, section="all", part=part) for part in (0, 1)]
+        assert [(titles(each), each["hasMore"]) for each in parts] == [
+            (["Ada", "Edsger"], True),
+            (["Linus"], False),
+        ]
+        assert titles(await place(grace, name, item=item, words="lin")) == ["Linus"]
+    assert (await place(grace, "pending", section="Lab"))["buttons"][0]["data"] == "gradenext:section=Lab"
+    assert "changeassignment" in json.dumps(await place(grace, "assignments", item="A1"))
+    assert "changeassignment" not in json.dumps(await place(tom, "assignments", item="A1"))
+    assert (await grace.say("/pending section=Lab"))["place"]["section"] == "Lab"
+
+
+async def test_a_student_sees_neither_drafts_nor_the_work_of_others(room) -> None:
+    grace, ada, linus = await room.open("grace"), await room.open("ada"), await room.open("linus")
+    await set_assignment(grace)
+    await hand_in(ada)
+    await grace.say("/grade S1 7.25 zebra")
+    own = ("grades", ""), ("grades", "A1"), ("assignments", ""), ("assignments", "A1"), ("submissions", "S1")
+    for is_released in (False, True):
+        for name, item in (*own, ("progress", "")):
+            assert ("7.25" in json.dumps(await ada.act(name, {"item": item}))) == is_released, (name, item)
+        await grace.say("/release S1")
+    for name, item in ("submissions", "S1"), ("submissions", "ada"), ("progress", "ada"), ("grades", "A1"):
+        assert "result" not in await linus.act(name, {"item": item})
+    assert titles(await place(linus, "submissions", item="A1")) == []
+
+
+async def test_a_sentence_leads_to_each_place_and_keeps_its_list_for_other_clients(room) -> None:
+    root, grace, ada = await room.open("root"), await room.open("grace"), await room.open("ada")
+    await set_assignment(grace)
+    await grace.say("/upload Clocks notify=no", files=[await grace.upload("clocks.md", b"They tick.")])
+    await hand_in(ada)
+    await grace.say("/grade S1 8")
+    await grace.say("/release S1")
+    for page, sentence, address, words in (
+        (ada, "show me all assignments", "assignments", "Essay"),
+        (ada, "open Essay", "assignments/A1", "Essay"),
+        (ada, "show the materials", "materials", "Clocks"),
+        (ada, "show my grades", "grades", "Essay"),
+        (ada, "show my submissions", "submissions", "Essay"),
+        (grace, "open the gradebook", "gradebook", "Linus"),
+        (grace, "show the submissions for Essay", "submissions/A1", "Ada"),
+        (grace, "list the students", "progress", "Linus"),
+        (root, "list all users", "users", "Linus"),
+    ):
+        await page.say(sentence, blocks=True)
+        reply = [each for each in page.messages.values() if each["kind"] != "notification"][-1]
+        assert (reply["place"] or {}).get("address") == address, (sentence, text_of(reply))
+        name, _slash, item = address.partition("/")
+        assert words in text_of(reply)
+        assert words in json.dumps(await place(page, name, item=item))
