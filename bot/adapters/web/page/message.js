@@ -191,7 +191,7 @@ export function UnsentMessage({ item }) {
   const { status, reason = "", files } = item;
   const isRefused = status === "refused";
   const state = status === "waiting" ? _("Waiting for the connection") : _("Sending");
-  const discard = () => outbox.set({ items: outbox.state.items.filter((other) => other !== item) });
+  const discard = () => outbox.remove(item);
   return html`
     <div class="message own unsent">
       <div class="body">

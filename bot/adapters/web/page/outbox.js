@@ -1,23 +1,23 @@
-// Sends messages and presses in order, and repeats each until the server has handled or refused it.
+// The messages and presses in the queue.
 
-import { exchange, RequestError, randomId } from "./api.js";
-import { backOff, chat, refresh, wake } from "./chat.js";
+import { RequestError, randomId } from "./api.js";
+import { chat, refresh, wake } from "./chat.js";
 import { draft, EMPTY, isEmpty, parked } from "./draft.js";
-import { Store } from "./store.js";
+import { advance, Kind } from "./queue.js";
 import { _ } from "./texts.js";
+import { uploads } from "./uploads.js";
 import { beginView, endView, hasLeftRecipient, noteRequest } from "./view.js";
 
 /** @import { Content } from "./draft.js" */
 
 const ITEMS_MAX = 50;
 const UPLOADS_MAX = 3;
-/** A refusal with a longer Retry-After is shown. */
-const SILENT_WAIT_SECONDS_MAX = 5;
 const WITH_CREDENTIALS = /^\s*\/((login\s+\S+|password|start)\s+\S|(login|adduser)\s.*password=)/i;
 
 /**
  * @typedef {object} Sending
  * @property {string} id
+ * @property {number} [position]
  * @property {"sending" | "waiting" | "refused"} status
  * @property {number} [sentMs] when the user sent it, by the clock of this device
  * @property {string} [reason] of the refusal
@@ -36,8 +36,12 @@ const WITH_CREDENTIALS = /^\s*\/((login\s+\S+|password|start)\s+\S|(login|adduse
  * @typedef {Content & Sending} Item
  */
 
-/** `actions` counts what the user has sent or pressed. */
-export const outbox = new Store({ items: /** @type {Item[]} */ ([]), actions: 0 });
+/**
+ * `actions` counts what the user has sent or pressed.
+ * @type {Kind<Item, {actions: number}>}
+ */
+export const outbox = new Kind({ next, isUrgent: isSignOut, request, settle, refuse, wait }, { actions: 0 });
+uploads.subscribe(advance);
 
 /** The cards with choices that the bot does not have yet. A typed "yes" would confirm them without these. */
 export const editedCards = new Set();
@@ -50,8 +54,6 @@ export const editedForms = new Set();
  * @type {Set<() => boolean>}
  */
 export const unsentChecks = new Set();
-
-let isSending = false;
 
 /**
  * The last item that went back into the draft. It keeps its time if it is sent again unchanged.
@@ -173,7 +175,7 @@ function dropPressesAfter(item) {
   const { items } = outbox.state;
   /** @param {Item} other */
   const dependsOnIt = ({ press, pressedOn }) => pressedOn && press && !press.startsWith("useline:");
-  outbox.set({ items: items.filter((other, at) => at <= items.indexOf(item) || !dependsOnIt(other)) });
+  outbox.replace(items.filter((other, at) => at <= items.indexOf(item) || !dependsOnIt(other)));
 }
 
 /**
@@ -183,7 +185,7 @@ function dropPressesAfter(item) {
 export function takeBack(item) {
   const { text, files, replyTo } = draft.state;
   if (isQueued(item)) dropPressesAfter(item);
-  remove(item);
+  outbox.remove(item);
   takenBack = item;
   draft.set({
     text: [item.text, text].filter(Boolean).join("\n"),
@@ -191,12 +193,6 @@ export function takeBack(item) {
     replyTo: item.replyTo ?? replyTo,
     view: item.view ?? draft.state.view,
   });
-}
-
-/** @param {Item[]} items */
-export function replaceItems(items) {
-  outbox.set({ items });
-  void sendAll();
 }
 
 /** @param {Partial<Item>} fields */
@@ -217,7 +213,7 @@ function add(fields) {
   noteRequest(id);
   draft.set({ problem: "" });
   outbox.set({ actions: actions + 1 });
-  replaceItems([...items, { sentMs: Date.now(), ...item }]);
+  outbox.replace([...items, { sentMs: Date.now(), ...item }]);
   wake();
   return true;
 }
@@ -232,103 +228,71 @@ function update(item, changes) {
 }
 
 /** @param {Item} item */
-function remove(item) {
-  outbox.set({ items: outbox.state.items.filter((other) => other !== item) });
-}
-
-/** @param {Item} item */
 function isQueued(item) {
   return item.status !== "refused" && outbox.state.items.includes(item);
 }
 
 /**
  * @param {Item} item
- * @param {string} reason
+ * @param {RequestError} error
  */
-function refuse(item, reason) {
-  if (!isQueued(item)) return;
+function refuse(item, { status, message: reason }) {
+  if (status === 410 && (item.uploads ?? 1) < UPLOADS_MAX) {
+    // Another process of the server has got the files.
+    for (const file of item.files) file.start();
+    return update(item, { uploads: (item.uploads ?? 1) + 1, posted: false });
+  }
   dropPressesAfter(item);
-  if (item.hidden || item.line || isEmpty(item)) remove(item);
+  if (item.hidden || item.line || isEmpty(item)) outbox.remove(item);
   else if (isEmpty(draft.state)) takeBack(item);
   else return update(item, { status: "refused", reason, posted: false });
   draft.set({ problem: _("Not sent: {reason}", { reason }) });
 }
 
-async function sendAll() {
-  if (isSending) return;
-  isSending = true;
-  try {
-    for (let item = outbox.state.items.find(isQueued); item; item = outbox.state.items.find(isQueued)) {
-      await uploadsOf(item);
-      const failed = item.files.find((file) => file.state.error);
-      if (failed) refuse(item, `${failed.name}: ${failed.state.error}`);
-      else await deliver(item);
-    }
-  } finally {
-    isSending = false;
-  }
+/** A message waits for its uploads, and only later messages wait with it. */
+function next() {
+  const item = outbox.state.items.find(isQueued);
+  return item?.files.every(({ state }) => state.id || state.error) ? item : undefined;
 }
 
 /**
- * Resolves when the item's uploads have ended, or the item has left the outbox.
  * @param {Item} item
+ * @param {RequestError} [error]
  */
-async function uploadsOf(item) {
-  let unsubscribe = () => {};
-  await new Promise((resolve) => {
-    unsubscribe = outbox.subscribe(() => isQueued(item) || resolve(null));
-    void Promise.all(item.files.map((file) => file.settled)).then(resolve);
-  });
-  unsubscribe();
+function wait(item, error) {
+  if (!error?.isOutage) return;
+  for (const each of [item, ...outbox.state.items.filter(isSignOut)]) update(each, { status: "waiting" });
+}
+
+/**
+ * @param {Item} item
+ * @param {{held?: boolean}} response
+ */
+async function settle(item, { held }) {
+  if (held) dropPressesAfter(item);
+  if (item.signsIn) await refresh(); // the next item needs the new owner
+  outbox.remove(item);
 }
 
 /** @param {Item} item */
-async function deliver(item) {
-  for (let failures = 0; isQueued(item); ) {
-    const { owner } = chat.state;
-    try {
-      update(item, { posted: true });
-      const { status, body } = await post(item, owner);
-      if (status === 202) continue;
-      if (body.held) dropPressesAfter(item);
-      if (item.signsIn || body.reset) await refresh(); // the next item needs the new owner
-      return remove(item);
-    } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
-      const isBrief = error.retryAfter > 0 && error.retryAfter <= SILENT_WAIT_SECONDS_MAX;
-      if (error.isOutage || isBrief) {
-        if (error.isOutage)
-          for (const each of [item, ...outbox.state.items.filter(isSignOut)])
-            update(each, { status: "waiting" });
-        await backOff(failures++, error);
-        continue;
-      }
-      if (error.status === 410 && (item.uploads ?? 1) < UPLOADS_MAX) {
-        // Another process of the server has got the files.
-        for (const file of item.files) file.start();
-        return update(item, { uploads: (item.uploads ?? 1) + 1, posted: false });
-      }
-      if (error.status === 401 || error.status === 409) await refresh();
-      if (chat.state.owner === owner) refuse(item, error.message);
-    }
-  }
+function request(item) {
+  const failed = item.files.find((file) => file.state.error);
+  if (failed) throw new RequestError(`${failed.name}: ${failed.state.error}`, 400);
+  update(item, { posted: true });
+  return { path: item.account ? "api/demo" : "api/messages", body: bodyOf(item) };
 }
 
-/**
- * @param {Item} item
- * @param {string} owner
- */
-function post(item, owner) {
+/** @param {Item} item */
+function bodyOf(item) {
   const { id, account, provider, press, line, pressedOn, text, files, replyTo, seen, view, secret } = item;
-  if (account) return exchange("api/demo", { body: { username: account } });
-  if (provider) return exchange("api/messages", { body: { id, owner, provider } });
-  const uploads = files.map((file) => file.state.id);
-  if (line)
-    return exchange("api/messages", { body: { id, owner, line, pressedOn, files: uploads, blocks: true } });
+  if (account) return { username: account };
+  if (provider) return { id, provider };
+  const ids = files.map((file) => file.state.id);
+  if (line) return { id, line, pressedOn, files: ids, blocks: true };
   const wasOffline = isSignOut(item) && item.status === "waiting" ? true : undefined;
   const content = press
     ? { press, pressedOn, view }
-    : { text, files: uploads, replyTo: replyTo?.id, seen, view, secret };
+    : { text, files: ids, replyTo: replyTo?.id, seen, view, secret };
   const waitedMs = item.sentMs && Date.now() - item.sentMs;
-  return exchange("api/messages", { body: { id, owner, ...content, waitedMs, wasOffline, blocks: true } });
+  return { id, ...content, waitedMs, wasOffline, blocks: true };
 }

@@ -1,10 +1,10 @@
-// Sends the commands of fields that save by themselves, such as those of a quiz. They are answered by a result
+// The queued commands of fields that save by themselves, such as those of a quiz. They are answered by a result
 // instead of a message. Each names the revision that it replaces, so it can be repeated, however late.
 
-import { exchange, RequestError, randomId } from "./api.js";
-import { backOff, chat, refresh } from "./chat.js";
+import { RequestError, randomId } from "./api.js";
+import { chat, refresh } from "./chat.js";
 import { commandLine } from "./outbox.js";
-import { Store } from "./store.js";
+import { Kind } from "./queue.js";
 import { _ } from "./texts.js";
 
 /** @import { Quiz } from "./quiz.js" */
@@ -16,6 +16,7 @@ import { _ } from "./texts.js";
  * @property {string} call the command as the data of a button
  * @property {string} words the content of the field
  * @property {number} replaces
+ * @property {number} [position]
  * @property {"held" | "delayed" | "queued" | "refused"} status a held one waits for the user
  * @property {number} [changedMs] when the user last changed the field
  * @property {number} [untilMs] the next possible deadline; a change after it does not take this one's place
@@ -34,21 +35,35 @@ import { _ } from "./texts.js";
  * @property {number} [heldRevision]
  * @property {number[]} [deadlinesMs]
  * @property {{words: string, revision: number} | null} [answer]
+ *
+ * @typedef {{save: Save, result: Result} | null} Done
  */
 
 /**
  * `done` is the last save that has got a result. A field has at most one save on its way, and behind it one for
- * each `untilMs`.
+ * each `untilMs`. Because of their deadlines, saves pass messages and uploads.
+ * @type {Kind<Save, {done: Done}>}
  */
-export const saves = new Store({
-  items: /** @type {Save[]} */ ([]),
-  done: /** @type {{save: Save, result: Result} | null} */ (null),
-});
+export const saves = new Kind(
+  {
+    next,
+    isUrgent: () => true,
+    request,
+    settle: receive,
+    refuse: (save, { message }) => receive(save, { result: { refusal: message } }),
+    wait,
+  },
+  { done: /** @type {Done} */ (null) },
+);
 
 const NAME_CHARACTERS = 40;
 
 const withoutFields = new WeakSet();
-let isSending = false;
+/**
+ * After an outage, the deadlines are read before a field's older version is sent.
+ * @type {WeakMap<Save, "reading" | "read">}
+ */
+const deadlineReads = new WeakMap();
 
 /**
  * The field keeps its name when the quiz is opened again, unless another question has taken its place.
@@ -87,7 +102,7 @@ export function takeOrphans() {
     .filter((quiz) => !withoutFields.has(quiz))
     .flatMap((quiz) => quiz.questions.map((_question, at) => fieldOf(quiz, at)));
   const orphans = refused.filter(({ field }) => !fields.includes(field));
-  if (orphans.length > 0) replaceSaves(saves.state.items.filter((each) => !orphans.includes(each)));
+  if (orphans.length > 0) saves.replace(saves.state.items.filter((each) => !orphans.includes(each)));
   return orphans;
 }
 
@@ -125,10 +140,10 @@ export function addSave(save, milliseconds = 0) {
     const replaces = last.status === "refused" && !isConflict ? save.replaces : last.replaces;
     Object.assign(last, changes, { replaces });
     if (last.status === "delayed" && !wasDelayed) setTimeout(() => sendNow(last, "delayed"), milliseconds);
-    return replaceSaves(saves.state.items);
+    return saves.replace(saves.state.items);
   }
   if (save.status === "delayed") setTimeout(() => sendNow(save, "delayed"), milliseconds);
-  replaceSaves([...saves.state.items, save]);
+  saves.replace([...saves.state.items, save]);
 }
 
 /**
@@ -138,12 +153,12 @@ export function addSave(save, milliseconds = 0) {
 export function sendNow(save, ...statuses) {
   if (!save || !statuses.includes(save.status)) return;
   Object.assign(save, { status: "queued", reason: "" });
-  replaceSaves(saves.state.items);
+  saves.replace(saves.state.items);
 }
 
 /** @param {string} field */
 export function discardSaves(field) {
-  replaceSaves(saves.state.items.filter((each) => each.field !== field));
+  saves.replace(saves.state.items.filter((each) => each.field !== field));
 }
 
 /**
@@ -153,15 +168,9 @@ export function discardSaves(field) {
 export function resumeSaves(left) {
   for (const save of left) {
     if (save.status === "delayed") save.status = "queued";
-    save.wasOffline = true;
+    Object.assign(save, { wasOffline: true, position: 0 });
   }
-  if (left.length > 0) replaceSaves([...left, ...saves.state.items]);
-}
-
-/** @param {Save[]} items */
-export function replaceSaves(items) {
-  saves.set({ items: [...items] });
-  void sendAll();
+  if (left.length > 0) saves.replace([...left, ...saves.state.items]);
 }
 
 /** What was changed before a deadline goes before all that was changed after it. */
@@ -175,80 +184,60 @@ function next() {
 }
 
 /**
- * Asks for the deadlines as they are now, and keeps the field's last version before each, and its newest.
+ * Keeps the field's last version before each deadline, and its newest.
  * @param {Save} save the field's oldest
+ * @param {number[]} deadlines
  */
-async function dropNeedlessVersions(save) {
-  const read = { ...save, call: save.call.replace(/:field=.*/, ":field=read"), words: "" };
-  const deadlines = (await deliver(save, read))?.deadlinesMs;
-  save.id = undefined;
-  if (!deadlines) return;
+function dropNeedlessVersions(save, deadlines) {
   const versions = saves.state.items.filter(({ field }) => field === save.field);
   const missed = versions.map(({ untilMs = 0 }) => deadlines.filter((each) => each < untilMs).length);
   const needless = versions.filter((_version, at) => missed[at] === missed[at + 1]);
-  saves.set({ items: saves.state.items.filter((each) => !needless.includes(each)) });
+  saves.replace(saves.state.items.filter((each) => !needless.includes(each)));
 }
 
-async function sendAll() {
-  if (isSending) return;
-  isSending = true;
-  try {
-    for (let save = next(); save; save = next()) {
-      save.status = "queued";
-      if (save.untilMs && save.wasOffline && !save.id && saveOf(save.field) !== save)
-        await dropNeedlessVersions(save);
-      const result = await deliver(save);
-      if (result) settle(save, result);
-      // The saves from before a reload are encrypted with a key that only the course servers have.
-      if (result && save.isRead && !chat.state.storageKey) void refresh();
-    }
-  } finally {
-    isSending = false;
+/** @param {Save} save */
+function request(save) {
+  const { replaces, pressedOn, untilMs, changedMs, wasOffline } = save;
+  const isOlderVersion = untilMs && wasOffline && !save.id && saveOf(save.field) !== save;
+  if (isOlderVersion && !deadlineReads.has(save)) deadlineReads.set(save, "reading");
+  const read = { call: save.call.replace(/:field=.*/, ":field=read"), words: "" };
+  const { call, words } = deadlineReads.get(save) === "reading" ? read : save;
+  const line = commandLine([...call.split(":"), ["replaces", `${replaces}`], ...(words ? [[words]] : [])]);
+  const count = [...line].length - chat.state.limits.textCharacters;
+  if (count > 0) throw new RequestError(_("The text is too long by {count} characters.", { count }), 413);
+  save.status = "queued";
+  save.id ??= randomId();
+  const waitedMs = changedMs ? Date.now() - changedMs : 0;
+  return { path: "api/messages", body: { id: save.id, line, pressedOn, waitedMs, wasOffline } };
+}
+
+/**
+ * @param {Save} save
+ * @param {{result?: Result | null}} response null if the reply is a message
+ */
+function receive(save, { result }) {
+  if (result === undefined || result?.repeats) {
+    // The server does not keep a result, and handles an id only once.
+    save.id = randomId();
+    if (result) throw new RequestError(result.refusal, 503);
+  } else if (deadlineReads.get(save) === "reading") {
+    deadlineReads.set(save, "read");
+    save.id = undefined;
+    if (result?.deadlinesMs) dropNeedlessVersions(save, result.deadlinesMs);
+  } else {
+    settle(save, result ?? { refusal: _("See the last message of the chat.") });
+    // The saves from before a reload are encrypted with a key that only the course servers have.
+    if (save.isRead && !chat.state.storageKey) void refresh();
   }
 }
 
 /**
- * Repeats the request until its outcome is certain, or the save is gone.
  * @param {Save} save
- * @param {Save} [command] is sent in its place
- * @returns {Promise<Result | undefined>}
+ * @param {RequestError} [error]
  */
-async function deliver(save, command = save) {
-  const { call, replaces, words, pressedOn } = command;
-  const line = commandLine([...call.split(":"), ["replaces", `${replaces}`], ...(words ? [[words]] : [])]);
-  const { owner, limits } = chat.state;
-  const count = [...line].length - limits.textCharacters;
-  if (count > 0) return { refusal: _("The text is too long by {count} characters.", { count }) };
-  for (let failures = 0; saves.state.items.includes(save); ) {
-    save.id ??= randomId();
-    try {
-      const waitedMs = save.changedMs ? Date.now() - save.changedMs : 0;
-      const { status, body } = await exchange("api/messages", {
-        body: { id: save.id, owner, line, pressedOn, waitedMs, wasOffline: save.wasOffline },
-      });
-      if (status === 202) {
-        noteOutage();
-        continue;
-      }
-      if (body.reset) await refresh();
-      if (body.result === null) return { refusal: _("See the last message of the chat.") };
-      if (body.result && !body.result.repeats) return body.result;
-      // The server does not keep a result, and handles an id only once.
-      save.id = randomId();
-      if (body.result) throw new RequestError(body.result.refusal, 503);
-    } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
-      if (error.status === 401 || error.status === 409) await refresh();
-      if (!error.isOutage) return { refusal: error.message };
-      save.reason = error.message;
-      noteOutage();
-      await backOff(failures++, error);
-    }
-  }
-}
-
-function noteOutage() {
-  for (const save of saves.state.items) save.wasOffline = true;
+function wait(save, error) {
+  if (error) save.reason = error.message;
+  for (const each of saves.state.items) each.wasOffline = true;
   saves.set({});
 }
 
@@ -258,7 +247,6 @@ function noteOutage() {
  */
 function settle(save, result) {
   const { items } = saves.state;
-  if (!items.includes(save)) return;
   const latest = saveOf(save.field) ?? save;
   const { refusal, answer, isTooLate, heldRevision } = result;
   const tooLate = heldRevision ? "kept" : isTooLate ? "lost" : undefined;
@@ -268,5 +256,5 @@ function settle(save, result) {
     Object.assign(latest, { status: "refused", reason: refusal, other: answer, id: undefined, tooLate });
   else for (const each of versions) each.replaces = heldRevision || (answer?.revision ?? save.replaces);
   const left = items.filter((each) => (stays ? each === latest || !versions.includes(each) : each !== save));
-  saves.set({ items: left, done: { save, result } });
+  saves.replace(left, { done: { save, result } });
 }

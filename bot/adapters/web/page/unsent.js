@@ -17,8 +17,8 @@ import { keepTyped, typed, typedAt } from "./desk/typed.js";
 import { discardDraft, draft, EMPTY, isEmpty, park, parked } from "./draft.js";
 import { decryptJson } from "./encryption.js";
 import { asMessage, discardFilled, filled, formsIn, keepFilled, ticked } from "./filled.js";
-import { editedCards, isSignOut, mayHoldCredentials, outbox, replaceItems, unsentChecks } from "./outbox.js";
-import { isUnderWay, replaceSaves, resumeSaves, saves, takeOrphans } from "./saves.js";
+import { editedCards, isSignOut, mayHoldCredentials, outbox, unsentChecks } from "./outbox.js";
+import { isUnderWay, resumeSaves, saves, takeOrphans } from "./saves.js";
 import { Store, useStore } from "./store.js";
 import { _ } from "./texts.js";
 import { html } from "./ui.js";
@@ -240,10 +240,10 @@ function changeOwner(previousUser) {
     { ...draft.state, ...(text && { text: "" }) },
   ];
   dropActions();
-  replaceSaves([]);
+  saves.replace([]);
   discardDraft();
   draft.set({ text });
-  replaceItems(kept.map((item) => ({ ...item, replyTo: null })));
+  outbox.replace(kept.map((item) => ({ ...item, replyTo: null })));
   return rest;
 }
 
@@ -443,5 +443,5 @@ function takeOver(copy, savedAt, isOwn) {
     draft.set(withUploads(copy.draft));
     draftIsOlder = !isEmpty(draft.state);
   } else if (!isEmpty(copy.draft)) items.push(held({ ...withUploads(copy.draft), id: randomId() }));
-  replaceItems([...outbox.state.items, ...items]);
+  outbox.replace([...outbox.state.items, ...items]);
 }
