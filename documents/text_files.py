@@ -11,7 +11,6 @@ _FRONT_MATTER = re.compile(
     r"(?:---[ \t]*\n(?:(?!\s*\n).*\n)*?(?:---|\.\.\.)|\+\+\+\n(?=\w+ *=)(?:.*\n)*?\+\+\+)[ \t]*(?:\n|$)"
 )
 """Settings in YAML or TOML for the program that makes a page of a Markdown file."""
-_CHUNK_HEADER = re.compile(r"^([ \t>]*+`{3,}+)( *+\{.*\}[ \t]*+)$", re.MULTILINE)
 _TITLE_SETTING = re.compile(r"^title *+[:=](.*)", re.MULTILINE)
 
 _MARKS = (
@@ -63,12 +62,6 @@ def decode(content: bytes, declared: str = "") -> Decoded:
         if len(_BEYOND_ASCII.findall(content)) > _ACCENTED_MAX * len(_LETTER.findall(content)):
             raise
         return Decoded(content.decode(_WESTERN), guessed=True)
-
-
-def with_commonmark_fences(markdown: str) -> str:
-    """Removes the backticks in the options of knitr's chunks. CommonMark sees no fence in such a line, and
-    would take the text after the chunk for code."""
-    return _CHUNK_HEADER.sub(lambda header: header[1] + header[2].replace("`", ""), markdown)
 
 
 def split_front_matter(markdown: str) -> tuple[str, str]:

@@ -8,6 +8,7 @@ from typing import NamedTuple
 
 from documents.model import BLOCKS, Block, Element, Section
 from documents.text import clean
+from protos.shared import fences
 
 LINE_CHARACTERS_MAX = 300
 LEVEL_MAX = 6
@@ -19,7 +20,8 @@ _HEADING_TAG = re.compile(r"<h([1-6])\b[^<>]*+>")
 _TAG = re.compile(r"<[a-z][^<>]*+>")
 _MARKUP = re.compile(
     r"</?(?!img|svg|iframe|video|embed|object|a [^<>]*?href)[a-z][^<>]*+>"
-    r"|\{[#.:-][^{}]*+\}|\[\d++\w\w\]|&nbsp;|^(?:```|:::).*"
+    r"|\{[#.:-][^{}]*+\}|\[\d++\w\w\]|&nbsp;"
+    rf"|^(?:{fences.BACKTICKS}|{fences.COLONS}).*"
 )
 _ACCENTS = {"´": "\u0301", "¨": "\u0308"}
 _LOOSE_ACCENT = re.compile(r" ?([´¨]) ?([aeiouAEIOU])")
@@ -39,10 +41,10 @@ def visible_lines(parts: Iterable[Block | str]) -> Iterator[Line]:
     for part in parts:
         place = part.place if isinstance(part, Section) else ""
         text = _HEADING_TAG.sub(lambda tag: f"\n{'#' * int(tag[1])} ", _as_markdown(part))
-        in_code = False
-        for whole in re.sub("</h[1-6]>", "\n", text).splitlines():
-            in_code ^= whole.lstrip(" >").startswith("```")
-            line = _MARKUP.sub("", whole)[:LINE_CHARACTERS_MAX]
+        text = "\n".join(re.sub("</h[1-6]>", "\n", text).splitlines())
+        # Outside Markdown, tildes underline or decorate a heading.
+        for whole, in_code in fences.lines(text, fences.blocks(text, [fences.BACKTICKS])):
+            line = _MARKUP.sub("", whole.removesuffix("\n"))[:LINE_CHARACTERS_MAX]
             if not line.isascii():
                 line = clean(_LOOSE_ACCENT.sub(lambda found: found[2] + _ACCENTS[found[1]], line))
             heading = _HEADING.match(line)

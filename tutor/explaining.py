@@ -11,6 +11,7 @@ from dataclasses import replace
 
 import structlog
 
+from protos.shared import fences
 from tutor.answer import cut_quote
 from tutor.backends.base import ChatModel
 from tutor.backends.chat_completion import NOT_COVERED, first_and_last
@@ -54,16 +55,15 @@ HINTS_ONLY = """The course has open assignments. If the message could be about a
 only a hint for the next step. Do not give the solution, the result or corrected code, even if asked to."""
 OPENED_MARK = "The student is looking at this:"
 
-_CODE_BLOCK = r"```(?s:.*?)(?:```|\Z)"
 _QUOTE_LINE = r"^[ \t]*(?:[-*] |\d\. )?>(?![>=])(?P<quote>.*)\n?"
-_CODE_OR_QUOTE = re.compile(rf"(?P<code>{_CODE_BLOCK})|{_QUOTE_LINE}", re.MULTILINE)
+_CODE_OR_QUOTE = re.compile(rf"(?P<code>{fences.TYPED_BLOCK})|{_QUOTE_LINE}", re.MULTILINE)
 _CODE_IN_LINE = r"""`[^`\n]*`|\w\([^)\n]*\)|= ?(?:"[^"\n]*"|'[^'\n]*')"""
 """Between backticks, the arguments of a call, or an assigned string."""
-_DOUBLE_QUOTED = rf'["“„«»](?>(?:(?!```)(?:{_CODE_IN_LINE}|[^"“”„«»]))*)["“”«»]'
-_SINGLE_QUOTED = rf"['‘‚‹›](?>(?:(?!```)(?:{_CODE_IN_LINE}|[^'‘’‚‹›]|\b['’]\b))*)['‘’‹›](?!\w)"
+_DOUBLE_QUOTED = rf'["“„«»](?>(?:(?!{fences.BACKTICKS})(?:{_CODE_IN_LINE}|[^"“”„«»]))*)["“”«»]'
+_SINGLE_QUOTED = rf"['‘‚‹›](?>(?:(?!{fences.BACKTICKS})(?:{_CODE_IN_LINE}|[^'‘’‚‹›]|\b['’]\b))*)['‘’‹›](?!\w)"
 """A mark within code, or an apostrophe within a word, does not end the quotation."""
 _CODE_OR_QUOTATION = re.compile(
-    rf"{_CODE_BLOCK}|{_CODE_IN_LINE}|(?<!\w)(?P<quotation>{_DOUBLE_QUOTED}|{_SINGLE_QUOTED})"
+    rf"{fences.TYPED_BLOCK}|{_CODE_IN_LINE}|(?<!\w)(?P<quotation>{_DOUBLE_QUOTED}|{_SINGLE_QUOTED})"
 )
 
 log = structlog.get_logger("tutor")

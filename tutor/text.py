@@ -8,12 +8,13 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 
+from protos.shared import fences
+
 CODE_LINE_CHARS_MAX = 200
 """A longer line is prose."""
 CLAUSE_CHARS_MIN = 80
 """In Thai, a space after so many characters counts as the end of a sentence."""
 
-_FENCE = re.compile(r"^\s{0,3}(```|~~~)")
 _HEADING = re.compile(r"^\s{0,3}#{1,6}\s")
 _LIST_MARKER = re.compile(r"^\s*(?:[-*+•]|\d{1,3}[.)])\s+")
 _CODE_INDENT = re.compile(r"^(?: {4}|\t)")
@@ -99,23 +100,17 @@ def _blocks(text: str) -> Iterator[tuple[int, int]]:
     """The bounds of paragraphs and list items, without their markers."""
     start: int | None = None
     end = 0
-    in_fence = False
     offset = 0
-    for line in text.splitlines(keepends=True):
+    for line, is_fenced in fences.lines(text, fences.blocks(text)):
         line_start, line_end = offset, offset + len(line)
         offset = line_end
-        fence = _FENCE.match(line) is not None
         marker = _LIST_MARKER.match(line)
-        prose = not (
-            fence or in_fence or line.isspace() or _HEADING.match(line) or _TABLE_OR_RULE.match(line)
-        )
+        prose = not (is_fenced or line.isspace() or _HEADING.match(line) or _TABLE_OR_RULE.match(line))
         if prose and start is None and marker is None and _CODE_INDENT.match(line):
             prose = False
         if start is not None and (not prose or marker is not None):
             yield start, end
             start = None
-        if fence:
-            in_fence = not in_fence
         if not prose:
             continue
         if start is None:

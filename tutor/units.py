@@ -15,6 +15,7 @@ from functools import cached_property
 from itertools import groupby
 
 from documents.hidden.code import ANSWER_STUB, CODE_STUB
+from protos.shared import fences
 from protos.shared.scripts import UNSPACED, word_count
 from protos.shared.text_caches import text_cache
 from tutor.text import is_anaphoric, is_code, sentence_bounds, visible
@@ -46,7 +47,7 @@ _COLONS = (":", "：")
 _PARAGRAPH = re.compile(r"^[^\S\n]*\S[^\n]*(?:\n[^\S\n]*\S[^\n]*)*", re.MULTILINE)
 _LINE = re.compile(r"\S(?:[^\n]*\S)?")
 _MARKER = re.compile(r"(?:[-*+•]|\d{1,3}[.)])\s+")
-_NO_TEXT = re.compile(r"[\s|:=*_-]+|(?:```|~~~)\w*")
+_NO_TEXT = re.compile(rf"[\s|:=*_-]+|{fences.MARKS}\w*")
 """Rules, and the fences of code."""
 _PIECE = re.compile(rf"\S{{1,{UNIT_CHARS_MAX // 10}}}")
 _ENDS_SENTENCE = re.compile(r"[.!?:…。！？：।؟۔][\"'”’)\]」』）]{0,3}$")

@@ -6,6 +6,7 @@ from __future__ import annotations
 import re
 
 from bot.core.known_passwords import MASK
+from protos.shared import fences
 
 _CLEAR_NAME = r"(?:passwor[dt]|pw|kennwort)"
 _NAME = rf"(?:{_CLEAR_NAME}|pass|passwd|pwd)"
@@ -15,7 +16,7 @@ _IS = r"(?: (?:is|to|ist|lautet|zu|auf):? |: ?| = )"
 _ODD_WORD = r"(?=[^\s`]{0,64}[\d@#$%^&*+~])[^\s`]{6,64}"
 _LAST_WORDS = r"[^\s`]+(?: [^\s`]+){0,4}$"
 _SIGN_IN = r"^(?:(?:log|sign) ?(?:me )?in|anmelden|user(?:name)?) (?:al?s )?"
-_CODE = r"```[\s\S]*?```|`[^`\n]*`"
+_CODE = r"`[^`\n]*`"
 _IN_ANY_SENTENCE = (
     rf"{_MINE}(?:{_IS}| )({_ODD_WORD})",
     rf"(?<!\S)({_ODD_WORD}) ist? {_MINE}\b",
@@ -31,16 +32,24 @@ _STATEMENTS = (
 
 def states_password(text: str) -> bool:
     """False for "my password is not working"."""
-    return re.search("|".join(_IN_ANY_SENTENCE), re.sub(_CODE, "", text), re.IGNORECASE) is not None
+    return (
+        re.search("|".join(_IN_ANY_SENTENCE), re.sub(_CODE, "", _blocks_as_spans(text)), re.IGNORECASE)
+        is not None
+    )
 
 
 def without_stated_passwords(text: str, username: str) -> str:
     own_sign_in = rf"{_SIGN_IN}{re.escape(username)} ({_LAST_WORDS})"
-    return re.sub("|".join([_CODE, *_STATEMENTS, own_sign_in]), _masked, text, flags=re.IGNORECASE)
+    pattern = re.compile("|".join([_CODE, *_STATEMENTS, own_sign_in]), re.IGNORECASE)
+    kept, done = [], 0
+    for found in pattern.finditer(_blocks_as_spans(text)):
+        if found.lastindex:
+            kept.append(text[done : found.start(found.lastindex)])
+            done = found.end(found.lastindex)
+    return MASK.join([*kept, text[done:]])
 
 
-def _masked(found: re.Match[str]) -> str:
-    if found.lastindex is None:
-        return found[0]
-    start, end = found.span(found.lastindex)
-    return found.string[found.start() : start] + MASK + found.string[end : found.end()]
+def _blocks_as_spans(text: str) -> str:
+    """Puts inline code of the same length in the place of each block."""
+    blocks = fences.closed(fences.typed_blocks(text))
+    return fences.replaced(text, blocks, lambda block: f"`{' ' * (block.end - block.start - 2)}`")

@@ -10,6 +10,7 @@ from documents.hidden.conditions import hidden_branch, is_for_staff, value_for_s
 from documents.hidden.findings import Findings, Part
 from documents.hidden.markers import marker_in_code, marker_in_template
 from documents.hidden.scanner import Scanner
+from protos.shared import fences
 
 CODE_STUB = "YOUR CODE HERE"
 ANSWER_STUB = "YOUR ANSWER HERE"
@@ -25,7 +26,9 @@ _MARKER = re.compile(
 _ASSIGNED = re.compile(r"[ \t]*+(?:[\w.,$ \[\]\"']++(?:=(?!=)|<-) ?)?")
 _HIDDEN_TEST = re.compile(r"\s*#+ ?(?:HIDDEN|(?i:hidden test))[ #]*$", re.MULTILINE)
 _HIDDEN_SETTING = re.compile(r"^[ \t]*hidden: *true", re.MULTILINE | re.IGNORECASE)
-_IGNORED = re.compile(r"\s*(?:```\w*\n)?(?:## ?ignore ?##|# ?assignment config|begin assignment\n)", re.I)
+_IGNORED = re.compile(
+    rf"\s*(?:{fences.BACKTICKS}\w*\n)?(?:## ?ignore ?##|# ?assignment config|begin assignment\n)", re.I
+)
 _OPTION_LINE = re.compile(r"(?:(?:#|//|--|%%)\| ?|:)(.*)")
 _OPTION = re.compile(r"(?<![\w.-])([\w.-]++) *+[:=] *+(\[[^\[\]]*\]|(?:\n *- .*)+|[^,}\n]*)")
 _SETUP_LINE = re.compile(

@@ -11,7 +11,7 @@ from markdown_it.rules_block import StateBlock
 from markdown_it.token import Token
 
 from documents.hidden.findings import Findings, Part
-from documents.text_files import with_commonmark_fences
+from protos.shared import fences
 
 CHARACTERS_MAX = 2 * 1024 * 1024
 NESTING_MAX = 20
@@ -39,7 +39,7 @@ def _blocks_with_attributes(text: str) -> Iterator[tuple[str, range]]:
     parser = MarkdownIt("commonmark", {"html": False}).disable("inline")
     parser.block.ruler.before("fence", "attributes", _attribute_lines, {"alt": ["paragraph", "blockquote"]})
     lines = text.split("\n")
-    blocks = parser.parse(with_commonmark_fences(text))
+    blocks = parser.parse(fences.for_commonmark(text))
     fenced = {line for block in blocks if block.type == "fence" and block.map for line in range(*block.map)}
     other_end = _paired_tags(["" if number in fenced else line for number, line in enumerate(lines)])
     # The latest block at each level of nesting.

@@ -17,6 +17,7 @@ from documents.hidden.conditions import (
     value_for_students,
     words_of,
 )
+from protos.shared import fences
 
 SHORT_COMMENT_LINES = 3
 LINE_CHARACTERS_MAX = 300
@@ -97,7 +98,8 @@ _MARKUP = _TEMPLATES + tuple(
             r"(?<=\s)(?!href|src|placeholder)[\w-]++=(?P<title>\"[^\"]*+|'[^']*+|[^\s<>]*+)(?=[^<>]*+>)",
             r"<(?:summary|button)\b[^<>]*+>(?:\s*+<[^<>]*+>){0,3}(?P<title>[^<>]*+)",
             # Fences, chunks and their options, attributes, admonitions
-            r"^[\s>]*+(?:[`~:]{3,}+\s*+|(?=\{:))(?P<name>\{[^}]*+\}?|\S++)(?P<title>.*)",
+            rf"^[\s>]*+(?:{fences.MARKS}\s*+|(?=\{{:))"
+            r"(?P<name>\{[^}]*+\}?|\S++)(?P<title>.*)",
             r"^\s*+(?:#\| ?|:(?!label))(?:class(?:es)?|tags|label|eval|output|results):(?P<name>.*)",
             r"^\s*+#\| ?(?P<name>[\w.-]++):",
             r"^[\s>]*+(?:!!!|\?\?\?\+?|\[!|===(?= \")|///) ?(?P<name>[\w-]*+)(?P<title>.*)",

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from functools import cached_property
 from html import escape, unescape
@@ -24,6 +24,7 @@ from documents.hidden.findings import Findings, Part
 from documents.hidden.kramdown import filter_kramdown
 from documents.hidden.markers import marker_in_markup
 from documents.hidden.scanner import Scanner
+from protos.shared import fences
 
 NESTING_MAX = 20
 
@@ -34,10 +35,8 @@ _IN_HTML = (
     r"(?P<notes>\?(?<=\n\?)\?\?[ \t]*+\n)",
 )
 _IN_MARKDOWN = (
-    r"(?P<fence>^[ \t>]*+(?:[-*+] +|\d+[.)] +)?"
-    # Unlike CommonMark, knitr allows backticks in the options of a chunk.
-    r"(?P<marks>`{3,}+(?=[^`\n]*+$| *+\{.*\}[ \t]*+$)|~{3,}+)(?P<info>.*)\n)",
-    r"(?P<div>^[ \t]*+(?P<colons>:{3,}+)[ \t]*+(?P<classes>\S.*)\n)",
+    rf"(?P<fence>{fences.OPENING}(?<=\n))",
+    r"(?P<div>^[ \t]*+:{3,}+[ \t]*+(?P<classes>\S.*)\n)",
     r"(?P<excluded>(?i:^exclude: *+true\b.*|<!--\s*+exclude: *+true\s*+-->))",
     rf"(?P<marked>{REGION_START})",
     r"(?P<unused_link>^\[(?://|comment|_)?\]: *+(?:#|<>) ++[(\"'].*)",
@@ -52,14 +51,14 @@ _IN_MARKDOWN = (
     r"(?P<span_classes>\{[^{}\n]*+\}))",
     r"(?P<inline_r>`r +(?P<expression>[^`]*+)`)",
     r"(?P<literal>\\[<`\\]|(?<!`)(?P<ticks>`{1,3}+)(?!`)"
-    r"(?:[^\n]|\n(?![ \t]*+(?:\n|<!--|```|:::|\{%))){1,500}?(?<!`)(?P=ticks)(?!`))",
+    rf"(?:[^\n]|\n(?![ \t]*+(?:\n|<!--|{fences.MARKS}|\{{%))){{1,500}}?(?<!`)(?P=ticks)(?!`))",
 )
 _HTML = re.compile(f"(?=[<{{?])(?:{'|'.join(_IN_HTML)})")
 _MARKDOWN = re.compile("|".join((*_IN_MARKDOWN, *_IN_HTML)), re.MULTILINE)
 _LIQUID = re.compile(_IN_HTML[1])
 _SETTINGS = re.compile(r"---[ \t]*\n(?=[\w-]+:|---|#.*\n\S)(?:.*\n)*?---")
 _MYST = re.compile(
-    r"^(?:(?:```|:::)[`:]*+\{(?:code-\w+|note|tip|hint|warning|important|admonition|figure|math|exercise"
+    rf"^(?:{fences.MARKS}\{{(?:code-\w+|note|tip|hint|warning|important|admonition|figure|math|exercise"
     r"|solution)|\([\w:-]+\)=$|jupytext:|kernelspec:)",
     re.MULTILINE,
 )
@@ -92,11 +91,8 @@ _EMPTY_TAGS = frozenset({"img", "input", "br", "hr", "meta", "link", "source", "
 _WITHOUT_END_TAG = frozenset({"p", "li", "dt", "dd", "tr", "td", "th", "thead", "tbody", "tfoot", "option"})
 _EXAMPLE = re.compile(r"^(?![-*+<!?]|\d+[.)])\S.*\n\n++((?:(?: {4}|\t).*\n*+)+)", re.MULTILINE)
 """A sentence, and the indented code below it."""
-_CODE = re.compile(
-    r"^[ \t>]*+(`{3,}+|~{3,}+)(?!\{(?:=html|raw))[^`\n]*+\n(?s:.*?)(?:^[ \t>]*+\1|\Z)|`[^`\n]++`",
-    re.MULTILINE,
-)
-_STYLE_CHUNK = re.compile(r"^```+ ?\{css\b(?!.*eval ?= ?F).*\n((?>(?:(?!```).*\n)*))", re.MULTILINE)
+_INLINE_CODE = re.compile(r"`[^`\n]++`")
+_STYLE_CHUNK = re.compile(r" ?\{css\b(?!.*eval ?= ?F)")
 _FROM_MARKDOWN = "".join(
     f"<{name}></{name}>" for name in re.findall(r"\w+", "blockquote pre code em strong del h1 h2 h3 h4 h5 h6")
 )
@@ -109,7 +105,7 @@ _OBSIDIAN_COMMENT = re.compile(r"(?s)(?<!%)%%(?!%).+?%%")
 _DECKSET_NOTE = re.compile(r"(?m)^\^ ?[^\W\d_][\w']*[ ,:].*")
 _REMARK_CLASSES = re.compile(r"(?<![\w.-])((?:\.[\w-]{1,50}){1,5})\[[^\[\]\n.]{0,60}")
 _SPACED_JINJA = re.compile(r"\{#[^{}]{0,2000}[\s-]#\}")
-_WITHOUT_HEADINGS = r"(?s:^[ \t]*+(?P<marks>`{3,}+|~{3,}+).*?(?:^[ \t]*+(?P=marks)|\Z)|<!--.*?(?:-->|\Z))"
+_WITHOUT_HEADINGS = rf"{fences.BLOCK}|(?s:<!--.*?(?:-->|\Z))"
 
 
 def filter_markdown(
@@ -122,9 +118,9 @@ def filter_markdown(
         shown = filter_kramdown(re.sub(r"\r\n?", "\n", shown), findings, markup.hidden_by)
     if any(hidden_elements(_FROM_MARKDOWN, markup.all_sheets, findings).values()):
         findings.add_marker("<style>")
-    if "%%" in shown and (comment := _OBSIDIAN_COMMENT.search(_CODE.sub(" ", shown))):
+    if "%%" in shown and (comment := _OBSIDIAN_COMMENT.search(_with_code(shown, lambda _code: " "))):
         findings.add_marker(" ".join(comment[0].split()))
-    if "\n^" in shown and (note := _DECKSET_NOTE.search(_CODE.sub(" ", shown))):
+    if "\n^" in shown and (note := _DECKSET_NOTE.search(_with_code(shown, lambda _code: " "))):
         findings.add_marker(note[0])
     markup.note_hidden_classes(shown)
     findings.add_marker(marker_in_markup(shown))
@@ -144,7 +140,29 @@ def filter_html(text: str, findings: Findings, sheets: Sequence[str] = ()) -> st
 
 def without_examples(markdown: str) -> str:
     """The text with blanks in place of the tags in its code."""
-    return _CODE.sub(lambda code: code[0].replace("<", " "), markdown) if "<" in markdown else markdown
+    return _with_code(markdown, lambda code: code.replace("<", " ")) if "<" in markdown else markdown
+
+
+def _with_code(markdown: str, changed: Callable[[str], str]) -> str:
+    """Changes inline code and blocks of code. Raw HTML is no code, and a block without an end may be none."""
+    blocks = fences.closed(fences.blocks(markdown))
+    parts = fences.split(markdown, (each for each in blocks if not each.info.startswith(("{=html", "{raw"))))
+    return "".join(
+        _INLINE_CODE.sub(lambda code: changed(code[0]), part)
+        if isinstance(part, str)
+        else changed(markdown[part.start : part.end])
+        for part in parts
+    )
+
+
+def _style_chunks(markdown: str) -> Iterator[str]:
+    """As in knitr, a chunk also counts within another block."""
+    done = 0
+    for line in re.finditer(fences.OPENING, markdown, re.MULTILINE):
+        if line.start() >= done and _STYLE_CHUNK.match(line["info"]):
+            chunk = next(fences.blocks(markdown, start=line.start()))
+            done = chunk.end
+            yield chunk.body
 
 
 class _Markup(Scanner):
@@ -177,7 +195,7 @@ class _Markup(Scanner):
             "comment": self._comment,
             "liquid": self._liquid,
             "element": self._element,
-            "fence": lambda token: self._block(token, token["marks"], token["info"]),
+            "fence": self._block,
             "div": self._div,
             "marked": lambda token: cut_region(self, token, ANSWER_STUB),
             "mdx": self._mdx_comment,
@@ -199,7 +217,7 @@ class _Markup(Scanner):
 
     def note_hidden_classes(self, shown: str) -> None:
         """In remark, `.name[text]` gives a text a class, which a style sheet can hide."""
-        spans = _REMARK_CLASSES.finditer(_CODE.sub(" ", shown)) if self._is_remark else ()
+        spans = _REMARK_CLASSES.finditer(_with_code(shown, lambda _code: " ")) if self._is_remark else ()
         for classes, quote in {each[1]: each[0] for each in spans}.items():
             if self.hidden_by(f"{{{classes.replace('.', ' .').strip()}}}"):
                 self.findings.add_marker(quote)
@@ -357,7 +375,7 @@ class _Markup(Scanner):
 
     @cached_property
     def all_sheets(self) -> list[str]:
-        found = [*sheets_in(self._page), *(_STYLE_CHUNK.findall(self.text) if self._is_markdown else ())]
+        found = [*sheets_in(self._page), *(_style_chunks(self.text) if self._is_markdown else ())]
         own = [each for each in found if each not in self._sheets]
         if own and self._sheets and self._is_markdown:
             self.findings.add_marker("<style>")  # each such block would have all sheets compiled again
@@ -454,14 +472,14 @@ class _Markup(Scanner):
 
     def _div(self, token: re.Match[str]) -> None:
         if re.match(r"\{[\w:-]+\}", token["classes"]):
-            self._block(token, token["colons"], token["classes"])
+            self._block(token)
         elif part := self.hidden_by(token["classes"]):
             self.cut(token.start(), self.closing(_DIVS)[1], part)
 
-    def _block(self, token: re.Match[str], marks: str, info: str) -> None:
+    def _block(self, token: re.Match[str]) -> None:
         """Filters a fenced block: code, a chunk or a directive."""
-        body_end, end = self.find(rf"^[ \t>]*+{marks[0]}{{{len(marks)},}}+[ \t]*$")
-        body = self.text[token.end() : body_end]
+        block = next(fences.blocks(self.text, fences.WITH_DIRECTIVES, token.start()))
+        info, body, end = block.info, block.body, block.end
         directive = _DIRECTIVE.match(info)
         name, label = (directive[1], directive[2] or "") if directive else ("", "")
         if name == "solution-start":
@@ -471,10 +489,9 @@ class _Markup(Scanner):
             pictures = chunk_pictures(body, self._defaults | options_of(body, info)) if has_output else []
             self.cut(token.start(), end, part, "".join(f"\n![](<{each}>)\n" for each in pictures))
         else:
-            is_unclosed = body_end == end
-            has_markdown = is_unclosed or _WITH_MARKDOWN.fullmatch(name) or marks[0] == ":"
+            has_markdown = not block.is_closed or _WITH_MARKDOWN.fullmatch(name) or block.marks[0] == ":"
             shown = self._nested(body, _MARKDOWN) if has_markdown else self._code(body)
-            self.cut(token.start(), end, None, token[0] + shown + self.text[body_end:end])
+            self.cut(token.start(), end, None, token[0] + shown + self.text[block.body_end : end])
         if name:
             self._defaults |= chunk_defaults(body)
 

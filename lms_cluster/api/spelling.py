@@ -31,6 +31,7 @@ from lms_cluster.tutor_client.client import TutorClient, TutorUnavailable
 from lms_cluster.tutor_client.meaning_search import Read
 from protos import lms_pb2 as lms
 from protos.limits import QUESTION_CHARACTERS_MAX
+from protos.shared import fences
 from protos.shared.languages import english_words, is_english
 from protos.shared.typed_text import SHORTHAND
 from protos.shared.words import one_edit_away
@@ -88,7 +89,7 @@ _PLAIN = re.compile(r"(?<!\S)[(\[]*([^\W\d_]+(?:-[^\W\d_]+)*)(?:['’]s)?[)\].,;
 """Words without digits and signs, as in paths, calls, addresses and ids."""
 _PASTED = re.compile(
     r"[a-z](?:Error|Exception|Warning)\b|\bTraceback\b|(?i:\b(?:err|error|fatal|warning|bash|zsh|sh)[:!] )"
-    r"|(?<!\S)--?[a-z][\w-]*(?![^\s=])|```|^(?:\$|>>>) "
+    rf"|(?<!\S)--?[a-z][\w-]*(?![^\s=])|{fences.BACKTICKS}|^(?:\$|>>>) "
     r"|\n(?:\t|  )|\n.*(?:\w\(|[{}=;])|(?:\w\(|[{}=;]).*\n",
     re.MULTILINE,
 )

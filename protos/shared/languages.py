@@ -16,6 +16,7 @@ from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
 
+from protos.shared import fences
 from protos.shared.words import words_of
 
 ENGLISH = "en"
@@ -44,7 +45,7 @@ _OTHER_WORD = re.compile(
     "|[\u0400-\u0dff\u10a0-\u139f]{2,}|[\uac00-\ud7a3]+"  # These scripts have spaces between words.
     "|[\u0e00-\u109f\u1780-\u17ff]{2,5}|[\u3040-\u30ff\u3400-\u9fff]{1,2}"
 )
-_CODE_BLOCK = re.compile(r"```.*?(?:```|\Z)|`[^`\n]*`", re.DOTALL)
+_CODE_BLOCK = re.compile(rf"{fences.TYPED_BLOCK}|`[^`\n]*`")
 _QUOTATION = re.compile(r'"[^"\n]{1,200}"|[“„][^“”\n]{1,200}[“”]|(?<!\w)\'[^\'\n]{1,200}\'(?!\w)')
 _TOKEN = re.compile(f"[!-~{_LATIN}’]+")
 _SIGN_OF_CODE = re.compile(r"[\d=\\/@$<>{}^+]|\w[_.(\[]\w|\(\)|^-+\w|[a-z][A-Z]")

@@ -2,6 +2,8 @@
 
 import re
 
+from protos.shared import fences
+
 SHORTHAND = {
     "ur": "your",
     "ppl": "people",
@@ -29,7 +31,7 @@ _CODE_LINE = re.compile(
     r"|^(?:import [\w.]+(?: as \w+)?$|from [\w.]+ import |return\b|#include\b)"
     r"|^(?:\w+ )?[\w.\[\]]+ ?(?:[-+*/:]?=|<-) ?\S|^(?:await )?[\w.]+\(.*\)$"
 )
-_DEFINITION = re.compile(r"```|\b(?:def|func|fn|function) \w+\([^()]*\) ?(?::|\{|->)")
+_DEFINITION = re.compile(r"\b(?:def|func|fn|function) \w+\([^()]*\) ?(?::|\{|->)")
 _TRACEBACK = re.compile(r'^Traceback \(|^[^\S\n]*File ".*", line \d|^\s[^\S\n]*at \S+\(', re.MULTILINE)
 _FACTORIAL = re.compile(r"(?:[\d)]|\b\w)!")
 _CLOSING = ".?!…。？！؟ "
@@ -50,7 +52,7 @@ def has_code(text: str) -> bool:
         return False
     lines = (line.strip() for line in text.splitlines())
     is_code = (_CODE_LINE.search(line) is not None for line in lines)
-    return _DEFINITION.search(text) is not None or sum(is_code) >= CODE_LINES_MIN
+    return fences.has_fence(text) or _DEFINITION.search(text) is not None or sum(is_code) >= CODE_LINES_MIN
 
 
 def question_key(text: str) -> str:

@@ -55,7 +55,7 @@ from lms_cluster.runner.plain_pytest import Progress
 from lms_cluster.runner.reports import BrokenTests
 from protos.limits import INTRODUCTION_CHARACTERS_MAX, QUESTION_CHARACTERS_MAX
 from protos.lms_pb2 import AutograderSettings
-from protos.shared import names, words
+from protos.shared import fences, names, words
 from protos.shared.code_in_prose import read_code_in_prose
 from protos.shared.person_names import people_called
 from tests.bot.commands.gradebook.test_gradebook import BOOK, NOW
@@ -225,6 +225,12 @@ PARSERS = (
         CALENDAR.parse,
         *("2027-12-31 18:00", "fri at 6 pm", "+3d", "in 2 weeks", "24.12.2026 9:30", "Dec 31st, 2026"),
         "morgen um 18 Uhr",
+    ),
+    Parser(
+        "fences",
+        lambda text: [*fences.blocks(text), *fences.typed_blocks(text)],
+        ["> - ```{r `a`}\nb ``\n```\n~~~ c\n"],
+        str,
     ),
     _typed("past-date", CALENDAR.parse_since, "2026-01-01 0:30", "fri 18:00", "-7d"),
     _typed("days", partial(read_days, CALENDAR), "next week", "friday", "2026-12-31"),

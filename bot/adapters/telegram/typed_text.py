@@ -16,6 +16,7 @@ from telegram import Message, MessageEntity
 
 from bot.adapters.telegram.pieces import MESSAGE_UNITS_MAX
 from bot.core.richtext import units
+from protos.shared import fences
 
 _MARKERS: dict[str, str] = {
     MessageEntity.SPOILER: "||",
@@ -24,7 +25,7 @@ _MARKERS: dict[str, str] = {
     MessageEntity.ITALIC: "__",
     MessageEntity.TEXT_LINK: "",
     MessageEntity.CODE: "`",
-    MessageEntity.PRE: "```",
+    MessageEntity.PRE: fences.BACKTICKS,
 }
 """If several have the same extent, the first one is the outermost."""
 _CODE = frozenset({MessageEntity.CODE, MessageEntity.PRE})
@@ -150,11 +151,13 @@ def _markers(text: str, formatted: _Range) -> tuple[str, str]:
     code = text[formatted.start : formatted.end]
     starts_line = text[formatted.start - 1 : formatted.start] in {"", "\n"}
     ends_line = text[formatted.end : formatted.end + 1] in {"", "\n"}
-    end_of_block = "\n```" if ends_line and not code.rstrip(" ").endswith("\n") else "```"
+    end_of_block = (
+        f"\n{fences.BACKTICKS}" if ends_line and not code.rstrip(" ").endswith("\n") else fences.BACKTICKS
+    )
     starts_word = not text[formatted.start - 1 : formatted.start].strip()
     if formatted.kind == MessageEntity.CODE and starts_word and ends_line and _LANGUAGE_LINE.match(code):
         # On iOS three backticks give this entity, with all that was between them.
-        return "```", end_of_block
+        return fences.BACKTICKS, end_of_block
     if formatted.kind != MessageEntity.PRE:
         return marker, marker
     # The apps remove the line breaks next to the markers, but not all of them the same ones.

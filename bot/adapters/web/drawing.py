@@ -18,10 +18,11 @@ from bot.core.references import plain_titles
 from bot.core.richtext import Block, Span, Style, Text
 from bot.state.history import Json
 from documents.formulas import FORMULA
+from protos.shared import fences
 
 _BREAK = Span("\n")
 _NEXT_WORD = re.compile("_(.)")
-_CODE = r"```[\s\S]*?(?:```|\Z)|`[^`\n]*`|^(?: {4}|\t).*"
+_CODE = rf"{fences.TYPED_BLOCK}|`[^`\n]*`|^(?: {{4}}|\t).*"
 _NO_FORMULA = r"\\\$|(?<=\w)\$(?![$_^\\])"
 """An escaped dollar, or one that ends a word, as in "5$"."""
 _FORMULA_OR_CODE = re.compile(rf"{_CODE}|{_NO_FORMULA}|(?P<formula>{FORMULA.pattern})(?![({{])", re.MULTILINE)

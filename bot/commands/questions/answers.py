@@ -27,6 +27,7 @@ from bot.core.richtext import Marks, Text, bold, code, italic, join, lines, plai
 from bot.replies import button, card, doubtful_notes
 from bot.replies.text_edits import describe_edits
 from documents.formats import Format, format_of
+from protos.shared import fences
 
 _WHICH_ANSWER = N_("Which question? Open it with /questions: its buttons show the sources.")
 _NOTHING_TO_SHOW = {
@@ -53,7 +54,6 @@ ADJACENT_CHARACTERS_MAX = 8
 list."""
 QUESTION_CHARACTERS_MAX = 200
 """A question or a heading above a quote is cut to this length."""
-_FENCED_CODE = re.compile(r"```[\w+#-]*\n(.*?)\n?(?:```|\Z)", re.DOTALL)
 
 
 class SourceArgs(TypedDict):
@@ -429,8 +429,11 @@ def _tutor_answer_text(answer: Answer, calendar: Calendar) -> Text:
 
 def _free_text(answer: Answer, calendar: Calendar) -> list[Text | str]:
     """The answer's text, then the quotes. If the text already has all of them, only their sources."""
-    pieces = _FENCED_CODE.split(answer.text)
-    text = join((code if number % 2 else quote)(piece) for number, piece in enumerate(pieces) if piece)
+    blocks = (each for each in fences.typed_blocks(answer.text) if "\n" in answer.text[each.start : each.end])
+    parts = filter(None, fences.split(answer.text, blocks))
+    text = join(
+        quote(part) if isinstance(part, str) else code(part.body.removesuffix("\n")) for part in parts
+    )
     if not answer.generated or all(citation.quote in answer.text for citation in answer.citations):
         sources = _("Sources: {sources}", sources=_source_names(answer.citations))
         return [text, sources] if answer.citations else [text]

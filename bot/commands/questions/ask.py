@@ -65,6 +65,7 @@ from bot.replies.python_check.causes import search_words
 from bot.replies.python_check.faults import FAULTS_MAX, NAME_ERROR
 from bot.replies.python_check.pasted import last_line_of_traceback
 from protos.limits import QUESTION_CHARACTERS_MAX
+from protos.shared import fences
 from protos.shared.code_in_prose import read_code_in_prose
 from protos.shared.typed_text import has_code
 
@@ -539,7 +540,7 @@ async def _ask_about_mark(chat: Chat, deduction: tuple[str, str], values: AskArg
 
 
 def _code_block(program: str) -> str:
-    return f"\n```python\n{program}\n```"
+    return "\n" + fences.fenced(program, "python")
 
 
 def _error_to_search(findings: Sequence[Finding]) -> str:

@@ -10,8 +10,9 @@ from itertools import takewhile
 
 from bot.client import QuizQuestion
 from bot.content.quiz_formats.accounting import Aside, Imported
-from bot.content.quiz_formats.stray_keys import CODE
+from bot.content.quiz_formats.stray_keys import without_code
 from bot.core.i18n import _
+from protos.shared import fences
 
 _NAMES_OTHERS = re.compile(
     r"\b(?:above|both|neither|none|all|beide|keine|alle|oben|anteriores|ci-dessus"
@@ -33,7 +34,7 @@ def checked(read: Imported) -> Imported:
     question, notes = read.question, []
     if question is None:
         return read
-    shown = "\n".join(CODE.sub("", text) for text in (question.text, *question.choices, *question.items))
+    shown = "\n".join(without_code(text, "") for text in (question.text, *question.choices, *question.items))
     of_pairs = _FEEDBACK_ON_PAIR.findall("\n".join(question.choices)) if question.items else []
     if comments := [*_COMMENT.findall(shown), *of_pairs, *_remarks_on_right_choices(question)]:
         lines = [line for line in read.lines if any(each in line.text for each in comments)]
@@ -49,7 +50,9 @@ def checked(read: Imported) -> Imported:
 def _remarks_on_right_choices(question: QuizQuestion) -> list[str]:
     """The last line of each choice with several paragraphs of text, if only right choices are like that, or
     only the last one: an explanation below the choices joins it."""
-    places = [at for at, choice in enumerate(question.choices) if "\n\n" in choice and "```" not in choice]
+    places = [
+        at for at, choice in enumerate(question.choices) if "\n\n" in choice and not fences.has_fence(choice)
+    ]
     if places != [len(question.choices) - 1] and not set(places) <= set(question.right):
         return []
     return [question.choices[at].rpartition("\n")[2].strip() for at in places]

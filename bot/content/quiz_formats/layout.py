@@ -23,6 +23,7 @@ from bot.content.tables.csv_files import Problem
 from bot.core import phrases
 from bot.core.command import BadValue
 from bot.core.i18n import N_, _, words_in_all_languages
+from protos.shared import fences
 
 _POINTS_WORDS = "|".join(sorted(words_in_all_languages(N_("point points pt pts mark marks"))))
 POINTS = rf"[(\[]\s?(?P<points>[\d.,/½¼¾]{{1,9}})\s?(?i:{_POINTS_WORDS})\.?[)\]]"
@@ -284,14 +285,14 @@ class Layout:
         block, (*others, last) = self._blocks[at], draft.choices
         if block.indent > last.block.indent + 1 and not LABEL.match(block.first):
             return True
-        is_code = block.kind is Kind.CODE and block.first.startswith(("```", "~~~"))
+        is_code = block.kind is Kind.CODE and fences.starts_with_fence(block.first)
         return is_code and not last.has_code and (not last.text or all(each.has_code for each in others))
 
     def _may_be_code_of_choice(self, at: int, draft: Draft) -> bool:
         """Whether unindented code may belong to the last choice. After a blank line it can also begin a
         question, or explain one that is a heading."""
         block, below = self._blocks[at], self._next(at)
-        if block.kind is not Kind.CODE or not block.first.startswith(("```", "~~~")):
+        if block.kind is not Kind.CODE or not fences.starts_with_fence(block.first):
             return False
         if not block.gap or any(choice.has_code for choice in draft.choices[:-1]):
             return True
@@ -339,7 +340,10 @@ def _choice(block: Block) -> DraftChoice | None:
     choice = DraftChoice(block, match["text"], match["mark"] in {"*", "x", "X"}, box=match.re is _BOX)
     if block.kind is Kind.ITEM:
         return replace(
-            choice, text=literal_text(block), is_literal=True, has_code="```" in "".join(block.lines)
+            choice,
+            text=literal_text(block),
+            is_literal=True,
+            has_code=any(map(fences.has_fence, block.lines)),
         )
     if block.kind is Kind.CODE:
         text = "\n".join([choice.text, dedent("\n".join(block.lines[1:]))])

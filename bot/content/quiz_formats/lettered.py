@@ -31,6 +31,7 @@ from bot.content.quiz_formats.typed_answers import text_key
 from bot.core import phrases
 from bot.core.command import BadValue
 from bot.core.i18n import _
+from protos.shared import fences
 
 _CHOICE = re.compile(
     r"(?P<star>\*?) ?(?P<label>\(?(?P<letter>[a-zA-Z])[.)](?P<space>\s|$)?)\s*(?P<text>.*)", re.DOTALL
@@ -92,7 +93,7 @@ def _indent(text: str) -> int:
 
 
 def _is_code(line: Line) -> bool:
-    return "\n" in line.text and line.text.lstrip().startswith(("```", "~~~"))
+    return "\n" in line.text and fences.starts_with_fence(line.text.lstrip())
 
 
 def _gap(above: Line, below: Line) -> int:
@@ -410,10 +411,14 @@ def _may_be_remark(lines: Sequence[Line]) -> bool:
     """Whether the first paragraph asks nothing, and has neither choices nor code below it."""
     for line, below in pairwise(lines):
         words = line.text.strip()
-        if _numbered(words) or _CHOICE.match(words) or "```" in words or words.endswith(("?", ":")):
+        if _numbered(words) or _CHOICE.match(words) or fences.has_fence(words) or words.endswith(("?", ":")):
             return False
         if _gap(line, below):
-            return not (_CHOICE.match(below.text) or below.text.startswith((" ", "\t", "```")))
+            return not (
+                _CHOICE.match(below.text)
+                or below.text.startswith((" ", "\t"))
+                or fences.starts_with_fence(below.text)
+            )
     return False
 
 
@@ -480,7 +485,9 @@ def _continues_choice(draft: _Draft, line: Line, ahead: Sequence[Line]) -> bool:
     """Whether a paragraph or code after a blank line is part of the last choice."""
     *others, last = draft.choices
     if _is_code(line):
-        is_like_others = others and all("```" in each.text for each in others) and "```" not in last.text
+        is_like_others = (
+            others and all(fences.has_fence(each.text) for each in others) and not fences.has_fence(last.text)
+        )
         if not last.text or is_like_others or _next_mark(ahead[:1]) in {_next_letter(draft), "answer"}:
             return True
     return _indent(line.text) > _indent(last.lines[0].text) + 1 and _next_mark(ahead) != "a"

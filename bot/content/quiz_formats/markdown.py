@@ -18,9 +18,9 @@ from markdown_it import MarkdownIt
 from markdown_it.rules_block import StateBlock, fence
 
 from bot.core.richtext import Span, Style, Text, code, lines, with_formulas
+from protos.shared import fences
 from protos.shared.text_caches import text_cache
 
-_OPENS_CODE = re.compile(r"(?<![`~])(?:`{3,}+|~{3,}+)[\w+#-]*+$")
 _RULE = re.compile(r"-{3,}|\*{3,}|([-*])(?: \1){2,}")
 _BARE_MARK = re.compile(r"[-*]|(?:[-*] )?\[[ xX]\]|\d{1,2}\.(?: \([^()]*\))?")
 _ANSWER_START = re.compile(r"[-*=\[]")
@@ -97,9 +97,9 @@ def _item(state: StateBlock, start: int, end: int, _silent: bool) -> bool:
 def _closed_fence(state: StateBlock, start: int, end: int, _silent: bool) -> bool:
     """Unlike in Markdown, code can begin at the end of a line, as in chats, and it needs an end."""
     line = _line(state, start)
-    opening = _OPENS_CODE.search(line)
-    is_late = opening and not line.startswith(">") and opening[0][:3] not in line[: opening.start()]
-    shift = opening.start() if opening and is_late else 0
+    shift = fences.opening_at_end(line) or 0
+    if line.startswith(">") or line[shift:][:3] in line[:shift]:
+        shift = 0
     if line[shift:][:3] in state.env.setdefault("unclosed", set()):
         return False
     state.tShift[start] += shift
@@ -162,7 +162,7 @@ def is_wrapped(above: str, below: str) -> bool:
     if "\n" in above + below or looks_like_code(above) or looks_like_code(below):
         return False
     is_sentence = len(above.strip()) >= _WRAPPED_CHARACTERS_MIN or above.endswith(",")
-    return is_sentence and not re.match(r"\s*(?:[-*|]\s|```|~~~)", below)
+    return is_sentence and not (re.match(r"\s*[-*|]\s", below) or fences.starts_with_fence(below.lstrip()))
 
 
 @text_cache(64)  # The layout looks ahead, and so asks about each line many times.
@@ -194,8 +194,7 @@ def _classified(text: str) -> Iterator[tuple[bool, str]]:
     for block in found:
         before = ""
         if block.kind is Kind.CODE:
-            opening = _OPENS_CODE.search(block.first)
-            before = block.first[: opening.start()].rstrip() if opening else ""
+            before = block.first[: fences.opening_at_end(block.first) or 0].rstrip()
             is_code, typed = not before, before or block.content.removesuffix("\n")
         else:
             is_unfenced = "`" not in block.first and (block.indent > 1 or looks_like_code(block.first))

@@ -15,6 +15,7 @@ from bot.core.command import BadValue
 from bot.core.i18n import _
 from documents.formats.html import html_blocks
 from documents.model import BLOCKS, Node, text_of
+from protos.shared import fences
 
 Element: TypeAlias = etree._Element
 
@@ -117,7 +118,7 @@ def _text(node: Node, marks: Mapping[str, str]) -> str:  # noqa: PLR0911
     if node.kind in {"code", "literal"}:
         code = text_of(node).strip("\r\n").rstrip()
         if node.kind == "code" or "\n" in code:
-            return f"{_BREAK}```\n{code}\n```{_BREAK}"
+            return f"{_BREAK}{fences.fenced(code)}{_BREAK}"
         return f"`{code}`" if code else ""
     parts = [_text(child, marks) for child in node.children]
     text = " | ".join(each.strip(f"{_BREAK} ") for each in parts) if node.kind == "row" else "".join(parts)

@@ -13,6 +13,7 @@ from bot.core.command import BadValue
 from bot.core.i18n import _
 from bot.core.richtext import without_control_characters
 from protos.limits import QUIZ_CHOICE_CHARACTERS_MAX, QUIZ_CHOICES_MAX, QUIZ_CHOICES_MIN
+from protos.shared import fences
 
 _ARROW = re.compile(r"(?:^|\s)->(?:\s|$)")
 _NUMBERED = re.compile(r"(\d{1,2})[-–>→=:.)\s]*([a-z])")
@@ -49,7 +50,7 @@ def matching_key(pairs: Sequence[tuple[str, str]]) -> QuizQuestion:
 
 def _has_lines_of_code(text: str) -> bool:
     lines = text.strip().splitlines()
-    return "```" in text or (len(lines) > 1 and any(map(looks_like_code, lines)))
+    return fences.has_fence(text) or (len(lines) > 1 and any(map(looks_like_code, lines)))
 
 
 def _one_line(text: str) -> str:

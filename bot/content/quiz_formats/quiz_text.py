@@ -64,6 +64,7 @@ from protos.limits import (
     QUIZ_EXPLANATION_CHARACTERS_MAX,
     QUIZ_QUESTION_CHARACTERS_MAX,
 )
+from protos.shared import fences
 
 LINES_MAX = 3_000
 LINE_CHARACTERS_MAX = 2_000
@@ -353,7 +354,8 @@ def _answers(question: QuizQuestion, *, literally: bool) -> list[str]:
         pairs = (f"{item} -> {choice}".strip() for item, choice in pairs_of(question))
         question = replace(question, choices=tuple(pairs), right=())
     for place, choice in enumerate(question.choices):
-        is_safe = "\n" not in choice and not (literally and re.search(r"^\W|^.\)|```|~~~", choice))
+        has_markup = re.match(r"\W|.\)", choice) or fences.has_fence(choice) or fences.TILDES in choice
+        is_safe = "\n" not in choice and not (literally and has_markup)
         below = f" {choice}" if is_safe else "\n" + indent(choice, "  ")
         written.append((right if place in question.right else wrong) + below)
     if not (question.choices or question.essay):

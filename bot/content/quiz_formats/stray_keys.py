@@ -10,9 +10,7 @@ from bot.content.quiz_formats.accounting import Imported
 from bot.content.quiz_formats.key_forms import has_key, is_bare_key, labelled_values, names_in
 from bot.core import phrases
 from bot.core.i18n import _
-
-_FENCED = re.compile(r"```.*?```|~~~.*?~~~", re.DOTALL)
-CODE = re.compile(rf"{_FENCED.pattern}|`[^`\n]+`", re.DOTALL)
+from protos.shared import fences
 
 _EMPHASIS = re.compile(r"\*+|(?<!_)__?(?!_)|</?(?:b|i|u|em|strong|p|details|summary)>")
 _RIGHT = r"(?:correct|right|richtige?|korrekte?)"
@@ -82,7 +80,7 @@ def without_stray_key(read: Imported, previous: Imported | None) -> Imported:
     begin with the key of the `previous` question."""
     if read.question is None:
         return read
-    if not read.question.choices and re.search(r"\n\s*~[^~]", CODE.sub("`…`", read.question.text)):
+    if not read.question.choices and re.search(r"\n\s*~[^~]", without_code(read.question.text)):
         why = _(
             "Its lines with ~ look like choices of GIFT. Put braces around the choices, or ` around code."
         )
@@ -137,9 +135,18 @@ def _key_by_form(question: QuizQuestion, names: set[str], names_above: set[str])
     return next(iter(keys + below[0] if len(below) == 1 else keys), "")
 
 
+def without_code(text: str, replacement: str = "`…`") -> str:
+    return re.sub(r"`[^`\n]+`", replacement, _without_blocks(text))
+
+
+def _without_blocks(text: str) -> str:
+    blocks = fences.closed(fences.typed_blocks(text, (fences.BACKTICKS, fences.TILDES)))
+    return fences.replaced(text, blocks, lambda _block: "`…`")
+
+
 def _lines_with_values(text: str) -> list[str]:
     """The lines without blocks of code. One that ends with a colon is joined with the line below it."""
-    lines = "\n".join(filter(None, map(_plain, _FENCED.sub("`…`", text).splitlines())))
+    lines = "\n".join(filter(None, map(_plain, _without_blocks(text).splitlines())))
     return re.sub(r"(?<=[:：])\n", " ", lines).splitlines()
 
 
@@ -157,7 +164,7 @@ def _names_right_choice(line: str, question: QuizQuestion) -> bool:
 
 def _lines(text: str) -> list[str]:
     """The lines without their code. A label is joined with the line below it."""
-    lines = list(filter(None, map(_plain, CODE.sub("`…`", text).splitlines()))) or [""]
+    lines = list(filter(None, map(_plain, without_code(text).splitlines()))) or [""]
     return [
         f"{line.rstrip(':')}: {below}" if below and re.fullmatch(rf"(?i)\W*+{_ANSWER}:?", line) else line
         for line, below in zip(lines, [*lines[1:], ""], strict=True)

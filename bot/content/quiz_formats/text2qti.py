@@ -30,6 +30,7 @@ from bot.content.quiz_formats.typed_answers import parse_key, text_key
 from bot.core import phrases
 from bot.core.command import BadValue
 from bot.core.i18n import _
+from protos.shared import fences
 
 _MARK = re.compile(
     r"(?P<question>\d{1,4}\.(?=\s))"
@@ -188,9 +189,9 @@ def _parts(lines: Sequence[Line]) -> list[_Part]:
         elif line.text.startswith("%") or line.text.rstrip() == "COMMENT":
             parts.append(_Part("comment", "", [line]))
             end = "" if line.text.startswith("%") else "END_COMMENT"
-        elif program := re.match(r"(`{3,})\s*\{[^{}]*\.run\b", line.text):
+        elif marks := _program_fence(line):
             parts.append(_Part("program", "", [line]))
-            last, end = None, program[1]
+            last, end = None, marks
         elif last is not None and (line.text[0] in " \t" or _wraps(last, line)):
             last.lines.append(line)
         else:
@@ -200,6 +201,12 @@ def _parts(lines: Sequence[Line]) -> list[_Part]:
     if end == "END_COMMENT":
         parts[-1].kind = "unclosed"
     return parts
+
+
+def _program_fence(line: Line) -> str:
+    """The fence that opens a program which generates questions; empty for any other line."""
+    block = next(fences.blocks(line.text, [fences.BACKTICKS]), None)
+    return block.marks if block and not block.prefix and re.match(r"\s*\{[^{}]*\.run\b", block.info) else ""
 
 
 def _wraps(part: _Part, line: Line) -> bool:
@@ -272,7 +279,7 @@ def _has_its_notation(parts: Sequence[_Part], text: str) -> bool:
 
 
 def _is_title(part: _Part) -> bool:
-    return part.kind == "other" and not part.lines[0].text.lower().startswith(("type:", "```"))
+    return part.kind == "other" and not part.lines[0].text.lower().startswith(("type:", fences.BACKTICKS))
 
 
 def _feedback(question: _Question) -> list[_Part]:
@@ -283,7 +290,8 @@ def _feedback(question: _Question) -> list[_Part]:
 
 def refuse_feedback(text: str) -> None:
     """For a text that is read in another format. Raises BadValue for the first line that may be feedback."""
-    parts = _parts(lines_of("```".join(text.split("```")[::2])))
+    prose = fences.replaced(text, fences.typed_blocks(text), lambda block: block.marks)
+    parts = _parts(lines_of(prose))
     if line := next(_possible_feedback([part for part in parts if part.kind != "comment"]), None):
         raise BadValue(
             _(

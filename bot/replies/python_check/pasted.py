@@ -6,7 +6,8 @@ import keyword
 import re
 from dataclasses import dataclass
 
-_FENCED = re.compile(r"```(?:([\w+#-]*)[ ]*\n)?(.*?)```", re.DOTALL)
+from protos.shared import fences
+
 _PYTHON_TAGS = frozenset({"py", "python", "python3"})
 _STRING_OR_COMMENT = re.compile(r'''(?s:""".*?"""|\'\'\'.*?\'\'\')|"[^"\n]*"?|(?<!\w)[fr]?'[^'\n]*'?|#.*''')
 _ONLY_PYTHON = re.compile(
@@ -72,8 +73,8 @@ def find_python(message: str) -> Pasted | None:
     # Chat apps indent with non-breaking spaces.
     message = message.replace("\N{NO-BREAK SPACE}", " ")
     message, blocks = _BLOCK_IN_SENTENCE.subn(r"\g<code>\n", message)
-    if fenced := _FENCED.search(message):
-        tag, code = (fenced[1] or "").lower(), fenced[2]
+    if fenced := next(fences.closed(fences.typed_blocks(message)), None):
+        tag, code = fenced.info.lower(), fenced.body
     else:
         tag, code = "", _without_prose(message)
     lines = [line.strip() for line in bare_code(code if fenced else message).split("\n")]

@@ -13,6 +13,7 @@ from documents.formats import Format, format_of
 from documents.hidden.code import chunk_pictures, options_of
 from documents.hidden.conditions import is_sensitive
 from protos.limits import EMBEDDED_FILES_MAX
+from protos.shared import fences
 
 INCLUDE = "include"
 """The title of an image that stands for an include whose text is not at hand."""
@@ -20,9 +21,8 @@ UNSUPPORTED = "unsupported_include"
 """The title for an include of a template or of a part of a file, whose rest may be a solution."""
 INCLUDED_CHARACTERS_MAX = 2_000_000
 DEPTH_MAX = 8
-CODE_FENCE = "`" * 12
 
-_FENCE = re.compile(r"([ \t]*+)(`{3,}+(?!.*`)|~{3,}+|:{3,}+(?= ?\{[\w:-]+\}))[ \t]*+(?:\{([\w:-]+)\})?(.*)")
+_DIRECTIVE = re.compile(r"[ \t]*+\{([\w:-]+)\}")
 _LANGUAGE = re.compile(r"\s*+\{?\.?([a-zA-Z][\w+#-]{0,29})")
 _OPTION = re.compile(r"[ \t]*+:([\w-]+):(.*)")
 _INCLUDE = re.compile(r"\s*+(?:\{\{<|\{%-?)\s*+include(?:_relative)?\s++([^\s>%]++)([^>%]*+)(?:>\}\}|%\})\s*")
@@ -73,7 +73,7 @@ class Converter:
             return text
         return "\n".join(
             self._line(part, depth) if isinstance(part, str) else self._directive(part, depth)
-            for part in _parts(text_files.with_commonmark_fences(text))
+            for part in _parts(fences.for_commonmark(text))
         )
 
     def _line(self, line: str, depth: int) -> str:
@@ -143,7 +143,7 @@ def language_of(name: str) -> str:
 
 
 def fenced(code: str, language: str = "") -> str:
-    return f"{CODE_FENCE}{language}\n{code}\n{CODE_FENCE}" if code.strip() else ""
+    return fences.fenced(code, language) if code.strip() else ""
 
 
 def _with_figures_and_notes(line: str) -> str:
@@ -171,26 +171,29 @@ def _with_figures_and_notes(line: str) -> str:
 
 def _parts(text: str) -> Iterator[str | _Fenced]:
     """The fenced blocks, and each line between them."""
-    lines = iter(text.split("\n"))
-    for line in lines:
-        fence = _FENCE.fullmatch(line)
-        if fence is None:
-            yield line
-            continue
-        indent, marks, name, argument = fence.groups("")
-        written, options = [line], {}
-        body: list[str] = []
-        for inner in lines:
-            written.append(inner)
-            if inner.strip().startswith(marks) and not inner.strip().strip(marks[0]):
-                break
-            if name and not body and (option := _OPTION.fullmatch(inner)):
-                options[option[1]] = option[2].strip()
-            else:
-                body.append(inner.removeprefix(indent))
-        if name and body[:1] == ["---"] and "---" in body[1:]:
-            end = body.index("---", 1)
-            settings = (each.partition(":") for each in body[1:end])
-            options |= {key.strip(): value.strip() for key, _colon, value in settings}
-            body = body[end + 1 :]
-        yield _Fenced("\n".join(written), name, argument.strip(), options, "\n".join(body).strip("\n"))
+    done = 0
+    for block in fences.blocks(text, fences.WITH_DIRECTIVES):
+        if ">" not in block.prefix:  # a converted block would leave its quote
+            yield from text[done : block.start].split("\n")[:-1]
+            yield _with_options(block, text[block.start : block.end])
+            done = block.end + 1
+    if done <= len(text):
+        yield from text[done:].split("\n")
+
+
+def _with_options(block: fences.Fenced, written: str) -> _Fenced:
+    directive = None if block.prefix.strip() else _DIRECTIVE.match(block.info)
+    name, argument = (directive[1], block.info[directive.end() :]) if directive else ("", block.info)
+    options = {}
+    body: list[str] = []
+    for line in block.body.split("\n"):
+        if name and not body and (option := _OPTION.fullmatch(line)):
+            options[option[1]] = option[2].strip()
+        else:
+            body.append(line.removeprefix(block.prefix))
+    if name and body[:1] == ["---"] and "---" in body[1:]:
+        end = body.index("---", 1)
+        settings = (each.partition(":") for each in body[1:end])
+        options |= {key.strip(): value.strip() for key, _colon, value in settings}
+        body = body[end + 1 :]
+    return _Fenced(written, name, argument.strip(), options, "\n".join(body).strip("\n"))

@@ -22,8 +22,11 @@ from documents.hidden.css import sheets_in
 from documents.hidden.findings import Findings, Part
 from documents.hidden.markers import is_placeholder
 from documents.hidden.markup import filter_markdown, without_examples
+from protos.shared import fences
 
-_OTTER_BORDER = re.compile(r"\s*(?:```otter\s+)?# ?(BEGIN|END) (QUESTION|SOLUTION|TESTS|PROMPT)\b", re.I)
+_OTTER_BORDER = re.compile(
+    rf"\s*(?:{fences.BACKTICKS}otter\s+)?# ?(BEGIN|END) (QUESTION|SOLUTION|TESTS|PROMPT)\b", re.I
+)
 _OTTER_ANSWER = re.compile(r"\s*(?:\*\*|<strong>)SOLUTION:?(?:\*\*|</strong>)")
 _OTTER_EXPORT = re.compile(r"<!-- ((?:BEGIN|END) QUESTION) -->")
 """Students need these comments to export their answers."""
