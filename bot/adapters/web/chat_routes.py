@@ -78,7 +78,7 @@ class ChatRoutes:
         self._wrong_passwords = Rate(limits.WRONG_PASSWORDS_MAX, adapter.clock)
         self._wrong_for_user = Rate(limits.WRONG_PASSWORDS_FOR_USER_MAX, adapter.clock)
         self._to_repeat = RecentValues[tuple[int, float]](adapter.clock)
-        """By chat: the hash and the time of a message that the page has to repeat."""
+        """The hash and the time of a message that the page has to repeat."""
         self._outages = RecentValues[tuple[float, float]](adapter.clock)
         """By chat: from when until when the nodes last gave no answer to its fields."""
 
@@ -243,6 +243,8 @@ class ChatRoutes:
                 else:  # an earlier request has brought the message, and may still wait for the disk
                     await self._store.sync()
         except TimeoutError:
+            if "line" in body and not body.get("files"):  # an answer can wait behind a large hand-in
+                self._keep_time(chat, body, sent_at)
             return json_response({}, 202)
         state, line = self._store.load(chat), Incoming(self._adapter.name, chat, request_id)
         self._refuse_copy(request, state, request_id)
@@ -254,15 +256,17 @@ class ChatRoutes:
         """Raises Refusal after this process has hung: the user may have gone on elsewhere, and an old draft
         must not replace their newer work. The page repeats the message, which keeps its time."""
         now, age = self._adapter.clock(), self._adapter.arrivals.age_seconds()
-        content, earlier = (
-            hash(json.dumps({**body, "waitedMs": 0, "wasOffline": 0})),
-            self._to_repeat.pop(chat, None),
-        )
+        key, content = _repetition(chat, body)
+        earlier = self._to_repeat.pop(key, None)
         sent_at = earlier[1] if earlier and earlier[0] == content else now - age
         if age > GIVEN_UP_SECONDS:
-            self._to_repeat[chat] = (content, sent_at)
+            self._keep_time(chat, body, sent_at)
             raise limits.too_busy()
         return sent_at
+
+    def _keep_time(self, chat: str, body: Json, sent_at: float) -> None:
+        key, content = _repetition(chat, body)
+        self._to_repeat[key] = (content, sent_at)
 
     def _note_outage(self, chat: str, sent_at: float, task: asyncio.Task[Json | None]) -> None:
         """The nodes can take longer to fail than the page's request waits."""
@@ -411,6 +415,13 @@ def _count(rate: Rate, address: str) -> None:
         text = _("Too many requests from your network. Please try again in {span}.", span=duration(seconds))
         raise Refusal(429, text)
     rate.count(address)
+
+
+def _repetition(chat: str, body: Json) -> tuple[str, int]:
+    """Returns the key and the hash by which a repeated request is known. A page can repeat one message and
+    one field at a time."""
+    is_field = "line" in body and not body.get("files")
+    return f"{chat} {is_field}", hash(json.dumps({**body, "waitedMs": 0, "wasOffline": 0}, sort_keys=True))
 
 
 def _typed_at(body: Json, sent_at: float) -> float:

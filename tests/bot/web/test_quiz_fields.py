@@ -110,6 +110,30 @@ async def test_an_answer_is_dated_back_by_the_wait_that_the_server_can_believe(r
     assert made[-1] >= made[0] + 65, "an earlier outage gives no time"
 
 
+async def test_an_answer_keeps_its_time_behind_a_slow_message(room, monkeypatch) -> None:
+    ada, page = await opened(room)
+    adapter, answer, made = room.served.adapter, QuizCalls.answer_quiz, []
+
+    async def note_time(*arguments: object, **options: object) -> object:
+        made.append(MADE_AT.get())
+        return await answer(*arguments, **options)
+
+    monkeypatch.setattr(QuizCalls, "answer_quiz", note_time)
+    (chat,) = (each for each in adapter.store.chats() if adapter.store.username(each) == "ada")
+    slow = {"id": "s" * 16, "owner": ada.chat["owner"], "text": "/whoami"}
+    attempts_ended = []
+    async with adapter.engine.turn(chat):
+        with monkeypatch.context() as patch:
+            patch.setattr(chat_routes, "ANSWER_SECONDS", 0.01)
+            for _attempt in range(2):
+                assert (await ada.request("POST", "api/messages", json=slow))["status"] == 202
+                with pytest.raises(KeyError, match="result"):
+                    await send(ada, page, 0, "field=one a", id="a" * 16)
+                attempts_ended.append(time.time())
+    assert not (await send(ada, page, 0, "field=one a", id="a" * 16, wasOffline=True))["refusal"]
+    assert made[0] <= attempts_ended[0]
+
+
 async def test_a_quiz_that_has_changed_is_not_handed_in_unseen(room) -> None:
     ada, page = await opened(room)
     revision = (await send(ada, page, 0, "field=one a"))["answer"]["revision"]

@@ -1,0 +1,113 @@
+"""Actions, messages and fields in the page's one queue."""
+
+from __future__ import annotations
+
+import pytest
+from playwright.async_api import Route, expect
+
+from tests.bot.web.browser.conftest import Site
+from tests.bot.web.browser.tabs import PHONE, Tab
+from tests.bot.web.sample_actions import add_samples
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+ACTION = "api/actions/sample_announce"
+_IS_STORED = """async ([text, hasFailed]) => {
+  const load = (name) => import(new URL(`static/${name}.js`, location));
+  const names = ["chat", "closed_tabs", "encryption"];
+  const [{ chat }, { copies, TAB }, { decryptJson }] = await Promise.all(names.map(load));
+  for (const end = Date.now() + 60000; Date.now() < end; await new Promise((go) => setTimeout(go, 10))) {
+    const copy = copies().find(({ name }) => name === TAB);
+    const { actions = [] } = (await decryptJson(chat.state, copy?.encrypted).catch(() => null)) ?? {};
+    if (actions.some(({ data, failure }) => data.text === text && !!failure === hasFailed)) return true;
+  }
+}"""
+_ANNOUNCE = """async ([text, options]) =>
+  void (await import(new URL("static/actions.js", location))).act("sample_announce", { text }, options)"""
+
+
+async def instructor(site: Site) -> Tab:
+    """Her actions do not reach the server."""
+    add_samples(site.served.adapter.registry)
+    tab = await site.open("grace", **PHONE)
+    tab.failures_allowed = "ERR_|40"
+    tab.page.on("dialog", lambda dialog: dialog.accept())
+    await tab.page.route(tab.url + ACTION, lambda route: route.abort())
+    return tab
+
+
+async def until_stored(tab: Tab, text: str, *, has_failed: bool = False) -> None:
+    assert await tab.page.evaluate(_IS_STORED, [text, has_failed])
+
+
+async def announce(tab: Tab, text: str, **options: str) -> None:
+    await tab.page.evaluate(_ANNOUNCE, [text, options])
+    await until_stored(tab, text)
+
+
+async def connect(tab: Tab) -> None:
+    await tab.page.route(tab.url + ACTION, lambda route: route.continue_())
+    await tab.page.evaluate("dispatchEvent(new Event('online'))")
+
+
+async def announced(site: Site) -> list[str]:
+    found = await site.client.as_user(site.classroom.open_session("alan")).announcements()
+    return [each.text for each in sorted(found, key=lambda each: each.id)]
+
+
+async def test_actions_outlive_a_reload_once_and_in_order_and_a_failure_stays_until_it_is_seen(site) -> None:
+    async def lose_response(route: Route) -> None:
+        await route.fetch()
+        await route.abort()
+
+    tab = await instructor(site)
+    await tab.intercept(ACTION, lose_response)
+    async with tab.page.expect_event("requestfailed", lambda request: request.url.endswith(ACTION)):
+        await announce(tab, "First words")
+    await announce(tab, "", chain="one", label="Empty news")
+    await announce(tab, "Dependent words", chain="one")
+    await announce(tab, "Last words")
+    assert " words" not in await tab.page.evaluate("JSON.stringify([localStorage, sessionStorage])")
+    await tab.page.reload()
+    await until_stored(tab, "Last words")
+    await tab.send("/announcements")
+    await connect(tab)
+    await tab.shows("Last words")
+    assert await announced(site) == ["First words", "Last words"]
+
+    await until_stored(tab, "", has_failed=True)
+    await tab.page.reload()
+    failure = tab.page.locator(".banner", has_text="Empty news")
+    await expect(failure).to_contain_text("must not be empty")
+    await tab.check_screen("failed-action")
+    await failure.get_by_role("button", name="Discard").click()
+    await expect(failure).to_have_count(0)
+
+
+async def test_the_action_of_an_ended_session_waits_for_the_same_account(site) -> None:
+    tab = await instructor(site)
+    await announce(tab, "By Grace")
+    store = site.served.adapter.store
+    (state,) = map(store.load, store.chats())
+    await site.client.as_user(state.token).logout()
+    await connect(tab)
+    await expect(tab.page.locator(".titles")).to_contain_text("Not signed in")
+    await tab.sign_in("alan")
+    await tab.say("/announcements", "no announcements")
+    async with tab.page.expect_response(tab.url + ACTION):
+        await tab.sign_in("grace")
+    assert await announced(site) == ["By Grace"]
+
+
+async def test_an_answer_passes_a_message_that_waits_for_its_upload(site) -> None:
+    grace = await site.other("grace")
+    await grace.say("/newquiz Raft +7d", files=[await grace.upload("q.txt", b"Which?\n- one\n* two")])
+    await grace.press("Confirm")
+    ada = await site.open("ada")
+    quiz = await ada.say("/quiz Raft", "Question 1")
+    uploads = await ada.hold("api/uploads?*")
+    await ada.attach("film.txt", b"Long")
+    await ada.send("/submit")
+    await uploads.get()
+    await quiz.get_by_label("two").check()
+    await expect(quiz.locator(".quiz-saved")).to_be_visible()
