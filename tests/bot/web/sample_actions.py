@@ -61,6 +61,8 @@ def add_samples(registry: Registry) -> None:
 
 
 _WORDS = ("1", *(f"{letter}1" for letter in "ASMQRNDC"), "ada", "UTC", "a" * 64, "")
+_KNOWN = {"submissionId": "S1", "assignmentId": "A1", "item": "A1", "part": "", "criterion": ""}
+"""With these fields, a request reaches an item of the course."""
 _NEVER_VALID = (1.5, 2**64, "\x00", "\ud800", "x" * (LINE_CHARACTERS_MAX + 1), {"unknown": 1})
 _EXTREMES = (None, True, -1, 0, 2**31 - 1, "", " ", "²", "9" * 30, "x" * LINE_CHARACTERS_MAX, [])
 
@@ -83,7 +85,12 @@ def example_of(kind: Any) -> Any:
     if origin is tuple:
         return [example_of(args[0])]
     if is_dataclass(kind):
-        return {name: example_of(each.type) for name, each in fields_of(kind).items()}
+        return {
+            name: _KNOWN[name]
+            if name in _KNOWN and is_valid(each.type, _KNOWN[name])
+            else example_of(each.type)
+            for name, each in fields_of(kind).items()
+        }
     return next(iter(kind)).value if issubclass(kind, Enum) else {str: "1", bool: False}.get(kind, 1)
 
 

@@ -1,15 +1,30 @@
-"""The structure of the page's modules."""
+"""The structure and the types of the page's modules."""
 
 from __future__ import annotations
 
+import json
 import re
+import shutil
+import subprocess
+import sys
+from collections.abc import Sequence
+from dataclasses import dataclass, make_dataclass
 from graphlib import CycleError, TopologicalSorter
 from pathlib import Path
+from types import ModuleType
 
 import pytest
 
 from bot.adapters.web.texts import PAGE
+from bot.chat import Chat
+from bot.commands.routing import Router, actions
+from bot.commands.topics import TOPICS
+from bot.core.actions import Nothing
+from bot.core.command import SIGNED_IN
+from bot.tools.generate_actions import TYPES_FILE, page_types
+from tests.bot.web.browser.tabs import require
 
+ROOT = Path(__file__).parents[3]
 _TYPES = re.compile(r"/\*\*.*?\*/", re.DOTALL)
 _IMPORT = re.compile(r'\b(?:from |import |import\(\s*)"(\.[^"]+)"')
 
@@ -33,3 +48,34 @@ def test_each_kind_of_import_can_close_a_circle(tmp_path, line):
     (tmp_path / "b.js").write_text(line)
     with pytest.raises(CycleError):
         check_imports(tmp_path)
+
+
+@pytest.mark.slow
+def test_the_worked_example_passes_the_type_check_and_a_wrong_name_fails_it(tmp_path, monkeypatch):
+    compiler = ROOT / ".ci/page/node_modules/.bin/tsc"
+    require(compiler.exists() and shutil.which("node"), "TypeScript is missing. Run `npm ci` in .ci/page.")
+    example = (ROOT / "CONTRIBUTING.md").read_text("utf-8").partition("### From the contract to the page")[2]
+    python, script = re.findall(r"```\w+\n(.*?)```", example, re.DOTALL)[:2]
+    tip = make_dataclass("Tip", [(re.search(r"uint32 (\w+)", example)[1], int)])
+    module, router = ModuleType("tips"), Router(TOPICS[0])
+    monkeypatch.setitem(sys.modules, "tips", module)
+    vars(module).update(dataclass=dataclass, Sequence=Sequence, Chat=Chat, Nothing=Nothing)
+    vars(module).update(Tip=tip, router=router, SIGNED_IN=SIGNED_IN)
+    exec(python, vars(module))
+
+    page = shutil.copytree(PAGE, tmp_path / "page")
+    (page / TYPES_FILE.name).write_text(page_types([*actions().values(), *router.actions]), "utf-8")
+    wrong = {
+        "field.js": script.replace("readingMinutes", "minutes"),
+        "data.js": script.replace("{})", "{ week: 1 })"),
+        "name.js": script.replace('"tips"', '"hints"'),
+    }
+    for name, text in {"tips.js": script, **wrong}.items():
+        (page / name).write_text(text)
+    settings = {"extends": str(ROOT / ".ci/page/tsconfig.json"), "include": ["tips.js", *wrong]}
+    (page / "tsconfig.json").write_text(json.dumps(settings))
+    checked = subprocess.run(
+        [compiler, "--skipLibCheck"], cwd=page, capture_output=True, text=True, timeout=120, check=False
+    )
+    assert set(re.findall(r"^(\S+)\(\d", checked.stdout, re.MULTILINE)) == set(wrong), checked.stdout
+    assert "'minutes' does not exist on type 'Tip'" in checked.stdout

@@ -13,16 +13,17 @@ import { html } from "./ui.js";
  */
 export const reopeners = new Map();
 
+/** Shows one at a time, so that the page keeps its room. */
 export function FailedActions() {
   const failed = useStore(actions).items.filter(({ failure }) => failure);
-  return failed.map((item) => {
-    const reason = item.failure?.refusal ?? _("It needs your confirmation. Please do it again.");
-    const reopen = reopeners.get(item.name);
-    return html`
-      <p class="banner" key=${item.id}>
-        ${item.label && html`<strong>${item.label}</strong>`} ${_("Not saved: {reason}", { reason })}${" "}
-        ${reopen && html`<button type="button" class="button" onClick=${() => reopen(item)}>${_("Open")}</button>`}${" "}
-        <button type="button" class="button" onClick=${() => dismiss(item)}>${_("Discard")}</button>
-      </p>`;
-  });
+  const item = failed.find(({ label }) => label) ?? failed[0];
+  if (!item) return null;
+  const reason = item.failure?.refusal ?? _("It needs your confirmation. Please do it again.");
+  const reopen = reopeners.get(item.name);
+  return html`
+    <p class="banner" key=${item.id}>
+      ${item.label && html`<strong>${item.label}</strong><br />`}${_("Not saved: {reason}", { reason })}${" "}
+      ${reopen && html`<button type="button" class="button" onClick=${() => reopen(item)}>${_("Open")}</button>`}${" "}
+      <button type="button" class="button" onClick=${() => dismiss(item)}>${_("Discard")}</button>
+    </p>`;
 }
