@@ -1,14 +1,21 @@
-"""How long a grader waits for the next piece: `python -m bench.desk [--scans 200] [--seconds 6]`.
+"""How long a grader waits for the next piece: `python -m bench.desk [--scans 200] [--against CHECKOUT]`.
 
 Four graders work at the desk in Chromium, on three nodes and the web chat. Each scrolls through a scan of
 five pages, gives two known deductions and saves, with three keys in a row. The time is from the last key
 until the first page of the next scan is drawn. A second round, on a new cluster, loads nothing ahead.
+
+With --against, the second round is that of a CHECKOUT of 0.6.0 or later, installed in its `.venv`. It runs
+this file with its own nodes and page, so the imports below must exist there too.
 """
 
 from __future__ import annotations
 
 import argparse
 import asyncio
+import json
+import os
+import subprocess
+import tempfile
 from collections.abc import Sequence
 from datetime import UTC, datetime, timedelta
 from io import BytesIO
@@ -42,15 +49,22 @@ TIME_NEXT_PIECE = """() => { window.waited = new Promise((resolve) => {
     addEventListener("keydown", async function onKey({ key, timeStamp }) {
         if (key !== "Enter") return;
         removeEventListener("keydown", onKey);
-        while (!document.querySelector(firstPage)?.complete) {
-            if (document.querySelector(".desk-end, .desk-problem")) return resolve(null);
+        let drawn, waited;
+        while (!drawn?.isConnected) {
+            while (!(drawn = document.querySelector(firstPage))?.complete) {
+                if (document.querySelector(".desk-end, .desk-problem")) return resolve(null);
+                await new Promise(requestAnimationFrame);
+            }
             await new Promise(requestAnimationFrame);
+            waited = performance.now() - timeStamp;
+            while (document.querySelector("[data-saving]")) await new Promise(requestAnimationFrame);
         }
-        await new Promise(requestAnimationFrame);
-        resolve(performance.now() - timeStamp);
+        document.querySelector("dialog[open]")?.close();
+        resolve(waited);
     });
 }) }"""
-"""The frame that has the picture is drawn when the one after it begins."""
+"""The frame that has the picture is drawn when the one after it begins. A scan counts only if it is still
+there when the save is confirmed, since a colleague can have taken it."""
 HIDE_NEXT_PIECE = """{
     const parse = JSON.parse;
     JSON.parse = (text) => parse(text.replace(/"nextSubmission": ?"\\w+"/g, '"nextSubmission":""'));
@@ -169,14 +183,53 @@ async def one_round(
     return [each for of_grader in waits for each in of_grader]
 
 
+def round_in(checkout: Path, folder: Path, graders: int, seconds: float) -> list[float]:
+    options = f"--scans-in={folder}", f"--graders={graders}", f"--seconds={seconds}"
+    printed = subprocess.check_output(
+        [checkout / ".venv/bin/python", "-P", __file__, *options],
+        cwd=checkout,
+        env=os.environ | {"PYTHONPATH": str(checkout)},
+    )
+    return list(json.loads(printed.splitlines()[-1]))
+
+
+def compare(scans: Sequence[bytes], checkout: Path, turns: int, graders: int, seconds: float) -> None:
+    own, other = list[float](), list[float]()
+    with tempfile.TemporaryDirectory() as folder:
+        for number, content in enumerate(scans):
+            Path(folder, f"{number:05}.pdf").write_bytes(content)
+        for _ in range(turns):
+            own += asyncio.run(one_round(scans, graders, seconds, loads_ahead=True))
+            other += round_in(checkout.resolve(), Path(folder), graders, seconds)
+    report("this checkout", own)
+    report(str(checkout), other)
+    median, most = (percentile(own, each) / percentile(other, each) for each in (50, 95))
+    print(f"ratio: median {median:.2f}, 95 % {most:.2f}")
+
+
+def report(name: str, waits: Sequence[float]) -> None:
+    print(
+        f"{name}: {len(waits)} waits, median {percentile(waits, 50):.0f} ms, "
+        f"95 % {percentile(waits, 95):.0f} ms, at most {max(waits):.0f} ms",
+        flush=True,
+    )
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--scans", type=int, default=200)
     parser.add_argument("--graders", type=int, default=4)
     parser.add_argument("--seconds", type=float, default=6, help="the mean time on each piece")
+    parser.add_argument("--against", type=Path, metavar="CHECKOUT")
+    parser.add_argument("--turns", type=int, default=2, help="with --against: the rounds of each, in turn")
+    parser.add_argument("--scans-in", type=Path, help=argparse.SUPPRESS)
     given = parser.parse_args()
     if not BROWSER:
         raise SystemExit(MISSING)
+    if given.scans_in:
+        scans = [each.read_bytes() for each in sorted(given.scans_in.iterdir())]
+        print(json.dumps(asyncio.run(one_round(scans, given.graders, given.seconds, loads_ahead=True))))
+        return
     if given.scans <= given.graders:
         parser.error("There must be more scans than graders.")
     scans = [scan(Random(number)) for number in range(given.scans)]
@@ -185,13 +238,12 @@ def main() -> None:
         f"{sum(map(len, scans)) / len(scans) / 1e6:.1f} MB each; {given.graders} graders, "
         f"{given.seconds / 2:g} to {given.seconds * 1.5:g} s on a piece, {KEY_GAP_MS} ms between keys"
     )
+    if given.against:
+        compare(scans, given.against, given.turns, given.graders, given.seconds)
+        return
     for name, loads_ahead in (("loaded ahead", True), ("not loaded ahead", False)):
         waits = asyncio.run(one_round(scans, given.graders, given.seconds, loads_ahead=loads_ahead))
-        print(
-            f"{name}: {len(waits)} waits, median {percentile(waits, 50):.0f} ms, "
-            f"95 % {percentile(waits, 95):.0f} ms, at most {max(waits):.0f} ms",
-            flush=True,
-        )
+        report(name, waits)
         if loads_ahead:
             print(target("95 % in ms", percentile(waits, 95), VISIBLE_MS_MAX))
 

@@ -69,8 +69,8 @@ def part_name(number: int, assignment: Assignment) -> str:
 
 
 def part_number(name: str, assignment: Assignment) -> int:
-    if name and assignment.questions:
-        return int(name.removeprefix(_ESSAY))
+    if assignment.questions and (essay := re.fullmatch(rf"{_ESSAY}([0-9]{{1,4}})", name)):
+        return int(essay[1])
     names = ["", *(line.criterion for line in assignment.rules.rubric)]
     if name not in names:
         raise BadValue(_("The rubric has just changed. Please open the work again."))

@@ -112,14 +112,14 @@ async def _present(chat: Chat, values: DeductionsArgs) -> Present | None:
 )
 async def deductions(chat: Chat, values: DeductionsArgs) -> Reply:
     if is_change(values):
-        return await _change(chat, values["assignment"], _prepared_change(values[PREPARED]))
+        return await change_everywhere(chat, values["assignment"], _prepared_change(values[PREPARED]))
     assignment = await find_assignment(chat, values["assignment"])
     if values["comment"]:
         return await _work_with(chat, assignment, await the_comment(chat, values), values["page"])
     return _comment_list(assignment, await chat.lms.comments(assignment.id), values["page"])
 
 
-async def _change(chat: Chat, assignment_id: str, change: CommentChange) -> Reply:
+async def change_everywhere(chat: Chat, assignment_id: str, change: CommentChange) -> Reply:
     receipt = await chat.lms.change_comment_everywhere(chat.request_id, change)
     if change.replacement:
         headline = _("Changed the comment: {comment}", comment=comment_line(change.replacement))

@@ -1,49 +1,54 @@
-"""Fills the block of the desk, and answers the lines that a desk sends."""
+"""Makes the state of the desk from the outcome of a step."""
 
 from __future__ import annotations
 
 import asyncio
-import secrets
-from collections.abc import Mapping, Sequence
 from contextlib import suppress
-from dataclasses import replace
 
 from bot import arguments
-from bot.arguments.places import place_word
+from bot.arguments.piece_scope import Scope, submission_in
 from bot.chat import Chat
-from bot.client import Assignment, LmsError, Mark, Piece, PiecePart
+from bot.client import Assignment, LmsError, Mark, Piece, PieceKey, PiecePart
 from bot.commands.grading_queue import piece_cards
 from bot.commands.grading_queue.desk_block import (
     Desk,
-    DeskChoice,
     DeskComment,
     DeskMessage,
     DeskPart,
     DeskPlace,
     DeskRegrade,
-    DeskResult,
     DeskWork,
 )
 from bot.commands.grading_queue.hidden_names import piece_label, place_label, shown_place
+from bot.commands.grading_queue.outcomes import NoPiece, ShownPiece
 from bot.commands.grading_queue.regrade_previews import released_scores
-from bot.commands.grading_queue.work import Work, marks_of, open_part, pile_button, previous_call
+from bot.commands.grading_queue.requests import Wording
+from bot.commands.grading_queue.work import Work, marks_of, open_part, previous_call
 from bot.content.autograder import runs
-from bot.core import phrases
-from bot.core.command import MAY_RELEASE
+from bot.core.command import MAY_RELEASE, BadValue
 from bot.core.context import using
 from bot.core.effects import CONSENT
-from bot.core.i18n import AnyText
-from bot.core.messages import Button, Reply
-from bot.core.prompts import SHOWN
-from bot.core.richtext import Content, lines, plain, quote, with_formulas
+from bot.core.richtext import lines, quote, with_formulas
 from bot.replies.mark_lines import amounts, comment_line, price, signed
 
 
-def is_from_desk(chat: Chat) -> bool:
-    return bool(chat.incoming.draws_blocks and chat.incoming.text and chat.incoming.pressed_on)
+async def desk_of(chat: Chat, outcome: ShownPiece | NoPiece) -> Desk:
+    if isinstance(outcome, ShownPiece):
+        return await _with_piece(chat, outcome.piece, outcome.work)
+    return Desk(
+        assignment=outcome.assignment.id,
+        title=outcome.title,
+        notes=lines(*outcome.notes),
+        progress="",
+        part=outcome.part,
+        hides_names=chat.hides_names,
+        previous_piece=_previous_piece(chat, outcome.assignment, None),
+        buttons=outcome.buttons,
+        work=None,
+    )
 
 
-async def with_piece(chat: Chat, piece: Piece, work: Work) -> Reply:
+async def _with_piece(chat: Chat, piece: Piece, work: Work) -> Desk:
     submission, assignment = work.submission, work.assignment
     title, known, notes, run, regrade = await asyncio.gather(
         piece_label(chat, submission, piece.submission_ids),
@@ -54,10 +59,9 @@ async def with_piece(chat: Chat, piece: Piece, work: Work) -> Reply:
     )
     chosen = {each.id: each for each in marks_of(piece)}
     marks = {each.id: Mark(id=each.id, comment=each) for each in known} | chosen
-    guard = f"read={len(regrade.messages)}" if regrade else f"once={secrets.randbits(64)}"
     shown = DeskWork(
         submission=submission.id,
-        call=work.call(),
+        piece=work.key,
         has_content=bool(submission.text or submission.files),
         earned=piece.earned,
         maximum=(open_part(piece) or assignment).maximum,
@@ -67,7 +71,6 @@ async def with_piece(chat: Chat, piece: Piece, work: Work) -> Reply:
         is_changed=piece.unsaved,
         is_excused=piece.excused,
         shown=str(piece.effects_digest),
-        save=f"save={phrases.plain_points(piece.earned)}:{SHOWN}={piece.effects_digest}:{guard}",
         comments=[
             _comment(chat, work, each, each.id in chosen) for each in sorted(marks.values(), key=_order)
         ],
@@ -76,64 +79,24 @@ async def with_piece(chat: Chat, piece: Piece, work: Work) -> Reply:
         next_submission=piece.next_submission_id,
     )
     notes += [*piece_cards.findings(chat, work, run), *await piece_cards.warnings(chat, piece, work)]
-    desk = replace(
-        _empty(chat, assignment, piece.part, title, notes, piece_cards.further_buttons(chat, piece, work)),
-        progress="" if regrade else piece_cards.progress(piece),
-        previous=previous_call(chat, assignment, work),
-        work=shown,
-    )
-    return _reply(chat, desk, assignment)
-
-
-def without_piece(
-    chat: Chat,
-    assignment: Assignment,
-    part: str,
-    title: str,
-    notes: Sequence[Content],
-    buttons: Sequence[Button],
-) -> Reply:
-    return _reply(chat, _empty(chat, assignment, part, title, notes, buttons), assignment)
-
-
-def _empty(
-    chat: Chat,
-    assignment: Assignment,
-    part: str,
-    title: str,
-    notes: Sequence[Content],
-    buttons: Sequence[Button],
-) -> Desk:
     return Desk(
         assignment=assignment.id,
         title=title,
         notes=lines(*notes),
-        progress="",
-        part=part,
+        progress="" if regrade else piece_cards.progress(piece),
+        part=piece.part,
         hides_names=chat.hides_names,
-        call=pile_button("", assignment, part).data,
-        previous=previous_call(chat, assignment, None),
-        buttons=buttons,
-        work=None,
+        previous_piece=_previous_piece(chat, assignment, work),
+        buttons=piece_cards.further_buttons(chat, piece, work),
+        work=shown,
     )
 
 
-def _reply(chat: Chat, desk: Desk, assignment: Assignment) -> Reply:
-    if is_from_desk(chat):
-        # Nobody reads this text. With it, the core need not ask the nodes for the assignment's title.
-        return Reply(plain(assignment.label), result=DeskResult(desk))
-    # The desk moves on without a message, so a line in the chat must not reach its first piece.
-    return Reply(lines(desk), next_message="")
-
-
-def refusal(why: AnyText, *, repeats: bool = False) -> Reply:
-    return Reply(plain(why), refused=True, result=DeskResult(repeats=repeats))
-
-
-def question(chat: Chat, text: str, labels: Mapping[str, str]) -> Reply:
-    """Each choice is the desk's line again, with the options that are the key of its label."""
-    choices = [DeskChoice(label, f"{chat.incoming.text} {options}") for options, label in labels.items()]
-    return Reply(plain(text), result=DeskResult(question=text, choices=choices))
+def _previous_piece(chat: Chat, assignment: Assignment, work: Work | None) -> PieceKey | None:
+    if call := previous_call(chat, assignment, work):
+        with suppress(BadValue):  # Its criterion can have left the rubric.
+            return Scope.in_call(call).key(submission_in(call), assignment)
+    return None
 
 
 def _order(mark: Mark) -> tuple[bool, int]:
@@ -143,20 +106,19 @@ def _order(mark: Mark) -> tuple[bool, int]:
 
 def _comment(chat: Chat, work: Work, mark: Mark, is_chosen: bool) -> DeskComment:
     comment, points, submission = mark.comment, amounts(mark.comment), work.submission
+    wording = Wording.of(comment)
     return DeskComment(
         id=mark.id,
         words=comment.text,
         content=quote(comment.text),
-        points=sum(amount for _criterion, amount in points),
-        criterion=points[0][0] if len(points) == 1 else "",
+        points=wording.points,
+        criterion=wording.criterion,
         price=signed(points[0][1]) if work.part and [*dict(points)] == [work.part] else price(comment),
         uses=comment.uses,
         is_chosen=is_chosen,
         only_here=not comment.id,
         places=[
-            DeskPlace(
-                shown_place(chat, submission, each), place_label(chat, submission, each), place_word(each)
-            )
+            DeskPlace(shown_place(chat, submission, each), place_label(chat, submission, each))
             for each in mark.places
         ],
     )
@@ -171,7 +133,7 @@ def _part(part: PiecePart, assignment: Assignment) -> DeskPart:
         grader=part.grader,
         question=with_formulas(part.question) if part.question else lines(),
         answer=quote(part.answer) if part.answer else lines(),
-        call="" if part.name == assignment.test_criterion else pile_button("", assignment, part.name).data,
+        is_filled_by_tests=part.name == assignment.test_criterion,
     )
 
 

@@ -1,12 +1,13 @@
-"""The state of the desk, at which a page shows a piece beside its card. `page/desk/block.d.ts` has the same
-types. Points are in hundredths, and a call has the form of a button's data."""
+"""The state of the desk, at which a page shows a piece beside its card. Points are in hundredths."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from bot.client import PieceKey
 from bot.client.values import MarkPlace
+from bot.commands.grading_queue.requests import WriteComment
 from bot.core.blocks import When
 from bot.core.messages import Button
 from bot.core.richtext import Block, Text, bold, lines
@@ -16,8 +17,6 @@ from bot.core.richtext import Block, Text, bold, lines
 class DeskPlace:
     place: MarkPlace
     label: str
-    at: str
-    """The place as the options `at` and `not_at` take it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,8 +46,7 @@ class DeskPart:
     grader: str
     question: Text
     answer: Text
-    call: str
-    """Begins to grade this part for the whole class. It is empty if the tests fill the part."""
+    is_filled_by_tests: bool
 
 
 @dataclass(frozen=True, slots=True)
@@ -72,8 +70,7 @@ class DeskRegrade:
 @dataclass(frozen=True, slots=True)
 class DeskWork:
     submission: str
-    call: str
-    """Each line about this piece begins with it. Alone, it reads the piece again."""
+    piece: PieceKey
     has_content: bool
     earned: int
     maximum: int
@@ -84,9 +81,7 @@ class DeskWork:
     """It has changes that are not saved yet."""
     is_excused: bool
     shown: str
-    """The value of the option `shown` with which a text replaces this feedback."""
-    save: str
-    """The options that save exactly this state."""
+    """The digest with which a request says that the grader has seen exactly this state."""
     comments: Sequence[DeskComment]
     parts: Sequence[DeskPart]
     regrade: DeskRegrade | None
@@ -101,10 +96,7 @@ class Desk(Block):
     progress: str
     part: str
     hides_names: bool
-    call: str
-    """Continues with the piece that the grader has, or with the next one."""
-    previous: str
-    """The call that opens the piece before this one, if there is one."""
+    previous_piece: PieceKey | None
     buttons: Sequence[Button]
     """Their replies are messages of the chat."""
     work: DeskWork | None
@@ -118,17 +110,13 @@ class Desk(Block):
 @dataclass(frozen=True, slots=True)
 class DeskChoice:
     label: str
-    line: str
+    request: WriteComment
 
 
 @dataclass(frozen=True, slots=True)
 class DeskResult:
-    """The Reply.result of a line that the desk has sent."""
-
     desk: Desk | None = None
-    """None if the desk stays as it is."""
+    """None with a question."""
     note: str = ""
     question: str = ""
     choices: Sequence[DeskChoice] = ()
-    repeats: bool = False
-    """The nodes did not answer, and the page sends the line again."""

@@ -10,7 +10,9 @@ from bot.chat import Chat
 from bot.client import Comment, GivenGrade, LmsError, PiecePart
 from bot.commands.grading_queue import marking, regrading, saving, unapplied_lines
 from bot.commands.grading_queue.hidden_names import piece_label
+from bot.commands.grading_queue.outcomes import Outcome
 from bot.commands.grading_queue.piece_cards import CHOSEN_CHARACTERS, chosen_lines, how_to_grade, way_back
+from bot.commands.grading_queue.requests import AdjustPoints, LeavePiece, SetFeedback
 from bot.commands.grading_queue.typed_lines import (
     Doubt,
     Meaning,
@@ -22,12 +24,12 @@ from bot.commands.grading_queue.typed_lines import (
 from bot.commands.grading_queue.work import COMMAND, Work, current_piece, open_part
 from bot.core import phrases
 from bot.core.answers import OLD_BUTTON
-from bot.core.command import BadValue, MayBeAnswer, Values
+from bot.core.command import BadValue, MayBeAnswer
 from bot.core.effects import CONSENT, EffectsChanged
 from bot.core.grader_words import asks_to_go_back, is_for_bot
 from bot.core.i18n import N_, _, words_in_all_languages
 from bot.core.messages import Reply
-from bot.core.prompts import SHOWN, may_be_unseen
+from bot.core.prompts import may_be_unseen
 from bot.core.richtext import plain
 from bot.replies import card
 from bot.replies.mark_lines import amounts
@@ -53,16 +55,28 @@ _WITH_POINTS = re.compile(r"[-−–+]? ?[\d.,½¼¾]")
 _HOW_TO_ANSWER = N_("Use a button, or begin with “answer:” to send this to the student.")
 
 
-async def handle_line(chat: Chat, values: Values, work: Work) -> Reply:
+@dataclass(frozen=True, slots=True)
+class TypedLine:
+    text: str
+    shown: str | None
+    """The digest of the card that it was typed for."""
+    criterion: str
+    meaning: str
+    """Instead of a text: the key of a meaning of the last line."""
+
+
+async def handle_line(chat: Chat, work: Work, line: TypedLine) -> Outcome | Reply:
     """Returns refusals as replies: after a BadValue, the core would look for another meaning of the line."""
     part = open_part(await current_piece(chat, work, "part")) if work.part else None
-    shown = unapplied_lines.shown_digest(chat, work) if values["meaning"] else values[SHOWN] or 0
+    shown = unapplied_lines.shown_digest(chat, work) if line.meaning else int(line.shown or 0)
     handler = _Handler(chat, work, part, shown)
-    chosen = handler.meaning_called(values["meaning"]) if values["meaning"] else None
+    chosen = handler.meaning_called(line.meaning) if line.meaning else None
     try:
         if chosen:
             return await handler.apply(chosen, unapplied_lines.unapplied_line(chat, work))
-        return await handler.order(values) or await handler.comment_or_grade(values)
+        return await handler.order(line.text, line.shown) or await handler.comment_or_grade(
+            line.text, line.criterion
+        )
     except MayBeAnswer:
         raise
     except BadValue as bad:
@@ -81,16 +95,18 @@ class _Handler:
     shown: int
     """The Piece.effects_digest of the card that the line was typed for."""
 
-    async def order(self, values: Values) -> Reply | None:
+    async def order(self, line: str, shown: str | None) -> Outcome | Reply | None:
         """Handles words that are meant for the bot. Returns None for any other line."""
-        chat, work, line = self.chat, self.work, values["text"]
+        chat, work = self.chat, self.work
         word = "".join(line.lower().strip(" .!").split())
         if word in _SKIP_WORDS | _STOP_WORDS:
-            return await saving.leave(chat, work, skip=word in _SKIP_WORDS)
+            return await saving.leave_piece(chat, work, LeavePiece(work.key, skips=word in _SKIP_WORDS))
         if found := self._keyword(_ADJUSTMENT, line):
-            return await marking.change(chat, {**values, "adjust": marking.signed_points(found[1])}, work)
+            return await marking.adjust_points(
+                chat, work, AdjustPoints(work.key, marking.signed_points(found[1]))
+            )
         if found := self._keyword(_FEEDBACK, line):
-            return await marking.change(chat, {**values, "feedback": found[1].strip()}, work)
+            return await marking.set_feedback(chat, work, SetFeedback(work.key, found[1].strip(), shown))
         if asks_to_go_back(line):
             return await way_back(chat, work)
         if is_for_bot(line):
@@ -115,8 +131,8 @@ class _Handler:
         reading = await reader.read(self.chat, line) if reader else None
         return reading is not None and reading.command == "deductions"
 
-    async def comment_or_grade(self, values: Values) -> Reply:
-        chat, work, line, incoming = self.chat, self.work, values["text"], self.chat.incoming
+    async def comment_or_grade(self, line: str, criterion: str) -> Outcome | Reply:
+        chat, work, incoming = self.chat, self.work, self.chat.incoming
         earlier = unapplied_lines.unapplied_line(chat, work)
         if chosen := self._for_criterion(self._doubt_about(earlier), line):
             return await self.apply(chosen, earlier)
@@ -129,7 +145,7 @@ class _Handler:
             if doubt and any(isinstance(each, GivenGrade) for each in doubt.meanings):
                 return await self._ask_with_piece(doubt, line)
         if isinstance(typed, Doubt):
-            if chosen := self._for_criterion(typed, values["criterion"] or ""):
+            if chosen := self._for_criterion(typed, criterion):
                 return await self.apply(chosen, line)
             if work.scope.is_regrade and not typed.about_criterion:
                 typed = replace(typed, question=f"{typed.question} {_HOW_TO_ANSWER}")
@@ -144,7 +160,7 @@ class _Handler:
             )
         return await self.apply(typed, line)
 
-    async def apply(self, meaning: Meaning, line: str) -> Reply:
+    async def apply(self, meaning: Meaning, line: str) -> Outcome | Reply:
         chat, work = self.chat, self.work
         if isinstance(meaning, Comment):
             return await marking.write_typed(chat, work, meaning, only_here=bool(_ONLY_HERE.match(line)))

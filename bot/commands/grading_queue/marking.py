@@ -11,27 +11,29 @@ from dataclasses import replace
 from bot import arguments
 from bot.arguments.places import IN_A_LINE, is_archive, parse_place
 from bot.chat import Chat
-from bot.client import Comment, Deduction, MarkPlace
-from bot.commands.grading_queue import desk
+from bot.client import Comment, MarkPlace
 from bot.commands.grading_queue.hidden_names import as_shown
-from bot.commands.grading_queue.new_comments import ONLY_HERE, NewComment, write
-from bot.commands.grading_queue.parts import part_called
+from bot.commands.grading_queue.new_comments import write
+from bot.commands.grading_queue.outcomes import Outcome, same_work
 from bot.commands.grading_queue.piece_cards import COMMENTS_SHOWN, describe
-from bot.commands.grading_queue.screens import show_change
-from bot.commands.grading_queue.work import Work
+from bot.commands.grading_queue.requests import (
+    PLACES_MAX,
+    AdjustPoints,
+    GiveComment,
+    PieceRequest,
+    SetFeedback,
+    TakeBackComment,
+    Wording,
+    WriteComment,
+)
+from bot.commands.grading_queue.work import Work, current_piece
 from bot.content.files.previews import by_path, own_work_in
 from bot.content.files.stored_content import stored_content
 from bot.core import phrases
-from bot.core.command import PREPARED, BadFiles, BadValue, Values
+from bot.core.command import BadFiles, BadValue
 from bot.core.i18n import _
-from bot.core.messages import Reply
-from bot.core.parser import quote
-from bot.core.prompts import SHOWN
 from bot.replies.mark_lines import amounts
 
-CHANGES = ("comment", "add", "remove", "forget", "adjust", "feedback", "clear")
-"""The options that `change` handles."""
-PLACES_MAX = 10
 _FIRST_PLACE = re.compile(rf"({IN_A_LINE})[\s:,;]*")
 
 
@@ -45,75 +47,87 @@ def signed_points(word: str) -> int:
     return 0
 
 
-async def change(chat: Chat, values: Values, work: Work) -> Reply:
-    lms, request_id, key = chat.lms, chat.request_id, work.key
-    if len(typed := (values["at"] or "").splitlines()) > PLACES_MAX:
+def bare(text: str) -> str:
+    """Returns the text for a comparison that ignores spaces and case."""
+    return "".join(text.casefold().split())
+
+
+def check_places(places: Sequence[object]) -> None:
+    if len(places) > PLACES_MAX:
         raise BadValue(_("Send at most {count} places at once.", count=PLACES_MAX))
-    places = [await _place(chat, work, each) for each in typed]
-    if values["comment"] and not values["add"]:
-        return await _write_from_options(chat, values, work, places)
-    if values["add"]:
-        edited = _comment_in(values, work) if values["comment"] else None
-        left = await _place(chat, work, values["not_at"]) if values["not_at"] else None
-        piece = await lms.put_mark(request_id, key, values["add"], edited, places, without=left)
-    elif values["remove"] and desk.is_from_desk(chat):
-        # No message has the words of a comment from the desk, so a slip would lose them.
-        piece = await lms.take_back(request_id, key, values["remove"])
-    elif values["remove"]:
-        piece = await lms.claim(request_id, key, remove=values["remove"])
-    elif values["forget"]:
-        piece = await lms.claim(request_id, key, forget=await _comment_with(chat, values["forget"], work))
-    elif values["adjust"] is not None:
-        piece = await lms.claim(request_id, key, adjustment=values["adjust"])
-    elif values["clear"] == "changes":
-        piece = await lms.claim(request_id, key, discard=True)
-    else:
-        piece = await lms.claim(
-            request_id, key, own_feedback=values["feedback"] or "", shown_digest=values[SHOWN]
-        )
-    return await show_change(chat, piece, work, values["page"] or 1)
 
 
-def _comment_in(values: Values, work: Work) -> Comment:
-    criterion, points = work.part, values["points"] or 0
-    if values["criterion"] and not (criterion := part_called(values["criterion"], work.assignment)):
-        raise BadValue(phrases.not_a_choice(values["criterion"]))
-    amount = (Deduction(criterion=criterion, amount=abs(points)),)
-    return Comment(
-        text=values["comment"], deductions=amount if points < 0 else (), bonuses=amount if points > 0 else ()
+async def give_comment(chat: Chat, work: Work, request: GiveComment) -> Outcome:
+    check_places(request.places)
+    edited = request.wording.comment if request.wording else None
+    piece = await chat.lms.put_mark(
+        chat.request_id, work.key, request.id, edited, request.places, without=request.removed_place
     )
+    return same_work(piece, work)
 
 
-async def _write_from_options(chat: Chat, values: Values, work: Work, places: Sequence[MarkPlace]) -> Reply:
-    comment, decision = _comment_in(values, work), values.get(PREPARED) or values["same"] or ""
-    if comment.deductions and not comment.deductions[0].criterion:
-        rubric, amount = work.assignment.rules.rubric, comment.deductions[0].amount
-        if names := [line.criterion for line in rubric if amount <= 100 * line.points]:
-            if len(rubric) > 1 and desk.is_from_desk(chat):
-                return desk.question(
-                    chat, _("Which criterion?"), {f"criterion={quote(each)}": each for each in names}
-                )
-            if len(rubric) > 1:
-                raise BadValue(_("A deduction is from one of these: {criteria}.", criteria=", ".join(names)))
-            comment = _comment_in({**values, "criterion": names[0]}, work)
-    decision = ONLY_HERE if values["only_here"] else decision
-    return await write(chat, work, NewComment(comment, places, decision, values[SHOWN] or 0))
+async def take_back_comment(chat: Chat, work: Work, request: TakeBackComment) -> Outcome:
+    if request.stays_offered:
+        return same_work(await chat.lms.take_back(chat.request_id, work.key, request.id), work)
+    return same_work(await chat.lms.claim(chat.request_id, work.key, remove=request.id), work)
 
 
-async def write_typed(chat: Chat, work: Work, comment: Comment, *, only_here: bool = False) -> Reply:
+async def forget_comment(chat: Chat, work: Work, words: str) -> Outcome:
+    comment_id = await _comment_with(chat, words, work)
+    return same_work(await chat.lms.claim(chat.request_id, work.key, forget=comment_id), work)
+
+
+async def adjust_points(chat: Chat, work: Work, request: AdjustPoints) -> Outcome:
+    points = request.points
+    if request.is_total:
+        piece = await current_piece(chat, work)
+        points += piece.adjustment - piece.earned
+    return same_work(await chat.lms.claim(chat.request_id, work.key, adjustment=points), work)
+
+
+async def set_feedback(chat: Chat, work: Work, request: SetFeedback) -> Outcome:
+    shown = int(request.shown) if request.shown else None
+    if request.replaces:
+        piece = await current_piece(chat, work)
+        is_seen = bare(piece.own_feedback) in map(bare, (request.words, *request.replaces))
+        shown = piece.effects_digest if is_seen else 0
+    piece = await chat.lms.claim(chat.request_id, work.key, own_feedback=request.words, shown_digest=shown)
+    return same_work(piece, work)
+
+
+async def discard_changes(chat: Chat, work: Work, request: PieceRequest) -> Outcome:
+    return same_work(await chat.lms.claim(chat.request_id, work.key, discard=True), work)
+
+
+async def write_comment(chat: Chat, work: Work, request: WriteComment) -> Outcome:
+    check_places(request.places)
+    wording, rubric = request.wording, work.assignment.rules.rubric
+    criterion = wording.criterion or work.part
+    names = [line.criterion for line in rubric if 0 < -wording.points <= 100 * line.points]
+    if names and not criterion:
+        if len(rubric) > 1:
+            raise BadValue(_("A deduction is from one of these: {criteria}.", criteria=", ".join(names)))
+        criterion = names[0]
+    return await write(chat, work, replace(request, wording=replace(wording, criterion=criterion)))
+
+
+async def write_typed(chat: Chat, work: Work, comment: Comment, *, only_here: bool = False) -> Outcome:
     """The places at the start of the words become those of the mark. If the work has no such place, they
     stay in the words."""
     # Without points, words below a regrade request are about that student.
     only_here = only_here or (work.scope.is_regrade and not amounts(comment))
-    text, places, decision = comment.text, list[MarkPlace](), ONLY_HERE if only_here else ""
+    text, places = comment.text, list[MarkPlace]()
     with suppress(BadValue):
         while len(places) < PLACES_MAX and (found := _FIRST_PLACE.match(text)) and text[found.end() :]:
-            places.append(await _place(chat, work, found[1]))
+            places.append(await place_called(chat, work, found[1]))
             text = text[found.end() :]
-    return await write(chat, work, NewComment(replace(comment, text=text), places, decision))
+    wording = replace(Wording.of(comment), words=text)
+    return await write(
+        chat, work, WriteComment(work.key, wording, tuple(places), "here" if only_here else None)
+    )
 
 
-async def _place(chat: Chat, work: Work, words: str) -> MarkPlace:
+async def place_called(chat: Chat, work: Work, words: str) -> MarkPlace:
     """Archives are downloaded only if no file has the name. Raises BadValue."""
     submission = as_shown(chat, work.submission)
     with suppress(BadValue):

@@ -1,55 +1,65 @@
-"""Gives a piece a new comment, and asks first if its words are already saved with other points."""
+"""Adds a comment to those of the assignment, or changes one in all grades."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Sequence
+from dataclasses import replace
 
-from bot.arguments.places import place_word
 from bot.chat import Chat
-from bot.client import Comment, CommentChange, MarkPlace
-from bot.commands.grading_queue import desk, unapplied_lines
+from bot.client import Comment, CommentChange, LmsError
+from bot.commands.grading.comments import change_everywhere
+from bot.commands.grading_queue.outcomes import GONE, Outcome, PriceQuestion, lost_work, same_work
 from bot.commands.grading_queue.piece_cards import offered_comments
-from bot.commands.grading_queue.screens import show_change
-from bot.commands.grading_queue.work import Work
+from bot.commands.grading_queue.requests import Decision, DeleteComment, RewordComment, Wording, WriteComment
+from bot.commands.grading_queue.work import Work, current_piece
 from bot.core import phrases
 from bot.core.cards import EFFECTS_SHOWN
 from bot.core.command import BadValue
 from bot.core.context import using
 from bot.core.effects import CONSENT, Consent, EffectsChanged, Preview, collecting_previews
 from bot.core.i18n import _, ngettext
-from bot.core.messages import Reply
-from bot.core.prompts import SHOWN
-from bot.core.richtext import plain
-from bot.replies import in_rows
 from bot.replies.mark_lines import amounts, price
 
-FOR_ALL, ONLY_HERE, AS_SAVED = "all", "here", "saved"
-"""The decisions about a comment whose words are saved with other points."""
 
-
-@dataclass(frozen=True, slots=True)
-class NewComment:
-    comment: Comment
-    places: Sequence[MarkPlace]
-    decision: str = ""
-    shown: int = 0
-    """With FOR_ALL: the digest of the changes of grades that the grader has seen."""
-
-
-async def write(chat: Chat, work: Work, new: NewComment) -> Reply:
-    lms, request_id, only_here = chat.lms, chat.request_id, new.decision == ONLY_HERE
-    saved = _with_other_points(new.comment, await offered_comments(chat, work))
+async def write(chat: Chat, work: Work, new: WriteComment) -> Outcome:
+    """Asks first if the words are already saved with other points."""
+    lms, request_id, only_here = chat.lms, chat.request_id, new.decision == "here"
+    comment = new.wording.comment
+    saved = _with_other_points(comment, await offered_comments(chat, work))
     if saved is None or only_here:
-        piece = await lms.put_mark(request_id, work.key, "", new.comment, new.places, only_here=only_here)
+        piece = await lms.put_mark(request_id, work.key, "", comment, new.places, only_here=only_here)
         if saved and any(each.id == saved.id for each in piece.marks):
             piece = await lms.claim(f"{request_id}-saved", work.key, remove=saved.id)
-        return await show_change(chat, piece, work)
-    if new.decision not in {FOR_ALL, AS_SAVED}:
-        return _ask_for_decision(chat, work, new, saved)
-    if new.decision == FOR_ALL and (question := await _reprice(chat, work, new, saved)):
+        return same_work(piece, work)
+    if not new.decision:
+        return _ask_for_decision(work, new, saved)
+    if new.decision == "all" and (question := await _reprice(chat, work, new, saved)):
         return question
-    return await show_change(chat, await lms.put_mark(request_id, work.key, saved.id, None, new.places), work)
+    # A repetition finds the new price, and makes the other write.
+    return same_work(await lms.put_mark(f"{request_id}-known", work.key, saved.id, None, new.places), work)
+
+
+async def reword_comment(chat: Chat, work: Work, request: RewordComment) -> Outcome:
+    """A comment with points from several criteria keeps them, unless the request has other points."""
+    new = request.wording.comment
+    for old in await chat.lms.comments(work.assignment.id):
+        if old.id == request.id and replace(Wording.of(old), words=new.text) == request.wording:
+            new = replace(new, deductions=old.deductions, bonuses=old.bonuses)
+    return await _change(chat, work, CommentChange(request.id, new))
+
+
+async def delete_comment(chat: Chat, work: Work, request: DeleteComment) -> Outcome:
+    return await _change(chat, work, CommentChange(request.id, merge_into=request.merge_into or ""))
+
+
+async def _change(chat: Chat, work: Work, change: CommentChange) -> Outcome:
+    receipt = await change_everywhere(chat, work.assignment.id, change)
+    try:
+        return replace(same_work(await current_piece(chat, work), work), receipt=receipt)
+    except LmsError as error:
+        if error.reason not in GONE:
+            raise
+        return replace(lost_work(work, error), notes=(), refusal="", receipt=receipt)
 
 
 def _with_other_points(comment: Comment, known: Sequence[Comment]) -> Comment | None:
@@ -69,28 +79,28 @@ def _price(comment: Comment) -> str:
     return price(comment) or _("no points")
 
 
-def _ask_for_decision(chat: Chat, work: Work, new: NewComment, saved: Comment) -> Reply:
+def _ask_for_decision(work: Work, new: WriteComment, saved: Comment) -> PriceQuestion:
     question = _(
         "“{comment}” is already saved with {points}.",
         comment=phrases.shorten(saved.text),
         points=_price(saved),
     )
-    labels = {
-        FOR_ALL: _("For everybody: {points}", points=_price(new.comment)),
-        ONLY_HERE: _("Only for this work: {points}", points=_price(new.comment)),
-        AS_SAVED: _("As saved: {points}", points=_price(saved)),
+    labels: dict[Decision, str] = {
+        "all": _("For everybody: {points}", points=_price(new.wording.comment)),
+        "here": _("Only for this work: {points}", points=_price(new.wording.comment)),
+        "saved": _("As saved: {points}", points=_price(saved)),
     }
-    return _ask(chat, work, new, question, labels)
+    return PriceQuestion(question, labels, new, work)
 
 
-async def _reprice(chat: Chat, work: Work, new: NewComment, saved: Comment) -> Reply | None:
+async def _reprice(chat: Chat, work: Work, new: WriteComment, saved: Comment) -> PriceQuestion | None:
     """Returns a question instead if the grader has not seen which grades change."""
-    change = CommentChange(saved.id, replace(new.comment, text=saved.text))
+    change = CommentChange(saved.id, replace(new.wording.comment, text=saved.text))
     with collecting_previews() as previews:
         count = (await chat.lms.previewing.change_comment_everywhere(chat.request_id, change)).item
     preview = Preview.sum_of(previews)
     effects = [str(each.shown(chat.hides_names)) for each in preview.effects if each.listed]
-    if new.shown == preview.digest or not (count or effects):
+    if int(new.shown) == preview.digest or not (count or effects):
         try:
             with using(CONSENT, Consent(preview.digest)):
                 await chat.lms.change_comment_everywhere(f"{chat.request_id}-all", change)
@@ -101,27 +111,14 @@ async def _reprice(chat: Chat, work: Work, new: NewComment, saved: Comment) -> R
         _(
             "Change “{comment}” to {points} for everybody?",
             comment=phrases.shorten(saved.text),
-            points=_price(new.comment),
+            points=_price(new.wording.comment),
         ),
         ngettext("{count} grade gets a new draft.", "{count} grades get a new draft.", count),
         *effects[:EFFECTS_SHOWN],
         *phrases.and_more(len(effects) - EFFECTS_SHOWN),
     ]
-    labels = {FOR_ALL: _("Confirm"), AS_SAVED: _("As saved: {points}", points=_price(saved))}
-    return _ask(chat, work, replace(new, shown=preview.digest), "\n".join(question), labels)
-
-
-def _ask(chat: Chat, work: Work, new: NewComment, question: str, labels: Mapping[str, str]) -> Reply:
-    if desk.is_from_desk(chat):
-        return desk.question(
-            chat, question, {f"same={key} {SHOWN}={new.shown}": labels[key] for key in labels}
-        )
-    words = {"comment": new.comment.text, "at": "\n".join(map(place_word, new.places)), SHOWN: str(new.shown)}
-    words["of"] = work.scope.word
-    for criterion, amount in amounts(new.comment):
-        words |= {"criterion": criterion, "points": "-+"[amount > 0] + phrases.plain_points(abs(amount))}
-    choices = chat.choices(
-        {key: phrases.shorten(label) for key, label in labels.items()},
-        {name: word for name, word in words.items() if word},
-    )
-    return unapplied_lines.not_applied(chat, Reply(plain(question), in_rows(choices)), work)
+    labels: dict[Decision, str] = {
+        "all": _("Confirm"),
+        "saved": _("As saved: {points}", points=_price(saved)),
+    }
+    return PriceQuestion("\n".join(question), labels, replace(new, shown=str(preview.digest)), work)

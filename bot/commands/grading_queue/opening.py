@@ -5,51 +5,44 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import replace
 
-from bot.arguments.piece_scope import Scope, part_name
+from bot.arguments.piece_scope import part_name
 from bot.chat import Chat
 from bot.client import Assignment, LmsError, PieceKey
 from bot.commands.grading.graded_work import GRADED_WORK
 from bot.commands.grading.grades import regrade_thread
 from bot.commands.grading.grading import ungraded_submissions
-from bot.commands.grading_queue import desk, marking
 from bot.commands.grading_queue.hidden_names import anonymous_label, as_shown
+from bot.commands.grading_queue.outcomes import GONE, Outcome, lost_work, other_work, part_buttons
 from bot.commands.grading_queue.parts import part_called, parts_of
 from bot.commands.grading_queue.piece_cards import request_lines
-from bot.commands.grading_queue.screens import part_buttons, show_piece
 from bot.commands.grading_queue.work import Work, pile_button
 from bot.commands.routing import menu_button
-from bot.core.command import Values
 from bot.core.i18n import _
 from bot.core.messages import Reply
 from bot.replies import button, card, file_card
 
-GONE = frozenset({"PIECE_CLAIMED", "PIECE_GRADED", "EARLIER_ATTEMPT", "WITHDRAWN"})
-"""The reasons why the user can no longer grade a piece."""
 
-
-async def begin(chat: Chat, values: Values) -> Reply:
-    """Claims a piece. By default, it is from the assignment whose work has waited longest."""
-    wanted = [values["assignment"]]
-    if not values["assignment"]:
+async def begin(
+    chat: Chat, assignment_id: str | None, named_part: str | int, *, others: bool
+) -> Outcome | Reply:
+    """Claims a piece. By default, it is from the assignment whose work has waited longest. The part is as
+    typed, or a button's number."""
+    if assignment_id:
+        wanted = [assignment_id]
+    else:
         wanted = list(dict.fromkeys(each.assignment_id for each in await ungraded_submissions(chat)))
     if not wanted:
         return card(_("Nothing to grade."), buttons=[menu_button("pending")])
     for id_ in wanted:
         assignment = await chat.lms.assignment(id_)
-        part = part_name((values["of"] or Scope()).part, assignment)
-        if values["part"]:
-            part = part_called(values["part"], assignment)
-            if part not in await parts_of(chat, assignment):
-                return await _ask_for_part(chat, assignment)
-        piece = await chat.lms.claim_next(
-            f"{chat.request_id}-{id_}", id_, part, others=bool(values["others"])
-        )
+        if isinstance(named_part, int):
+            part = part_name(named_part, assignment)
+        elif (part := part_called(named_part, assignment)) not in await parts_of(chat, assignment):
+            return await _ask_for_part(chat, assignment)
+        piece = await chat.lms.claim_next(f"{chat.request_id}-{id_}", id_, part, others=others)
         if piece.submission_id or part:
             break
-    if values["forget"] and piece.submission_id:
-        work = Work.of(piece, await chat.lms.submission(piece.submission_id), assignment)
-        return await marking.change(chat, values, work)
-    return await show_piece(chat, piece, assignment, explain=True)
+    return await other_work(chat, piece, assignment)
 
 
 async def _ask_for_part(chat: Chat, assignment: Assignment) -> Reply:
@@ -66,28 +59,31 @@ async def _ask_for_part(chat: Chat, assignment: Assignment) -> Reply:
     return card(headline, buttons=[*parts, whole])
 
 
-async def open_work(chat: Chat, work: Work, file_number: int | None) -> Reply:
-    """Opens it also if it is graded. Where the nodes refuse that, /grade may still work."""
-    submission, key = work.submission, work.key
+async def open_work(chat: Chat, work: Work) -> Outcome:
+    """Opens it also if it is graded."""
+    key = replace(work.key, version=0) if work.submission.graded or work.part else work.key
+    return await other_work(chat, await chat.lms.claim(chat.request_id, key), work.assignment)
+
+
+async def open_in_chat(chat: Chat, work: Work, file_number: int | None) -> Outcome | Reply:
+    """Where the nodes refuse to open the work, /grade may still work."""
+    submission = work.submission
     if file_number:
         files = as_shown(chat, submission).files
         return await file_card(chat, submission.id, files, file_number, work.button(_("Continue")))
-    if submission.graded or key.part:
-        key = replace(key, version=0)
     try:
-        piece = await chat.lms.claim(chat.request_id, key)
+        return await open_work(chat, work)
     except LmsError as error:
-        if desk.is_from_desk(chat) or error.reason not in GONE:
+        if error.reason not in GONE:
             raise
-        go_on = pile_button(_("Continue"), work.assignment, work.part).primary
-        buttons = [go_on, button(_("Type the points"), "grade", submission.id)]
-        return replace(card(error.message, buttons=buttons), refused=True, next_message="")
-    return await show_piece(chat, piece, work.assignment, explain=True)
+        lost = lost_work(work, error)
+        buttons = [*lost.buttons, button(_("Type the points"), "grade", submission.id)]
+        return replace(lost, notes=(), buttons=buttons)
 
 
-async def open_request(chat: Chat, values: Values) -> Reply:
+async def open_request(chat: Chat, regrade_id: str) -> Outcome | Reply:
     """Shows only the messages if the request is closed, or its work cannot be opened."""
-    regrade = await chat.lms.regrade(values["request"])
+    regrade = await chat.lms.regrade(regrade_id)
     thread = regrade_thread(chat, regrade)
     if chat.hides_names:
         label = anonymous_label(await chat.lms.submission(regrade.submission_id))
@@ -102,7 +98,7 @@ async def open_request(chat: Chat, values: Values) -> Reply:
         if error.reason not in GONE:
             raise
         return thread.with_line(str(error.message))
-    return await show_piece(chat, piece, await chat.lms.assignment(regrade.assignment_id), explain=True)
+    return await other_work(chat, piece, await chat.lms.assignment(regrade.assignment_id))
 
 
 async def name_of_work(chat: Chat, words: Mapping[str, str]) -> str:

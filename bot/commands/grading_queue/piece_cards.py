@@ -26,7 +26,7 @@ from bot.core.blocks import Listing, Row, in_panel
 from bot.core.effects import with_digest
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Document, Reply
-from bot.core.richtext import Content, Text, italic, quote, rewritten, with_formulas
+from bot.core.richtext import Content, Text, italic, lines, quote, rewritten, with_formulas
 from bot.replies import button, card, file_buttons
 from bot.replies.commented_work import DRAFT
 from bot.replies.grade_lines import out_of, rubric_table
@@ -137,6 +137,10 @@ async def points_card(chat: Chat, piece: Piece, work: Work, page: int = 1, *, ex
     )
     typed = work.call(piece.effects_digest)
     return replace(reply, next_message=typed, on_reply=typed, free_text=True)
+
+
+def refused(why: str, reply: Reply) -> Reply:
+    return replace(reply, text=lines(why, reply.text), refused=True)
 
 
 async def warnings(chat: Chat, piece: Piece, work: Work) -> list[Content]:

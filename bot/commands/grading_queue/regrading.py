@@ -2,27 +2,29 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
+
 from bot.chat import Chat
-from bot.client import Comment, GradedPiece, Part, Piece, PieceKey, Receipt, RegradeAnswer
+from bot.client import GradedPiece, Part, Piece, PieceKey, Receipt, RegradeAnswer
 from bot.commands.grading_queue import unapplied_lines
-from bot.commands.grading_queue.desk import is_from_desk
 from bot.commands.grading_queue.hidden_names import piece_label
-from bot.commands.grading_queue.marking import write_typed
+from bot.commands.grading_queue.outcomes import NoPiece, ShownPiece, same_work
 from bot.commands.grading_queue.piece_cards import chosen_lines, request_lines
 from bot.commands.grading_queue.regrade_previews import preview_of, released_scores
-from bot.commands.grading_queue.screens import refused, show_change, show_no_piece
+from bot.commands.grading_queue.requests import AnswerRegrade
+from bot.commands.grading_queue.saving import is_as_expected
 from bot.commands.grading_queue.work import COMMAND, Work, current_piece, points_of
 from bot.commands.routing import menu_button
 from bot.core import phrases
-from bot.core.command import MAY_RELEASE, PREPARED, BadValue, Values
+from bot.core.command import MAY_RELEASE, BadValue
 from bot.core.context import using
-from bot.core.effects import CONSENT, Consent
-from bot.core.errors import unless_failed
+from bot.core.effects import CONSENT, Consent, EffectsChanged
+from bot.core.errors import ignoring, unless_failed
 from bot.core.i18n import _
 from bot.core.messages import Reply
 from bot.core.prompts import SHOWN
 from bot.core.richtext import lines, quote
-from bot.replies import PAGE_ITEMS, as_saved, button, card
+from bot.replies import PAGE_ITEMS, button, card
 from bot.replies.grade_lines import grade_points
 from protos.limits import COMMENT_CHARACTERS_MAX
 
@@ -68,32 +70,26 @@ async def confirmation(chat: Chat, work: Work, text: str) -> Reply:
     return unapplied_lines.not_applied(chat, reply, work) if text else reply
 
 
-async def handle_answer(chat: Chat, values: Values, work: Work) -> Reply:
+async def answer_regrade(chat: Chat, work: Work, request: AnswerRegrade) -> ShownPiece | NoPiece:
     """Saves only if the grader has seen these marks and every message of the request."""
-    text, earned = values["answer"] or "", values["save"]
-    if values.get(PREPARED) == AS_COMMENT:
-        return await write_typed(chat, work, Comment(text=text))
-    if earned is None or values["read"] is None:
-        return await confirmation(chat, work, text)
     piece = await _piece_with_request(chat, work)
-    answer, may_release = RegradeAnswer(piece.regrade_id, text), bool(chat.roles & MAY_RELEASE)
-    preview = await preview_of(chat, work, earned, answer if may_release else None)
-    regrade = await chat.lms.regrade(piece.regrade_id)
-    seen = values[SHOWN], values["read"], work.scope.version
-    if values[SHOWN] not in preview.digests or seen != (
-        piece.effects_digest,
-        len(regrade.messages),
-        piece.version,
-    ):
-        why = _("Nothing was saved, because the grade or the request has changed. Please check them again.")
-        again = show_change(chat, piece, work) if is_from_desk(chat) else confirmation(chat, work, text)
-        return refused(why, await again)
-    with using(CONSENT, Consent(preview.digest)):
-        if may_release:
-            saved = await chat.lms.grade_piece(chat.request_id, work.key, earned, answer)
-        else:
-            saved = await _save_draft(chat, work, earned, answer)
-    return await _receipt(chat, work, saved, regrade.id)
+    answer, may_release = RegradeAnswer(piece.regrade_id, request.answer), bool(chat.roles & MAY_RELEASE)
+    earned, has_seen_marks = request.earned, request.shown == str(piece.effects_digest)
+    if request.expected:
+        earned, has_seen_marks = piece.earned, is_as_expected(piece, work, request.expected)
+    if has_seen_marks and work.scope.version == piece.version:
+        preview = await unless_failed(preview_of(chat, work, earned, answer if may_release else None))
+        has_read = request.messages_read == len((await chat.lms.regrade(piece.regrade_id)).messages)
+        # With 0 the nodes refuse the write, unless it is the repetition of one that they have saved.
+        digest = preview.digest if preview and has_read and piece.effects_digest in preview.digests else 0
+        with using(CONSENT, Consent(digest)), suppress(EffectsChanged), ignoring("ABORTED"):
+            if may_release:
+                saved = await chat.lms.grade_piece(chat.request_id, work.key, earned, answer)
+            else:
+                saved = await _save_draft(chat, work, earned, answer)
+            return await _receipt(chat, work, saved, piece.regrade_id)
+    why = _("Nothing was saved, because the grade or the request has changed. Please check them again.")
+    return same_work(await current_piece(chat, work, "changed"), work, why)
 
 
 async def _save_draft(chat: Chat, work: Work, earned: int, answer: RegradeAnswer) -> Receipt[GradedPiece]:
@@ -107,7 +103,7 @@ async def _save_draft(chat: Chat, work: Work, earned: int, answer: RegradeAnswer
     return saved
 
 
-async def _receipt(chat: Chat, work: Work, saved: Receipt[GradedPiece], regrade_id: str) -> Reply:
+async def _receipt(chat: Chat, work: Work, saved: Receipt[GradedPiece], regrade_id: str) -> NoPiece:
     grade = saved.item.grades[0]
     label = await piece_label(chat, work.submission, [each.id for each in saved.item.grades])
     if grade.released:
@@ -127,4 +123,4 @@ async def _receipt(chat: Chat, work: Work, saved: Receipt[GradedPiece], regrade_
     ]
     buttons = [button(_("Next request"), COMMAND, f"request={each.id}").primary for each in unanswered[:1]]
     buttons.append(menu_button("regrades"))
-    return as_saved(show_no_piece(chat, work.assignment, "", headline, outcome, buttons=buttons), saved)
+    return NoPiece(work.assignment, "", headline, [outcome], buttons, entry=saved.index)

@@ -2,28 +2,43 @@
 
 from __future__ import annotations
 
+from collections.abc import Awaitable
 from dataclasses import replace
+from typing import TypeVar
 
 from bot.arguments.piece_scope import Scope
 from bot.chat import Chat
-from bot.client import GivenGrade, GradedPiece, Receipt
+from bot.client import GivenGrade, GradedPiece, LmsError, Piece, Receipt
 from bot.commands.grading.grading import grade_saved
 from bot.commands.grading.team_grades import team_grades
-from bot.commands.grading_queue import unapplied_lines
-from bot.commands.grading_queue.desk import is_from_desk
 from bot.commands.grading_queue.hidden_names import anonymous_label, piece_label
+from bot.commands.grading_queue.marking import bare
+from bot.commands.grading_queue.outcomes import GONE, Outcome, lost_work, other_work, same_work
 from bot.commands.grading_queue.piece_cards import change_label, with_part
-from bot.commands.grading_queue.screens import after_receipt, refused, show_change, show_piece
-from bot.commands.grading_queue.work import Work, current_piece, note_left, open_part
+from bot.commands.grading_queue.requests import LeavePiece, SavePiece, SeenMarks, Wording
+from bot.commands.grading_queue.work import Work, current_piece, marks_of, note_left, open_part
 from bot.core import phrases
 from bot.core.blocks import facts
-from bot.core.command import Values
-from bot.core.effects import CONSENT
+from bot.core.effects import CONSENT, EffectsChanged
+from bot.core.errors import ignoring
 from bot.core.i18n import _
 from bot.core.messages import Reply
-from bot.core.prompts import SHOWN
 from bot.replies import saved_card
 from bot.replies.grade_lines import grade_points
+
+T = TypeVar("T")
+
+
+async def attempt(chat: Chat, work: Work, step: Awaitable[T]) -> T | Outcome:
+    """Awaits any step. If the piece has changed or is gone, returns what the grader must see instead."""
+    try:
+        with ignoring("ABORTED"):
+            return await step
+        return await changed_piece(chat, work)
+    except LmsError as error:
+        if error.reason not in GONE:
+            raise
+        return lost_work(work, error)
 
 
 def agree_to(shown: int | None) -> None:
@@ -33,32 +48,47 @@ def agree_to(shown: int | None) -> None:
         consent.digest = shown
 
 
-async def leave(chat: Chat, work: Work, *, skip: bool) -> Reply:
-    following = await chat.lms.claim(chat.request_id, work.key, **{"skip" if skip else "stop": True})
+async def leave_piece(chat: Chat, work: Work, request: LeavePiece) -> Outcome:
+    following = await chat.lms.claim(chat.request_id, work.key, **{"skip" if request.skips else "stop": True})
     note_left(chat, work)
-    return await show_piece(chat, following, work.assignment)
+    return await other_work(chat, following, work.assignment)
 
 
-async def save_as_shown(chat: Chat, values: Values, work: Work) -> Reply:
-    if unapplied_lines.unapplied_line(chat, work) and values["meaning"] != unapplied_lines.WITHOUT_LINE:
-        part = open_part(await current_piece(chat, work)) if work.part else None
-        return unapplied_lines.save_question(chat, work, values["save"], (part or work.assignment).maximum)
-    agree_to(values[SHOWN])
-    # After an outage, the desk sends its line again as a new message.
-    request_id = f"desk-{values['once']:020}" if values["once"] and is_from_desk(chat) else ""
-    return await save(chat, work, values["save"], request_id)
+def is_as_expected(piece: Piece, work: Work, expected: SeenMarks) -> bool:
+    def compared(marks: SeenMarks) -> tuple[int, int, str, set[Wording]]:
+        comments = {replace(each, words=bare(each.words)) for each in marks.comments}
+        return marks.maximum, marks.adjustment, bare(marks.feedback), comments
+
+    maximum = (open_part(piece) or work.assignment).maximum
+    chosen = tuple(Wording.of(each.comment) for each in marks_of(piece))
+    return compared(SeenMarks(maximum, piece.adjustment, piece.own_feedback, chosen)) == compared(expected)
 
 
-async def save(chat: Chat, work: Work, given: GivenGrade | int, request_id: str = "") -> Reply:
+async def save_piece(chat: Chat, work: Work, request: SavePiece, request_id: str = "") -> Outcome:
+    earned, shown = request.earned, int(request.shown) if request.shown else None
+    if request.expected:
+        # A claim's outcome is stored, so a repetition compares the same piece and reaches its save.
+        piece = await current_piece(chat, work, "expected")
+        if not is_as_expected(piece, work, request.expected):
+            return await changed_piece(chat, work)
+        earned, shown = piece.earned, piece.effects_digest
+    agree_to(shown)
+    try:
+        return await save(chat, work, earned, request_id)
+    except EffectsChanged as changed:
+        saved = changed.preview.effect("SAVES_COMMENTS")
+        if saved is None or not shown or shown == saved.digest:
+            raise  # The core lists what the piece's card does not show.
+    return await changed_piece(chat, work)
+
+
+async def save(chat: Chat, work: Work, given: GivenGrade | int, request_id: str = "") -> Outcome:
     saved = await chat.lms.grade_piece(request_id or chat.request_id, work.key, given)
     note_left(chat, work)
-
-    async def following() -> Reply:
-        if work.scope.is_regrade:  # The request still needs its answer.
-            return await show_change(chat, await current_piece(chat, work), work)
-        return await show_piece(chat, saved.item.next, work.assignment)
-
-    return await after_receipt(chat, await _receipt(chat, work, saved), following)
+    receipt = await _receipt(chat, work, saved)
+    if work.scope.is_regrade:  # The request still needs its answer.
+        return replace(same_work(await current_piece(chat, work), work), receipt=receipt)
+    return replace(await other_work(chat, saved.item.next, work.assignment), receipt=receipt)
 
 
 async def _receipt(chat: Chat, work: Work, saved: Receipt[GradedPiece]) -> Reply:
@@ -76,9 +106,9 @@ async def _receipt(chat: Chat, work: Work, saved: Receipt[GradedPiece]) -> Reply
     return saved_card(saved, grade_saved(first, first.student_name), others, buttons=change)
 
 
-async def changed_piece(chat: Chat, work: Work) -> Reply:
+async def changed_piece(chat: Chat, work: Work) -> Outcome:
     """Shows the piece again after the nodes have refused to save what its card showed."""
-    screen = await show_change(chat, await current_piece(chat, work, "changed"), work)
+    piece = await current_piece(chat, work, "changed")
     why = _(
         "Nothing was saved, because the comments or points have changed. Please check them, and save again."
     )
@@ -89,4 +119,4 @@ async def changed_piece(chat: Chat, work: Work) -> Reply:
             "Nothing was saved. Already graded: {names}. Please check this card, and save again.",
             names=phrases.names_together(graded),
         )
-    return refused(why, screen)
+    return same_work(piece, work, why)

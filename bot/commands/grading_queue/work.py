@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 
-from bot.arguments import EXCUSED
+from bot.arguments import EXCUSED, item_id
 from bot.arguments.piece_scope import Scope, part_name, part_number
 from bot.chat import Chat
 from bot.client import Assignment, Mark, Piece, PieceKey, PiecePart, Submission
@@ -54,6 +54,12 @@ class Work:
     def opening_call(self) -> str:
         """The command that opens this work, whether it is graded by then or not."""
         return replace(self, scope=Scope(self.scope.part)).call()
+
+
+async def work_at(chat: Chat, key: PieceKey) -> Work:
+    submission = await chat.lms.submission(item_id("S")(key.submission_id))
+    assignment = await chat.lms.assignment(submission.assignment_id)
+    return Work(submission, assignment, Scope(part_number(key.part, assignment), key.version))
 
 
 def pile_button(label: AnyText, assignment: Assignment, part: str, *words: str) -> Button:

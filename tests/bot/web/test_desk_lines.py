@@ -1,4 +1,4 @@
-"""The lines that the desk sends, and their results."""
+"""The lines that the desk of 0.6.0 sends, and their results."""
 
 from __future__ import annotations
 

@@ -6,7 +6,20 @@ import type { Block, Button, Span } from "./protocol.js";
 type Milliseconds = number;
 
 export interface Actions {
+  adjust_points: { data: AdjustPoints; result: DeskResult };
+  answer_regrade: { data: AnswerRegrade; result: DeskResult };
+  delete_comment: { data: DeleteComment; result: DeskResult };
+  discard_changes: { data: PieceRequest; result: DeskResult };
+  give_comment: { data: GiveComment; result: DeskResult };
+  leave_piece: { data: LeavePiece; result: DeskResult };
   note_look: { data: Look; result: Record<string, never> };
+  open_piece: { data: OpenPiece; result: DeskResult };
+  open_pile: { data: Pile; result: DeskResult };
+  reword_comment: { data: RewordComment; result: DeskResult };
+  save_piece: { data: SavePiece; result: DeskResult };
+  set_feedback: { data: SetFeedback; result: DeskResult };
+  take_back_comment: { data: TakeBackComment; result: DeskResult };
+  write_comment: { data: WriteCommentData; result: DeskResult };
 }
 
 export interface Queries {
@@ -15,14 +28,121 @@ export interface Queries {
   grades: { data: PlaceRequest; result: PlaceView };
   materials: { data: PlaceRequest; result: PlaceView };
   pending: { data: PlaceRequest; result: PlaceView };
+  piece_ahead: { data: PieceAhead; result: DeskResult };
   progress: { data: PlaceRequest; result: PlaceView };
   submissions: { data: PlaceRequest; result: PlaceView };
   users: { data: PlaceRequest; result: PlaceView };
 }
 
+export interface AdjustPoints {
+  piece: PieceKeyData;
+  points: number;
+  isTotal?: boolean;
+}
+
+export interface AnswerRegrade {
+  piece: PieceKeyData;
+  earned: number;
+  shown: string | null;
+  expected?: SeenMarks | null;
+  answer: string;
+  messagesRead: number;
+}
+
 export interface Badge {
   words: string;
   tone: "neutral" | "new" | "good" | "warning" | "bad";
+}
+
+export interface DeleteComment {
+  piece: PieceKeyData;
+  id: string;
+  mergeInto?: string | null;
+}
+
+export interface Desk {
+  assignment: string;
+  title: string;
+  notes: Span[];
+  progress: string;
+  part: string;
+  hidesNames: boolean;
+  previousPiece: PieceKey | null;
+  buttons: Button[];
+  work: DeskWork | null;
+}
+
+export interface DeskChoice {
+  label: string;
+  request: WriteComment;
+}
+
+export interface DeskComment {
+  id: string;
+  words: string;
+  content: Span[];
+  points: number;
+  criterion: string;
+  price: string;
+  uses: number;
+  isChosen: boolean;
+  onlyHere: boolean;
+  places: DeskPlace[];
+}
+
+export interface DeskMessage {
+  author: string;
+  when: When;
+  content: Span[];
+  markId: string;
+  mark: string;
+}
+
+export interface DeskPart {
+  name: string;
+  maximum: number;
+  earned: number;
+  graded: boolean;
+  grader: string;
+  question: Span[];
+  answer: Span[];
+  isFilledByTests: boolean;
+}
+
+export interface DeskPlace {
+  place: MarkPlace;
+  label: string;
+}
+
+export interface DeskRegrade {
+  messages: DeskMessage[];
+  mayRelease: boolean;
+  outcome: string;
+}
+
+export interface DeskResult {
+  desk: Desk | null;
+  note: string;
+  question: string;
+  choices: DeskChoice[];
+}
+
+export interface DeskWork {
+  submission: string;
+  piece: PieceKey;
+  hasContent: boolean;
+  earned: number;
+  maximum: number;
+  adjustment: number;
+  ownFeedback: string;
+  isGraded: boolean;
+  isChanged: boolean;
+  isExcused: boolean;
+  shown: string;
+  comments: DeskComment[];
+  parts: DeskPart[];
+  regrade: DeskRegrade | null;
+  nextSubmission: string;
 }
 
 export interface Document {
@@ -39,6 +159,19 @@ export interface Document {
   label: string;
 }
 
+export interface GiveComment {
+  piece: PieceKeyData;
+  id: string;
+  places?: MarkPlaceData[];
+  removedPlace?: MarkPlaceData | null;
+  wording?: WordingData | null;
+}
+
+export interface LeavePiece {
+  piece: PieceKeyData;
+  skips: boolean;
+}
+
 export interface Listing {
   rows: Row[];
   heading: string;
@@ -47,6 +180,65 @@ export interface Listing {
 export interface Look {
   place: string;
   item?: string;
+}
+
+export interface MarkPlace {
+  sha256: string;
+  member: string;
+  page: number;
+  x: number;
+  y: number;
+  width: number;
+  height: number;
+  firstLine: number;
+  lastLine: number;
+  cell: number;
+  name: string;
+}
+
+export interface MarkPlaceData {
+  sha256?: string;
+  member?: string;
+  page?: number;
+  x?: number;
+  y?: number;
+  width?: number;
+  height?: number;
+  firstLine?: number;
+  lastLine?: number;
+  cell?: number;
+  name?: string;
+}
+
+export interface OpenPiece {
+  piece: PieceKeyData;
+  hidesNames?: boolean | null;
+}
+
+export interface PieceAhead {
+  piece: PieceKeyData;
+  followsUngraded: boolean;
+}
+
+export interface PieceKey {
+  submissionId: string;
+  part: string;
+  version: number | null;
+}
+
+export interface PieceKeyData {
+  submissionId: string;
+  part?: string;
+  version?: number | null;
+}
+
+export interface PieceRequest {
+  piece: PieceKeyData;
+}
+
+export interface Pile {
+  assignment: string;
+  part?: string;
 }
 
 export interface PlaceFile {
@@ -79,6 +271,12 @@ export interface PlaceView {
   notesLook: boolean;
 }
 
+export interface RewordComment {
+  piece: PieceKeyData;
+  id: string;
+  wording: WordingData;
+}
+
 export interface Row {
   title: string;
   details: string[];
@@ -90,10 +288,31 @@ export interface Row {
   actionLabel: string;
 }
 
+export interface SavePiece {
+  piece: PieceKeyData;
+  earned: number;
+  shown: string | null;
+  expected?: SeenMarks | null;
+}
+
 export interface SectionChoice {
   value: string;
   label: string;
   isChosen: boolean;
+}
+
+export interface SeenMarks {
+  maximum: number;
+  adjustment: number;
+  feedback: string;
+  comments: WordingData[];
+}
+
+export interface SetFeedback {
+  piece: PieceKeyData;
+  words: string;
+  shown?: string | null;
+  replaces?: string[];
 }
 
 export interface Table {
@@ -101,9 +320,43 @@ export interface Table {
   rows: string[][];
 }
 
+export interface TakeBackComment {
+  piece: PieceKeyData;
+  id: string;
+  staysOffered?: boolean;
+}
+
 export interface When {
   words: string;
   zone: string;
   zoneKey: string;
   courseTime: string;
+}
+
+export interface Wording {
+  words: string;
+  points: number;
+  criterion: string;
+}
+
+export interface WordingData {
+  words: string;
+  points?: number;
+  criterion?: string;
+}
+
+export interface WriteComment {
+  piece: PieceKey;
+  wording: Wording;
+  places: MarkPlace[];
+  decision: "all" | "here" | "saved" | null;
+  shown: string;
+}
+
+export interface WriteCommentData {
+  piece: PieceKeyData;
+  wording: WordingData;
+  places?: MarkPlaceData[];
+  decision?: "all" | "here" | "saved" | null;
+  shown?: string;
 }

@@ -122,8 +122,10 @@ class Tab:
         return self.view
 
     async def desk_shows(self, submission: str) -> None:
-        """Waits until the desk takes keys for this work."""
-        work = self.page.locator(f"[data-ready={submission}] .work[data-item={submission}]")
+        """Waits until the desk takes all keys for this work, and the save before it is confirmed."""
+        work = self.page.locator(
+            f"[data-ready={submission}]:not([data-saving]) .work[data-item={submission}]"
+        )
         await expect(work).to_be_visible()
 
     async def send(self, text: str) -> None:

@@ -42,6 +42,21 @@ async def keys(tab: Tab, typed: str, score: int) -> None:
     await expect(tab.page.locator(".desk-save[aria-busy=false]")).to_contain_text(f" {score} / ")
 
 
+async def read_dialog(tab: Tab, words: str) -> None:
+    dialog = tab.page.get_by_role("dialog")
+    await expect(dialog).to_contain_text(words)
+    await dialog.get_by_role("button", name="Continue").click()
+
+
+async def save_slowly(tab: Tab, typed: str, following: str) -> Route:
+    """Returns the save's request, which waits while the desk already takes keys for the following work."""
+    await expect(tab.page.locator(f"[data-ahead={following}]")).to_be_visible()
+    requests = await tab.hold("api/actions/save_piece")
+    await tab.page.keyboard.type(typed)
+    await expect(tab.page.locator(f"[data-ready={following}] .work[data-item={following}]")).to_be_visible()
+    return await requests.get()
+
+
 def comment(tab: Tab, words: str) -> Locator:
     return tab.page.get_by_role("list", name="Comments").get_by_role("checkbox", name=words)
 
@@ -49,6 +64,7 @@ def comment(tab: Tab, words: str) -> Locator:
 async def test_two_known_deductions_take_three_keys_that_reach_only_the_visible_piece(site: Site) -> None:
     await pile(site)
     tab = await at_desk(site)
+    await tab.hold("api/actions/piece_ahead", times=99)
     keyboard = tab.page.keyboard
     await tab.page.locator(".leaf").first.click(position={"x": 200, "y": 120})
     await keys(tab, "-2 <b>Only</b> $n^2$\n", 18)
@@ -62,7 +78,7 @@ async def test_two_known_deductions_take_three_keys_that_reach_only_the_visible_
     await keyboard.type("-1 Step 1?\n\n")
     await tab.desk_shows("S2")
 
-    requests = await tab.hold("api/messages")
+    requests = await tab.hold("api/actions/give_comment")
     await keyboard.type("12\n1\n")
     await (await requests.get()).continue_()
     await tab.desk_shows("S3")
@@ -113,7 +129,7 @@ async def test_words_stay_with_their_piece_and_a_repeated_save_saves_no_other(si
         await route.abort()
 
     tab.failures_allowed = "ERR_"
-    await tab.intercept("api/messages", lose_response)
+    await tab.intercept("api/actions/save_piece", lose_response)
     await keyboard.press("Enter")
     await tab.desk_shows("S2")
     assert await points(site.client) == {"ada": 17}
@@ -134,10 +150,10 @@ async def test_a_changed_comment_keeps_its_digit_and_no_unseen_price_is_saved(si
     alan = await site.other("alan")
     await alan.say("/deductions A1 comment=C2 points=-5")
     await alan.press("Confirm")
-    requests = await tab.hold("api/messages")
+    requests = await tab.hold("api/actions/give_comment")
     await tab.page.keyboard.type("2\n")
     await (await requests.get()).continue_()
-    await expect(tab.page.get_by_role("alert")).to_contain_text("Nothing was saved")
+    await read_dialog(tab, "Nothing was saved")
     await expect(tab.button("Save 15 / 20")).to_be_visible()
     assert await points(site.client) == {"ada": 15}
 
@@ -186,16 +202,17 @@ async def test_marks_survive_a_digit_pressed_twice_a_refusal_before_them_and_a_r
     await expect(tab.page.locator(".desk-place")).to_contain_text("page 1")
     await keys(tab, "1", 20)
 
-    requests = await tab.hold("api/messages")
+    requests = await tab.hold("api/actions/adjust_points")
     await tab.page.keyboard.type("a-99\n1\n")
     await (await requests.get()).continue_()
+    await read_dialog(tab, "-99")
     await expect(tab.page.locator("#desk-total")).to_have_value("18")
     await expect(tab.page.get_by_role("alert")).to_contain_text("-99")
     await keys(tab, "a0\n", 18)
 
     await tab.page.wait_for_function(f"!({HAS_COPY})")
-    requests = await tab.hold("api/messages")
-    await tab.page.keyboard.type("1\n")
+    requests = await tab.hold("api/actions/take_back_comment")
+    await tab.page.keyboard.type("1")
     await requests.get()
     await tab.page.wait_for_function(HAS_COPY)
     tab.page.once("dialog", lambda question: question.accept())
@@ -276,7 +293,7 @@ async def test_neither_another_device_nor_a_new_attempt_loses_a_graders_words(si
 async def test_save_shows_no_outdated_points_and_slow_or_double_clicks_count_once(site: Site) -> None:
     await pile(site)
     tab = await at_desk(site)
-    requests = await tab.hold("api/messages")
+    requests = await tab.hold("api/actions/write_comment")
     await tab.page.keyboard.type("c-2 No proof.")
     await tab.button("Deduct 2").dblclick()
     await expect(tab.button("Save … / 20")).to_be_visible()
@@ -291,3 +308,80 @@ async def test_save_shows_no_outdated_points_and_slow_or_double_clicks_count_onc
     await tab.page.mouse.up()
     await tab.desk_shows("S2")
     assert await points(site.client) == {"ada": 13}
+
+
+async def test_the_next_piece_takes_keys_before_the_save_and_a_refusal_brings_the_first_back(
+    site: Site,
+) -> None:
+    await pile(site)
+    tab, alan = await at_desk(site), await site.other("alan")
+    await keys(tab, "c-2 No proof.\nfWell argued.", 18)
+    await tab.page.keyboard.press("Escape")
+    saving = await save_slowly(tab, "\n", "S2")
+    await expect(tab.page.locator(".desk-header")).to_contain_text("2 left")
+    await expect(tab.page.locator("#desk-feedback")).to_have_value("")
+    await tab.screenshot("desk-saving")
+    await tab.page.keyboard.type("1\n")
+    await expect(tab.page.get_by_role("alert")).to_contain_text("still on its way")
+
+    await alan.say("/deductions A1 comment=C1 points=-5")
+    await alan.press("Confirm")
+    await saving.continue_()
+    await tab.desk_shows("S1")
+    await tab.page.keyboard.type("1\n")
+    await tab.check_screen("desk-refused")
+    await read_dialog(tab, "Not saved: Ada's Sorting")
+    await expect(tab.page.locator("#desk-feedback")).to_have_value("Well argued.")
+    await keys(tab, "", 15)
+    assert await points(site.client) == {}
+    await tab.page.keyboard.press("Enter")
+    await tab.desk_shows("S2")
+    await keys(tab, "", 15)
+
+    await tab.page.keyboard.type("c-1 No proof.\n")
+    await tab.button("Only for this work: −1").click()
+    await keys(tab, "", 19)
+    saving = await save_slowly(tab, "\n", "S3")
+    await tab.page.keyboard.type("1")
+    await alan.say("/gradenext A1")
+    await saving.continue_()
+    await read_dialog(tab, "Edsger's Sorting, is no longer free")
+    await expect(tab.page.locator(".desk-end")).to_be_visible()
+    await alan.press("Save 20 / 20")
+    assert await points(site.client) == {"ada": 15, "linus": 19, "edsger": 20}
+
+
+async def test_a_save_outlives_a_reload_and_so_does_its_refusal(site: Site) -> None:
+    course = await pile(site)
+    tab, alan = await at_desk(site), await site.other("alan")
+    tab.page.on("dialog", lambda question: question.accept())
+
+    async def leave_save_in_storage(following: str) -> None:
+        await tab.page.wait_for_function(f"!({HAS_COPY})")
+        await save_slowly(tab, "\n", following)
+        await tab.page.wait_for_function(HAS_COPY)
+
+    await keys(tab, "c-2 No proof.\n", 18)
+    await leave_save_in_storage("S2")
+    await tab.page.reload()
+    await tab.desk_shows("S2")
+    assert await points(site.client) == {"ada": 18}
+
+    await keys(tab, "1", 18)
+    await leave_save_in_storage("S3")
+    await alan.say("/deductions A1 comment=C1 points=-5")
+    await alan.press("Confirm")
+    await tab.page.reload()
+    await expect(tab.page.get_by_role("dialog")).to_contain_text("Not saved: Linus's Sorting")
+    await tab.page.go_back()
+    await tab.page.locator(".banner", has_text="Linus's Sorting").get_by_role("button", name="Open").click()
+    await read_dialog(tab, "the comments or points have changed")
+    await tab.desk_shows("S2")
+
+    await course.hand_in("linus", "A1", {"new.py": SORT})
+    await tab.page.keyboard.press("Enter")
+    await read_dialog(tab, "attempt")
+    await tab.desk_shows("S2")
+    await expect(comment(tab, "No proof.")).to_be_checked()
+    await tab.screenshot("desk-lost")
+    assert await points(site.client) == {"ada": 15}

@@ -3,13 +3,25 @@
 import { randomId } from "../api.js";
 import { Store } from "../store.js";
 import { _ } from "../texts.js";
-import { readPoints, shownChange, signed } from "./points.js";
-import { expectedWork, isLeaving, lineOf, pieceOf, sitting, take } from "./steps.js";
-import { dropTyped, keepTyped, typed, typedAt } from "./typed.js";
+import { readPoints } from "./points.js";
+import {
+  expectedWork,
+  failedSave,
+  isLeaving,
+  isSaving,
+  nameOf,
+  pieceOf,
+  shownDesk,
+  sitting,
+  steps,
+  stepsFor,
+  take,
+  visibleAt,
+} from "./steps.js";
+import { dropTyped, isSameEntry, keepTyped, typed, typedAt } from "./typed.js";
 
 /** @import { Place } from "../viewer/view.js" */
-/** @import { DeskComment, DeskWork } from "./block.js" */
-/** @import { Step } from "./steps.js" */
+/** @import { DeskComment, DeskWork, MarkPlaceData, Pile, SeenMarks } from "../action_types.js" */
 /** @import { Choice, Typed } from "./typed.js" */
 /** @typedef {"feedback" | "adjustment" | "total" | "answer"} FieldName */
 
@@ -26,73 +38,55 @@ export const missedDigits = new Set();
 export const formerPlaces = new Map();
 
 /** @param {string} name */
-export const keyOf = (name) => pieceOf(sitting.state.desk) + name;
+export const keyOf = (name) => pieceOf(shownDesk()) + name;
 
 /**
  * Whether the grader could see the present piece at that time.
  * @param {number} [time]
  */
 export function isReady(time = performance.now()) {
-  return !isLeaving() && sitting.state.visibleAt <= time;
+  return !isLeaving() && visibleAt() <= time;
 }
 
 /**
- * @param {Parameters<typeof lineOf>[1]} options
- * @param {Partial<Step>} [more]
+ * @param {Place | null} [place]
+ * @returns {MarkPlaceData[]}
  */
-export function change(options, more) {
-  take({ line: (work) => lineOf(work.call, options), ...more });
+function placesOf(place) {
+  if (!place) return [];
+  const { sha256, member, page, x, y, width, height, first_line: firstLine, last_line, cell } = place;
+  if (page) return [{ sha256, member, page, x, y, width, height }];
+  return [{ sha256, member, ...(cell ? { cell } : { firstLine, lastLine: last_line || firstLine }) }];
 }
 
-/** @param {Place | null} [place] */
-function placeOption(place) {
-  if (!place) return "";
-  const { sha256, member, page, x, y, width, height, first_line, last_line, cell } = place;
-  const file = [sha256 || "text", member].filter(Boolean).join("/");
-  if (page) return `${file}:page ${page}@${width || height ? [x, y, width, height] : [x, y]}`;
-  return cell ? `${file}:cell ${cell}` : `${file}:${first_line}-${last_line || first_line}`;
-}
-
-/**
- * @param {string} id
- * @param {Partial<DeskComment>} changes
- * @returns {Step["expected"]}
- */
-function withComment(id, changes) {
-  return (work) => ({
-    ...work,
-    comments: work.comments.map((each) => (each.id === id ? { ...each, ...changes } : each)),
-  });
-}
-
-/**
- * @param {Typed} entry with a choice
- * @returns {Step}
- */
-function stepOfChoice(entry) {
-  const { call, ...options } = entry.choice ?? { call: "" };
-  const expected = withComment(options.add ?? options.remove ?? "", { isChosen: !options.remove });
-  return { line: lineOf(call, options), typed: entry, expected };
+/** @param {Typed} entry */
+function sendChoice(entry) {
+  if (!entry.choice) return;
+  const { takesBack, ...data } = entry.choice;
+  take(takesBack ? "take_back_comment" : "give_comment", data, { typed: entry });
 }
 
 /**
  * Gives or takes back a known comment, or one of its places.
- * @param {Choice} choice
+ * @param {Omit<Choice, "piece">} choice
  */
 export function choose(choice) {
   const work = expectedWork();
   if (!work || !isReady()) return;
-  const entry = { key: randomId(), words: "", choice: { ...choice, call: work.call } };
-  take(stepOfChoice(entry));
+  const entry = { key: randomId(), words: "", choice: { ...choice, piece: work.piece } };
   keepTyped(entry);
+  sendChoice(entry);
 }
 
-/** Sends the choices for this piece that a reload, or the failure of another step, has left behind. */
+/** Sends the choices for this piece that the failure of another step has left behind. */
 export function resumeChoices() {
-  const { desk, steps, question, inChat, problem, isRefused } = sitting.state;
-  if (steps.length > 0 || question || inChat) return;
-  const left = typed.state.entries.filter(({ choice }) => choice && choice.call === desk?.work?.call);
-  for (const entry of left) take(stepOfChoice(entry));
+  const { desk, interruption, problem, isRefused } = sitting.state;
+  if (steps().length > 0 || interruption || failedSave() || !desk?.work) return;
+  const { piece } = desk.work;
+  const left = typed.state.entries.filter(
+    ({ choice }) => nameOf(choice?.piece) === nameOf(piece) && choice?.piece.version === piece.version,
+  );
+  for (const entry of left) sendChoice(entry);
   if (left.length > 0) sitting.set({ problem, isRefused });
 }
 
@@ -102,11 +96,13 @@ export function toggle({ id, isChosen, onlyHere, places }) {
   const open = typedAt(editing.state.key);
   if (open?.place && !open.words && !open.points) return chooseInEditor({ id });
   if (onlyHere && !confirm(_("This comment is only on this work. Delete it?"))) return;
-  const isSettled = !sitting.state.steps.some((step) => step.typed?.choice?.add === id);
+  const isSettled = !stepsFor(shownDesk()).some(
+    ({ name, data }) => name === "give_comment" && data.id === id,
+  );
   if (isChosen && (isSettled || !formerPlaces.has(id))) formerPlaces.set(id, places);
-  if (isChosen) return choose({ remove: id });
+  if (isChosen) return choose({ id, takesBack: true });
   const [first, ...others] = formerPlaces.get(id) ?? [];
-  for (const place of [first, ...others]) choose({ add: id, at: place?.at });
+  for (const each of [first, ...others]) choose({ id, places: each ? [each.place] : [] });
 }
 
 /**
@@ -114,7 +110,7 @@ export function toggle({ id, isChosen, onlyHere, places }) {
  * @param {{id: string}} comment
  */
 export function chooseInEditor({ id }) {
-  choose({ add: id, at: placeOption(typedAt(editing.state.key)?.place) });
+  choose({ id, places: placesOf(typedAt(editing.state.key)?.place) });
   closeEditor(true);
 }
 
@@ -161,7 +157,7 @@ export function closeEditor(discards = false) {
 
 /** @param {Typed} entry */
 function isUnderWay(entry) {
-  return sitting.state.steps.some((step) => step.typed === entry);
+  return steps().some(({ note }) => isSameEntry(entry, note.typed));
 }
 
 /** The comments for this piece that were begun or changed, and are not on their way. */
@@ -179,26 +175,13 @@ export function unfinishedComments() {
  * @param {Typed} entry
  * @param {Pick<DeskComment, "id" | "words" | "points" | "criterion">} comment a new one has no id
  */
-export function writeComment(entry, comment) {
-  const { id, words, points, criterion } = comment;
-  const shown = {
-    ...comment,
-    content: [{ text: words, style: "plain", detail: "" }],
-    price: shownChange(points),
-  };
-  const added = { ...shown, uses: 0, isChosen: true, onlyHere: Boolean(entry.onlyHere), places: [] };
-  const options = { add: id, comment: words, points: points ? signed(points) : "", criterion };
-  change(
-    { ...options, at: placeOption(entry.place), only_here: entry.onlyHere ? "yes" : "" },
-    {
-      typed: entry,
-      expected: id ? withComment(id, shown) : (work) => ({ ...work, comments: [...work.comments, added] }),
-    },
-  );
+export function writeComment(entry, { id, ...wording }) {
+  const piece = expectedWork()?.piece;
+  if (!piece) return;
+  const data = { piece, wording, places: placesOf(entry.place) };
+  if (id) take("give_comment", { ...data, id }, { typed: entry });
+  else take("write_comment", { ...data, decision: entry.onlyHere ? "here" : null }, { typed: entry });
 }
-
-/** @param {string} text */
-const bare = (text) => text.replace(/\s/g, "").toLowerCase();
 
 /**
  * @param {FieldName} name
@@ -212,29 +195,16 @@ export function typeInField(name, words, stored) {
 }
 
 /**
- * The nodes keep feedback that was written elsewhere, unless `shown` says that this field has shown it.
- * @param {Typed} entry
- */
-function sendFeedback(entry) {
-  const words = entry.words.trim();
-  /** @param {DeskWork} work */
-  function line({ call, ownFeedback, shown }) {
-    const isSeen = [words, ...(entry.replaces ?? [])].map(bare).includes(bare(ownFeedback));
-    return lineOf(call, { shown: isSeen ? shown : "0", feedback: words, clear: words ? "" : "feedback" });
-  }
-  take({ line, typed: entry, expected: (work) => ({ ...work, ownFeedback: words }) });
-}
-
-/**
  * Sends what was typed into a field. Returns false if that is not understood.
  * @param {FieldName} name
  */
 export function sendField(name) {
   const entry = typedAt(keyOf(name));
-  if (!entry || isUnderWay(entry) || name === "answer") return true;
+  const piece = expectedWork()?.piece;
+  if (!entry || !piece || isUnderWay(entry) || name === "answer") return true;
   const words = entry.words.trim();
   if (name === "feedback") {
-    sendFeedback(entry);
+    take("set_feedback", { piece, words, replaces: entry.replaces ?? [""] }, { typed: entry });
     return true;
   }
   const isTotal = name === "total" && words !== "";
@@ -246,21 +216,13 @@ export function sendField(name) {
     sitting.set({ problem });
     return false;
   }
-  /** @param {DeskWork} work */
-  const adjustment = (work) => (isTotal ? points - work.earned + work.adjustment : points);
-  take({
-    line: (work) => lineOf(work.call, { adjust: signed(adjustment(work)) }),
-    typed: entry,
-    expected: (work) => ({ ...work, adjustment: adjustment(work) }),
-  });
+  take("adjust_points", { piece, points, isTotal }, { typed: entry });
   return true;
 }
 
 /** Only the nodes calculate points, so they are unknown until the nodes have every change. */
 export function arePointsKnown() {
-  const isChanging = sitting.state.steps.some(
-    (step) => step.expected && step.typed?.key !== keyOf("feedback"),
-  );
+  const isChanging = stepsFor(shownDesk()).some(({ name, note }) => !note.leaves && name !== "set_feedback");
   return !isChanging && !typedAt(keyOf("adjustment")) && !typedAt(keyOf("total"));
 }
 
@@ -269,21 +231,25 @@ export function sendFields() {
 }
 
 /**
- * What a grader agrees to with Save, as a text to compare.
  * @param {DeskWork} work
+ * @returns {SeenMarks}
  */
-function summary({ submission, maximum, adjustment, ownFeedback, comments }) {
+function marksOf({ maximum, adjustment, ownFeedback, comments }) {
   const chosen = comments
     .filter(({ isChosen }) => isChosen)
-    .map(({ words, points, criterion }) => `${points} ${criterion} ${bare(words)}`);
-  return JSON.stringify([submission, maximum, adjustment, bare(ownFeedback), [...new Set(chosen)].sort()]);
+    .map(({ words, points, criterion }) => ({ words, points, criterion }));
+  return { maximum, adjustment, feedback: ownFeedback, comments: chosen };
 }
 
 /** Saves the piece as the card shows it now, and answers its regrade request. */
 export function save() {
   if (!isReady() || !sendFields()) return;
-  const [seen, [unfinished]] = [expectedWork(), unfinishedComments()];
-  if (!seen) return;
+  if (isSaving())
+    return sitting.set({
+      problem: _("Not saved yet, because the grade before it was still on its way. Save again."),
+    });
+  const [desk, [unfinished]] = [shownDesk(), unfinishedComments()];
+  if (!desk?.work) return;
   if (unfinished) {
     resumeComment(unfinished);
     return sitting.set({ problem: _("Not saved yet. Add this comment or discard it first.") });
@@ -298,32 +264,38 @@ export function save() {
       ),
     });
   }
-  const answer = seen.regrade ? typedAt(keyOf("answer")) : undefined;
-  const words = answer?.words.trim();
-  const options = seen.regrade ? { answer: words, close: words ? "" : "yes" } : {};
   closeEditor();
-  take({
-    line: (work) => (summary(work) === summary(seen) ? lineOf(`${work.call}:${work.save}`, options) : ""),
-    typed: answer,
-    leaves: true,
-  });
+  const { piece, earned, shown, regrade } = desk.work;
+  const data = { piece, earned, shown, expected: steps().length > 0 ? marksOf(desk.work) : null };
+  if (!regrade) return take("save_piece", data, { leaves: true }, { label: desk.title });
+  const entry = typedAt(keyOf("answer"));
+  const reply = { answer: entry?.words.trim() ?? "", messagesRead: regrade.messages.length };
+  take("answer_regrade", { ...data, ...reply }, { leaves: true, typed: entry }, { label: desk.title });
 }
 
 /**
  * Leaves the piece without saving it. Its marks and words stay with it.
- * @param {string} call
+ * @type {typeof take}
  */
-export function goTo(call) {
-  if (!call || isLeaving()) return;
+function leave(name, data) {
+  if (isLeaving()) return;
   closeEditor();
   missedDigits.clear();
   // Words that the bot refuses must not keep the grader here.
   if (!sitting.state.isRefused) sendFields();
-  take({ line: lineOf(call), leaves: true });
+  take(name, data, { leaves: true });
+}
+
+/** @param {Pile} pile */
+export const goToPile = (pile) => leave("open_pile", pile);
+
+export function goBack() {
+  const piece = shownDesk()?.previousPiece;
+  if (piece) leave("open_piece", { piece });
 }
 
 /** @param {"skip" | "stop"} then */
 export function giveBack(then) {
-  const work = expectedWork();
-  if (work) goTo(`${work.call}:then=${then}`);
+  const piece = expectedWork()?.piece;
+  if (piece) leave("leave_piece", { piece, skips: then === "skip" });
 }

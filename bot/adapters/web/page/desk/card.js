@@ -11,7 +11,8 @@ import {
   editComment,
   editing,
   giveBack,
-  goTo,
+  goBack,
+  goToPile,
   isReady,
   keyOf,
   resumeComment,
@@ -22,11 +23,11 @@ import {
   unfinishedComments,
 } from "./actions.js";
 import { shownChange, shownPoints, shownScore } from "./points.js";
-import { isLeaving, sitting } from "./steps.js";
+import { isLeaving, isSaving, steps } from "./steps.js";
 import { dropTyped, typedAt } from "./typed.js";
 
 /** @import { FieldName } from "./actions.js" */
-/** @import { Desk, DeskRegrade, DeskWork } from "./block.js" */
+/** @import { Desk, DeskRegrade, DeskWork } from "../action_types.js" */
 /** @import { Numbered } from "./digits.js" */
 /** @typedef {(mark: {id: string, at: number}) => void} OnShow */
 
@@ -82,16 +83,16 @@ function Request({ regrade }) {
 
 /** @param {{desk: Desk, work: DeskWork}} props */
 function Parts({ desk, work }) {
-  /** @type {(name: string, call: string, content: unknown) => unknown} */
-  const choice = (name, call, content) =>
-    call && !work.regrade
-      ? html`<button type="button" aria-pressed=${desk.part === name} onClick=${() => desk.part === name || goTo(call)}>${content}</button>`
+  /** @type {(name: string, canBeChosen: boolean, content: unknown) => unknown} */
+  const choice = (name, canBeChosen, content) =>
+    canBeChosen && !work.regrade
+      ? html`<button type="button" aria-pressed=${desk.part === name} onClick=${() => desk.part === name || goToPile({ assignment: desk.assignment, part: name })}>${content}</button>`
       : name && html`<div>${content}</div>`;
   return html`
     <div role="group" aria-labelledby="desk-parts">
       <h2 id="desk-parts">${work.regrade ? _("Points") : _("What you grade, for the whole class")}</h2>
       <div class="desk-parts">
-        ${choice("", `gradenext:${desk.assignment}`, _("All parts"))}
+        ${choice("", true, _("All parts"))}
         ${work.parts.map((part) => {
           const isOpen = desk.part && desk.part !== part.name && !part.graded;
           const state = [
@@ -100,7 +101,7 @@ function Parts({ desk, work }) {
           ];
           return choice(
             part.name,
-            part.call,
+            !part.isFilledByTests,
             html`<bdi>${part.name}</bdi>${" "}<small>${state.filter(Boolean).join(" · ")}</small>`,
           );
         })}
@@ -139,10 +140,10 @@ function CommentRow({ comment, isDisputed, onShow }) {
         ${isDisputed && html`<span class="badge warning">${_("Regrade request")}</span>`}
         ${onlyHere && html`<span class="badge">${_("Only for this work")}</span>`}
         ${places.map(
-          (place, at) => html`<span class="desk-place" key=${place.at}>
+          (place, at) => html`<span class="desk-place" key=${JSON.stringify(place.place)}>
             <button type="button" onClick=${() => onShow({ id, at })}>${place.label}</button>
             <${IconButton} name="close" label=${_("Remove the place {place}", { place: place.label })}
-              onClick=${() => choose({ add: id, not_at: place.at })} />
+              onClick=${() => choose({ id, removedPlace: place.place })} />
           </span>`,
         )}
       </div>
@@ -199,13 +200,13 @@ export function Footer({ desk, work }) {
       ${
         !work.regrade &&
         html`
-          <button type="button" class="button" aria-keyshortcuts="B" aria-disabled=${!desk.previous} onClick=${once(() => goTo(desk.previous))}>
+          <button type="button" class="button" aria-keyshortcuts="B" aria-disabled=${!desk.previousPiece} onClick=${once(goBack)}>
             ${_("Back")}${keyCap("B")}
           </button>
           <button type="button" class="button" aria-keyshortcuts="S" onClick=${once(() => giveBack("skip"))}>${_("Skip")}${keyCap("S")}</button>`
       }
       <button type="button" class="button primary desk-save" aria-keyshortcuts=${work.regrade ? "Control+Enter" : "Enter"}
-        aria-disabled=${!isReady()} aria-busy=${sitting.state.steps.length > 0 && !isLeaving()} onClick=${once(save)}>
+        aria-disabled=${!isReady() || isSaving()} aria-busy=${steps().length > 0 && !isLeaving()} onClick=${once(save)}>
         <span key=${saveLabel(work)}>${saveLabel(work)}</span>${!work.regrade && keyCap("↵")}
       </button>
     </div>`;

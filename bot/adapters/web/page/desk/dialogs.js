@@ -1,18 +1,14 @@
-// What interrupts the grader: a question of the bot, or a card of the chat that waits for its confirmation.
+// What interrupts the grader: a question of the bot, or another piece than the one that they were reading.
 
-import { chat, plainText, refresh } from "../chat.js";
+import { dismiss } from "../actions.js";
 import { IconButton } from "../icons.js";
-import { SentMessage } from "../message.js";
-import { CHAT, go } from "../navigation.js";
-import { outbox, press } from "../outbox.js";
-import { openPanel } from "../side.js";
-import { useChanges, useStore } from "../store.js";
+import { Spans } from "../spans.js";
 import { _ } from "../texts.js";
 import { html, useLayoutEffect, useRef } from "../ui.js";
-import { readAgain, sitting, take } from "./steps.js";
-import { dropTyped } from "./typed.js";
+import { missedDigits } from "./actions.js";
+import { failedSave, isLeaving, sitting, take } from "./steps.js";
 
-/** @import { Message, Subject } from "../protocol.js" */
+/** @import { Actions } from "../action_types.js" */
 
 /**
  * No button gets the focus, since the Enter that was meant to save may still come.
@@ -32,68 +28,38 @@ export function Dialog({ title, onClose, children }) {
     </dialog>`;
 }
 
-/** @param {NonNullable<typeof sitting.state.question>} props */
-export function Question({ question, choices, step }) {
-  const close = () => sitting.set({ question: null });
-  /** @param {string} line */
-  function choose(line) {
-    close();
-    take({ line, typed: step.typed, leaves: true });
+/** It takes the keys that were meant for the next piece. */
+export function Interruption() {
+  const failed = failedSave();
+  /** @type {typeof sitting.state.interruption | undefined} */
+  const cause = sitting.state.interruption ?? (failed?.failure && { step: failed, outcome: failed.failure });
+  if (!cause || isLeaving()) return null;
+  const { name, data, note, label } = cause.step;
+  const { refusal, question, result } = cause.outcome;
+
+  /** @param {() => void} [next] */
+  function close(next) {
+    if (failed) dismiss(failed);
+    missedDigits.clear();
+    sitting.set({ interruption: null });
+    next?.();
   }
+
+  /** @type {(label: string, next?: () => void, look?: string) => unknown} */
+  const button = (label, next, look = "") =>
+    html`<button type="button" class="button ${look}" onClick=${() => close(next)}>${label}</button>`;
+  const again = { ...note, leaves: true };
+  const confirm = () =>
+    take(/** @type {keyof Actions} */ (name), data, again, { label, effects: question?.effects });
+  const title = failed ? _("Not saved: {work}", { work: failed.label ?? "" }) : _("Please check");
   return html`
-    <${Dialog} title=${_("Please check")} onClose=${close}>
-      <p class="typed">${question}</p>
+    <${Dialog} key=${cause.step.id} title=${title} onClose=${() => close()}>
+      <p class="typed">${question ? note.asks : refusal}</p>
+      ${question && html`<${Spans} spans=${question.spans} />`}
       <div class="buttons">
-        ${choices.map(({ label, line }) => html`<button type="button" class="button" onClick=${() => choose(line)}>${label}</button>`)}
+        ${result?.choices.map(({ label, request }) => button(label, () => take("write_comment", request, again)))}
+        ${question && [button(_("Confirm"), confirm, name === "delete_comment" ? "dangerous" : "primary"), button(_("Cancel"))]}
+        ${!question && !result?.question && button(_("Continue"), undefined, "primary")}
       </div>
-    <//>`;
-}
-
-/** @param {Message | undefined} message */
-function cancelButton(message) {
-  return message?.buttons.flat().find(({ data }) => /^cancel\b/.test(data));
-}
-
-/** @param {Subject} subject */
-function openBesideChat(subject) {
-  go(CHAT);
-  openPanel(subject);
-}
-
-/** @param {NonNullable<typeof sitting.state.inChat>} props */
-export function ChatCard({ after, step }) {
-  useStore(chat);
-  const pressed = useStore(outbox).items.find((item) => item.press)?.press;
-  const replies = () =>
-    chat.state.messages.filter(({ id, own, kind }) => id > after && !own && kind !== "notification");
-  const reply = replies().at(-1);
-  // The desk has its own editor, and the card's form would move Confirm when it has loaded.
-  const message = reply && { ...reply, blocks: reply.blocks?.filter(({ stage }) => stage !== "checking") };
-
-  function end() {
-    const saved = replies().findLast(({ kind }) => kind === "saved");
-    if (saved) dropTyped(step.typed);
-    if (saved) sitting.set({ note: plainText(saved.spans) });
-    if (sitting.state.inChat?.step !== step) return;
-    sitting.set({ inChat: null });
-    if (!step.opens) readAgain();
-  }
-
-  useChanges(outbox, async (before) => {
-    if (before.items.length === 0 || outbox.state.items.length > 0) return;
-    await refresh();
-    const last = replies().at(-1);
-    if (last?.kind !== "refusal" && !cancelButton(last)) end();
-  });
-
-  function close() {
-    const cancel = cancelButton(message);
-    if (cancel) press(cancel.data, message?.id);
-    end();
-  }
-
-  return html`
-    <${Dialog} title=${_("Please check")} onClose=${close}>
-      ${message && html`<${SentMessage} key=${message.id} message=${message} pressed=${pressed} onOpen=${openBesideChat} />`}
     <//>`;
 }

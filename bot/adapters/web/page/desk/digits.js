@@ -2,7 +2,7 @@
 
 import { entrance, setBookmark } from "./entrance.js";
 
-/** @import { Desk, DeskComment } from "./block.js" */
+/** @import { Desk, DeskComment } from "../action_types.js" */
 /** @typedef {DeskComment & {label: string, hasKey: boolean}} Numbered */
 
 const DIGITS = "1234567890";

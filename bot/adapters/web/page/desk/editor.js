@@ -7,11 +7,11 @@ import { html, useLayoutEffect, useRef, useState } from "../ui.js";
 import { placeWords } from "../viewer/places.js";
 import { chooseInEditor, closeEditor, editing, writeComment } from "./actions.js";
 import { CommentText } from "./card.js";
-import { readPoints, shownChange, shownPoints, signed } from "./points.js";
-import { lineOf, take } from "./steps.js";
+import { readPoints, shownChange, shownPoints, textOf } from "./points.js";
+import { take } from "./steps.js";
 import { keepTyped, typedAt } from "./typed.js";
 
-/** @import { Desk, DeskComment } from "./block.js" */
+/** @import { Desk, DeskComment, PieceKey } from "../action_types.js" */
 /** @import { Numbered } from "./digits.js" */
 /** @import { Typed } from "./typed.js" */
 /** @typedef {{target: HTMLInputElement}} Input */
@@ -61,8 +61,8 @@ function addLabel(points) {
   return points > 0 ? _("Give a bonus of {points}", { points: shownPoints(points) }) : _("Add the comment");
 }
 
-/** @param {{desk: Desk, comments: Numbered[]}} props */
-export function Editor({ desk, comments }) {
+/** @param {{desk: Desk, piece: PieceKey, comments: Numbered[]}} props */
+export function Editor({ desk, piece, comments }) {
   const { key, comment } = editing.state;
   const form = useRef(/** @type {HTMLFormElement | null} */ (null));
   const [error, setError] = useState({ field: "", text: "" });
@@ -102,11 +102,14 @@ export function Editor({ desk, comments }) {
     focus(field);
   }
 
-  /** @param {Record<string, string>} options of /deductions, whose card follows */
-  function changeForAll(options) {
-    const isChanged = Object.values(options).some(Boolean);
-    if (isChanged) take({ line: lineOf(call, options), typed: typedAt(key) });
-    closeEditor(!isChanged);
+  /** @param {DeskComment} [other] takes its place */
+  function deleteForAll(other) {
+    const asks = other
+      ? _("Replace this comment in all grades with “{comment}”?", { comment: textOf(other) })
+      : _("Delete this comment from all grades?");
+    if (shared)
+      take("delete_comment", { piece, id: shared.id, mergeInto: other?.id }, { typed: typedAt(key), asks });
+    closeEditor();
   }
 
   /** @param {Event} event */
@@ -138,8 +141,14 @@ export function Editor({ desk, comments }) {
         }),
       );
     if (shared) {
-      const price = keepsPrice ? "" : `${criterion} ${signed(points)}`.trim();
-      return changeForAll({ text: words === shared.words ? "" : words, points: price });
+      if (keepsPrice && words === shared.words) return closeEditor(true);
+      const wording = { words, points, criterion: keepsPrice ? shared.criterion : criterion };
+      const price = keepsPrice ? shared.price : `${criterion} ${shownChange(points)}`.trim();
+      const asks = _("Replace this comment in all grades with “{comment}”?", {
+        comment: textOf({ price, words }),
+      });
+      take("reword_comment", { piece, id: shared.id, wording }, { typed: typedAt(key), asks });
+      return closeEditor();
     }
     writeComment(entry, { id: comment?.id ?? "", words, points, criterion });
     closeEditor();
@@ -203,7 +212,7 @@ export function Editor({ desk, comments }) {
         <button type="button" class="button" onClick=${() => closeEditor(true)}>${comment ? _("Cancel") : _("Discard")}</button>
       </div>
       ${!comment && html`<${Known} comments=${matching(comments, entry.words)} label=${_("Or use a saved comment")} onChoose=${chooseInEditor} />`}
-      ${shared && html`<${OtherChanges} others=${comments.filter(({ id, onlyHere }) => id && id !== shared.id && !onlyHere)} call=${call} onChange=${changeForAll} />`}
+      ${shared && html`<${OtherChanges} others=${comments.filter(({ id, onlyHere }) => id && id !== shared.id && !onlyHere)} call=${call} onDelete=${deleteForAll} />`}
     </form>`;
 }
 
@@ -233,8 +242,8 @@ function Known({ comments, label, onChoose }) {
     </ul>`;
 }
 
-/** @param {{others: Numbered[], call: string, onChange: (options: Record<string, string>) => void}} props */
-function OtherChanges({ others, call, onChange }) {
+/** @param {{others: Numbered[], call: string, onDelete: (other?: DeskComment) => void}} props */
+function OtherChanges({ others, call, onDelete }) {
   const [merges, setMerges] = useState(false);
   function listWork() {
     go(CHAT);
@@ -244,7 +253,7 @@ function OtherChanges({ others, call, onChange }) {
     <div class="desk-links">
       <button type="button" class="action" onClick=${listWork}>${_("Work that has it")}</button>
       ${others.length > 0 && html`<button type="button" class="action" aria-expanded=${merges} onClick=${() => setMerges(!merges)}>${_("Merge…")}</button>`}
-      <button type="button" class="action" onClick=${() => onChange({ delete: "yes" })}>${_("Delete…")}</button>
+      <button type="button" class="action" onClick=${() => onDelete()}>${_("Delete…")}</button>
     </div>
-    ${merges && html`<${Known} comments=${others} label=${_("Replace it everywhere with")} onChoose=${(/** @type {DeskComment} */ { id }) => onChange({ merge: id })} />`}`;
+    ${merges && html`<${Known} comments=${others} label=${_("Replace it everywhere with")} onChoose=${onDelete} />`}`;
 }

@@ -1,19 +1,23 @@
 // Opens the desk.
 
+import { actions } from "../actions.js";
 import { chat } from "../chat.js";
+import { reopeners } from "../failed_actions.js";
 import { CHAT, DESK, go, navigation, redirect } from "../navigation.js";
 import { outbox } from "../outbox.js";
 import { Store } from "../store.js";
+import { dropTyped } from "./typed.js";
 
-/** @import { Desk } from "./block.js" */
+/** @import { Desk, PieceKeyData, Pile } from "../action_types.js" */
 
 /**
  * What this tab needs to show the same desk after a reload. It has only ids, and names of parts.
  * @typedef {object} Bookmark
  * @property {string} owner
  * @property {number} message whose block has opened the desk
- * @property {string} call reads what the desk shows. It is empty after Stop and at the end of the pile
- * @property {string} pile the call that continues with the next piece
+ * @property {boolean} isOpen false after Stop and at the end of the pile
+ * @property {PieceKeyData | null} piece without it, the nodes choose one from the pile
+ * @property {Pile} pile
  * @property {Record<string, string[]>} digits by assignment and part, the ids of the numbered comments
  */
 
@@ -27,7 +31,7 @@ export const entrance = new Store({
 
 /** @returns {Bookmark} */
 function storedBookmark() {
-  const none = { owner: "", message: 0, call: "", pile: "", digits: {} };
+  const none = { owner: "", message: 0, isOpen: false, piece: null, pile: { assignment: "" }, digits: {} };
   try {
     return { ...none, ...JSON.parse(sessionStorage.getItem(KEY) ?? "{}") };
   } catch {
@@ -51,9 +55,18 @@ export function setBookmark(changes) {
  * @param {boolean} [isFresh] otherwise its piece may have been graded long ago
  */
 export function openDesk(message, block, isFresh = false) {
-  const call = isFresh || block.work?.isGraded ? (block.work?.call ?? "") : block.call;
-  setBookmark({ owner: chat.state.owner, message, call, pile: block.call });
-  entrance.set({ visit: isFresh ? { block } : {} });
+  const { assignment, part, work } = block;
+  const piece = work && (isFresh || work.isGraded) ? { submissionId: work.submission, part } : null;
+  enter({ message, isOpen: Boolean(work), piece, pile: { assignment, part } }, isFresh ? { block } : {});
+}
+
+/**
+ * @param {Partial<Bookmark>} bookmark
+ * @param {{block?: Desk}} visit
+ */
+function enter(bookmark, visit) {
+  setBookmark({ owner: chat.state.owner, ...bookmark });
+  entrance.set({ visit });
   go(DESK);
 }
 
@@ -64,6 +77,14 @@ export function showsDesk() {
 
 /** Opens the desk for a reply that this tab has asked for, and after Back, Forward and a reload. */
 export function followDesk() {
+  for (const name of ["save_piece", "answer_regrade"])
+    reopeners.set(name, ({ data }) => enter({ isOpen: true, piece: data.piece }, {}));
+  // A step can end after a reload that does not show the desk.
+  actions.subscribe((before) => {
+    const { done } = actions.state;
+    const entry = done !== before.done && done?.item.note?.atDesk && done.item.note.typed;
+    if (entry && (entry.choice || !(done.outcome.refusal || done.outcome.question))) dropTyped(entry);
+  });
   let hasAsked = false;
   // All tabs have the same chat, and a reply is for the one that has acted last.
   const tabs = new BroadcastChannel(KEY);
@@ -88,7 +109,7 @@ export function followDesk() {
     const { address, arrival } = navigation.state;
     if (address !== DESK || arrival === before.arrival || !chat.state.user) return;
     // A link must not claim a piece.
-    if (showsDesk() && entrance.state.bookmark.call) entrance.set({ visit: {} });
+    if (showsDesk() && entrance.state.bookmark.isOpen) entrance.set({ visit: {} });
     else redirect(CHAT);
   });
 }

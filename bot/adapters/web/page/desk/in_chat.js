@@ -6,7 +6,7 @@ import { _ } from "../texts.js";
 import { html } from "../ui.js";
 import { openDesk } from "./entrance.js";
 
-/** @param {{block: import("./block.js").Desk, controls: import("../blocks.js").Controls}} props */
+/** @param {{block: import("../action_types.js").Desk, controls: import("../blocks.js").Controls}} props */
 export function Desk({ block, controls }) {
   const { work, title, notes, buttons } = block;
   const isPile = work && !work.isGraded;

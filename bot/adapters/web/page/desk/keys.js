@@ -8,14 +8,14 @@ import {
   closeEditor,
   editing,
   giveBack,
-  goTo,
+  goBack,
   isReady,
   missedDigits,
   save,
   toggle,
 } from "./actions.js";
 import { numbered } from "./digits.js";
-import { expectedWork, sitting } from "./steps.js";
+import { expectedWork, shownDesk } from "./steps.js";
 
 /**
  * @typedef {object} Surroundings
@@ -42,7 +42,7 @@ function nameOf({ key = "", code, shiftKey }) {
  * @param {number} time
  */
 function pressDigit(digit, time) {
-  const [{ desk }, work] = [sitting.state, expectedWork()];
+  const [desk, work] = [shownDesk(), expectedWork()];
   if (!desk || !work) return;
   if (!isReady(time)) return void missedDigits.add(digit);
   missedDigits.delete(digit);
@@ -89,7 +89,7 @@ export function onKey(event, { viewer, focusWork, focusField, explain }) {
   /** @type {Record<string, (() => void) | undefined>} */
   const atAnyTime = {
     "?": explain,
-    b: () => goTo(sitting.state.desk?.previous ?? ""),
+    b: goBack,
     j: () => viewer?.turnPage(1),
     k: () => viewer?.turnPage(-1),
     i: () => viewer?.zoom(1),

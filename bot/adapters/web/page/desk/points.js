@@ -17,13 +17,8 @@ export function shownScore({ earned, maximum, isExcused }) {
   return isExcused ? _("excused") : `${shownPoints(earned)} / ${shownPoints(maximum)}`;
 }
 
-/**
- * The change as a command takes it.
- * @param {number} hundredths
- */
-export function signed(hundredths) {
-  return `${hundredths > 0 ? "+" : ""}${hundredths / 100}`;
-}
+/** @param {{price: string, words: string}} comment */
+export const textOf = ({ price, words }) => (price ? `${price}: ${words}` : words);
 
 /**
  * Returns 0 for an empty text, and NaN for one that is no number.

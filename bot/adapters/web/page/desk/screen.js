@@ -1,5 +1,6 @@
 // The layout of the desk. The work and its card are drawn from the same block, so they cannot differ.
 
+import { actions } from "../actions.js";
 import { chat } from "../chat.js";
 import { IconButton, icon } from "../icons.js";
 import { CHAT, go } from "../navigation.js";
@@ -15,30 +16,40 @@ import { loadStyles } from "../viewer/styles.js";
 import { loadAhead, Work } from "../viewer/work.js";
 import {
   beginComment,
-  change,
   closeEditor,
   editing,
   formerPlaces,
   giveBack,
-  goTo,
+  goBack,
+  goToPile,
   isReady,
   missedDigits,
   resumeChoices,
   sendFields,
 } from "./actions.js";
 import { Card, Footer, keyCap } from "./card.js";
-import { ChatCard, Dialog, Question } from "./dialogs.js";
+import { Dialog, Interruption } from "./dialogs.js";
 import { numbered } from "./digits.js";
 import { Editor } from "./editor.js";
 import { entrance } from "./entrance.js";
 import { ignoreHeldEnter, KeyTable, onKey } from "./keys.js";
-import { shownScore } from "./points.js";
-import { expectedWork, followVisits, pieceOf, sitting } from "./steps.js";
+import { shownScore, textOf } from "./points.js";
+import {
+  bringBack,
+  followVisits,
+  isSaving,
+  pieceOf,
+  readAhead,
+  shownDesk,
+  sitting,
+  steps,
+  take,
+  visibleAt,
+} from "./steps.js";
 import { dropTyped, typed, typedAt } from "./typed.js";
 
 /** @import { Button } from "../protocol.js" */
-/** @import { Desk, DeskWork } from "./block.js" */
-/** @import { Numbered } from "./digits.js" */
+/** @import { Desk, DeskWork } from "../action_types.js" */
 
 await Promise.all(["../fields.css", "desk.css"].map((name) => loadStyles(new URL(name, import.meta.url))));
 followVisits();
@@ -66,14 +77,15 @@ function onClick({ detail, target }) {
 }
 
 export function Screen() {
-  const { steps, question, inChat, isWaiting } = useStore(sitting);
+  useStore(sitting);
+  const isWaiting = useStore(actions).items.some((each) => each.isWaiting);
   const { failure } = useStore(chat);
   useStore(typed);
   useStore(editing);
   const [explains, setExplains] = useState(false);
   const [isFolded, setFolded] = useState(false);
-  const desk = steps.some(({ opens }) => opens) ? null : sitting.state.desk;
-  const work = desk && expectedWork();
+  const desk = steps().some(({ note }) => note.opens) ? null : shownDesk();
+  const work = desk?.work;
   useLayoutEffect(() => {
     /** @param {string} name */
     function focusField(name) {
@@ -90,7 +102,6 @@ export function Screen() {
       listening.abort();
       closeEditor();
       sendFields();
-      sitting.set({ inChat: null });
     };
   }, []);
   useLayoutEffect(() => {
@@ -99,6 +110,7 @@ export function Screen() {
     focusWork();
     if (!work) missedDigits.clear();
   }, [pieceOf(desk)]);
+  useLayoutEffect(bringBack);
   useLayoutEffect(() => {
     if (document.activeElement === document.body) focusWork();
   });
@@ -108,8 +120,7 @@ export function Screen() {
       <div class="desk-banners" role="status">${(isWaiting || failure) && html`<p class="banner">${_("No connection. Trying again…")}</p>`}<${StorageWarning} /></div>
       ${work ? html`<${Piece} desk=${desk} work=${work} isFolded=${isFolded} onFold=${setFolded} />` : html`<${End} desk=${desk} />`}
       ${explains && html`<${Dialog} title=${_("Keys")} onClose=${() => setExplains(false)}><${KeyTable} /><//>`}
-      ${question && html`<${Question} ...${question} />`}
-      ${inChat && html`<${ChatCard} key=${inChat} ...${inChat} />`}
+      <${Interruption} />
     </div>`;
 }
 
@@ -117,6 +128,9 @@ export function Screen() {
 function Header({ desk, onExplain }) {
   const title = desk?.work ? desk.title : _("Grading desk");
   const names = desk?.hidesNames ? _("Show names") : _("Hide names");
+  const toggleNames = () =>
+    desk?.work &&
+    take("open_piece", { piece: desk.work.piece, hidesNames: !desk.hidesNames }, { leaves: true });
   return html`
     <header class="desk-header">
       <${IconButton} name="chat" label=${_("Back to the chat")} onClick=${() => go(CHAT)} />
@@ -127,7 +141,7 @@ function Header({ desk, onExplain }) {
       ${
         desk?.work &&
         html`
-          <button type="button" class="button quiet" title=${names} onClick=${() => change({ names: desk.hidesNames ? "shown" : "hidden" })}>
+          <button type="button" class="button quiet" title=${names} onClick=${toggleNames}>
             ${icon(desk.hidesNames ? "people" : "hidden")}<span class="label">${names}</span>
           </button>
           <button type="button" class="button quiet desk-explain" aria-keyshortcuts="?" onClick=${onExplain}>
@@ -137,9 +151,6 @@ function Header({ desk, onExplain }) {
       }
     </header>`;
 }
-
-/** @param {Numbered} comment */
-const textOf = ({ price, words }) => (price ? `${price}: ${words}` : words);
 
 /** @param {{desk: Desk, work: DeskWork, isFolded: boolean, onFold: (isFolded: boolean) => void}} props */
 function Piece({ desk, work, isFolded, onFold }) {
@@ -163,24 +174,34 @@ function Piece({ desk, work, isFolded, onFold }) {
   );
   const hasViewer = work.hasContent && essays.length === 0;
   // The answers to one question are usually on the same page.
-  const reading = useMemo(() => (desk.part ? { current: TOP } : undefined), [desk.call]);
-  const isVisible = sitting.state.visibleAt < Infinity;
+  const reading = useMemo(() => (desk.part ? { current: TOP } : undefined), [desk.assignment, desk.part]);
+  const isVisible = visibleAt() < Infinity;
   function onVisible() {
-    if (piece === pieceOf(sitting.state.desk) && sitting.state.visibleAt === Infinity)
-      sitting.set({ visibleAt: performance.now() });
+    if (piece === pieceOf(shownDesk()) && visibleAt() === Infinity)
+      sitting.set({ visible: { piece, at: performance.now() } });
   }
   useLayoutEffect(() => {
     const id = work.regrade?.messages.findLast(({ markId }) => markId)?.markId;
     show(id ? { id, at: 0 } : null);
   }, [piece]);
-  useLayoutEffect(() => () => sitting.set({ visibleAt: Infinity }), []);
+  useLayoutEffect(
+    () => () =>
+      sitting.state.visible.piece === piece && sitting.set({ visible: { piece: "", at: Infinity } }),
+    [piece],
+  );
   useLayoutEffect(resumeChoices);
   useEffect(() => void (hasViewer || onVisible()), [piece]);
   useEffect(() => {
     if (isVisible && hasViewer && work.nextSubmission) loadAhead(work.nextSubmission, reading?.current);
   }, [isVisible, work.nextSubmission]);
+  useEffect(() => {
+    const wanted = new AbortController();
+    if (isVisible && work.nextSubmission) void readAhead(wanted.signal);
+    return () => wanted.abort();
+  }, [piece, isVisible, work.nextSubmission, desk.hidesNames]);
   return html`
-    <main class="desk-main ${isFolded ? "folded" : ""}" data-ready=${isReady() ? work.submission : undefined}>
+    <main class="desk-main ${isFolded ? "folded" : ""}" data-ready=${isReady() ? work.submission : undefined}
+      data-ahead=${sitting.state.ahead?.work?.submission} data-saving=${isSaving() || undefined}>
       <div class="desk-work">
         <h2 class="visually-hidden">${_("Handed-in work")}</h2>
         ${
@@ -191,7 +212,7 @@ function Piece({ desk, work, isFolded, onFold }) {
             : html`<${Essays} key=${piece} essays=${essays} />`
         }
       </div>
-      ${editing.state.key && html`<${Editor} key=${editing.state.key} desk=${desk} comments=${comments} />`}
+      ${editing.state.key && html`<${Editor} key=${editing.state.key} desk=${desk} piece=${work.piece} comments=${comments} />`}
       <section class="desk-card" aria-label=${_("Comments and points")}>
         <button type="button" class="desk-fold" aria-expanded=${!isFolded} onClick=${() => onFold(!isFolded)}>
           ${_("Comments given: {count}", { count: chosen.length })}${icon("down")}
@@ -207,7 +228,7 @@ function Piece({ desk, work, isFolded, onFold }) {
         </div>
         <div class="desk-footer">
           <${Outcome} />
-          ${work.isGraded && work.isChanged && html`<button type="button" class="action" onClick=${() => change({ clear: "changes" }, { leaves: true })}>${_("Return to the saved grade")}</button>`}
+          ${work.isGraded && work.isChanged && html`<button type="button" class="action" onClick=${() => take("discard_changes", { piece: work.piece }, { leaves: true })}>${_("Return to the saved grade")}</button>`}
           <${Footer} desk=${desk} work=${work} />
         </div>
         <p class="visually-hidden" role="status">${[shownScore(work), ...chosen.map(textOf)].join(". ")}</p>
@@ -235,7 +256,8 @@ function Essays({ essays }) {
 }
 
 function Outcome() {
-  const { note, problem, isRefused } = sitting.state;
+  const { saving, problem, isRefused } = sitting.state;
+  const note = saving?.next ? _("Saving {work}…", { work: saving.seen.title }) : sitting.state.note;
   return html`
     <div role="status">${note && !problem && html`<p class="desk-note" key=${note}>${note}</p>`}</div>
     <div role="alert">
@@ -243,7 +265,7 @@ function Outcome() {
         problem &&
         html`<div class="desk-problem" key=${problem}>
           <p class="typed">${problem}</p>
-          ${isRefused && html`<button type="button" class="action" onClick=${() => goTo(entrance.state.bookmark.pile)}>${_("Continue grading")}</button>`}
+          ${isRefused && html`<button type="button" class="action" onClick=${() => goToPile(entrance.state.bookmark.pile)}>${_("Continue grading")}</button>`}
         </div>`
       }
     </div>`;
@@ -257,7 +279,7 @@ function Outcome() {
 function chatButton({ label, data }, look) {
   function onClick() {
     go(CHAT);
-    press(data, entrance.state.bookmark.message);
+    press(data, entrance.state.bookmark.message || undefined);
   }
   return html`<button type="button" class=${look} onClick=${onClick}>${label}</button>`;
 }
@@ -280,7 +302,7 @@ function UnsavedWords() {
  * @param {{desk: Desk | null}} props
  */
 function End({ desk }) {
-  if (!desk && sitting.state.steps.length > 0)
+  if (!desk && steps().length > 0)
     return html`<main class="placeholder"><p role="status">${_("Loading…")}</p></main>`;
   return html`
     <main class="card desk-end" tabindex="-1" aria-label=${desk?.title}>
@@ -289,7 +311,7 @@ function End({ desk }) {
       <${UnsavedWords} />
       <div class="buttons">
         ${desk?.buttons.map((each) => chatButton(each, `button ${each.weight ?? ""}`))}
-        ${desk?.previous && html`<button type="button" class="button" aria-keyshortcuts="B" onClick=${() => goTo(desk.previous)}>${_("Previous submission")}${keyCap("B")}</button>`}
+        ${desk?.previousPiece && html`<button type="button" class="button" aria-keyshortcuts="B" onClick=${goBack}>${_("Previous submission")}${keyCap("B")}</button>`}
         <button type="button" class="button" onClick=${() => go(CHAT)}>${_("Back to the chat")}</button>
       </div>
     </main>`;

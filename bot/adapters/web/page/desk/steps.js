@@ -1,196 +1,220 @@
-// The desk's state, and the queue of the grader's steps. Each step is one command, whose result has the whole desk.
+// The desk's state. Each step of the grader is an action, whose result has the whole desk.
 
-import { exchange, RequestError, randomId } from "../api.js";
-import { backOff, chat, refresh } from "../chat.js";
-import { commandLine } from "../outbox.js";
+import { act, actions, dismiss, query } from "../actions.js";
+import { RequestError } from "../api.js";
+import { chat } from "../chat.js";
 import { Store } from "../store.js";
 import { _ } from "../texts.js";
 import { giveDigits } from "./digits.js";
 import { entrance, setBookmark, showsDesk } from "./entrance.js";
-import { dropTyped } from "./typed.js";
+import { deskAfter, workAfter } from "./expected.js";
+import { dropTyped, typed } from "./typed.js";
 
-/** @import { Desk, DeskResult, DeskWork } from "./block.js" */
+/** @import { Actions, Desk, DeskResult, PieceKeyData } from "../action_types.js" */
+/** @import { Item, Outcome } from "../actions.js" */
+/** @import { Request } from "./expected.js" */
 
 /**
- * @typedef {object} Step
- * @property {string | ((work: DeskWork) => string)} line a function gets the result of the steps before, and
- *   returns nothing if that is not what the grader has seen
- * @property {(work: DeskWork) => DeskWork} [expected] what the card shows until the result arrives
- * @property {import("./typed.js").Typed} [typed] is dropped when the step has succeeded, a choice at any result
- * @property {boolean} [leaves] its result is not known, such as the next piece, so no step may follow
+ * What the queue keeps with a step.
+ * @typedef {object} Note
+ * @property {import("./typed.js").Typed} [typed] what the grader has entered for it
+ * @property {boolean} [leaves] its result is not known, so no step may follow
  * @property {boolean} [opens] it does not depend on the steps before
+ * @property {string} [asks] the headline of its question about effects
+ *
+ * @typedef {Omit<Item, "note"> & {note: Note}} Step
  */
 
 const CLOSED = {
+  /** As the nodes have confirmed it. */
   desk: /** @type {Desk | null} */ (null),
-  steps: /** @type {Step[]} */ ([]),
-  /** When the work of `desk` was first on the screen, as an event's `timeStamp`. */
-  visibleAt: Infinity,
-  isWaiting: false,
+  /** The piece that a save will probably lead to. */
+  ahead: /** @type {Desk | null} */ (null),
+  /** The desk at the key that has saved it, and the one that is shown until that save is decided. */
+  saving: /** @type {{seen: Desk, next: Desk | null} | null} */ (null),
+  /** The work on the screen, and when it appeared, as an event's `timeStamp`. */
+  visible: { piece: "", at: Infinity },
   note: "",
   problem: "",
   /** The bot has refused the last step, perhaps because somebody else has the piece. */
   isRefused: false,
-  question: /** @type {(Pick<DeskResult, "question" | "choices"> & {step: Step}) | null} */ (null),
-  /** The reply to the step is in the chat, after this moment. */
-  inChat: /** @type {{after: number, step: Step} | null} */ (null),
+  /** A step that needs the grader's attention before any further key. */
+  interruption: /** @type {{step: Step, outcome: Outcome<DeskResult>} | null} */ (null),
 };
 
 export const sitting = new Store(CLOSED);
 
-let isSending = false;
+/** @returns {Step[]} */
+const allSteps = () => /** @type {Step[]} */ (actions.state.items.filter(({ note }) => note?.atDesk));
 
-/**
- * @param {string} call
- * @param {Record<string, string | undefined>} [options] empty ones are left out
- */
-export function lineOf(call, options = {}) {
-  const given = Object.entries(options).flatMap(([name, value]) => (value ? [[name, value]] : []));
-  return commandLine([...call.split(":"), ...given]);
-}
+/** The steps that are under way. */
+export const steps = () => allSteps().filter(({ failure }) => !failure);
 
-/**
- * A name for the work and the part that the desk shows.
- * @param {Desk | null} desk
- */
-export function pieceOf(desk) {
-  return desk?.work ? `${desk.work.submission}/${desk.part}/` : "";
-}
+/** A save that has failed stays in the queue until the grader has read why. */
+export const failedSave = () => allSteps().find(({ failure, label }) => failure && label);
 
-/** The work as it will be after the steps that are under way. */
-export function expectedWork() {
-  const { desk, steps } = sitting.state;
-  return desk?.work ? steps.reduce((work, step) => step.expected?.(work) ?? work, desk.work) : null;
-}
+export const isSaving = () => steps().some(({ name }) => name === "save_piece");
 
 export function isLeaving() {
-  return sitting.state.steps.some(({ leaves }) => leaves);
+  return steps().some(
+    ({ name, note }) => note.leaves && !(name === "save_piece" && sitting.state.saving?.next),
+  );
 }
 
-/** @param {Step} step */
-export function take(step) {
-  if (isLeaving() && !step.opens) return;
-  sitting.set({ steps: [...sitting.state.steps, step], problem: "", isRefused: false });
-  void sendAll();
+/**
+ * A name for a work and its part.
+ * @param {PieceKeyData} [piece]
+ */
+export const nameOf = (piece) => (piece ? `${piece.submissionId}/${piece.part ?? ""}/` : "");
+
+/** @param {Desk | null | undefined} desk */
+export const pieceOf = (desk) => nameOf(desk?.work?.piece);
+
+/** @param {Desk | null} desk */
+export const stepsFor = (desk) => steps().filter(({ data }) => nameOf(data.piece) === pieceOf(desk));
+
+/** The desk as it will be after the steps that are under way. */
+export function shownDesk() {
+  const { desk: confirmed, saving } = sitting.state;
+  const desk = confirmed?.work && saving?.next ? deskAfter(confirmed.work, saving.next) : confirmed;
+  if (!desk?.work) return desk;
+  return { ...desk, work: /** @type {Request[]} */ (stepsFor(desk)).reduce(workAfter, desk.work) };
 }
 
-export function readAgain() {
-  const { call } = entrance.state.bookmark;
-  if (call) take({ line: lineOf(call), leaves: true });
+export const expectedWork = () => shownDesk()?.work ?? null;
+
+export function visibleAt() {
+  const { piece, at } = sitting.state.visible;
+  return piece === pieceOf(shownDesk()) ? at : Infinity;
+}
+
+/**
+ * A step that does not succeed cancels those behind it, since a Save was meant for the work with that step.
+ * @template {keyof Actions} Name
+ * @param {Name} name
+ * @param {Actions[Name]["data"]} data
+ * @param {Note} [note]
+ * @param {{label?: string, effects?: string}} [options] only a save has a label
+ */
+export function take(name, data, note = {}, options = {}) {
+  if (isLeaving() && !note.opens) return;
+  const seen = shownDesk();
+  if (options.label && seen) {
+    const { ahead } = sitting.state;
+    const fits =
+      ahead?.work?.submission === seen.work?.nextSubmission && ahead?.hidesNames === seen.hidesNames;
+    sitting.set({ saving: { seen, next: fits && name === "save_piece" ? ahead : null }, note: "" });
+  }
+  if (name === "save_piece") setBookmark({ piece: null });
+  sitting.set({ problem: "", isRefused: false });
+  const isTransient = ["open_pile", "open_piece", "leave_piece"].includes(name);
+  void act(name, data, {
+    ...options,
+    isTransient,
+    chain: note.opens ? "" : "desk",
+    note: { ...note, atDesk: true },
+  });
+}
+
+/** @param {AbortSignal} signal */
+export async function readAhead(signal) {
+  const { work, part } = sitting.state.desk ?? {};
+  if (!work?.nextSubmission || work.regrade) return;
+  const data = { piece: { submissionId: work.nextSubmission, part }, followsUngraded: !work.isGraded };
+  try {
+    const { desk } = await query("piece_ahead", data, { signal });
+    if (!signal.aborted) sitting.set({ ahead: desk });
+  } catch (error) {
+    // Without it, the desk waits for the save.
+    if (!(error instanceof RequestError || signal.aborted)) throw error;
+  }
 }
 
 /** @param {Desk} desk */
 function show(desk) {
+  const { assignment, part, work } = desk;
   giveDigits(desk);
-  setBookmark({ call: desk.work?.call ?? "", pile: desk.call });
-  const isSame = pieceOf(desk) === pieceOf(sitting.state.desk);
+  // After a reload, only the nodes know whether a save has led to the next piece.
+  setBookmark({
+    isOpen: Boolean(work),
+    piece: work && !isSaving() ? work.piece : null,
+    pile: { assignment, part },
+  });
   // The last receipt names a student.
   if (desk.hidesNames !== sitting.state.desk?.hidesNames) sitting.set({ note: "" });
-  sitting.set({ desk, visibleAt: isSame ? sitting.state.visibleAt : Infinity });
+  if (pieceOf(desk) !== pieceOf(sitting.state.desk)) sitting.set({ note: "", ahead: null });
+  sitting.set({ desk });
 }
 
 function open() {
   const { visit, bookmark } = entrance.state;
-  // A confirmed card is answered with a new block.
-  if (visit.block) dropTyped(sitting.state.inChat?.step.typed);
-  sitting.set({ note: "", problem: "", isRefused: false, question: null, inChat: null });
-  if (visit.block && sitting.state.steps.length === 0) show(visit.block);
-  else take({ line: lineOf(bookmark.call || bookmark.pile), leaves: true, opens: true });
+  const note = { leaves: true, opens: true };
+  sitting.set({ note: "", problem: "", isRefused: false, interruption: null });
+  if (visit.block && steps().length === 0) show(visit.block);
+  else if (bookmark.piece) take("open_piece", { piece: bookmark.piece }, note);
+  else take("open_pile", bookmark.pile, note);
 }
 
-async function sendAll() {
-  if (isSending) return;
-  isSending = true;
-  try {
-    for (let [step] = sitting.state.steps; step; [step] = sitting.state.steps) {
-      const after = chat.state.moment;
-      const result = await deliver(step);
-      if (result === null) await refresh();
-      if (sitting.state.steps.includes(step)) settle(step, result, after);
-    }
-  } finally {
-    isSending = false;
-  }
+/** @type {WeakSet<Step>} */
+const broughtBack = new WeakSet();
+
+/** Opens the piece of a failed save if the desk shows another, as after a reload. */
+export function bringBack() {
+  const failed = failedSave();
+  if (!failed || broughtBack.has(failed) || steps().length > 0) return;
+  broughtBack.add(failed);
+  const { piece } = failed.data;
+  if (nameOf(piece) !== pieceOf(sitting.state.desk)) take("open_piece", { piece }, { leaves: true });
 }
 
 /**
- * Repeats the request until its outcome is certain. Returns null if the reply is a message.
  * @param {Step} step
- * @returns {Promise<Partial<DeskResult> | null>}
+ * @param {Outcome<DeskResult>} outcome
  */
-async function deliver(step) {
-  const work = sitting.state.desk?.work;
-  const line = typeof step.line === "string" ? step.line : work && step.line(work);
-  if (!line) {
-    return {
-      refusal: _(
-        "Nothing was saved, because the comments or points have changed. Please check them, and save again.",
-      ),
-    };
+function settle(step, outcome) {
+  const { result, refusal, question } = outcome;
+  const { saving } = sitting.state;
+  const asks = Boolean(question || result?.question);
+  const isDecided = saving && !steps().some(({ label }) => label);
+  if (isDecided) sitting.set({ saving: null });
+  if (isDecided && refusal && result?.desk && !result.desk.work) showLostPiece(saving.seen);
+  else if (result?.desk) show(result.desk);
+  else if (step.note.opens) sitting.set({ desk: null });
+  if (result?.note) sitting.set({ note: result.note });
+  if (asks) sitting.set({ interruption: { step, outcome } });
+  else if (refusal) sitting.set({ problem: refusal, isRefused: true });
+  else if (isDecided && saving.next && pieceOf(saving.next) !== pieceOf(result?.desk)) {
+    for (const each of stepsFor(saving.next)) dismiss(each);
+    const why = _("Your grade is saved. The next submission, {work}, is no longer free to grade.", {
+      work: saving.next.title,
+    });
+    sitting.set({ interruption: { step, outcome: { refusal: why } } });
   }
-  const { owner, message: pressedOn } = entrance.state.bookmark;
-  const count = [...line].length - chat.state.limits.textCharacters;
-  if (count > 0) return { refusal: _("The text is too long by {count} characters.", { count }) };
-  for (let id = randomId(), failures = 0; sitting.state.steps.includes(step); ) {
-    try {
-      const { status, body } = await exchange("api/messages", {
-        body: { id, owner, line, pressedOn, blocks: true },
-      });
-      if (status === 202) {
-        sitting.set({ isWaiting: true });
-        continue;
-      }
-      if (body.reset) await refresh();
-      if (body.result !== undefined && !body.result?.repeats) return body.result;
-      // The server does not keep a result, and handles an id only once.
-      id = randomId();
-      if (body.result) throw new RequestError(body.result.refusal, 503);
-    } catch (error) {
-      if (!(error instanceof RequestError)) throw error;
-      if (error.status === 401 || error.status === 409) await refresh();
-      if (!error.isOutage) return { refusal: error.message };
-      sitting.set({ isWaiting: true });
-      await backOff(failures++, error);
-    }
-  }
-  return {};
+  if (showsDesk()) for (const each of allSteps()) if (each.failure && !each.label) dismiss(each);
 }
 
 /**
- * A step that has not succeeded cancels those behind it, since a Save was meant for the work with that step.
- * @param {Step} step
- * @param {Partial<DeskResult> | null} result
- * @param {number} after
+ * The nodes no longer open this piece for the grader, who may want to copy from it.
+ * @param {Desk} seen
  */
-function settle(step, result, after) {
-  const { desk, refusal = "", note = "", question, choices = [] } = result ?? {};
-  const hasSucceeded = result !== null && !refusal && !question;
-  const before = pieceOf(sitting.state.desk);
-  if (desk) show(desk);
-  else if (step.opens) sitting.set({ desk: null });
-  const isSame = before === pieceOf(sitting.state.desk);
-  if (hasSucceeded || step.typed?.choice) dropTyped(step.typed);
-  sitting.set({
-    steps: sitting.state.steps.slice(1).filter(({ opens }) => opens || (hasSucceeded && isSame)),
-    isWaiting: false,
-    note: note || (isSame ? sitting.state.note : ""),
-    ...(refusal && !question && { problem: refusal, isRefused: true }),
-    question: question ? { question, choices, step } : null,
-    inChat: result ? null : { after, step },
-  });
+function showLostPiece(seen) {
+  for (const each of typed.state.entries) if (nameOf(each.choice?.piece) === pieceOf(seen)) dropTyped(each);
+  show(seen);
 }
 
 /** Call it once, when the desk is first shown. */
 export function followVisits() {
   entrance.subscribe((before) => entrance.state.visit !== before.visit && open());
+  actions.subscribe((before) => {
+    const { done } = actions.state;
+    if (done !== before.done && done?.item.note?.atDesk)
+      settle(/** @type {Step} */ (done.item), done.outcome);
+  });
   chat.subscribe((before) => {
     const { owner, user, generation } = chat.state;
-    const isIdle = sitting.state.desk?.work && !sitting.state.inChat && !isLeaving();
+    const isIdle = sitting.state.desk?.work && !sitting.state.interruption && !isLeaving() && !isSaving();
     if (owner !== before.owner || user !== before.user) sitting.set(CLOSED);
     else if (generation !== before.generation && showsDesk() && isIdle) entrance.set({ visit: {} });
-  });
-  addEventListener("beforeunload", (event) => {
-    if (sitting.state.steps.some(({ opens }) => !opens)) event.preventDefault();
   });
   if (showsDesk()) open();
 }

@@ -12,10 +12,10 @@ import { Store } from "../store.js";
  * @property {string} [criterion]
  * @property {boolean} [onlyHere]
  * @property {import("../viewer/view.js").Place | null} [place]
- * @property {Choice & {call: string}} [choice] `call` names the piece and the version of its grade
+ * @property {Choice} [choice]
  */
 
-/** @typedef {{add?: string, remove?: string, at?: string, not_at?: string}} Choice options of /gradenext */
+/** @typedef {import("../action_types.js").GiveComment & {takesBack?: boolean}} Choice */
 
 const ENTRIES_MAX = 200;
 
@@ -33,9 +33,18 @@ export function keepTyped(...added) {
 }
 
 /**
+ * After a reload, a step has a copy of its entry.
+ * @param {Typed} entry
+ * @param {Typed | undefined} other
+ */
+export function isSameEntry(entry, other) {
+  return entry.key === other?.key && JSON.stringify(entry) === JSON.stringify(other);
+}
+
+/**
  * What was typed later under the same key stays.
  * @param {Typed | undefined} entry
  */
 export function dropTyped(entry) {
-  if (entry) typed.set({ entries: typed.state.entries.filter((each) => each !== entry) });
+  if (entry) typed.set({ entries: typed.state.entries.filter((each) => !isSameEntry(each, entry)) });
 }

@@ -1,0 +1,121 @@
+"""The actions of the desk. Each takes one step, and returns the whole desk."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable
+from dataclasses import replace
+from typing import TypeVar
+
+from bot.chat import Chat
+from bot.commands.grading_queue import marking, new_comments, opening, regrading, requests, router, saving
+from bot.commands.grading_queue.desk import desk_of
+from bot.commands.grading_queue.desk_block import DeskChoice, DeskResult
+from bot.commands.grading_queue.hidden_names import without_names
+from bot.commands.grading_queue.outcomes import Outcome, PriceQuestion, other_work, same_work
+from bot.commands.grading_queue.work import Work, work_at
+from bot.core.actions import ActionRefused
+from bot.core.command import STAFF
+
+Request = TypeVar("Request", bound=requests.PieceRequest)
+
+
+async def _take(
+    chat: Chat, step: Callable[[Chat, Work, Request], Awaitable[Outcome]], request: Request
+) -> DeskResult:
+    work = await work_at(chat, request.piece)
+    return await _result(chat, await saving.attempt(chat, work, step(chat, work, request)))
+
+
+async def _result(chat: Chat, outcome: Outcome) -> DeskResult:
+    if isinstance(outcome, PriceQuestion):
+        choices = [
+            DeskChoice(label, replace(outcome.request, decision=key)) for key, label in outcome.labels.items()
+        ]
+        raise ActionRefused(outcome.text, DeskResult(question=outcome.text, choices=choices))
+    result = DeskResult(await desk_of(chat, outcome), outcome.receipt.text.plain if outcome.receipt else "")
+    if outcome.refusal:
+        raise ActionRefused(outcome.refusal, result)
+    return result
+
+
+@router.action("open_pile", STAFF, adapt=without_names)
+async def open_pile(chat: Chat, request: requests.Pile) -> DeskResult:
+    assignment = await chat.lms.assignment(request.assignment)
+    piece = await chat.lms.claim_next(chat.request_id, assignment.id, request.part)
+    return await _result(chat, await other_work(chat, piece, assignment))
+
+
+@router.action("open_piece", STAFF, adapt=without_names)
+async def open_piece(chat: Chat, request: requests.OpenPiece) -> DeskResult:
+    if request.hides_names is not None:
+        chat.hides_names = request.hides_names
+    work = await work_at(chat, request.piece)
+    return await _result(chat, await saving.attempt(chat, work, opening.open_work(chat, work)))
+
+
+@router.query("piece_ahead", STAFF, adapt=without_names)
+async def piece_ahead(chat: Chat, request: requests.PieceAhead) -> DeskResult:
+    """Returns the desk that the next save will lead to. The claim is only previewed."""
+    work = await work_at(chat, request.piece)
+    piece = await chat.lms.previewing.claim(chat.request_id, work.key)
+    done = int(request.follows_ungraded)
+    if piece.left:
+        piece = replace(piece, left=max(1, piece.left - done))
+    else:
+        piece = replace(piece, left_of_others=max(1, piece.left_of_others - done))
+    return await _result(chat, same_work(replace(piece, next_submission_id=""), work))
+
+
+@router.action("give_comment", STAFF, adapt=without_names)
+async def give_comment(chat: Chat, request: requests.GiveComment) -> DeskResult:
+    return await _take(chat, marking.give_comment, request)
+
+
+@router.action("take_back_comment", STAFF, adapt=without_names)
+async def take_back_comment(chat: Chat, request: requests.TakeBackComment) -> DeskResult:
+    return await _take(chat, marking.take_back_comment, request)
+
+
+@router.action("write_comment", STAFF, adapt=without_names)
+async def write_comment(chat: Chat, request: requests.WriteComment) -> DeskResult:
+    return await _take(chat, marking.write_comment, request)
+
+
+@router.action("reword_comment", STAFF, adapt=without_names)
+async def reword_comment(chat: Chat, request: requests.RewordComment) -> DeskResult:
+    return await _take(chat, new_comments.reword_comment, request)
+
+
+@router.action("delete_comment", STAFF, adapt=without_names)
+async def delete_comment(chat: Chat, request: requests.DeleteComment) -> DeskResult:
+    return await _take(chat, new_comments.delete_comment, request)
+
+
+@router.action("adjust_points", STAFF, adapt=without_names)
+async def adjust_points(chat: Chat, request: requests.AdjustPoints) -> DeskResult:
+    return await _take(chat, marking.adjust_points, request)
+
+
+@router.action("set_feedback", STAFF, adapt=without_names)
+async def set_feedback(chat: Chat, request: requests.SetFeedback) -> DeskResult:
+    return await _take(chat, marking.set_feedback, request)
+
+
+@router.action("discard_changes", STAFF, adapt=without_names)
+async def discard_changes(chat: Chat, request: requests.PieceRequest) -> DeskResult:
+    return await _take(chat, marking.discard_changes, request)
+
+
+@router.action("leave_piece", STAFF, adapt=without_names)
+async def leave_piece(chat: Chat, request: requests.LeavePiece) -> DeskResult:
+    return await _take(chat, saving.leave_piece, request)
+
+
+@router.action("save_piece", STAFF, adapt=without_names)
+async def save_piece(chat: Chat, request: requests.SavePiece) -> DeskResult:
+    return await _take(chat, saving.save_piece, request)
+
+
+@router.action("answer_regrade", STAFF, adapt=without_names)
+async def answer_regrade(chat: Chat, request: requests.AnswerRegrade) -> DeskResult:
+    return await _take(chat, regrading.answer_regrade, request)

@@ -1,0 +1,123 @@
+"""The actions of the desk. Each is sent twice, as after a lost response."""
+
+from __future__ import annotations
+
+import json
+from uuid import uuid4
+
+import pytest
+import pytest_asyncio
+
+from tests.bot.web.client import Json, Page, text_of
+from tests.bot.web.room import Room, set_assignment
+from tests.bot.work_to_grade import hand_in, points
+from tests.world import sign_in
+
+pytestmark = pytest.mark.slow
+
+NO_PROOF = {"words": "No proof.", "points": -300}
+
+
+class Desk:
+    def __init__(self, page: Page, work: Json) -> None:
+        self.page, self.work = page, work
+
+    @classmethod
+    async def open(cls, page: Page) -> Desk:
+        return cls(page, (await page.act("open_pile", {"assignment": "A1"}))["result"]["desk"]["work"])
+
+    async def take(self, name: str, effects: str = "0", **data: object) -> Json:
+        request, id_ = {"piece": self.work["piece"], **data}, str(uuid4())
+        first, again = [await self.page.act(name, request, id=id_, effects=effects) for _ in range(2)]
+        assert first == again
+        if desk := (first.get("result") or {}).get("desk"):
+            self.work = desk["work"]
+        return first
+
+    async def save(self, name: str = "save_piece", **data: object) -> Json:
+        return await self.take(name, earned=self.work["earned"], shown=self.work["shown"], **data)
+
+
+@pytest_asyncio.fixture
+async def desk(room: Room) -> Desk:
+    """Ada's essay is open, and has one deduction."""
+    page = await room.open("grace")
+    await set_assignment(page)
+    await hand_in(room.classroom.client)
+    desk = await Desk.open(page)
+    await desk.take("write_comment", wording=NO_PROOF, places=[{"firstLine": 1}])
+    return desk
+
+
+async def test_a_save_behind_other_steps_needs_the_marks_that_the_card_showed(room: Room, desk: Desk) -> None:
+    outdated = {"earned": desk.work["earned"], "shown": desk.work["shown"]}
+    await desk.take("adjust_points", points=800, isTotal=True)
+    await desk.take("set_feedback", words="Good.", replaces=[""])
+    seen = {"maximum": 1000, "adjustment": 100, "feedback": "Good.", "comments": [NO_PROOF]}
+    others = (
+        {"maximum": 2000},
+        {"adjustment": 0},
+        {"feedback": ""},
+        {"comments": [NO_PROOF | {"points": -200}]},
+    )
+    for expected in (None, *(seen | each for each in others)):
+        assert "have changed" in (await desk.take("save_piece", **outdated, expected=expected))["refusal"]
+    assert await points(room.classroom.client) == {}
+    await desk.take("save_piece", **outdated, expected=seen)
+    assert (desk.work["submission"], await points(room.classroom.client)) == ("S2", {"ada": 8})
+
+
+async def test_reading_ahead_claims_nothing_and_hides_names(room: Room, desk: Desk) -> None:
+    await desk.take("open_piece", hidesNames=True)
+    request = {"piece": {"submissionId": desk.work["nextSubmission"]}, "followsUngraded": True}
+    ahead = await desk.page.act("piece_ahead", request)
+    assert ahead["result"]["desk"]["title"] == "Essay, Submission 2"
+    alan = await Desk.open(await room.open("alan"))
+    assert alan.work["submission"] == "S3"
+    await alan.save()
+    taken = await desk.page.act("piece_ahead", request)
+    assert (alan.work["submission"], taken["reason"]) == ("S2", "PIECE_CLAIMED")
+    assert "linus" not in json.dumps([ahead, taken]).lower()
+
+
+async def test_a_comment_changes_in_other_grades_only_after_a_question(room: Room, desk: Desk) -> None:
+    await desk.save()
+    outcome = await desk.take("write_comment", wording=NO_PROOF | {"points": -100})
+    for _ in range(2):
+        assert await points(room.classroom.client) == {"ada": 7}
+        outcome = await desk.take("write_comment", **outcome["result"]["choices"][0]["request"])
+    await desk.take("write_comment", wording={"words": "Wrong.", "points": -500})
+    for name, data, before, after in (
+        ("reword_comment", {"id": "C1", "wording": {"words": "Why?", "points": -200}}, 9, 8),
+        ("delete_comment", {"id": "C1", "mergeInto": "C2"}, 8, 5),
+        ("delete_comment", {"id": "C2"}, 5, 10),
+    ):
+        question = (await desk.take(name, **data))["question"]
+        assert "Ada" in text_of(question)
+        assert await points(room.classroom.client) == {"ada": before}
+        await desk.take(name, question["effects"], **data)
+        assert await points(room.classroom.client) == {"ada": after}
+
+
+async def test_a_regrade_is_answered_once_and_only_if_all_its_messages_were_seen(
+    room: Room, desk: Desk
+) -> None:
+    await desk.save()
+    await desk.page.say("/release S1")
+    ada = room.classroom.client.as_user(await sign_in(room.classroom.client, "ada"))
+    for text in ("It is in line 1.", "Or line 2."):
+        await ada.request_regrade(uuid4().hex, "A1", text)
+    await desk.take("open_piece", piece={"submissionId": "S1"})
+    await desk.take("take_back_comment", id="C1")
+    assert "has changed" in (await desk.save("answer_regrade", answer="Right.", messagesRead=1))["refusal"]
+    assert (await ada.grade("S1")).points == 7
+    await desk.save("answer_regrade", answer="Right.", messagesRead=2)
+    request = await ada.regrade("R1")
+    assert ((await ada.grade("S1")).points, request.resolved, len(request.messages)) == (10, True, 3)
+
+
+async def test_hidden_names_are_in_no_receipt_or_question(desk: Desk) -> None:
+    await desk.take("open_piece", hidesNames=True)
+    shown = json.dumps([await desk.save(), await desk.take("delete_comment", id="C1")])
+    assert "Student: 7" in shown
+    assert "Ada" not in shown
