@@ -139,6 +139,16 @@ class LmsServiceStub:
                 request_serializer=protos_dot_lms__pb2.UnsubscribeRequest.SerializeToString,
                 response_deserializer=protos_dot_lms__pb2.UnsubscribeResponse.FromString,
                 _registered_method=True)
+        self.GetCalendarCode = channel.unary_unary(
+                '/lms.v1.LmsService/GetCalendarCode',
+                request_serializer=protos_dot_lms__pb2.GetCalendarCodeRequest.SerializeToString,
+                response_deserializer=protos_dot_lms__pb2.GetCalendarCodeResponse.FromString,
+                _registered_method=True)
+        self.GetCalendar = channel.unary_unary(
+                '/lms.v1.LmsService/GetCalendar',
+                request_serializer=protos_dot_lms__pb2.GetCalendarRequest.SerializeToString,
+                response_deserializer=protos_dot_lms__pb2.GetCalendarResponse.FromString,
+                _registered_method=True)
 
 
 class LmsServiceServicer:
@@ -288,6 +298,20 @@ class LmsServiceServicer:
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def GetCalendarCode(self, request, context):
+        """Returns the code of the caller's calendar, which NewCalendarFeed creates.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def GetCalendar(self, request, context):
+        """Returns the due dates of a code's owner. Needs no session.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
 
 def add_LmsServiceServicer_to_server(servicer, server):
     rpc_method_handlers = {
@@ -395,6 +419,16 @@ def add_LmsServiceServicer_to_server(servicer, server):
                     servicer.Unsubscribe,
                     request_deserializer=protos_dot_lms__pb2.UnsubscribeRequest.FromString,
                     response_serializer=protos_dot_lms__pb2.UnsubscribeResponse.SerializeToString,
+            ),
+            'GetCalendarCode': grpc.unary_unary_rpc_method_handler(
+                    servicer.GetCalendarCode,
+                    request_deserializer=protos_dot_lms__pb2.GetCalendarCodeRequest.FromString,
+                    response_serializer=protos_dot_lms__pb2.GetCalendarCodeResponse.SerializeToString,
+            ),
+            'GetCalendar': grpc.unary_unary_rpc_method_handler(
+                    servicer.GetCalendar,
+                    request_deserializer=protos_dot_lms__pb2.GetCalendarRequest.FromString,
+                    response_serializer=protos_dot_lms__pb2.GetCalendarResponse.SerializeToString,
             ),
     }
     generic_handler = grpc.method_handlers_generic_handler(
@@ -964,6 +998,60 @@ class LmsService:
             '/lms.v1.LmsService/Unsubscribe',
             protos_dot_lms__pb2.UnsubscribeRequest.SerializeToString,
             protos_dot_lms__pb2.UnsubscribeResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def GetCalendarCode(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/lms.v1.LmsService/GetCalendarCode',
+            protos_dot_lms__pb2.GetCalendarCodeRequest.SerializeToString,
+            protos_dot_lms__pb2.GetCalendarCodeResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def GetCalendar(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/lms.v1.LmsService/GetCalendar',
+            protos_dot_lms__pb2.GetCalendarRequest.SerializeToString,
+            protos_dot_lms__pb2.GetCalendarResponse.FromString,
             options,
             channel_credentials,
             insecure,

@@ -74,6 +74,10 @@ class LmsServiceStub:
     """Mails a sign-in link to the person with this address. The response is the same if there is none. Limits count for each "homeroom-chat"."""
     Unsubscribe: _grpc.UnaryUnaryMultiCallable[_lms_pb2.UnsubscribeRequest, _lms_pb2.UnsubscribeResponse]
     """Turns off a person's notifications by e-mail, with the code in such a mail. Idempotent."""
+    GetCalendarCode: _grpc.UnaryUnaryMultiCallable[_lms_pb2.GetCalendarCodeRequest, _lms_pb2.GetCalendarCodeResponse]
+    """Returns the code of the caller's calendar, which NewCalendarFeed creates."""
+    GetCalendar: _grpc.UnaryUnaryMultiCallable[_lms_pb2.GetCalendarRequest, _lms_pb2.GetCalendarResponse]
+    """Returns the due dates of a code's owner. Needs no session."""
 
 @_typing.type_check_only
 class LmsServiceAsyncStub(LmsServiceStub):
@@ -118,6 +122,10 @@ class LmsServiceAsyncStub(LmsServiceStub):
     """Mails a sign-in link to the person with this address. The response is the same if there is none. Limits count for each "homeroom-chat"."""
     Unsubscribe: _aio.UnaryUnaryMultiCallable[_lms_pb2.UnsubscribeRequest, _lms_pb2.UnsubscribeResponse]  # type: ignore[assignment]
     """Turns off a person's notifications by e-mail, with the code in such a mail. Idempotent."""
+    GetCalendarCode: _aio.UnaryUnaryMultiCallable[_lms_pb2.GetCalendarCodeRequest, _lms_pb2.GetCalendarCodeResponse]  # type: ignore[assignment]
+    """Returns the code of the caller's calendar, which NewCalendarFeed creates."""
+    GetCalendar: _aio.UnaryUnaryMultiCallable[_lms_pb2.GetCalendarRequest, _lms_pb2.GetCalendarResponse]  # type: ignore[assignment]
+    """Returns the due dates of a code's owner. Needs no session."""
 
 class LmsServiceServicer(metaclass=_abc_1.ABCMeta):
     @_abc_1.abstractmethod
@@ -285,6 +293,22 @@ class LmsServiceServicer(metaclass=_abc_1.ABCMeta):
         context: _ServicerContext,
     ) -> _typing.Union[_lms_pb2.UnsubscribeResponse, _abc.Awaitable[_lms_pb2.UnsubscribeResponse]]:
         """Turns off a person's notifications by e-mail, with the code in such a mail. Idempotent."""
+
+    @_abc_1.abstractmethod
+    def GetCalendarCode(
+        self,
+        request: _lms_pb2.GetCalendarCodeRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lms_pb2.GetCalendarCodeResponse, _abc.Awaitable[_lms_pb2.GetCalendarCodeResponse]]:
+        """Returns the code of the caller's calendar, which NewCalendarFeed creates."""
+
+    @_abc_1.abstractmethod
+    def GetCalendar(
+        self,
+        request: _lms_pb2.GetCalendarRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lms_pb2.GetCalendarResponse, _abc.Awaitable[_lms_pb2.GetCalendarResponse]]:
+        """Returns the due dates of a code's owner. Needs no session."""
 
 def add_LmsServiceServicer_to_server(servicer: LmsServiceServicer, server: _typing.Union[_grpc.Server, _aio.Server]) -> None: ...
 

@@ -119,6 +119,7 @@ ACTIONS = {
     "schedule_material": "schedule materials",
     "send_personal_message": "send personal messages",
     "set_autograder": "set tests",
+    "set_calendar_feed": "subscribe to their calendar",
     "set_course_rules": "set late days and letter grades",
     "set_disabled": "disable and enable users",
     "set_grade_weights": "define the course total",

@@ -95,6 +95,7 @@ def _mail(course: LocalCourse, size: Size) -> None:
     course.send(CLUSTER, queue_notification_mails=queue)
     course.send(CLUSTER, unsubscribe=log.Unsubscribe(username=student))
     course.send(student, set_mail=lms.NewMailSetting(on=True))
+    course.send(student, set_calendar_feed=lms.NewCalendarFeed(on=True))
 
 
 def _files(course: LocalCourse, size: Size) -> None:

@@ -2,6 +2,7 @@
 
 from bot.client.announcements import AnnouncementCalls
 from bot.client.autograders import AutograderCalls
+from bot.client.calendars import CalendarCalls
 from bot.client.chats import ChatCalls, FoundChat
 from bot.client.cluster import ClusterCalls, NodeStatus, SavedBackup, TutorWriter
 from bot.client.connection import PAGE_SIZE
@@ -34,6 +35,7 @@ class LmsClient(
     ProviderCalls,
     InvitationCalls,
     MailCalls,
+    CalendarCalls,
     UserCalls,
     PersonalDataCalls,
     CourseworkCalls,

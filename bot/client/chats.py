@@ -12,7 +12,7 @@ from bot.client.derived import User
 from bot.client.types import from_message
 from protos import lms_pb2
 from protos.shared.chat_settings import Settings
-from protos.shared.settings_messages import settings_of
+from protos.shared.settings_messages import known_zone, settings_of
 
 CHATS_SECONDS = 3.0
 LEASE_SECONDS = 2.0
@@ -28,6 +28,7 @@ class FoundChat:
     sealed: bytes
     settings: Settings
     app_language: str
+    browser_zone: str
     cursor: str
     ahead: frozenset[str]
     used_at: float
@@ -112,6 +113,7 @@ def _found_chat(found: lms_pb2.FoundChat) -> FoundChat:
         record.sealed,
         settings_of(record.settings),
         record.app_language,
+        known_zone(record.browser_zone),
         record.cursor,
         frozenset(record.ahead),
         record.used_ms / 1000,

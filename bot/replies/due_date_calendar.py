@@ -14,14 +14,27 @@ from bot.core.richtext import label
 FILE_NAME = "due-dates.ics"
 LENGTH = timedelta(minutes=30)
 """An event ends when the assignment is due, so that a reminder arrives before."""
+REFRESH = timedelta(hours=1)
 SEQUENCE_START = datetime(2026, 1, 1, tzinfo=UTC)
 """For an assignment without the time of its creation. A SEQUENCE has 31 bits, which last 68 years."""
 
 
-def calendar_file(assignments: Iterable[Assignment], now: datetime) -> OutgoingFile:
+def feed_path(code: str) -> str:
+    """Relative to the web chat's address. Proxies keep this folder out of their logs."""
+    return f"calendar/{code}.ics"
+
+
+def calendar_file(assignments: Iterable[Assignment], now: datetime, *, feed_name: str = "") -> OutgoingFile:
+    """`feed_name` is for a subscription. In a file, a name makes some apps create another calendar."""
     import icalendar  # noqa: PLC0415 -- few chats need it, and it would delay every start
 
     calendar = icalendar.Calendar(version="2.0", prodid="-//Homeroom//EN", calscale="GREGORIAN")
+    if feed_name:
+        # RFC 7986, and the older names that most apps read.
+        calendar.add("name", label(feed_name))
+        calendar.add("x-wr-calname", icalendar.vText(label(feed_name)))
+        calendar.add("refresh-interval", icalendar.vDuration(REFRESH), {"VALUE": "DURATION"})
+        calendar.add("x-published-ttl", icalendar.vDuration(REFRESH))
     for each in assignments:
         begin, end = _times(each)
         event = icalendar.Event.new(

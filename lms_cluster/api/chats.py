@@ -25,7 +25,7 @@ from lms_cluster.node.replication import Proposer, Reader
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Command, HoldLease, SaveChats, SavedChat
 from protos.limits import CHAT_KEY_BYTES
-from protos.shared.settings_messages import language_tag, settings_message, settings_of
+from protos.shared.settings_messages import known_zone, language_tag, settings_message, settings_of
 from raft.runtime.secret import ClusterSecret
 from storage.state.history import applied_index
 
@@ -58,6 +58,9 @@ class Chats:
         """Raises LmsError."""
         now_ms = self._reader.now_ms()
         await self._reader.barrier(deadline)
+        if self._proposer.rules_version() < COMMANDS["save_chats"].new_fields["ChatRecord.browser_zone"]:
+            for record in request.records:
+                record.ClearField("browser_zone")
 
         def changed() -> list[SavedChat]:
             chats = [_saved_chat(record, now_ms) for record in request.records]
@@ -157,6 +160,7 @@ def _saved_chat(record: lms.ChatRecord, now_ms: int) -> SavedChat:
             sealed=record.sealed,
             settings=settings_message(settings),
             app_language=language_tag(record.app_language),
+            browser_zone=known_zone(record.browser_zone),
             cursor=record.cursor,
             ahead=record.ahead,
             used_ms=record.used_ms,

@@ -41,7 +41,7 @@ _CODES = (
 _OF_CHATS = (
     *("service", "ended_in", "key", "sealed", "ahead", "holder", "place", "language", "app_language"),
     *("bot_name", "account_proofs"),
-    *("time_zone", "muted", "quiet_from", "quiet_until", "digest_at"),
+    *("time_zone", "browser_zone", "muted", "quiet_from", "quiet_until", "digest_at"),
 )
 _OF_EXERCISES = ("student_files", "solution_files", "hidden_files", "readable_files", "test_files", "folders")
 _NOT_STORED = (

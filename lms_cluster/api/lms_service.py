@@ -12,6 +12,7 @@ from lms_cluster.api.auth import (
     optional_token_sha256,
     session_token_sha256,
 )
+from lms_cluster.api.calendars import Calendars
 from lms_cluster.api.chats import Chats
 from lms_cluster.api.errors import Context, client_streaming, server_streaming, unary
 from lms_cluster.api.events import EventStreams
@@ -89,6 +90,7 @@ class LmsService(LmsServiceServicer):
     chats: Chats
     provider: ProviderSignIn
     mail: MailRequests
+    calendars: Calendars
 
     def __post_init__(self) -> None:
         self._admission = Admission(CALLS_MAX, "NODE_BUSY")
@@ -182,6 +184,20 @@ class LmsService(LmsServiceServicer):
         with self._admission.admitted():
             await self.mail.unsubscribe(request, _deadline(context, POST_SECONDS))
             return lms.UnsubscribeResponse()
+
+    @unary
+    async def GetCalendarCode(  # noqa: N802
+        self, request: lms.GetCalendarCodeRequest, context: Context
+    ) -> lms.GetCalendarCodeResponse:
+        with self._admission.admitted():
+            return await self.calendars.code(session_token_sha256(context), _deadline(context, READ_SECONDS))
+
+    @unary
+    async def GetCalendar(  # noqa: N802
+        self, request: lms.GetCalendarRequest, context: Context
+    ) -> lms.GetCalendarResponse:
+        with self._admission.admitted():
+            return await self.calendars.calendar(request.code, _deadline(context, READ_SECONDS))
 
     @unary
     async def Post(self, request: lms.PostRequest, context: Context) -> lms.PostResponse:  # noqa: N802

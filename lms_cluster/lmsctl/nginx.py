@@ -42,6 +42,11 @@ server {{
         proxy_request_buffering off;
         proxy_buffering off;
         error_page 502 = @down;
+
+        location {path}calendar/ {{
+            proxy_pass http://{chat};
+            error_log /dev/null;
+        }}
     }}
     # Hangs up. The calling nginx would count a 502 to a POST as a success, and not use the standby.
     location @down {{
@@ -76,7 +81,7 @@ def template_values(addresses: Sequence[str], url: str, installation: Installati
         ]
         forward = _TO_RELAY.format(tls=tls, prefix=prefix)
         relays = "".join(
-            _RELAY.format(listen=listen(port_of(relay_of(chat))), tls=tls, chat=chat)
+            _RELAY.format(listen=listen(port_of(relay_of(chat))), tls=tls, chat=chat, path=parts.path)
             for chat in dict.fromkeys(map(on_loopback, addresses))
         )
     return {
@@ -86,6 +91,7 @@ def template_values(addresses: Sequence[str], url: str, installation: Installati
         "path": parts.path,
         "https": installation.https_folder,
         "prefix": prefix,
+        "scheme": "https" if relays else "http",
         "forward": forward,
         "relays": relays,
     }

@@ -21,6 +21,7 @@ from lms_cluster.api.account_writes import AccountWrites
 from lms_cluster.api.admin_service import AdminService, ClusterStatus
 from lms_cluster.api.auth import PasswordCheck, Passwords, Sessions
 from lms_cluster.api.backups import Backups
+from lms_cluster.api.calendars import Calendars
 from lms_cluster.api.chats import Chats
 from lms_cluster.api.events import EventFeed, EventStreams
 from lms_cluster.api.extractor import Extractor
@@ -435,6 +436,7 @@ class Services:
             Chats(proposer, self.reader, files, secret),
             self._provider,
             MailRequests(proposer, self.reader, mails_links=passwords.allowed_for(STUDENT)),
+            Calendars(self.reader, secret),
         )
         self._admin = AdminService(
             raft_node,

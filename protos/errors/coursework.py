@@ -4,6 +4,10 @@ from google.rpc.code_pb2 import Code
 
 ERRORS = {
     # Assignments and submissions
+    "CALENDAR_CODE_UNKNOWN": (
+        Code.NOT_FOUND,
+        "This calendar's address is not valid. For a new one, send /assignments subscribe=yes in the chat.",
+    ),
     "NOT_OPEN": (Code.FAILED_PRECONDITION, "{assignment} opens on {opens}."),
     "CLOSED": (Code.FAILED_PRECONDITION, "{assignment} closed on {cutoff}."),
     "ATTEMPTS_USED": (Code.FAILED_PRECONDITION, "All {max} attempts at {assignment} are used."),

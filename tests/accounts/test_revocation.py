@@ -46,6 +46,7 @@ def site(tmp_path: Path) -> Iterator[Site]:
         site.send(ROOT, set_invitation={"off": True})
         record = {"service": "web", "sealed": b"sealed", "settings": {"language": "de"}}
         site.send(save_chats={"chats": [{"token_sha256": ANN, "key_sha256": token("key"), "record": record}]})
+        site.send(ANN, set_calendar_feed={"on": True})
         site.send(hold_lease={"key_sha256": token("bot")})
         site.send(change_runner={"name": "lab", "token_sha256": token("lab")})
         queue_mail(site, b"first")

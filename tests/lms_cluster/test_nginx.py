@@ -39,8 +39,8 @@ def localized(folder: Path, ports: dict[str, int | None]) -> str:
     )
     whole = folder / "whole.conf"
     whole.write_text(
-        f"daemon off; master_process off; pid pid; error_log stderr; events {{}} "
-        f"http {{ access_log off; {paths} {text} }}"
+        f"daemon off; master_process off; pid pid; error_log errors.log info; events {{}} "
+        f"http {{ access_log access.log; {paths} {text} }}"
     )
     shutil.copy(folder / "tls/n1.crt", folder / "fullchain.pem")
     shutil.copy(folder / "tls/n1.key", folder / "privkey.pem")
@@ -83,7 +83,16 @@ async def test_only_the_clusters_nginx_reaches_a_web_chat_and_the_standby_takes_
         assert (await call(relay, "runner")).status_code == 403
         assert (await call(relay)).status_code == 400
         assert (await call(relay.replace("https", "http"))).status_code == 400
+        calendar = f"{public}calendar/private-code.ics"
+        assert (await call(calendar)).text == "first 127.0.0.1 0"
         await first.close()
         for _ in range(2):  # nginx repeats only reads; the page repeats the rest
             assert (await call(public, body=body)).status_code in ({200, 502} if body else {200})
         assert (await call(public, body=b"work")).text == "standby 127.0.0.1 4"
+        assert (await call(calendar)).text == "standby 127.0.0.1 0"
+        await standby.close()
+        assert (await call(calendar)).status_code == 502
+        assert (await call(f"{public}ordinary")).status_code == 502
+        await eventually(lambda: asyncio.to_thread(lambda: "ordinary" in (folder / "access.log").read_text()))
+        for log in ((folder / name).read_text() for name in ("access.log", "errors.log")):
+            assert ("ordinary" in log, "private-code" in log) == (True, False)

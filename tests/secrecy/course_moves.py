@@ -186,7 +186,7 @@ def save_chats(story: Story) -> None:
         return {name: story.mark(lambda reader: reader is owner) for name in names}
 
     settings = marked("language", "time_zone", "quiet_from", "quiet_until", "digest_at")
-    record = marked("token", "service", "app_language", "cursor")
+    record = marked("token", "service", "app_language", "browser_zone", "cursor")
     record |= {"ahead": [story.mark()], "settings": {**settings, "muted": list(marked("topic").values())}}
     story.send("save_chats", chats=[{"token_sha256": token(owner.username), "record": record}])
 

@@ -21,11 +21,11 @@ from tests.lms_cluster.course import START_MS, at, token
 from tests.secrecy.model import Person, is_staff
 from tests.secrecy.story import Story, markers_in
 
-CALLS = {"Post", "Get", "Download", "Watch", "CorrectSpelling", "GetSupportContact"}
-"""Those of LmsService whose results are checked."""
+CALLS = {"Post", "Get", "Download", "Watch", "CorrectSpelling", "GetSupportContact", "GetCalendar"}
+"""Those of LmsService whose results are checked. GetCalendar returns a part of what Get gives its owner."""
 CALLS_ABOUT_CALLER = {"Login", "Logout", "Upload", "CheckUpload", "AskToJoin", "CheckJoinRequests"}
 CALLS_ABOUT_CALLER |= {"BeginProviderSignIn", "FinishProviderSignIn"}
-CALLS_ABOUT_CALLER |= {"MailSignInLink", "Unsubscribe"}
+CALLS_ABOUT_CALLER |= {"MailSignInLink", "Unsubscribe", "GetCalendarCode"}
 CALLS_ABOUT_CALLER |= {"SaveChats", "FindChats", "HoldLease", "SaveDrafts", "GetDrafts"}
 """They return no text of the course."""
 SAMPLE = 3

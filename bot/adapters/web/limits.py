@@ -37,6 +37,7 @@ VISITOR_POSTS_MAX = 6_000
 REQUESTS_MAX = 5_000
 VISITOR_REQUESTS_MAX = 1_500
 """Their share of the requests, so that those who are signed in always have room."""
+CALENDAR_REQUESTS_MAX = 64
 BROWSER_REQUESTS_MAX = 64
 BROWSER_POLLS_MAX = 3
 """Browsers open six connections to a server, for all tabs together. Further tabs take turns."""

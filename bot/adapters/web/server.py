@@ -18,6 +18,7 @@ from bot.adapters.web import downloads, limits, provider_routes, retention, stat
 from bot.adapters.web.action_routes import ActionRoutes
 from bot.adapters.web.adapter import WebAdapter
 from bot.adapters.web.browsers import Browser
+from bot.adapters.web.calendar_routes import CalendarRoutes
 from bot.adapters.web.chat_routes import ChatRoutes
 from bot.adapters.web.limits import Concurrency
 from bot.adapters.web.manual_routes import ManualRoutes
@@ -109,6 +110,7 @@ def application(adapter: WebAdapter) -> web.Application:
     ManualRoutes(adapter.settings).add_to(routes)
     provider_routes.add_routes(routes)
     PanelRoutes().add_to(routes)
+    CalendarRoutes(adapter).add_to(routes)
     unsubscribe_routes.add_routes(routes)
     app = web.Application(middlewares=[_guard(adapter)], client_max_size=BODY_BYTES_MAX)
     app[ADAPTER] = adapter
@@ -142,9 +144,9 @@ def _guard(adapter: WebAdapter) -> Middleware:
         if browser is None:
             with of_visitors.admitted():
                 return await handler(request)
-        request[BROWSER], chosen = browser, adapter.store.load(browser.chat).settings
-        set_language(chosen.language, language_of(request))
-        set_time_zone(chosen.time_zone)
+        request[BROWSER], state = browser, adapter.store.load(browser.chat)
+        set_language(state.settings.language, language_of(request))
+        set_time_zone(state.time_zone, knows_browser=bool(state.browser_zone))
         with of_browser.admitted(browser.chat), nullcontext() if browser.username else of_visitors.admitted():
             await adapter.records.note_page(browser.chat, page_cursor(request))
             return await handler(request)

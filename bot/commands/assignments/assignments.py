@@ -15,6 +15,7 @@ from bot.client import Assignment, AssignmentChange, Extension
 from bot.commands.assignments import agenda, first_lines, router
 from bot.commands.assignments.assignment_lines import assignment_row, open_button, own_work, state_fact
 from bot.commands.assignments.student_view import PREVIEW, preview_assignment, preview_button
+from bot.commands.assignments.subscription import set_subscription, subscribe_buttons
 from bot.commands.routing import menu_button
 from bot.content.files.hidden_parts import removed_from_assignment
 from bot.content.reading.display import ShownPage, assignment_document, shown_instructions
@@ -74,6 +75,7 @@ class AssignmentsArgs(TypedDict):
     earlier: int | None
     preview: bool | None
     calendar: bool | None
+    subscribe: bool | None
     about: str | None
     when: Days | None
     assignment: str | None
@@ -90,6 +92,9 @@ class AssignmentsArgs(TypedDict):
     EARLIER,
     PREVIEW,
     arguments.yes_no_option("calendar", N_("The due dates for your own calendar? Type yes.")),
+    arguments.yes_no_option(
+        "subscribe", N_("A private address for your calendar app? Type yes, or no to revoke it.")
+    ),
     _ABOUT,
     _when,
     replace(ASSIGNMENT, required=False),
@@ -101,13 +106,20 @@ class AssignmentsArgs(TypedDict):
     label=N_("Assignments"),
 )
 async def list_assignments(chat: Chat, values: AssignmentsArgs) -> Reply:
+    if values["subscribe"] is not None:
+        return await set_subscription(chat, on=values["subscribe"])
     if values["assignment"]:
         return await _open(chat, values["assignment"], values)
+    return await _find(chat, values)
+
+
+async def _find(chat: Chat, values: AssignmentsArgs) -> Reply:
     found = await chat.lms.assignments()
     about, days = values["about"], values["when"]
     if not found and not (about == _LEFT and chat.role is Role.INSTRUCTOR):
         command = "newassignment" if chat.role is Role.INSTRUCTOR else "materials"
-        return card(_("There are no assignments yet."), buttons=[menu_button(command)])
+        subscribes = subscribe_buttons(chat) if values["calendar"] else []
+        return card(_("There are no assignments yet."), buttons=[menu_button(command), *subscribes])
     words = values["title"]
     if words:
         found = [each for each in found if fit(words, each.title)]
@@ -155,12 +167,13 @@ def _upcoming(assignments: Sequence[Assignment]) -> list[Assignment]:
 def _all_for_calendar(chat: Chat, assignments: Sequence[Assignment]) -> Reply:
     upcoming = _upcoming(assignments)
     if not upcoming:
-        return card(_("Nothing is due."), buttons=[menu_button("assignments")])
+        return card(_("Nothing is due."), buttons=[menu_button("assignments"), *subscribe_buttons(chat)])
     return card(
         ngettext("{count} due date for your calendar", "{count} due dates for your calendar", len(upcoming)),
         _("Open the file to add them. If a date changes, open a new file: it moves the event."),
         _("For a link to Google Calendar or Outlook, choose an assignment."),
         Listing([_calendar_row(chat, each) for each in upcoming[:PAGE_ITEMS]]),
+        buttons=subscribe_buttons(chat),
         files=[calendar_file(upcoming, chat.calendar.now())],
     )
 

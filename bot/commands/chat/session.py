@@ -45,6 +45,9 @@ from protos.errors import ERRORS
 from protos.shared.mail_addresses import is_mailable
 
 _NO_PASSWORD_YET = N_("You have no password yet. Choose one with /password: a sign-in link works only once.")
+_CALENDAR_REVOKED = N_(
+    "Your calendar's address is revoked too. For a new one, send /assignments subscribe=yes."
+)
 _DISCONNECTED = N_("Your university account is disconnected. To connect it again, type /whoami in a browser.")
 _LINK_FIRST = N_("An instructor can link this group to the course with /linkgroup.")
 _LEFT_CLASS = N_(
@@ -471,11 +474,13 @@ async def _withdraw_request(chat: Chat) -> Reply:
 
 async def _sign_out_elsewhere(chat: Chat) -> Reply:
     was_connected = provider.is_connected(chat, await chat.lms.account())
+    had_calendar = bool(await chat.lms.calendar_code())
     await chat.lms.logout_others()
     user = await chat.lms.account()
     return card(
         _("You have been signed out everywhere else."),
         *([_DISCONNECTED] if was_connected and not user.connected else []),
+        *([_CALENDAR_REVOKED] if had_calendar else []),
         buttons=provider.account_buttons(chat, user),
     )
 

@@ -151,5 +151,6 @@ class RecordKeeper:
         if record is None:
             return None
         record.token, record.service, record.app_language = state.access, self._store.adapter, state.language
+        record.browser_zone = state.browser_zone
         record.settings.CopyFrom(settings_message(state.settings))
         return record

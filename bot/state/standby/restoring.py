@@ -54,7 +54,12 @@ def with_record(state: ChatState, found: FoundChat, token: str) -> ChatState:
     has_none = state.settings == Settings() and not state.settings.changed_ms
     is_newer = has_none or found.settings.changed_ms > state.settings.changed_ms
     settings = found.settings if is_newer else state.settings
-    return replace(state, settings=settings, language=state.language or found.app_language)
+    return replace(
+        state,
+        settings=settings,
+        language=state.language or found.app_language,
+        browser_zone=state.browser_zone or found.browser_zone,
+    )
 
 
 def note_move(store: BotStore, chat: str, state: ChatState, now: float) -> None:

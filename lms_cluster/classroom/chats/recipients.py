@@ -8,7 +8,7 @@ from dataclasses import dataclass, field, replace
 
 from lms_cluster.classroom.chats.records import record_of
 from protos.shared.chat_settings import Settings
-from protos.shared.settings_messages import settings_of
+from protos.shared.settings_messages import known_zone, settings_of
 from storage.state.events import Cursor
 from storage.state.models.chats import Chat
 from storage.state.sets import among, records
@@ -36,7 +36,11 @@ def recipients(usernames: Iterable[str]) -> dict[str, Recipient]:
         earlier = found.get(str(row.user_id), Recipient())
         settings = settings_of(record_of(row).settings)
         found[str(row.user_id)] = Recipient(
-            replace(settings, language=settings.language or row.app_language or earlier.settings.language),
+            replace(
+                settings,
+                language=settings.language or row.app_language or earlier.settings.language,
+                time_zone=settings.time_zone or known_zone(row.browser_zone),
+            ),
             max(earlier.seen, Cursor(row.seen_index, row.seen_place)),
             earlier.ahead | {Cursor.parse(each) for each in row.ahead.split()},
         )

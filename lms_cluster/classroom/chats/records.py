@@ -28,7 +28,13 @@ Row = dict[str, Any]
 
 
 @command(
-    "save_chats", roles=CLUSTER, action="save chats", label="a bot saves its chats", once=False, since=11
+    "save_chats",
+    roles=CLUSTER,
+    action="save chats",
+    label="a bot saves its chats",
+    once=False,
+    since=11,
+    new_fields={"ChatRecord.browser_zone": 13},
 )
 def save_chats(data: SaveChats, context: ApplyContext) -> lms.PostResponse:
     rows = changed_rows(data.chats, context.index, context.now_ms)
@@ -94,7 +100,7 @@ def changed_rows(chats: Sequence[SavedChat], index: int, now_ms: int) -> list[Ro
 def _empty(chat: SavedChat) -> Row:
     return {
         **dict.fromkeys(("number", "seen_index", "seen_place", "used_ms"), 0),
-        **dict.fromkeys(("app_language", "ahead"), ""),
+        **dict.fromkeys(("app_language", "browser_zone", "ahead"), ""),
         **dict.fromkeys(("key_sha256", "sealed"), b""),
         **_settings(chat.record.settings),
         "token_sha256": chat.token_sha256,
@@ -112,6 +118,7 @@ def _merged(stored: Row, chat: SavedChat, index: int, now_ms: int) -> Row:
     ahead = {each for each in _cursors([*stored["ahead"].split(), *record.ahead], index) if each > seen}
     return row | {
         "app_language": record.app_language or stored["app_language"],
+        "browser_zone": record.browser_zone or stored["browser_zone"],
         "seen_index": seen.log_index,
         "seen_place": seen.place,
         "ahead": " ".join(map(str, sorted(ahead)[:CURSORS_AHEAD_MAX])),
@@ -205,6 +212,7 @@ def record_of(row: Chat) -> lms.ChatRecord:
             changed_ms=row.changed_ms,
         ),
         app_language=row.app_language,
+        browser_zone=row.browser_zone,
         cursor=str(Cursor(row.seen_index, row.seen_place)) if row.seen_index else "",
         ahead=row.ahead.split(),
         used_ms=row.used_ms,

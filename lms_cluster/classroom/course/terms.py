@@ -18,6 +18,7 @@ from lms_cluster.classroom.grading.comments import copy_comments
 from lms_cluster.classroom.invitations.invitation import end_invitation
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.people.accounts import class_list, is_enrolled, unlink_groups
+from lms_cluster.classroom.people.calendar_feeds import revoke_feeds_of_past_students
 from lms_cluster.classroom.permissions import ADMINISTRATOR, INSTRUCTOR, STAFF, STUDENT
 from lms_cluster.classroom.questions.questions import awaits_instructors
 from lms_cluster.classroom.questions.tutoring import logistics_faq
@@ -144,6 +145,7 @@ def _end(current: CourseTerm | None, name: str, context: ApplyContext) -> Course
         class_list().select(ended.number, User.username), [TermStudent.term, TermStudent.student]
     ).execute()
     User.update(left_term=ended.number).where(is_enrolled()).execute()
+    revoke_feeds_of_past_students()
     # Their members are the students of the term that has ended.
     unlink_groups()
     end_invitation()

@@ -13,6 +13,7 @@ from lms_cluster.classroom.context import ApplyContext, without_index
 from lms_cluster.classroom.names import shown_names
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.people.authentications import note_sign_out
+from lms_cluster.classroom.people.calendar_feeds import revoke_feeds
 from lms_cluster.classroom.people.erased_users import erased_usernames
 from lms_cluster.classroom.people.identities import check_same_person, keep_former_names
 from lms_cluster.classroom.people.sign_in_links import is_settled_connection, redeem_link
@@ -178,6 +179,7 @@ def open_session(token_sha256: bytes, username: str, now_ms: int) -> None:
 def end_session(data: EndSession, context: ApplyContext) -> lms.PostResponse:
     if data.others:
         sign_out_elsewhere(context, disconnects=True)
+        revoke_feeds([context.author.username])
         return context.accepted()
     Session.delete().where(Session.token_sha256 == context.token_sha256).execute()
     if context.version >= PROOF_VERSION:
@@ -281,6 +283,7 @@ def set_disabled(data: lms.NewDisabling, context: ApplyContext) -> lms.PostRespo
     user.save()
     if data.disabled:
         end_sessions(user.username)
+        revoke_feeds([user.username])
         unlink_groups(linked_by=[user.username])
         LinkCode.delete().where(LinkCode.user == user.username).execute()
     context.detail = "disabled" if data.disabled else "enabled"

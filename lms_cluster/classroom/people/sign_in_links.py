@@ -7,6 +7,7 @@ from collections.abc import Collection, Sequence
 from peewee import Expression, ModelSelect, fn
 
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.people.calendar_feeds import revoke_feeds
 from lms_cluster.classroom.rules_versions import ENDED_LINKS_VERSION, PROOF_VERSION, RIGHTS_VERSION
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.errors import lms_error
@@ -75,6 +76,7 @@ def revoke_access(usernames: Collection[str], version: int) -> None:
     User.update(password_hash="").where(among(User.username, usernames)).execute()
     Session.delete().where(among(Session.user, usernames)).execute()
     LinkCode.delete().where(among(LinkCode.user, usernames)).execute()
+    revoke_feeds(usernames)
     Mailbox.update(is_confirmed=False).where(among(Mailbox.user, usernames)).execute()
 
 

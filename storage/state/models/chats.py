@@ -40,6 +40,7 @@ class Chat(BaseModel):
     weekly = BooleanField()
     changed_ms = PastTimeField()
     """When the user last changed the settings, by the bot's clock."""
+    browser_zone = since(12, impersonal(TextField(default="")))
 
     class Meta:
         since = 10

@@ -89,6 +89,18 @@ def test_a_person_has_the_settings_that_they_changed_last_and_has_seen_what_any_
     assert [ann.has_seen(Cursor(index, 1)) for index in (6, 7, 8)] == [True, False, True]
 
 
+def test_mail_follows_the_browsers_time_zone_unless_the_user_has_set_one(course: Course) -> None:
+    for fields, zone in (
+        ({"browser_zone": "Asia/Tokyo"}, "Asia/Tokyo"),
+        ({"cursor": "4.0"}, "Asia/Tokyo"),
+        ({"browser_zone": "America/Lima"}, "America/Lima"),
+        ({"settings": {"time_zone": "Europe/Rome", "changed_ms": 1}}, "Europe/Rome"),
+    ):
+        save(course, "ann", **fields)
+        with course.classroom.reading():
+            assert recipients(["ann"])["ann"].settings.time_zone == zone
+
+
 def test_invalid_settings_are_dropped() -> None:
     message = lms.ChatSettings(
         language="<script>",

@@ -5,6 +5,7 @@ import { withinLimits } from "./draft.js";
 import { UploadingFile } from "./files.js";
 import { icon } from "./icons.js";
 import { _, locale } from "./texts.js";
+import { courseTimeOfTyped } from "./times.js";
 import { html, useEffect, useRef, useState } from "./ui.js";
 import { Upload } from "./uploads.js";
 
@@ -160,6 +161,7 @@ function DateAndTime(props) {
   const { field, value, onChange } = props;
   const [, day = "", time = ""] = DATE.exec(value) ?? [];
   const hasTime = field.kind === "date";
+  const inCourse = hasTime ? courseTimeOfTyped(day, time || "23:59", props.block.zone) : "";
   /** @type {(day: string, time: string) => void} */
   const change = (day, time) => onChange(time && hasTime ? `${day} ${time}` : day);
   /** @param {Typed} event */
@@ -176,7 +178,7 @@ function DateAndTime(props) {
           ...${props.aria} onInput=${(/** @type {Typed} */ { target }) => change(day, target.value)} />`
       }
     </div>
-    ${day && html`<p class="field-hint" key=${day}>${dayInWords(day)}</p>`}`;
+    ${day && html`<p class="field-hint" key=${day + inCourse}>${dayInWords(day)}${inCourse}</p>`}`;
 }
 
 /**

@@ -86,18 +86,41 @@ export function timeText(ms) {
  * @param {number} ms
  */
 export function deadlineText(ms) {
+  return timeText(ms) + courseTime(ms, zones.state.own);
+}
+
+/**
+ * " (course time: Fri 23:59)" for the figures in a field. When the clocks change, they are read as the bot does.
+ * @param {string} day as 2027-02-19
+ * @param {string} time as 18:00
+ * @param {string} zone
+ */
+export function courseTimeOfTyped(day, time, zone) {
+  const figures = Date.parse(`${day}T${time}Z`);
+  if (Number.isNaN(figures)) return "";
+  /** @param {number} ms */
+  const offset = (ms) => Date.parse(`${dayOf(ms, zone)}T${format(ms, CLOCK, zone, "sv")}Z`) - ms;
+  const moments = [figures - DAY_MS, figures + DAY_MS].map((near) => figures - offset(near));
+  if (moments.some(Number.isNaN)) return ""; // a year that is still being typed
+  return courseTime(moments.find((ms) => ms + offset(ms) === figures) ?? moments[0], zone);
+}
+
+/**
+ * @param {number} ms
+ * @param {string} shownZone
+ */
+function courseTime(ms, shownZone) {
   /** @param {string} zone */
   const inZone = (zone) => `${format(ms, { weekday: "short" }, zone)} ${format(ms, CLOCK, zone)}`;
   const time = inZone(zones.state.course);
-  if (time === inZone(zones.state.own)) return timeText(ms);
-  return `${timeText(ms)} (${_("course time: {time}", { time })})`;
+  return time === inZone(shownZone) ? "" : ` (${_("course time: {time}", { time })})`;
 }
 
 /**
  * A date that the bot has written. It names its zone if the chat has got another one since.
  * @param {import("./protocol.js").When} when
  */
-export function whenText({ words, zone, zoneKey, courseTime }) {
+export function whenText({ words, zone, zoneKey, courseTime: beside }) {
   const own = zone && zoneKey !== zones.state.own ? `${words} ${zone}` : words;
-  return courseTime ? `${own} (${courseTime})` : own;
+  return beside ? `${own} (${beside})` : own;
 }

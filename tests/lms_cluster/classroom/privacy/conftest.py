@@ -125,6 +125,7 @@ def _work(course: Course) -> None:
     course.upload(HER, b"zqxunattached")
     drafted = course.upload(HER, b"zqxdraftfile")
     course.accepted(HER, save_drafts={"version": 1, "document": "zqxcollected", "files": [drafted.sha256]})
+    course.accepted(HER, set_calendar_feed={"on": True})
     course.upload("grace", b"zqxuser,15", "staged import")
     course.accepted("", put_chunk=PutChunk(data=b"zqxunfinished"))
     course.accepted(HER, put_chunk=PutChunk(data=b"zqxinterrupted", file_sha256="a" * 64))

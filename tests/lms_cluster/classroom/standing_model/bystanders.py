@@ -134,6 +134,7 @@ def _accounts(run: Run) -> Iterator[Example]:
     yield "", "queue_notification_mails", {}
     yield "", "unsubscribe", {"username": "alan"}
     yield "alan", "set_mail", {"on": True}
+    yield "alan", "set_calendar_feed", {"on": True}
     yield "", "expire_join_requests", {}
     identity = {"issuer": "https://login.example.edu", "subject_sha256": token("subject")}
     yield "ann", "connect_provider", {"identity": identity | {"username": "ann"}}

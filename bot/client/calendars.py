@@ -1,0 +1,33 @@
+"""The subscription to the calendar of due dates."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from bot.client.connection import READ_SECONDS, Calls, item_of, post_request
+from bot.client.derived import Assignment
+from protos import lms_pb2
+
+
+@dataclass(frozen=True, slots=True)
+class SubscribedCalendar:
+    assignments: tuple[Assignment, ...]
+    """With only their titles and dates."""
+    language: str
+
+
+class CalendarCalls(Calls):
+    async def set_calendar_feed(self, request_id: str, *, on: bool) -> None:
+        await self._post(post_request(request_id, lms_pb2.NewCalendarFeed(on=on)))
+
+    async def calendar_code(self) -> str:
+        """Empty if the user has none."""
+        request = lms_pb2.GetCalendarCodeRequest()
+        response = await self._call(lambda stub: stub.GetCalendarCode, request, READ_SECONDS, self._bearer)
+        return response.code
+
+    async def subscribed_calendar(self, code: str) -> SubscribedCalendar:
+        """Needs no session."""
+        request = lms_pb2.GetCalendarRequest(code=code)
+        found = await self._call(lambda stub: stub.GetCalendar, request, READ_SECONDS)
+        return SubscribedCalendar(tuple(item_of(Assignment, each) for each in found.items), found.language)

@@ -1,0 +1,123 @@
+"""A calendar app that has subscribed to a student's due dates."""
+
+from __future__ import annotations
+
+import logging
+import re
+from pathlib import Path
+
+import aiohttp
+import icalendar
+import pytest
+
+from bot.client import LmsError, connection
+from lms_cluster.api.calendars import READS_PER_CODE_MAX, SIGNATURE_CHARACTERS
+from tests.bot.web.client import Page, buttons_of, text_of
+from tests.bot.web.room import Room, set_assignment
+from tests.bot.web.serving import serving
+
+pytestmark = pytest.mark.slow
+
+
+async def subscribe(page: Page) -> str:
+    await page.say("/assignments calendar=yes")
+    (address,) = re.findall(r"http\S+", text_of(await page.press("Subscribe")))
+    return address
+
+
+async def fetch(address: str) -> tuple[int, str]:
+    async with aiohttp.request("GET", address) as response:
+        return response.status, await response.text()
+
+
+async def events(address: str) -> dict[str, str]:
+    """By their UIDs."""
+    status, text = await fetch(address)
+    assert status == 200
+    found = icalendar.Calendar.from_ical(text).events
+    return {each.uid: f"{each['summary']} {each.end:%d %H:%M %Z}" for each in found}
+
+
+async def carry_out(page: Page, line: str) -> None:
+    reply = await page.say(line)
+    if confirms := [each for each in buttons_of(reply) if each["data"].startswith("confirm:")]:
+        reply = await page.press(confirms[0]["label"])
+    assert reply["kind"] != "refusal", text_of(reply)
+
+
+async def test_it_follows_the_students_own_dates_without_a_session(room: Room, tmp_path: Path) -> None:
+    ada, grace = await room.open("ada"), await room.open("grace")
+    address, of_linus = await subscribe(ada), await subscribe(await room.open("linus"))
+    assert await subscribe(ada) == address != of_linus
+    assert await events(address) == {}
+    await ada.say("/logout")
+    await set_assignment(grace)
+    (uid,) = await events(address)
+    await carry_out(grace, "/sections Dusk add=ada")
+    for line, day in (
+        ('/changeassignment A1 due="2037-11-07 18:00"', "07"),
+        ('/extend A1 Dusk "2037-11-08 18:00"', "08"),
+        ('/extend A1 ada "2037-11-09 18:00"', "09"),
+    ):
+        await carry_out(grace, line)
+        assert await events(address) == {uid: f"Due: Essay {day} 18:00 UTC"}
+        assert await events(of_linus) == {uid: "Due: Essay 07 18:00 UTC"}
+    await carry_out(await room.open("root"), "/rename ada lovelace")
+    async with serving(room.classroom.client, tmp_path / "other") as other:
+        assert await events(address.replace(room.served.url, other.url)) == {uid: "Due: Essay 09 18:00 UTC"}
+    await carry_out(grace, "/withdrawassignment A1")
+    assert await events(address) == await events(await subscribe(grace)) == {}
+
+
+@pytest.mark.parametrize(
+    ("username", "lines"),
+    [
+        ("ada", ["/assignments subscribe=no", "/assignments subscribe=yes"]),
+        ("ada", ["/whoami unlink"]),
+        ("root", ["/disable ada", "/enable ada"]),
+        ("root", ["/resetpassword ada"]),
+        ("root", ["/erase ada"]),
+        ("grace", ['/newterm "Next" +200d -20d']),
+    ],
+)
+async def test_an_address_ends_for_good(room: Room, username: str, lines: list[str]) -> None:
+    address, of_alan = await subscribe(await room.open("ada")), await subscribe(await room.open("alan"))
+    page = await room.open(username)
+    for line in lines:
+        await carry_out(page, line)
+        assert (await fetch(address))[0] == 404, page.texts[-1]
+    assert (await fetch(of_alan))[0] == 200
+
+
+async def test_the_secret_opens_nothing_else_and_is_neither_stored_nor_logged(
+    room: Room, caplog: pytest.LogCaptureFixture
+) -> None:
+    caplog.set_level(logging.DEBUG)
+    client, grace = room.classroom.client, await room.open("grace")
+    await set_assignment(grace)
+    address = await subscribe(grace)
+    code = Path(address).stem
+    signature = code[-SIGNATURE_CHARACTERS:]
+    text = (await fetch(address))[1]
+    assert {"X-WR-CALNAME:Distributed systems", "REFRESH-INTERVAL;VALUE=DURATION:PT1H"} < {*text.splitlines()}
+    (essay,) = (await client.subscribed_calendar(code)).assignments
+    assert (essay.title, essay.instructions, essay.points) == ("Essay", "", 0)
+    with pytest.raises(LmsError) as refused:
+        await client.as_user(code).assignments()
+    assert refused.value.code == "UNAUTHENTICATED"
+    for wrong in ("0" * SIGNATURE_CHARACTERS, "", "ä"):
+        assert (await fetch(address.replace(signature, wrong)))[0] == 404
+    assert signature.encode() not in room.classroom.state()
+    assert signature not in caplog.text
+
+
+async def test_an_outage_and_too_many_requests_are_no_empty_calendar(
+    room: Room, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    eager, other = await subscribe(await room.open("ada")), await subscribe(await room.open("linus"))
+    statuses = [(await fetch(eager))[0] for _ in range(READS_PER_CODE_MAX + 1)]
+    assert statuses == [200] * READS_PER_CODE_MAX + [503]
+    assert (await fetch(other))[0] == 200
+    monkeypatch.setattr(connection, "RETRY_SECONDS", 0.1)
+    await room.classroom.stop_serving()
+    assert (await fetch(other))[0] == 503
