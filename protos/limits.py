@@ -66,6 +66,10 @@ EFFECTS_DESCRIBED_MAX: Final = 1_000
 ANSWER_DELAY_MAX_MS: Final = 60_000
 """The delay that an answer to a quiz may have, without files to wait for. Right answers are hidden as
 long."""
+GROUPS_MAX: Final = 20
+GROUP_NAME_MAX: Final = 50
+TEAMS_MAX: Final = 500
+"""The teams in one request."""
 TEAM_SIZE_MAX: Final = 50
 GRADES_MAX: Final = 2_000
 """The grades in one request. A larger import is staged."""

@@ -23,10 +23,10 @@ from bench.apply.history import (
 )
 from lms_cluster.api.auth import digest
 from lms_cluster.classroom.gradebook.staged_import import STAGED_FEEDBACK_MAX
-from lms_cluster.classroom.teams.teams import TEAMS_MAX
 from protos import command_pb2 as log
 from protos import limits
 from protos import lms_pb2 as lms
+from protos.limits import TEAMS_MAX
 from protos.tutor_index import QUESTIONS_MAX
 
 

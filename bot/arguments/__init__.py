@@ -23,10 +23,10 @@ from bot.core.command import (
 )
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, LazyText, _, words_in_all_languages
-from bot.core.inputs import Input, Kind, Parser
+from bot.core.inputs import Input, Kind, Parser, Rows
 from bot.core.naming import People
 from protos.limits import PASSWORD_CHARACTERS_MIN, POINTS_MAX
-from protos.shared.numbers import parse_hundredths
+from protos.shared.numbers import parse_hundredths, parse_percent
 
 T = TypeVar("T")
 
@@ -199,6 +199,14 @@ def _points(word: str) -> int:
 points = Parser(_points, Input(Kind.DECIMAL))
 
 
+def percent(word: str) -> int:
+    """Reads "40" and "12,5 %". In hundredths of a percent."""
+    with suppress(ValueError):
+        if (hundredths := parse_percent(word.strip())) < 100_000:
+            return hundredths
+    raise BadValue(_("“{word}” is not a percentage, such as 40 or 12.5.", word=phrases.shorten(word)))
+
+
 def username(word: str) -> str:
     """Reads the e-mail address that a school uses as the user name as well: `ann@school.example` is `ann`."""
     found = word.strip().lower().partition("@")[0]
@@ -254,6 +262,7 @@ def text_arg(
     label: LazyText | None = None,
     hint: LazyText | None = None,
     none_word: str = "",
+    rows: Rows | None = None,
 ) -> Arg:
     """An argument that takes the rest of the line."""
     kind = Kind.TEXT if characters_max > LINE_CHARACTERS_MAX else Kind.LINE
@@ -265,7 +274,7 @@ def text_arg(
         rest=True,
         label=label,
         hint=hint,
-        input=Input(kind),
+        input=Input(kind, rows=rows),
         none_word=none_word,
     )
 

@@ -3,15 +3,19 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from datetime import datetime, timedelta
 
 from bot import arguments
+from bot.arguments.named_lists import named_items
 from bot.client import Access, Assignment, AssignmentRules, LatePolicy, RubricLine
 from bot.core import phrases
 from bot.core.blocks import FactPair
 from bot.core.command import BadValue
 from bot.core.dates import Calendar
 from bot.core.i18n import N_, LazyText, LazyTimeZone, _, ngettext, percentage
+from bot.core.inputs import Cells, Column, Kind, Rows
+from bot.core.parser import quote
 from protos.limits import (
     CRITERION_CHARACTERS_MAX,
     LATE_DAYS_MAX,
@@ -26,6 +30,7 @@ _RUBRIC_NOT_UNDERSTOOD = N_("Enter the rubric as clarity:8,proof:12, each criter
 HOUR = timedelta(hours=1)
 
 _INTERVALS = {"hour": HOUR, "day": timedelta(days=1), "week": timedelta(weeks=1)}
+_NEEDS_QUOTES = re.compile('[:,]|^"')
 _LATE = re.compile(
     r"(?P<percent>\d{1,3}) ?%? ?/ ?(?:(?P<name>hour|day|week)|(?P<hours>\d{1,4}) ?h?)", re.ASCII
 )
@@ -49,21 +54,79 @@ def percent(word: str) -> int:
 
 
 def rubric(words: str) -> tuple[RubricLine, ...]:
-    """Reads `clarity:8,proof:12`. Raises BadValue."""
+    """Reads `clarity:8,"Part 2: proof":12`. Raises BadValue."""
     lines = []
-    for part in words.split(","):
-        criterion, colon, points = (piece.strip() for piece in part.rpartition(":"))
-        well_formed = colon and re.fullmatch(r"\d{1,4}", points, re.ASCII) and ":" not in criterion
+    for name, part in named_items(words, ",", ":"):
+        plain, colon, points = (piece.strip() for piece in part.rpartition(":"))
+        criterion = name.strip() or plain
+        well_formed = colon and re.fullmatch(r"\d{1,4}", points, re.ASCII) and ":" not in plain
         if not (
             well_formed and 0 < len(criterion) <= CRITERION_CHARACTERS_MAX and 1 <= int(points) <= POINTS_MAX
         ):
             raise BadValue(_RUBRIC_NOT_UNDERSTOOD)
         lines.append(RubricLine(criterion=" ".join(criterion.split()), points=int(points)))
-    if len({line.criterion.casefold() for line in lines}) < len(lines) or len(lines) > RUBRIC_LINES_MAX:
+    if len({_criterion_key(line.criterion) for line in lines}) < len(lines) or len(lines) > RUBRIC_LINES_MAX:
         raise BadValue(_RUBRIC_NOT_UNDERSTOOD)
     return tuple(lines)
 
 
+def rubric_text(lines: Sequence[RubricLine], separator: str = ",") -> str:
+    """Writes what `rubric` reads."""
+    return separator.join(
+        f"{quote(each.criterion) if _NEEDS_QUOTES.search(each.criterion) else each.criterion}:{each.points}"
+        for each in lines
+    )
+
+
+def typed_criterion(name: str) -> str:
+    """The name as a grader types it before a score, where colons and commas are separators."""
+    return " ".join(re.sub("[:,]", " ", name).split()) or name
+
+
+def _criterion_key(name: str) -> str:
+    return typed_criterion(arguments.bounded(CRITERION_CHARACTERS_MAX)(name)).casefold()
+
+
+def _late_cells(words: str) -> list[Cells]:
+    policy = late(words)
+    unit = next(name for name in reversed(_INTERVALS) if not policy.interval % _INTERVALS[name])
+    return [(str(policy.percent), str(policy.interval // _INTERVALS[unit]), unit)]
+
+
+def _typed_late(rows: Sequence[Cells]) -> str:
+    ((share, count, unit),) = rows
+    interval = int(count) * _INTERVALS[unit.lower()]
+    if interval.total_seconds() > LATE_INTERVAL_SECONDS_MAX:
+        raise BadValue(_("The period can be at most a year."))
+    return f"{_penalty(share)}%/{unit if int(count) == 1 else f'{interval // HOUR}h'}"
+
+
+def _penalty(word: str) -> int:
+    return arguments.whole_number(1, 100)(word.removesuffix("%"))
+
+
+RUBRIC_ROWS = Rows(
+    (
+        Column(N_("Criterion"), Kind.LINE, _criterion_key, is_unique=True),
+        Column(N_("Points"), Kind.NUMBER, arguments.whole_number(1, POINTS_MAX), is_summed=True),
+    ),
+    lambda words: [(line.criterion, str(line.points)) for line in rubric(words)],
+    lambda rows: rubric_text([RubricLine(criterion=name, points=int(points)) for name, points in rows]),
+    N_("Add a criterion"),
+    RUBRIC_LINES_MAX,
+    is_ordered=True,
+)
+_UNITS = (("hour", N_("Hours")), ("day", N_("Days")), ("week", N_("Weeks")))
+LATE_ROW = Rows(
+    (
+        Column(N_("Percent"), Kind.NUMBER, _penalty),
+        Column(N_("For every"), Kind.NUMBER, arguments.whole_number(1, 9999), preset="1"),
+        Column(N_("Unit"), Kind.CHOICE, arguments.one_of(*_INTERVALS), _UNITS, preset="day"),
+    ),
+    _late_cells,
+    _typed_late,
+    hint=N_("A period that has begun counts in full."),
+)
 BEST = arguments.switch(
     "best",
     N_("Does the best attempt count, instead of the newest? Type yes or no."),

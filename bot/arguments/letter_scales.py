@@ -4,7 +4,11 @@ from __future__ import annotations
 
 import re
 from collections import Counter
+from collections.abc import Sequence
+from contextlib import suppress
 
+from bot import arguments
+from bot.arguments.named_lists import named_items
 from bot.client import (
     Letter,
     LetterScale,
@@ -12,8 +16,11 @@ from bot.client import (
 from bot.core import phrases
 from bot.core.blocks import Table
 from bot.core.command import BadValue
-from bot.core.i18n import _, percentage
+from bot.core.i18n import N_, _, percentage
+from bot.core.inputs import Cells, Column, Kind, Rows
+from bot.core.parser import quote
 from bot.core.richtext import Content
+from protos.limits import LETTER_CHARACTERS_MAX, LETTERS_MAX
 from protos.shared.numbers import parse_percent
 
 EXAMPLE = "A 90, B 80, C 70, D 60, F"
@@ -48,6 +55,9 @@ _HEADING = re.compile(
 def parse_scale(words: str) -> tuple[Letter, ...]:
     """Reads "A 90, B 80, F", "A: 93-100", "90% ≤ A- < 93%", "1,3 ab 90" and "standard". The highest letter
     comes first. Raises BadValue."""
+    items = list(named_items(words, ";", r" \d"))
+    if len(items) > 1 and all(name for name, _rest in items):
+        return _falling([Letter(name=name, from_hundredths=arguments.percent(rest)) for name, rest in items])
     words = STANDARD if words.strip().casefold() == "standard" else words.translate(_DASHES)
     entries = [each.strip(" \t|•") for each in _SEPARATOR.split(_HEADING.sub("", words))]
     entries = [each for each in entries if each.strip(" \r|:-=")]
@@ -56,6 +66,10 @@ def parse_scale(words: str) -> tuple[Letter, ...]:
     letters = [_letter(entry) for entry in _without_heading(entries)]
     if len(letters) < 2:
         raise _not_a_letter(words)
+    return _falling(letters)
+
+
+def _falling(letters: Sequence[Letter]) -> tuple[Letter, ...]:
     return tuple(sorted(letters, key=lambda letter: -letter.from_hundredths))
 
 
@@ -111,7 +125,36 @@ def _not_a_letter(words: str) -> BadValue:
 
 def scale_text(scale: LetterScale) -> str:
     """Writes the scale in a form that `parse_scale` reads."""
-    return "; ".join(f"{each.name} {phrases.plain_points(each.from_hundredths)}" for each in scale.letters)
+    rows = _cells(scale.letters)
+    plain = "; ".join(map(" ".join, rows))
+    with suppress(BadValue):
+        if parse_scale(plain) == scale.letters:
+            return plain
+    return "; ".join(f"{quote(name)} {lowest}" for name, lowest in rows)
+
+
+def _cells(letters: Sequence[Letter]) -> list[Cells]:
+    return [(each.name, phrases.plain_points(each.from_hundredths)) for each in letters]
+
+
+def _typed(rows: Sequence[Cells]) -> str:
+    if len(rows) < 2:
+        raise BadValue(_("A scale needs at least two letters."))
+    letters = [Letter(name=name, from_hundredths=arguments.percent(lowest)) for name, lowest in rows]
+    return scale_text(LetterScale(letters=_falling(letters)))
+
+
+LETTER_ROWS = Rows(
+    (
+        Column(N_("Letter"), Kind.LINE, arguments.bounded(LETTER_CHARACTERS_MAX), is_unique=True),
+        Column(N_("From (%)"), Kind.DECIMAL, arguments.percent, is_unique=True),
+    ),
+    lambda words: _cells(parse_scale(words)),
+    _typed,
+    N_("Add a letter"),
+    LETTERS_MAX,
+    N_("Each with the lowest total that gets it, in any order. The lowest letter begins at 0."),
+)
 
 
 def scale_lines(scale: LetterScale, students: Counter[str] | None = None) -> list[Content]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import difflib
 from collections.abc import Collection, Iterable, Mapping, Sequence
+from typing import Literal
 
 from bot import arguments
 from bot.chat import Chat
@@ -11,7 +12,8 @@ from bot.client import LmsClient, RosterRow, User
 from bot.core import phrases
 from bot.core.command import Arg, BadValue, too_many_words
 from bot.core.errors import ignoring
-from bot.core.i18n import N_, _, ngettext
+from bot.core.i18n import N_, AnyText, _, ngettext
+from bot.core.inputs import Column, Kind
 from bot.core.messages import Role
 from bot.core.naming import People
 from protos.limits import DISPLAY_NAME_CHARACTERS_MAX
@@ -32,6 +34,10 @@ STUDENT = Arg(
     people=People("students", harmless=True),
 )
 """The student whose work an instructor wants to see. Students see their own."""
+
+
+def people_column(label: AnyText, among: Literal["students", "everybody"]) -> Column:
+    return Column(label, Kind.SEVERAL, arguments.username, people=among, is_unique=True)
 
 
 def user_label(user: User | RosterRow) -> str:

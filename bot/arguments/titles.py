@@ -8,6 +8,7 @@ import re
 from collections.abc import Iterable, Sequence
 from pathlib import PurePath
 
+from bot.arguments.named_lists import QUOTED_NAME
 from bot.chat import Chat
 from bot.client import Assignment, LmsClient, LmsError, Material, Submission
 from bot.core import phrases, references
@@ -118,10 +119,10 @@ def with_ids(text: str, items: Sequence[Assignment | Material]) -> str:
     is the name of a list, as in `"Final exam" 60: "Final exam"`."""
 
     def with_id(found: re.Match[str]) -> str:
-        is_name = text[: found.start()].rstrip(" \t")[-1:] in {"", ";", "\n"}
+        is_name = not found[1] or text[: found.start()].rstrip(" \t")[-1:] in {"", ";", "\n"}
         return found[0] if is_name else id_of(found[1], items) or found[0]
 
-    return QUOTED.sub(with_id, text)
+    return re.sub(rf"(?:^|[;\n])[ \t]*+{QUOTED_NAME}|{QUOTED.pattern}", with_id, text)
 
 
 async def items_of(chat: Chat, letter: str) -> Sequence[Assignment | Material]:

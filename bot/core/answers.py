@@ -6,7 +6,7 @@ import re
 from dataclasses import replace
 
 from bot.core import dialog as steps
-from bot.core import draft_questions, draft_versions, parser, unknown_options
+from bot.core import draft_questions, draft_versions, form_rows, parser, unknown_options
 from bot.core.chat_state import Dialog
 from bot.core.command import AMEND, AMENDMENTS, Arg, BadValue, Command
 from bot.core.conversation import ChatConversation
@@ -130,6 +130,7 @@ class AnswerHandler:
         for arg in command.args:
             if arg.name in words:
                 try:
+                    words[arg.name] = form_rows.as_typed(arg, words[arg.name])
                     word = steps.without_formatting(arg, words[arg.name], self._incoming)
                     word = steps.with_indentation(command, arg, word, self._incoming)
                     word = await self._conversation.with_ids(command, arg, word)
@@ -149,7 +150,8 @@ class AnswerHandler:
             errors.append((file_error, None))
             self._runner.forms.reject(steps.files_arg(command), None, file_error)
         elif self._incoming.from_form and (files := steps.files_arg(command)):
-            dialog = replace(dialog, files_done=bool(dialog.files) or not files.required)
+            only_names_item = command.present and not (self._incoming.form_present or files.unasked)
+            dialog = replace(dialog, files_done=bool(dialog.files) or not (files.required or only_names_item))
         elif (
             command.always_confirms
             and dialog.files

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any, Final, Protocol, Self, TypeAlias, TypedDi
 from bot.core.actions import Action
 from bot.core.chat_state import Account, ChatState, Dialog, Prompt, Session, Settings
 from bot.core.i18n import N_, AnyText, LazyText, _, duration
-from bot.core.inputs import Input, Kind, Parser
+from bot.core.inputs import Input, Kind, Parser, Rows
 from bot.core.messages import (
     PERMISSIONS,
     Button,
@@ -137,6 +137,8 @@ class Present:
     """The new values that arguments without a field have given."""
     implied: tuple[str, ...] = ()
     """The arguments without a field that the form does not send, because its fields say the same."""
+    rows: Mapping[str, Rows] = field(default_factory=dict)
+    """Those that depend on the course, by argument."""
 
 
 FIELDS_MIN = 3
@@ -585,7 +587,7 @@ class Option(Arg):
 @dataclass(frozen=True, slots=True)
 class ButtonOption(Option):
     """An option that only buttons, pages and the readings of sentences send. It is never offered to people,
-    and the bot asks for it only if it `decides`."""
+    and the bot asks for it only if it `decides` or has a field."""
 
     prompt: LazyText = field(default=_ONLY_BUTTONS, kw_only=True)
 

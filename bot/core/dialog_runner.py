@@ -395,7 +395,7 @@ class DialogRunner:
             self._unasked = known
             await self.advance(steps.fill(dialog, arg, known, self._secrets))
             return
-        if isinstance(arg, ButtonOption) and not arg.decides:
+        if isinstance(arg, ButtonOption) and not (arg.decides or arg.label):
             await self.refuse(f"{error}\n{arg.prompt}")
             return
         if not self._conversation.incoming.private:

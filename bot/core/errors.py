@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import logging
+import re
 from collections.abc import Awaitable, Iterator, Mapping
 from contextlib import contextmanager
 from typing import TypeVar
@@ -88,13 +89,26 @@ class NotSignedIn(LmsError):
         super().__init__("UNAUTHENTICATED", "NOT_SIGNED_IN", "nobody is signed in")
 
 
+class ListReason(str):
+    """Why a list was rejected. A form shows the sentences of `rows` at their rows."""
+
+    rows: Mapping[int, str]
+
+
 @contextmanager
-def asking_again(argument: str) -> Iterator[None]:
-    """Turns the fields that the classroom refuses into a BadArgument, with a sentence for each."""
+def asking_again(argument: str, *, by_row: bool = False) -> Iterator[None]:
+    """Turns the fields that the classroom refuses into a BadArgument, with a sentence for each. `by_row`: the
+    list in the request has the order of the argument's rows."""
     try:
         yield
     except LmsError as error:
         if not error.violations:
             raise
         sentences = dict.fromkeys(f"{capitalize(why)}." for why in error.violations.values())
-        raise BadArgument(argument, "\n".join(sentences)) from error
+        rows: dict[int, str] = {}
+        for field, why in error.violations.items():
+            if by_row and (place := re.search(r"\[(\d+)\]", field)):
+                rows.setdefault(int(place[1]), f"{capitalize(why)}.")
+        reason = ListReason("\n".join(sentences))
+        reason.rows = rows
+        raise BadArgument(argument, reason) from error

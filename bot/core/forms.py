@@ -1,4 +1,4 @@
-"""Makes the form of a command from its arguments. A page draws it, and sends the command as one line."""
+"""Makes the form of a command from its arguments. A page draws it, and sends the values of its fields."""
 
 from __future__ import annotations
 
@@ -6,14 +6,15 @@ import re
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from enum import Enum
 
 from bot.core import dialog as steps
+from bot.core import form_rows
 from bot.core.chat_state import Dialog
 from bot.core.command import Arg, BadValue, Choice, Command, Present, asks_secret
 from bot.core.conversation import ChatConversation
-from bot.core.errors import LmsError
+from bot.core.errors import ListReason, LmsError
 from bot.core.i18n import AnyText, _
 from bot.core.inputs import Kind
 from bot.core.messages import Button, Reply
@@ -72,6 +73,8 @@ class Field:
     files_max: int
     time: str
     """The page fills in this time when the user picks a day."""
+    grid: form_rows.Grid | None
+    """The value as rows, which a page shows instead."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -111,6 +114,7 @@ class Form(Block):
 class _Rejected:
     word: str | None
     why: str
+    rows: Mapping[int, str] = field(default_factory=dict)
 
 
 class Forms:
@@ -123,7 +127,8 @@ class Forms:
     def reject(self, arg: Arg | None, word: str | None, why: AnyText) -> None:
         """The dialog does not keep an invalid word, but its field does. The first reason counts."""
         if arg and why and not arg.secret:
-            self._rejected.setdefault(arg.name, _Rejected(word, str(why)))
+            rows = why.rows if isinstance(why, ListReason) else {}
+            self._rejected.setdefault(arg.name, _Rejected(word, str(why), rows))
 
     def check_zone(self, dialog: Dialog, arg: Arg) -> None:
         """Raises BadValue for a date of a form that was shown before the chat got another time zone."""
@@ -136,10 +141,10 @@ class Forms:
     async def reject_outdated(
         self, command: Command, dialog: Dialog, words: Mapping[str, str]
     ) -> list[tuple[str, Arg]]:
-        """A text is sent whole, so it would undo what was changed in it while the form was open. Returns such
-        fields with the reasons. The next form knows the change, so the user can send the text again."""
+        """A text or list is sent whole, so it would undo a change made while the form was open. Returns such
+        fields with the reasons. The next form knows the change, so the user can send them again."""
         shown = self._conversation.incoming.form_present
-        texts = [arg for arg in command.args if arg.kind is Kind.TEXT and arg.name in words.keys() & shown]
+        texts = [arg for arg in command.args if _is_sent_whole(arg) and arg.name in words.keys() & shown]
         if not texts or (present := await self._present(command, dialog)) is None:
             return []
         outdated = []
@@ -201,9 +206,9 @@ class Forms:
     async def for_result(self, command: Command, dialog: Dialog, reply: Reply) -> Reply:
         """A command that needs no argument never asks, so its reply offers the form. So does one that has
         only shown its item."""
-        names = (arg.name for arg in command.args if arg.required or arg.names_item)
-        item = {name: dialog.words.get(name, "") for name in names}
-        if (item and (dialog.files or item != dialog.words)) or not await self._present(command, dialog):
+        names = [arg.name for arg in command.args if arg.required or arg.names_item]
+        item = {name: dialog.words[name] for name in names if name in dialog.words}
+        if (names and (dialog.files or item != dialog.words)) or not await self._present(command, dialog):
             return reply
         return _above(reply, await self._form(command, replace(dialog, words=item, files=()), Stage.SHOWING))
 
@@ -292,6 +297,8 @@ class Forms:
             kind = Kind.LINE
         elif kind in {Kind.CHOICE, Kind.FIXED} and value and all(value != each.value for each in choices):
             choices = [*choices, Choice(value, value if error else reference(value))]
+        rows = (present.rows if present else {}).get(arg.name, arg.declared_input.rows)
+        by_row = rejected.rows if rejected else {}
         return Field(
             name=arg.name,
             label=str(arg.label),
@@ -307,6 +314,7 @@ class Forms:
             files=[Attached(each.handle, each.name, each.size) for each in dialog.files if arg.files],
             files_max=arg.files_max,
             time=arg.declared_input.time,
+            grid=form_rows.grid(rows, value, stored, by_row) if rows and not unclear else None,
         )
 
     async def _choices(self, command: Command, arg: Arg, values: Mapping[str, object]) -> list[Choice]:
@@ -326,6 +334,11 @@ def has_form(reply: Reply) -> bool:
     return any(isinstance(part, Form) for part in reply.text.parts)
 
 
+def _is_sent_whole(arg: Arg) -> bool:
+    rows = arg.declared_input.rows
+    return arg.kind is Kind.TEXT or bool(rows and rows.most > 1)
+
+
 def _changed_meanwhile(before: str, after: str) -> str:
     old, new = (Counter(text.splitlines()) for text in (before, after))
     removed, added = (old - new, new - old) if old != new else (old, new)
@@ -338,7 +351,11 @@ def _changed_meanwhile(before: str, after: str) -> str:
 
 
 def _still_rejected(dialog: Dialog) -> dict[str, _Rejected]:
-    return {name: _Rejected(*each) for name, each in dialog.rejected.items() if name not in dialog.words}
+    return {
+        name: _Rejected(word, why)
+        for name, (word, why) in dialog.rejected.items()
+        if name not in dialog.words
+    }
 
 
 def _tag(dialog: Dialog) -> str:
@@ -386,5 +403,5 @@ def _at_field(arg: Arg, why: str) -> str:
 
 def rejected_fields(command: Command, violations: Mapping[str, AnyText]) -> list[tuple[Arg, AnyText]]:
     """The arguments that the classroom has rejected, in their order, with the reasons."""
-    reasons = {field.rpartition(".")[2]: why for field, why in violations.items()}
+    reasons = {path.rpartition(".")[2]: why for path, why in violations.items()}
     return [(arg, reasons[arg.name]) for arg in command.args if arg.name in reasons]

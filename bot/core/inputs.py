@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from enum import Enum
 from typing import Generic, TypeVar
@@ -28,6 +28,48 @@ class Kind(Enum):
     FILES = "files"
     FIXED = "fixed"
     """The item that a form changes. It is only shown."""
+    TIME = "time"
+    """A time of day. Only for a column."""
+    SEVERAL = "several"
+    """Any number of choices, whose words have spaces between them. Only for a column."""
+
+
+Cells = Sequence[str]
+"""A row, with a text for each column."""
+
+
+@dataclass(frozen=True, slots=True)
+class Column:
+    label: AnyText
+    kind: Kind
+    parse: Callable[[str], object] = str
+    """Raises BadValue."""
+    choices: tuple[tuple[str, AnyText], ...] = ()
+    people: str = ""
+    """The choices are "students" or "everybody", and the page asks for them."""
+    preset: str = ""
+    """A row is empty if its columns without a preset are."""
+    required: bool = True
+    is_unique: bool = False
+    is_summed: bool = False
+    leaves_sum: bool = False
+    """This switch takes its row out of the sum."""
+
+
+@dataclass(frozen=True, slots=True)
+class Rows:
+    """The fields for a value that has a syntax: a list, or a single row of parts."""
+
+    columns: tuple[Column, ...]
+    read: Callable[[str], Sequence[Cells]]
+    """From the typed value. Raises BadValue."""
+    write: Callable[[Sequence[Cells]], str]
+    """The typed value for rows with valid cells. `read` must return the same values for it."""
+    add: AnyText = ""
+    """The label of the button that adds a row."""
+    most: int = 1
+    hint: AnyText = ""
+    is_ordered: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,6 +79,8 @@ class Input:
     """The words with their labels, if they are the same in every course."""
     time: str = ""
     """A form fills in this time, such as "08:00", when the user picks a day."""
+    rows: Rows | None = None
+    """They take the place of the field, which remains for the pages of 0.6.0."""
 
 
 @dataclass(frozen=True, slots=True)

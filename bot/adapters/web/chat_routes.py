@@ -13,7 +13,7 @@ from dataclasses import asdict, replace
 from aiohttp import web
 
 from bot import arguments
-from bot.adapters.web import limits, provider_routes, static
+from bot.adapters.web import forms, limits, provider_routes, static
 from bot.adapters.web.adapter import WebAdapter
 from bot.adapters.web.browsers import digest
 from bot.adapters.web.limits import Rate
@@ -313,6 +313,8 @@ class ChatRoutes:
             if view := _view_in(body):
                 incoming = adapter.with_own_parts(incoming, state, view.before or ())
         elif line := field_of(body, "line", ""):
+            if values := field_of(body, "values", dict[str, object]()):
+                line = forms.call_of(adapter.registry.commands.get(line[1:]), values)
             files = self._uploads(field_of(body, "files", list[object]()), state.username)
             incoming = self._with_field_times(replace(incoming, files=files), body)
             incoming = self._from_fields(incoming, line, _message_id(body, "pressedOn"))

@@ -1,10 +1,14 @@
-"""What becomes of the form in a stored message when its dialog goes on or ends."""
+"""The form in a stored message: what it sends, and what becomes of it when its dialog goes on or ends."""
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import replace
 
+from bot.core.command import Command
+from bot.core.form_rows import sent_word
 from bot.core.forms import Form, Stage
+from bot.core.parser import call_with
 from bot.state.history import Json, Message
 
 _OF_A_DIALOG = frozenset({Stage.ASKING.value, Stage.CHECKING.value})
@@ -21,6 +25,16 @@ def zone_of(message: Message) -> str:
 def present_in(message: Message) -> dict[str, str]:
     form = next(filter(_is_form, message.blocks))
     return {each["name"]: each["present"] for each in form["fields"] if form["isChange"]}
+
+
+def call_of(command: Command | None, values: Mapping[str, object]) -> str:
+    """The command with these values, in the form in which the core takes any command. Empty if they are not
+    texts or rows for its arguments."""
+    words = {name: word for name, value in values.items() if (word := sent_word(value)) is not None}
+    names = {arg.name for arg in command.args if not (arg.files or arg.secret)} if command else set()
+    if command is None or not values.keys() <= words.keys() & names:
+        return ""
+    return f"/{command.name} {call_with(command, words).body}"
 
 
 def ended(message: Message) -> Message:

@@ -9,7 +9,7 @@ from typing import Final, TypedDict
 
 from bot import arguments
 from bot.arguments import assignment_rules
-from bot.arguments.assignment_rules import due_question
+from bot.arguments.assignment_rules import due_question, rubric_text
 from bot.chat import Chat
 from bot.client import (
     Assignment,
@@ -205,7 +205,7 @@ async def _present(chat: Chat, values: ChangeAssignmentArgs) -> Present:
         "attempts": str(rules.attempts_max or ""),
         "late": late_words(replace(late, minimum_percent=0)) if late else "",
         "min": f"{late.minimum_percent}%" if late and late.minimum_percent else "",
-        "rubric": _rubric_words(rules),
+        "rubric": rubric_text(rules.rubric),
         "best": "yes" if rules.best_attempt else "",
         "latedays": "" if rules.late_days_max is None else str(rules.late_days_max),
         "paper": "yes" if rules.on_paper else "",
@@ -365,7 +365,7 @@ def _changed(  # noqa: PLR0911 -- one for each field
                 raise BadFiles(_("There is no new file yet."))
             return replace(current, rules=replace(rules, files=() if none else rules.files))
         case "points":
-            return replace(current, points=_points(assignment, current, words))
+            return replace(current, points=_points(chat, assignment, current, words))
         case "due":
             return replace(current, due=chat.calendar.parse_any(words))
         case "rubric":
@@ -418,18 +418,16 @@ def _described(chat: Chat, changed: ChangedAssignment) -> list[str]:
     ]
 
 
-def _rubric_words(rules: AssignmentRules) -> str:
-    return ",".join(f"{line.criterion}:{line.points}" for line in rules.rubric)
-
-
-def _points(assignment: Assignment, current: AssignmentContent, words: str) -> int:
+def _points(chat: Chat, assignment: Assignment, current: AssignmentContent, words: str) -> int:
     points = arguments.whole_number(0, POINTS_MAX)(words)
     if current.rules.rubric and points != current.points:
+        if chat.incoming.from_form:
+            raise BadValue(_("The rubric adds up to {points}. Change it too.", points=current.points))
         raise BadValue(
             _(
                 "The points of {assignment} come from its rubric. Change that instead: {command}",
                 assignment=assignment.label,
-                command=f"/changeassignment {assignment.id} rubric {_rubric_words(current.rules)}",
+                command=f"/changeassignment {assignment.id} rubric {rubric_text(current.rules.rubric)}",
             )
         )
     return points
@@ -445,7 +443,7 @@ def _late(rules: AssignmentRules, words: str) -> LatePolicy:
     if match["late"]:
         return replace(assignment_rules.late(match["late"]), minimum_percent=minimum)
     if rules.late is None:
-        raise BadValue(_("min= requires a late policy"))
+        raise BadValue(_("a minimum score needs a late penalty"))
     return replace(rules.late, minimum_percent=minimum)
 
 

@@ -81,6 +81,7 @@ RULES = (
         N_("What is the late penalty? For example 10%/day, 5%/hour, 20%/week or 10%/12h."),
         parse=assignment_rules.late,
         label=N_("Late penalty"),
+        input=Input(Kind.LINE, rows=assignment_rules.LATE_ROW),
     ),
     Option(
         "min",
@@ -93,6 +94,7 @@ RULES = (
         N_("What is the rubric? For example clarity:8,proof:12."),
         parse=assignment_rules.rubric,
         label=N_("Rubric"),
+        input=Input(Kind.LINE, rows=assignment_rules.RUBRIC_ROWS),
     ),
     assignment_rules.BEST,
     assignment_rules.LATE_DAYS,
@@ -315,7 +317,7 @@ def _require_consistent(chat: Chat, values: NewAssignmentArgs) -> None:
     if values["cutoff"] is not None and values["cutoff"] < due:
         wrong["cutoff"] = _("must not be before the due date ({due})", due=chat.calendar.deadline(due))
     if values["min"] is not None and values["late"] is None:
-        wrong["late"] = _("min= requires a late policy")
+        wrong["late"] = _("a minimum score needs a late penalty")
     elif values["latedays"] and values["late"] is None:
         wrong["late"] = _("late days are spent only where late work has a penalty")
     for_handing_in = [name for name in ("cutoff", "attempts", "late", "best") if values[name]]

@@ -30,7 +30,7 @@ from bot.core.i18n import (
     knows_browser_zone,
     words_in_all_languages,
 )
-from bot.core.inputs import Input, Kind
+from bot.core.inputs import Column, Input, Kind, Rows
 from bot.core.messages import Button, Reply, Role
 from bot.core.phrases import not_a_choice, shorten
 from bot.replies import button, card, saved_card
@@ -231,6 +231,21 @@ def _language(word: str) -> str:
     return tag
 
 
+_MUTED_ROW = Rows(
+    (Column(N_("Muted notifications"), Kind.SEVERAL, _topics, tuple(_TOPICS.items())),),
+    lambda word: [[" ".join(_topics(word))]],
+    lambda rows: rows[0][0],
+)
+_QUIET_ROW = Rows(
+    (Column(N_("Start time"), Kind.TIME, _digest), Column(N_("End time"), Kind.TIME, _digest)),
+    lambda word: [_hours(word)],
+    lambda rows: "-".join(rows[0]),
+)
+_DIGEST_ROW = Rows(
+    (Column(N_("Daily digest"), Kind.TIME, _digest),), lambda word: [[_digest(word)]], lambda rows: rows[0][0]
+)
+
+
 async def _present(chat: Chat, values: object) -> Present:
     settings = chat.settings
     return Present(
@@ -267,6 +282,7 @@ class SettingsArgs(TypedDict):
         goes_on=_continues_topics,
         required=False,
         label=N_("Muted notifications"),
+        input=Input(Kind.LINE, rows=_MUTED_ROW),
         hint=N_("Topics separated by commas, such as materials, reminders. Or all."),
         none_word="none",
     ),
@@ -277,6 +293,7 @@ class SettingsArgs(TypedDict):
         goes_on=_continues_hours,
         required=False,
         label=N_("Quiet hours"),
+        input=Input(Kind.LINE, rows=_QUIET_ROW),
         none_word="off",
     ),
     Arg(
@@ -302,6 +319,7 @@ class SettingsArgs(TypedDict):
         parse=_digest,
         required=False,
         label=N_("Daily digest"),
+        input=Input(Kind.LINE, rows=_DIGEST_ROW),
         none_word="off",
     ),
     replace(

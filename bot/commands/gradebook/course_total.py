@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-import re
-from collections.abc import Collection, Sequence
+from collections.abc import Sequence
 
 from bot import arguments
+from bot.arguments.grade_groups import EXAMPLE, group_rows, groups_text, parse_groups
 from bot.arguments.letter_scales import exact_percent
 from bot.arguments.titles import with_ids
 from bot.chat import Chat
 from bot.client import (
-    Assignment,
     CourseTotal,
     GradeGroup,
     GradeWeights,
@@ -23,61 +22,14 @@ from bot.commands.gradebook import router
 from bot.commands.gradebook.open_work import not_counted, with_open_work
 from bot.core import phrases
 from bot.core.blocks import Badge, Facts, Listing, Row, Table, facts
-from bot.core.command import MAY_ASSIGN, PREPARED, BadValue, Card, Prepared, Present
+from bot.core.command import MAY_ASSIGN, PREPARED, Card, Prepared, Present
 from bot.core.errors import asking_again, unless_failed
-from bot.core.i18n import N_, _, unless_zero, words_in_all_languages
+from bot.core.i18n import N_, _, unless_zero
 from bot.core.messages import Reply
 from bot.core.richtext import Content
 from bot.replies import button, card, saved_card
 from bot.replies.grade_lines import out_of, total_and_letter, total_percent
 from protos.limits import QUESTION_CHARACTERS_MAX
-from protos.shared.numbers import parse_percent
-
-EXAMPLE = '/weights Homework 40 drop 1: "Clocks" "Logs" "Votes"; Exam 60: "Final exam"'
-_DROP = "|".join(sorted(words_in_all_languages(N_("drop"))))
-_GROUP = re.compile(
-    r"(?P<name>.*?[^\s:,])[\s:,]++(?P<extra>\+\s*+)?(?P<weight>[0-9]{1,3}(?:[.,][0-9]{1,20})?)\s*+%?"
-    rf"(?:,?\s*+(?:{_DROP})\s++(?:(?:the\s++)?lowest\s*+)?(?P<drop>\d{{0,2}}))?\s*+:?\s*+(?P<ids>A\d.*)",
-    re.IGNORECASE | re.DOTALL,
-)
-_IDS = re.compile(r"A(\d{1,9})(?:\s*[-–]\s*A?(\d{1,9}))?", re.IGNORECASE)
-
-
-def parse_groups(words: str, existing: Collection[str]) -> list[GradeGroup]:
-    """Reads "Homework 40 drop 1: A1-A4; Exam 60: A5; Bonus +3: A6". `existing`: assignment ids. Raises
-    BadValue."""
-    return [_group(each.strip(), existing) for each in re.split(r"[;\n]", words) if each.strip()]
-
-
-def _group(words: str, existing: Collection[str]) -> GradeGroup:
-    found = _GROUP.fullmatch(words)
-    rest = "" if found is None else _IDS.sub("", found["ids"]).strip(" ,\t")
-    if found is None or rest:
-        raise BadValue(
-            _(
-                "I cannot read the group “{group}”. It needs a name, a weight, and the exact titles of its "
-                "assignments in quotes. Example: {example}",
-                group=phrases.shorten(words),
-                example=EXAMPLE,
-            )
-        )
-    ids: list[str] = []
-    for first, last in _IDS.findall(found["ids"]):
-        if last:
-            numbers = sorted(map(arguments.number_of, existing))
-            ids += [f"A{number}" for number in numbers if int(first) <= number <= int(last)]
-        else:
-            ids.append(f"A{int(first)}")
-    drop = 0 if found["drop"] is None else int(found["drop"] or 1)
-    weight, hundredths = divmod(parse_percent(found["weight"]), 100)
-    return GradeGroup(
-        name=found["name"],
-        weight=weight,
-        assignment_ids=tuple(ids),
-        drop_lowest=drop,
-        weight_hundredths=hundredths,
-        extra_credit=bool(found["extra"]),
-    )
 
 
 def standing(progress: Progress) -> str:
@@ -192,16 +144,7 @@ async def preview_weights(chat: Chat, values: WeightsArgs) -> Card | None:
 async def _present(chat: Chat, values: object) -> Present:
     weights, assignments = await chat.lms.grade_weights(), await chat.lms.assignments(counts=False)
     groups = weights.groups if weights else ()
-    return Present({"groups": "\n".join(_as_typed(group, assignments) for group in groups)})
-
-
-def _as_typed(group: GradeGroup, assignments: Sequence[Assignment]) -> str:
-    """An assignment has its id if its title would be read as something else."""
-    quoted = {each.id: f'"{each.title}"' for each in assignments if each.id in group.assignment_ids}
-    names = {key: title for key, title in quoted.items() if with_ids(f": {title}", assignments) == f": {key}"}
-    weight = "+" * group.extra_credit + phrases.plain_points(_weight(group))
-    drop = f" drop {group.drop_lowest}" if group.drop_lowest else ""
-    return f"{group.name} {weight}{drop}: " + " ".join(names.get(key, key) for key in group.assignment_ids)
+    return Present({"groups": groups_text(groups, assignments)}, rows={"groups": group_rows(assignments)})
 
 
 @router.command(
@@ -220,6 +163,7 @@ def _as_typed(group: GradeGroup, assignments: Sequence[Assignment]) -> str:
         label=N_("Groups of assignments"),
         hint=N_('A line for each, with its weight and its titles: Homework 40 drop 1: "Clocks" "Logs"'),
         none_word="none",
+        rows=group_rows(),
     ),
     present=_present,
     label=N_("Weights"),
@@ -239,7 +183,8 @@ async def set_weights(chat: Chat, values: WeightsArgs) -> Reply:
 async def _show_weights(chat: Chat) -> Reply:
     weights = await chat.lms.grade_weights()
     if weights is None:
-        return card(_("There is no course total yet."), _("Example: {example}", example=EXAMPLE))
+        how = [] if chat.incoming.draws_blocks else [_("Example: {example}", example=EXAMPLE)]
+        return card(_("There is no course total yet."), *how)
     return card(
         _("Course total"),
         *describe_weights(weights),
@@ -249,5 +194,5 @@ async def _show_weights(chat: Chat) -> Reply:
 
 
 async def _send_weights(chat: Chat, change: str) -> Receipt[GradeWeights]:
-    with asking_again("groups"):
+    with asking_again("groups", by_row=True):
         return await chat.lms.set_grade_weights(chat.request_id, change, dry_run=chat.dry_run)

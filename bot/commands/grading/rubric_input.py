@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from typing import TypedDict
 
 from bot import arguments
+from bot.arguments.assignment_rules import typed_criterion
 from bot.chat import Chat
 from bot.client import Assignment, File, GivenGrade, Grade, LmsError, Receipt, RubricLine, RubricScore
 from bot.commands.grading.graded_work import submission_of_work
@@ -277,7 +278,9 @@ def _next_beside_tests(marks: Marks | None, assignment: Assignment) -> Part | No
     """The question for the next criterion that the tests do not fill. The answers are kept by name."""
     rubric = _graded_by_hand(assignment)
     given = marks.scores if marks else ()
-    if [name for name, _points in given] != [line.criterion for line in rubric[: len(given)]]:
+    if [name for name, _points in given] != [
+        typed_criterion(line.criterion) for line in rubric[: len(given)]
+    ]:
         return None
     question = next_criterion(Marks(None, tuple(("", points) for _name, points in given)), rubric)
     if question is None:
@@ -289,7 +292,7 @@ def _next_beside_tests(marks: Marks | None, assignment: Assignment) -> Part | No
         if marks.points is not None or marks.scores[0][0] or len(marks.scores) > len(rubric):
             return kept
         return ",".join(
-            f"{line.criterion}:{_as_typed(points, 100 * line.points)}"
+            f"{typed_criterion(line.criterion)}:{_as_typed(points, 100 * line.points)}"
             for line, (_name, points) in zip(rubric, marks.scores, strict=False)
         )
 
@@ -317,7 +320,9 @@ def apply_rubric(marks: Marks, assignment: Assignment) -> tuple[int, tuple[Rubri
             _(
                 "The rubric of {assignment} has these criteria: {lines}. Enter a score for each.",
                 assignment=assignment.label,
-                lines=", ".join([f"{line.criterion}:{line.points}" for line in assignment.rules.rubric]),
+                lines=", ".join(
+                    [f"{typed_criterion(line.criterion)}:{line.points}" for line in assignment.rules.rubric]
+                ),
             )
         )
     for line in rubric:
@@ -334,7 +339,7 @@ def _by_criterion(marks: Marks, rubric: Sequence[RubricLine]) -> dict[str, int] 
     if not marks.scores[0][0]:
         return {line.criterion: points for line, (_, points) in zip(rubric, marks.scores, strict=True)}
     # Exact names first: criteria can differ only in upper and lower case.
-    for alike in (str, str.casefold):
+    for alike in (str, typed_criterion, lambda name: typed_criterion(name).casefold()):
         written = {alike(criterion): points for criterion, points in marks.scores}
         lines = {alike(line.criterion): line.criterion for line in rubric}
         if len(written) == len(lines) == len(rubric) and written.keys() == lines.keys():

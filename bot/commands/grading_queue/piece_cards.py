@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
 
+from bot.arguments.assignment_rules import typed_criterion
 from bot.arguments.piece_scope import submission_in
 from bot.chat import Chat
 from bot.client import Comment, Mark, Piece, PiecePart, Regrade, RegradeMessage, Submission, TestRun
@@ -275,7 +276,7 @@ def how_to_grade(work: Work, part: PiecePart | None) -> str:
     by_hand = [line for line in rubric if line.criterion != assignment.test_criterion]
     points = " ".join(str(line.points) for line in rubric)
     if 0 < len(by_hand) < len(rubric):
-        points = ",".join(f"{line.criterion}:{line.points}" for line in by_hand)
+        points = ",".join(f"{typed_criterion(line.criterion)}:{line.points}" for line in by_hand)
     return _(
         "Type a comment (“-1 {criterion}Say why.”) or points (“{points} Well done.”).",
         criterion=f"{by_hand[0].criterion}: " if len(rubric) > 1 else "",

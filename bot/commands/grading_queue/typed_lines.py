@@ -8,6 +8,7 @@ from dataclasses import dataclass, replace
 from typing import NamedTuple
 
 from bot import arguments
+from bot.arguments.assignment_rules import typed_criterion
 from bot.arguments.places import IN_A_LINE
 from bot.client import Assignment, Comment, Deduction, GivenGrade, PiecePart, RubricLine
 from bot.commands.grading.rubric_input import (
@@ -146,7 +147,7 @@ def criterion_with_points(line: str, rubric: Sequence[RubricLine]) -> str:
     line = line[places.end() :] if (places := _PLACES.match(line)) else line
     if signed := _signed_amount(line, rubric):
         return signed.criterion
-    name, _colon, rest = line.partition(":")
+    name, _colon, rest = _at_colon(line, rubric)
     return criterion_called(name, rubric) if rest.lstrip()[:1].isdigit() else ""
 
 
@@ -323,15 +324,24 @@ def criterion_called(words: str, rubric: Sequence[RubricLine]) -> str:
     wanted = " ".join(words.casefold().split())
     names = [line.criterion for line in rubric]
     found = [name for name in names if name == words] or [name for name in names if name.casefold() == wanted]
+    found = found or [name for name in names if typed_criterion(name).casefold() == wanted]
     if not found and len(wanted) >= 3:
         found = [name for name in names if f" {wanted}" in f" {name.casefold()}"]
     return found[0] if len(found) == 1 else ""
 
 
+def _at_colon(text: str, rubric: Sequence[RubricLine]) -> tuple[str, str, str]:
+    """Splits the text at the first colon that is no part of a criterion's name."""
+    names = (line.criterion for line in rubric if text.lower().startswith(line.criterion.lower()))
+    start = max(map(len, names), default=0)
+    before, colon, rest = text[start:].partition(":")
+    return text[:start] + before, colon, rest
+
+
 def _split_criterion(text: str, rubric: Sequence[RubricLine]) -> tuple[str, str]:
     """Returns the criterion at the start of the text, and the comment. A name without a colon stays in the
     comment, as in "proof is incomplete"."""
-    name, colon, rest = text.partition(":")
+    name, colon, rest = _at_colon(text, rubric)
     if _PLACES.match(text):
         return next(
             (line.criterion for line in rubric if line.criterion.casefold() == name.casefold()), ""

@@ -430,7 +430,7 @@ def _tutor_answer_text(answer: Answer, calendar: Calendar) -> Text:
 def _free_text(answer: Answer, calendar: Calendar) -> list[Text | str]:
     """The answer's text, then the quotes. If the text already has all of them, only their sources."""
     blocks = (each for each in fences.typed_blocks(answer.text) if "\n" in answer.text[each.start : each.end])
-    parts = filter(None, fences.split(answer.text, blocks))
+    parts = (part for part in fences.split(answer.text, blocks) if part)
     text = join(
         quote(part) if isinstance(part, str) else code(part.body.removesuffix("\n")) for part in parts
     )

@@ -51,6 +51,7 @@ from bot.core.command import (
 from bot.core.dates import date_arg
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, LazyTimeZone, _, ngettext, unless_zero
+from bot.core.inputs import Column, Input, Kind, Rows
 from bot.core.messages import FileRef, Reply
 from bot.core.richtext import Content
 from bot.replies import button, card, saved_card
@@ -114,11 +115,18 @@ def _places(word: str) -> range:
     return range(int(match[1]), int(match[2]) + 1)
 
 
+_PLACE = arguments.whole_number(1, 9999)
+_PLACES_ROW = Rows(
+    (Column(N_("From number"), Kind.NUMBER, _PLACE), Column(N_("To number"), Kind.NUMBER, _PLACE)),
+    lambda word: [(str(_places(word)[0]), str(_places(word)[-1]))],
+    lambda rows: "-".join(map(str, sorted(map(int, rows[0])))),
+)
 _ONLY = Option(
     "only",
     N_("Which questions of the file? For example 11-20."),
     parse=_places,
     label=N_("Only these questions"),
+    input=Input(Kind.LINE, rows=_PLACES_ROW),
 )
 
 

@@ -9,7 +9,7 @@ from functools import partial
 from typing import Final, TypedDict
 
 from bot import arguments
-from bot.arguments.people import named_users
+from bot.arguments.people import named_users, people_column
 from bot.arguments.sections import (
     find_section,
     handle,
@@ -23,9 +23,11 @@ from bot.commands.routing import menu_button
 from bot.commands.sections import router
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Tone, facts
-from bot.core.command import ADMINISTRATORS, STAFF, BadValue
+from bot.core.command import ADMINISTRATORS, STAFF, Arg, BadValue, Present
 from bot.core.effects import several_writes
-from bot.core.i18n import N_, _, ngettext
+from bot.core.errors import BadArgument
+from bot.core.i18n import N_, LazyText, _, ngettext
+from bot.core.inputs import Input, Kind, Rows
 from bot.core.messages import Reply, Role
 from bot.core.naming import People
 from bot.replies import NAME_SEARCH, PAGE, button, card, paginate, previewed, read_page, saved_card, searched
@@ -46,6 +48,20 @@ def _usernames(words: str) -> list[str]:
     return found
 
 
+def _people_arg(name: str, prompt: LazyText, label: LazyText) -> Arg:
+    row = Rows(
+        (people_column(label, "everybody"),),
+        lambda words: [[" ".join(_usernames(words))]],
+        lambda rows: ", ".join(rows[0][0].split()),
+    )
+    typed = arguments.list_arg(name, prompt, _usernames, _PEOPLE)
+    return replace(typed, label=label, input=Input(Kind.PERSON, rows=row))
+
+
+async def _present(chat: Chat, values: object) -> Present | None:
+    return None if Role.ASSISTANT in chat.roles else Present(dict.fromkeys(("section", *_CHANGES), ""))
+
+
 class SectionsArgs(TypedDict):
     page: int | None
     section: str | None
@@ -61,11 +77,19 @@ class SectionsArgs(TypedDict):
     "/sections Lab A add=ada",
     STAFF | ADMINISTRATORS,
     PAGE,
-    arguments.text_arg("section", N_("Which section?"), SECTION_CHARACTERS_MAX, required=False),
-    arguments.list_arg("add", N_("Who joins it? Names, with commas."), _usernames, _PEOPLE),
-    arguments.list_arg("move", N_("Who joins it and leaves their other sections?"), _usernames, _PEOPLE),
-    arguments.list_arg("remove", N_("Who leaves it?"), _usernames, _PEOPLE),
+    replace(
+        arguments.text_arg("section", N_("Which section?"), SECTION_CHARACTERS_MAX, required=False),
+        label=N_("Section"),
+        hint=N_("A new name creates a section."),
+        names_item=True,
+    ),
+    _people_arg("add", N_("Who joins it? Names, with commas."), N_("Add to it")),
+    _people_arg(
+        "move", N_("Who joins it and leaves their other sections?"), N_("Move here from other sections")
+    ),
+    _people_arg("remove", N_("Who leaves it?"), N_("Remove from it")),
     NAME_SEARCH,
+    present=_present,
     aside=True,
     label=N_("Sections"),
 )
@@ -86,7 +110,9 @@ async def _list(chat: Chat, page: int | None) -> Reply:
     if not shown.total:
         return card(
             _("The course has no sections."),
-            _(
+            _("They come from the column “section” of a roster, or an instructor creates them here.")
+            if chat.incoming.draws_blocks
+            else _(
                 "They come from the column “section” of a roster. An instructor can also type "
                 "/sections Lab A add=ada,linus."
             ),
@@ -138,6 +164,8 @@ async def _change(chat: Chat, values: SectionsArgs) -> Reply:
     if Role.ASSISTANT in chat.roles:
         raise BadValue(_("Only instructors and administrators can change sections."))
     if values["section"] is None:
+        if chat.incoming.from_form:
+            raise BadArgument("section", _("This is required."))
         raise BadValue(_("Name the section first, for example /sections Lab A add=ada."))
     name = _section_name(values["section"], values, [each.id for each in await chat.lms.sections()])
     changes = {username: change for change in _CHANGES for username in values[change] or ()}

@@ -6,7 +6,7 @@ from collections import Counter
 from typing import TypedDict
 
 from bot import arguments
-from bot.arguments.letter_scales import EXAMPLE, parse_scale, scale_lines, scale_text
+from bot.arguments.letter_scales import EXAMPLE, LETTER_ROWS, parse_scale, scale_lines, scale_text
 from bot.chat import Chat
 from bot.client import ChangedRules, LetterScale, Receipt
 from bot.commands.gradebook.open_work import with_open_work
@@ -68,6 +68,7 @@ async def _present(chat: Chat, values: object) -> Present | None:
         label=N_("Letters"),
         hint=N_("Each with the lowest total that gets it, such as: A 90; B 80; C 70; D 60; F 0"),
         none_word="none",
+        rows=LETTER_ROWS,
     ),
     present=_present,
     label=N_("Letter grades"),
@@ -111,6 +112,9 @@ async def _new_scale(chat: Chat, values: LettersArgs) -> LetterScale:
 
 async def _show(chat: Chat) -> Reply:
     scale = (await chat.lms.course_rules()).letters
+    if not scale.letters and chat.incoming.draws_blocks and chat.roles & INSTRUCTORS:
+        standard = button(_("Begin with A to F"), "letters", "standard")
+        return card(_("There are no letter grades."), buttons=[standard, _next_step(chat)])
     if not scale.letters:
         how = [] if chat.role is Role.STUDENT else [_("Example: {example}", example=f"/letters {EXAMPLE}")]
         return card(_("There are no letter grades."), *how, buttons=[_next_step(chat)])

@@ -15,7 +15,7 @@ from bot.arguments.people import require_student, student_names
 from bot.arguments.sections import SECTION, by_section
 from bot.arguments.titles import id_of, items_of
 from bot.chat import Chat
-from bot.client import PAGE_SIZE, Part, Receipt, Team, TeamMember, team_change
+from bot.client import PAGE_SIZE, Assignment, Part, Receipt, Team, TeamMember, team_change
 from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.assignments.assignments import (
     ASSIGNMENT,
@@ -26,6 +26,7 @@ from bot.commands.assignments.assignments import (
 )
 from bot.commands.routing import menu_button
 from bot.commands.teams import router
+from bot.commands.teams.team_rows import ALL_TEAMS, changed_teams, stored_teams, teams_text
 from bot.content.tables import csv_files
 from bot.content.tables.columns import PERSON_COLUMNS, find_columns
 from bot.content.tables.csv_files import BadSheet, Problem, Sheet
@@ -41,10 +42,12 @@ from bot.core.command import (
     Arg,
     BadFiles,
     BadValue,
+    ButtonOption,
     Card,
     Choice,
     OptionalFiles,
     Prepared,
+    Present,
 )
 from bot.core.effects import with_digest
 from bot.core.errors import BadArgument, asking_again
@@ -53,7 +56,7 @@ from bot.core.messages import Button, FileRef, Reply, Role
 from bot.core.naming import People
 from bot.core.richtext import Content
 from bot.replies import NAME_SEARCH, PAGE, button, card, paginate, read_page, saved_card, searched
-from protos.limits import QUESTION_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
+from protos.limits import QUESTION_CHARACTERS_MAX, TEAM_SIZE_MAX, TEXT_CHARACTERS_MAX
 from protos.shared.name_order import by_family_name
 from protos.shared.name_search import fit
 
@@ -205,6 +208,9 @@ async def _names_nobody(chat: Chat, words: str) -> bool:
 class SetTeamsArgs(Prepared):
     assignment: str
     teams: str | None
+    all: list[list[str]] | None
+    size: int | None
+    like: str | None
     file: tuple[FileRef, ...]
 
 
@@ -214,10 +220,11 @@ async def preview_teams(chat: Chat, values: SetTeamsArgs) -> Card:
     if values["file"]:
         sheet = await asyncio.to_thread(csv_files.read, await chat.fetch(values["file"][0]))
     teams, team_max = await _read_teams(chat, values, sheet)
+    team_max = values["size"] or team_max
     prepared = team_change(assignment.id, teams, team_max)
-    changed = (await _send_teams(chat, prepared)).item
+    changed = (await _send_teams(chat, values, prepared)).item
     title = assignment.label
-    if team_max is None:
+    if teams or team_max is None:
         headline = ngettext(
             "Set {count} team for {assignment}?",
             "Set {count} teams for {assignment}?",
@@ -228,6 +235,7 @@ async def preview_teams(chat: Chat, values: SetTeamsArgs) -> Card:
         details: Sequence[Content] = [
             *_describe(changed),
             *without,
+            *(_size_lines(replace(assignment, team_max=team_max)) if team_max else []),
             *([sheet.remark] if sheet and sheet.remark else []),
         ]
     elif team_max > 1:
@@ -237,6 +245,20 @@ async def preview_teams(chat: Chat, values: SetTeamsArgs) -> Card:
         headline = _("Let every student hand in {assignment} alone?", assignment=title)
         details = [_("Existing teams end. What they have handed in stays.")]
     return Card(card(headline, *details, _("The students are notified.")), prepared)
+
+
+def _size_lines(assignment: Assignment) -> Sequence[str]:
+    return team_size(assignment) or [_("Students cannot form teams, and all other teams end.")]
+
+
+async def _present(chat: Chat, values: SetTeamsArgs) -> Present | None:
+    """Typed teams have no form: they are only some of its rows."""
+    if values["teams"]:
+        return None
+    assignment = await find_changeable(chat, values["assignment"])
+    teams = teams_text(await stored_teams(chat, assignment.id))
+    size = str(max(1, assignment.team_max))
+    return Present({"all": teams, "size": size, "like": "", "file": ""})
 
 
 @router.command(
@@ -253,6 +275,21 @@ async def preview_teams(chat: Chat, values: SetTeamsArgs) -> Card:
         required=False,
         rest=True,
     ),
+    ALL_TEAMS,
+    ButtonOption(
+        "size",
+        arguments.whole_number(1, TEAM_SIZE_MAX),
+        prompt=N_("How large can a team be?"),
+        label=N_("Students can form teams of up to"),
+        hint=N_("With 1, they cannot form any."),
+    ),
+    ButtonOption(
+        "like",
+        ASSIGNMENT.parse,
+        prompt=ASSIGNMENT.prompt,
+        label=N_("Or take the teams of"),
+        choices=assignment_choices,
+    ),
     OptionalFiles(
         "file",
         N_(
@@ -261,12 +298,15 @@ async def preview_teams(chat: Chat, values: SetTeamsArgs) -> Card:
             "allows none, and the title of an assignment takes its teams."
         ),
         files_max=1,
+        label=N_("Or read them from a file"),
+        hint=N_("A CSV file with the columns team and username."),
     ),
+    present=_present,
     confirm=preview_teams,
     label=N_("Set teams"),
 )
 async def set_teams(chat: Chat, values: SetTeamsArgs) -> Reply:
-    receipt = await _send_teams(chat, values[PREPARED])
+    receipt = await _send_teams(chat, values, values[PREPARED])
     assignment_id = values["assignment"]
     assignment = await chat.lms.assignment(assignment_id)
     headline = _("Changed the teams for {assignment}", assignment=phrases.item_label(assignment_id))
@@ -277,8 +317,8 @@ async def set_teams(chat: Chat, values: SetTeamsArgs) -> Reply:
     )
 
 
-async def _send_teams(chat: Chat, change: str) -> Receipt[tuple[Team, ...]]:
-    with asking_again("teams"):
+async def _send_teams(chat: Chat, values: SetTeamsArgs, change: str) -> Receipt[tuple[Team, ...]]:
+    with asking_again("teams" if values["all"] is None else "all"):
         return await chat.lms.set_teams(chat.request_id, change, dry_run=chat.dry_run)
 
 
@@ -287,6 +327,9 @@ async def _read_teams(
 ) -> tuple[Sequence[Sequence[str]], int | None]:
     """The members of each team, or the size up to which students can form teams. Raises LmsError, so that
     the bot asks for the teams again, and BadFiles."""
+    wanted = values["all"]
+    if sum([wanted is not None, bool(values["like"]), bool(sheet or values["teams"])]) > 1:
+        raise BadValue(_("Change the rows, choose an assignment or send a file, but only one of these."))
     if sheet:
         columns = find_columns(sheet.columns, PERSON_COLUMNS)
         users = await users_in_rows(chat.lms, sheet.rows, columns)
@@ -294,13 +337,13 @@ async def _read_teams(
         return _teams_from_file(sheet, StudentRows(columns, students)), None
     words = (values["teams"] or "").strip()
     if not words:
-        raise BadFiles(_("Please type the teams, or send a CSV file."))
+        return await _teams_in_form(chat, values)
     if words.lower() in _ALONE_WORDS:
         return (), 1
     if not arguments.is_item_id(assignment_id := arguments.plain_id(words), "A"):
         assignment_id = id_of(words, await chat.lms.assignments(counts=False))
     if assignment_id:
-        return await _teams_of_assignment(chat, assignment_id)
+        return await _teams_of_assignment(chat, assignment_id, "teams")
     # After the titles, because "Lab 2" also looks like a size.
     if size := _SIZE.fullmatch(words):
         return (), int(size[1])
@@ -310,7 +353,23 @@ async def _read_teams(
         return [list(dict.fromkeys(require_student(names, each) for each in team)) for team in teams], None
 
 
-async def _teams_of_assignment(chat: Chat, assignment_id: str) -> tuple[Sequence[Sequence[str]], int | None]:
+async def _teams_in_form(chat: Chat, values: SetTeamsArgs) -> tuple[Sequence[Sequence[str]], int | None]:
+    assignment_id, wanted, size = values["assignment"], values["all"], values["size"]
+    if values["like"]:
+        return await _teams_of_assignment(chat, values["like"], "like")
+    if size == 1:  # this ends all teams, so the rows are set again
+        return await stored_teams(chat, assignment_id) if wanted is None else wanted, size
+    if wanted is None and not size:
+        raise BadFiles(_("Please type the teams, or send a CSV file."))
+    changed = [] if wanted is None else await changed_teams(chat, assignment_id, wanted)
+    if not (changed or size):
+        raise BadArgument("all", _("You have changed nothing."))
+    return changed, size
+
+
+async def _teams_of_assignment(
+    chat: Chat, assignment_id: str, argument: str
+) -> tuple[Sequence[Sequence[str]], int | None]:
     """The teams of another assignment or, if there are none, the size that students can form."""
     teams = await chat.lms.teams(assignment_id)
     if teams := [team for team in teams if len(team.joined) > 1]:
@@ -318,7 +377,7 @@ async def _teams_of_assignment(chat: Chat, assignment_id: str) -> tuple[Sequence
     other = await find_assignment(chat, assignment_id)
     if other.team_max < 2:
         raise BadArgument(
-            "teams", _("{assignment} has no teams.", assignment=phrases.item_label(assignment_id))
+            argument, _("{assignment} has no teams.", assignment=phrases.item_label(assignment_id))
         )
     return (), other.team_max
 

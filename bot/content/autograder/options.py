@@ -22,7 +22,7 @@ from bot.core import phrases
 from bot.core.blocks import facts
 from bot.core.command import BadValue, Parse
 from bot.core.i18n import N_, AnyText, LazyText, _, decimal, words_in_all_languages
-from bot.core.inputs import Input, Kind, Parser
+from bot.core.inputs import Column, Input, Kind, Parser, Rows
 from bot.core.richtext import Content, label
 from protos.limits import (
     CRITERION_CHARACTERS_MAX,
@@ -59,6 +59,15 @@ _KINDS: Mapping[TestKind, AnyText] = {
     TestKind.NBGRADER: "nbgrader",
     TestKind.OTTER: "Otter",
 }
+_FILE_ROWS = Rows(
+    (Column(N_("File"), Kind.LINE),),
+    lambda words: [[name.strip()] for name in words.split("," if "," in words else None) if name.strip()],
+    # Without a comma, spaces separate the names.
+    lambda rows: ", ".join(name for (name,) in rows) + "," * (len(rows) == 1 and " " in rows[0][0]),
+    N_("Add a file name"),
+    HAND_IN_CHARACTERS_MAX // 2,
+    N_("A name such as sort.py, a folder, or a pattern such as src/*.c."),
+)
 _VISIBILITY_CHOICES = tuple((each.value, VISIBILITIES.get(each, N_("visible"))) for each in TestVisibility)
 
 
@@ -76,10 +85,12 @@ class Option:
 
     @property
     def input(self) -> Input | None:
-        """A command or a list of files can be long, but has only one line."""
+        """A command can be long, but has only one line."""
+        if self.field == "hand_in":
+            return Input(Kind.LINE, rows=_FILE_ROWS)
         return (
             self.read.input
-            if isinstance(self.read, Parser) and self.field not in {"command", "hand_in", "folder"}
+            if isinstance(self.read, Parser) and self.field not in {"command", "folder"}
             else None
         )
 

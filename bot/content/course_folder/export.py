@@ -12,6 +12,7 @@ from typing import Any
 
 import tomli_w
 
+from bot.arguments.assignment_rules import rubric_text
 from bot.arguments.letter_scales import scale_text
 from bot.arguments.weeks import NOW, WEEK, Weeks, week_in
 from bot.client import (
@@ -199,7 +200,7 @@ class _Export:
             is_markdown = format_of(source_path.name) is Format.MARKDOWN
             name = source_path.name if is_markdown else f"{source_path.stem or 'task'}.md"
             path = self._store(own_folder, name, f"{heading}\n\n{item.instructions.strip()}\n".encode())
-            rubric = ", ".join(f"{line.criterion}:{line.points}" for line in rules.rubric)
+            rubric = rubric_text(rules.rubric, ", ")
             own = {"points": item.points, "rubric": rubric or None}
         self.add(
             "quiz" if quiz else "assignment",

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 
+from bot.arguments.assignment_rules import typed_criterion
 from bot.client import Grade
 from bot.content.tables.gaps import without_gaps
 from bot.content.tables.grade_columns import column_name
@@ -35,7 +36,7 @@ GRADE_COLUMNS: Mapping[str, Callable[[Grade], str]] = {
     "grader": lambda grade: "(tests)" if is_from_tests(grade) else grade.grader,
     "graded_at": lambda grade: grade.graded_at.strftime("%Y-%m-%dT%H:%M:%SZ"),
     "rubric": lambda grade: ", ".join(
-        f"{each.criterion}:{plain_points(each.earned)}" for each in grade.rubric
+        f"{typed_criterion(each.criterion)}:{plain_points(each.earned)}" for each in grade.rubric
     ),
     "feedback": lambda grade: grade.feedback,
     "files": lambda grade: ", ".join(file.name for file in grade.files),

@@ -33,6 +33,7 @@ from lms_cluster.classroom.people.accounts import class_list, is_enrolled
 from lms_cluster.classroom.permissions import INSTRUCTOR, READERS, STAFF, STUDENT
 from lms_cluster.classroom.placements import Placements, embedded_files
 from lms_cluster.classroom.quiz_content.quiz_questions import check_quiz, put_quiz, quizzes_of
+from lms_cluster.classroom.rules_versions import CRITERION_NAMES_VERSION
 from lms_cluster.classroom.standing.grade_versions import count_grades
 from lms_cluster.classroom.standing.late_days import load_late_days
 from lms_cluster.classroom.standing.missing_work import Duties, lacking_zeros
@@ -233,7 +234,7 @@ def check_rules(data: lms.NewAssignment, due_ms: int | None, fields: Fields, con
     for field, _ in data.ListFields() if data.on_paper else ():
         if field.name in _FOR_HANDING_IN:
             fields.wrong(field.name, "NOT_ON_PAPER")
-    _check_rubric(data, fields)
+    _check_rubric(data, fields, context.version)
     if data.HasField("quiz"):
         check_quiz(data, fields, context.version)
 
@@ -290,7 +291,7 @@ def _check_late(late: lms.LatePolicy, fields: Fields) -> None:
     fields.between("late.minimum_percent", late.minimum_percent, 0, 100)
 
 
-def _check_rubric(data: lms.NewAssignment, fields: Fields) -> None:
+def _check_rubric(data: lms.NewAssignment, fields: Fields, version: int) -> None:
     """Criteria are entered as in `clarity:10,proof:10`, so they cannot contain colons and commas."""
     if not data.rubric:
         return
@@ -299,7 +300,7 @@ def _check_rubric(data: lms.NewAssignment, fields: Fields) -> None:
         return
     for line in data.rubric:
         fields.line("rubric", line.criterion, CRITERION_CHARACTERS_MAX)
-        if ":" in line.criterion or "," in line.criterion:
+        if version < CRITERION_NAMES_VERSION and (":" in line.criterion or "," in line.criterion):
             fields.wrong("rubric", "CRITERION_WITH_SEPARATOR")
         if not 1 <= line.points <= POINTS_MAX:
             fields.wrong("rubric", "CRITERION_POINTS", max=POINTS_MAX)

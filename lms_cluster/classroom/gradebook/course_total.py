@@ -22,7 +22,7 @@ from lms_cluster.classroom.standing.stored_rules import grade_groups, groups_in,
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.validation import Fields
 from protos import lms_pb2 as lms
-from protos.limits import WEIGHTS_ROUNDING_MAX
+from protos.limits import GROUP_NAME_MAX, GROUPS_MAX, WEIGHTS_ROUNDING_MAX
 from protos.shared import fixed_unicode
 from storage.state.events import Audience
 from storage.state.models.assignments import Assignment
@@ -31,8 +31,6 @@ from storage.state.sets import values
 
 WEIGHTS_ID = "weights"
 """The id of the only item."""
-GROUPS_MAX = 20
-GROUP_NAME_MAX = 50
 
 
 class Result(NamedTuple):

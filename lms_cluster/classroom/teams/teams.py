@@ -44,7 +44,7 @@ from lms_cluster.classroom.times import HOUR_MS
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
-from protos.limits import QUESTION_CHARACTERS_MAX, TEAM_SIZE_MAX
+from protos.limits import QUESTION_CHARACTERS_MAX, TEAM_SIZE_MAX, TEAMS_MAX
 from protos.shared import fixed_unicode
 from protos.shared.name_search import Fit
 from protos.shared.person_names import people_called
@@ -58,8 +58,6 @@ from storage.state.sets import delete_rows, insert_rows, next_number, tuples, va
 
 CHANGES_PER_HOUR = 30
 """The limit for one student, because each change notifies others."""
-TEAMS_MAX = 500
-"""The limit for one request."""
 
 
 def _resolve_names(data: lms.NewTeamMembership, zone: ZoneInfo) -> lms.PostResponse:

@@ -39,6 +39,8 @@ FILLED = {
     "/latedays": {"days": "5", "max": "2"},
     "/weights": {"groups": 'Home work 100 drop 1: "Sums" "Roles"'},
     "/letters": {"scale": "A 89.5; F 0", "round": "yes"},
+    "/setteams A1": {"assignment": "A1", "all": "ada linus", "size": "3", "like": None},
+    "/sections": {"section": "Lab", "add": "ada, nobody", "move": "linus", "remove": "edsger"},
     "/invite": {"until": None, "approval": "no"},
     "/settings": {
         "mute": "materials, grades",
@@ -75,8 +77,8 @@ WITHOUT_FORM = {
     "They show something, and buttons give their options.": "assignments behind download gradebook grades "
     "materials outstanding pending progress questions regrades stats submissions teams",
     "They take one text or file for an item.": "answer answergap ask correct edit followup "
-    "regrade resolve setteams submit",
-    "They do one thing at a time to an item of a list.": "approve assistants release scheduled sections",
+    "regrade resolve submit",
+    "They do one thing at a time to an item of a list.": "approve assistants release scheduled",
     "They have a page or a panel.": "feedback grade gradenext quiz",
 }
 """The commands that have many arguments and need no form, by the reason."""

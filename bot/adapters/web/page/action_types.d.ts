@@ -28,6 +28,7 @@ export interface Queries {
   grades: { data: PlaceRequest; result: PlaceView };
   materials: { data: PlaceRequest; result: PlaceView };
   pending: { data: PlaceRequest; result: PlaceView };
+  people_to_choose: { data: PeopleWanted; result: OfferedPeople };
   piece_ahead: { data: PieceAhead; result: DeskResult };
   progress: { data: PlaceRequest; result: PlaceView };
   submissions: { data: PlaceRequest; result: PlaceView };
@@ -210,9 +211,22 @@ export interface MarkPlaceData {
   name?: string;
 }
 
+export interface OfferedPeople {
+  people: OfferedPerson[];
+}
+
+export interface OfferedPerson {
+  value: string;
+  label: string;
+}
+
 export interface OpenPiece {
   piece: PieceKeyData;
   hidesNames?: boolean | null;
+}
+
+export interface PeopleWanted {
+  among: "students" | "everybody";
 }
 
 export interface PieceAhead {

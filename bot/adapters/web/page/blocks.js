@@ -17,7 +17,7 @@ import { html, useEffect, useState } from "./ui.js";
  * @property {(button: Button) => boolean} offers false once the reply has lost that button
  * @property {(data: string) => void} press
  * @property {string | undefined} pressed the data of the press that is under way
- * @property {(line: string, files?: import("./uploads.js").Upload[]) => void} send a command that fields have written; see `commandLine`
+ * @property {(line: string, files?: import("./uploads.js").Upload[], values?: import("./protocol.js").FormValues) => void} send a command that fields have written; see `commandLine`
  * @property {((command: string) => void) | undefined} onCommand for a command within a text
  * @property {boolean} isWhole whether what the panel has is shown too
  * @property {() => void} [openPanel]

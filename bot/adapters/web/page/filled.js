@@ -2,14 +2,14 @@
 
 import { Store } from "./store.js";
 
-/** @import { FormBlock } from "./protocol.js" */
+/** @import { FormBlock, GridRow } from "./protocol.js" */
 
 /**
  * @typedef {object} Filled
  * @property {string} tag of the form's dialog. The next question of that dialog continues with these values
  * @property {boolean} isOpen the user has opened a form that is folded
  * @property {boolean} [isSent] since its last edit
- * @property {Record<string, {label: string, before: string, value: string}>} edits by argument
+ * @property {Record<string, {label: string, before: string, value: string, rows?: GridRow[]}>} edits by argument. With `rows`, `value` is their text
  * @property {import("./uploads.js").Upload[]} files added ones
  * @property {string[]} removed the ids of the dialog's files that are no longer wanted
  */

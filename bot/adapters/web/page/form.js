@@ -1,9 +1,10 @@
-// The form of a command (bot/core/forms.py). It sends the whole command as one line.
+// The form of a command (bot/core/forms.py). It sends the values of its fields.
 
 import { discardFilled, filled, keepFilled } from "./filled.js";
 import { FormField, unfinishedDates } from "./form_fields.js";
+import { filledCells, RowsField, unfinishedRows } from "./form_rows.js";
 import { icon } from "./icons.js";
-import { commandLine, editedForms, outbox } from "./outbox.js";
+import { editedForms, outbox } from "./outbox.js";
 import { Spans } from "./spans.js";
 import { useStore } from "./store.js";
 import { _ } from "./texts.js";
@@ -13,7 +14,7 @@ import { loadStyles } from "./viewer/styles.js";
 
 /** @import { Controls } from "./blocks.js" */
 /** @import { Filled } from "./filled.js" */
-/** @import { Field, FormBlock } from "./protocol.js" */
+/** @import { Field, FormBlock, FormValues, GridRow } from "./protocol.js" */
 
 await Promise.all(["fields.css", "form.css"].map((name) => loadStyles(new URL(name, import.meta.url))));
 
@@ -68,6 +69,15 @@ function valueIn({ name, value }, { edits }) {
 }
 
 /**
+ * Nothing if the field has no rows, or a page of 0.6.0 has edited it as a text.
+ * @param {Field} field
+ * @param {Filled} entered
+ */
+function rowsIn({ name, value, grid }, { edits }) {
+  return edits[name]?.before === value ? edits[name].rows : grid?.rows;
+}
+
+/**
  * @param {FormBlock} block
  * @param {Filled} entered
  */
@@ -81,17 +91,25 @@ function hasEdits({ fields }, entered) {
  * @param {FormBlock} block
  * @param {Filled} entered
  */
-function changedWords({ fields }, entered) {
-  return fields.flatMap((field) => {
+function changedValues({ fields }, entered) {
+  /** @type {FormValues} */
+  const values = {};
+  for (const field of fields) {
     const typed = valueIn(field, entered);
-    const value = typed.trim() ? typed : "";
-    return value === field.present ? [] : [[field.name, value || field.none]];
-  });
+    const rows = rowsIn(field, entered);
+    const [value, present] =
+      rows && field.grid
+        ? [filledCells(field.grid, rows), field.grid.present]
+        : [typed.trim() ? typed : "", field.present];
+    if (JSON.stringify(value) !== JSON.stringify(present))
+      values[field.name] = value.length > 0 ? value : field.none;
+  }
+  return values;
 }
 
 /** @param {{block: FormBlock, controls: Controls, entered: Filled, takesFocus: boolean, onClose: () => void}} props */
 function OpenForm({ block, controls, entered, takesFocus, onClose }) {
-  const { command, stage, fields, last } = block;
+  const { command, stage, fields } = block;
   const form = useRef(/** @type {HTMLFormElement | null} */ (null));
   const [problems, setProblems] = useState(/** @type {Record<string, string>} */ ({}));
   const isSending = useStore(outbox).items.some((item) => item.line && item.pressedOn === controls.id);
@@ -111,20 +129,20 @@ function OpenForm({ block, controls, entered, takesFocus, onClose }) {
 
   useEffect(() => {
     if (!takesFocus && Object.keys(problems).length === 0) return;
-    const places = ["[aria-invalid=true]", ".form-error", ".input, .choice input"];
+    const places = ["[aria-invalid=true]", ".form-error, .rows-error", ".input, .choice input, .add-row"];
     const target = places.map((each) => form.current?.querySelector(each)).find(Boolean);
     if (!(target instanceof HTMLElement)) return;
     target.focus({ preventScroll: true });
-    (target.closest(".field") ?? target).scrollIntoView({ block: "nearest" });
+    (target.closest(".grid-row, .field") ?? target).scrollIntoView({ block: "nearest" });
   }, [problems]);
 
   /** @param {SubmitEvent} event */
   function submit(event) {
     event.preventDefault();
     if (isSending || !form.current) return;
-    const words = changedWords(block, entered);
-    const unfinished = unfinishedDates(form.current);
-    const isSame = words.every(([name]) =>
+    const values = changedValues(block, entered);
+    const unfinished = { ...unfinishedDates(form.current), ...unfinishedRows(form.current) };
+    const isSame = Object.keys(values).every((name) =>
       fields.some((each) => each.name === name && each.kind === "fixed"),
     );
     if (Object.keys(unfinished).length > 0) {
@@ -134,9 +152,8 @@ function OpenForm({ block, controls, entered, takesFocus, onClose }) {
     if (block.isChange && isSame && files.length === 0)
       return setProblems({ "": _("You have changed nothing.") });
     event.submitter?.focus(); // the fields are about to be disabled
-    const inOrder = [...block.kept, ...words].sort(([a], [b]) => Number(a === last) - Number(b === last));
     keepFilled([{ ...entered, isOpen: true, isSent: true }]); // a refusal can end the dialog
-    controls.send(commandLine([command, ...inOrder]), files);
+    controls.send(`/${command}`, files, { ...Object.fromEntries(block.kept), ...values });
     sent = { id: controls.id, actions: outbox.state.actions };
   }
 
@@ -152,16 +169,18 @@ function OpenForm({ block, controls, entered, takesFocus, onClose }) {
   function row(field) {
     const { name, label } = field;
     const isAnswered = field.kind === "files" ? entered.files.length > 0 : isEdited(field);
-    /** @param {string} value */
-    function onChange(value) {
+    /** @type {(value: string, rows?: GridRow[]) => void} */
+    function onChange(value, rows) {
+      if (name in problems) delete problems[name]; // a new state would move the focus
       const now = filled.state.forms.find(({ tag }) => tag === block.tag) ?? entered;
-      const edits = { ...now.edits, [name]: { label, before: field.value, value } };
+      const edits = { ...now.edits, [name]: { label, before: field.value, value, rows } };
       keepFilled([{ ...now, edits, isSent: false }]);
     }
+    const rows = field.grid && rowsIn(field, entered);
     return html`
-      <${FormField} key=${name} id="${id}-${name}" value=${valueIn(field, entered)} onChange=${onChange}
+      <${rows ? RowsField : FormField} key=${name} id="${id}-${name}" value=${valueIn(field, entered)} onChange=${onChange}
         error=${problems[name] ?? (isAnswered ? "" : field.error)} onFiles=${setFiles}
-        ...${{ field, block, files }} />`;
+        ...${{ field, block, files, rows }} />`;
   }
 
   return html`

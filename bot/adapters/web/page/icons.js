@@ -12,6 +12,7 @@ const PATHS = {
   clock: "M21 12a9 9 0 1 1-18 0 9 9 0 0 1 18 0M12 7v5l3 2",
   close: "m6 6 12 12M18 6 6 18",
   down: "m6 9 6 6 6-6",
+  up: "m6 15 6-6 6 6",
   download: "M12 4v11m-5-4 5 5 5-5M5 20h14",
   edit: "M4 20l1-4L16 5l3 3L8 19zM14 7l3 3",
   file: "M6 3h8l5 5v13H6zM14 3v5h5",

@@ -123,7 +123,7 @@ export function SentMessage({ message, pressed, onOpen }) {
       offers: (button) => message.buttons.flat().some(({ data }) => data === button.data),
       press: pressHere,
       pressed,
-      send: (line, files) => sendLine(line, id, files),
+      send: (line, files, values) => sendLine(line, id, files, values),
       onCommand: own ? undefined : sendCommand,
       isWhole: isWhole || !subject,
       openPanel: () => subject && onOpen(subject),

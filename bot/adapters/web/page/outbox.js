@@ -23,6 +23,7 @@ const WITH_CREDENTIALS = /^\s*\/((login\s+\S+|password|start)\s+\S|(login|adduse
  * @property {string} [reason] of the refusal
  * @property {string} [press]
  * @property {string} [line] a command that the fields of the message `pressedOn` have written
+ * @property {import("./protocol.js").FormValues} [values] of a form, whose `line` only names its command
  * @property {number} [pressedOn]
  * @property {number} [seen] the last message that the page had when the user sent this one, for 0.5.0
  * @property {string} [account] of the demo, to sign in
@@ -115,9 +116,10 @@ export function commandLine([command, ...parts]) {
  * @param {string} line
  * @param {number} pressedOn
  * @param {Content["files"]} [files]
+ * @param {Item["values"]} [values]
  */
-export function sendLine(line, pressedOn, files = []) {
-  add({ line, pressedOn, files });
+export function sendLine(line, pressedOn, files = [], values = undefined) {
+  add({ line, values, pressedOn, files });
 }
 
 /** @param {string} text */
@@ -288,7 +290,7 @@ function bodyOf(item) {
   if (account) return { username: account };
   if (provider) return { id, provider };
   const ids = files.map((file) => file.state.id);
-  if (line) return { id, line, pressedOn, files: ids, blocks: true };
+  if (line) return { id, line, values: item.values, pressedOn, files: ids, blocks: true };
   const wasOffline = isSignOut(item) && item.status === "waiting" ? true : undefined;
   const content = press
     ? { press, pressedOn, view }

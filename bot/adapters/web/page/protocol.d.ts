@@ -60,7 +60,36 @@ export interface Field {
   files: { id: string; name: string; size: number }[];
   filesMax: number;
   time: string;
+  /** A message of 0.6.0 lacks it. */
+  grid?: Grid | null;
 }
+
+export interface GridColumn {
+  label: string;
+  kind: string;
+  preset: string;
+  choices: Field["choices"];
+  people: "" | "students" | "everybody";
+  isSummed: boolean;
+  leavesSum: boolean;
+}
+
+export interface GridRow {
+  cells: string[];
+  errors: string[];
+  error: string;
+}
+
+export interface Grid {
+  columns: GridColumn[];
+  rows: GridRow[];
+  present: string[][];
+  add: string;
+  hint: string;
+  isOrdered: boolean;
+}
+
+export type FormValues = Record<string, string | string[][]>;
 
 export interface FormBlock {
   command: string;
@@ -70,7 +99,6 @@ export interface FormBlock {
   title: string;
   fields: Field[];
   kept: string[][];
-  last: string;
   zone: string;
   submit: string;
   isChange: boolean;

@@ -9,6 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from lms_cluster.classroom.deadlines.due_dates import LatePolicy
+from lms_cluster.classroom.rules_versions import CRITERION_NAMES_VERSION
 from lms_cluster.errors import LmsError
 from protos.command_pb2 import PublishMaterial
 from protos.lms_pb2 import KIND_ASSIGNMENT, KIND_MATERIAL, Assignment, NewAssignment, NewMaterial, RubricLine
@@ -101,7 +102,6 @@ def test_before_it_opens_a_student_sees_the_dates_but_neither_the_task_nor_its_f
             "must be 0 to 100, you sent 101",
         ),
         ({"rubric": {"clarity": 8, "proof": 11}}, "rubric", "must add up to 20 points, you sent 19"),
-        ({"rubric": {"a:b": 20}}, "rubric", "must name its criteria without colons and commas"),
         ({"rubric": {"": 20}}, "rubric", "must not be empty"),
         ({"rubric": {"clarity": 20, "proof": 0}}, "rubric", "must give each criterion 1 to 1000 points"),
         ({"rubric": {str(n): 1 for n in range(21)}}, "rubric", "must be at most 20 lines, you sent 21"),
@@ -116,6 +116,13 @@ def test_what_does_not_fit_together_is_refused(
         lines = data["rubric"].items()
         data = {"rubric": [RubricLine(criterion=criterion, points=points) for criterion, points in lines]}
     assert why in violations(course.refused("grace", create_assignment=new(course, **data)))[field]
+
+
+def test_only_earlier_rules_refuse_separators_in_a_criterion(course: Course) -> None:
+    task = new(course, rubric=[RubricLine(criterion="a: b, c", points=20)])
+    refused = course.refused("grace", create_assignment=task, version=CRITERION_NAMES_VERSION - 1)
+    assert "without colons" in violations(refused)["rubric"]
+    course.accepted("grace", create_assignment=task)
 
 
 def test_a_criterion_stands_once_in_a_rubric(course: Course) -> None:

@@ -1,0 +1,133 @@
+// Chooses several people or items by their names.
+
+import { query } from "./actions.js";
+import { icon } from "./icons.js";
+import { _ } from "./texts.js";
+import { html, useEffect, useLayoutEffect, useState } from "./ui.js";
+
+/** @import { Field, GridColumn } from "./protocol.js" */
+
+/**
+ * @typedef {object} CellProps
+ * @property {GridColumn} column
+ * @property {{id: string}} input its attributes
+ * @property {string} value
+ * @property {(value: string) => void} onChange
+ * @property {Field["choices"]} choices
+ * @property {Field["choices"]} free those that no row has
+ */
+
+const RETRY_MILLISECONDS = 3000;
+
+/** @param {GridColumn} [column] */
+export function useChoices(column) {
+  const among = column?.people;
+  const [loaded, setLoaded] = useState({ choices: /** @type {Field["choices"]} */ ([]), problem: "" });
+  useEffect(() => {
+    if (!among) return;
+    const controller = new AbortController();
+    const load = () =>
+      query("people_to_choose", { among }, { signal: controller.signal }).then(
+        ({ people }) => setLoaded({ choices: [...people], problem: "" }),
+        () => {
+          if (controller.signal.aborted) return;
+          setLoaded({ choices: [], problem: _("The names could not be loaded. I keep trying.") });
+          setTimeout(load, RETRY_MILLISECONDS);
+        },
+      );
+    void load();
+    return () => controller.abort();
+  }, [among]);
+  return among ? loaded : { choices: column?.choices ?? [], problem: "" };
+}
+
+/** @param {string} text */
+const folded = (text) => text.normalize("NFD").replace(/\p{M}/gu, "").toLowerCase();
+
+/**
+ * Names with words that begin as typed come first: "ann" is Ann before Joanna.
+ * @param {CellProps} props
+ * @param {string} typed
+ */
+function matching({ column, free }, typed) {
+  const words = folded(typed).split(/[\s,]+/);
+  const found = [" ", ""].flatMap((before) =>
+    free.filter(({ value, label }) => {
+      const name = folded(` ${label} ${column.people && value}`);
+      return words.every((word) => name.includes(before + word));
+    }),
+  );
+  return [...new Set(found)];
+}
+
+/** @param {CellProps} props */
+export function Picker(props) {
+  const { column, input, value, onChange, choices } = props;
+  const [{ typed, isOpen, at }, setState] = useState({ typed: "", isOpen: false, at: 0 });
+  const chosen = value.split(" ").filter(Boolean);
+  const found = isOpen ? matching(props, typed) : [];
+  const list = `${input.id}-list`;
+  const active = found[at] && `${list}-${at}`;
+  useLayoutEffect(() => {
+    if (active)
+      for (const id of [list, active]) document.getElementById(id)?.scrollIntoView({ block: "nearest" });
+  }, [active]);
+  const show = (/** @type {boolean} */ isOpen) => setState((now) => ({ ...now, isOpen, at: 0 }));
+
+  /**
+   * The list stays open for a user who goes through it without typing.
+   * @param {string} added
+   */
+  function choose(added) {
+    onChange([...chosen, added].join(" "));
+    setState({
+      typed: "",
+      isOpen: !typed && found.length > 1,
+      at: Math.max(0, Math.min(at, found.length - 2)),
+    });
+  }
+
+  /** @param {KeyboardEvent} event */
+  function onKeyDown(event) {
+    const step = { ArrowDown: 1, ArrowUp: found.length - 1 }[event.key];
+    if (event.isComposing) return;
+    if (step !== undefined) setState({ typed, isOpen: true, at: (at + step) % found.length || 0 });
+    else if (event.key === "Enter" && found[at]) choose(found[at].value);
+    else if (event.key === "Enter" && typed) show(true);
+    else if (event.key === "Escape" && isOpen) show(false);
+    else return;
+    event.preventDefault();
+    event.stopPropagation();
+  }
+
+  /** @param {string} word */
+  function chip(word) {
+    const name = choices.find((each) => each.value === word)?.label ?? word;
+    const remove = () => {
+      onChange(chosen.filter((other) => other !== word).join(" "));
+      document.getElementById(input.id)?.focus();
+    };
+    return html`<button key=${word} type="button" class="picked" aria-label=${_("Remove {name}", { name })} onClick=${remove}>
+      <bdi key=${name}>${name}</bdi>${icon("close")}</button>`;
+  }
+
+  return html`
+    <div class="picker">
+      ${chosen.map(chip)}
+      <input key="input" ...${input} class="input" type="text" dir="auto" autocomplete="off" value=${typed} placeholder=${_("Choose…")}
+        role="combobox" aria-autocomplete="list" aria-expanded=${found.length > 0} aria-controls=${active && list}
+        aria-activedescendant=${active} onKeyDown=${onKeyDown} onClick=${() => show(!isOpen)} onBlur=${() => show(false)}
+        onInput=${(/** @type {{target: HTMLInputElement}} */ { target }) => setState({ typed: target.value, isOpen: true, at: 0 })} />
+      ${
+        found.length > 0 &&
+        html`<ul id=${list} class="picker-list" role="listbox" tabindex="-1" aria-label=${column.label}
+          onMouseDown=${(/** @type {Event} */ event) => event.preventDefault()}>
+          ${found.map(
+            (each, place) => html`<li key=${each.value} id="${list}-${place}" role="option" dir="auto"
+              aria-selected=${place === at} onClick=${() => choose(each.value)}>${each.label}</li>`,
+          )}
+        </ul>`
+      }
+      ${isOpen && found.length === 0 && html`<p class="picker-list" role="status">${_("Nothing fits, or it is already chosen.")}</p>`}
+    </div>`;
+}

@@ -1,0 +1,92 @@
+"""The rows of forms in the page."""
+
+from __future__ import annotations
+
+import pytest
+from playwright.async_api import expect
+
+from tests.bot.web.browser.tabs import PHONE
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+NAME = 'Part 1: "why", how'
+IS_STORED = "() => dispatchEvent(new Event('beforeunload', {cancelable: true}))"
+
+
+async def test_a_rubric_is_written_with_the_keyboard_and_outlives_a_reload(site) -> None:
+    tab = await site.open("grace", **PHONE)
+    keys, rubric = tab.page.keyboard, tab.page.get_by_role("group", name="Rubric")
+    names, points = rubric.get_by_label("Criterion"), rubric.get_by_label("Points")
+    await tab.say("/newassignment Essay 20 2037-11-03", "Create an assignment")
+    await tab.page.get_by_label("Instructions").fill("Write.")
+    await tab.page.get_by_text("More options").click()
+    await tab.button("Add a criterion").focus()
+    for at, row in enumerate([("Spare", "1"), ("Style", "eight"), (NAME, "12")]):
+        await keys.press("Enter")
+        await expect(names.nth(at)).to_be_focused()
+        await keys.insert_text(row[0])
+        await keys.press("Tab")
+        await keys.insert_text(row[1])
+    await tab.button("Move row 3 up").press("Enter")
+    await expect(tab.button("Move row 2 up")).to_be_focused()
+    await tab.button("Remove row 1").press("Enter")
+    await expect(names).to_have_count(2)
+    await tab.page.wait_for_function(IS_STORED)
+    await tab.page.reload()
+
+    await expect(names.first).to_have_value(NAME)
+    await tab.button("Publish").click()
+    await expect(points.last).to_have_accessible_description("“eight” is not a whole number.")
+    await expect(points.last).to_be_focused()
+    await tab.check_screen("rows-rubric-phone")
+    await points.last.fill("8")
+    await expect(rubric.get_by_role("status")).to_have_text("Sum: 20")
+    await tab.press("Publish", "Published Essay")
+    await tab.say("/changeassignment Essay", "Change a published assignment")
+    await tab.button("Add a criterion").click()
+    await tab.press("Continue", "You have changed nothing.")
+    await points.nth(1).fill("9")
+    await tab.press("Continue", f"→ {NAME} 12, Style 9")
+
+
+async def test_assignments_and_people_are_chosen_by_name(site) -> None:
+    other = await site.other("alan")
+    for title in ("Clocks", "Final exam"):
+        await other.say(f'/newassignment "{title}" 10 2037-11-01 Add.')
+        await other.press("Confirm")
+    tab = await site.open("grace")
+    form = tab.page.locator("form.form")
+    await tab.say('/weights Homework 100: "Clocks"', "like this?")
+    await tab.button("Edit").click()
+    await expect(tab.button("Remove Clocks")).to_be_visible()
+    await tab.button("Add a group").click()
+    row = form.get_by_role("group", name="Row 2")
+    await row.get_by_label("Group").fill(NAME)
+    await row.get_by_label("Weight").fill("2,5")
+    await expect(form.locator("output")).to_have_text("Sum: 102.5 · Not assigned: 1")
+    await row.get_by_role("combobox").click()
+    await expect(row.get_by_role("option")).to_have_text(["Final exam"])
+    await tab.check_screen("rows-groups")
+    await row.get_by_role("option").click()
+    await row.get_by_label("Extra credit").check()
+    await expect(form.locator("output")).to_have_text("Sum: 100")
+    await tab.page.set_viewport_size(PHONE["viewport"])
+    await tab.screenshot("rows-groups-phone")
+    await tab.press("Continue", "extra credit, up to 2.5%")
+    await expect(await tab.press("Confirm", "Saved the course total")).to_contain_text(NAME)
+
+    await tab.say("/setteams Clocks", "Add a team")
+    await tab.button("Add a team").click()
+    members = form.get_by_role("combobox", name="Members")
+    await expect(form.locator("output")).to_have_text("Not assigned: 3")
+    await members.fill("lin")
+    await members.press("Enter")
+    await expect(tab.button("Remove Linus")).to_be_visible()
+    await members.fill("d")
+    await members.press("Escape")
+    await tab.press("Continue", "Choose “d” from the list")
+    await expect(form.get_by_text("Choose “d”")).to_be_focused()
+    await tab.check_screen("rows-teams-phone")
+    for key in ("ArrowDown", "ArrowDown", "Enter"):
+        await members.press(key)
+    await tab.press("Continue", "Edsger and Linus")
