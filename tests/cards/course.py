@@ -147,6 +147,10 @@ class Course:
     async def press(self, chat, button):
         return await self._send(chat, press=button.data)
 
+    async def act(self, chat, call, request_id=""):
+        incoming = Incoming("place", chat, request_id or uuid4().hex, draws_blocks=True)
+        return await self._engine.act(incoming, call)
+
     async def _send(self, chat, **content):
         if chat not in self._signed_in:
             try:

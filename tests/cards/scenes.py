@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from typing import NamedTuple
 
 from bot.commands.registry import build_registry
@@ -17,6 +18,8 @@ class Scene(NamedTuple):
     difference: str = ""
     """What the first line of the reply then says."""
     button: str = "confirm:"
+    action: Callable | None = None
+    """Takes the course, and returns the ActionCall that a page sends in the place of the press."""
 
 
 LONGER = 'alan: /extend A2 ada "2026-11-19 12:00" | [Confirm]'

@@ -5,31 +5,42 @@ from __future__ import annotations
 
 from collections import Counter
 from contextlib import suppress
+from dataclasses import replace
 from random import Random
 
 import pytest
 
+from bot.commands.routing import actions
+from bot.core.action_runner import ActionCall
+from bot.core.richtext import plain
+from tests.cards.action_scenes import ACTION_SCENES, CONFIRM_NOTHING
 from tests.cards.course import mid_term
 from tests.cards.scenes import ONLY_UNRELATED, UNRELATED, scenes
 from tests.seeds import seeds
 
 pytestmark = pytest.mark.slow
 
-SCENES = scenes()
-RIVALS = sorted({each.rival for each in SCENES.values() if each.rival})
+SCENES = scenes() | ACTION_SCENES
+RIVALS = sorted({each.rival for each in SCENES.values() if each.rival and not each.action})
 _shown_changes = {}
 
 
 async def shown(course, name):
-    """Returns the chat, and the button that writes."""
+    """Returns the chat, and the button or the action that writes."""
     scene = SCENES[name]
     chat = scene.script.partition(":")[0]
     await course.play(scene.script)
-    return chat, course.button(chat, scene.button)
+    return chat, await scene.action(course) if scene.action else course.button(chat, scene.button)
 
 
 async def pressed(course, chat, button):
     before = course.rows()
+    if isinstance(button, ActionCall):
+        outcome = await course.act(chat, button)
+        reply, question = outcome.reply, getattr(outcome.reply.result, "question", "")
+        if question or outcome.effects is not None:
+            reply = replace(reply, text=plain(question or reply.text.plain), refused=True)
+        return course.change_since(before), reply
     replies = await course.press(chat, button)
     return course.change_since(before), replies[-1]
 
@@ -98,3 +109,21 @@ async def test_unrelated_writes_never_bring_the_card_back(name, seed):
             assert not any(each.refused for each in await course.play(script))
         _, reply = await pressed(course, chat, button)
     assert not asks_again(reply), (others, reply.text.plain)
+
+
+def test_every_action_has_a_scene_or_confirms_nothing():
+    writes = {name for name, each in actions().items() if each.writes}
+    assert writes - CONFIRM_NOTHING == {name.partition(",")[0] for name in ACTION_SCENES}
+
+
+@pytest.mark.parametrize("name", ACTION_SCENES)
+async def test_a_repeated_action_succeeds_again_and_stores_nothing(name):
+    async with mid_term() as course:
+        chat, call = await shown(course, name)
+        await course.act(chat, call, "the same id")
+        before = course.rows()
+        again = await course.act(chat, call, "the same id")
+        assert not course.change_since(before)
+    assert not again.reply.refused, again.reply.text.plain
+    assert again.effects is None
+    assert not again.reply.result.question

@@ -1,0 +1,77 @@
+"""For each action that confirms what the page has shown: how to get there, and what it sends."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from bot.client import PieceKey
+from bot.commands.grading_queue import requests
+from bot.commands.routing import actions
+from bot.core.action_runner import ActionCall
+from tests.cards.scenes import SCENES, Scene
+
+CONFIRM_NOTHING = {
+    *("note_look", "open_pile", "open_piece", "leave_piece", "discard_changes"),
+    *("give_comment", "take_back_comment", "adjust_points", "set_feedback"),
+}
+"""They change no grade: at most the grader's unsaved marks, which `save_piece` confirms."""
+
+_MARKED = "grace: /gradenext A2 others=yes | -2 clarity: Hard."
+_SAVED = f"{_MARKED} | [Save]"
+_UNGRADED, _GRADED = PieceKey("S4"), PieceKey("S4", version=1)
+_MILDER = requests.Wording("Hard.", -100, "clarity")
+_OTHER_MARKS = SCENES["gradenext, button"].rival
+_OTHER_PRICE = "alan: /deductions A2 comment=Hard points=-3 | [Confirm]"
+
+
+def _call(name, request):
+    return ActionCall(actions()[name], request)
+
+
+async def _opened(course, piece):
+    return (await course.act("grace", _call("open_piece", requests.OpenPiece(piece)))).reply.result.desk.work
+
+
+async def _save(course):
+    work = await _opened(course, _UNGRADED)
+    return _call("save_piece", requests.SavePiece(work.piece, work.earned, work.shown))
+
+
+async def _save_ahead(course):
+    seen = requests.SeenMarks(2000, 0, "", (replace(_MILDER, points=-200),))
+    return _call("save_piece", requests.SavePiece(_UNGRADED, 0, None, seen))
+
+
+async def _answer(course):
+    work = await _opened(course, PieceKey("S5", version=2))
+    request = requests.AnswerRegrade(work.piece, work.earned, work.shown, answer="Yes.", messages_read=1)
+    return _call("answer_regrade", request)
+
+
+async def _reprice(course):
+    call = _call("write_comment", requests.WriteComment(_GRADED, _MILDER, decision="all"))
+    return replace(call, request=(await course.act("grace", call)).reply.result.choices[0].request)
+
+
+def _after_question(name, request):
+    async def confirmed(course):
+        before, call = course.rows(), _call(name, request)
+        question = await course.act("grace", call)
+        assert question.effects, question.reply.text.plain
+        assert not course.change_since(before)
+        return replace(call, effects=question.effects)
+
+    return confirmed
+
+
+_reword = _after_question("reword_comment", requests.RewordComment(_GRADED, "C1", _MILDER))
+_delete = _after_question("delete_comment", requests.DeleteComment(_GRADED, "C1"))
+
+ACTION_SCENES = {
+    "save_piece": Scene(_MARKED, _OTHER_MARKS, "comments", action=_save),
+    "save_piece, ahead of its steps": Scene(_MARKED, _OTHER_MARKS, "comments", action=_save_ahead),
+    "answer_regrade": Scene("grace: /regrades", "alan: /grade S5 1 replaces=v2", "changed", action=_answer),
+    "write_comment": Scene(_SAVED, _OTHER_PRICE, action=_reprice),
+    "reword_comment": Scene(_SAVED, _OTHER_PRICE, action=_reword),
+    "delete_comment": Scene(_SAVED, _OTHER_PRICE, action=_delete),
+}
