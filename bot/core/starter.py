@@ -166,7 +166,7 @@ class CommandStarter:
             self._runner.suspended.dialog = None
         elif dialog.command == command.name or code:
             await self._runner.suspended.drop()
-        else:
+        elif not commands.signs_in(command):  # its question for the password drops the dialog
             await self._runner.suspended.end_free_text()
 
     async def resume_dialog(self) -> None:
