@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import random
 from pathlib import Path
+from uuid import uuid4
 
 import pytest
 from playwright.async_api import expect
@@ -22,6 +23,9 @@ async def test_work_is_handed_in_once_and_whole_if_the_leader_is_killed_during_i
     cluster: LocalCluster, client: LmsClient, tmp_path: Path
 ) -> None:
     await new_assignment(client)
+    student = client.as_user(await sign_in(client, "ada"))
+    await student.set_calendar_feed(str(uuid4()), on=True)
+    calendar = f"calendar/{await student.calendar_code()}.ics"
     content = random.Random(0).randbytes(4 * 2**20)
     async with (
         chromium() as browser,
@@ -39,6 +43,7 @@ async def test_work_is_handed_in_once_and_whole_if_the_leader_is_killed_during_i
         await ada.limit_uploads(2**30)
         await ada.press("Hand in", "Handed in Essays")
         await expect(ada.own("measurements.bin")).to_contain_text("Saved")
+        assert "Due: Essays" in await (await ada.page.request.get(served.url + calendar)).text()
 
     grace = client.as_user(await sign_in(client, "grace"))
     (submission,) = await grace.submissions()

@@ -33,6 +33,7 @@ from bot.adapters.web.visitors import (
     signed_in,
     storage_key,
 )
+from bot.adapters.web.zones import BrowserZones
 from bot.client import LmsError
 from bot.core.chat_state import ChatState
 from bot.core.command import AMEND, INSTRUCTORS, signs_in
@@ -72,6 +73,7 @@ class ChatRoutes:
         self._adapter = adapter
         self._store = adapter.store
         self._timelines = adapter.timelines
+        self._zones = BrowserZones(adapter)
         self._completer = Completer(adapter.registry, time.monotonic)
         self._new_browsers = Rate(limits.NEW_BROWSERS_MAX, adapter.clock)
         self._visitor_messages = Rate(limits.VISITOR_POSTS_MAX, adapter.clock)
@@ -111,6 +113,7 @@ class ChatRoutes:
             _count(self._new_browsers, address_of(request))
             request[BROWSER], cookie = adapter.browsers.create()
             chat = request[BROWSER].chat
+        await self._zones.note(chat, request.headers.get("Homeroom-Zone", ""))
         state, browser = self._store.load(chat), adapter.browsers.of(chat)
         set_language(state.settings.language, language_of(request))
         messages, more = self._timelines.before(chat)
@@ -168,7 +171,10 @@ class ChatRoutes:
         return [_shown(each, self._timelines.is_transient(chat, each.id)) for each in messages]
 
     def _position(self, chat: str, state: ChatState) -> Json:
+        services = self._adapter.registry.services
+        course_zone = services.calendar.course_zone.key if services else ""
         return {
+            "zones": {"own": state.time_zone or course_zone, "course": course_zone},
             "cursor": self._timelines.cursor(chat),
             "moment": self._timelines.new_id(),
             "secret": self._adapter.asked_secret(state),

@@ -14,6 +14,7 @@ import pytest
 from bot.arguments.weeks import Weeks, week_in
 from bot.content.course_folder.contents import Contents, read_contents
 from bot.content.course_folder.folder import read_archive, read_directory
+from bot.core.chat_state import ChatState, using_locale
 from bot.core.command import BadFiles
 from bot.core.dates import Calendar
 from documents.student_copy import student_text
@@ -169,6 +170,14 @@ def test_a_pattern_publishes_solutions_only_if_it_names_them(calendar: Calendar)
 
 
 TASK = "[[assignment]]\ntitle = 'A'\npoints = 1\n"
+
+
+@pytest.mark.parametrize("due", ["week 1 fri 18:00", "2027-03-19 18:00"])
+def test_a_file_has_the_courses_zone_wherever_its_sender_is(due: str, calendar: Calendar) -> None:
+    files = {"course.toml": f"{START}{TASK}due = '{due}'"}
+    (at_home,) = read(files, calendar).assignments
+    with using_locale(ChatState(browser_zone="Pacific/Auckland")):
+        assert [*read(files, calendar).assignments] == [at_home]
 
 
 @pytest.mark.parametrize(

@@ -47,8 +47,11 @@ async def test_the_whole_page_has_the_browsers_clock_until_the_user_sets_another
 async def test_an_open_page_follows_its_device_into_another_zone(site) -> None:
     grace = await site.open("grace", timezone_id=None)
     await set_assignment(await site.other("alan"))
+    await grace.visit("/assignments", "Essay")
     device = await grace.page.context.new_cdp_session(grace.page)
     await device.send("Emulation.setTimezoneOverride", {"timezoneId": "Pacific/Auckland"})
+    await grace.page.evaluate("dispatchEvent(new Event('online'))")
+    await expect(grace.view).to_contain_text("Sat 7 Nov 2037 07:00 (course time: Fri 18:00)")
     await grace.say("/assignments calendar=yes", "Essay")
     await expect_stamp(grace, "Pacific/Auckland")
     form = await grace.say("/newassignment", "Time zone: Pacific/Auckland")
