@@ -27,10 +27,13 @@ from bench.large_class import ASSIGNMENTS_MIN, OVERDUE, PASSWORD, QUIZ, TEAMWORK
 from bench.prepared_state import copy_contents
 from bot.adapters.transcript import Press, parse_action
 from bot.adapters.transcript_player import ScriptAdapter
-from bot.adapters.web.viewer.gradebook import gradebook_view
+from bot.adapters.web.drawing import as_json
 from bot.app import STORE_FILE, Classroom, open_classroom, run_adapter, sign_in
 from bot.commands.overview.source import begin
+from bot.commands.places.views import PlaceRequest
 from bot.config import from_file
+from bot.core.action_runner import ActionCall, run_action
+from bot.core.actions import Action
 from bot.core.conversation import ChatConversation
 from bot.core.messages import Handler, Incoming, Reply
 from bot.state.store import BotStore
@@ -202,12 +205,16 @@ class TimedAdapter(ScriptAdapter):
         async def overview(chat: ChatConversation) -> str:
             return (await begin(chat).screen(chat, {})).reply.text.plain
 
-        async def panel() -> str:
-            return f"{len(await gradebook_view(chats['grace'], (), 1, ''))} bytes"
+        async def place(chat: ChatConversation, query: Action) -> str:
+            reply = (await run_action(chat, ActionCall(query, PlaceRequest()))).reply
+            return reply.text.plain or f"{len(json.dumps(as_json(reply.result)))} bytes"
 
         for speaker, chat in chats.items():
             await self._time(f"overview ({speaker})", partial(overview, chat), RUNS)
-        await self._time("gradebook's panel (grace)", panel, RUNS)
+            chat.incoming = replace(chat.incoming, draws_blocks=True)
+            for name, query in self._registry.actions.items():
+                if query.request_type is PlaceRequest and chat.roles & query.roles:
+                    await self._time(f"#{name} ({speaker})", partial(place, chat, query), RUNS)
 
     async def _measure(self, speaker: str, line: str, runs: int) -> None:
         chat = speaker.rpartition("/")[2]
