@@ -68,7 +68,9 @@ async def test_lists_have_parts_and_an_assistant_begins_with_their_section(room,
             (["Linus"], False),
         ]
         assert titles(await place(grace, name, item=item, words="lin")) == ["Linus"]
-    assert (await place(grace, "pending", section="Lab"))["buttons"][0]["data"] == "gradenext:section=Lab"
+    assert (await place(grace, "gradebook", section="Lab"))["buttons"][0][
+        "data"
+    ] == "gradebook:section=Lab:xlsx"
     assert "changeassignment" in json.dumps(await place(grace, "assignments", item="A1"))
     assert "changeassignment" not in json.dumps(await place(tom, "assignments", item="A1"))
     assert (await grace.say("/pending section=Lab"))["place"]["section"] == "Lab"
@@ -104,7 +106,7 @@ async def test_a_sentence_leads_to_each_place_and_keeps_its_list_for_other_clien
         (ada, "show my submissions", "submissions", "Essay"),
         (grace, "open the gradebook", "gradebook", "Linus"),
         (grace, "show the submissions for Essay", "submissions/A1", "Ada"),
-        (grace, "list the students", "progress", "Linus"),
+        (grace, "show the progress of the class", "progress", "Linus"),
         (root, "list all users", "users", "Linus"),
     ):
         await page.say(sentence, blocks=True)
