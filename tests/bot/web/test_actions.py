@@ -7,6 +7,7 @@ from uuid import uuid4
 import pytest
 import pytest_asyncio
 
+from bot.adapters.web.action_data import fields_of
 from bot.adapters.web.responses import BODY_BYTES_MAX
 from bot.commands.routing import actions
 from bot.core.messages import Role
@@ -75,15 +76,26 @@ async def test_every_action_needs_its_role_a_session_and_the_own_origin(room, pa
 
 @pytest.mark.slow
 async def test_every_action_refuses_malformed_data_and_answers_extreme_values(room, pages):
+    """Many actions share a nested type, whose extreme values are sent with the first of them."""
+    nested = set()
     for name, action in room.served.adapter.registry.actions.items():
         page = next(page for role, page in pages.items() if role in action.roles)
         kind, data = action.request_type, example_of(action.request_type)
         assert await status_of(page, name, {"text": "x" * BODY_BYTES_MAX}) == 413, name
-        for wrong in malformed(data):
+        wrongs = list(malformed(data))
+        assert not [each for each in wrongs if is_valid(kind, each)], name
+        for wrong in (wrongs[0], *wrongs[-3:]):
             assert await status_of(page, name, wrong) == 400, (name, ascii(wrong)[:500])
-        for odd in extreme(data):
-            if is_valid(kind, odd):
-                assert await status_of(page, name, odd) == 200, (name, ascii(odd)[:500])
+        for key, field in fields_of(kind).items():
+            for odd in () if field.type in nested else extreme(data[key]):
+                if is_valid(field.type, odd):
+                    assert await status_of(page, name, data | {key: odd}) == 200, (
+                        name,
+                        key,
+                        ascii(odd)[:500],
+                    )
+            if isinstance(data[key], dict | list):
+                nested.add(field.type)
 
 
 async def test_data_arrives_as_it_was_sent_and_a_refusal_names_the_wrong_field(grace):

@@ -4,6 +4,7 @@ import { randomId } from "../api.js";
 import { Store } from "../store.js";
 import { _ } from "../texts.js";
 import { readPoints } from "./points.js";
+import { releasedChoices } from "./released.js";
 import {
   expectedWork,
   failedSave,
@@ -83,6 +84,7 @@ export function resumeChoices() {
   const { desk, interruption, problem, isRefused } = sitting.state;
   if (steps().length > 0 || interruption || failedSave() || !desk?.work) return;
   const { piece } = desk.work;
+  for (const entry of releasedChoices(typed.state.entries, desk.work)) keepTyped(entry);
   const left = typed.state.entries.filter(
     ({ choice }) => nameOf(choice?.piece) === nameOf(piece) && choice?.piece.version === piece.version,
   );
