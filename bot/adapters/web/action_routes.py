@@ -37,6 +37,7 @@ class ActionRoutes:
         routes.post("/api/actions/{name}")(self._post)
 
     async def _post(self, request: web.Request) -> web.Response:
+        signed_in(request)
         action = self._adapter.registry.actions.get(request.match_info["name"])
         if action is None:
             raise Refusal(404, _("Homeroom was updated. Please reload this page."))
