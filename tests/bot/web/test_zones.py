@@ -12,7 +12,7 @@ from bot.core.chat_state import ChatState, using_locale
 from bot.core.dates import Calendar
 from bot.core.i18n import N_
 from tests.bot.web.client import Page, text_of
-from tests.bot.web.room import Room, set_assignment
+from tests.bot.web.room import Room, announce, set_assignment
 from tests.bot.web.serving import serving
 
 BERLIN = Calendar(lambda: datetime(2037, 1, 1, tzinfo=UTC), ZoneInfo("Europe/Berlin"))
@@ -58,6 +58,15 @@ async def test_another_process_knows_the_zone_before_the_page_names_it(room: Roo
         ada.url = other.url
         await travel(ada, "")
         assert ada.chat["zones"]["own"] == "Asia/Tokyo"
+
+
+@pytest.mark.slow
+async def test_quiet_hours_move_with_the_browser(room: Room) -> None:
+    ada, hour = await room.open("ada"), datetime.now(UTC).hour
+    await ada.say(f"/settings quiet={hour}-{(hour + 3) % 24}")
+    await announce(await room.open("grace"), "Good morning.")
+    await travel(ada, "Asia/Tokyo")
+    await ada.shows("Good morning.")
 
 
 @pytest.mark.parametrize(
