@@ -284,10 +284,6 @@ class ChatConversation:
         return self.state.settings
 
     @property
-    def browser_zone(self) -> str:
-        return self.state.browser_zone
-
-    @property
     def drafts(self) -> tuple[Dialog, ...]:
         return self.state.own_drafts
 
