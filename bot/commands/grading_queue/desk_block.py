@@ -98,7 +98,7 @@ class Desk(Block):
     hides_names: bool
     previous_piece: PieceKey | None
     buttons: Sequence[Button]
-    """Their replies are messages of the chat."""
+    """They lead to the chat or to a place."""
     work: DeskWork | None
     """None after Stop, and when nothing is left."""
 

@@ -3,8 +3,7 @@
 import { actions } from "../actions.js";
 import { chat } from "../chat.js";
 import { IconButton, icon } from "../icons.js";
-import { CHAT, go } from "../navigation.js";
-import { press } from "../outbox.js";
+import { CHAT, choose, go } from "../navigation.js";
 import { Spans } from "../spans.js";
 import { useStore } from "../store.js";
 import { _ } from "../texts.js";
@@ -272,14 +271,14 @@ function Outcome() {
 }
 
 /**
- * A button whose reply is a message.
+ * A button that leads to the chat or to a place.
  * @param {Button} button
  * @param {string} look
  */
 function chatButton({ label, data }, look) {
   function onClick() {
     go(CHAT);
-    press(data, entrance.state.bookmark.message || undefined);
+    choose(data, entrance.state.bookmark.message || undefined);
   }
   return html`<button type="button" class=${look} onClick=${onClick}>${label}</button>`;
 }

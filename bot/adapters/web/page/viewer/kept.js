@@ -23,6 +23,7 @@ let isSending = false;
 let drawing;
 /** The browser keeps a picture ready for as long as an element has it. */
 const prepared = new Image();
+let decoded = Promise.resolve();
 let session = new AbortController();
 
 chat.subscribe(({ generation, language }) => {
@@ -70,7 +71,16 @@ function keep(key, data) {
 export function prepare(source) {
   if (!source) return;
   prepared.src = source;
-  prepared.decode().catch(() => {}); // its page shows the error
+  decoded = prepared.decode().catch(() => {}); // its page shows the error
+}
+
+/**
+ * Resolves when the browser can draw the picture. Asking it a second time would take further frames.
+ * @param {HTMLImageElement} picture
+ */
+export function decoding(picture) {
+  const isPrepared = picture.complete && picture.getAttribute("src") === prepared.getAttribute("src");
+  return isPrepared ? decoded : picture.decode();
 }
 
 /**

@@ -5,7 +5,7 @@ import { _ } from "../texts.js";
 import { html, useLayoutEffect, useMemo, useRef, useState } from "../ui.js";
 import { converted } from "./content.js";
 import { cellsOf, elementsOf, textOf } from "./elements.js";
-import { pauseUntil, RANKS, useKept } from "./kept.js";
+import { decoding, pauseUntil, RANKS, useKept } from "./kept.js";
 import { contentOf, Leaves } from "./leaves.js";
 import { Lines } from "./lines.js";
 import { Status } from "./loading.js";
@@ -77,7 +77,7 @@ export function FileView({ source, file, name, pins, settings, isFirst, beginsCl
     if (leaf) opening.onLoad(leaf);
     const picture = leaf?.querySelector("img");
     const nextFrame = () => new Promise(requestAnimationFrame);
-    const drawing = Promise.resolve(picture?.decode()).then(nextFrame, nextFrame);
+    const drawing = Promise.resolve(picture && decoding(picture)).then(nextFrame, nextFrame);
     void drawing.then(() => frame.current && opening.onVisible?.());
     if (picture) pauseUntil(drawing.then(nextFrame));
   }, [isSettled]);
