@@ -148,6 +148,10 @@ class _KindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Kind.ValueType],
     KIND_TRIAL: _Kind.ValueType  # 762
     """Only for staff: their own trials, and the environments in which tests can run."""
     KIND_TEST_ENVIRONMENT: _Kind.ValueType  # 763
+    KIND_TIMED_ATTEMPT: _Kind.ValueType  # 1400
+    """The open attempts at quizzes with a time limit. Students see their own."""
+    KIND_EXTRA_TIME: _Kind.ValueType  # 1401
+    """The students who have extra time, for staff who may grant extensions. Students see their own. The id is the username."""
 
 class Kind(_Kind, metaclass=_KindEnumTypeWrapper): ...
 
@@ -213,6 +217,10 @@ KIND_TEST_RUN: Kind.ValueType  # 761
 KIND_TRIAL: Kind.ValueType  # 762
 """Only for staff: their own trials, and the environments in which tests can run."""
 KIND_TEST_ENVIRONMENT: Kind.ValueType  # 763
+KIND_TIMED_ATTEMPT: Kind.ValueType  # 1400
+"""The open attempts at quizzes with a time limit. Students see their own."""
+KIND_EXTRA_TIME: Kind.ValueType  # 1401
+"""The students who have extra time, for staff who may grant extensions. Students see their own. The id is the username."""
 Global___Kind: _TypeAlias = Kind  # noqa: Y015
 
 class _Consistency:
@@ -672,6 +680,10 @@ class _EventKindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_EventKind.V
     """For whoever started it. The item is the Autograder."""
     EVENT_KIND_TESTS_BLOCKED: _EventKind.ValueType  # 764
     """For instructors: work gets no points, see Autograder.failed, stopped, zeros_wait and no_runner. Once a day for each of them."""
+    EVENT_KIND_TIME_ADDED: _EventKind.ValueType  # 1400
+    """For a student: their attempt ends later. The item is the TimedAttempt."""
+    EVENT_KIND_TIME_LOST: _EventKind.ValueType  # 1401
+    """For staff: the cluster was down during attempts at this assignment. See TimedAttempt.lost_seconds."""
 
 class EventKind(_EventKind, metaclass=_EventKindEnumTypeWrapper):
     """--- events ---"""
@@ -769,6 +781,10 @@ EVENT_KIND_RERUN_FINISHED: EventKind.ValueType  # 763
 """For whoever started it. The item is the Autograder."""
 EVENT_KIND_TESTS_BLOCKED: EventKind.ValueType  # 764
 """For instructors: work gets no points, see Autograder.failed, stopped, zeros_wait and no_runner. Once a day for each of them."""
+EVENT_KIND_TIME_ADDED: EventKind.ValueType  # 1400
+"""For a student: their attempt ends later. The item is the TimedAttempt."""
+EVENT_KIND_TIME_LOST: EventKind.ValueType  # 1401
+"""For staff: the cluster was down during attempts at this assignment. See TimedAttempt.lost_seconds."""
 Global___EventKind: _TypeAlias = EventKind  # noqa: Y015
 
 class _NodeRole:
@@ -2130,6 +2146,7 @@ class Assignment(_message.Message):
     ATTEMPTS_LEFT_FIELD_NUMBER: _builtins.int
     PAST_DUE_FOR_CLASS_FIELD_NUMBER: _builtins.int
     BEGUN_FIELD_NUMBER: _builtins.int
+    LIMIT_MINUTES_FIELD_NUMBER: _builtins.int
     title: _builtins.str
     instructions: _builtins.str
     points: _builtins.int
@@ -2185,6 +2202,8 @@ class Assignment(_message.Message):
     """`due` has passed, so work can be late for a teammate."""
     begun: _builtins.bool
     """For a student: the quiz accepts their answers, and they have saved some that are not handed in."""
+    limit_minutes: _builtins.int
+    """QuizSettings.limit_minutes, without anybody's extra time."""
     @_builtins.property
     def due(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
@@ -2313,10 +2332,11 @@ class Assignment(_message.Message):
         attempts_left: _builtins.int | None = ...,
         past_due_for_class: _builtins.bool = ...,
         begun: _builtins.bool = ...,
+        limit_minutes: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left", "_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "attempts_left", b"attempts_left", "closed_since", b"closed_since", "closes", b"closes", "created_at", b"created_at", "cutoff", b"cutoff", "due", b"due", "extended_due", b"extended_due", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "late_from", b"late_from", "lateness", b"lateness", "lateness_since", b"lateness_since", "opens", b"opens", "opens_later", b"opens_later", "placement", b"placement"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left", "_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "access", b"access", "attempts_left", b"attempts_left", "attempts_max", b"attempts_max", "autograded", b"autograded", "begun", b"begun", "best_attempt", b"best_attempt", "changes", b"changes", "closed_since", b"closed_since", "closes", b"closes", "created_at", b"created_at", "cutoff", b"cutoff", "drafts", b"drafts", "due", b"due", "due_section", b"due_section", "duty", b"duty", "earlier_files", b"earlier_files", "extended_due", b"extended_due", "extra_attempts", b"extra_attempts", "extra_credit", b"extra_credit", "files", b"files", "graded", b"graded", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "late_from", b"late_from", "lateness", b"lateness", "lateness_since", b"lateness_since", "on_paper", b"on_paper", "opens", b"opens", "opens_later", b"opens_later", "partly_graded", b"partly_graded", "past_due", b"past_due", "past_due_for_class", b"past_due_for_class", "past_term", b"past_term", "placement", b"placement", "points", b"points", "questions", b"questions", "rubric", b"rubric", "runs_per_day", b"runs_per_day", "section_dues", b"section_dues", "student_files", b"student_files", "submissions", b"submissions", "team_max", b"team_max", "test_criterion", b"test_criterion", "title", b"title", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left", "_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "access", b"access", "attempts_left", b"attempts_left", "attempts_max", b"attempts_max", "autograded", b"autograded", "begun", b"begun", "best_attempt", b"best_attempt", "changes", b"changes", "closed_since", b"closed_since", "closes", b"closes", "created_at", b"created_at", "cutoff", b"cutoff", "drafts", b"drafts", "due", b"due", "due_section", b"due_section", "duty", b"duty", "earlier_files", b"earlier_files", "extended_due", b"extended_due", "extra_attempts", b"extra_attempts", "extra_credit", b"extra_credit", "files", b"files", "graded", b"graded", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "late_from", b"late_from", "lateness", b"lateness", "lateness_since", b"lateness_since", "limit_minutes", b"limit_minutes", "on_paper", b"on_paper", "opens", b"opens", "opens_later", b"opens_later", "partly_graded", b"partly_graded", "past_due", b"past_due", "past_due_for_class", b"past_due_for_class", "past_term", b"past_term", "placement", b"placement", "points", b"points", "questions", b"questions", "rubric", b"rubric", "runs_per_day", b"runs_per_day", "section_dues", b"section_dues", "student_files", b"student_files", "submissions", b"submissions", "team_max", b"team_max", "test_criterion", b"test_criterion", "title", b"title", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__attempts_left: _TypeAlias = _typing.Literal["attempts_left"]  # noqa: Y015
     _WhichOneofArgType__attempts_left: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left"]  # noqa: Y015
@@ -2381,6 +2401,9 @@ class QuizQuestion(_message.Message):
     ESSAY_FIELD_NUMBER: _builtins.int
     ITEMS_FIELD_NUMBER: _builtins.int
     OPINION_FIELD_NUMBER: _builtins.int
+    GROUP_FIELD_NUMBER: _builtins.int
+    PICTURES_FIELD_NUMBER: _builtins.int
+    FIXED_CHOICES_FIELD_NUMBER: _builtins.int
     text: _builtins.str
     points: _builtins.int
     number: _builtins.str
@@ -2405,6 +2428,10 @@ class QuizQuestion(_message.Message):
     """The answer is a text of any number of lines. If the question has points, the attempt gets no grade until staff give one."""
     opinion: _builtins.bool
     """The choices are opinions: `right` is empty, and every answer earns the points."""
+    group: _builtins.str
+    """The name of its QuestionGroup. Empty: everybody gets it."""
+    fixed_choices: _builtins.bool
+    """Its choices are never shuffled, for example because one is "All of the above"."""
     @_builtins.property
     def choices(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """At least two, or none if the answer is a number or a text."""
@@ -2420,6 +2447,10 @@ class QuizQuestion(_message.Message):
         """A matching question: students give one of `choices` for each of these, and `right` has the right one for each. Every right
         pair earns its share of the points. `choices` are sorted by code point, so that their order gives nothing away.
         """
+
+    @_builtins.property
+    def pictures(self) -> _containers.RepeatedCompositeFieldContainer[Global___File]:
+        """Whoever can read the question can download them."""
 
     def __init__(
         self,
@@ -2440,10 +2471,13 @@ class QuizQuestion(_message.Message):
         essay: _builtins.bool = ...,
         items: _abc.Iterable[_builtins.str] | None = ...,
         opinion: _builtins.bool = ...,
+        group: _builtins.str = ...,
+        pictures: _abc.Iterable[Global___File] | None = ...,
+        fixed_choices: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["choices", b"choices", "choose_all", b"choose_all", "essay", b"essay", "explanation", b"explanation", "hundredths", b"hundredths", "items", b"items", "match_case", b"match_case", "number", b"number", "opinion", b"opinion", "points", b"points", "right", b"right", "short_text", b"short_text", "text", b"text", "texts", b"texts", "tolerance", b"tolerance", "unit", b"unit"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["choices", b"choices", "choose_all", b"choose_all", "essay", b"essay", "explanation", b"explanation", "fixed_choices", b"fixed_choices", "group", b"group", "hundredths", b"hundredths", "items", b"items", "match_case", b"match_case", "number", b"number", "opinion", b"opinion", "pictures", b"pictures", "points", b"points", "right", b"right", "short_text", b"short_text", "text", b"text", "texts", b"texts", "tolerance", b"tolerance", "unit", b"unit"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -2506,6 +2540,13 @@ class Quiz(_message.Message):
     UNDECIDED_IN_TIME_FIELD_NUMBER: _builtins.int
     KEPT_OPEN_FIELD_NUMBER: _builtins.int
     CAN_CHANGE_FIELD_NUMBER: _builtins.int
+    SETTINGS_FIELD_NUMBER: _builtins.int
+    GROUPS_FIELD_NUMBER: _builtins.int
+    NEEDS_START_FIELD_NUMBER: _builtins.int
+    LIMIT_SECONDS_FIELD_NUMBER: _builtins.int
+    SECONDS_IF_STARTED_FIELD_NUMBER: _builtins.int
+    TIMED_ATTEMPT_FIELD_NUMBER: _builtins.int
+    SCORE_WAITS_FIELD_NUMBER: _builtins.int
     title: _builtins.str
     right_answers: _builtins.bool
     """For students: true in a practice quiz, and after the quiz has closed for everybody."""
@@ -2528,6 +2569,14 @@ class Quiz(_message.Message):
     """For a student: they have used NewQuizAnswer.replaces or keep_open in the unfinished attempt, so they expect to hand it in."""
     can_change: _builtins.bool
     """For a student: all nodes accept NewQuizAnswer.replaces and NewQuizHandIn."""
+    needs_start: _builtins.bool
+    """For a student: the next attempt begins with NewQuizStart. Until then, `questions` has only those of a finished attempt."""
+    limit_seconds: _builtins.int
+    """For a student: the time limit with their extra time."""
+    seconds_if_started: _builtins.int
+    """With `needs_start`: the time that they get if they start now. It is less than the limit if their close comes first."""
+    score_waits: _builtins.bool
+    """For a student: their score is held back until the close."""
     @_builtins.property
     def questions(self) -> _containers.RepeatedCompositeFieldContainer[Global___QuizQuestion]:
         """Students get them when the quiz opens. `right`, `number`, `tolerance`, `texts` and `explanation` are empty as
@@ -2550,6 +2599,16 @@ class Quiz(_message.Message):
     def open_question(self) -> Global___OpenQuestion:
         """For a student: see NewQuizAnswer.shown. It stays after the close."""
 
+    @_builtins.property
+    def settings(self) -> Global___QuizSettings: ...
+    @_builtins.property
+    def groups(self) -> _containers.RepeatedCompositeFieldContainer[Global___QuestionGroup]:
+        """For staff."""
+
+    @_builtins.property
+    def timed_attempt(self) -> Global___TimedAttempt:
+        """For a student: their open attempt, if it has a time limit."""
+
     def __init__(
         self,
         *,
@@ -2569,14 +2628,93 @@ class Quiz(_message.Message):
         undecided_in_time: _builtins.bool = ...,
         kept_open: _builtins.bool = ...,
         can_change: _builtins.bool = ...,
+        settings: Global___QuizSettings | None = ...,
+        groups: _abc.Iterable[Global___QuestionGroup] | None = ...,
+        needs_start: _builtins.bool = ...,
+        limit_seconds: _builtins.int = ...,
+        seconds_if_started: _builtins.int = ...,
+        timed_attempt: Global___TimedAttempt | None = ...,
+        score_waits: _builtins.bool = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["open_question", b"open_question"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["open_question", b"open_question", "settings", b"settings", "timed_attempt", b"timed_attempt"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "answers_shown", b"answers_shown", "attempt", b"attempt", "can_change", b"can_change", "drafts", b"drafts", "finished", b"finished", "kept_open", b"kept_open", "marks_wait", b"marks_wait", "open_question", b"open_question", "practice", b"practice", "questions", b"questions", "results", b"results", "right_answers", b"right_answers", "submission_id", b"submission_id", "title", b"title", "undecided_in_time", b"undecided_in_time"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "answers_shown", b"answers_shown", "attempt", b"attempt", "can_change", b"can_change", "drafts", b"drafts", "finished", b"finished", "groups", b"groups", "kept_open", b"kept_open", "limit_seconds", b"limit_seconds", "marks_wait", b"marks_wait", "needs_start", b"needs_start", "open_question", b"open_question", "practice", b"practice", "questions", b"questions", "results", b"results", "right_answers", b"right_answers", "score_waits", b"score_waits", "seconds_if_started", b"seconds_if_started", "settings", b"settings", "submission_id", b"submission_id", "timed_attempt", b"timed_attempt", "title", b"title", "undecided_in_time", b"undecided_in_time"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___Quiz: _TypeAlias = Quiz  # noqa: Y015
+
+@_typing.final
+class TimedAttempt(_message.Message):
+    """When its time is up, it stays open for a minute, for answers that are on their way. With `lost_seconds`, it stays open until
+    staff decide or the student hands it in, for a day at most. Then the saved answers count.
+    """
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
+    STUDENT_FIELD_NUMBER: _builtins.int
+    STUDENT_NAME_FIELD_NUMBER: _builtins.int
+    STARTED_AT_FIELD_NUMBER: _builtins.int
+    ENDS_AT_FIELD_NUMBER: _builtins.int
+    LEFT_MS_FIELD_NUMBER: _builtins.int
+    ANSWERED_FIELD_NUMBER: _builtins.int
+    LOST_SECONDS_FIELD_NUMBER: _builtins.int
+    assignment_id: _builtins.str
+    student: _builtins.str
+    student_name: _builtins.str
+    left_ms: _builtins.int
+    """At the time of the read, by the node's clock. 0: the time is up."""
+    answered: _builtins.int
+    """The number of questions with a saved answer."""
+    lost_seconds: _builtins.int
+    """For how much of its time the cluster was down. 0 when staff have decided about it."""
+    @_builtins.property
+    def started_at(self) -> _timestamp_pb2.Timestamp: ...
+    @_builtins.property
+    def ends_at(self) -> _timestamp_pb2.Timestamp: ...
+    def __init__(
+        self,
+        *,
+        assignment_id: _builtins.str = ...,
+        student: _builtins.str = ...,
+        student_name: _builtins.str = ...,
+        started_at: _timestamp_pb2.Timestamp | None = ...,
+        ends_at: _timestamp_pb2.Timestamp | None = ...,
+        left_ms: _builtins.int = ...,
+        answered: _builtins.int = ...,
+        lost_seconds: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["ends_at", b"ends_at", "started_at", b"started_at"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answered", b"answered", "assignment_id", b"assignment_id", "ends_at", b"ends_at", "left_ms", b"left_ms", "lost_seconds", b"lost_seconds", "started_at", b"started_at", "student", b"student", "student_name", b"student_name"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___TimedAttempt: _TypeAlias = TimedAttempt  # noqa: Y015
+
+@_typing.final
+class ExtraTime(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    STUDENT_NAME_FIELD_NUMBER: _builtins.int
+    PERCENT_FIELD_NUMBER: _builtins.int
+    student_name: _builtins.str
+    percent: _builtins.int
+    """See NewExtraTime."""
+    def __init__(
+        self,
+        *,
+        student_name: _builtins.str = ...,
+        percent: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["percent", b"percent", "student_name", b"student_name"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ExtraTime: _TypeAlias = ExtraTime  # noqa: Y015
 
 @_typing.final
 class OpenQuestion(_message.Message):
@@ -5110,6 +5248,8 @@ class Item(_message.Message):
     TEST_RUN_FIELD_NUMBER: _builtins.int
     TRIAL_FIELD_NUMBER: _builtins.int
     TEST_ENVIRONMENT_FIELD_NUMBER: _builtins.int
+    TIMED_ATTEMPT_FIELD_NUMBER: _builtins.int
+    EXTRA_TIME_FIELD_NUMBER: _builtins.int
     id: _builtins.str
     """M1, A1, S1, Q1, N1, E1, R1 or T1. A grade has the id of its submission, users and progress have the username, an FAQ entry has the
     id of its question, statistics that of their assignment, an audit record its log index, a term its number, and the tutor's policy "tutor".
@@ -5191,6 +5331,10 @@ class Item(_message.Message):
     def trial(self) -> Global___Trial: ...
     @_builtins.property
     def test_environment(self) -> Global___TestEnvironment: ...
+    @_builtins.property
+    def timed_attempt(self) -> Global___TimedAttempt: ...
+    @_builtins.property
+    def extra_time(self) -> Global___ExtraTime: ...
     def __init__(
         self,
         *,
@@ -5232,12 +5376,14 @@ class Item(_message.Message):
         test_run: Global___TestRun | None = ...,
         trial: Global___Trial | None = ...,
         test_environment: Global___TestEnvironment | None = ...,
+        timed_attempt: Global___TimedAttempt | None = ...,
+        extra_time: Global___ExtraTime | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "file_decision", b"file_decision", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "trial", b"trial", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "file_decision", b"file_decision", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "file_decision", b"file_decision", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "id", b"id", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "trial", b"trial", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "file_decision", b"file_decision", "gap", b"gap", "grade", b"grade", "grade_weights", b"grade_weights", "id", b"id", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regrade", b"regrade", "scheduled", b"scheduled", "score_changes", b"score_changes", "section", b"section", "statistics", b"statistics", "submission", b"submission", "team", b"team", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutoring", b"tutoring", "user", b"user"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "team", "term", "gap", "section", "erasure", "invitation", "join_request", "corrected_totals", "score_changes", "course_rules", "late_days", "behind", "scheduled", "division", "comment", "materials_with_hidden_parts", "origin", "file_decision", "autograder", "test_run", "trial", "test_environment"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "team", "term", "gap", "section", "erasure", "invitation", "join_request", "corrected_totals", "score_changes", "course_rules", "late_days", "behind", "scheduled", "division", "comment", "materials_with_hidden_parts", "origin", "file_decision", "autograder", "test_run", "trial", "test_environment", "timed_attempt", "extra_time"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_data) -> _WhichOneofReturnType_data | None: ...
 
@@ -5503,25 +5649,95 @@ class NewQuiz(_message.Message):
 
     QUESTIONS_FIELD_NUMBER: _builtins.int
     PRACTICE_FIELD_NUMBER: _builtins.int
+    SETTINGS_FIELD_NUMBER: _builtins.int
+    GROUPS_FIELD_NUMBER: _builtins.int
     practice: _builtins.bool
     """The clients of students get the right answers as soon as the quiz opens, to show them after each answer."""
     @_builtins.property
     def questions(self) -> _containers.RepeatedCompositeFieldContainer[Global___QuizQuestion]:
         """Their points add up to those of the assignment."""
 
+    @_builtins.property
+    def settings(self) -> Global___QuizSettings:
+        """Absent in a change: they stay as they are."""
+
+    @_builtins.property
+    def groups(self) -> _containers.RepeatedCompositeFieldContainer[Global___QuestionGroup]: ...
     def __init__(
         self,
         *,
         questions: _abc.Iterable[Global___QuizQuestion] | None = ...,
         practice: _builtins.bool = ...,
+        settings: Global___QuizSettings | None = ...,
+        groups: _abc.Iterable[Global___QuestionGroup] | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["settings", b"settings"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["practice", b"practice", "questions", b"questions"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["groups", b"groups", "practice", b"practice", "questions", b"questions", "settings", b"settings"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___NewQuiz: _TypeAlias = NewQuiz  # noqa: Y015
+
+@_typing.final
+class QuizSettings(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    LIMIT_MINUTES_FIELD_NUMBER: _builtins.int
+    SHUFFLE_QUESTIONS_FIELD_NUMBER: _builtins.int
+    SHUFFLE_CHOICES_FIELD_NUMBER: _builtins.int
+    HOLD_SCORES_FIELD_NUMBER: _builtins.int
+    TUTOR_ALLOWED_FIELD_NUMBER: _builtins.int
+    limit_minutes: _builtins.int
+    """The time for one attempt, from NewQuizStart. 0: no limit."""
+    shuffle_questions: _builtins.bool
+    shuffle_choices: _builtins.bool
+    hold_scores: _builtins.bool
+    """Students get their scores only when the quiz has closed. Absent: if it has a time limit."""
+    tutor_allowed: _builtins.bool
+    """A student can use the tutor and practice during an attempt with a time limit."""
+    def __init__(
+        self,
+        *,
+        limit_minutes: _builtins.int = ...,
+        shuffle_questions: _builtins.bool = ...,
+        shuffle_choices: _builtins.bool = ...,
+        hold_scores: _builtins.bool | None = ...,
+        tutor_allowed: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_hold_scores", b"_hold_scores", "hold_scores", b"hold_scores"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_hold_scores", b"_hold_scores", "hold_scores", b"hold_scores", "limit_minutes", b"limit_minutes", "shuffle_choices", b"shuffle_choices", "shuffle_questions", b"shuffle_questions", "tutor_allowed", b"tutor_allowed"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__hold_scores: _TypeAlias = _typing.Literal["hold_scores"]  # noqa: Y015
+    _WhichOneofArgType__hold_scores: _TypeAlias = _typing.Literal["_hold_scores", b"_hold_scores"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__hold_scores) -> _WhichOneofReturnType__hold_scores | None: ...
+
+Global___QuizSettings: _TypeAlias = QuizSettings  # noqa: Y015
+
+@_typing.final
+class QuestionGroup(_message.Message):
+    """Each attempt gets `draw` of the group's questions, which all have the same points."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NAME_FIELD_NUMBER: _builtins.int
+    DRAW_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
+    draw: _builtins.int
+    def __init__(
+        self,
+        *,
+        name: _builtins.str = ...,
+        draw: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["draw", b"draw", "name", b"name"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___QuestionGroup: _TypeAlias = QuestionGroup  # noqa: Y015
 
 @_typing.final
 class NewAssignmentChange(_message.Message):
@@ -6148,6 +6364,92 @@ class NewQuizHandIn(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___NewQuizHandIn: _TypeAlias = NewQuizHandIn  # noqa: Y015
+
+@_typing.final
+class NewQuizStart(_message.Message):
+    """By a student: starts the clock. If that attempt has started already, nothing changes. Read the Quiz afterwards."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
+    ATTEMPT_FIELD_NUMBER: _builtins.int
+    assignment_id: _builtins.str
+    attempt: _builtins.int
+    """Quiz.attempt."""
+    def __init__(
+        self,
+        *,
+        assignment_id: _builtins.str = ...,
+        attempt: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "attempt", b"attempt"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewQuizStart: _TypeAlias = NewQuizStart  # noqa: Y015
+
+@_typing.final
+class NewAddedTime(_message.Message):
+    """By an instructor, for open attempts with a time limit. One whose time is up gets the time from now on. The students' close moves
+    as far as needed. PostResponse.changed counts the attempts.
+    """
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
+    STUDENT_FIELD_NUMBER: _builtins.int
+    MINUTES_FIELD_NUMBER: _builtins.int
+    GIVE_BACK_FIELD_NUMBER: _builtins.int
+    assignment_id: _builtins.str
+    student: _builtins.str
+    """Empty: everybody."""
+    minutes: _builtins.int
+    give_back: _builtins.bool
+    """True gives each attempt its TimedAttempt.lost_seconds. False decides against that."""
+    def __init__(
+        self,
+        *,
+        assignment_id: _builtins.str = ...,
+        student: _builtins.str = ...,
+        minutes: _builtins.int = ...,
+        give_back: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["give_back", b"give_back", "minutes", b"minutes", "time", b"time"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "give_back", b"give_back", "minutes", b"minutes", "student", b"student", "time", b"time"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType_time: _TypeAlias = _typing.Literal["minutes", "give_back"]  # noqa: Y015
+    _WhichOneofArgType_time: _TypeAlias = _typing.Literal["time", b"time"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType_time) -> _WhichOneofReturnType_time | None: ...
+
+Global___NewAddedTime: _TypeAlias = NewAddedTime  # noqa: Y015
+
+@_typing.final
+class NewExtraTime(_message.Message):
+    """By an instructor, for all quizzes with a time limit. The student's coming due dates and closes move by the time that they gain."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    STUDENT_FIELD_NUMBER: _builtins.int
+    PERCENT_FIELD_NUMBER: _builtins.int
+    student: _builtins.str
+    percent: _builtins.int
+    """150 for one and a half times the limit. 100 ends it."""
+    def __init__(
+        self,
+        *,
+        student: _builtins.str = ...,
+        percent: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["percent", b"percent", "student", b"student"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewExtraTime: _TypeAlias = NewExtraTime  # noqa: Y015
 
 @_typing.final
 class NewGrade(_message.Message):
@@ -8289,6 +8591,9 @@ class PostRequest(_message.Message):
     QUIZ_FIELD_NUMBER: _builtins.int
     QUIZ_ANSWER_FIELD_NUMBER: _builtins.int
     QUIZ_HAND_IN_FIELD_NUMBER: _builtins.int
+    QUIZ_START_FIELD_NUMBER: _builtins.int
+    ADDED_TIME_FIELD_NUMBER: _builtins.int
+    EXTRA_TIME_FIELD_NUMBER: _builtins.int
     TEAM_SUBMISSION_FIELD_NUMBER: _builtins.int
     TEAM_GRADE_FIELD_NUMBER: _builtins.int
     TEAM_MEMBERSHIP_FIELD_NUMBER: _builtins.int
@@ -8453,6 +8758,12 @@ class PostRequest(_message.Message):
         """The response has the submission."""
 
     @_builtins.property
+    def quiz_start(self) -> Global___NewQuizStart: ...
+    @_builtins.property
+    def added_time(self) -> Global___NewAddedTime: ...
+    @_builtins.property
+    def extra_time(self) -> Global___NewExtraTime: ...
+    @_builtins.property
     def team_submission(self) -> Global___NewSubmission:
         """A submission with `members`."""
 
@@ -8603,6 +8914,9 @@ class PostRequest(_message.Message):
         quiz: Global___NewAssignment | None = ...,
         quiz_answer: Global___NewQuizAnswer | None = ...,
         quiz_hand_in: Global___NewQuizHandIn | None = ...,
+        quiz_start: Global___NewQuizStart | None = ...,
+        added_time: Global___NewAddedTime | None = ...,
+        extra_time: Global___NewExtraTime | None = ...,
         team_submission: Global___NewSubmission | None = ...,
         team_grade: Global___NewTeamGrade | None = ...,
         team_membership: Global___NewTeamMembership | None = ...,
@@ -8657,13 +8971,13 @@ class PostRequest(_message.Message):
         check_held_work: _builtins.bool = ...,
         check_solutions: _builtins.bool = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "claim", b"claim", "comment_change", b"comment_change", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "own_link", b"own_link", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "rating", b"rating", "reading", b"reading", "reconnection", b"reconnection", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "claim", b"claim", "comment_change", b"comment_change", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "own_link", b"own_link", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "reading", b"reading", "reconnection", b"reconnection", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "check_held_work", b"check_held_work", "check_solutions", b"check_solutions", "claim", b"claim", "comment_change", b"comment_change", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "keep_scores", b"keep_scores", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "own_link", b"own_link", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "preview", b"preview", "preview_effects", b"preview_effects", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "rating", b"rating", "reading", b"reading", "reconnection", b"reconnection", "refused_request_id", b"refused_request_id", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "request_id", b"request_id", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "check_held_work", b"check_held_work", "check_solutions", b"check_solutions", "claim", b"claim", "comment_change", b"comment_change", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "extension", b"extension", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "first_sent", b"first_sent", "follow_up", b"follow_up", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "keep_scores", b"keep_scores", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "name", b"name", "own_link", b"own_link", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "preview", b"preview", "preview_effects", b"preview_effects", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "reading", b"reading", "reconnection", b"reconnection", "refused_request_id", b"refused_request_id", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "request_id", b"request_id", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "user", b"user", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__effects_digest: _TypeAlias = _typing.Literal["effects_digest"]  # noqa: Y015
     _WhichOneofArgType__effects_digest: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest"]  # noqa: Y015
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "query", "answer", "announcement", "user", "reading", "extension", "grade_import", "regrade", "regrade_reply", "regrade_withdrawal", "follow_up", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "quiz_hand_in", "team_submission", "team_grade", "team_membership", "teams", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "own_link", "reconnection", "group", "sent_time_acceptance", "sections", "staff_change", "section_due", "erasure", "course_rules", "extra_late_days", "scheduled_material", "scheduled_announcement", "schedule_change", "invitation", "join_decisions", "claim", "piece_grade", "division", "comment_change", "personal_message", "time_decision", "support_contact", "grade_correction", "sync_records", "autograder", "rerun", "trial", "mail_invitations", "mail_setting", "calendar_feed"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "query", "answer", "announcement", "user", "reading", "extension", "grade_import", "regrade", "regrade_reply", "regrade_withdrawal", "follow_up", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "quiz_hand_in", "quiz_start", "added_time", "extra_time", "team_submission", "team_grade", "team_membership", "teams", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "own_link", "reconnection", "group", "sent_time_acceptance", "sections", "staff_change", "section_due", "erasure", "course_rules", "extra_late_days", "scheduled_material", "scheduled_announcement", "schedule_change", "invitation", "join_decisions", "claim", "piece_grade", "division", "comment_change", "personal_message", "time_decision", "support_contact", "grade_correction", "sync_records", "autograder", "rerun", "trial", "mail_invitations", "mail_setting", "calendar_feed"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     @_typing.overload
     def WhichOneof(self, oneof_group: _WhichOneofArgType__effects_digest) -> _WhichOneofReturnType__effects_digest | None: ...

@@ -53,6 +53,7 @@ __all__ = [
     "Exercise",
     "Extension",
     "ExtraAttempts",
+    "ExtraTime",
     "FailedTest",
     "File",
     "FileDecision",
@@ -91,8 +92,10 @@ __all__ = [
     "PiecePart",
     "Placement",
     "QueryState",
+    "QuestionGroup",
     "QuestionResults",
     "QuizAnswer",
+    "QuizSettings",
     "QuoteMark",
     "Rating",
     "Recipient",
@@ -130,6 +133,7 @@ __all__ = [
     "TestVisibility",
     "TextEdit",
     "TimeRequestState",
+    "TimedAttempt",
     "TotalPart",
     "Trial",
     "Turn",
@@ -253,6 +257,7 @@ class AssignmentFields:
     attempts_left: int | None = None
     past_due_for_class: bool = False
     begun: bool = False
+    limit_minutes: int = 0
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -508,6 +513,13 @@ class ExtraAttempts:
     student: str = ""
     student_name: str = ""
     attempts_max: int = 0
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ExtraTime:
+    id: str = ""
+    student_name: str = ""
+    percent: int = 0
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -963,6 +975,12 @@ class QueryState(Enum):
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class QuestionGroup:
+    name: str = ""
+    draw: int = 0
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class QuestionResults:
     answers: int = 0
     right: int = 0
@@ -990,6 +1008,13 @@ class QuizFields:
     undecided_in_time: bool = False
     kept_open: bool = False
     can_change: bool = False
+    settings: QuizSettings
+    groups: tuple[QuestionGroup, ...] = ()
+    needs_start: bool = False
+    limit_seconds: int = 0
+    seconds_if_started: int = 0
+    timed_attempt: TimedAttempt | None = None
+    score_waits: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -1023,6 +1048,18 @@ class QuizQuestionFields:
     essay: bool = False
     items: tuple[str, ...] = ()
     opinion: bool = False
+    group: str = ""
+    pictures: tuple[File, ...] = ()
+    fixed_choices: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class QuizSettings:
+    limit_minutes: int = 0
+    shuffle_questions: bool = False
+    shuffle_choices: bool = False
+    hold_scores: bool | None = None
+    tutor_allowed: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -1444,6 +1481,18 @@ class TimeRequestState(Enum):
     WITHDRAWN = "withdrawn"
     REPLACED = "replaced"
     LAPSED = "lapsed"
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class TimedAttempt:
+    assignment_id: str = ""
+    student: str = ""
+    student_name: str = ""
+    started_at: datetime
+    ends_at: datetime
+    left_ms: int = 0
+    answered: int = 0
+    lost_seconds: int = 0
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -102,6 +102,7 @@ LENGTHS: Mapping[str, int] = {
     "Origin.content": NAME,
     "Origin.entry_id": limits.TITLE_CHARACTERS_MAX,
     "Origin.settings": limits.SYNC_SETTINGS_BYTES_MAX,
+    "QuizQuestion.group": NAME,
     "QuizQuestion.items": limits.QUIZ_CHOICE_CHARACTERS_MAX,
     "QuizQuestion.text": limits.QUIZ_QUESTION_CHARACTERS_MAX,
     "RunFinding.text": NAME,
@@ -117,7 +118,7 @@ _SHORT_LISTS = (
     *("files", "rubric", "deductions", "questions", "choices", "right", "texts", "groups", "letters"),
     "bonuses",
     *("items", "sections", "members", "invited", "replaces", "allow", "forbid", "quotes"),
-    *("open_items", "revisions", "study_ids"),
+    *("open_items", "revisions", "pictures", "study_ids"),
     *("add_learners", "promote", "remove", "node_ids", "resolved_names"),
 )
 _LONG_LISTS = (

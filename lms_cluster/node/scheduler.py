@@ -18,7 +18,7 @@ from lms_cluster.classroom.course.schedule import awaited_by, due_for_publicatio
 from lms_cluster.classroom.gradebook.total_corrections import totals_need_review
 from lms_cluster.classroom.invitations.approvals import expired_requests
 from lms_cluster.classroom.operations import COMMANDS
-from lms_cluster.classroom.quizzes.quiz_grades import quizzes_to_close
+from lms_cluster.classroom.quizzes.closing import quizzes_to_close
 from lms_cluster.errors import LmsError, translatable
 from lms_cluster.node.replication import Proposer, Reader
 from protos.command_pb2 import (

@@ -1,0 +1,205 @@
+"""What students and staff see of a quiz."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Mapping
+
+from peewee import fn
+
+from lms_cluster.classroom import ids
+from lms_cluster.classroom.context import Search, without_index
+from lms_cluster.classroom.deadlines.due_dates import Extensions
+from lms_cluster.classroom.deadlines.opening import has_opened
+from lms_cluster.classroom.operations import collection
+from lms_cluster.classroom.people.accounts import counted_in_statistics
+from lms_cluster.classroom.permissions import STAFF, STUDENT
+from lms_cluster.classroom.quiz_content.essays import is_not_held
+from lms_cluster.classroom.quiz_content.quiz_questions import (
+    answer_message,
+    chosen,
+    is_right,
+    marking_rules,
+    quizzes_of,
+    right_pairs,
+    without_right_answers,
+)
+from lms_cluster.classroom.quiz_content.typed_answers import comparable
+from lms_cluster.classroom.quizzes.answer_times import (
+    has_closed,
+)
+from lms_cluster.classroom.quizzes.attempts import (
+    unfinished_rows,
+)
+from lms_cluster.classroom.quizzes.open_questions import (
+    open_question,
+    question_at_close,
+)
+from lms_cluster.classroom.rules_versions import CHANGED_ANSWERS_VERSION, WAITING_MARKS_VERSION
+from lms_cluster.classroom.standing.kept_grades import reviewed_rules
+from lms_cluster.classroom.submissions.submissions import attempt_count
+from protos import lms_pb2 as lms
+from protos.shared.deadlines import has_passed_ms
+from storage.state.models.assignments import Assignment
+from storage.state.models.quizzes import Quiz, QuizAnswer
+
+NUMBERS_SHOWN = 5
+
+
+TEXTS_SHOWN = 15
+"""Results list more texts than numbers, because instructors look for spellings that they should accept."""
+
+
+@collection(lms.KIND_QUIZ, ids=ids.ASSIGNMENT, see_all=STAFF, see_own=STUDENT, action="see quizzes")
+def find_quizzes(search: Search) -> list[lms.Item]:
+    query = Quiz.select(Quiz, Assignment).join(Assignment)
+    student = search.principal.username if search.own else ""
+    if student and search.keys is None:
+        query = query.where(Assignment.withdrawn_ms.is_null())
+    rows = list(search.page(query, Assignment.number))
+    quizzes = quizzes_of([row.assignment_id for row in rows])
+    return [
+        lms.Item(
+            id=ids.ASSIGNMENT.id(row.assignment_id),
+            quiz=_for_student(row.assignment, quizzes[row.assignment_id], student, search.now_ms)
+            if student
+            else _for_instructors(row.assignment, quizzes[row.assignment_id], search.now_ms),
+        )
+        for row in rows
+    ]
+
+
+def _for_student(assignment: Assignment, quiz: lms.NewQuiz, student: str, now_ms: int) -> lms.Quiz:
+    attempt = 1 + attempt_count(assignment, student)
+    data = lms.Quiz(title=assignment.title, practice=quiz.practice, attempt=attempt)
+    data.can_change = (reviewed_rules() or 0) >= CHANGED_ANSWERS_VERSION
+    if not has_opened(assignment, now_ms):
+        return data
+    extensions = Extensions([assignment.number])
+    of_class = extensions.of_class(assignment)
+    is_over = has_closed(assignment, of_class, now_ms)
+    data.right_answers = quiz.practice or is_over
+    is_closed = extensions.dates(assignment, student).is_closed(now_ms)
+    if shown := (question_at_close if is_closed else open_question)(assignment, student):
+        data.open_question.CopyFrom(
+            lms.OpenQuestion(attempt=shown.attempt, question=shown.question, version=shown.version)
+        )
+    (answers, undecided), own_ms = (
+        unfinished_rows(assignment, student),
+        extensions.due_ms(assignment, student),
+    )
+    data.undecided_in_time = any(not has_passed_ms(own_ms, row.claimed_ms) for row in undecided)
+    if not answers:
+        answers = _newest_finished(assignment, student)
+        if answers:
+            data.finished = True
+            data.submission_id = ids.SUBMISSION.id(int(answers[0].submission_id or 0))
+        answers = [row for row in answers if row.text or not row.is_draft]
+    else:
+        data.kept_open = any(row.is_handed_in is not None for row in answers)
+        data.drafts.extend(
+            lms.QuizAnswer(
+                question=row.question,
+                text=row.text,
+                late=has_passed_ms(own_ms, row.claimed_ms),
+                revision=row.revision,
+            )
+            for row in answers
+            if row.is_draft
+        )
+        answers = [row for row in answers if not row.is_draft]
+    # With unlimited attempts, the keys of a practice quiz are no secret, and Telegram's polls can have them.
+    has_all_keys = is_over or (quiz.practice and (attempt > 1 or not assignment.attempts_max))
+    checked = {row.question for row in answers if quiz.practice and not quiz.questions[row.question].essay}
+    data.questions.extend(
+        question if has_all_keys or place in checked else without_right_answers(question)
+        for place, question in enumerate(quiz.questions)
+    )
+    rules = marking_rules(assignment)
+    data.marks_wait = not data.right_answers and (
+        (assignment.attempts_max == 1 and rules >= WAITING_MARKS_VERSION)
+        or extensions.has_later_section(assignment, student, now_ms)
+    )
+    graded = data.right_answers or (data.finished and not data.marks_wait)
+    for row in sorted(answers, key=lambda row: row.question):
+        question = quiz.questions[row.question]
+        data.answers.append(
+            answer_message(row.question, question, row.given, rules, graded=graded and not row.is_draft)
+        )
+        if not data.finished:
+            data.answers[-1].late = has_passed_ms(own_ms, row.claimed_ms)
+            data.answers[-1].revision = row.revision
+    return data
+
+
+def _newest_finished(assignment: Assignment, student: str) -> list[QuizAnswer]:
+    own = (QuizAnswer.assignment == assignment.number) & (QuizAnswer.student == student)
+    own &= without_index(QuizAnswer.submission).is_null(False)
+    rows = list(QuizAnswer.select().where(own, is_not_held()).order_by(QuizAnswer.submission.desc()))
+    return [row for row in rows if row.submission_id == rows[0].submission_id]
+
+
+def _for_instructors(assignment: Assignment, quiz: lms.NewQuiz, now_ms: int) -> lms.Quiz:
+    newest = QuizAnswer.select(fn.MAX(QuizAnswer.number)).group_by(QuizAnswer.student, QuizAnswer.question)
+    # An unconfirmed message may be about anything, so results never quote one.
+    essays = [place for place, question in enumerate(quiz.questions) if question.essay]
+    is_essay = QuizAnswer.question.in_(essays) & (QuizAnswer.text != "")
+    is_counted = (~QuizAnswer.is_draft | is_essay) & is_not_held()
+    newest = newest.where(QuizAnswer.assignment == assignment.number, is_counted)
+    newest = newest.where(without_index(QuizAnswer.student).in_(counted_in_statistics(assignment)))
+    given = QuizAnswer.answer.concat(QuizAnswer.text)
+    counted = QuizAnswer.select(QuizAnswer.question, given, fn.COUNT(QuizAnswer.number))
+    counted = counted.where(QuizAnswer.number.in_(newest)).group_by(QuizAnswer.question, given)
+    answers: dict[int, dict[str, int]] = {}
+    for place, answer, count in counted.tuples().iterator():
+        answers.setdefault(place, {})[answer] = count
+    rules = marking_rules(assignment)
+    return lms.Quiz(
+        title=assignment.title,
+        practice=quiz.practice,
+        right_answers=True,
+        answers_shown=has_closed(assignment, Extensions([assignment.number]).of_class(assignment), now_ms),
+        questions=quiz.questions,
+        results=[
+            _results(question, answers.get(place, {}), rules) for place, question in enumerate(quiz.questions)
+        ],
+    )
+
+
+def _results(question: lms.QuizQuestion, answers: Mapping[str, int], rules: int) -> lms.QuestionResults:
+    """`answers`: how many students have given each."""
+    right = sum(count for answer, count in answers.items() if is_right(question, answer, rules))
+    data = lms.QuestionResults(answers=sum(answers.values()), right=right)
+    if question.items:
+        marked = [(right_pairs(question, answer), count) for answer, count in answers.items()]
+        data.matched.extend(
+            sum(count for pairs, count in marked if pairs[item]) for item in range(len(question.items))
+        )
+    elif question.choices:
+        data.chosen.extend(
+            sum(count for answer, count in answers.items() if choice in chosen(answer))
+            for choice in range(len(question.choices))
+        )
+    elif not question.essay:
+        frequent = (
+            _frequent_texts(question, answers, rules)
+            if question.short_text
+            else _by_count(answers)[:NUMBERS_SHOWN]
+        )
+        data.numbers.extend(lms.NumberCount(number=answer, answers=count) for answer, count in frequent)
+    return data
+
+
+def _frequent_texts(
+    question: lms.QuizQuestion, answers: Mapping[str, int], rules: int
+) -> list[tuple[str, int]]:
+    """Counts spellings of one text together, and names each text in its most frequent spelling."""
+    spellings: dict[str, str] = {}
+    counts: Counter[str] = Counter()
+    for text, count in _by_count(answers):
+        counts[spellings.setdefault(comparable(question, text, rules), text)] += count
+    return _by_count(counts)[:TEXTS_SHOWN]
+
+
+def _by_count(answers: Mapping[str, int]) -> list[tuple[str, int]]:
+    return sorted(answers.items(), key=lambda each: (-each[1], each[0]))

@@ -1,0 +1,95 @@
+"""Work in progress: attempts at quizzes and hand-ins, their entries, and extra time."""
+
+from __future__ import annotations
+
+from enum import IntEnum
+
+from peewee import AutoField, BigIntegerField, ForeignKeyField, IntegerField, TextField
+
+from storage.state.columns import PastTimeField
+from storage.state.connection import BaseModel
+from storage.state.models.assignments import Assignment
+from storage.state.models.files import StoredFile
+from storage.state.models.people import User
+from storage.state.models.submissions import Submission
+from storage.state.personal import Fate, Owned, impersonal, written
+
+
+class Attempt(BaseModel):
+    """A student has at most one open attempt at an assignment."""
+
+    number = AutoField()
+    assignment = ForeignKeyField(Assignment, column_name="assignment")
+    assignment_id: int
+    student = ForeignKeyField(User, column_name="student")
+    student_id: str
+    ordinal = IntegerField(default=0)
+    """At a quiz: lms.v1.Quiz.attempt, by which requests name it."""
+    started_ms = PastTimeField()
+    deadline_ms = BigIntegerField(default=0)
+    """The end of its time limit, with the minutes that staff have added. 0 without a limit."""
+    due_ms = BigIntegerField(default=0)
+    """The student's due date, if added minutes have moved it. Otherwise 0."""
+    lost_ms = BigIntegerField(default=0)
+    """For how much of its time the cluster was down, until staff have decided about that."""
+    draw = impersonal(TextField(default=""))
+    """The student's own questions and their order. Empty for all questions as they were written."""
+    ended_ms = PastTimeField(default=0, index=True)
+    """0 while it is open."""
+    submission = ForeignKeyField(Submission, column_name="submission", null=True)
+    """What it has become."""
+    submission_id: int | None
+
+    class Meta:
+        since = 12
+        indexes = ((("assignment", "student"), False),)
+        personal = Owned("student", Fate.KEPT)
+
+
+class Slot(IntEnum):
+    QUESTION = 1
+    FILE = 2
+    TEXT = 3
+
+
+class Entry(BaseModel):
+    """Something that a student has sent for an attempt, and that does not count yet: a part of a hand-in, or
+    an answer that came too late. An answer that counts is a QuizAnswer."""
+
+    number = AutoField()
+    attempt = ForeignKeyField(Attempt, column_name="attempt")
+    attempt_id: int
+    slot = IntegerField()
+    """A Slot."""
+    place = IntegerField(default=0)
+    """The index of the question, or the position of the file."""
+    version = IntegerField(default=0)
+    """The version of the assignment that `place` and `answer` refer to."""
+    answer = impersonal(TextField(default=""))
+    """As QuizAnswer.answer."""
+    text = written(TextField(default=""))
+    """The text, or the name of the file."""
+    file = ForeignKeyField(StoredFile, column_name="file_sha256", object_id_name="file_id", null=True)
+    file_id: str | None
+    claimed_ms = PastTimeField()
+    """When the client says that it was sent."""
+    received_ms = PastTimeField()
+
+    class Meta:
+        since = 12
+        personal = Owned("attempt", Fate.DELETED)
+
+
+class ExtraTime(BaseModel):
+    """Rows are only added, so that a change moves no date that has passed."""
+
+    number = AutoField()
+    student = ForeignKeyField(User, column_name="student")
+    student_id: str
+    percent = IntegerField()
+    """The student's share of every time limit, such as 150."""
+    set_ms = PastTimeField()
+
+    class Meta:
+        since = 12
+        personal = Owned("student", Fate.KEPT)
