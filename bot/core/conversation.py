@@ -596,6 +596,7 @@ class ChatConversation:
         return await titles.value(self, command, arg, words) if titles else words
 
     async def _for_chat(self, reply: Reply) -> Reply:
+        reply = await reply.for_sender(self.incoming)
         if self.before_reply and not reply.refused and (warning := await self.before_reply()):
             reply = reply.with_line(warning)
         reply = replace(self.registry.without_forbidden(reply, self.roles), reader=self.state.username)

@@ -224,6 +224,16 @@ class Button:
     opens: Opens | None = None
     """None: the command starts in this chat. Services without groups ignore it."""
     weight: Weight = field(default=Weight.PLAIN, compare=False)
+    for_page: bool | None = field(default=None, compare=False)
+    """Whether only a page gets it, or only the other senders. None: all get it."""
+
+    @property
+    def in_page(self) -> Button:
+        return replace(self, for_page=True)
+
+    @property
+    def outside_page(self) -> Button:
+        return replace(self, for_page=False)
 
     @property
     def primary(self) -> Button:
@@ -447,6 +457,17 @@ class Reply:
     """No history may store it, or the message that it answers."""
     reader: str | None = field(default=None, compare=False)
     """The user for whom it was written; empty for a visitor. None: whoever is signed in."""
+    chart: Callable[[], Awaitable[tuple[OutgoingFile, ...]]] | None = field(default=None, compare=False)
+    """Draws the numbers of the text as a picture. A page gets none, because it draws the blocks."""
+
+    async def for_sender(self, incoming: Incoming) -> Reply:
+        """Keeps the buttons that are meant for this sender, and draws the chart if it needs one."""
+        reply, is_page = self, incoming.draws_blocks
+        if any(each.for_page is not None for row in self.buttons for each in row):
+            reply = self.keeping_buttons(lambda each: each.for_page in {None, is_page})
+        if self.chart:
+            reply = replace(reply, files=self.files + (() if is_page else await self.chart()), chart=None)
+        return reply
 
     def with_line(self, line: str) -> Reply:
         """No place has the line, so a page shows the whole reply."""

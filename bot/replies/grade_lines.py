@@ -64,11 +64,15 @@ def points_after_lateness(earned: int, maximum: int, late_percent: int, deducted
     )
 
 
-def grading_button(label: str, submission_id: str, grade: Grade | None, *, has_desk: bool) -> Button:
-    """Feedback typed in /gradenext becomes a comment for the whole class, so one grade is typed in /grade."""
-    if has_desk or (grade and grade.marks):
-        return button(label, "gradenext", f"submission={submission_id}")
-    return button(label, "grade", submission_id)
+def grading_buttons(
+    label: str, submission_id: str, grade: Grade | None, typed_label: str = ""
+) -> list[Button]:
+    """Feedback typed in /gradenext becomes a comment for the whole class, so one grade is typed in /grade.
+    Each sender gets one of the buttons."""
+    desk = button(label, "gradenext", f"submission={submission_id}")
+    if grade and grade.marks:
+        return [desk]
+    return [desk.in_page, button(typed_label or label, "grade", submission_id).outside_page]
 
 
 def grade_details(

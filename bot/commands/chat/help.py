@@ -153,7 +153,7 @@ def _overview(chat: Chat, available: Mapping[str, Command], topic: str | None) -
         headline, shown = _("The most important commands"), list(ESSENTIALS[roles])
     # Telegram makes a command tappable, so only the rows of a page have buttons.
     rows = [Row(f"/{name}", [str(available[name].summary)]) for name in shown]
-    runs = [button(f"/{name}", name) for name in shown if chat.incoming.draws_blocks]
+    runs = [button(f"/{name}", name).in_page for name in shown]
     page_rows = [
         Row(phrases.capitalize(available[run.data].summary), [run.label], button=run) for run in runs
     ]

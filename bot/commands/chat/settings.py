@@ -375,8 +375,8 @@ async def _mail_setting(chat: Chat) -> tuple[list[str], list[Button]]:
         return [_("No notifications by e-mail.")], [button(_("Notify me by e-mail"), "settings", "mail=on")]
     line = _("Notifications that you have not seen are mailed to {address}.", address=user.email)
     follows = _("E-mail follows only the chat whose settings you changed last.")
-    label = _("Turn off e-mail") if chat.incoming.draws_blocks else _("No e-mail")
-    return [line, follows], [button(label, "settings", "mail=off")]
+    off = button(_("Turn off e-mail"), "settings", "mail=off")
+    return [line, follows], [off.in_page, replace(off, label=_("No e-mail")).outside_page]
 
 
 def _facts(chat: Chat, settings: Settings) -> Facts:

@@ -177,20 +177,20 @@ async def _in_the_chat(chat: Chat, page: int | None, words: str) -> Reply:
         *not_counted(weights),
         buttons=export_buttons(chat),
         pager=shown.pager,
-        files=() if chat.incoming.draws_blocks else await _picture(headline, book, shown.items),
         document=document,
     )
+    reply = replace(reply, chart=partial(_picture, headline, book, shown.items))
     return await with_open_work(chat, reply.at("gradebook", words=words))
 
 
 def export_buttons(chat: Chat) -> list[Button]:
-    total = [menu_button("weights"), menu_button("letters")]
+    total = [menu_button("weights").in_page, menu_button("letters").in_page]
     return [
         button(_("Excel workbook"), "gradebook", XLSX),
         button(_("CSV file for Canvas"), "gradebook", CANVAS),
         button(_("CSV file for Moodle"), "gradebook", MOODLE),
         button(_("CSV file, one row per grade"), "gradebook", LONG),
-        *(total if chat.incoming.draws_blocks and chat.roles & MAY_ASSIGN else []),
+        *(total if chat.roles & MAY_ASSIGN else []),
     ]
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from functools import partial
 from typing import TypedDict
 
@@ -107,7 +108,7 @@ async def show_statistics(chat: Chat, values: StatsArgs) -> Reply:
         (_("Quartiles"), phrases.names_together([*quartiles])),
         (_("Highest score"), phrases.format_points(scores[-1])),
     )
-    return card(
+    reply = card(
         _(
             "{assignment}: mean {mean}, median {median}, of {points_max}",
             assignment=title,
@@ -121,16 +122,16 @@ async def show_statistics(chat: Chat, values: StatsArgs) -> Reply:
         frequent_deductions(stats),
         *clear_differences(stats),
         buttons=[*graders_button(stats), *buttons],
-        files=()
-        if chat.incoming.draws_blocks
-        else await histogram(
-            f"{assignment.id}-scores.png",
-            _("Statistics of {assignment}", assignment=assignment.title),
-            counted,
-            _("Score after late penalty"),
-            _("Students"),
-        ),
     )
+    chart = partial(
+        histogram,
+        f"{assignment.id}-scores.png",
+        _("Statistics of {assignment}", assignment=assignment.title),
+        counted,
+        _("Score after late penalty"),
+        _("Students"),
+    )
+    return replace(reply, chart=chart)
 
 
 def _count_of(part: int, whole: int) -> str:
@@ -200,20 +201,20 @@ async def show_progress(chat: Chat, values: ProgressArgs) -> Reply:
     if chat.role is Role.STUDENT and shown.total:
         return await own_progress(chat, shown.items[0])
     headline = ngettext("{count} student", "{count} students", shown.total)
-    return card(
+    reply = card(
         nobody_matches(words) if words and not shown.total else headline,
         *shown.name_search(words),
         Listing([*map(student_row, shown.items)]),
         *shown.place,
         buttons=[menu_button("pending")],
         pager=shown.pager,
-        files=await _chart(chat, headline, shown.items),
-    ).at("progress", words=words)
+    )
+    return replace(reply, chart=partial(_chart, headline, shown.items)).at("progress", words=words)
 
 
 async def own_progress(chat: Chat, own: Progress) -> Reply:
-    chart = await _student_chart(chat, _("Your progress"), own)
-    return card(standing(own), *_details(own), buttons=[menu_button("grades")], files=chart)
+    chart = partial(_student_chart, _("Your progress"), own)
+    return replace(card(standing(own), *_details(own), buttons=[menu_button("grades")]), chart=chart)
 
 
 async def progress_of(chat: Chat, words: str) -> Progress:
@@ -232,8 +233,8 @@ async def student_card(chat: Chat, progress: Progress, assignment_id: str | None
         *others,
         *_details(progress),
         buttons=[menu_button("submissions", f"student={progress.student}")],
-        files=await _student_chart(chat, progress.student_name, progress),
     )
+    reply = replace(reply, chart=partial(_student_chart, progress.student_name, progress))
     return reply if assignment_id else reply.at("progress", progress.student)
 
 
@@ -275,9 +276,7 @@ def _shares(progress: Progress) -> list[tuple[str, float]]:
     ]
 
 
-async def _student_chart(chat: Chat, title: str, progress: Progress) -> tuple[OutgoingFile, ...]:
-    if chat.incoming.draws_blocks:  # A page draws the same numbers itself.
-        return ()
+async def _student_chart(title: str, progress: Progress) -> tuple[OutgoingFile, ...]:
     read, handed_in, score = _shares(progress)
     graded = _share(progress.assignments_graded, progress.assignments)
     labels = (_("Read"), _("Handed in"), _("Graded"), _("Points"))
@@ -287,8 +286,8 @@ async def _student_chart(chat: Chat, title: str, progress: Progress) -> tuple[Ou
     return await bars(CHART_NAME, title, rows)
 
 
-async def _chart(chat: Chat, title: str, students: Sequence[Progress]) -> tuple[OutgoingFile, ...]:
-    if chat.incoming.draws_blocks or not students:
+async def _chart(title: str, students: Sequence[Progress]) -> tuple[OutgoingFile, ...]:
+    if not students:
         return ()
     rows = [Bar(student.student_name, _shares(student)) for student in students]
     return await bars(CHART_NAME, title, rows, [_("Read"), _("Handed in"), _("Points")])

@@ -29,7 +29,7 @@ from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, facts
 from bot.core.command import PREPARED, STAFF, BadValue, ButtonOption, Card, Present
 from bot.core.i18n import N_, _, ngettext
-from bot.core.messages import Button, Reply
+from bot.core.messages import Reply
 from bot.core.richtext import quote
 from bot.replies import PAGE, button, card, paginate, saved_card
 from bot.replies.grade_lines import grade_points
@@ -178,15 +178,12 @@ async def _work_with(chat: Chat, assignment: Assignment, comment: Comment, page:
     else:
         grades = in_name_order(grades, lambda each: (each.student_name, each.student))
     shown = paginate(grades, page, *call)
-    # A page has the form instead.
-    edits: list[Button] = (
-        []
-        if chat.incoming.draws_blocks and not page
-        else [
-            button(_("Reword"), *call, "change=text"),
-            button(_("Change the points"), *call, "change=points"),
-        ]
-    )
+    edits = [
+        button(_("Reword"), *call, "change=text"),
+        button(_("Change the points"), *call, "change=points"),
+    ]
+    if not page:  # A page has the form instead.
+        edits = [each.outside_page for each in edits]
     return shown.card(
         ngettext(
             "{count} grade of {assignment} has this comment",

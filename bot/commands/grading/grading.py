@@ -73,7 +73,7 @@ from bot.replies import NAME_SEARCH, PAGE, button, card, read_page, saved_card, 
 from bot.replies.grade_lines import (
     grade_details,
     grade_points,
-    grading_button,
+    grading_buttons,
     is_from_tests,
     release_one_button,
     version_word,
@@ -191,9 +191,7 @@ async def _redirect_to_newest(error: LmsError, chat: Chat, submission_id: str) -
         return None
     buttons = [
         button(_("Open the newest attempt"), "submissions", newest.id),
-        grading_button(
-            _("Grade the newest attempt"), newest.id, None, has_desk=chat.incoming.draws_blocks
-        ).primary,
+        *(each.primary for each in grading_buttons(_("Grade the newest attempt"), newest.id, None)),
     ]
     return replace(card(error.message, buttons=buttons), refused=True)
 
@@ -534,14 +532,8 @@ async def give_grade(chat: Chat, values: GradeArgs) -> Reply:
         raise await _VERSION_TO_OVERWRITE.conflict(error, chat, values["submission"]) from error
     grade = receipt.item
     graded = await recipients(chat, grade)
-    offers = []
     better = await _better_attempt(chat, grade)
-    if better is not None:
-        offers.append(
-            grading_button(
-                _("Grade the attempt that counts"), better.id, better, has_desk=chat.incoming.draws_blocks
-            )
-        )
+    offers = grading_buttons(_("Grade the attempt that counts"), better.id, better) if better else []
     return saved_card(
         receipt,
         grade_saved(grade, graded.names),

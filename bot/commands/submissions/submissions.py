@@ -61,7 +61,7 @@ from bot.replies.grade_lines import (
     excuse_warning,
     grade_details,
     grade_points,
-    grading_button,
+    grading_buttons,
     is_from_tests,
     open_work_button,
     release_one_button,
@@ -557,14 +557,13 @@ def _instructor_buttons(
         return [*decisions, menu_button("pending")]
     extra = {each.student: each.attempts_max for each in assignment.extra_attempts}
     attempts_max = extra.get(submission.student, assignment.rules.attempts_max)
-    has_desk = chat.incoming.draws_blocks
     # Console scripts of 0.5.0 press "Grade it" on graded work too.
-    label = _("Change the grade") if grade and (grade.marks or has_desk) else _("Grade it")
-    grade_it = grading_button(label, submission.id, grade, has_desk=has_desk)
+    label = _("Change the grade") if grade else _("Grade it")
+    grade_it = grading_buttons(label, submission.id, grade, typed_label=_("Grade it"))
     another = button(_("Allow another attempt"), "allowattempt", assignment.id, submission.student)
     return [
         *decisions,
-        grade_it if grade else grade_it.primary,
+        *(each if grade else each.primary for each in grade_it),
         *([menu_button("feedback", submission.id)] if grade else []),
         *(
             [release_one_button(grade, student_names_of(submission)).primary]

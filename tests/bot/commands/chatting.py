@@ -166,7 +166,7 @@ class Chat:
         return await self.shown(reply)
 
     async def shown(self, reply: Reply) -> Reply:
-        return await self.registry.titles.shown(self, reply)
+        return await self.registry.titles.shown(self, await reply.for_sender(self.incoming))
 
     @asynccontextmanager
     async def _errors_as_shown(self) -> AsyncIterator[None]:

@@ -104,6 +104,7 @@ async def test_help_menus_and_completion_offer_the_same(
         assert [(each.text, each.meaning) for each in suggested] == expected
         to_explain = await Completer(registry, lambda: 0.0).suggestions(conversation, "/help ")
         assert [(f"/{each.text}", each.meaning) for each in to_explain if "=" not in each.text] == expected
+        assert [each.text for each in to_explain if "=" in each.text] == ["command="]  # not topic=
 
 
 def _listed(reply: Reply) -> list[tuple[str, str]]:
