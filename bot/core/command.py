@@ -438,7 +438,6 @@ class WithFiles(TypedDict):
     files: tuple[FileRef, ...]
 
 
-Values = Mapping[str, Any]
 Declared: TypeAlias = Any
 """The TypedDict in which a handler or a hook declares the arguments that it gets. The core fills it from the
 `Arg`s, and tests/bot/commands/test_argument_types.py compares the two."""

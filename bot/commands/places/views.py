@@ -100,7 +100,7 @@ def card_view(card: Reply, parent: Button) -> PlaceView:
     return PlaceView(
         Text(card.text.parts[:1]).plain,
         Blocks(Text(card.text.parts[2:])),
-        list(buttons),
+        [each for each in buttons if each.for_page is not False],
         parent,
         files=[
             PlaceFile(each.stored.item, each.stored.sha256, each.name, each.size)
