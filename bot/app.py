@@ -25,14 +25,15 @@ from bot.adapters.web.settings import WebSettings
 from bot.client import LmsClient
 from bot.commands.registry import build_registry
 from bot.config import Config, TelegramSettings
+from bot.core.access import may_hold_secret
 from bot.core.chat_state import ChatState, Session, using_locale
-from bot.core.command import Registry, may_hold_secret
 from bot.core.completion import Completer, Suggestion
 from bot.core.conversation import ChatConversation
 from bot.core.dates import Calendar
 from bot.core.engine import Engine
 from bot.core.errors import ignoring
 from bot.core.messages import Adapter, Incoming, Role
+from bot.core.registry import Registry
 from bot.core.shown_answers import ShownAnswers
 from bot.core.sign_in_ways import PASSWORDS_AND_LINKS, SignInWays
 from bot.notifications.after_absence import Absences, after_absence

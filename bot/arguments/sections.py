@@ -13,7 +13,8 @@ from bot.chat import Chat
 from bot.client import User
 from bot.core import phrases
 from bot.core.blocks import Search
-from bot.core.command import SECTIONS, BadValue, Card, Option
+from bot.core.command import BadValue, Card, Option
+from bot.core.context import SECTIONS
 from bot.core.i18n import N_, _, unless_zero
 from bot.core.messages import BUTTON_BYTES_MAX, Button, Reply, Role
 from bot.core.richtext import lines, rewritten

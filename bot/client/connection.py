@@ -37,8 +37,7 @@ from bot.client.types import (
     text_from,
     translation,
 )
-from bot.core.command import FIRST_SENT, MADE_AT, PAST_TERM, SECTIONS, SHARED_READS
-from bot.core.context import using
+from bot.core.context import FIRST_SENT, MADE_AT, PAST_TERM, SECTIONS, SHARED_READS, using
 from bot.core.effects import CONSENT, Consent, Effect, EffectsChanged, Preview, report
 from bot.core.errors import LmsError
 from bot.core.i18n import _

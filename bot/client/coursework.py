@@ -31,7 +31,7 @@ from bot.client.values import (
     Submission,
     TestRun,
 )
-from bot.core.command import SECTIONS
+from bot.core.context import SECTIONS
 from bot.core.effects import Preview
 from protos import lms_pb2
 

@@ -9,7 +9,7 @@ from bot.client.connection import Calls, post_request, receipt
 from bot.client.derived import Grade, GradeChange, RubricScore, Statistics
 from bot.client.types import ImportCounts, Part, Receipt, Window, from_message, to_file, to_message
 from bot.client.values import Comment, File, Regrade
-from bot.core.command import SECTIONS
+from bot.core.context import SECTIONS
 from bot.core.effects import Preview
 from protos import lms_pb2
 

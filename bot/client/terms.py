@@ -9,7 +9,7 @@ from datetime import datetime
 from bot.client.connection import Calls, item_of, post_request, receipt
 from bot.client.types import Receipt, from_message, to_text, to_timestamp
 from bot.client.values import Term, TermEffects
-from bot.core.command import PAST_TERM
+from bot.core.context import PAST_TERM
 from protos import lms_pb2
 from protos.shared.context_values import ContextValue
 

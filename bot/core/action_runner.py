@@ -8,8 +8,8 @@ from hashlib import sha256
 from bot.core.actions import Action, ActionRefused
 from bot.core.cards import Cards
 from bot.core.chat_state import using_locale
-from bot.core.command import FIRST_SENT, MADE_AT, PAST_TERM, SHARED_READS, BadValue
-from bot.core.context import using
+from bot.core.command import BadValue
+from bot.core.context import FIRST_SENT, MADE_AT, PAST_TERM, SHARED_READS, using
 from bot.core.conversation import ChatConversation
 from bot.core.effects import CONSENT, Consent, EffectsChanged
 from bot.core.errors import LmsError

@@ -16,12 +16,13 @@ from functools import partial
 from cachetools import TTLCache
 
 from bot.core import parser
-from bot.core.command import SHARED_READS, Arg, BadValue, Choice, Command, Registry
-from bot.core.context import using
+from bot.core.command import Arg, BadValue, Choice, Command
+from bot.core.context import SHARED_READS, using
 from bot.core.conversation import ChatConversation
 from bot.core.errors import LmsError
 from bot.core.parser import BadLine, Call
 from bot.core.references import plain_titles
+from bot.core.registry import Registry
 from protos.shared.name_search import Fit, fit
 
 log = logging.getLogger(__name__)

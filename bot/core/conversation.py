@@ -25,7 +25,8 @@ from bot.core.chat_state import (
     Settings,
     set_locale,
 )
-from bot.core.command import MADE_AT, Arg, Command, Registry, Services
+from bot.core.command import Arg, Command
+from bot.core.context import MADE_AT
 from bot.core.dates import Calendar
 from bot.core.dialog_dates import in_chat_zone
 from bot.core.effects import digest_in
@@ -54,7 +55,9 @@ from bot.core.messages import (
 from bot.core.naming import NameQuestion
 from bot.core.parser import Arguments, parse_arguments
 from bot.core.references import resolved
+from bot.core.registry import Registry
 from bot.core.richtext import Text, lines, plain
+from bot.core.running_chat import Services
 from bot.core.shown_answers import ShownAnswers
 from bot.core.sign_in_ways import SignInWays
 from bot.core.stated_passwords import without_stated_passwords

@@ -7,10 +7,11 @@ from contextlib import suppress
 from dataclasses import replace
 
 from bot.core.chat_state import ChatState, Dialog
-from bot.core.command import Arg, BadValue, Registry
+from bot.core.command import Arg, BadValue
 from bot.core.dates import continues_date
 from bot.core.i18n import using_time_zone
 from bot.core.inputs import Kind
+from bot.core.registry import Registry
 
 _CANONICAL = re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d")
 

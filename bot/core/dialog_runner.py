@@ -10,27 +10,11 @@ from dataclasses import replace
 
 from bot.core import dialog as steps
 from bot.core import draft_questions, unknown_options
+from bot.core.access import asks_secret, sign_in_first, signs_in, wrong_role
 from bot.core.cards import Cards, Drawn, Refusal
 from bot.core.chat_state import Dialog, count_wrong_password
-from bot.core.command import (
-    AMEND,
-    FIRST_SENT,
-    MADE_AT,
-    PREPARED,
-    SHARED_READS,
-    STAFF,
-    Arg,
-    BadFiles,
-    BadValue,
-    ButtonOption,
-    Command,
-    Registry,
-    asks_secret,
-    sign_in_first,
-    signs_in,
-    wrong_role,
-)
-from bot.core.context import using
+from bot.core.command import AMEND, PREPARED, STAFF, Arg, BadFiles, BadValue, ButtonOption, Command
+from bot.core.context import FIRST_SENT, MADE_AT, SHARED_READS, using
 from bot.core.conversation import ChatConversation, with_term
 from bot.core.dialog_dates import in_chat_zone
 from bot.core.draft_versions import with_version
@@ -46,6 +30,7 @@ from bot.core.naming import UnclearName
 from bot.core.phrases import shorten
 from bot.core.questions import Questions, choice_data, choice_values, keep_part
 from bot.core.references import plain_titles, reference
+from bot.core.registry import Registry
 from bot.core.richtext import Text, lines, plain
 from bot.core.score_changes import (
     collecting_scores,

@@ -6,12 +6,12 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 
+from bot.core import access, distress, held_lines, moves, parser
 from bot.core import command as commands
 from bot.core import dialog as steps
-from bot.core import distress, held_lines, moves, parser
 from bot.core.answers import OLD_BUTTON, AnswerHandler
 from bot.core.chat_state import Dialog, Prompt
-from bot.core.command import BadValue, Registry
+from bot.core.command import BadValue
 from bot.core.conversation import ChatConversation
 from bot.core.dialog_runner import SESSION_ENDED, DialogRunner
 from bot.core.drafts import Drafts, draft_with, with_edited_files, with_edited_text
@@ -21,6 +21,7 @@ from bot.core.messages import AMBIGUOUS, NOTIFICATION_MARK, Button, Role
 from bot.core.parser import BadLine, Call
 from bot.core.plain_messages import EXPIRED, PlainMessages
 from bot.core.prompts import call_as_shown
+from bot.core.registry import Registry
 from bot.core.starter import CommandStarter
 from bot.core.suggestions import suggest
 from bot.core.understanding import Sense
@@ -185,7 +186,7 @@ class Dispatcher:
         dialog = self._dialog
         cancellable = dialog or self._conversation.state.waiting
         is_command = line.startswith("/") and (
-            not _PATH_OR_CODE.match(line) or commands.may_hold_secret(self._registry, line)
+            not _PATH_OR_CODE.match(line) or access.may_hold_secret(self._registry, line)
         )
         is_answer = is_command or self._starter.asks_secret()
         has_password = not known and self._conversation.passwords.occurs_in(self._incoming.chat, line)
@@ -274,13 +275,13 @@ class Dispatcher:
         await self._starter.ask_secret_again()
 
     def _may_answer_with_slash(self, line: str) -> bool:
-        is_secret = len(line.split()) > 1 and commands.may_hold_secret(self._registry, line)
+        is_secret = len(line.split()) > 1 and access.may_hold_secret(self._registry, line)
         return bool(self._conversation.expected) and self._dialog is None and not is_secret
 
     async def _unknown_line(self, line: str) -> None:
         """The line begins with a slash, and is no known command."""
         typed, *words = line.split()
-        if words and commands.may_hold_secret(self._registry, line):
+        if words and access.may_hold_secret(self._registry, line):
             await self._conversation.delete_incoming()
             words = []
         name = typed[1:]
@@ -417,10 +418,10 @@ def may_hold_secret(call: Call, line: str, registry: Registry) -> bool:
     """Whether the line with this call may contain a password or a sign-in code. Raises BadLine."""
     command = registry.commands.get(call.name)
     if command is None:
-        return len(line.split()) > 1 and commands.may_hold_secret(registry, line)
+        return len(line.split()) > 1 and access.may_hold_secret(registry, line)
     given = parser.parse_arguments(call.body, command.args)
     has_code = any(arg.inline and arg.name in given.words for arg in command.args)
-    return has_code or (commands.asks_secret(command) and bool(given.surplus))
+    return has_code or (access.asks_secret(command) and bool(given.surplus))
 
 
 def parse_linked_command(line: str, registry: Registry) -> Call | None:

@@ -29,8 +29,7 @@ from bot.core.chat_state import (
     with_notification,
     with_username,
 )
-from bot.core.command import PAST_TERM, SHARED_READS, Registry
-from bot.core.context import using
+from bot.core.context import PAST_TERM, SHARED_READS, using
 from bot.core.conversation import ChatConversation, DraftCopies
 from bot.core.dialog import input_id, is_on_card
 from bot.core.dialog_dates import with_open_dialog_in_chat_zone
@@ -46,6 +45,7 @@ from bot.core.lost_presses import ask_again
 from bot.core.messages import Adapter, ChatGone, FileRef, Incoming, Reply
 from bot.core.moves import of_visitor
 from bot.core.progress import show_progress, works_once
+from bot.core.registry import Registry
 from bot.core.richtext import plain
 
 log = logging.getLogger(__name__)

@@ -11,8 +11,9 @@ from enum import Enum
 
 from bot.core import dialog as steps
 from bot.core import form_rows
+from bot.core.access import asks_secret
 from bot.core.chat_state import Dialog
-from bot.core.command import Arg, BadValue, Choice, Command, Present, asks_secret
+from bot.core.command import Arg, BadValue, Choice, Command, Present
 from bot.core.conversation import ChatConversation
 from bot.core.errors import ListReason, LmsError
 from bot.core.i18n import AnyText, _

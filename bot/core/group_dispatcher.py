@@ -9,9 +9,9 @@ from __future__ import annotations
 from dataclasses import replace
 from itertools import takewhile
 
+from bot.core import access, distress, parser
 from bot.core import command as commands
 from bot.core import dialog as steps
-from bot.core import distress, parser
 from bot.core.answers import OLD_BUTTON
 from bot.core.chat_state import Dialog
 from bot.core.command import BadValue, Command
@@ -111,7 +111,7 @@ class GroupDispatcher:
             if self._incoming.addressed:  # other bots of the group have commands too
                 await self._runner.refuse(NOT_UNDERSTOOD)
             return
-        error = commands.permission_error(command, self._conversation.state, self._incoming, self._now)
+        error = access.permission_error(command, self._conversation.state, self._incoming, self._now)
         next_step = call
         if not error and command.for_sender:
             error, next_step = self._sender_error(command), Call("login", "")
@@ -155,7 +155,7 @@ class GroupDispatcher:
                 "Sign in in the private chat with me first, then type {command} here again.",
                 command=f"/{command.name}",
             )
-        return "" if sender.roles & command.roles else commands.wrong_role(command, sender.roles)
+        return "" if sender.roles & command.roles else access.wrong_role(command, sender.roles)
 
     async def _remove_secret(self, line: str) -> None:
         """Delete the message with a password or a sign-in code. If that is not possible, make it useless."""

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, Protocol
 from bot.core.messages import Button, Reply
 
 if TYPE_CHECKING:
-    from bot.core.command import Conversation
+    from bot.core.running_chat import Conversation
 
 TOPICS = ("materials", "work")
 """Each place of the page follows the changes of one of these."""

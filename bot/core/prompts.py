@@ -14,11 +14,12 @@ from hashlib import sha256
 from bot.core import dialog as steps
 from bot.core import parser
 from bot.core.chat_state import ChatState, Dialog, Prompt, Shown
-from bot.core.command import AMENDMENTS, Command, Registry
+from bot.core.command import AMENDMENTS, Command
 from bot.core.conversation import ChatConversation
 from bot.core.drafts import item_of
 from bot.core.grader_words import is_for_bot
 from bot.core.messages import Incoming, Moment, View
+from bot.core.registry import Registry
 from bot.core.vocabulary import confirms, is_button_word
 
 PROMPTS_MAX = 8

@@ -10,11 +10,12 @@ from dataclasses import dataclass
 from bot.core import dialog as steps
 from bot.core import prompts
 from bot.core.chat_state import ChatState, Dialog
-from bot.core.command import BadValue, Command, Registry
+from bot.core.command import BadValue, Command
 from bot.core.conversation import ChatConversation
 from bot.core.errors import LmsError
 from bot.core.i18n import _
 from bot.core.phrases import capitalize, item_label
+from bot.core.registry import Registry
 
 _SHORT_WORD = re.compile(r"\w{1,16}", re.ASCII)
 

@@ -6,9 +6,9 @@ from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import replace
 
+from bot.core import access, parser
 from bot.core import command as commands
 from bot.core import dialog as steps
-from bot.core import parser
 from bot.core.answers import OLD_BUTTON, AnswerHandler
 from bot.core.chat_state import Dialog
 from bot.core.command import BadValue, Command
@@ -37,7 +37,7 @@ class CommandStarter:
 
     async def start(self, call: Call, expired: Dialog | None = None, *, may_keep_text: bool = True) -> None:
         command = self._commands[call.name]
-        if commands.needs_teaching(command, self._conversation.roles):
+        if access.needs_teaching(command, self._conversation.roles):
             with suppress(LmsError):  # no event reports a /teach in another chat
                 self._conversation.change_role(await self._conversation.lms.account())
         given = await self._conversation.arguments(command, call.body)
@@ -80,7 +80,7 @@ class CommandStarter:
     async def _start(
         self, command: Command, given: Arguments, expired: Dialog | None, intent: str = "", suffix: str = ""
     ) -> None:
-        takes_secret = commands.asks_secret(command)
+        takes_secret = access.asks_secret(command)
         code = any(arg.inline and arg.name in given.words for arg in command.args)
         if code or (takes_secret and given.surplus):
             await self._conversation.delete_incoming()
@@ -89,7 +89,7 @@ class CommandStarter:
             await self._runner.send(
                 _("{command} expired after ten minutes; nothing was saved.", command=f"/{expired.command}")
             )
-        error = commands.permission_error(command, self._conversation.state, self._incoming, self._now)
+        error = access.permission_error(command, self._conversation.state, self._incoming, self._now)
         if not error and given.surplus and not takes_secret:
             error = commands.too_many_words(given.surplus, command.example)
         if error:
@@ -124,7 +124,7 @@ class CommandStarter:
             await self._runner.refuse_press(_("This is already done, or the button is too old."))
             return
         command = self._commands[dialog.command]
-        error = commands.permission_error(command, state, self._incoming, self._now)
+        error = access.permission_error(command, state, self._incoming, self._now)
         if not error and dialog.username != state.username:
             error = str(OLD_BUTTON)
         if error:
@@ -166,7 +166,7 @@ class CommandStarter:
             self._runner.suspended.dialog = None
         elif dialog.command == command.name or code:
             await self._runner.suspended.drop()
-        elif not commands.signs_in(command):  # its question for the password drops the dialog
+        elif not access.signs_in(command):  # its question for the password drops the dialog
             await self._runner.suspended.end_free_text()
 
     async def resume_dialog(self) -> None:

@@ -10,17 +10,8 @@ from typing import Any
 
 from bot.adapters.transcript import shown
 from bot.core.chat_state import Session
-from bot.core.command import (
-    EVERYONE,
-    FIRST_SENT,
-    GROUP,
-    Arg,
-    BadValue,
-    Choice,
-    Command,
-    Conversation,
-    Registry,
-)
+from bot.core.command import EVERYONE, GROUP, Arg, BadValue, Choice, Command
+from bot.core.context import FIRST_SENT
 from bot.core.engine import Engine
 from bot.core.errors import LmsError
 from bot.core.i18n import N_
@@ -37,7 +28,9 @@ from bot.core.messages import (
     Role,
     StreamedReply,
 )
+from bot.core.registry import Registry
 from bot.core.richtext import plain
+from bot.core.running_chat import Conversation
 from bot.state.store import BotStore
 
 FILE_BYTES_MAX = 20 * 1024 * 1024

@@ -27,9 +27,9 @@ from bot.client import (
 )
 from bot.client.coursework import NO_RULES
 from bot.core.chat_state import ChatState, Session
-from bot.core.command import Registry
 from bot.core.engine import Engine
 from bot.core.messages import Refused, Reply, Role
+from bot.core.registry import Registry
 from bot.core.shown_answers import ShownAnswers
 from bot.notifications import notifier
 from bot.notifications.notifier import Notifier

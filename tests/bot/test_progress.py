@@ -5,9 +5,9 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.core.chat_state import ChatState, Dialog
-from bot.core.command import Registry
 from bot.core.conversation import ChatConversation
 from bot.core.messages import FileRef, Mark, Reply
+from bot.core.registry import Registry
 from bot.core.richtext import plain
 from tests.bot.place import Chatting
 

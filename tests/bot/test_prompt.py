@@ -18,7 +18,7 @@ from prompt_toolkit.output import DummyOutput
 from bot.adapters.console.adapter import ConsoleAdapter, no_completions
 from bot.adapters.console.input import EndOfInput, LineCompleter, PromptLines
 from bot.app import GREETING, opening
-from bot.core.command import may_hold_secret
+from bot.core.access import may_hold_secret
 from bot.core.completion import Suggestion
 from bot.core.engine import Engine
 from bot.state.store import BotStore

@@ -13,10 +13,10 @@ import pytest
 
 from bot.client import Assignment, Extension, LmsClient, Query
 from bot.core.chat_state import ChatState, Settings
-from bot.core.command import Registry
 from bot.core.dates import Calendar
 from bot.core.engine import Engine
 from bot.core.messages import AMBIGUOUS
+from bot.core.registry import Registry
 from bot.core.shown_answers import ShownAnswers
 from bot.notifications import notifier
 from bot.notifications.notifier import Notifier

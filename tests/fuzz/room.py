@@ -17,7 +17,6 @@ import structlog
 from bot.client import LmsError
 from bot.commands.registry import build_registry
 from bot.core.chat_state import Session
-from bot.core.command import Registry
 from bot.core.conversation import ChatConversation
 from bot.core.dates import Calendar
 from bot.core.engine import Engine
@@ -32,6 +31,7 @@ from bot.core.messages import (
     Role,
     StreamedReply,
 )
+from bot.core.registry import Registry
 from bot.core.richtext import Text
 from bot.core.shown_answers import ShownAnswers
 from bot.notifications.notifier import Notifier

@@ -10,7 +10,7 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 from bot.client import Answer, LmsError, Recipient
-from bot.core.command import FIRST_SENT
+from bot.core.context import FIRST_SENT
 from lms_cluster.tutor_client.client import TutorUnavailable
 from protos import lms_pb2
 from protos.tutor_pb2 import Passage

@@ -12,7 +12,7 @@ from typing import Any, cast
 
 from bot.adapters.transcript_player import TranscriptFailed
 from bot.client import AssignmentRules, LatePolicy, LmsClient, LmsError
-from bot.core.command import MADE_AT
+from bot.core.context import MADE_AT
 from tests.world import move_into_the_past, sign_in
 
 Act = Callable[[str], Awaitable[None]]

@@ -19,9 +19,10 @@ from bot.app import Classroom, run_adapter
 from bot.client import LmsClient
 from bot.commands.registry import build_registry
 from bot.core import parser
-from bot.core.command import Command, Conversation
+from bot.core.command import Command
 from bot.core.dates import Calendar
 from bot.core.messages import Handler, Incoming, Reply, StreamedReply
+from bot.core.running_chat import Conversation
 from bot.core.shown_answers import ShownAnswers
 from bot.state.store import BotStore
 from tests.transcripts.recording import RecordingPlayer

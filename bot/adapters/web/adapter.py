@@ -26,11 +26,9 @@ from bot.adapters.web.settings import WebSettings
 from bot.adapters.web.timelines import NEWEST, Timelines
 from bot.client import Event, LmsClient
 from bot.client.uploads import UPLOAD_PROGRESS
-from bot.core import command as commands
-from bot.core import dispatcher, draft_versions, prompts
+from bot.core import access, dispatcher, draft_versions, prompts
 from bot.core.action_runner import ActionCall, ActionOutcome
 from bot.core.chat_state import NEXT_MESSAGE, ChatState, Session
-from bot.core.command import Registry
 from bot.core.conversation import ChatConversation
 from bot.core.dialog import source_messages, tag
 from bot.core.engine import Engine
@@ -51,6 +49,7 @@ from bot.core.messages import (
 from bot.core.parser import BadLine
 from bot.core.phrases import shorten
 from bot.core.progress import ONCE_BUTTONS, works_once
+from bot.core.registry import Registry
 from bot.core.richtext import plain
 from bot.state.group_commit import without_sync
 from bot.state.history import Json, Message
@@ -195,7 +194,7 @@ class WebAdapter:
         arg = command.arg(state.dialog.asking) if command and state.dialog else None
         if command is None or arg is None or not arg.secret:
             return ""
-        return "current" if commands.signs_in(command) or arg.name.startswith("old") else "new"
+        return "current" if access.signs_in(command) or arg.name.startswith("old") else "new"
 
     def is_command(self, text: str) -> bool:
         call = dispatcher.parse_command(text.strip())
@@ -329,7 +328,7 @@ class WebAdapter:
         try:
             return call is not None and dispatcher.may_hold_secret(call, text.strip(), self.registry)
         except BadLine:
-            return commands.may_hold_secret(self.registry, text)
+            return access.may_hold_secret(self.registry, text)
 
     def _own_message(self, incoming: Incoming, state: ChatState, replied: Message | None) -> Message:
         files = [

@@ -35,8 +35,9 @@ from bot.adapters.web.visitors import (
 )
 from bot.adapters.web.zones import BrowserZones
 from bot.client import LmsError
+from bot.core.access import signs_in
 from bot.core.chat_state import ChatState
-from bot.core.command import AMEND, INSTRUCTORS, signs_in
+from bot.core.command import AMEND, INSTRUCTORS
 from bot.core.completion import Completer
 from bot.core.i18n import _, current_language, duration, set_language
 from bot.core.last_message import RecentValues

@@ -14,10 +14,10 @@ from bot.adapters.web import drawing, limits
 from bot.adapters.web.timelines import Timelines
 from bot.client import Event
 from bot.core.chat_state import ChatState, Session
-from bot.core.command import Registry
 from bot.core.conversation import ChatConversation
 from bot.core.messages import Role
 from bot.core.overview import TOPICS, Overview
+from bot.core.registry import Registry
 from bot.state.history import Json
 
 LOOKS_MAX = 100

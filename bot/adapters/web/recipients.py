@@ -8,12 +8,12 @@ from contextlib import suppress
 from dataclasses import replace
 
 from bot.core.chat_state import NEXT_MESSAGE, ChatState, using_locale
-from bot.core.command import Registry
 from bot.core.conversation import ChatConversation
 from bot.core.i18n import current_language
 from bot.core.last_message import RecentValues
 from bot.core.messages import Incoming, Reply
 from bot.core.recipients import Recipient, name_of, open_recipient, task_of
+from bot.core.registry import Registry
 from bot.core.richtext import plain
 from bot.state.history import Json
 from bot.state.store import BotStore

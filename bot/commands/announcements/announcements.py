@@ -16,16 +16,8 @@ from bot.commands.materials.scheduled import at_arg, scheduled_card
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row
-from bot.core.command import (
-    GROUP,
-    MAY_ANNOUNCE,
-    SECTIONS,
-    STAFF,
-    STUDENTS,
-    Arg,
-    BadValue,
-    Option,
-)
+from bot.core.command import GROUP, MAY_ANNOUNCE, STAFF, STUDENTS, Arg, BadValue, Option
+from bot.core.context import SECTIONS
 from bot.core.i18n import N_, LazyText, _, ngettext
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import quote

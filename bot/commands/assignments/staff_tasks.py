@@ -13,7 +13,8 @@ from bot.commands.assignments import sent_earlier
 from bot.commands.invitations.requests import list_button, waiting_requests
 from bot.commands.routing import menu_button
 from bot.core.blocks import Listing, Row
-from bot.core.command import MAY_ANNOUNCE, MAY_RELEASE, SECTIONS
+from bot.core.command import MAY_ANNOUNCE, MAY_RELEASE
+from bot.core.context import SECTIONS
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button
 from bot.replies import button

@@ -37,7 +37,8 @@ from bot.content.tables.gradebook import (
 from bot.content.tables.moodle import moodle_advice, tables_without_gaps, whole_table
 from bot.core import phrases
 from bot.core.blocks import SEPARATOR, Badge, Listing, Row, facts, only_in_panel
-from bot.core.command import MAY_ASSIGN, SECTIONS, STAFF, Arg, BadValue
+from bot.core.command import MAY_ASSIGN, STAFF, Arg, BadValue
+from bot.core.context import SECTIONS
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import GRADEBOOK, Button, Document, OutgoingFile, Reply
 from bot.core.richtext import Content, lines, plain

@@ -30,8 +30,8 @@ from bot.content.quiz_formats.display import (
 from bot.content.quiz_formats.markdown import formatted
 from bot.content.quiz_formats.typed_answers import parse_answer_number, parse_text, without_backticks
 from bot.core.blocks import Facts, Tone
-from bot.core.command import MADE_AT, BadValue
-from bot.core.context import using
+from bot.core.command import BadValue
+from bot.core.context import MADE_AT, using
 from bot.core.i18n import AnyText, _, decimal
 from bot.core.known_passwords import MASK
 from bot.core.messages import Button, Reply

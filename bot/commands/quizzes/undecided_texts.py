@@ -24,8 +24,8 @@ from bot.commands.quizzes.text_answers import (
 )
 from bot.content.quiz_formats.display import excerpt
 from bot.core import phrases
-from bot.core.command import KEEPS_TEXT, MADE_AT
-from bot.core.context import using
+from bot.core.command import KEEPS_TEXT
+from bot.core.context import MADE_AT, using
 from bot.core.dialog import request_id_of
 from bot.core.distress import ESSAY_CHARACTERS_MIN, PERSONAL
 from bot.core.i18n import _

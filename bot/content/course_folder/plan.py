@@ -27,8 +27,7 @@ from bot.content.course_folder.plan_syllabus import plan_rules, plan_weights
 from bot.content.course_folder.plan_tests import plan_tests
 from bot.content.course_folder.progress import SILENT, Progress
 from bot.content.course_folder.steps import Plan
-from bot.core.command import SHARED_READS
-from bot.core.context import using
+from bot.core.context import SHARED_READS, using
 from bot.core.dates import Calendar
 from bot.core.effects import CONSENT, Consent, EffectsChanged, Preview
 from bot.core.i18n import _

@@ -12,6 +12,7 @@ from functools import partial
 
 from bot.client import FoundChat, LmsClient, LmsError
 from bot.core import moves
+from bot.core.access import asks_secret
 from bot.core.chat_state import (
     NEXT_MESSAGE,
     ChatState,
@@ -21,7 +22,7 @@ from bot.core.chat_state import (
     using_locale,
     with_username,
 )
-from bot.core.command import Command, asks_secret
+from bot.core.command import Command
 from bot.core.conversation import send_with_retry
 from bot.core.engine import Engine
 from bot.core.messages import ChatGone, Reply, Role

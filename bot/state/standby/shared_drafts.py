@@ -9,7 +9,6 @@ from dataclasses import dataclass, field, replace
 from bot.client import LmsClient, LmsError, Submission
 from bot.core import dialog as steps
 from bot.core.chat_state import ChatState, Dialog, using_locale
-from bot.core.command import Registry
 from bot.core.draft_versions import version_of
 from bot.core.drafts import DRAFTS_MAX, part_keys, recent_draft, text_of, with_drafts
 from bot.core.engine import Engine
@@ -18,6 +17,7 @@ from bot.core.file_content import collected
 from bot.core.i18n import _
 from bot.core.messages import Adapter, FileRef, Incoming, Mark, Reply, Role, StoredFile
 from bot.core.progress import DIALOG_BUTTONS
+from bot.core.registry import Registry
 from bot.core.richtext import plain
 from bot.core.waiting import wait_at_most
 from bot.replies.drafts import assignment_of

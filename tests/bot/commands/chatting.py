@@ -11,11 +11,13 @@ from typing import Any
 
 from bot.client import LmsClient
 from bot.core.chat_state import Account, Dialog, Session, Settings
-from bot.core.command import PAST_TERM, BadValue, Card, Command, NoCard, Registry
+from bot.core.command import BadValue, Card, Command, NoCard
+from bot.core.context import PAST_TERM
 from bot.core.errors import LmsError, NotSignedIn
 from bot.core.i18n import AnyText
 from bot.core.messages import Button, FileRef, Incoming, Reply, Role, StreamedReply
 from bot.core.prompts import NOTHING
+from bot.core.registry import Registry
 from bot.core.richtext import plain
 from tests.world import PEOPLE
 

@@ -12,8 +12,8 @@ import pytest_asyncio
 
 from bot.client import LmsClient
 from bot.commands.registry import build_registry
-from bot.core.command import Registry
 from bot.core.dates import Calendar
+from bot.core.registry import Registry
 from bot.core.shown_answers import ShownAnswers
 from tests.bot.commands.chatting import Chat, chat_of
 from tests.solo.classroom import SoloClassroom, seated

@@ -8,8 +8,9 @@ import pytest
 
 from bot.client import Rating, Recipient
 from bot.core import parser
-from bot.core.command import BadValue, Registry
+from bot.core.command import BadValue
 from bot.core.messages import Reply
+from bot.core.registry import Registry
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.questions.test_questions import tutor
 from tests.solo.classroom import SoloClassroom

@@ -14,11 +14,11 @@ from bot.commands.routing import labels, notifications
 from bot.commands.topics import TOPICS
 from bot.core import parser, phrases
 from bot.core.chat_state import ChatState, Session
-from bot.core.command import Registry
 from bot.core.completion import Completer
 from bot.core.conversation import ChatConversation
 from bot.core.i18n import LANGUAGES, using_language
 from bot.core.messages import PERMISSIONS, Incoming, Reply, Role
+from bot.core.registry import Registry
 from bot.tools import generate
 from protos import lms_pb2
 from protos.shared.topics import TOPIC_OF_EVENT

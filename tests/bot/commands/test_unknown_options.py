@@ -11,8 +11,9 @@ import pytest_asyncio
 from bot.client import LmsClient
 from bot.core import parser, unknown_options
 from bot.core.chat_state import Dialog
-from bot.core.command import INSTRUCTORS, STUDENTS, Registry
+from bot.core.command import INSTRUCTORS, STUDENTS
 from bot.core.engine import Engine
+from bot.core.registry import Registry
 from tests.bot.place import Chatting
 from tests.world import PEOPLE, sign_in
 

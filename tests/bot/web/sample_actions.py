@@ -16,9 +16,10 @@ from bot.client import Announcement
 from bot.commands.routing import Router
 from bot.commands.topics import TOPICS
 from bot.core.actions import Nothing, SignedInt
-from bot.core.command import INSTRUCTORS, SIGNED_IN, BadValue, Registry
+from bot.core.command import INSTRUCTORS, SIGNED_IN, BadValue
 from bot.core.messages import Weight
 from bot.core.parser import LINE_CHARACTERS_MAX
+from bot.core.registry import Registry
 
 router = Router(TOPICS[0])
 

@@ -12,7 +12,7 @@ import pytest
 from bot.adapters.web import chat_routes
 from bot.client import LmsError
 from bot.client.quizzes import QuizCalls
-from bot.core.command import MADE_AT
+from bot.core.context import MADE_AT
 from bot.core.parser import quote
 from protos import limits
 from tests.bot.web.client import Json, Page, text_of

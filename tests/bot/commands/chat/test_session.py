@@ -7,8 +7,9 @@ from collections.abc import Awaitable, Callable
 import pytest
 
 from bot.client import LmsClient, LmsError
-from bot.core.command import BadValue, Registry
+from bot.core.command import BadValue
 from bot.core.messages import Incoming, Role
+from bot.core.registry import Registry
 from tests.bot.commands.chatting import Chat, labels
 
 Chats = Callable[[str], Awaitable[Chat]]

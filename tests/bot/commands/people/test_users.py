@@ -9,8 +9,9 @@ import pytest
 
 from bot.client import LmsClient, LmsError, RosterRow
 from bot.content.tables import csv_files
-from bot.core.command import BadValue, Registry
+from bot.core.command import BadValue
 from bot.core.messages import Reply, Role
+from bot.core.registry import Registry
 from tests.bot.commands.chatting import Chat, labels
 
 Chats = Callable[[str], Awaitable[Chat]]

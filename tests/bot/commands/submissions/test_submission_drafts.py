@@ -13,10 +13,10 @@ import pytest_asyncio
 
 from bot.client import LmsClient
 from bot.commands.assignments.submission_drafts import remind_at
-from bot.core.command import Registry
 from bot.core.dates import Calendar
 from bot.core.engine import Engine
 from bot.core.messages import FileRef, Incoming
+from bot.core.registry import Registry
 from bot.notifications.draft_reminders import DraftReminders
 from bot.state.store import BotStore
 from tests.bot.commands.conftest import Clock
