@@ -115,3 +115,11 @@ async def test_a_sentence_leads_to_each_place_and_keeps_its_list_for_other_clien
         name, _slash, item = address.partition("/")
         assert words in text_of(reply)
         assert words in json.dumps(await place(page, name, item=item))
+
+
+async def test_a_submission_has_one_button_that_grades_it(room) -> None:
+    grace = await room.open("grace")
+    await set_assignment(grace)
+    await hand_in(await room.open("ada"))
+    buttons = (await place(grace, "submissions", item="S1"))["buttons"]
+    assert [each["data"] for each in buttons if each["label"] == "Grade it"] == ["gradenext:submission=S1"]
