@@ -39,7 +39,7 @@ async def role_pictures(folder: Path) -> Pictures:
             ("amara", PHONE, partial(_studying, for_readme)),
             ("okonkwo", PHONE, partial(_overview, for_readme)),
             ("okonkwo", {"viewport": {"width": 1240, "height": 860}}, _desk),
-            ("okonkwo", {"viewport": {"width": 820, "height": 520}}, _gradebook),
+            ("okonkwo", {"viewport": {"width": 820, "height": 800}}, _gradebook),
             ("okonkwo", COLUMN, _teaching),
             ("dmitri", PHONE, _marked_work),
         ]:

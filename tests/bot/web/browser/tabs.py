@@ -87,7 +87,7 @@ class Tab:
 
     def _note_console(self, message) -> None:
         failure = self.failures_allowed and f"Failed to load resource.*({self.failures_allowed})"
-        if _BACKGROUND.search(message.location["url"]):
+        if _BACKGROUND.search(message.location["url"]) and "status of 500" not in message.text:
             return  # the page asks for these at any time, also during a sign-out or an outage
         if message.type == "error" and not (failure and re.match(failure, message.text)):
             self.problems.append(f"{message.text} at {message.location['url']}")

@@ -29,7 +29,7 @@ await loadStyles(new URL("places.css", import.meta.url));
  */
 export function Place({ address, isShown }) {
   const visit = useMemo(() => visitOf(address), []);
-  const { parts, failure } = useStore(visit);
+  const { parts, failure, words, section } = useStore(visit);
   useStore(zones);
   const { link, address: front } = useStore(navigation);
   const isInFront = front === address;
@@ -38,7 +38,13 @@ export function Place({ address, isShown }) {
   const frame = useRef(/** @type {HTMLElement | null} */ (null));
   useLayoutEffect(() => (link ? visit.search(link) : undefined), [link]);
   useLayoutEffect(() => (isShown ? visit.follow() : undefined), [isShown, link]);
-  useLayoutEffect(() => frame.current?.scrollTo(0, visit.scrollTop), []);
+  useLayoutEffect(() => frame.current?.scrollTo(0, visit.scrollTop), [words, section]);
+  useLayoutEffect(
+    () => () => {
+      visit.scrollTop = frame.current?.scrollTop ?? 0;
+    },
+    [],
+  );
   useLayoutEffect(() => {
     const isWriting = document.activeElement?.id === "input" && !isTouch();
     if (isInFront && !isWriting) content.current?.focus({ preventScroll: true });
@@ -50,10 +56,7 @@ export function Place({ address, isShown }) {
   const problem = view ? _("This may be out of date. {reason}", { reason: failure }) : failure;
   return html`
     <section id="place" class="pane" ref=${frame} tabindex="0" inert=${!isShown} aria-busy=${!view && !failure}
-      aria-label=${view?.title ?? _("Loading…")}
-      onScroll=${() => {
-        visit.scrollTop = frame.current?.scrollTop ?? 0;
-      }}>
+      aria-label=${view?.title ?? (failure || _("Loading…"))}>
       <div class="place-content" ref=${content} tabindex="-1">
         ${failure && html`<p class="problem" role="alert">${problem}</p>`}
         ${!view && !failure && html`<p class="quiet-text">${_("Loading…")}</p>`}
@@ -98,6 +101,8 @@ function Summary({ view: { title, parent, badge, details, buttons, files, docume
   useLayoutEffect(() => {
     if (work && side.state.subject?.document?.item === work.document.item) openPanel(work, side.state.opener);
   }, [work]);
+  // Lists at the end can be long, so the buttons stand above them.
+  const end = details.findLastIndex(({ kind }) => kind !== "Listing") + 1;
   const inRows = new Set(buttonsIn(details).map(({ data }) => data));
   const loose = buttons.filter(({ data }) => !inRows.has(data));
   loose.sort((a, b) => Number(b.weight === "primary") - Number(a.weight === "primary"));
@@ -113,12 +118,13 @@ function Summary({ view: { title, parent, badge, details, buttons, files, docume
         <h2 key=${title}>${title}</h2>
         ${badge && html`<span key=${badge.words} class="badge ${badge.tone}">${badge.words}</span>`}
       </div>
-      <${Blocks} blocks=${details} controls=${CONTROLS} />
+      <${Blocks} blocks=${details.slice(0, end)} controls=${CONTROLS} />
       ${files.map((file) => html`<${SentFile} key=${file.sha256} file=${withAddress(file)} onOpen=${openPanel} />`)}
       <div class="buttons">
         ${work && html`<button type="button" class="button" onClick=${() => openPanel(work)}>${icon("panel")}${document?.label}</button>`}
         ${loose.map((each) => html`<${ReplyButton} key=${each.data + each.label} button=${each} controls=${CONTROLS} />`)}
       </div>
+      <${Blocks} blocks=${details.slice(end)} controls=${CONTROLS} />
     </div>
     ${subject && !work && html`<${Reader} subject=${subject} />`}`;
 }

@@ -11,6 +11,8 @@ import { Store } from "../store.js";
 
 const VISITS_MAX = 12;
 const RETRY_SECONDS = 5;
+/** An update waits ten times as long as the last read took, so that a rush of hand-ins causes few. */
+const PAUSE = { factor: 10, msMax: 10_000 };
 
 /**
  * The latest places by address, so that Back shows a list at once and where it was left.
@@ -37,7 +39,8 @@ export class Visit extends Store {
   #current = new Set();
   #isFollowing = false;
   #isReading = false;
-  #retry = 0;
+  #timer = 0;
+  #pauseEndsMs = 0;
 
   /** @param {string} address */
   constructor(address) {
@@ -50,7 +53,8 @@ export class Visit extends Store {
     const topic = this.place.name === "materials" ? "materials" : "work";
     const renew = () => this.#renew();
     const unsubscribe = overview.subscribe((before) => {
-      if (overview.state.screen?.revisions[topic] !== before.screen?.revisions[topic]) renew();
+      if (overview.state.screen?.revisions[topic] !== before.screen?.revisions[topic])
+        this.#renewIn(this.#pauseEndsMs - performance.now());
       else if (!overview.state.screen) void this.#read();
     });
     document.addEventListener("visibilitychange", renew);
@@ -66,6 +70,7 @@ export class Visit extends Store {
   /** @param {{words?: string, section?: string}} filter */
   search({ words = this.state.words, section = this.state.section }) {
     if (words === this.state.words && section === this.state.section) return;
+    this.scrollTop = 0;
     this.set({ words, section, isSearching: true });
     this.#renew();
   }
@@ -78,6 +83,12 @@ export class Visit extends Store {
     if (isNear) this.#near.add(part);
     else this.#near.delete(part);
     void this.#read();
+  }
+
+  /** @param {number} ms */
+  #renewIn(ms) {
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => this.#renew(), ms);
   }
 
   #renew() {
@@ -99,6 +110,7 @@ export class Visit extends Store {
     if (part === undefined || isEarly || this.#isReading || !this.#isFollowing || document.hidden) return;
     const { words, section } = this.state;
     const current = this.#current;
+    const began = performance.now();
     this.#isReading = true;
     try {
       const view = await query(this.place.name, { item: this.place.item, words, section, part });
@@ -107,6 +119,8 @@ export class Visit extends Store {
       if (!(error instanceof RequestError)) throw error;
       this.#fail(error);
     } finally {
+      const now = performance.now();
+      this.#pauseEndsMs = now + Math.min(PAUSE.factor * (now - began), PAUSE.msMax);
       current.add(part);
       this.#isReading = false;
     }
@@ -130,7 +144,6 @@ export class Visit extends Store {
   #fail({ isOutage, retryAfter, message }) {
     if (!isOutage && !retryAfter) return this.set({ failure: message, parts: [], words: "", section: "" });
     this.set({ failure: message });
-    clearTimeout(this.#retry);
-    this.#retry = setTimeout(() => this.#renew(), RETRY_SECONDS * 1000 * (1 + Math.random()));
+    this.#renewIn(RETRY_SECONDS * 1000 * (1 + Math.random()));
   }
 }

@@ -31,6 +31,7 @@ export function PartView({ part, onPress }) {
   /** @param {number} page */
   function onPage(page) {
     setPlace({ ...place, page, quotes: [] });
+    body.current?.closest("#place .panel")?.scrollIntoView();
   }
 
   /**
