@@ -135,7 +135,7 @@ async def _place_after(conversation: ChatConversation, command: Command, before:
             given = await conversation.arguments(command, before[: key.start() if key else None].strip())
     except (BadLine, TimeoutError):
         return _Place()
-    typed = [arg for arg in command.args_for_people if not (arg.secret or arg.files)]
+    typed = [arg for arg in command.args if not (arg.secret or arg.files)]
     free = [arg for arg in typed if arg.name not in given.words]
     last = command.arg([*given.words][-1]) if given.words else None
     if key:
@@ -154,7 +154,7 @@ async def _place_after(conversation: ChatConversation, command: Command, before:
         for later in (each for each in free if each is not arg and not each.named):
             if (more := await _place_of(conversation, command, later, given.words)).takes_names:
                 place = replace(more, choices=[*place.choices, *more.choices])
-    return replace(place, options=free)
+    return replace(place, options=[arg for arg in command.args_for_people if arg in free])
 
 
 def _person_follows(arg: Arg, value: str) -> bool:
