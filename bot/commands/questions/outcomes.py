@@ -44,6 +44,7 @@ _RATINGS = {Rating.HELPFUL: N_("Helpful"), Rating.WRONG: N_("Wrong")}
 async def _open_items(chat: Chat, values: object) -> list[Choice]:
     """For staff, the regrade requests come first."""
     regrades, questions = await open_regrades(chat), as_choices(await read_latest(chat))
+    questions = questions[: max(0, CHOICES_MAX - len(regrades))]
     return (regrades + questions if chat.role is Role.INSTRUCTOR else questions + regrades)[:CHOICES_MAX]
 
 

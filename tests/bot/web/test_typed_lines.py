@@ -222,3 +222,25 @@ async def test_an_essay_waits_for_no_button(room: Room, grace: Page, seen: str, 
     writer = Writer(ada)
     await ada.say(other_tab)
     assert "I have your answer to question 1" in text_of(await writer.send("Any two majorities overlap."))
+
+
+@pytest.mark.parametrize(
+    ("command", "name", "days"),
+    [
+        ("/gradenext A1", "Grade for Ada's Essay", 0),
+        ("/grade S1", "Grade for Ada's Essay", 0),
+        ("/announce", "Announcement", 0.01),
+    ],
+)
+async def test_a_line_from_a_tab_that_has_left_the_recipient_is_a_new_message(
+    room: Room, grace: Page, command: str, name: str, days: float
+) -> None:
+    await grace.say(command)
+    recipient, moment = grace.chat["recipient"], grace.chat["moment"]
+    assert recipient["name"] == name
+    await room.pass_days(days)
+    reply = await grace.say(
+        "7 Well done.", view={"began": moment, "sent": moment, "left": recipient["showing"]}
+    )
+    assert "expired" not in text_of(reply)
+    assert await points(room.classroom.client) == {}
