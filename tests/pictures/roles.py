@@ -113,7 +113,7 @@ async def _teaching(tab: Tab) -> Pictures:
 
 
 async def _marked_work(tab: Tab) -> Pictures:
-    await tab.say('/grades "Choosing a timeout"', "Graded by")
+    await tab.visit('/grades "Choosing a timeout"', "Graded by")
     await tab.button("Open the work with comments").click()
     await expect(tab.panel.locator(".leaf").first).to_be_visible()
     yield "marked-work.png", await _settled(tab)
