@@ -16,12 +16,13 @@ from functools import partial
 from cachetools import TTLCache
 
 from bot.core import parser
-from bot.core.command import SHARED_READS, Arg, BadValue, Choice, Command, Registry
-from bot.core.context import using
+from bot.core.command import Arg, BadValue, Choice, Command
+from bot.core.context import SHARED_READS, using
 from bot.core.conversation import ChatConversation
 from bot.core.errors import LmsError
 from bot.core.parser import BadLine, Call
 from bot.core.references import plain_titles
+from bot.core.registry import Registry
 from protos.shared.name_search import Fit, fit
 
 log = logging.getLogger(__name__)
@@ -134,7 +135,7 @@ async def _place_after(conversation: ChatConversation, command: Command, before:
             given = await conversation.arguments(command, before[: key.start() if key else None].strip())
     except (BadLine, TimeoutError):
         return _Place()
-    typed = [arg for arg in command.args_for_people if not (arg.secret or arg.files)]
+    typed = [arg for arg in command.args if not (arg.secret or arg.files)]
     free = [arg for arg in typed if arg.name not in given.words]
     last = command.arg([*given.words][-1]) if given.words else None
     if key:
@@ -153,7 +154,7 @@ async def _place_after(conversation: ChatConversation, command: Command, before:
         for later in (each for each in free if each is not arg and not each.named):
             if (more := await _place_of(conversation, command, later, given.words)).takes_names:
                 place = replace(more, choices=[*place.choices, *more.choices])
-    return replace(place, options=free)
+    return replace(place, options=[arg for arg in command.args_for_people if arg in free])
 
 
 def _person_follows(arg: Arg, value: str) -> bool:

@@ -39,7 +39,7 @@ async def role_pictures(folder: Path) -> Pictures:
             ("amara", PHONE, partial(_studying, for_readme)),
             ("okonkwo", PHONE, partial(_overview, for_readme)),
             ("okonkwo", {"viewport": {"width": 1240, "height": 860}}, _desk),
-            ("okonkwo", {"viewport": {"width": 820, "height": 520}}, _gradebook),
+            ("okonkwo", {"viewport": {"width": 820, "height": 800}}, _gradebook),
             ("okonkwo", COLUMN, _teaching),
             ("dmitri", PHONE, _marked_work),
         ]:
@@ -113,7 +113,7 @@ async def _teaching(tab: Tab) -> Pictures:
 
 
 async def _marked_work(tab: Tab) -> Pictures:
-    await tab.say('/grades "Choosing a timeout"', "Graded by")
+    await tab.visit('/grades "Choosing a timeout"', "Graded by")
     await tab.button("Open the work with comments").click()
     await expect(tab.panel.locator(".leaf").first).to_be_visible()
     yield "marked-work.png", await _settled(tab)

@@ -37,7 +37,8 @@ from bot.content.tables.gradebook import (
 from bot.content.tables.moodle import moodle_advice, tables_without_gaps, whole_table
 from bot.core import phrases
 from bot.core.blocks import SEPARATOR, Badge, Listing, Row, facts, only_in_panel
-from bot.core.command import MAY_ASSIGN, SECTIONS, STAFF, Arg, BadValue
+from bot.core.command import MAY_ASSIGN, STAFF, Arg, BadValue
+from bot.core.context import SECTIONS
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import GRADEBOOK, Button, Document, OutgoingFile, Reply
 from bot.core.richtext import Content, lines, plain
@@ -177,20 +178,20 @@ async def _in_the_chat(chat: Chat, page: int | None, words: str) -> Reply:
         *not_counted(weights),
         buttons=export_buttons(chat),
         pager=shown.pager,
-        files=() if chat.incoming.draws_blocks else await _picture(headline, book, shown.items),
         document=document,
     )
+    reply = replace(reply, chart=partial(_picture, headline, book, shown.items))
     return await with_open_work(chat, reply.at("gradebook", words=words))
 
 
 def export_buttons(chat: Chat) -> list[Button]:
-    total = [menu_button("weights"), menu_button("letters")]
+    total = [menu_button("weights").in_page, menu_button("letters").in_page]
     return [
         button(_("Excel workbook"), "gradebook", XLSX),
         button(_("CSV file for Canvas"), "gradebook", CANVAS),
         button(_("CSV file for Moodle"), "gradebook", MOODLE),
         button(_("CSV file, one row per grade"), "gradebook", LONG),
-        *(total if chat.incoming.draws_blocks and chat.roles & MAY_ASSIGN else []),
+        *(total if chat.roles & MAY_ASSIGN else []),
     ]
 
 

@@ -14,11 +14,11 @@ from bot.commands.routing import labels, notifications
 from bot.commands.topics import TOPICS
 from bot.core import parser, phrases
 from bot.core.chat_state import ChatState, Session
-from bot.core.command import Registry
 from bot.core.completion import Completer
 from bot.core.conversation import ChatConversation
 from bot.core.i18n import LANGUAGES, using_language
 from bot.core.messages import PERMISSIONS, Incoming, Reply, Role
+from bot.core.registry import Registry
 from bot.tools import generate
 from protos import lms_pb2
 from protos.shared.topics import TOPIC_OF_EVENT
@@ -104,6 +104,7 @@ async def test_help_menus_and_completion_offer_the_same(
         assert [(each.text, each.meaning) for each in suggested] == expected
         to_explain = await Completer(registry, lambda: 0.0).suggestions(conversation, "/help ")
         assert [(f"/{each.text}", each.meaning) for each in to_explain if "=" not in each.text] == expected
+        assert [each.text for each in to_explain if "=" in each.text] == ["command="]  # not topic=
 
 
 def _listed(reply: Reply) -> list[tuple[str, str]]:
