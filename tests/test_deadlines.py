@@ -18,7 +18,7 @@ _DEADLINE = re.compile(r"(?<![a-z])(due|cutoff|closes)(_ms)?\b")
 _TIME = re.compile(r"\bnow\b|now_ms|time_ms|submitted_|answered_ms|\bsent(_ms|_at)?\b|received_ms|arrived_")
 _ROUNDED = re.compile(r"\b(first|last)_ms\(")
 EXACT = {
-    "lms_cluster/classroom/standing/before_rules_10.py": "applies old entries",
+    "lms_cluster/classroom/old_logs/scores_before_rules_10.py": "applies old entries",
     "lms_cluster/classroom/course/reminders.py": "nobody is reminded in the last minute",
     "bot/commands/assignments/new_assignment.py": "a new date must be in the future",
     "bot/commands/questions/more_time.py": "a new date must be in the future",

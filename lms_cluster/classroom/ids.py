@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from lms_cluster.errors import LmsError, lms_error
 from protos.shared import fixed_unicode
 from storage.state.connection import Row
+from storage.state.sets import rows_by_key
 
 _DIGITS_MAX = 15
 """More than any id has, and small enough for SQLite."""
@@ -35,7 +36,8 @@ class IdKind:
 
     def existing(self, model: type[Row], id_: str) -> Row:
         """The row with the number in this id. Raises LmsError NO_SUCH_ITEM."""
-        if (row := model.get_or_none(model._meta.primary_key == self.number(id_))) is None:
+        number = self.number(id_)
+        if number is None or (row := rows_by_key(model, [number]).get(number)) is None:
             raise self.unknown(id_)
         return row
 

@@ -18,20 +18,20 @@ from lms_cluster.classroom.effects.registry import find_effects
 from lms_cluster.classroom.effects.work import AFTER_CUTOFF
 from lms_cluster.classroom.grading.draft_guard import require_no_draft
 from lms_cluster.classroom.names import names_by_rules
+from lms_cluster.classroom.old_logs.conversion import convert_state
+from lms_cluster.classroom.old_logs.handlers import handler_for
+from lms_cluster.classroom.old_logs.scores_before_rules_10 import run_by_earlier_rules
 from lms_cluster.classroom.operations import COMMANDS, AuditPolicy, CommandType
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.questions.faq_copies import remove_copies_of_earlier_rules
-from lms_cluster.classroom.quizzes.open_questions import mark_unnoted_quizzes
 from lms_cluster.classroom.rules_versions import (
     EXERCISES_VERSION,
     FIXED_UNICODE_VERSION,
     LARGE_FILES_VERSION,
-    QUIZ_DRAFTS_VERSION,
     SHORT_REFUSALS_VERSION,
     STANDING_VERSION,
     WHOLE_MINUTES_VERSION,
 )
-from lms_cluster.classroom.standing.before_rules_10 import run_by_earlier_rules
 from lms_cluster.classroom.standing.earlier_work import exact_until_ms
 from lms_cluster.classroom.standing.kept_grades import review_grades, reviewed_rules
 from lms_cluster.classroom.standing.recalculation import ScoreChange, recalculate_grades
@@ -201,14 +201,13 @@ def _run_by_current_rules(
     reviewed = reviewed_rules()
     if reviewed != context.version:
         review_grades(context)
-    if (reviewed or 0) < QUIZ_DRAFTS_VERSION <= context.version:
-        mark_unnoted_quizzes(context.now_ms)
+        convert_state(reviewed or 0, context)
     if reviewed is None:
         remove_copies_of_earlier_rules(context)
     is_by_staff = context.signed_in is not None and context.signed_in.is_staff
     disclosures = quiz_disclosures(context.now_ms) if is_by_staff else {}
     with recording() as touched:
-        accepted = declared.handler(data, context)
+        accepted = handler_for(declared, context.version)(data, context)
     if touched.to_test:
         queue_new_work(touched.to_test, accepted, context)
     if touched.overruled and context.version >= EXERCISES_VERSION:

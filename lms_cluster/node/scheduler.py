@@ -19,6 +19,7 @@ from lms_cluster.classroom.gradebook.total_corrections import totals_need_review
 from lms_cluster.classroom.invitations.approvals import expired_requests
 from lms_cluster.classroom.operations import COMMANDS
 from lms_cluster.classroom.quizzes.closing import quizzes_to_close
+from lms_cluster.classroom.quizzes.outages import needs_mark
 from lms_cluster.errors import LmsError, translatable
 from lms_cluster.node.replication import Proposer, Reader
 from protos.command_pb2 import (
@@ -26,6 +27,7 @@ from protos.command_pb2 import (
     CloseQuiz,
     Command,
     ExpireJoinRequests,
+    MarkUptime,
     PublishScheduled,
     RemindOfDue,
     ReviewTotals,
@@ -98,4 +100,5 @@ def scheduled_commands(now_ms: int) -> list[Command]:
         for id_ in due_for_publication(now_ms)
     ]
     expiries = [Command(expire_join_requests=ExpireJoinRequests())] if expired_requests(now_ms) else []
-    return publications + openings + reminders + closings + reviews + expiries
+    marks = [Command(mark_uptime=MarkUptime())] if needs_mark() else []
+    return marks + publications + openings + reminders + closings + reviews + expiries

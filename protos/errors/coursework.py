@@ -68,6 +68,16 @@ ERRORS = {
         "Check them, and hand in again.",
     ),
     "NOTHING_ANSWERED": (Code.FAILED_PRECONDITION, "Answer at least one question before you hand in."),
+    "NOT_STARTED": (Code.FAILED_PRECONDITION, "{assignment} has a time limit. Start it before you answer."),
+    "TIME_UP": (
+        Code.FAILED_PRECONDITION,
+        "Your time for {assignment} is up. The answers that you saved count.",
+    ),
+    "NOBODY_WRITING": (
+        Code.FAILED_PRECONDITION,
+        "There is no open attempt at {assignment} to add time to. If it is finished, allow another attempt.",
+    ),
+    "NO_TIME_LOST": (Code.FAILED_PRECONDITION, "No open attempt at {assignment} has lost time to give back."),
     "ATTEMPT_FINISHED": (
         Code.FAILED_PRECONDITION,
         "This question belongs to an attempt at {assignment} that is finished.",

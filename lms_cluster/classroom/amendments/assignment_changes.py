@@ -189,6 +189,9 @@ def _with_quiz(
         answers = QuizAnswer.select().where(QuizAnswer.assignment == assignment.number)
         if version < FAIR_POINTS_VERSION and answers.exists():
             check_questions_in_use(before.quiz, data.quiz, fields)
+        if before.quiz.HasField("settings") and not data.quiz.HasField("settings"):
+            data = lms.NewAssignment.FromString(data.SerializeToString())
+            data.quiz.settings.CopyFrom(before.quiz.settings)
     elif before.HasField("quiz"):
         data = lms.NewAssignment.FromString(data.SerializeToString())
         data.quiz.CopyFrom(before.quiz)

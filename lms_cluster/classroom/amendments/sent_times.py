@@ -11,7 +11,10 @@ from lms_cluster.classroom.deadlines.due_dates import due_dates
 from lms_cluster.classroom.grading.grades import existing_submission
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import INSTRUCTOR
+from lms_cluster.classroom.quiz_content.quiz_questions import quizzes_of
+from lms_cluster.classroom.quizzes.closing import end_before_acceptance
 from lms_cluster.classroom.quizzes.quiz_grades import grade_accepted
+from lms_cluster.classroom.rules_versions import ATTEMPTS_VERSION
 from lms_cluster.classroom.standing.late_days import load_late_days
 from lms_cluster.classroom.submissions.submissions import (
     attempt_count,
@@ -24,6 +27,7 @@ from lms_cluster.classroom.submissions.submissions import (
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from storage.state.events import Audience
+from storage.state.models.attempts import Attempt, LateAnswer
 from storage.state.models.quizzes import QuizAnswer
 from storage.state.models.submissions import Submission
 from storage.state.sets import among
@@ -84,7 +88,7 @@ def _response(own: tuple[int, ...], context: ApplyContext) -> lms.PostResponse:
 
 def _require_acceptable_answers(held: Submission, context: ApplyContext, *, declines: bool) -> None:
     """Checks held work if it is an attempt at a quiz. Raises LmsError HELD_WORK_REPLACED, QUIZ_STILL_OPEN."""
-    if not QuizAnswer.select().where(QuizAnswer.submission == held.number).exists():
+    if not quizzes_of([held.assignment_id]):
         return
     id_, quiz = ids.SUBMISSION.id(held.number), held.assignment
     if not held.sent_ms:
@@ -98,6 +102,12 @@ def _require_acceptable_answers(held: Submission, context: ApplyContext, *, decl
     has_begun = answers.where(without_index(QuizAnswer.submission).is_null()).exists()
     if used and (has_begun or used < dates.attempts_max) and not dates.is_closed(context.now_ms):
         raise lms_error("QUIZ_STILL_OPEN", submission=id_)
+    if context.version >= ATTEMPTS_VERSION:
+        end_before_acceptance(held, context)
+        if not Submission.get_by_id(
+            held.number
+        ).sent_ms:  # it lacks newer answers, and the close lists it again
+            raise lms_error("QUIZ_STILL_OPEN", submission=id_)
 
 
 def _accept(team: Sequence[Submission]) -> list[Submission]:
@@ -107,6 +117,8 @@ def _accept(team: Sequence[Submission]) -> list[Submission]:
         row.arrived_ms, row.is_declined = row.submitted_ms, False
         if row.is_held:
             accepted.append(attempt_from_held(row, next(iter(accepted), None)))
+            for table in (LateAnswer, Attempt):
+                table.update(submission=accepted[-1].number).where(table.submission == row.number).execute()
         else:
             row.submitted_ms = row.sent_ms
             row.late = due_dates(row.assignment, row.student_id).is_late(row.sent_ms)

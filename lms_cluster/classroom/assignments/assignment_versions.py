@@ -47,6 +47,7 @@ def columns_of(data: lms.NewAssignment) -> dict[str, Any]:
         "due_ms": instant_ms(data.due),
         "opens_ms": instant_ms(data.opens) if data.HasField("opens") else None,
         "cutoff_ms": instant_ms(data.cutoff) if data.HasField("cutoff") else None,
+        "limit_minutes": data.quiz.settings.limit_minutes,
         "late_percent": data.late.percent,
         "late_interval_ms": data.late.interval_seconds * 1000,
         "late_minimum_percent": data.late.minimum_percent,

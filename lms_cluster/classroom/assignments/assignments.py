@@ -25,6 +25,7 @@ from lms_cluster.classroom.deadlines.access import describe_access
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions
 from lms_cluster.classroom.deadlines.opening import has_opened
 from lms_cluster.classroom.deadlines.section_dues import due_messages, section_dues
+from lms_cluster.classroom.deadlines.time_limits import IS_TIMED_AND_OPEN
 from lms_cluster.classroom.deadlines.time_requests import grant_fulfilled_request
 from lms_cluster.classroom.files import EARLIER_FILES_MAX, all_attached, files_of
 from lms_cluster.classroom.names import shown_name, shown_names
@@ -50,6 +51,7 @@ from protos.limits import (
     LATE_INTERVAL_SECONDS_MAX,
     LATE_INTERVAL_SECONDS_MIN,
     POINTS_MAX,
+    QUIZ_MINUTES_MAX,
     RUBRIC_LINES_MAX,
     TEXT_CHARACTERS_MAX,
     TITLE_CHARACTERS_MAX,
@@ -57,6 +59,7 @@ from protos.limits import (
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.events import Audience
 from storage.state.models.assignments import Assignment, AssignmentFile, Extension, ExtraAttempt, RubricLine
+from storage.state.models.attempts import Attempt
 from storage.state.models.autograding import Autograder
 from storage.state.models.people import User
 from storage.state.models.quizzes import QuizAnswer
@@ -76,6 +79,7 @@ NEW_CONTENT_FIELDS = {
     "QuizQuestion.essay": 11,
     "QuizQuestion.items": 11,
     "QuizQuestion.opinion": 11,
+    "NewQuiz.settings": 13,
     "NewAssignment.hundredths": 9,
     "NewAssignment.on_paper": 9,
     "NewAssignment.best_attempt": 9,
@@ -237,6 +241,7 @@ def check_rules(data: lms.NewAssignment, due_ms: int | None, fields: Fields, con
     _check_rubric(data, fields, context.version)
     if data.HasField("quiz"):
         check_quiz(data, fields, context.version)
+        fields.between("quiz.settings.limit_minutes", data.quiz.settings.limit_minutes, 0, QUIZ_MINUTES_MAX)
 
 
 def put_parts(assignment: Assignment, rubric: Iterable[lms.RubricLine], files: Iterable[lms.File]) -> None:
@@ -335,6 +340,7 @@ def _files_of_item(item: lms.Item, search: Search) -> ItemFiles:
         lms.EVENT_KIND_ATTEMPT_ALLOWED,
         lms.EVENT_KIND_TEAM_SIZE_CHANGED,
         lms.EVENT_KIND_ZERO_ENDED,
+        lms.EVENT_KIND_TIME_LOST,
     ],
 )
 def find_assignments(search: Search) -> list[lms.Item]:
@@ -406,8 +412,9 @@ def _mark_begun_quizzes(items: Sequence[lms.Item], student: str) -> None:
         if item.assignment.questions and item.assignment.access == lms.ACCESS_OPEN
     }
     if open_quizzes:
-        for (number,) in _unfinished_quizzes.tuples(list(open_quizzes), student):
-            open_quizzes[number].begun = True
+        for begun in (_unfinished_quizzes, _started_quizzes):
+            for (number,) in begun.tuples(list(open_quizzes), student):
+                open_quizzes[number].begun = True
 
 
 def _matching(search: Search) -> ModelSelect[Assignment]:
@@ -476,6 +483,11 @@ _unfinished_quizzes = CompiledSelect(
     .where(without_index(QuizAnswer.submission).is_null())
     .distinct()
 )
+_started_quizzes = CompiledSelect(
+    Attempt.select(Attempt.assignment).where(
+        Attempt.assignment.in_(LIST_PARAMETER), Attempt.student == PARAMETER, IS_TIMED_AND_OPEN
+    )
+)
 _handed_in = (
     Submission.select()
     .where((Submission.attempt > 0) & Submission.assignment.in_(LIST_PARAMETER))
@@ -513,6 +525,7 @@ def assignment_item(
         changes=changes,
         withdrawn=row.withdrawn_ms is not None,
         questions=questions,
+        limit_minutes=row.limit_minutes,
         team_max=row.team_max,
         past_term=row.past_term,
     )

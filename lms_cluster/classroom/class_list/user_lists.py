@@ -28,6 +28,7 @@ from lms_cluster.classroom.people.mailboxes import is_address_doubtful, with_dou
 from lms_cluster.classroom.people.name_lists import window_by_name
 from lms_cluster.classroom.people.sign_in_links import has_unused_link
 from lms_cluster.classroom.permissions import ADMINISTRATOR, EVERYONE, STAFF, role_name, roles_of
+from lms_cluster.classroom.quizzes.attempt_rows import timed_attempts
 from lms_cluster.classroom.quizzes.open_questions import anybody_may_have_begun
 from lms_cluster.classroom.standing.missing_work import is_settled
 from lms_cluster.classroom.times import timestamp
@@ -146,6 +147,7 @@ def _describe_missing_work(items: Sequence[lms.Item], assignment: Assignment, no
     writing = OpenQuestion.select(OpenQuestion.student).where(OpenQuestion.assignment == assignment.number)
     unmatched = Query.select(Query.asker).where(Query.is_answer_to(ids.ASSIGNMENT.id(assignment.number)))
     begun = {*values(unfinished), *values(writing), *values(unmatched)}
+    begun.update(row.student_id for row, _ in timed_attempts(assignment))
     is_unknown = anybody_may_have_begun(assignment, now_ms)
     for item in items:
         item.user.has_begun = is_unknown or item.id in begun

@@ -78,7 +78,12 @@ def _own_dates(now_ms: int) -> list[tuple[int, str, int]]:
     wanted = Assignment.number.in_(known) | Assignment.number.in_([number for number, _, _ in extended])
     assignments = {row.number: row for row in Assignment.select().where(wanted & is_announced)}
     extensions = Extensions(assignments)
-    dates = {(number, student): due_ms for number, student, due_ms in extended}
+    dates = {}
+    for number, student, extended_ms in extended:
+        # Extra time moves an extension too.
+        due_ms = extensions.due_ms(assignments[number], student) if number in assignments else extended_ms
+        if due_ms <= now_ms + REMIND_AHEAD_MS:
+            dates[number, student] = due_ms
     students = set(values(class_list())) if assignments else set()
     for number, student in extensions.with_section_date():
         own = extensions.dates(assignments[number], student)

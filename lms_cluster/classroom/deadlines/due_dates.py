@@ -1,18 +1,20 @@
 """The due date of each student, and what lateness costs.
 
 A student has the latest of three dates: the assignment's, their section's, and their newest extension.
+With a time limit, extra time and added minutes move it further.
 Whether work is late depends on the current due date, so an extension can excuse work that was late.
 """
 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable
-from functools import cache
+from functools import cache, cached_property
 from typing import Any, NamedTuple
 
 from peewee import IntegerField
 
 from lms_cluster.classroom.deadlines.section_dues import cutoff_with, dues_by_student
+from lms_cluster.classroom.deadlines.time_limits import TimeLimits
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.times import DAY_MS, days_between_ms
 from protos import lms_pb2 as lms
@@ -87,6 +89,11 @@ class Extensions:
         self._due_ms = extended_dates(numbers, student)
         self._attempts_max = _newest_of(ExtraAttempt, ExtraAttempt.attempts_max, numbers, student)
         self._section_dues = dues_by_student(numbers, student)
+        self._whose = numbers, student
+
+    @cached_property
+    def limits(self) -> TimeLimits:
+        return TimeLimits(*self._whose)
 
     @classmethod
     def of(cls, assignments: Iterable[int], students: Collection[str] | None) -> Extensions:
@@ -97,9 +104,10 @@ class Extensions:
         """Returns `dates(...).due_ms`, but is faster, for loops over a class."""
         key = assignment.number, student
         of_section = self._section_dues.get(key)
-        return max(
+        due_ms = max(
             assignment.due_ms, self._due_ms.get(key, 0), 0 if of_section is None else of_section.due_ms
         )
+        return self.limits.due_ms(assignment, student, due_ms) if assignment.limit_minutes else due_ms
 
     def dates(self, assignment: Assignment, student: str) -> DueDates:
         key = assignment.number, student
@@ -109,6 +117,9 @@ class Extensions:
             cutoff_ms = cutoff_with(assignment, of_section)
         if self._due_ms.get(key, 0) > due_ms:
             due_ms, section = self._due_ms[key], ""
+        if assignment.limit_minutes:
+            cutoff_ms = self.limits.cutoff_ms(assignment, student, max(cutoff_ms or 0, due_ms))
+            due_ms = self.limits.due_ms(assignment, student, due_ms)
         attempts_max = assignment.attempts_max
         return DueDates(
             due_ms,
@@ -125,6 +136,8 @@ class Extensions:
     def of_class(self, assignment: Assignment) -> list[DueDates]:
         """Returns the assignment's own dates, and those of each member of the class who has a later one."""
         later = {name for number, name in (*self._due_ms, *self._section_dues) if number == assignment.number}
+        if assignment.limit_minutes:
+            later |= self.limits.students()
         members = values(class_list(assignment.past_term).where(among(User.username, later))) if later else []
         return [self.dates(assignment, name) for name in ("", *members)]
 

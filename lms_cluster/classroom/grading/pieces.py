@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.context import ApplyContext
-from lms_cluster.classroom.grading import pieces_before_rules_12 as earlier_rules
 from lms_cluster.classroom.grading.division import ungraded_pieces
 from lms_cluster.classroom.grading.grades import existing_submission, grade_changed, require_newest_attempt
 from lms_cluster.classroom.grading.open_piece import OpenPiece, equal_grades
@@ -17,7 +16,6 @@ from lms_cluster.classroom.grading.piece_saving import save_piece
 from lms_cluster.classroom.grading.regrades import open_request
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.permissions import STAFF
-from lms_cluster.classroom.rules_versions import MARKS_VERSION
 from lms_cluster.classroom.submissions.claims import piece_of
 from lms_cluster.errors import invalid_field
 from protos import lms_pb2 as lms
@@ -50,26 +48,21 @@ def claim(data: lms.NewClaim, context: ApplyContext) -> lms.PostResponse:
         if change or data.reopen:
             raise invalid_field(change or "reopen", "ONLY_WITH_SUBMISSION")
         queue = Queue(existing_assignment(data.assignment_id), context, data.part)
-        return context.accepted(piece=_ungraded(queue, queue.take_next(others=data.others), context))
+        return context.accepted(piece=_ungraded(queue, queue.take_next(others=data.others)))
     if data.assignment_id:
         raise invalid_field("assignment_id", "NOT_WITH_SUBMISSION_ID")
     submission = existing_submission(data.submission_id)
     queue = Queue(submission.assignment, context, data.part)
-    if context.version < MARKS_VERSION:
-        following = earlier_rules.change(data, queue.take(submission), queue, context)
-        return context.accepted(piece=_ungraded(queue, following, context))
     piece = _open(submission, queue, reopen=data.reopen)
     if data.skip or data.stop:
         following = queue.leave(piece_of(submission), skip=data.skip)
-        return context.accepted(piece=_ungraded(queue, following, context))
+        return context.accepted(piece=_ungraded(queue, following))
     if change:
         change_piece(data, piece, context)
     return context.accepted(piece=describe(queue, piece))
 
 
-def _ungraded(queue: Queue, number: int | None, context: ApplyContext) -> lms.Piece:
-    if context.version < MARKS_VERSION:
-        return earlier_rules.describe(queue, number)
+def _ungraded(queue: Queue, number: int | None) -> lms.Piece:
     piece = None if number is None else OpenPiece(queue.assignment, queue.ungraded[number], {}, queue.part)
     return describe(queue, piece)
 
@@ -105,8 +98,6 @@ def grade_piece(data: lms.NewPieceGrade, context: ApplyContext) -> lms.PostRespo
     """Replaces a grade only with `version`. Otherwise members of a team who have one keep it."""
     submission = existing_submission(data.submission_id)
     queue, number = Queue(submission.assignment, context, data.part), piece_of(submission)
-    if context.version < MARKS_VERSION:
-        return earlier_rules.save(data, queue.take(submission), queue, context)
     piece = _open(submission, queue, reopen=bool(data.version))
     # The graders of other parts write versions too, and saving a part leaves theirs alone.
     if not piece.part and data.version != (piece.grade.version if piece.grade else 0):
@@ -120,5 +111,5 @@ def grade_piece(data: lms.NewPieceGrade, context: ApplyContext) -> lms.PostRespo
     else:
         following = queue.take_next(others=not queue.is_own(number))
     context.object, context.detail = piece.id, ", ".join(details)
-    shown = _ungraded(queue, following, context)
+    shown = _ungraded(queue, following)
     return context.accepted(items[0] if items else None, released, items=items, piece=shown)

@@ -9,6 +9,7 @@ from typing import Any
 from peewee import JOIN, SQL, Case, Expression, ModelSelect, fn
 
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.assignments.shown_questions import text_for_staff
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.deadlines.time_requests import (
     WAITING,
@@ -40,7 +41,6 @@ from lms_cluster.classroom.questions.visibility import (
     show_to_staff,
     staff_audience,
 )
-from lms_cluster.classroom.quizzes.unmatched_answers import text_for_staff
 from lms_cluster.classroom.rules_versions import (
     CONVERSATIONS_VERSION,
     PRIVATE_QUESTIONS_VERSION,

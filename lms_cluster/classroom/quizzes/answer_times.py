@@ -11,6 +11,7 @@ from peewee import fn
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions
 from lms_cluster.classroom.deadlines.opening import opening_clock_ms
+from lms_cluster.classroom.deadlines.time_limits import has_open_timed_attempt
 from lms_cluster.classroom.rules_versions import QUIZ_DRAFTS_VERSION
 from lms_cluster.classroom.submissions.counted_time import last_disclosure_ms, time_of_work
 from lms_cluster.classroom.times import instant_ms
@@ -76,18 +77,20 @@ def times_of_answer(
 
 
 def has_closed(assignment: Assignment, dates: Sequence[DueDates], now_ms: int) -> bool:
-    """Whether no answer can count any more, not even one that is on its way."""
+    """Whether no answer can count any more, not even one that is on its way. After an outage, staff can
+    still give an open attempt more time."""
     time_ms = opening_clock_ms(assignment, now_ms)
-    return all(each.is_closed(time_ms - ANSWER_DELAY_MAX_MS) for each in dates)
+    is_over = all(each.is_closed(time_ms - ANSWER_DELAY_MAX_MS) for each in dates)
+    return is_over and not has_open_timed_attempt(assignment)
 
 
-def with_disclosure(assignment: Assignment, times: Times, context: ApplyContext) -> Times:
+def with_disclosure(assignment: Assignment, student: str, times: Times, arrival_ms: int) -> Times:
     """Adds when the author of held work got the right answers, or else something that can contain them."""
     dates = Extensions([assignment.number]).of_class(assignment)
-    if has_closed(assignment, dates, context.now_ms):
+    if has_closed(assignment, dates, arrival_ms):
         cutoff_ms = max(each.cutoff_ms or 0 for each in dates)
         return times._replace(disclosed_ms=last_ms(cutoff_ms) + ANSWER_DELAY_MAX_MS)
-    disclosed_ms = last_disclosure_ms(assignment, context.author.username, is_quiz=True)
+    disclosed_ms = last_disclosure_ms(assignment, student, is_quiz=True)
     return times._replace(disclosed_ms=disclosed_ms if times.claimed_ms < disclosed_ms else 0)
 
 

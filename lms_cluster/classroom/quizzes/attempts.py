@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import changeable_assignment
 from lms_cluster.classroom.audit import record_action
-from lms_cluster.classroom.context import ApplyContext, without_index
+from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.access import require_open
 from lms_cluster.classroom.deadlines.due_dates import due_dates
 from lms_cluster.classroom.names import shown_name
@@ -20,24 +20,20 @@ from lms_cluster.classroom.permissions import STUDENT
 from lms_cluster.classroom.quiz_content.essays import essay_attempts
 from lms_cluster.classroom.quiz_content.quiz_questions import quiz_of
 from lms_cluster.classroom.quizzes.answer_times import Times, latest_times, times_of_answer
+from lms_cluster.classroom.quizzes.attempt_rows import current_ordinal, find_attempt, unfinished_rows
 from lms_cluster.classroom.quizzes.drafts import confirm_drafts, delete_answers, require_unanswered
+from lms_cluster.classroom.quizzes.late_answers import end_attempts
 from lms_cluster.classroom.quizzes.open_questions import forget_open_question
 from lms_cluster.classroom.quizzes.quiz_grades import Sheet, finish
 from lms_cluster.classroom.rules_versions import CHANGED_ANSWERS_VERSION
-from lms_cluster.classroom.submissions.submissions import attempt_count, submission_item
-from lms_cluster.errors import invalid_field, lms_error
+from lms_cluster.classroom.submissions.submissions import submission_item
+from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from storage.state.connection import PARAMETER, CompiledSelect, CompiledStatement
 from storage.state.models.assignments import Assignment
 from storage.state.models.quizzes import QuizAnswer
 from storage.state.models.submissions import Submission, SubmissionReceipt
 
-_begun = CompiledSelect(
-    QuizAnswer.select()
-    .where((QuizAnswer.assignment == PARAMETER) & (QuizAnswer.student == PARAMETER))
-    .where(without_index(QuizAnswer.submission).is_null())
-    .order_by(QuizAnswer.number)
-)
 _mark_handed_in = CompiledStatement(
     QuizAnswer.update(is_handed_in=PARAMETER).where(QuizAnswer.submission == PARAMETER)
 )
@@ -46,12 +42,6 @@ _receipt = CompiledSelect(
     .join(Submission)
     .where(Submission.number == PARAMETER)
 )
-
-
-def unfinished_rows(assignment: Assignment, student: str) -> tuple[list[QuizAnswer], list[QuizAnswer]]:
-    """Returns the answers of the student's unfinished attempt and its undecided messages, oldest first."""
-    rows = list(_begun.rows(assignment.number, student))
-    return [row for row in rows if not row.undecided_sha256], [row for row in rows if row.undecided_sha256]
 
 
 def new_revision(context: ApplyContext) -> int:
@@ -86,13 +76,29 @@ def hand_in_quiz(data: lms.NewQuizHandIn, context: ApplyContext) -> lms.PostResp
     """The attempt counts from its latest answer, as at the close, so the button makes nobody late."""
     assignment = changeable_assignment(data.assignment_id)
     quiz, student = quiz_of(assignment), context.author.username
-    attempt = 1 + attempt_count(assignment, student)
-    if data.attempt < attempt:
-        raise lms_error("ATTEMPT_FINISHED", assignment=ids.ASSIGNMENT.id(assignment.number))
-    (rows, undecided), dates = unfinished_rows(assignment, student), due_dates(assignment, student)
-    require_open(assignment, dates, attempt, times_of_answer(assignment, dates, rows, context).answered_ms)
-    if data.attempt != attempt:
-        raise invalid_field("attempt", "WRONG_VALUE", expected=attempt, sent=data.attempt)
+    ordinal = current_ordinal(assignment, student, data.attempt)
+    attempt, (rows, undecided) = (
+        find_attempt(assignment, student, ordinal),
+        unfinished_rows(assignment, student),
+    )
+    if not (attempt and attempt.deadline_ms):
+        dates = due_dates(assignment, student)
+        require_open(
+            assignment, dates, ordinal, times_of_answer(assignment, dates, rows, context).answered_ms
+        )
+    response = hand_in(assignment, quiz, data, (rows, undecided), context)
+    end_attempts(assignment, {student: ids.SUBMISSION.number(response.item.id)}, context)
+    return response
+
+
+def hand_in(
+    assignment: Assignment,
+    quiz: lms.NewQuiz,
+    data: lms.NewQuizHandIn,
+    unfinished: tuple[list[QuizAnswer], list[QuizAnswer]],
+    context: ApplyContext,
+) -> lms.PostResponse:
+    (rows, undecided), student = unfinished, context.author.username
     if list(data.revisions) != [_revision_of(place, rows) for place in range(len(quiz.questions))]:
         raise lms_error("ANSWERS_CHANGED")
     if not rows:
@@ -100,7 +106,7 @@ def hand_in_quiz(data: lms.NewQuizHandIn, context: ApplyContext) -> lms.PostResp
     delete_answers(undecided)
     forget_open_question(assignment, student)
     answers = confirm_drafts(quiz, rows)
-    return finish_attempt(assignment, quiz, attempt, answers, latest_times(answers), context)
+    return finish_attempt(assignment, quiz, data.attempt, answers, latest_times(answers), context)
 
 
 def finish_attempt(

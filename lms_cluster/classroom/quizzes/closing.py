@@ -12,45 +12,58 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import Extensions
+from lms_cluster.classroom.deadlines.time_limits import has_open_timed_attempt
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import CLUSTER
 from lms_cluster.classroom.quiz_content.essays import essay_attempts
 from lms_cluster.classroom.quiz_content.quiz_questions import (
     quiz_of,
 )
+from lms_cluster.classroom.quizzes.answer_times import Times
+from lms_cluster.classroom.quizzes.attempt_rows import (
+    deadline_of,
+    open_attempts,
+    timed_attempts,
+    unfinished_rows,
+)
 from lms_cluster.classroom.quizzes.drafts import add_empty_drafts, settle_drafts
+from lms_cluster.classroom.quizzes.late_answers import end_attempts
+from lms_cluster.classroom.quizzes.outages import note_uptime
 from lms_cluster.classroom.quizzes.quiz_grades import (
     IS_UNFINISHED,
     NEWEST_ATTEMPT,
     Marker,
     Sheet,
-    _join_held_answers,
     finish,
     hold,
     notify_staff,
     sheets_of,
 )
 from lms_cluster.classroom.quizzes.undecided_texts import note_undecided, take_undecided
-from lms_cluster.classroom.rules_versions import FAIR_POINTS_VERSION, QUIZ_DRAFTS_VERSION
+from lms_cluster.classroom.rules_versions import QUIZ_DRAFTS_VERSION
 from lms_cluster.classroom.standing.penalties import Penalties
 from lms_cluster.classroom.standing.stored_grades import (
     StoredGrade,
     newest_grades,
 )
 from lms_cluster.classroom.submissions.stored_work import load_attempts
+from lms_cluster.classroom.times import DAY_MS
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import CloseQuiz
+from protos.limits import ANSWER_DELAY_MAX_MS
 from protos.shared.deadlines import first_ms
 from storage.state.connection import CompiledStatement
 from storage.state.models.assignments import Assignment
+from storage.state.models.attempts import Attempt
 from storage.state.models.quizzes import QuizAnswer
 from storage.state.models.submissions import Submission
-from storage.state.sets import among, values
+from storage.state.sets import among, update_rows, values
 
+DECISION_MS = DAY_MS
+"""So long after an outage, an attempt waits for staff to give its time back."""
 _newest_held = NEWEST_ATTEMPT.order_by(Submission.attempt)
-_hold = CompiledStatement(QuizAnswer.update(submission=_newest_held).where(IS_UNFINISHED))
-_discard = CompiledStatement(QuizAnswer.delete().where(IS_UNFINISHED))
+HOLD_ANSWERS = CompiledStatement(QuizAnswer.update(submission=_newest_held).where(IS_UNFINISHED))
 
 
 def quizzes_to_close(now_ms: int) -> list[str]:
@@ -58,10 +71,24 @@ def quizzes_to_close(now_ms: int) -> list[str]:
     unfinished = QuizAnswer.select(QuizAnswer.assignment).where(QuizAnswer.submission.is_null())
     begun = Assignment.select().where(Assignment.number.in_(unfinished) & Assignment.withdrawn_ms.is_null())
     ended = list(begun.where(Assignment.cutoff_ms < first_ms(now_ms)).order_by(Assignment.number))
-    return [ids.ASSIGNMENT.id(each.number) for each in ended if _closed_for(each, now_ms)]
+    timed = timed_attempts()
+    numbers = {row.assignment_id for row, end_ms in timed if _is_over(row, end_ms, now_ms)}
+    writing = {(row.assignment_id, row.student_id) for row, _ in timed}
+    numbers |= {
+        each.number
+        for each in ended
+        for name in closed_for(each, now_ms)
+        if (each.number, name) not in writing
+    }
+    return [ids.ASSIGNMENT.id(number) for number in sorted(numbers)]
 
 
-def _closed_for(assignment: Assignment, now_ms: int) -> list[str]:
+def _is_over(attempt: Attempt, end_ms: int, now_ms: int) -> bool:
+    """A finished attempt shows its result, so time can be given back only while it is open."""
+    return end_ms < now_ms and not (attempt.lost_ms and now_ms < attempt.recovered_ms + DECISION_MS)
+
+
+def closed_for(assignment: Assignment, now_ms: int) -> list[str]:
     """Returns the students who have an unfinished attempt and can no longer answer, sorted."""
     authors = QuizAnswer.select(QuizAnswer.student).distinct().order_by(QuizAnswer.student)
     authors = authors.where(QuizAnswer.assignment == assignment.number, QuizAnswer.submission.is_null())
@@ -69,32 +96,33 @@ def _closed_for(assignment: Assignment, now_ms: int) -> list[str]:
     return [student for student in values(authors) if extensions.dates(assignment, student).is_closed(now_ms)]
 
 
-def _settle_texts(
+def settle_texts(
     assignment: Assignment, quiz: lms.NewQuiz, attempts: Expression, context: ApplyContext
 ) -> set[str]:
     """Returns the students who have sent only undecided messages."""
     if context.version < QUIZ_DRAFTS_VERSION:
         return set()
     undecided = take_undecided(assignment, attempts)
-    add_empty_drafts(assignment, quiz, attempts)
+    if not assignment.limit_minutes:  # there, running out of time before a text is ordinary
+        add_empty_drafts(assignment, quiz, attempts)
     settle_drafts(assignment, quiz, attempts, undecided, marks=True)
     return note_undecided(assignment, undecided)
 
 
-class _Fate(Enum):
+class Fate(Enum):
     COUNTS = auto()
     HELD = auto()
     DISCARDED = auto()
 
 
-def _fate_of_repeat(
+def fate_of_repeat(
     assignment: Assignment,
     sheet: Sheet,
     parts: lms.EssayAttempt,
     before: tuple[StoredGrade | None, lms.EssayAttempt | None],
     penalties: Penalties,
     context: ApplyContext,
-) -> _Fate:
+) -> Fate:
     """Unless the best attempt counts, an unfinished one replaces the one before, and must surely be better.
     `before` has the grade and the parts of that one."""
     grade, rival = before
@@ -109,39 +137,13 @@ def _fate_of_repeat(
     elif rival is not None and not assignment.best_attempt:
         to_beat = rival.automatic + rival.essays_max
     else:
-        return _Fate.COUNTS
+        return Fate.COUNTS
     if score > to_beat and not is_excused:
-        return _Fate.COUNTS
+        return Fate.COUNTS
     if parts.essays_max and context.version >= QUIZ_DRAFTS_VERSION:
         is_harmless = assignment.best_attempt or (grade is not None and score == to_beat)
-        return _Fate.COUNTS if is_harmless and not is_excused else _Fate.HELD
-    return _Fate.HELD if if_accepted > to_beat and not is_excused else _Fate.DISCARDED
-
-
-def _set_aside(
-    assignment: Assignment,
-    quiz: lms.NewQuiz,
-    attempts: Sequence[tuple[Sheet, int]],
-    discarded: set[str],
-    context: ApplyContext,
-) -> list[tuple[str, str]]:
-    """Holds unfinished attempts, and returns the id and the student of those that wait. Those of the students
-    in `discarded` are in no list, and are kept only for a delayed answer to join."""
-    if not attempts:
-        return []
-    numbers = hold(assignment, quiz, [sheet for sheet, _ in attempts], context)
-    ended = dict(zip(numbers, attempts, strict=True))
-    _hold.run(assignment.number, json.dumps([sheet.student for sheet, _ in attempts]))
-    waiting = {
-        number: sheet.student for number, (sheet, _) in ended.items() if sheet.student not in discarded
-    }
-    unlisted = [number for number in numbers if number not in waiting]
-    Submission.update(sent_ms=0).where(among(Submission.number, unlisted)).execute()
-    known = _join_held_answers(assignment, quiz, ended, context)
-    for number, student in waiting.items():
-        if number not in known:
-            notify_staff(number, student, context)
-    return [(ids.SUBMISSION.id(number), student) for number, student in waiting.items()]
+        return Fate.COUNTS if is_harmless and not is_excused else Fate.HELD
+    return Fate.HELD if if_accepted > to_beat and not is_excused else Fate.DISCARDED
 
 
 # Without `since`: there are quizzes only if all nodes know them.
@@ -153,50 +155,80 @@ def _set_aside(
     once=False,
 )
 def close_quiz(data: CloseQuiz, context: ApplyContext) -> lms.PostResponse:
-    """Grades unfinished attempts with what was answered. One that might lower a grade is discarded, or held
-    for an instructor if it has a text to grade, or is better at the time at which it was sent."""
-    assignment = existing_assignment(data.assignment_id)
-    is_begun = QuizAnswer.submission.is_null()
-    students = _closed_for(assignment, context.now_ms)
-    if (
-        not students
-        or assignment.withdrawn_ms is not None
-        or data.assignment_id != ids.ASSIGNMENT.id(assignment.number)
-    ):
+    assignment, now_ms = existing_assignment(data.assignment_id), context.now_ms
+    if has_open_timed_attempt(assignment):
+        note_uptime(context)
+    timed = timed_attempts(assignment)
+    students = set(closed_for(assignment, now_ms)) - {row.student_id for row, _ in timed}
+    students |= {
+        row.student_id for row, end_ms in timed if _is_over(row, end_ms, now_ms - ANSWER_DELAY_MAX_MS)
+    }
+    if not students or assignment.withdrawn_ms is not None:
         raise lms_error("NO_UNFINISHED_QUIZ", assignment=data.assignment_id)
-    quiz, of_quiz = quiz_of(assignment), Submission.assignment == assignment.number
-    not_begun = _settle_texts(assignment, quiz, is_begun & among(QuizAnswer.student, students), context)
-    begun = sheets_of(assignment, is_begun, QuizAnswer.student)
-    newest = {each.student: each for each in load_attempts(of_quiz).values()}
-    grades = newest_grades(of_quiz) if context.version >= FAIR_POINTS_VERSION else {}
-    marker, penalties = Marker(assignment, quiz), Penalties([assignment.number])
-    waiting = essay_attempts({each.number: assignment.number for each in newest.values()})
-    finished, discarded, held = [], [], []
-    for student in students:
-        sheet, earlier = begun[student], newest.get(student)
-        fate = _Fate.COUNTS
-        if student in not_begun:  # the message may ask for more time, so it must not use up an attempt
-            fate = _Fate.HELD
-        elif earlier is not None:
-            before = grades.get(earlier.number), waiting.get(earlier.number)
-            fate = _fate_of_repeat(assignment, sheet, marker.parts(sheet), before, penalties, context)
-        attempt = sheet, 1 if earlier is None else earlier.attempt + 1
-        if fate is _Fate.COUNTS:
-            finished.append(attempt)
-        elif fate is _Fate.HELD or context.version >= QUIZ_DRAFTS_VERSION:
-            held.append(attempt)
-        if fate is _Fate.DISCARDED:
-            discarded.append(student)
-    if context.version < QUIZ_DRAFTS_VERSION:
-        _discard.run(assignment.number, json.dumps(discarded))
-    numbers = finish(assignment, quiz, finished, context)
-    graded: list[tuple[str, str]] = []
-    handed_in: list[tuple[str, str]] = []
-    for number, (sheet, _) in zip(numbers, finished, strict=True):
-        events = handed_in if sheet.needs_staff(quiz) else graded
-        events.append((ids.SUBMISSION.id(number), sheet.student))
-    owners = _set_aside(assignment, quiz, held, set(discarded), context)
-    handed_in += [(id_, student) for id_, student in owners if student not in not_begun]
-    context.notify_each(lms.EVENT_KIND_GRADE_RELEASED, graded)
-    context.notify_each(lms.EVENT_KIND_QUIZ_HANDED_IN, handed_in)
+    close_attempts(assignment, sorted(students), context)
     return context.accepted()
+
+
+def close_attempts(assignment: Assignment, students: Sequence[str], context: ApplyContext) -> None:
+    """Grades these students' open attempts with what was saved. One with a time limit always counts, since
+    its questions were seen. Another one that might lower a grade is set aside: see `fate_of_repeat`."""
+    quiz, is_begun = (
+        quiz_of(assignment),
+        QuizAnswer.submission.is_null() & among(QuizAnswer.student, students),
+    )
+    own = (Submission.assignment == assignment.number) & among(Submission.student, students)
+    started = {
+        row.student_id: row.started_ms for row in open_attempts(assignment, students) if row.deadline_ms
+    }
+    not_begun = settle_texts(assignment, quiz, is_begun, context)
+    is_timed = (QuizAnswer.assignment == assignment.number) & among(QuizAnswer.student, started)
+    QuizAnswer.update(is_handed_in=True).where(is_begun, is_timed).execute()
+    begun = sheets_of(assignment, is_begun, QuizAnswer.student)
+    newest, grades = {each.student: each for each in load_attempts(own).values()}, newest_grades(own)
+    marker, penalties = Marker(assignment, quiz), Penalties([assignment.number], students)
+    essays = essay_attempts({each.number: assignment.number for each in newest.values()})
+    finished, aside = [], []
+    for student in students:
+        sheet = begun.get(student) or Sheet(student, {}, Times(started[student], started[student]))
+        earlier, fate = newest.get(student), Fate.COUNTS
+        if student in not_begun and student not in started:
+            fate = Fate.HELD  # the message may ask for more time, so it must not use up an attempt
+        elif earlier is not None and student not in started:
+            before = grades.get(earlier.number), essays.get(earlier.number)
+            fate = fate_of_repeat(assignment, sheet, marker.parts(sheet), before, penalties, context)
+        if fate is Fate.COUNTS:
+            finished.append((sheet, 1 if earlier is None else earlier.attempt + 1))
+        else:
+            aside.append((sheet, fate))
+    numbers = [
+        *finish(assignment, quiz, finished, context),
+        *hold(assignment, quiz, [each for each, _ in aside], context),
+    ]
+    work = {sheet.student: number for (sheet, _), number in zip([*finished, *aside], numbers, strict=True)}
+    HOLD_ANSWERS.run(assignment.number, json.dumps([sheet.student for sheet, _ in aside]))
+    unlisted = [(0, work[sheet.student]) for sheet, fate in aside if fate is Fate.DISCARDED]
+    update_rows([Submission.sent_ms], [Submission.number], unlisted)
+    known = end_attempts(assignment, work, context)
+    held = [sheet.student for sheet, fate in aside if fate is Fate.HELD]
+    for student in held:
+        if student not in known:
+            notify_staff(work[student], student, context)
+    graded = [sheet.student for sheet, _ in finished if not sheet.needs_staff(quiz)]
+    waiting = [sheet.student for sheet, _ in finished if sheet.needs_staff(quiz)]
+    waiting += [student for student in held if student not in not_begun]
+    for kind, told in ((lms.EVENT_KIND_GRADE_RELEASED, graded), (lms.EVENT_KIND_QUIZ_HANDED_IN, waiting)):
+        context.notify_each(kind, [(ids.SUBMISSION.id(work[student]), student) for student in told])
+
+
+def end_before_acceptance(held: Submission, context: ApplyContext) -> None:
+    """Accepted answers become the student's next attempt, so the open one must end first. Raises LmsError
+    QUIZ_STILL_OPEN."""
+    assignment, student = held.assignment, held.student_id
+    attempt = next(iter(open_attempts(assignment, [student])), None)
+    deadline = deadline_of(assignment, student, attempt)
+    if not (deadline.end_ms or any(unfinished_rows(assignment, student))):
+        end_attempts(assignment, {student: None}, context)
+    elif deadline.has_passed(context.now_ms):
+        close_attempts(assignment, [student], context)
+    else:
+        raise lms_error("QUIZ_STILL_OPEN", submission=ids.SUBMISSION.id(held.number))

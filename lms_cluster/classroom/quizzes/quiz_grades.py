@@ -12,7 +12,6 @@ from peewee import Expression, Field, fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext, without_index
-from lms_cluster.classroom.deadlines.due_dates import due_dates
 from lms_cluster.classroom.points import hundredths_of, points_text
 from lms_cluster.classroom.quiz_content.essays import attempt_parts, essays_max, is_not_held
 from lms_cluster.classroom.quiz_content.quiz_questions import (
@@ -25,15 +24,6 @@ from lms_cluster.classroom.quiz_content.quiz_questions import (
 from lms_cluster.classroom.quizzes.answer_times import (
     TIME_COLUMNS,
     Times,
-)
-from lms_cluster.classroom.quizzes.held_answers import (
-    DELAYED_NOTE,
-    delayed_places,
-    held_work,
-    replace_versions,
-    store_copies,
-    waiting_answers,
-    with_held_answers,
 )
 from lms_cluster.classroom.rules_versions import FAIR_POINTS_VERSION, STANDING_VERSION
 from lms_cluster.classroom.standing.penalties import Penalties
@@ -52,11 +42,14 @@ from protos.shared.deadlines import has_passed_ms
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledStatement
 from storage.state.events import Audience
 from storage.state.models.assignments import Assignment
+from storage.state.models.attempts import LateAnswer
 from storage.state.models.questions import Query
 from storage.state.models.quizzes import QuizAnswer
 from storage.state.models.submissions import Submission
 from storage.state.sets import among, insert_rows, tuples
 
+DELAYED_NOTE = "[Arrived after the attempt had ended.]"
+"""It follows a choice or a number in the text of the submission."""
 _SEPARATOR = "\x1e"
 """No answer can contain it."""
 IS_UNFINISHED = (
@@ -86,6 +79,8 @@ class Sheet(NamedTuple):
     """See QuizAnswer.is_handed_in."""
     delayed: tuple[int, ...] = ()
     """The questions whose lines say that their answers have arrived too late."""
+    remarks: tuple[str, ...] = ()
+    """Paragraphs that follow the answers."""
 
     def is_unfinished(self, quiz: lms.NewQuiz) -> bool:
         """Whether the close has ended the attempt."""
@@ -118,7 +113,7 @@ class Marker:
         lines = [self._line(at, sheet.answers.get(at), at in sheet.drafts) for at in self._places]
         for place in sheet.delayed:
             lines[place] += f" {DELAYED_NOTE}"
-        return "\n".join(lines)
+        return "\n\n".join(["\n".join(lines), *sheet.remarks])
 
 
 def sheets_of(assignment: Assignment, condition: Expression, by: Field) -> dict[int | str, Sheet]:
@@ -186,56 +181,12 @@ def finish(
         grades.append(NewVersion(number, 1, scoring, released_ms=context.now_ms))
     _hand_in.run(assignment.number, json.dumps(students))
     write_versions(grades)
-    _join_held_answers(assignment, quiz, dict(zip(numbers, attempts, strict=True)), context)
     return numbers
 
 
 def notify_staff(submission: int, student: str, context: ApplyContext) -> None:
     id_ = ids.SUBMISSION.id(submission)
     context.notify(lms.EVENT_KIND_SUBMISSION_RECEIVED, id_, Audience.INSTRUCTORS, student)
-
-
-def _join_held_answers(
-    assignment: Assignment, quiz: lms.NewQuiz, ended: Mapping[int, tuple[Sheet, int]], context: ApplyContext
-) -> set[int]:
-    """Makes each attempt that has just ended wait as one submission with the answers that are held for it.
-    The keys of `ended` are submissions. Returns those that have such answers."""
-    waiting = waiting_answers(assignment, [sheet.student for sheet, _ in ended.values()])
-    joined = set()
-    for number, (sheet, attempt) in ended.items():
-        if not (delayed := [row for row in waiting[sheet.student] if row.held_for == attempt]):
-            continue
-        joined.add(number)
-        work, versions = Submission.get_by_id(number), [*dict.fromkeys(map(held_work, delayed))]
-        dates, sent_ms = due_dates(assignment, sheet.student), sheet.times.claimed_ms
-        unfinished = [work] if work.is_held else []
-        rows = list(QuizAnswer.select().where(QuizAnswer.submission == number).order_by(QuizAnswer.number))
-        if (complete := with_held_answers(rows, attempt, delayed)) is not rows:
-            times = Times(sent_ms, context.now_ms, disclosed_ms=max(each.disclosed_ms for each in versions))
-            _hold_copy(assignment, quiz, sheet.student, complete, times, context)
-            replace_versions(unfinished, dates, sent_ms)
-        for version in versions:
-            if version.sent_ms >= sent_ms:
-                replace_versions(unfinished, dates, version.sent_ms)
-            else:
-                replace_versions([version], dates, sent_ms)
-    return joined
-
-
-def _hold_copy(
-    assignment: Assignment,
-    quiz: lms.NewQuiz,
-    student: str,
-    rows: Sequence[QuizAnswer],
-    times: Times,
-    context: ApplyContext,
-) -> None:
-    drafts = tuple(row.question for row in rows if row.is_draft)
-    sheet = Sheet(
-        student, {row.question: row.given for row in rows}, times, drafts, delayed=delayed_places(rows)
-    )
-    (number,) = hold(assignment, quiz, [sheet], context)
-    store_copies(assignment, student, rows, number)
 
 
 def hold(assignment: Assignment, quiz: lms.NewQuiz, sheets: Sequence[Sheet], context: ApplyContext) -> range:
@@ -262,7 +213,7 @@ def hold(assignment: Assignment, quiz: lms.NewQuiz, sheets: Sequence[Sheet], con
 
 def grade_accepted(attempt: Submission, context: ApplyContext) -> None:
     """Grades work that was held, if it is an attempt at a quiz with no text to grade. The grade is a draft if
-    the student has an excuse, a better grade, or an answer in a message, which this grade leaves out."""
+    the student has an excuse, a better grade, or an answer that fits no question."""
     assignment = attempt.assignment
     for sheet in sheets_of(assignment, QuizAnswer.submission == attempt.number, QuizAnswer.student).values():
         if sheet.needs_staff(quiz := quiz_of(assignment)):
@@ -280,8 +231,11 @@ def grade_accepted(attempt: Submission, context: ApplyContext) -> None:
         messages = Query.select().where(
             Query.asker == sheet.student, Query.is_answer_to(ids.ASSIGNMENT.id(assignment.number))
         )
-        may_cost = messages.exists() or any(
-            each.excused or each.score > score for each in newest_grades(own).values()
+        unmatched = LateAnswer.select().join(Submission).where(own, LateAnswer.is_unmatched)
+        may_cost = (
+            messages.exists()
+            or unmatched.exists()
+            or any(each.excused or each.score > score for each in newest_grades(own).values())
         )
         write_versions(
             [NewVersion(attempt.number, 1, scoring, released_ms=None if may_cost else context.now_ms)]

@@ -28,16 +28,15 @@ from lms_cluster.classroom.quiz_content.typed_answers import comparable
 from lms_cluster.classroom.quizzes.answer_times import (
     has_closed,
 )
-from lms_cluster.classroom.quizzes.attempts import (
-    unfinished_rows,
-)
+from lms_cluster.classroom.quizzes.attempt_rows import unfinished_rows
 from lms_cluster.classroom.quizzes.open_questions import (
     open_question,
     question_at_close,
 )
+from lms_cluster.classroom.quizzes.timed_attempts import describe_clock
 from lms_cluster.classroom.rules_versions import CHANGED_ANSWERS_VERSION, WAITING_MARKS_VERSION
 from lms_cluster.classroom.standing.kept_grades import reviewed_rules
-from lms_cluster.classroom.submissions.submissions import attempt_count
+from lms_cluster.classroom.submissions.submissions import attempt_count, newest_submission
 from protos import lms_pb2 as lms
 from protos.shared.deadlines import has_passed_ms
 from storage.state.models.assignments import Assignment
@@ -71,15 +70,16 @@ def find_quizzes(search: Search) -> list[lms.Item]:
 
 def _for_student(assignment: Assignment, quiz: lms.NewQuiz, student: str, now_ms: int) -> lms.Quiz:
     attempt = 1 + attempt_count(assignment, student)
-    data = lms.Quiz(title=assignment.title, practice=quiz.practice, attempt=attempt)
+    data = lms.Quiz(title=assignment.title, practice=quiz.practice, attempt=attempt, settings=quiz.settings)
     data.can_change = (reviewed_rules() or 0) >= CHANGED_ANSWERS_VERSION
     if not has_opened(assignment, now_ms):
         return data
-    extensions = Extensions([assignment.number])
-    of_class = extensions.of_class(assignment)
-    is_over = has_closed(assignment, of_class, now_ms)
-    data.right_answers = quiz.practice or is_over
+    extensions = Extensions([assignment.number], student)
     is_closed = extensions.dates(assignment, student).is_closed(now_ms)
+    everybody = Extensions([assignment.number])
+    is_past = extensions.dates(assignment, "").is_closed(now_ms)
+    is_over = is_past and has_closed(assignment, everybody.of_class(assignment), now_ms)
+    data.right_answers = quiz.practice or is_over
     if shown := (question_at_close if is_closed else open_question)(assignment, student):
         data.open_question.CopyFrom(
             lms.OpenQuestion(attempt=shown.attempt, question=shown.question, version=shown.version)
@@ -89,11 +89,14 @@ def _for_student(assignment: Assignment, quiz: lms.NewQuiz, student: str, now_ms
         extensions.due_ms(assignment, student),
     )
     data.undecided_in_time = any(not has_passed_ms(own_ms, row.claimed_ms) for row in undecided)
-    if not answers:
-        answers = _newest_finished(assignment, student)
-        if answers:
-            data.finished = True
-            data.submission_id = ids.SUBMISSION.id(int(answers[0].submission_id or 0))
+    describe_clock(data, assignment, student, answers, now_ms)
+    if data.needs_start and attempt == 1:
+        data.right_answers = False
+        return data
+    if not (answers or data.HasField("timed_attempt")):
+        if attempt > 1 and (newest := newest_submission(assignment, student)):
+            data.finished, data.submission_id = True, ids.SUBMISSION.id(newest.number)
+            answers = list(QuizAnswer.select().where(QuizAnswer.submission == newest.number))
         answers = [row for row in answers if row.text or not row.is_draft]
     else:
         data.kept_open = any(row.is_handed_in is not None for row in answers)
@@ -118,7 +121,7 @@ def _for_student(assignment: Assignment, quiz: lms.NewQuiz, student: str, now_ms
     rules = marking_rules(assignment)
     data.marks_wait = not data.right_answers and (
         (assignment.attempts_max == 1 and rules >= WAITING_MARKS_VERSION)
-        or extensions.has_later_section(assignment, student, now_ms)
+        or everybody.has_later_section(assignment, student, now_ms)
     )
     graded = data.right_answers or (data.finished and not data.marks_wait)
     for row in sorted(answers, key=lambda row: row.question):
@@ -130,13 +133,6 @@ def _for_student(assignment: Assignment, quiz: lms.NewQuiz, student: str, now_ms
             data.answers[-1].late = has_passed_ms(own_ms, row.claimed_ms)
             data.answers[-1].revision = row.revision
     return data
-
-
-def _newest_finished(assignment: Assignment, student: str) -> list[QuizAnswer]:
-    own = (QuizAnswer.assignment == assignment.number) & (QuizAnswer.student == student)
-    own &= without_index(QuizAnswer.submission).is_null(False)
-    rows = list(QuizAnswer.select().where(own, is_not_held()).order_by(QuizAnswer.submission.desc()))
-    return [row for row in rows if row.submission_id == rows[0].submission_id]
 
 
 def _for_instructors(assignment: Assignment, quiz: lms.NewQuiz, now_ms: int) -> lms.Quiz:
@@ -157,6 +153,7 @@ def _for_instructors(assignment: Assignment, quiz: lms.NewQuiz, now_ms: int) -> 
     return lms.Quiz(
         title=assignment.title,
         practice=quiz.practice,
+        settings=quiz.settings,
         right_answers=True,
         answers_shown=has_closed(assignment, Extensions([assignment.number]).of_class(assignment), now_ms),
         questions=quiz.questions,

@@ -1,4 +1,4 @@
-"""Answers to quizzes.
+"""Saves the answers that count.
 
 A quiz is an assignment with questions. Every answer is stored at once, and can be replaced until the attempt
 is finished: see `attempts`. When the quiz closes, the cluster finishes the attempts that were begun, unless
@@ -11,34 +11,20 @@ from collections.abc import Sequence
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignment_versions import earlier_version
-from lms_cluster.classroom.assignments.assignments import changeable_assignment
-from lms_cluster.classroom.audit import record_action
-from lms_cluster.classroom.context import ApplyContext, Search
-from lms_cluster.classroom.deadlines.access import require_open
+from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import due_dates
-from lms_cluster.classroom.operations import AuditPolicy, command
-from lms_cluster.classroom.permissions import STUDENT
-from lms_cluster.classroom.quiz_content.earlier_questions import as_shown, may_be_answer, moved_request
 from lms_cluster.classroom.quiz_content.quiz_questions import (
     characters_max,
     checked_answer,
     fix_marking_rules,
-    quiz_of,
 )
 from lms_cluster.classroom.quizzes.answer_times import (
     Times,
     latest_times,
-    time_of_typing,
-    times_of_answer,
 )
-from lms_cluster.classroom.quizzes.attempts import (
-    finish_attempt,
-    new_revision,
-    require_replaceable,
-    unfinished_rows,
-)
-from lms_cluster.classroom.quizzes.delayed_answers import hold_answer, time_if_delayed, time_to_hold
+from lms_cluster.classroom.quizzes.attempts import finish_attempt, new_revision, require_replaceable
 from lms_cluster.classroom.quizzes.drafts import (
+    ANSWER_COLUMNS,
     delete_answers,
     drafts_for,
     fitting_text,
@@ -51,85 +37,19 @@ from lms_cluster.classroom.quizzes.open_questions import (
     open_question,
 )
 from lms_cluster.classroom.quizzes.undecided_texts import undecided_for
-from lms_cluster.classroom.quizzes.unmatched_answers import send_to_instructors
 from lms_cluster.classroom.rules_versions import CHANGED_ANSWERS_VERSION
-from lms_cluster.classroom.submissions.submissions import attempt_count, submissions_with_keys
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from protos.limits import QUIZ_DRAFTS_MAX, TEXT_CHARACTERS_MAX
 from storage.state.models.assignments import Assignment
 from storage.state.models.quizzes import QuizAnswer
+from storage.state.sets import insert_rows
 
-ANSWER_AGAIN_MS = 15 * 60_000
-"""With less time before the due date, nobody is expected to give a delayed choice or number again."""
-
-
-# The audit log records the answer that finishes an attempt, as "submit".
-@command(
-    "answer_quiz",
-    posted="quiz_answer",
-    roles=STUDENT,
-    action="answer quizzes",
-    label="a student answers a question of {assignment_id}",
-    audit=AuditPolicy.NOT,
-    since=8,
-    new_fields={
-        "NewQuizAnswer.version": 9,
-        "NewQuizAnswer.text": 9,
-        "NewQuizAnswer.draft": 12,
-        "NewQuizAnswer.remove_draft": 12,
-        "NewQuizAnswer.undecided_sha256": 12,
-        "NewQuizAnswer.salt": 12,
-        "NewQuizAnswer.shown": 12,
-        "NewQuizAnswer.sent_again": 12,
-        "NewQuizAnswer.replaces": 12,
-        "NewQuizAnswer.clear": 12,
-        "NewQuizAnswer.keep_open": 12,
-        "NewQuizAnswer.open_items": 12,
-        "NewQuizAnswer.typed_at": 12,
-        "NewQuizAnswer.was_offline": 12,
-    },
-    optional="version",
-)
-def answer_quiz(data: lms.NewQuizAnswer, context: ApplyContext) -> lms.PostResponse:
-    """The first answer to a question counts, unless the request names the one that it replaces."""
-    assignment = changeable_assignment(data.assignment_id)
-    quiz, student = quiz_of(assignment), context.author.username
-    attempt = 1 + attempt_count(assignment, student)
-    (rows, undecided), dates = unfinished_rows(assignment, student), due_dates(assignment, student)
-    times = times_of_answer(assignment, dates, rows, context, time_of_typing(assignment, data, context))
-    made_ms = time_to_hold(assignment, dates, data, attempt, times, context)
-    if made_ms:
-        require_open(assignment, dates, data.attempt, min(made_ms, dates.cutoff_ms or made_ms))
-    if shown := _earlier_quiz(assignment, data, context):
-        sent_ms = made_ms
-        if not made_ms and data.attempt == attempt:
-            require_open(assignment, dates, attempt, times.answered_ms)
-            sent_ms = time_if_delayed(assignment, dates, data, times, context)
-        read = as_shown(data, shown, context.version)
-        moved = moved_request(read, shown, quiz, context.version) if read and sent_ms else None
-        is_answer = not data.clear and (read or may_be_answer(data, shown, context.version))
-        must_keep = made_ms or (read and read.text) or dates.is_late(context.now_ms + ANSWER_AGAIN_MS)
-        if sent_ms and is_answer and must_keep and not moved:
-            delete_answers(undecided_for(data, undecided))
-            return context.accepted(send_to_instructors(assignment, shown, read or data, sent_ms, context))
-        if read is None:
-            raise lms_error("QUESTION_CHANGED", assignment=ids.ASSIGNMENT.id(assignment.number))
-        data = moved or read
-    if made_ms:
-        held = hold_answer(assignment, quiz, data, _place_of(assignment, quiz, data), made_ms, context)
-        delete_answers(undecided_for(data, undecided))
-        (item,) = submissions_with_keys(Search(context.author, own=True, now_ms=context.now_ms, keys=(held,)))
-        record_action(context, "submit", item.id)
-        return context.accepted(item)
-    if data.attempt < attempt:
-        raise lms_error("ATTEMPT_FINISHED", assignment=ids.ASSIGNMENT.id(assignment.number))
-    require_open(assignment, dates, attempt, times.answered_ms)
-    return _answer_in_attempt(assignment, quiz, data, attempt, (rows, undecided), times, context)
+_STORED = (*ANSWER_COLUMNS, QuizAnswer.revision, QuizAnswer.is_handed_in)
 
 
-def _earlier_quiz(
+def earlier_quiz(
     assignment: Assignment, data: lms.NewQuizAnswer, context: ApplyContext
 ) -> lms.NewQuiz | None:
     """Returns the quiz that the student has answered, if it was changed since."""
@@ -140,7 +60,7 @@ def _earlier_quiz(
     return earlier.quiz if earlier and data.question < len(earlier.quiz.questions) else None
 
 
-def _answer_in_attempt(
+def answer_in_attempt(
     assignment: Assignment,
     quiz: lms.NewQuiz,
     data: lms.NewQuizAnswer,
@@ -196,7 +116,7 @@ def _store_answer(
 ) -> QuizAnswer:
     fix_marking_rules(assignment, context.version)
     is_text = question.short_text or question.essay
-    row: QuizAnswer = QuizAnswer.create(
+    row = QuizAnswer(
         assignment=assignment.number,
         student=context.author.username,
         question=place,
@@ -206,6 +126,7 @@ def _store_answer(
         is_handed_in=False if keeps_open else None,
         **times._asdict(),
     )
+    insert_rows(_STORED, [[row.__data__[column.name] for column in _STORED]])
     return row
 
 
@@ -219,7 +140,7 @@ def _replace_answer(
 ) -> None:
     """The same answer again is no conflict, and keeps its time. So a client can repeat a request whose
     outcome it has not learnt."""
-    place = _place_of(assignment, quiz, data)
+    place = place_of(assignment, quiz, data)
     fields, question = Fields(), quiz.questions[place]
     answer = "" if data.clear else checked_answer(quiz, place, data, fields, context.version)
     fields.done()
@@ -288,7 +209,7 @@ def _change_drafts(
     )
 
 
-def _place_of(assignment: Assignment, quiz: lms.NewQuiz, data: lms.NewQuizAnswer) -> int:
+def place_of(assignment: Assignment, quiz: lms.NewQuiz, data: lms.NewQuizAnswer) -> int:
     """Returns the index of the answer's question. Raises LmsError INVALID_FIELD, QUESTION_CHANGED."""
     if data.draft or data.text:
         return _place_of_draft(assignment, quiz, data)

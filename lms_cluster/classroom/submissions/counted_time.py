@@ -103,7 +103,7 @@ def time_of_work(context: ApplyContext, assignment: Assignment, dates: DueDates,
     if context.is_last_press and not (is_quiz or dates.is_late(context.pressed_ms)):
         # The nodes have seen this work then. With earlier presses, one could choose by a published solution.
         return WorkTime(context.pressed_ms, context.pressed_ms, received_ms)
-    claimed_ms = min(now_ms, max(_time_of_press(context, is_quiz), assignment.opens_ms or 0, earlier_ms))
+    claimed_ms = min(now_ms, max(time_of_press(context, is_quiz), assignment.opens_ms or 0, earlier_ms))
     if context.version < RIGHTS_VERSION:
         return WorkTime(claimed_ms, claimed_ms)
     claimed_ms = max(claimed_ms, assignment.created_ms)
@@ -111,7 +111,7 @@ def time_of_work(context: ApplyContext, assignment: Assignment, dates: DueDates,
     return WorkTime(max(claimed_ms, disclosed_ms), claimed_ms, received_ms, disclosed_ms)
 
 
-def _time_of_press(context: ApplyContext, is_quiz: bool) -> int:
+def time_of_press(context: ApplyContext, is_quiz: bool) -> int:
     """When the user made the request, as far as the nodes believe it."""
     if context.pressed_ms and not is_quiz:
         return context.pressed_ms

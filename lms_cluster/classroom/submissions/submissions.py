@@ -21,6 +21,7 @@ from lms_cluster.classroom.assignments.assignments import (
     existing_assignment,
     require_not_withdrawn,
 )
+from lms_cluster.classroom.assignments.shown_questions import questions_as_shown
 from lms_cluster.classroom.context import ApplyContext, Row, Search, without_index
 from lms_cluster.classroom.deadlines.access import access_by_dates, require_open
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions, due_dates
@@ -479,6 +480,7 @@ def _items(rows: Sequence[Submission], search: Search) -> list[lms.Item]:
     late_days = late_days_by_term({row.student_id for row in rows})
     essays = visible_essay_attempts(rows, search)
     graders = {} if search.own else holders(map(piece_of, rows), search.now_ms, search.principal.username)
+    questions = {} if search.own else questions_as_shown(rows)
     items = []
     for row in rows:
         number, dates = row.number, extensions.dates(row.assignment, row.student_id)
@@ -487,6 +489,7 @@ def _items(rows: Sequence[Submission], search: Search) -> list[lms.Item]:
         )
         _describe_lateness(item.submission, row, dates, late_days(row.assignment.past_term))
         item.submission.graded = number in graded
+        item.submission.text += questions.get(number, "")
         item.submission.same_files_as.extend(map(ids.SUBMISSION.id, same[number]))
         item.submission.team.extend(teams.get(number, ()))
         if grader := graders.get(piece_of(row)):

@@ -53,6 +53,8 @@ class Assignment(BaseModel):
     """The attempt with the highest score counts, instead of the newest."""
     late_days_max = since(8, IntegerField(null=True))
     """The most late days that a student can spend on it. Null: as the course's rules say."""
+    limit_minutes = since(12, IntegerField(default=0))
+    """The time limit of a quiz, copied from its settings because students' dates depend on it."""
 
     @property
     def maximum(self) -> int:

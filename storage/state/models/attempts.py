@@ -4,8 +4,17 @@ from __future__ import annotations
 
 from enum import IntEnum
 
-from peewee import AutoField, BigIntegerField, ForeignKeyField, IntegerField, TextField
+from peewee import (
+    AutoField,
+    BigIntegerField,
+    BlobField,
+    BooleanField,
+    ForeignKeyField,
+    IntegerField,
+    TextField,
+)
 
+from protos import lms_pb2 as lms
 from storage.state.columns import PastTimeField
 from storage.state.connection import BaseModel
 from storage.state.models.assignments import Assignment
@@ -32,6 +41,8 @@ class Attempt(BaseModel):
     """The student's due date, if added minutes have moved it. Otherwise 0."""
     lost_ms = BigIntegerField(default=0)
     """For how much of its time the cluster was down, until staff have decided about that."""
+    recovered_ms = PastTimeField(default=0)
+    """When the last of these outages ended."""
     draw = impersonal(TextField(default=""))
     """The student's own questions and their order. Empty for all questions as they were written."""
     ended_ms = PastTimeField(default=0, index=True)
@@ -93,3 +104,41 @@ class ExtraTime(BaseModel):
     class Meta:
         since = 12
         personal = Owned("student", Fate.KEPT)
+
+
+class LateAnswer(BaseModel):
+    """An answer that came after the end of its attempt, or fits no question. Staff decide about it."""
+
+    number = AutoField()
+    attempt = ForeignKeyField(Attempt, column_name="attempt")
+    attempt_id: int
+    request = written(BlobField(), lms.NewQuizAnswer)
+    """It always names the version of its question."""
+    claimed_ms = PastTimeField()
+    """When the client says that it was given."""
+    received_ms = PastTimeField()
+    revision = IntegerField()
+    """As QuizAnswer.revision."""
+    submission = ForeignKeyField(Submission, column_name="submission", null=True)
+    """The held or accepted work that has it. Null if the student has answered again in time."""
+    submission_id: int | None
+    is_unmatched = BooleanField(default=False)
+    """That work has no question for it."""
+
+    class Meta:
+        since = 12
+        personal = Owned("attempt", Fate.DELETED)
+
+    @property
+    def data(self) -> lms.NewQuizAnswer:
+        return lms.NewQuizAnswer.FromString(bytes(self.request))
+
+
+class Uptime(BaseModel):
+    """One row: when the cluster last noted that it was up, for time limits."""
+
+    id = IntegerField(primary_key=True)
+    marked_ms = PastTimeField()
+
+    class Meta:
+        since = 12

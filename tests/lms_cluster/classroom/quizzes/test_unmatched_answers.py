@@ -6,12 +6,13 @@ import pytest
 
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.privacy.export import own_data
+from lms_cluster.classroom.rules_versions import RULES_VERSION, SIXTH_RULES_VERSION
 from protos import lms_pb2 as lms
 from protos.limits import TEXT_CHARACTERS_MAX
 from tests.lms_cluster.classroom.privacy.conftest import erase
 from tests.lms_cluster.classroom.quizzes.test_changed_answers import ANSWERS, QUESTIONS, hand_in, points
 from tests.lms_cluster.classroom.quizzes.test_held_answers import notices
-from tests.lms_cluster.classroom.quizzes.test_quiz_drafts import SHORT, accept, held, send
+from tests.lms_cluster.classroom.quizzes.test_quiz_drafts import SHORT, accept, held, send, work
 from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import ESSAY, PAIRS, changed, like, quiz
 from tests.lms_cluster.classroom.quizzes.test_quizzes import CLOSES, HOUR, LEADER, QUORUM
 from tests.lms_cluster.course import Course, at, token
@@ -25,9 +26,11 @@ def change(course: Course, before, after, arrival_ms: int = CLOSES + HOUR) -> No
     course.now_ms = arrival_ms
 
 
-def delayed(course: Course, place: int = 0, **given):
+def delayed(course: Course, place: int = 0, rules: int = RULES_VERSION, **given):
     request = {"assignment_id": "A1", "attempt": 1, "question": place, "version": 0, "replaces": 0}
-    return course.outcome("ann", answer_quiz={**request, "typed_at": at(CLOSES - HOUR), **given})
+    return course.outcome(
+        "ann", answer_quiz={**request, "typed_at": at(CLOSES - HOUR), **given}, version=rules
+    )
 
 
 def messages(course: Course, reader: str = "grace") -> list[str]:
@@ -48,7 +51,7 @@ def test_answers_move_although_other_questions_were_added_or_removed(course, aft
 @pytest.mark.parametrize(
     ("before", "after", "given", "words"),
     [
-        (like(QUORUM, unit="km"), [like(QUORUM, unit="m")], {"number": "3"}, "Unit: km\n\nAnswer: 3"),
+        (like(QUORUM, unit="km"), [like(QUORUM, unit="m")], {"number": "3"}, "3"),
         (like(QUORUM, unit="km"), [ESSAY, like(QUORUM, unit="km")], {"number": "3", "text": "3 m"}, "3 m"),
         (
             like(QUORUM, text="A majority of 5?"),
@@ -60,33 +63,35 @@ def test_answers_move_although_other_questions_were_added_or_removed(course, aft
             LEADER,
             [like(LEADER, text=LEADER.text.replace(" ", " not ", 1))],
             {"choices": [1]},
-            "Answer: The client",
+            "b)",
         ),
-        (LEADER, [LEADER, LEADER], {"choices": [0]}, "A majority"),
+        (LEADER, [LEADER, LEADER], {"choices": [0]}, "a)"),
         (
             LEADER,
             [like(LEADER, choices=[f"No {each}" for each in LEADER.choices])],
             {"choices": [1]},
-            "client",
+            "b)",
         ),
         (LEADER, [QUORUM], {"text": "A and B."}, "A and B."),
-        (like(LEADER, choices=["`len`", "`max`"]), [QUORUM], {"text": "max"}, "Answer: `max`"),
+        (like(LEADER, choices=["`len`", "`max`"]), [QUORUM], {"text": "max"}, "b)"),
         (PAIRS, [QUORUM], {"text": "1b 2a 3->c"}, "1b 2a 3->c"),
         (like(QUORUM, unit="m/s²"), [LEADER], {"text": "9,81 m/s^2"}, "9,81 m/s^2"),
-        (PAIRS, [LEADER], {"choices": [1, 0], "open_items": [1]}, "leads; follower → –; client → asks"),
+        (PAIRS, [LEADER], {"choices": [1, 0], "open_items": [1]}, "b) – a)"),
         pytest.param(ESSAY, [like(ESSAY, text="Explain terms.")], {"text": LONGEST}, LONGEST, id="essay"),
     ],
 )
-def test_an_answer_that_fits_no_question_reaches_the_instructors_once(
+def test_an_answer_that_fits_no_question_is_listed_once(
     course, before, after, given, words, arrival_ms
 ) -> None:
     change(course, [before], after, arrival_ms)
-    assert [delayed(course, **given).accepted.item.id for _ in range(2)] == ["Q1", "Q1"]
-    (text,), (own,) = messages(course), messages(course, "ann")
-    assert text.endswith(words)
-    assert (before.text in text, before.text in own, messages(course, "bob")) == (True, False, [])
-    assert ("right answers were visible" in text) == (arrival_ms > CLOSES)
-    assert (notices(course, kind=lms.EVENT_KIND_QUERY_ASKED), held(course)) == (1, [])
+    assert [delayed(course, **given).accepted.item.id for _ in range(2)] == ["S1", "S1"]
+    text, own = work(course).text, course.one("ann", lms.KIND_SUBMISSION, "S1").submission.text
+    assert own.endswith(f"Answer: {words}")
+    assert all(each in text for each in (own, before.text, before.unit, *before.choices))
+    with course.classroom.reading():
+        assert before.text not in own + own_data(principal_of(token("ann")), course.now_ms).decode()
+    assert work(course).HasField("disclosed_at") == (arrival_ms > CLOSES)
+    assert (notices(course), held(course), messages(course)) == (1, ["S1"], [])
 
 
 @pytest.mark.parametrize(
@@ -99,35 +104,34 @@ def test_an_answer_that_fits_no_question_reaches_the_instructors_once(
 )
 def test_only_a_timely_answer_that_cannot_be_repeated_is_passed_on(course, arrival_ms, given, reason) -> None:
     change(course, [LEADER], [QUORUM], arrival_ms)
-    assert (delayed(course, **given).details.reason, messages(course)) == (reason, [])
+    assert (delayed(course, **given).details.reason, held(course)) == (reason, [])
 
 
 @pytest.mark.parametrize(("length", "kept"), [(1, 53), (TEXT_CHARACTERS_MAX, 5)])
-def test_the_messages_are_limited_and_leave_room_for_the_students_own(course, length, kept) -> None:
+def test_such_answers_are_limited(course, length, kept) -> None:
     change(course, [ESSAY], [QUORUM])
     reasons = [delayed(course, text="ab"[step % 2] * length).details.reason for step in range(kept + 1)]
-    assert reasons == [""] * kept + ["QUESTION_CHANGED"]
-    course.accepted("ann", send_personal_message={"text": "I was offline."})
+    assert reasons == [""] * kept + ["ANSWER_FULL"]
 
 
 @pytest.mark.parametrize("question", [LEADER, PAIRS, like(QUORUM, unit="km")])
 def test_words_that_cannot_answer_the_question_reach_nobody(course, question) -> None:
     change(course, [question], [ESSAY])
     for text in ("correct horse", "Tr0ub4dor&3", "I feel awful", "2 days ill", "我很难过", "1q2w3e4r"):
-        assert (delayed(course, text=text).details.reason, messages(course)) == ("QUESTION_CHANGED", [])
+        assert (delayed(course, text=text).details.reason, held(course)) == ("QUESTION_CHANGED", [])
 
 
 @pytest.mark.parametrize("draft", [False, True])
 def test_a_delayed_text_never_answers_another_question(course, draft) -> None:
     change(course, [SHORT], [like(SHORT, text="Who votes?")], CLOSES - HOUR // 2)
-    assert (
-        send(course, 0, "leader", CLOSES - HOUR, draft=draft, version=0, replaces=0).accepted.item.id == "Q1"
-    )
+    assert send(
+        course, 0, "leader", CLOSES - HOUR, draft=draft, version=0, replaces=0
+    ).accepted.item.submission.held
 
 
-def test_only_instructors_get_the_question_for_as_long_as_the_message_exists(course) -> None:
+def test_only_instructors_get_the_question_of_a_message_from_an_earlier_release(course) -> None:
     change(course, [SHORT], [QUORUM])
-    delayed(course, text="one\n\nAnswer: two")
+    delayed(course, rules=SIXTH_RULES_VERSION, text="one\n\nAnswer: two")
     shown = messages(course)
     assert shown[0].endswith(f"{SHORT.text}\n\nAnswer: one\n\nAnswer: two")
     followed_up = course.accepted("ann", follow_up={"query_id": "Q1", "text": "And?"})
@@ -146,12 +150,10 @@ def test_only_instructors_get_the_question_for_as_long_as_the_message_exists(cou
     assert course.ids("grace", lms.KIND_QUERY, filter={"past_term": 1}) == []
 
 
-@pytest.mark.parametrize("has_reply", [False, True])
-def test_accepted_work_gets_a_draft_grade_if_an_answer_is_in_a_message(course, has_reply) -> None:
+@pytest.mark.parametrize("rules", [SIXTH_RULES_VERSION, RULES_VERSION])
+def test_accepted_work_gets_a_draft_grade_if_an_answer_fits_no_question(course, rules) -> None:
     change(course, [LEADER, QUORUM], [LEADER])
     delayed(course, 0, choices=[0])
-    delayed(course, 1, number="3")
-    if has_reply:
-        course.accepted("grace", answer={"query_id": "Q1", "text": "It counts."})
+    delayed(course, 1, rules, number="3")
     accept(course)
     assert [len(course.ids(reader, lms.KIND_GRADE)) for reader in ("grace", "ann")] == [1, 0]

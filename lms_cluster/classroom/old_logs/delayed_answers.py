@@ -8,6 +8,16 @@ from functools import partial
 
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import DueDates, due_dates
+from lms_cluster.classroom.old_logs.held_answers import (
+    AGAIN_NOTE,
+    TYPED_NOTE,
+    delayed_places,
+    missed_deadlines,
+    replace_versions,
+    store_copies,
+    waiting_answers,
+    with_held_answers,
+)
 from lms_cluster.classroom.quiz_content.earlier_questions import stored_answer
 from lms_cluster.classroom.quiz_content.essays import is_not_held
 from lms_cluster.classroom.quiz_content.quiz_questions import fix_marking_rules
@@ -21,16 +31,6 @@ from lms_cluster.classroom.quizzes.drafts import (
     fitting_text,
     require_unanswered,
     settle_drafts,
-)
-from lms_cluster.classroom.quizzes.held_answers import (
-    AGAIN_NOTE,
-    TYPED_NOTE,
-    delayed_places,
-    missed_deadlines,
-    replace_versions,
-    store_copies,
-    waiting_answers,
-    with_held_answers,
 )
 from lms_cluster.classroom.quizzes.open_questions import question_at_close
 from lms_cluster.classroom.quizzes.quiz_grades import hold, notify_staff, sheets_of
@@ -226,7 +226,8 @@ def hold_answer(
     settle_drafts(assignment, quiz, is_new & is_message if is_typed or answer else is_new, marks=False)
     sheet = sheets_of(assignment, is_new, QuizAnswer.student)[student]
     sheet = sheet._replace(
-        times=with_disclosure(assignment, sheet.times, context), delayed=delayed_places([*rows, new])
+        times=with_disclosure(assignment, student, sheet.times, context.now_ms),
+        delayed=delayed_places([*rows, new]),
     )
     (number,) = hold(assignment, quiz, [sheet], context)
     QuizAnswer.update(submission=number).where(is_new).execute()

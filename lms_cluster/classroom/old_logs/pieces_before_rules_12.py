@@ -6,10 +6,11 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.autograding.points import criterion_points
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.grading import comments
-from lms_cluster.classroom.grading.grades import grade
+from lms_cluster.classroom.grading.grades import existing_submission, grade
 from lms_cluster.classroom.grading.piece_queue import Queue
 from lms_cluster.classroom.grading.piece_saving import (
     comment_in,
@@ -21,11 +22,30 @@ from lms_cluster.classroom.points import hundredths_of
 from lms_cluster.classroom.quiz_content.essays import essay_attempts
 from lms_cluster.classroom.standing.mark_lines import feedback_line
 from lms_cluster.classroom.standing.markings import maximums
-from lms_cluster.errors import lms_error
+from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from storage.state.models.assignments import Assignment
 from storage.state.models.grading_queue import ChosenComment, Comment
 from storage.state.sets import delete_rows
+
+
+def claim(data: lms.NewClaim, context: ApplyContext) -> lms.PostResponse:
+    if not data.submission_id:
+        if wrong := data.WhichOneof("change"):
+            raise invalid_field(wrong, "ONLY_WITH_SUBMISSION")
+        queue = Queue(existing_assignment(data.assignment_id), context, data.part)
+        return context.accepted(piece=describe(queue, queue.take_next(others=data.others)))
+    if data.assignment_id:
+        raise invalid_field("assignment_id", "NOT_WITH_SUBMISSION_ID")
+    submission = existing_submission(data.submission_id)
+    queue = Queue(submission.assignment, context, data.part)
+    return context.accepted(piece=describe(queue, change(data, queue.take(submission), queue, context)))
+
+
+def grade_piece(data: lms.NewPieceGrade, context: ApplyContext) -> lms.PostResponse:
+    submission = existing_submission(data.submission_id)
+    queue = Queue(submission.assignment, context, data.part)
+    return save(data, queue.take(submission), queue, context)
 
 
 def describe(queue: Queue, piece: int | None) -> lms.Piece:

@@ -18,8 +18,6 @@ from storage.state.sets import among, grouped, insert_rows
 
 AGAIN_NOTE = "[Sent after the close. The student says that they had sent this text in time:]"
 TYPED_NOTE = "[Arrived after the attempt had ended. Only the student's browser says when it was typed:]"
-DELAYED_NOTE = "[Arrived after the attempt had ended.]"
-"""It follows a choice or a number in the text of the submission."""
 
 _waiting = CompiledSelect(
     QuizAnswer.select(QuizAnswer, Submission)

@@ -9,16 +9,14 @@ from __future__ import annotations
 from string import ascii_lowercase
 
 from lms_cluster.classroom import ids
-from lms_cluster.classroom.assignments.assignment_versions import earlier_version
-from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import Extensions
+from lms_cluster.classroom.old_logs.delayed_answers import VERSIONS_MAX
+from lms_cluster.classroom.old_logs.held_answers import AGAIN_NOTE
 from lms_cluster.classroom.past_terms import last_ended_term
 from lms_cluster.classroom.quiz_content.earlier_questions import stored_answer
-from lms_cluster.classroom.quiz_content.quiz_questions import NO_CHOICE, answer_line, chosen
+from lms_cluster.classroom.quiz_content.quiz_questions import NO_CHOICE, chosen
 from lms_cluster.classroom.quizzes.answer_times import has_closed
-from lms_cluster.classroom.quizzes.delayed_answers import VERSIONS_MAX
-from lms_cluster.classroom.quizzes.held_answers import AGAIN_NOTE
 from lms_cluster.classroom.times import timestamp, written
 from lms_cluster.classroom.validation import require_text
 from lms_cluster.errors import lms_error
@@ -90,24 +88,3 @@ def _item(query: Query) -> lms.Item:
         recipient=lms.RECIPIENT_INSTRUCTOR, state=lms.QUERY_STATE_PENDING, asked_at=timestamp(query.asked_ms)
     )
     return lms.Item(id=ids.QUERY.id(query.number), query=data)
-
-
-def text_for_staff(query: Query) -> str:
-    """Returns the text of any question or message. An answer to a quiz gets the question that it was for."""
-    if not (query.named and query.opened_id and query.text):
-        return query.text
-    id_, version, place, _attempt, choices = query.opened_id.split("/")
-    earlier = earlier_version(existing_assignment(id_), int(version))
-    if earlier is None:
-        return query.text
-    question = earlier.quiz.questions[int(place)]
-    note, _, words = query.text.partition(_ANSWER)
-    if choices:
-        words = answer_line(0, question, choices, is_draft=False).removeprefix("1. ")
-    lines = [
-        f"{note}\n\nQuestion as shown: {question.text}",
-        *(f"{at}. {item}" for at, item in enumerate(question.items, start=1)),
-        *(f"{ascii_lowercase[at]}) {choice}" for at, choice in enumerate(question.choices)),
-        *([f"Unit: {question.unit}"] if question.unit else []),
-    ]
-    return "\n".join(lines) + _ANSWER + words

@@ -13,6 +13,7 @@ from peewee import Expression
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext, without_index
 from lms_cluster.classroom.deadlines.due_dates import Extensions, late_policy
+from lms_cluster.classroom.old_logs.handlers import handler_for
 from lms_cluster.classroom.operations import CommandType
 from lms_cluster.classroom.standing.grade_versions import is_newest
 from lms_cluster.classroom.standing.late_days import LATE_DAYS_RULE, LateDays
@@ -89,7 +90,7 @@ def run_by_earlier_rules(declared: CommandType, data: Any, context: ApplyContext
         elif declared.name == "accept_sent_time":
             response = _accept_sent_time(declared, data, context)
         else:
-            response = declared.handler(data, context)
+            response = handler_for(declared, context.version)(data, context)
         if (declared.name in _FOLLOWED_BY_LATE_DAYS and course_rules(0).late_days.days) or (
             budget is not None and budget != course_rules(0).late_days
         ):

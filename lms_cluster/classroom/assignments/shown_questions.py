@@ -1,0 +1,60 @@
+"""The question that a delayed answer was for, if the quiz was changed meanwhile. Students must not read
+earlier versions of a quiz, so it is added only when staff read the answer."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from string import ascii_lowercase
+
+from lms_cluster.classroom.assignments.assignment_versions import earlier_version
+from lms_cluster.classroom.assignments.assignments import existing_assignment
+from lms_cluster.classroom.quiz_content.quiz_questions import answer_line
+from protos import lms_pb2 as lms
+from storage.state.connection import LIST_PARAMETER, CompiledSelect
+from storage.state.models.attempts import LateAnswer
+from storage.state.models.questions import Query
+from storage.state.models.submissions import Submission
+
+_unmatched = CompiledSelect(
+    LateAnswer.select()
+    .where(LateAnswer.submission.in_(LIST_PARAMETER), LateAnswer.is_unmatched)
+    .order_by(LateAnswer.number)
+)
+_ANSWER = "\n\nAnswer: "
+
+
+def questions_as_shown(work: Sequence[Submission]) -> Mapping[int, str]:
+    """What follows the text of these submissions, by their numbers."""
+    delayed = {row.number: row for row in work if row.sent_ms}
+    texts: dict[int, dict[str, None]] = {}
+    for row in list(_unmatched.rows(list(delayed))) if delayed else ():
+        data, number = row.data, row.submission_id or 0
+        if earlier := earlier_version(delayed[number].assignment, data.version):
+            shown = _written(earlier.quiz.questions[data.question])
+            texts.setdefault(number, {})[f"\n\nQuestion {data.question + 1} as shown: {shown}"] = None
+    return {number: "".join(each) for number, each in texts.items()}
+
+
+def text_for_staff(query: Query) -> str:
+    """Returns the text of any question or message. Release 0.6.0 has stored such answers as messages."""
+    if not (query.named and query.opened_id and query.text):
+        return query.text
+    id_, version, place, _attempt, choices = query.opened_id.split("/")
+    earlier = earlier_version(existing_assignment(id_), int(version))
+    if earlier is None:
+        return query.text
+    question = earlier.quiz.questions[int(place)]
+    note, _, words = query.text.partition(_ANSWER)
+    if choices:
+        words = answer_line(0, question, choices, is_draft=False).removeprefix("1. ")
+    return f"{note}\n\nQuestion as shown: {_written(question)}{_ANSWER}{words}"
+
+
+def _written(question: lms.QuizQuestion) -> str:
+    lines = [
+        question.text,
+        *(f"{at}. {item}" for at, item in enumerate(question.items, start=1)),
+        *(f"{ascii_lowercase[at]}) {choice}" for at, choice in enumerate(question.choices)),
+        *([f"Unit: {question.unit}"] if question.unit else []),
+    ]
+    return "\n".join(lines)

@@ -1,0 +1,71 @@
+"""The time limits of quizzes: a student's extra time, and how far it and added minutes move their dates."""
+
+from __future__ import annotations
+
+from peewee import fn
+
+from protos.shared.deadlines import FOREVER_MS, first_ms, last_ms
+from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
+from storage.state.models.assignments import Assignment
+from storage.state.models.attempts import Attempt, ExtraTime
+from storage.state.sets import grouped
+
+MINUTE_MS = 60_000
+IS_TIMED_AND_OPEN = (Attempt.ended_ms == 0) & (Attempt.deadline_ms > 0)
+
+_extra = ExtraTime.select(ExtraTime.student, ExtraTime.set_ms, ExtraTime.percent).order_by(ExtraTime.number)
+_extra_of_all = CompiledSelect(_extra)
+_extra_of_one = CompiledSelect(_extra.where(ExtraTime.student == PARAMETER))
+_moved = (
+    Attempt.select(
+        Attempt.assignment,
+        Attempt.student,
+        fn.MAX(Attempt.due_ms),
+        fn.MAX(Attempt.deadline_ms * (Attempt.ended_ms == 0)),
+    )
+    .where(Attempt.assignment.in_(LIST_PARAMETER), (Attempt.due_ms > 0) | IS_TIMED_AND_OPEN)
+    .group_by(Attempt.assignment, Attempt.student)
+)
+_moved_of_all = CompiledSelect(_moved)
+_moved_of_one = CompiledSelect(_moved.where(Attempt.student == PARAMETER))
+_any_open = CompiledSelect(
+    Attempt.select(Attempt.number).where(IS_TIMED_AND_OPEN, Attempt.assignment == PARAMETER).limit(1)
+)
+
+
+class TimeLimits:
+    """For these assignments, and all students or one."""
+
+    def __init__(self, assignments: list[int], student: str | None) -> None:
+        if student is None:
+            extra, moved = _extra_of_all.tuples(), _moved_of_all.tuples(assignments)
+        else:
+            extra, moved = _extra_of_one.tuples(student), _moved_of_one.tuples(assignments, student)
+        self._extra = grouped((name, (set_ms, percent)) for name, set_ms, percent in extra)
+        self._moved: dict[tuple[int, str], tuple[int, int]] = {row[:2]: row[2:] for row in moved}
+
+    def students(self) -> set[str]:
+        """Those whose dates may have moved."""
+        return {*self._extra, *(student for _, student in self._moved)}
+
+    def limit_ms(self, assignment: Assignment, student: str, at_ms: int = FOREVER_MS) -> int:
+        percents = [100, *(percent for set_ms, percent in self._extra.get(student, ()) if set_ms <= at_ms)]
+        return int(assignment.limit_minutes * MINUTE_MS * percents[-1] // 100)
+
+    def due_ms(self, assignment: Assignment, student: str, due_ms: int) -> int:
+        moved_ms, _ = self._moved.get((assignment.number, student), (0, 0))
+        return max(self._with_extra_time(assignment, student, due_ms), moved_ms)
+
+    def cutoff_ms(self, assignment: Assignment, student: str, cutoff_ms: int) -> int:
+        """The quiz never closes before the end that an open attempt was given."""
+        _, end_ms = self._moved.get((assignment.number, student), (0, 0))
+        return max(self._with_extra_time(assignment, student, cutoff_ms), first_ms(end_ms))
+
+    def _with_extra_time(self, assignment: Assignment, student: str, date_ms: int) -> int:
+        """Only what was set before the date counts, so a change reopens no quiz and changes no penalty."""
+        minutes = -(-self.limit_ms(assignment, student, last_ms(date_ms)) // MINUTE_MS)
+        return date_ms + (minutes - assignment.limit_minutes) * MINUTE_MS
+
+
+def has_open_timed_attempt(assignment: Assignment) -> bool:
+    return _any_open.row(assignment.number) is not None

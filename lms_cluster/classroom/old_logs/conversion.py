@@ -1,0 +1,49 @@
+"""Converts what earlier rules have stored, before the first command of newer ones."""
+
+from __future__ import annotations
+
+from lms_cluster.classroom.assignments.assignment_versions import count_changes
+from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.old_logs.held_answers import held_work
+from lms_cluster.classroom.quiz_content.quiz_questions import answer_message, quiz_of
+from lms_cluster.classroom.quizzes.attempt_rows import attempt_for_late_answer
+from lms_cluster.classroom.quizzes.open_questions import mark_unnoted_quizzes
+from lms_cluster.classroom.rules_versions import ATTEMPTS_VERSION, QUIZ_DRAFTS_VERSION
+from protos import lms_pb2 as lms
+from storage.state.models.attempts import LateAnswer
+from storage.state.models.quizzes import QuizAnswer
+from storage.state.models.submissions import Submission
+
+
+def convert_state(reviewed: int, context: ApplyContext) -> None:
+    """`reviewed`: the version of the rules until now."""
+    if reviewed < QUIZ_DRAFTS_VERSION <= context.version:
+        mark_unnoted_quizzes(context.now_ms)
+    if reviewed < ATTEMPTS_VERSION <= context.version:
+        _convert_held_answers(context)
+
+
+def _convert_held_answers(context: ApplyContext) -> None:
+    """Makes each answer that waits a late answer of its attempt, so that further ones join it."""
+    waiting = QuizAnswer.select(QuizAnswer, Submission).join(Submission)
+    waiting = waiting.where(QuizAnswer.held_for > 0, Submission.attempt < 0, Submission.sent_ms > 0)
+    for row in list(waiting.order_by(QuizAnswer.number)):
+        assignment = row.assignment
+        question = quiz_of(assignment).questions[row.question]
+        given = answer_message(row.question, question, row.given, 0, graded=False)
+        request = lms.NewQuizAnswer(
+            question=row.question,
+            version=count_changes(assignment),
+            choices=given.choices,
+            open_items=given.open_items,
+            number=given.number,
+            text=given.text,
+        )
+        LateAnswer.create(
+            attempt=attempt_for_late_answer(assignment, row.student_id, row.held_for, context),
+            request=request.SerializeToString(deterministic=True),
+            claimed_ms=held_work(row).sent_ms,
+            received_ms=row.received_ms,
+            revision=row.revision,
+            submission=row.submission_id,
+        )
