@@ -21,7 +21,7 @@ The nodes check these permissions for every client. `python -m lms_cluster.gener
 declarations in `lms_cluster/classroom/`.
 
 - A *group* is a group chat that an instructor has linked to the course.
-- An *assistant* can run a command with the name of a permission only if they have that permission.
+- An *assistant* can read a kind or run a command with the name of a permission only if they have that permission.
   Without `announcements`, they write only to their own sections, and correct only their own announcements.
   Without `release`, their grades are drafts.
 - Students read the announcements for the whole class and for their own sections, groups only the former.
@@ -95,6 +95,8 @@ def _allowed(command: CommandType, role: lms.Role.ValueType) -> str:
 
 
 def _seen(collection: Collection, role: lms.Role.ValueType) -> str:
+    if role in ASSISTANT and collection.assistants is not None:
+        return f"`{permission_name(collection.assistants)}`"
     if role in collection.see_all:
         return "all"
     return "own" if role in collection.see_own else ""

@@ -149,7 +149,7 @@ class _KindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Kind.ValueType],
     """Only for staff: their own trials, and the environments in which tests can run."""
     KIND_TEST_ENVIRONMENT: _Kind.ValueType  # 763
     KIND_TIMED_ATTEMPT: _Kind.ValueType  # 1400
-    """The open attempts at quizzes with a time limit. Students see their own."""
+    """The open attempts at quizzes with a time limit, for staff who may grant extensions. Students see their own."""
     KIND_EXTRA_TIME: _Kind.ValueType  # 1401
     """The students who have extra time, for staff who may grant extensions. Students see their own. The id is the username."""
 
@@ -218,7 +218,7 @@ KIND_TRIAL: Kind.ValueType  # 762
 """Only for staff: their own trials, and the environments in which tests can run."""
 KIND_TEST_ENVIRONMENT: Kind.ValueType  # 763
 KIND_TIMED_ATTEMPT: Kind.ValueType  # 1400
-"""The open attempts at quizzes with a time limit. Students see their own."""
+"""The open attempts at quizzes with a time limit, for staff who may grant extensions. Students see their own."""
 KIND_EXTRA_TIME: Kind.ValueType  # 1401
 """The students who have extra time, for staff who may grant extensions. Students see their own. The id is the username."""
 Global___Kind: _TypeAlias = Kind  # noqa: Y015
@@ -3008,6 +3008,7 @@ class Submission(_message.Message):
     IF_ACCEPTED_FIELD_NUMBER: _builtins.int
     HELD_FIELD_NUMBER: _builtins.int
     HELD_UNFINISHED_FIELD_NUMBER: _builtins.int
+    UNMATCHED_FIELD_NUMBER: _builtins.int
     LATE_DAYS_FIELD_NUMBER: _builtins.int
     CLAIMED_BY_FIELD_NUMBER: _builtins.int
     OWN_CLAIM_FIELD_NUMBER: _builtins.int
@@ -3042,6 +3043,8 @@ class Submission(_message.Message):
     """It is held although it arrived in time: an unfinished attempt at a quiz, which would replace an earlier one, or has only
     an undecided message.
     """
+    unmatched: _builtins.bool
+    """Only in the response to an answer: it fits no question any more, so it is held as a text."""
     late_days: _builtins.int
     """The free late days that the work takes."""
     claimed_by: _builtins.str
@@ -3114,6 +3117,7 @@ class Submission(_message.Message):
         if_accepted: Global___Lateness | None = ...,
         held: _builtins.bool = ...,
         held_unfinished: _builtins.bool = ...,
+        unmatched: _builtins.bool = ...,
         late_days: _builtins.int = ...,
         claimed_by: _builtins.str = ...,
         own_claim: _builtins.bool = ...,
@@ -3123,7 +3127,7 @@ class Submission(_message.Message):
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["arrived_at", b"arrived_at", "disclosed_at", b"disclosed_at", "essay_attempt", b"essay_attempt", "if_accepted", b"if_accepted", "sent_at", b"sent_at", "submitted_at", b"submitted_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["arrived_at", b"arrived_at", "assignment_id", b"assignment_id", "attempt", b"attempt", "claimed_by", b"claimed_by", "disclosed_at", b"disclosed_at", "essay_attempt", b"essay_attempt", "files", b"files", "graded", b"graded", "held", b"held", "held_unfinished", b"held_unfinished", "if_accepted", b"if_accepted", "index", b"index", "late", b"late", "late_days", b"late_days", "late_percent", b"late_percent", "own_claim", b"own_claim", "recorded", b"recorded", "same_files_as", b"same_files_as", "sent_accepted", b"sent_accepted", "sent_at", b"sent_at", "sent_declined", b"sent_declined", "sha256", b"sha256", "student", b"student", "student_name", b"student_name", "submitted_at", b"submitted_at", "team", b"team", "term", b"term", "text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["arrived_at", b"arrived_at", "assignment_id", b"assignment_id", "attempt", b"attempt", "claimed_by", b"claimed_by", "disclosed_at", b"disclosed_at", "essay_attempt", b"essay_attempt", "files", b"files", "graded", b"graded", "held", b"held", "held_unfinished", b"held_unfinished", "if_accepted", b"if_accepted", "index", b"index", "late", b"late", "late_days", b"late_days", "late_percent", b"late_percent", "own_claim", b"own_claim", "recorded", b"recorded", "same_files_as", b"same_files_as", "sent_accepted", b"sent_accepted", "sent_at", b"sent_at", "sent_declined", b"sent_declined", "sha256", b"sha256", "student", b"student", "student_name", b"student_name", "submitted_at", b"submitted_at", "team", b"team", "term", b"term", "text", b"text", "unmatched", b"unmatched"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -6248,7 +6252,7 @@ class NewQuizAnswer(_message.Message):
     version: _builtins.int
     """Assignment.version when the question was shown. Fails with ABORTED if another question or other choices have that place now.
     With `replaces` or `draft`, a delayed answer moves with its question instead. If it fits none, and is a text or cannot be repeated in time,
-    it becomes a personal message to the instructors, and the response has a Query with its id.
+    the response has a held submission with `unmatched`. Until all nodes are newer than 0.6.0, it has a Query instead.
     For an earlier version, `text` can be the typed words of any answer, with their possible readings in `choices` and `number`.
     Ignored until all nodes know it.
     """

@@ -40,6 +40,32 @@ def send_everyday(course: LocalCourse, size: Size) -> None:
     _mail(course, size)
     for part in (_files, _accounts, _joining, _assignments, _grading, _questions, _personal, _publications):
         part(course, size)
+    _time_limits(course, size)
+
+
+def _time_limits(course: LocalCourse, size: Size) -> None:
+    quiz = size.quiz()
+    quiz.quiz.settings.limit_minutes = 1
+    for date in (quiz.due, quiz.cutoff):
+        date.FromMilliseconds(course.now_ms + 3_600_000)
+    id_ = course.send(INSTRUCTOR, None, create_assignment=quiz).item.id
+    *others, last = size.usernames[4:]
+    course.send(INSTRUCTOR, set_extra_time=lms.NewExtraTime(student=last, percent=150))
+    for student in (*others, last):
+        case = "with a time limit" if student == last else None
+        course.send(student, case, start_quiz=lms.NewQuizStart(assignment_id=id_, attempt=1))
+        course.send(
+            student,
+            case,
+            answer_quiz=lms.NewQuizAnswer(assignment_id=id_, attempt=1, choices=[0], replaces=0),
+        )
+    course.now_ms += 40_000
+    course.send(CLUSTER, "after an outage", mark_uptime=log.MarkUptime())
+    course.send(INSTRUCTOR, "the whole class", add_time=lms.NewAddedTime(assignment_id=id_, give_back=True))
+    for _ in range(8):
+        course.now_ms += 20_000
+        course.send(CLUSTER, None, mark_uptime=log.MarkUptime())
+    course.send(CLUSTER, "everybody's time is up", close_quiz=log.CloseQuiz(assignment_id=id_))
 
 
 def _chats(course: LocalCourse, size: Size) -> None:

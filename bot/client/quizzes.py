@@ -7,7 +7,7 @@ from datetime import datetime
 
 from bot.client.connection import Calls, item_of, post_request, receipt
 from bot.client.coursework import encoded_change, new_assignment
-from bot.client.derived import Assignment, AssignmentContent, Query, Quiz, QuizQuestion
+from bot.client.derived import Assignment, AssignmentContent, Quiz, QuizQuestion
 from bot.client.types import Receipt, to_message, to_text
 from bot.client.values import AssignmentRules, Submission
 from protos import lms_pb2
@@ -55,9 +55,9 @@ class QuizCalls(Calls):
         open_items: Sequence[int] = (),
         typed_at: float = 0.0,
         was_offline: bool = False,
-    ) -> Receipt[Submission | Query | None]:
-        """Returns the submission if this answer finishes the attempt, or is held; or the message to the
-        instructors if it fits no question. `version`: that of the assignment when the question was shown."""
+    ) -> Receipt[Submission | None]:
+        """Returns the submission if this answer finishes the attempt, or is held.
+        `version`: that of the assignment when the question was shown."""
         new = lms_pb2.NewQuizAnswer(
             assignment_id=assignment_id,
             attempt=attempt,
@@ -81,8 +81,8 @@ class QuizCalls(Calls):
         if typed_at:
             new.typed_at.FromMilliseconds(int(1000 * typed_at))
         response = await self._post(post_request(request_id, new))
-        if response.item.HasField("query"):
-            return receipt(response, item_of(Query, response.item))
+        if response.item.HasField("query"):  # during an upgrade from 0.6.0
+            response.item.submission.held = response.item.submission.unmatched = True
         submission = item_of(Submission, response.item) if response.HasField("item") else None
         return receipt(response, submission)
 

@@ -1310,6 +1310,7 @@ class Submission:
     if_accepted: Lateness | None = None
     held: bool = False
     held_unfinished: bool = False
+    unmatched: bool = False
     late_days: int = 0
     claimed_by: str = ""
     own_claim: bool = False

@@ -152,6 +152,8 @@ class Collection:
     """The roles that see all items."""
     see_own: Roles = frozenset()
     """The roles for which `Search.own` is set: the function must return only the reader's own items."""
+    assistants: Permission | None = None
+    """Assistants need this permission."""
     action: str = ""
     """Completes "Only instructors can …". Not needed if every person may read the items."""
     filters: Iterable[str] = ()
@@ -183,9 +185,11 @@ class Collection:
         return id_ if self.ids is None else self.ids.number(id_)
 
     def require_role(self, reader: Principal) -> None:
-        """Raises LmsError WRONG_ROLE."""
+        """Raises LmsError WRONG_ROLE, NOT_ALLOWED."""
         if not reader.roles & self.readers:
             raise wrong_role(self.readers, lms.Kind.Name(self.kind))
+        if self.assistants is not None:
+            require_allowed(reader, self.assistants, lms.Kind.Name(self.kind))
 
     def search(self, reader: Principal, now_ms: int) -> Search:
         """A search for the items that the widest of the reader's roles sees. Raises LmsError WRONG_ROLE."""

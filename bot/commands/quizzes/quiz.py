@@ -11,7 +11,7 @@ from datetime import UTC, datetime, timedelta
 from bot import arguments
 from bot.arguments import assignment_rules
 from bot.chat import Chat
-from bot.client import Assignment, LmsError, OpenQuestion, Query, Quiz, QuizQuestion, Receipt, Submission
+from bot.client import Assignment, LmsError, OpenQuestion, Quiz, QuizQuestion, Receipt, Submission
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_quiz
 from bot.commands.quizzes import changed_questions, quiz_page, review, router, text_answers, undecided_texts
@@ -423,7 +423,7 @@ async def _keep_text(
             return await undecided_texts.already_saved(chat, assignment, quiz, place, words)
         hint = _("I have not used this message. /quiz shows where you are, and /cancel leaves the quiz.")
         raise MayBeAnswer(f"{why_not or error.message}\n{hint}") from None
-    if isinstance(receipt.item, Query):
+    if receipt.item is not None and receipt.item.unmatched:
         return as_saved(_passed_on_card(assignment, place), receipt)
     if receipt.item is not None:
         reply = _held_card(chat, assignment, receipt.item)
@@ -619,9 +619,9 @@ def _passed_on_card(assignment: Assignment, place: int) -> Reply:
 
 
 async def _after_answer(
-    chat: Chat, assignment: Assignment, place: int, receipt: Receipt[Submission | Query | None]
+    chat: Chat, assignment: Assignment, place: int, receipt: Receipt[Submission | None]
 ) -> Reply:
-    if isinstance(receipt.item, Query):
+    if receipt.item is not None and receipt.item.unmatched:
         return as_saved(_passed_on_card(assignment, place), receipt)
     if receipt.item is not None and receipt.item.held:
         return as_saved(_held_card(chat, assignment, receipt.item), receipt)

@@ -15,7 +15,7 @@ from string import ascii_lowercase
 
 from bot.arguments import assignment_rules
 from bot.chat import Chat
-from bot.client import Assignment, LmsError, Query, Quiz, QuizAnswer, QuizQuestion, Receipt, Submission
+from bot.client import Assignment, LmsError, Quiz, QuizAnswer, QuizQuestion, Receipt, Submission
 from bot.commands.quizzes import changed_questions
 from bot.commands.quizzes.marks import answer_remark, mark_of
 from bot.commands.quizzes.text_answers import answer_call, present_answers
@@ -294,11 +294,11 @@ async def _after_save(
     quiz_id: str,
     asked: Sequence[int],
     words: str,
-    receipt: Receipt[Submission | Query | None],
+    receipt: Receipt[Submission | None],
     *,
     checks: bool,
 ) -> Reply:
-    if isinstance(receipt.item, Query):
+    if receipt.item is not None and receipt.item.unmatched:
         summary = _(
             "The quiz was changed before your answers arrived. Your instructors have those that no longer "
             "fit, and decide what they earn."

@@ -185,5 +185,6 @@ def _keep(
     claimed_ms = max(claimed_ms, attempt.started_ms if attempt.deadline_ms else 0)
     held = keep_late_answer(assignment, attempt, kept, claimed_ms, context)
     (item,) = submissions_with_keys(Search(context.author, own=True, now_ms=context.now_ms, keys=(held,)))
+    item.submission.unmatched = not fits
     record_action(context, "submit", item.id)
     return context.accepted(item)

@@ -10,7 +10,7 @@ from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.names import shown_names
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.people.accounts import class_list
-from lms_cluster.classroom.permissions import INSTRUCTOR, STAFF, STUDENT, require_allowed
+from lms_cluster.classroom.permissions import INSTRUCTOR, STAFF, STUDENT
 from lms_cluster.classroom.validation import Fields
 from protos import lms_pb2 as lms
 from protos.limits import EXTRA_TIME_PERCENT_MAX
@@ -34,9 +34,15 @@ def set_extra_time(data: lms.NewExtraTime, context: ApplyContext) -> lms.PostRes
     return context.accepted()
 
 
-@collection(lms.KIND_EXTRA_TIME, noun="student", see_all=STAFF, see_own=STUDENT, action="see extra time")
+@collection(
+    lms.KIND_EXTRA_TIME,
+    noun="student",
+    see_all=STAFF,
+    see_own=STUDENT,
+    assistants=lms.PERMISSION_EXTENSIONS,
+    action="see extra time",
+)
 def find_extra_time(search: Search) -> list[lms.Item]:
-    require_allowed(search.principal, lms.PERMISSION_EXTENSIONS, "set_extra_time")
     newest = ExtraTime.select(fn.MAX(ExtraTime.number)).group_by(ExtraTime.student)
     query = ExtraTime.select().where(ExtraTime.number.in_(newest), ExtraTime.percent > 100)
     whose = [search.principal.username] if search.own else class_list(search.past_term)

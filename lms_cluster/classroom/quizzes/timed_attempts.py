@@ -14,7 +14,7 @@ from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.deadlines.time_limits import IS_TIMED_AND_OPEN, MINUTE_MS
 from lms_cluster.classroom.names import shown_names
 from lms_cluster.classroom.operations import AuditPolicy, collection, command
-from lms_cluster.classroom.permissions import INSTRUCTOR, STAFF, STUDENT, require_allowed
+from lms_cluster.classroom.permissions import INSTRUCTOR, STAFF, STUDENT
 from lms_cluster.classroom.quiz_content.quiz_questions import quiz_of
 from lms_cluster.classroom.quizzes.attempt_rows import (
     begin_attempt,
@@ -122,13 +122,13 @@ def _prolong(
     ids=_ATTEMPT,
     see_all=STAFF,
     see_own=STUDENT,
+    assistants=lms.PERMISSION_EXTENSIONS,
     action="see who is writing",
     filters=["assignment_id", "student"],
     events=[lms.EVENT_KIND_TIME_ADDED],
 )
 def find_timed_attempts(search: Search) -> list[lms.Item]:
     """The end of an attempt shows extra time, so an assistant needs the permission to set that."""
-    require_allowed(search.principal, lms.PERMISSION_EXTENSIONS, "add_time")
     query = Attempt.select(Attempt, Assignment).join(Assignment)
     query = query.where(IS_TIMED_AND_OPEN, Assignment.withdrawn_ms.is_null())
     if search.own:

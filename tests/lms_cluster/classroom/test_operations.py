@@ -96,7 +96,9 @@ def test_only_the_documented_roles_may_read(course: Course) -> None:
     for row in documented("Reading"):
         kind = lms.Kind.Value(row["kind"])
         for role, username in PERSON_OF.items():
-            if row[role]:
+            if row[role] not in {"", "all", "own"}:
+                assert course.refusal(username, kind).metadata["permission"] == row[role]
+            elif row[role]:
                 course.get(username, kind)
                 with course.classroom.reading():
                     search = COLLECTIONS[kind].search(principal_of(token(username)), course.now_ms)

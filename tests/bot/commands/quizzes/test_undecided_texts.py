@@ -524,17 +524,15 @@ async def test_delayed_answers_move_past_an_added_question(course, monkeypatch, 
 async def test_delayed_answers_that_fit_no_question_reach_the_instructors(course, monkeypatch, answers):
     replies = await delayed_past_change(course, monkeypatch, b"Far?\n= 5000 m\n\nTown?\n= Rome", answers)
     assert all("Your instructors have the whole answer" in each for each in replies)
-    texts = [each.text for each in await lms(course, "grace").queries()]
-    for question, words in (("Who?", "you"), ("Far?\nUnit: km", "5"), ("Name?", "Bo"), ("Last?", "1")):
-        assert sum(question in each and f"Answer: {words}" in each for each in texts) == 1
+    (held,) = await lms(course, "grace").submissions("A9", sent_earlier=True)
+    text = (await lms(course, "grace").submission(held.id)).text
+    for question, words in (("b) you", "b)"), ("Far?\nUnit: km", "5"), ("Name?", "Bo"), ("Last?", "1")):
+        assert (text.count(question), f"Answer: {words}" in text) == (1, True)
 
 
-async def test_an_answer_in_the_inbox_prevents_a_zero_and_is_named_before_a_release(course, monkeypatch):
+async def test_an_unmatched_answer_prevents_a_zero_and_is_named_before_a_release(course, monkeypatch):
     await delayed_past_change(course, monkeypatch, b"Far?\n= 5 km", ["b)"])
-    assert "begun the quiz: Ada." in await said(course, "grace: /missing A9")
+    assert "Ada" in (await said(course, "grace: /missing A9")).partition("Left out")[2]
     await course.play("grace: /cancel | /grade A9 ada 0")
-    assert "Ada has a delayed answer" in await said(course, "grace: /release A9 count=1")
-    message = (await lms(course, "grace").queries())[-1]
-    await course.play(f"grace: /cancel | /answer {message.id} It earns a point.")
-    assert "Ada has a delayed answer" in await said(course, "grace: /release A9 count=1")
+    assert "Ada has work under “Sent earlier”" in await said(course, "grace: /release A9 count=1")
     assert "Released 1 grade" in await said(course, "grace: [Confirm]")

@@ -11,7 +11,7 @@ import pytest
 import pytest_asyncio
 from playwright.async_api import expect
 
-from lms_cluster.classroom.quizzes import delayed_answers
+from lms_cluster.classroom.quizzes import late_answers
 from tests.bot.web.browser.conftest import Site
 from tests.bot.web.browser.tabs import PHONE, SECONDS_MAX, Tab
 from tests.bot.web.client import text_of
@@ -218,7 +218,7 @@ async def test_a_refused_text_goes_into_the_message_box_when_its_field_is_gone(s
 @pytest.mark.parametrize("characters", [pytest.param(19_000, marks=pytest.mark.long), 21_000])
 async def test_an_offline_text_that_is_too_long_outlives_reloads(site, monkeypatch, characters) -> None:
     """The nodes refuse the shorter text, and the page the longer one."""
-    monkeypatch.setattr(delayed_answers, "QUIZ_HELD_CHARACTERS_MAX", 10_000)
+    monkeypatch.setattr(late_answers, "QUIZ_HELD_CHARACTERS_MAX", 10_000)
     ada, text = await begun(site), "Too long. " * (characters // 10)
     await ada.page.context.set_offline(True)
     await field(ada, 4).get_by_role("textbox").fill(text)
@@ -397,5 +397,6 @@ async def test_an_offline_answer_to_a_removed_question_reaches_the_instructor(si
         outcome = "Your instructors have the whole answer" if place in {2, 4} else KEPT
         await expect(field(ada, place).get_by_role("status")).to_contain_text(outcome)
     staff = site.client.as_user(site.classroom.open_session("grace"))
-    answers = {each.text.partition("Answer: ")[2].strip() for each in await staff.queries()}
-    assert answers == {"two", TEXTS[4].strip()}
+    (held,) = await staff.submissions("A1", sent_earlier=True)
+    text = (await staff.submission(held.id)).text
+    assert all(each in text for each in ("Answer: b)", "b) two", f"Answer: {TEXTS[4].strip()}"))

@@ -121,6 +121,10 @@ def _work(course: Course) -> None:
     course.accepted(HER, answer_quiz={"assignment_id": "A3", "attempt": 1, "number": "2"})
     essay = {"assignment_id": "A3", "attempt": 1, "question": 1, "text": "zqxopening\nzqxending"}
     course.accepted(HER, answer_quiz=essay)
+    course.accepted(
+        HER, answer_quiz={**essay, "text": "zqxdelayed", "replaces": 0, "typed_at": at(course.now_ms)}
+    )
+    course.accepted("grace", set_extra_time={"student": HER, "percent": 150})
     course.accepted(HER, answer_quiz={"assignment_id": "A3", "attempt": 2, "question": 1, "shown": True})
     course.upload(HER, b"zqxunattached")
     drafted = course.upload(HER, b"zqxdraftfile")

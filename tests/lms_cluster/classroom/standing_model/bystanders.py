@@ -13,6 +13,8 @@ from tests.lms_cluster.classroom.standing_model.run import Run
 from tests.lms_cluster.course import HASH, TUTOR, at, token
 
 WITHOUT_EXAMPLE = {
+    "start_quiz": "The model has no time limits. quizzes/test_attempts_model.py covers them.",
+    "add_time": "The same.",
     "add_first_administrator": "Only a classroom without users accepts it.",
     "review_totals": "It only notifies instructors of totals that an earlier release has calculated.",
 }
@@ -41,6 +43,9 @@ def _grading(run: Run) -> Iterator[Example]:
     run.course.now_ms = run.facts.now = run.facts.now + 2 * HOUR
     yield "", "announce_opening", {"assignment_id": "A2"}
     yield "", "remind_of_due", {"assignment_id": "A2"}
+    # These move only dates that are still to come. quizzes/test_attempts_model.py covers them.
+    yield "grace", "set_extra_time", {"student": "ann", "percent": 150}
+    yield "", "mark_uptime", {}
 
 
 def _autograding(run: Run) -> Iterator[Example]:
