@@ -41,6 +41,7 @@ from bot.notifications.alerts import Alerts
 from bot.notifications.approvals import Approvals
 from bot.notifications.draft_reminders import DraftReminders
 from bot.notifications.notifier import Notifier
+from bot.notifications.time_warnings import TimeWarnings
 from bot.notifications.weekly_overview import WeeklyOverview
 from bot.state.erased_people import ErasedPeople
 from bot.state.restored_backups import across_restores, find_cluster, report_sign_outs
@@ -134,6 +135,8 @@ async def run_adapter(
             WeeklyOverview(client, engine, store, calendar).run(),
         )
     work.append(approvals.run(chats))
+    resumes = not (active_only or adapter.capabilities.draws_forms)
+    work.append(TimeWarnings(client, store, engine).run(resumes=resumes))
     if with_alerts:
         work.append(Alerts(client, engine, store, calendar, chats).run())
     if absences is not None:

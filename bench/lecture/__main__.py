@@ -25,7 +25,8 @@ STUDENTS_MAX = JOIN_REQUESTS_MAX - LONE_STUDENTS
 
 async def play(folder: Path, arguments: argparse.Namespace) -> dict[str, Result]:
     """Raises NoReply."""
-    names = [name for name in SCENES if getattr(arguments, name)] or list(SCENES)
+    possible = [name for name in SCENES if arguments.web or name != "timed"]
+    names = [name for name in possible if getattr(arguments, name)] or possible
     print(f"Starting a course with {arguments.students} students …", flush=True)
     results = {}
     service = Web() if arguments.web else Telegram(arguments.round_trip / 1000)
@@ -65,6 +66,8 @@ def main() -> None:
     arguments = parser.parse_args()
     if not 1 <= arguments.students <= STUDENTS_MAX:
         parser.error(f"--students must be from 1 to {STUDENTS_MAX}")
+    if arguments.timed and not arguments.web:
+        parser.error("--timed needs --web")
     with tempfile.TemporaryDirectory() as folder:
         try:
             results = asyncio.run(play(Path(folder), arguments))

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import asyncio
+import math
 import mimetypes
+import time
 import uuid
 from collections import Counter
 from collections.abc import AsyncIterator, Callable, Iterable
@@ -20,6 +22,7 @@ import aiohttp
 from bench.lecture.overview import Json, Overview
 
 RETRY_SECONDS = 1.0
+TRANSIT_SECONDS = 45.0
 OUTBOX_MAX = 100
 WHOLE_BYTES_MAX, PART_BYTES = 1 << 20, 8 << 20
 """As in the page's uploads.js."""
@@ -48,8 +51,8 @@ class PageMessage:
     text: str
     buttons: dict[str, str] = field(default_factory=dict)
     """The data of each label."""
-    questions: list[str] = field(default_factory=list)
-    """If it is a quiz: the call of each field."""
+    quiz: Json = field(default_factory=dict)
+    """Its block `QuizPage`, if it has one."""
 
     @property
     def labels(self) -> list[str]:
@@ -104,9 +107,31 @@ class Page:
 
     def vote(self, message: PageMessage, option: int) -> None:
         """Chooses a radio button of a quiz's first question."""
-        call = message.questions[0].replace(":", " ")
-        line = f"/{call} field=one replaces=0 {ascii_lowercase[option]}"
-        self._outbox.put_nowait(_Unsent({"line": line, "pressedOn": message.id}))
+
+        async def save() -> None:
+            self.on_shown(PageMessage(0, await self.save(message.quiz, 0, option, time.time())))
+
+        self._voting = asyncio.create_task(save())
+
+    async def save(self, quiz: Json, question: int, option: int, clicked_at: float) -> str:
+        """Returns the mark below the question. Raises Refused."""
+        self._traffic.changes += 1
+        data = {
+            "shown": _shown(quiz),
+            "question": question,
+            "kind": "one",
+            "words": ascii_lowercase[option],
+            "replaces": 0,
+        }
+        body = {"id": str(uuid.uuid4()), "owner": self._snapshot["owner"], "data": data}
+        # As deadlines.js does, so that a slow request does not date the click after the end.
+        changed_at = min(clicked_at, (quiz["endsAt"] or math.inf) / 1000 - TRANSIT_SECONDS)
+        outcome = await self._request("POST", "api/actions/save_answer", changed_at, json=body)
+        return str(outcome.get("refusal", SAVED_MARK))
+
+    async def read_attempt(self, quiz: Json) -> None:
+        body = {"owner": self._snapshot["owner"], "data": _shown(quiz)}
+        await self._request("POST", "api/actions/quiz_attempt", json=body)
 
     # --- the protocol ---
 
@@ -171,8 +196,7 @@ class Page:
                 self._texts[each["id"]] = text
                 buttons = {button["label"]: button["data"] for row in each["buttons"] for button in row}
                 quizzes = [block for block in each.get("blocks", ()) if block["kind"] == "QuizPage"]
-                calls = [question["call"] for quiz in quizzes for question in quiz["questions"]]
-                self.on_shown(PageMessage(each["id"], text, buttons, calls))
+                self.on_shown(PageMessage(each["id"], text, buttons, *quizzes))
 
     async def _send_all(self) -> None:
         while True:
@@ -184,8 +208,7 @@ class Page:
                 body |= unsent.body
                 if unsent.uploads:
                     body["files"] = await asyncio.gather(*map(self._upload, unsent.uploads))
-                if result := (await self._request("POST", "api/messages", json=body)).get("result"):
-                    self.on_shown(PageMessage(0, result["refusal"] or SAVED_MARK))
+                await self._request("POST", "api/messages", json=body)
             except Refused as refused:
                 self.on_shown(PageMessage(0, str(refused)))
             self._pressed.discard(unsent.body.get("pressedOn", 0))
@@ -202,9 +225,11 @@ class Page:
             offset = response["received"]
         return stored["id"]
 
-    async def _request(self, method: str, path: str, **options: Any) -> Json:
+    async def _request(self, method: str, path: str, changed_at: float = 0.0, **options: Any) -> Json:
         """Repeats the request until it succeeds. Raises Refused."""
         while True:
+            if changed_at:
+                options["json"]["waitedMs"] = int(1000 * (time.time() - changed_at))
             self._traffic.requests[path.split("/")[1]] += 1
             try:
                 async with self._http.request(method, path, **options) as response:
@@ -219,3 +244,7 @@ class Page:
                 await asyncio.sleep(float(response.headers["Retry-After"]))
             elif response.status != HTTPStatus.ACCEPTED:
                 raise Refused(f"{path} was refused with {response.status}: {body['error']}")
+
+
+def _shown(quiz: Json) -> Json:
+    return {name: quiz[name] for name in ("quiz", "attempt", "version")}

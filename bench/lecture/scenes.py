@@ -14,6 +14,7 @@ from bench.lecture.hall import Hall, request_id
 from bench.lecture.page import SAVED_MARK
 from bench.lecture.report import Result, rows_of, steps_in
 from bench.lecture.students import Scripts, Step, Student, Waits, one_by_one, together
+from bench.lecture.timed_quiz import timed
 from bot.client import AssignmentRules, Query, QuizQuestion
 from bot.commands.questions.answers import short_answers
 from demo.classroom import COURSE
@@ -224,5 +225,5 @@ async def _notified_alone(hall: Hall) -> Waits:
 
 
 SCENES: dict[str, Callable[[Hall], Awaitable[Result]]] = {
-    scene.__name__: scene for scene in (invitation, quiz, deadline, rush, tutor, announcement)
+    scene.__name__: scene for scene in (invitation, quiz, timed, deadline, rush, tutor, announcement)
 }

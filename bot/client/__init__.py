@@ -25,6 +25,7 @@ from bot.client.syllabus import ChangedRules, SyllabusCalls
 from bot.client.sync_records import SyncRecordCalls
 from bot.client.teams import TeamCalls, team_change
 from bot.client.terms import StartedTerm, TermCalls, current_term, new_term
+from bot.client.time_limits import TimeLimitCalls
 from bot.client.types import ImportCounts, Part, Receipt, Window
 from bot.client.users import UserCalls
 from bot.client.values import *
@@ -45,6 +46,7 @@ class LmsClient(
     ScheduleCalls,
     SyncRecordCalls,
     QuizCalls,
+    TimeLimitCalls,
     GradingCalls,
     GradingQueueCalls,
     CourseTotalCalls,

@@ -146,12 +146,18 @@ class Router:
         return declare
 
     def action(
-        self, name: str, roles: frozenset[Role], *, adapt: Adapt | None = None, writes: bool = True
+        self,
+        name: str,
+        roles: frozenset[Role],
+        *,
+        adapt: Adapt | None = None,
+        writes: bool = True,
+        is_field: bool = False,
     ) -> Callable[[Performer], Performer]:
         """Lets the page call the function, whose annotations name the dataclasses of request and result."""
 
         def declare(perform: Performer) -> Performer:
-            self.actions.append(Action(name, roles, perform, writes, adapt))
+            self.actions.append(Action(name, roles, perform, writes, adapt, is_field))
             return perform
 
         return declare

@@ -32,6 +32,7 @@ ASSIGNMENTS = Topic(
     (
         *("assignments", "newassignment", "copyassignment", "changeassignment", "withdrawassignment"),
         *("extend", "decide", "allowattempt", "quiz", "newquiz", "changequiz", "draftquiz", "groupquiz"),
+        *("addtime", "extratime"),
     ),
 )
 SUBMISSIONS = Topic(

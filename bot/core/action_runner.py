@@ -76,7 +76,8 @@ async def _outcome(chat: ChatConversation, call: ActionCall) -> ActionOutcome:
         return ActionOutcome(Reply(plain(str(bad)), refused=True))
     except LmsError as error:
         # A busy node has not looked up whether an earlier attempt was saved.
-        is_busy = error.code == "RESOURCE_EXHAUSTED" and error.retry_after and call.first_sent
+        may_repeat = call.first_sent or call.action.is_field
+        is_busy = error.code == "RESOURCE_EXHAUSTED" and error.retry_after and may_repeat
         if error.code in _UNDECIDED or is_busy or not str(error):
             raise
         fields = [f"{name}: {why}" for name, why in error.violations.items() if why != error.message]

@@ -169,6 +169,7 @@ class ChatConversation:
         self.to_remember: LastMessage | None = None
         """What to remember of this message."""
         self.opened_id = ""
+        self.time_left_ms = 0
         self.was_held = False
         """The message was held, and the user wants it handled as usual."""
         self.notified_at = 0.0

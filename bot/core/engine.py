@@ -80,6 +80,7 @@ class Engine:
         """Called after the replies to a message. It can still change the state."""
         self.on_event: Callable[[str, Any], None] = lambda chat, event: None
         """Called with each event of a chat's stream, also if it is muted or its notification waits."""
+        self.on_time_limit: Callable[[str, int], None] = lambda chat, left_ms: None
         self.save_in_cluster: Callable[[str, ChatState], Awaitable[bool]] | None = None
         """Called before a reply confirms a new session or setting. Returns False if it has failed."""
         self.draft_copies: DraftCopies | None = None
@@ -135,6 +136,15 @@ class Engine:
                         self._chats.save(chat, after)
                 if after.settings != before.settings:
                     self.on_session(chat, after.session)
+
+    async def save_field(self, incoming: Incoming, state: ChatState, call: ActionCall) -> ActionOutcome:
+        """Runs an action with `is_field`. Raises LmsError."""
+        if incoming.sent_at >= state.sign_in_until:
+            self.passwords.forget(incoming.chat)
+        conversation = ActionConversation(
+            self._registry, self._adapter, incoming, state, passwords=self.passwords
+        )
+        return await run_action(conversation, call)
 
     async def send(self, chat: str, reply: Reply) -> tuple[str, ...]:
         """Sends a notification. A "yes" below it may be meant for it, so it no longer confirms the open card.
@@ -197,6 +207,8 @@ class Engine:
             self.on_reader(chat, after.session)
         if after.session != before.session or after.settings != before.settings:
             self.on_session(chat, after.session)
+        if conversation.time_left_ms:
+            self.on_time_limit(chat, conversation.time_left_ms)
         show_progress(self._adapter, incoming, before, after, conversation.saved)
         await self._follow_drafts(incoming, before, after)
 

@@ -60,6 +60,8 @@ class Conversation(Protocol[Client_co]):
     shows one sets it. It lasts until a question on another subject, or an hour without a message."""
     line_below: str
     """The offer of help for the next reply, if the message has weak signs of distress."""
+    time_left_ms: int
+    """A command that shows a timed attempt without a countdown sets it. The chat then gets warnings."""
     was_held: bool
     """Whether the user has pressed a button to go on with this message."""
     hides_names: bool
@@ -256,6 +258,12 @@ class Conversation(Protocol[Client_co]):
     async def send(self, reply: Reply | StreamedReply) -> object:
         """Send a message before the command returns its reply."""
         ...
+
+    async def send_in_place(self, reply: Reply, replaced: str) -> object:
+        """Shows the reply in the place of the bot's message `replaced`, or as a new one if that is empty."""
+        ...
+
+    def without_passwords(self, line: str, /) -> str: ...
 
     async def send_once(self, reply: Reply) -> None:
         """Sends one of a command's several messages. If the bot stops between them and the command runs

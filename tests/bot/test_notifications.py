@@ -376,7 +376,8 @@ OF_TUTOR = Answer(
                 ),
                 essay_attempt=EssayAttempt(automatic=100, automatic_max=200, essays_max=500),
             ),
-            "🔔 Elections has closed, and the answers that you gave count Handed in. You get your grade when "
+            "🔔 Your time for Elections is up, and the answers that you gave count "
+            "Handed in. You get your grade when "
             "an instructor has graded what you wrote. The other questions have earned 1 / 2. "
             "[Open Elections (attempt 1)]",
         ),

@@ -13,8 +13,10 @@ from tests.cards.scenes import SCENES, Scene
 CONFIRM_NOTHING = {
     *("note_look", "open_pile", "open_piece", "leave_piece", "discard_changes"),
     *("give_comment", "take_back_comment", "adjust_points", "set_feedback"),
+    *("save_answer", "hand_in_quiz"),
 }
-"""They change no grade: at most the grader's unsaved marks, which `save_piece` confirms."""
+"""They change no grade: at most the grader's unsaved marks, which `save_piece` confirms. Those of a quiz
+name the revisions that the page has shown."""
 
 _MARKED = "grace: /gradenext A2 others=yes | -2 clarity: Hard."
 _SAVED = f"{_MARKED} | [Save]"

@@ -28,7 +28,7 @@ def test_the_least_waits_are_those_of_thirty_messages_in_any_second() -> None:
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("service", [[], ["--web"]], ids=["telegram", "web"])
+@pytest.mark.parametrize("service", [[], ["--web", "--timed"]], ids=["telegram", "web"])
 def test_a_small_hall_loses_nothing(service: list[str]) -> None:
     scenes = ["--invitation", "--quiz", "--deadline", "--rush", "--announcement"]
     subprocess.run([sys.executable, "-m", "bench.lecture", "--students", "10", *service, *scenes], check=True)

@@ -13,23 +13,27 @@ from bot.adapters.web import drawing, limits
 from bot.adapters.web.action_data import decoded
 from bot.adapters.web.adapter import WebAdapter
 from bot.adapters.web.chat_routes import ANSWER_SECONDS, GIVEN_UP_SECONDS, REQUEST_ID, require_owner
+from bot.adapters.web.field_times import FieldTimes
 from bot.adapters.web.responses import Refusal, bad_request, body_of, field_of, json_response
 from bot.adapters.web.visitors import browser_of, language_of, page_cursor, signed_in
 from bot.client import LmsError
 from bot.core.action_runner import ActionCall, ActionOutcome, run_action
 from bot.core.actions import Action
+from bot.core.chat_state import ChatState
 from bot.core.conversation import ChatConversation
 from bot.core.i18n import _
 from bot.core.messages import Incoming
 from bot.state.history import Json
 
 _FIELDS = frozenset({"id", "owner", "data", "effects", "repeatsAfterMs"})
+_WITH_WAIT = _FIELDS | {"waitedMs", "wasOffline"}
 _DIGEST = re.compile(r"[0-9a-f]{1,16}")
 
 
 class ActionRoutes:
     def __init__(self, adapter: WebAdapter) -> None:
         self._adapter = adapter
+        self._field_times = FieldTimes(adapter.clock)
         self._running: dict[tuple[str, str], asyncio.Task[ActionOutcome]] = {}
         """By the chat and the page's id, so that a repetition waits for the first attempt."""
 
@@ -45,10 +49,13 @@ class ActionRoutes:
         chat = _admitted(request, action, body)
         call = self._call(action, body)
         try:
-            async with asyncio.timeout(ANSWER_SECONDS):
-                outcome = await (
-                    self._write(request, call, body) if action.writes else run_action(chat, call)
-                )
+            if action.is_field:
+                outcome = await self._save_field(request, chat.state, call, body)
+            else:
+                async with asyncio.timeout(ANSWER_SECONDS):
+                    outcome = await (
+                        self._write(request, call, body) if action.writes else run_action(chat, call)
+                    )
         except TimeoutError:
             if action.writes:
                 return json_response({}, 202)
@@ -65,13 +72,37 @@ class ActionRoutes:
         """Raises Refusal and BadValue."""
         effects, age_ms = field_of(body, "effects", "0"), field_of(body, "repeatsAfterMs", 0)
         lacks_id = action.writes and not REQUEST_ID.fullmatch(field_of(body, "id", ""))
-        if lacks_id or body.keys() - _FIELDS or not _DIGEST.fullmatch(effects):
+        if (
+            lacks_id
+            or body.keys() - (_WITH_WAIT if action.is_field else _FIELDS)
+            or not _DIGEST.fullmatch(effects)
+        ):
             raise bad_request()
         now_ms = int(1000 * self._adapter.clock())
         first_sent = max(1000, now_ms - age_ms) / 1000 if age_ms > 0 else 0.0
         return ActionCall(
             action, decoded(action.request_type, body.get("data")), int(effects, 16), first_sent
         )
+
+    async def _save_field(
+        self, request: web.Request, state: ChatState, call: ActionCall, body: Json
+    ) -> ActionOutcome:
+        """Raises TimeoutError. A field names the revision that it replaces, so it needs no order."""
+        adapter, browser = self._adapter, browser_of(request)
+        sent_at = adapter.clock() - adapter.arrivals.age_seconds()
+        if adapter.browsers.may_be_copy(browser, state, body["id"]):
+            raise limits.too_busy()
+        adapter.browsers.note_use(browser)
+        incoming = Incoming(adapter.name, browser.chat, body["id"], draws_blocks=True, sent_at=sent_at)
+        try:
+            async with asyncio.timeout(ANSWER_SECONDS):
+                with adapter.idle_time.busy():
+                    return await adapter.engine.save_field(
+                        self._field_times.dated(incoming, body), state, call
+                    )
+        except (TimeoutError, LmsError):
+            self._field_times.note_outage(browser.chat, sent_at)
+            raise
 
     async def _write(self, request: web.Request, call: ActionCall, body: Json) -> ActionOutcome:
         """Takes its turn among the messages of the chat."""

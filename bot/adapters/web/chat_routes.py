@@ -16,6 +16,7 @@ from bot import arguments
 from bot.adapters.web import forms, limits, provider_routes, static
 from bot.adapters.web.adapter import WebAdapter
 from bot.adapters.web.browsers import digest
+from bot.adapters.web.field_times import FieldTimes, typed_at
 from bot.adapters.web.limits import Rate
 from bot.adapters.web.responses import Refusal, bad_request, body_of, field_of, json_response
 from bot.adapters.web.texts import translations
@@ -52,10 +53,6 @@ POLL_SECONDS = 25.0
 ANSWER_SECONDS = 20.0
 GIVEN_UP_SECONDS = 30.0
 """After this time, a proxy or a page may have taken its request to another process."""
-FIELD_WAIT_SECONDS = 15.0
-"""For so long, a page is believed that the content of a field has waited to be sent."""
-RETRY_SECONDS = 15.0
-"""Within this time, a page repeats a field that the nodes did not answer."""
 PAUSE_SECONDS = 5
 PRESS_CHARACTERS_MAX = 200
 VIEW_REQUESTS_MAX = 16
@@ -82,8 +79,7 @@ class ChatRoutes:
         self._wrong_for_user = Rate(limits.WRONG_PASSWORDS_FOR_USER_MAX, adapter.clock)
         self._to_repeat = RecentValues[tuple[int, float]](adapter.clock)
         """The hash and the time of a message that the page has to repeat."""
-        self._outages = RecentValues[tuple[float, float]](adapter.clock)
-        """By chat: from when until when the nodes last gave no answer to its fields."""
+        self._field_times = FieldTimes(adapter.clock)
 
     def add_to(self, routes: web.RouteTableDef) -> None:
         routes.get("/api/chat", allow_head=False)(self._snapshot)
@@ -276,21 +272,9 @@ class ChatRoutes:
         self._to_repeat[key] = (content, sent_at)
 
     def _note_outage(self, chat: str, sent_at: float, task: asyncio.Task[Json | None]) -> None:
-        """The nodes can take longer to fail than the page's request waits."""
+        """For the quiz page of 0.6.0. The nodes can take longer to fail than the page's request waits."""
         if not (task.cancelled() or task.exception()) and (task.result() or {}).get("repeats"):
-            self._outages[chat] = (self._unsaved_since(chat, sent_at), self._adapter.clock())
-
-    def _with_field_times(self, incoming: Incoming, body: Json) -> Incoming:
-        """A field waits while the user types, behind other fields, and for nodes that do not answer."""
-        sent_at = incoming.sent_at
-        typed_at = _typed_at(body, sent_at)
-        entered_at = max(typed_at, self._unsaved_since(incoming.chat, sent_at) - FIELD_WAIT_SECONDS)
-        return replace(incoming, entered_at=entered_at, typed_at=typed_at)
-
-    def _unsaved_since(self, chat: str, sent_at: float) -> float:
-        """An outage that is over gives later answers no time."""
-        began, ended = self._outages.get(chat, (sent_at, sent_at))
-        return min(began, sent_at) if sent_at <= ended + RETRY_SECONDS else sent_at
+            self._field_times.note_outage(chat, sent_at)
 
     def _refuse_copy(self, request: web.Request, state: ChatState, request_id: str) -> None:
         """Another tab of the same browser has the new cookie when it tries again."""
@@ -313,7 +297,7 @@ class ChatRoutes:
             incoming,
             draws_blocks=field_of(body, "blocks", False),
             was_offline=field_of(body, "wasOffline", False),
-            typed_at=_typed_at(body, sent_at) if "waitedMs" in body else 0.0,
+            typed_at=typed_at(body, sent_at) if "waitedMs" in body else 0.0,
         )
         if press := field_of(body, "press", ""):
             incoming = replace(incoming, press=press, pressed_on=_message_id(body, "pressedOn"))
@@ -323,7 +307,7 @@ class ChatRoutes:
             if values := field_of(body, "values", dict[str, object]()):
                 line = forms.call_of(adapter.registry.commands.get(line[1:]), values)
             files = self._uploads(field_of(body, "files", list[object]()), state.username)
-            incoming = self._with_field_times(replace(incoming, files=files), body)
+            incoming = self._field_times.dated(replace(incoming, files=files), body)
             incoming = self._from_fields(incoming, line, _message_id(body, "pressedOn"))
         elif query := field_of(body, "provider", ""):
             incoming = provider_routes.returned(request, incoming, query)
@@ -431,10 +415,6 @@ def _repetition(chat: str, body: Json) -> tuple[str, int]:
     one field at a time."""
     is_field = "line" in body and not body.get("files")
     return f"{chat} {is_field}", hash(json.dumps({**body, "waitedMs": 0, "wasOffline": 0}, sort_keys=True))
-
-
-def _typed_at(body: Json, sent_at: float) -> float:
-    return sent_at - max(0, min(field_of(body, "waitedMs", 0), 1000 * sent_at)) / 1000
 
 
 def _text_in(body: Json, state: ChatState) -> str:

@@ -14,7 +14,16 @@ from bot.chat import Chat
 from bot.client import Assignment, LmsError, OpenQuestion, Quiz, QuizQuestion, Receipt, Submission
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_quiz
-from bot.commands.quizzes import changed_questions, quiz_page, review, router, text_answers, undecided_texts
+from bot.commands.quizzes import (
+    changed_questions,
+    quiz_clock,
+    quiz_page,
+    review,
+    router,
+    text_answers,
+    undecided_texts,
+    writers,
+)
 from bot.commands.quizzes.marks import answer_remark, result_card
 from bot.commands.quizzes.practice import PRACTICE, Round, begin_practice, continue_practice
 from bot.commands.quizzes.results import results_card
@@ -68,11 +77,11 @@ LATE_TEXTS = timedelta(days=1)
 """For so long after the close, a message below a question is read as something else only after a tap."""
 
 _QUESTION = re.compile(r"([1-9]\d?)/([1-9]\d{0,3})(?:/(\d{1,6}))?", re.ASCII)
-_REVISIONS = re.compile(r"\d{1,15}(?: \d{1,15})*", re.ASCII)
+_REVISION = re.compile(r"\d{1,15}", re.ASCII)
 _PRACTICE_WORDS = words_in_all_languages(N_("practice practise"))
 _ANSWERED = frozenset({"QUESTION_ANSWERED", "ANSWER_CHANGED", "ATTEMPT_FINISHED", "QUESTION_CHANGED"})
 _NOT_HANDED_IN = frozenset({"ANSWERS_CHANGED", "NOTHING_ANSWERED"})
-_CLOSED = frozenset({"NOT_OPEN", "CLOSED", "ATTEMPTS_USED", "WITHDRAWN"})
+_CLOSED = frozenset({"NOT_OPEN", "CLOSED", "ATTEMPTS_USED", "WITHDRAWN", "NOT_STARTED", "TIME_UP"})
 
 
 def _question_and_attempt(word: str) -> tuple[int, ...]:
@@ -95,20 +104,10 @@ def _step(word: str) -> str:
     return word
 
 
-def _field(word: str) -> str:
-    if word not in quiz_page.FIELDS:
-        raise BadValue(_("Use the fields of the quiz."))
-    return word
-
-
-def _revisions(word: str) -> list[int]:
-    if not _REVISIONS.fullmatch(word):
-        raise BadValue(_("Use the buttons of the quiz."))
-    return [*map(int, word.split())]
-
-
 def _revision(word: str) -> int:
-    return _revisions(word)[0]
+    if not _REVISION.fullmatch(word):
+        raise BadValue(_("Use the buttons of the quiz."))
+    return int(word)
 
 
 def _quiz_or_practice(word: str) -> str:
@@ -153,9 +152,7 @@ class QuizArgs(Prepared):
     ask: bool | None
     draft: str | None
     step: str | None
-    field: str | None
     replaces: int | None
-    revisions: list[int] | None
     answer: str | None
 
 
@@ -176,9 +173,7 @@ class QuizArgs(Prepared):
     ButtonOption("ask", arguments.yes_or_no),
     ButtonOption("draft", _draft_step),
     ButtonOption("step", _step),
-    ButtonOption("field", _field),
     ButtonOption("replaces", _revision),
-    ButtonOption("revisions", _revisions, replaces_message=True),
     Arg(
         "answer",
         N_("What is your answer to that question? After practice: which topic?"),
@@ -195,21 +190,21 @@ class QuizArgs(Prepared):
 async def take_quiz(chat: Chat, values: QuizArgs) -> Reply:
     if values["assignment"] == PRACTICE:
         return await _practise(chat, values["round"], values["answer"] or "")
-    if values["field"] and values["question"]:
-        field, words = values["field"], values["answer"] or ""
-        return await quiz_page.use_field(
-            chat,
-            values["assignment"],
-            values["question"],
-            field,
-            values["replaces"] or 0,
-            words,
-            checks=values["step"] == review.SHOW,
-        )
     assignment = await find_quiz(chat, values["assignment"])
+    if chat.role is not Role.INSTRUCTOR:
+        return await _for_student(chat, assignment, values)
+    if values["step"] == review.WRITERS:
+        return await writers.writers_card(chat, assignment, values["answer"] or "")
+    return await results_card(chat, assignment, await chat.lms.quiz(assignment.id))
+
+
+# --- students ---
+async def _for_student(chat: Chat, assignment: Assignment, values: QuizArgs) -> Reply:
+    if values["step"] == review.START and values["question"]:
+        return await _start(chat, assignment, values["question"])
     quiz = await chat.lms.quiz(assignment.id)
-    if chat.role is Role.INSTRUCTOR:
-        return results_card(assignment, quiz)
+    if quiz.needs_start and values["question"] and values["question"][1] == quiz.attempt:
+        return replace(await _continue(chat, assignment, quiz, again=True), refused=bool(values["answer"]))
     if values["question"] is not None:
         return await _for_question(chat, assignment, quiz, values["question"], values)
     if values["draft"] != text_answers.AGAIN or not quiz.open_question:
@@ -217,7 +212,25 @@ async def take_quiz(chat: Chat, values: QuizArgs) -> Reply:
     return await _ask_for_lost_text(chat, assignment, quiz, quiz.open_question)
 
 
-# --- students ---
+async def _start(chat: Chat, assignment: Assignment, asked: Sequence[int]) -> Reply:
+    """After a change of the quiz, the button's message may name a time that no longer holds."""
+    if changed_questions.has_changed(assignment, asked):
+        quiz = await chat.lms.quiz(assignment.id)
+        changed = (
+            [_("The quiz has changed. Your time has not started yet.")]
+            if quiz.needs_start and not quiz.finished
+            else []
+        )
+        return await _continue(chat, assignment, quiz, changed, again=asked[1] == quiz.attempt)
+    try:
+        receipt = await chat.lms.start_quiz(chat.request_id, assignment.id, asked[1])
+    except LmsError as error:
+        if error.reason not in _ANSWERED | _CLOSED:
+            raise
+        return await _continue(chat, assignment, await chat.lms.quiz(assignment.id))
+    return as_saved(await _continue(chat, assignment, await chat.lms.quiz(assignment.id)), receipt)
+
+
 async def _ask_for_lost_text(chat: Chat, assignment: Assignment, quiz: Quiz, shown: OpenQuestion) -> Reply:
     if not assignment.is_open:
         return undecided_texts.ask_again(assignment, shown)
@@ -229,7 +242,9 @@ async def _for_question(
     chat: Chat, assignment: Assignment, quiz: Quiz, asked: Sequence[int], values: QuizArgs
 ) -> Reply:
     if values["step"]:
-        return await _take_step(chat, assignment, quiz, asked, values)
+        return await take_step(
+            chat, assignment, quiz, asked, values["step"], replaces=values["replaces"] or 0
+        )
     if values["draft"] and not values["ask"]:
         return await _press(chat, assignment, quiz, asked, values["draft"])
     if values["answer"] is None:
@@ -247,7 +262,7 @@ async def _for_question(
         )
     takes_text = any(each.takes_text for each in quiz.questions[asked[0] : asked[0] + 1])
     # What looks like a password can be the right answer, so the student must be able to correct the text.
-    store = _keep_text if takes_text and _was_masked(chat, values["answer"]) else _answer
+    store = _keep_text if takes_text and was_masked(chat, values["answer"]) else _answer
     return await store(chat, assignment, quiz, asked, values["answer"], values["replaces"])
 
 
@@ -264,11 +279,18 @@ def _would_make_late(
     return text_answers.is_in_time(quiz)
 
 
-async def _take_step(
-    chat: Chat, assignment: Assignment, quiz: Quiz, asked: Sequence[int], values: QuizArgs
+async def take_step(
+    chat: Chat,
+    assignment: Assignment,
+    quiz: Quiz,
+    asked: Sequence[int],
+    step: str,
+    *,
+    replaces: int = 0,
+    revisions: Sequence[int] = (),
 ) -> Reply:
     """Handles a button that goes to a question or to the list of answers, clears an answer, or hands in."""
-    (place, attempt, *shown), (step, _dash, tag) = asked, (values["step"] or "").partition("-")
+    (place, attempt, *shown), (step, _dash, tag) = asked, step.partition("-")
     is_closed = bool(assignment_rules.refusal(assignment, chat.calendar))
     if attempt != quiz.attempt or place >= len(quiz.questions) or not quiz.can_change:
         return await _continue(chat, assignment, quiz)
@@ -279,8 +301,8 @@ async def _take_step(
         return replace(reply, refused=True)
     try:
         if step == review.HAND_IN:
-            seen = quiz.revisions if tag == review.revisions_tag(quiz.revisions) else values["revisions"]
-            return await _hand_in(chat, assignment, quiz, seen or ())
+            seen = quiz.revisions if tag == review.revisions_tag(quiz.revisions) else revisions
+            return await hand_in(chat, assignment, attempt, seen)
         if step == review.CLEAR:
             receipt = await chat.lms.answer_quiz(
                 chat.request_id,
@@ -288,7 +310,7 @@ async def _take_step(
                 attempt,
                 place,
                 version=shown[0] if shown else None,
-                replaces=values["replaces"] or 0,
+                replaces=replaces,
                 clear=True,
             )
             cleared = [_("Your answer is cleared.")]
@@ -309,8 +331,8 @@ async def _take_step(
     return await _continue(chat, assignment, quiz, chosen=chosen, after=len(quiz.questions))
 
 
-async def _hand_in(chat: Chat, assignment: Assignment, quiz: Quiz, revisions: Sequence[int]) -> Reply:
-    receipt = await chat.lms.hand_in_quiz(chat.request_id, assignment.id, quiz.attempt, revisions)
+async def hand_in(chat: Chat, assignment: Assignment, attempt: int, revisions: Sequence[int]) -> Reply:
+    receipt = await chat.lms.hand_in_quiz(chat.request_id, assignment.id, attempt, revisions)
     assignment, quiz = await chat.lms.assignment(assignment.id), await chat.lms.quiz(assignment.id)
     return as_saved(await result_card(chat, assignment, quiz, [], [receipt_line(receipt.item)]), receipt)
 
@@ -323,7 +345,7 @@ def _shows_page(chat: Chat, quiz: Quiz) -> bool:
     return chat.incoming.draws_blocks and quiz.can_change
 
 
-def _was_masked(chat: Chat, words: str) -> bool:
+def was_masked(chat: Chat, words: str) -> bool:
     return MASK in words and MASK not in chat.incoming.text
 
 
@@ -435,6 +457,8 @@ async def _keep_text(
 
 def _held_card(chat: Chat, assignment: Assignment, held: Submission) -> Reply:
     headline = _("{quiz} has closed, and your instructors have what you wrote", quiz=assignment.label)
+    if assignment.limit_minutes:
+        headline = _("Your time for {quiz} is up", quiz=assignment.label)
     return card(headline, *sent_earlier.details(held, chat.calendar))
 
 
@@ -453,7 +477,7 @@ async def _show_kept_text(chat: Chat, assignment: Assignment, words: str, versio
     if version != assignment.version:
         changed = _("The quiz was changed while you wrote. The question is now:")
         reply = replace(reply, text=lines(changed, heading(quiz.questions[draft.question]), "", reply.text))
-    if _was_masked(chat, words):
+    if was_masked(chat, words):
         hidden = _(
             "I stored {mask} in place of a password. If that was only an example, remove the text, and send "
             "it again with the example between backticks.",
@@ -550,6 +574,8 @@ async def _answer_in_place(
             # The nodes hold only an answer that names a revision.
             return await _answer(chat, assignment, quiz, asked, words, replaces=0)
         remarks = [error.message] if error.reason in _ANSWERED or not closed else []
+        if error.reason == "TIME_UP":
+            remarks = [_("This answer came too late, and is not saved.")]
         if error.reason == "QUESTION_ANSWERED" and quiz.can_change and not quiz.is_final(place):
             remarks = [
                 _(
@@ -658,6 +684,8 @@ async def _continue(
     """The page, the next question, the list of answers, or the result. `again`: begin the next attempt.
     `chosen`: the question that the student has asked for. `after`: skip the questions up to this one."""
     why_not = assignment_rules.refusal(assignment, chat.calendar)
+    if (timed := quiz.timed_attempt) and not timed.left_ms and not assignment.withdrawn:
+        return quiz_clock.time_up_card(timed, remarks)
     if again and quiz.finished and not why_not:
         quiz = _new_attempt(quiz)
     if quiz.finished or why_not:
@@ -667,8 +695,22 @@ async def _continue(
         elif quiz.answers and not (quiz.finished or assignment.withdrawn):
             remarks.append(_("Your saved answers are kept, and will be handed in."))
         return await result_card(chat, assignment, quiz, remarks)
+    if quiz.needs_start:
+        remarks = [*remarks, *_which_counts(assignment, quiz)]
+        return quiz_clock.start_card(assignment, quiz, chat.calendar, _about(chat, assignment, quiz), remarks)
     if chat.began_plainly:
         return _offer(chat, assignment, quiz)
+    return await _show_attempt(chat, assignment, quiz, remarks, chosen, after)
+
+
+async def _show_attempt(
+    chat: Chat,
+    assignment: Assignment,
+    quiz: Quiz,
+    remarks: Sequence[Text | AnyText],
+    chosen: int | None,
+    after: int | None,
+) -> Reply:
     answered = {each.question for each in quiz.answers}
     unanswered = [place for place in range(len(quiz.questions)) if place not in answered]
     if assignment.past_due and text_answers.is_in_time(quiz) and not _shows_page(chat, quiz):
@@ -677,12 +719,19 @@ async def _continue(
         for place in [each for each in unanswered if quiz.questions[each].essay][:1]:
             await undecided_texts.note_shown(chat, assignment, quiz, place)
         return quiz_page.page_card(
-            assignment, quiz, _about(chat, assignment, quiz), [*remarks, *_which_counts(assignment, quiz)]
+            assignment,
+            quiz,
+            quiz_clock.end_of(quiz.timed_attempt, chat.calendar),
+            _about(chat, assignment, quiz),
+            [*remarks, *_which_counts(assignment, quiz)],
         )
+    if quiz.timed_attempt:
+        chat.time_left_ms = quiz.timed_attempt.left_ms
+        remarks = [*remarks, quiz_clock.time_left(quiz.timed_attempt)]
     following = next((each for each in unanswered if after is None or each > after), None)
     if (asked := following if chosen is None else chosen) is None:
         return review.review_card(assignment, quiz, [*remarks, *_which_counts(assignment, quiz)])
-    if not (quiz.answers or quiz.drafts) and chosen is None:
+    if not (quiz.answers or quiz.drafts or quiz.timed_attempt) and chosen is None:
         remarks = [*remarks, *_introduction(chat, assignment, quiz)]
     if quiz.questions[asked].takes_text and asked not in answered:
         await undecided_texts.note_shown(chat, assignment, quiz, asked)
@@ -692,8 +741,8 @@ async def _continue(
 def _about(chat: Chat, assignment: Assignment, quiz: Quiz) -> Facts:
     closes, attempts = assignment.closes or assignment.due, assignment.rules.attempts_max
     return facts(
-        (_("Questions"), str(len(quiz.questions))),
-        (_("Points"), phrases.format_points(sum(each.maximum for each in quiz.questions))),
+        (_("Questions"), str(len(quiz.questions) or assignment.questions)),
+        (_("Points"), phrases.format_points(assignment.maximum)),
         (_("Attempt"), _("{number} of {count}", number=quiz.attempt, count=attempts) if attempts else None),
         (_("Due"), chat.calendar.deadline(assignment.due) if closes > assignment.due else None),
         (_("Closes"), chat.calendar.deadline(closes)),
@@ -703,10 +752,11 @@ def _about(chat: Chat, assignment: Assignment, quiz: Quiz) -> Facts:
 def _offer(chat: Chat, assignment: Assignment, quiz: Quiz) -> Reply:
     """Asks whether to start. A plain message never opens a quiz, because the next message would count as an
     answer."""
-    start = button(_("Continue") if quiz.answers else _("Start the quiz"), "quiz", assignment.id).primary
+    has_begun = quiz.answers or quiz.timed_attempt
+    start = button(_("Continue") if has_begun else _("Start the quiz"), "quiz", assignment.id).primary
     offer = card(
         _("Continue {quiz}?", quiz=assignment.title)
-        if quiz.answers
+        if has_begun
         else _("Start {quiz}?", quiz=assignment.title),
         _about(chat, assignment, quiz),
         buttons=[start, button(_("Practise instead"), "quiz", PRACTICE)],
@@ -731,6 +781,8 @@ def _which_counts(assignment: Assignment, quiz: Quiz) -> list[str]:
         return []
     if assignment.rules.best_attempt:
         return [_("The best attempt counts, so this one cannot lower your grade.")]
+    if assignment.limit_minutes:
+        return [_("Once started, this attempt replaces the one before, even if it is worse.")]
     if any(question.essay and question.maximum for question in quiz.questions):
         return [
             _(

@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+from bot.chat import Chat
 from bot.client import Assignment, QuestionResults, Quiz, QuizQuestion
+from bot.commands.assignments import sent_earlier
+from bot.commands.quizzes.writers import writers_button
 from bot.content.quiz_formats.display import (
     fill_in,
     in_a_row,
@@ -12,23 +15,32 @@ from bot.content.quiz_formats.display import (
 )
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Tone
+from bot.core.command import MAY_EXTEND
 from bot.core.i18n import _, decimal, ngettext, percentage
 from bot.core.messages import Reply
 from bot.core.richtext import Text, lines
 from bot.replies import button, card
 
 
-def results_card(assignment: Assignment, quiz: Quiz) -> Reply:
+async def results_card(chat: Chat, assignment: Assignment, quiz: Quiz) -> Reply:
     rows = [
         _question_row(number, question, results)
         for number, (question, results) in enumerate(zip(quiz.questions, quiz.results, strict=True), start=1)
     ]
     has_essay = any(question.essay for question in quiz.questions)
+    delayed, to_delayed = await sent_earlier.waiting(chat, assignment.id)
     return card(
         _("Results of {quiz}", quiz=assignment.label),
         ngettext("Finished by {count} student", "Finished by {count} students", assignment.submissions),
+        *delayed,
         Listing(rows),
         buttons=[
+            *(
+                [writers_button(assignment.id)]
+                if assignment.limit_minutes and chat.roles & MAY_EXTEND
+                else []
+            ),
+            *to_delayed,
             *([button(_("Read the essays"), "submissions", assignment.id).primary] if has_essay else []),
             button(_("Statistics"), "stats", assignment.id),
             button(_("Correct the questions"), "changequiz", assignment.id),

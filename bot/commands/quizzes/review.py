@@ -16,7 +16,8 @@ from bot.replies import card, in_rows
 
 SHOW, CLEAR, REVIEW, HAND_IN = "show", "clear", "review", "handin"
 """What a button does. That for HAND_IN adds the tag of the answers that its message shows."""
-STEPS = frozenset({SHOW, CLEAR, REVIEW, HAND_IN})
+START, WRITERS = "start", "writers"
+STEPS = frozenset({SHOW, CLEAR, REVIEW, HAND_IN, START, WRITERS})
 NUMBERS_IN_A_ROW = 5
 
 

@@ -70,7 +70,7 @@ def sent_time_declined(event: Event, submission: Submission, calendar: Calendar)
 @router.notification(Submission, lms.EVENT_KIND_QUIZ_HANDED_IN)
 def quiz_handed_in(event: Event, submission: Submission, calendar: Calendar) -> Notice:
     headline = _(
-        "{quiz} has closed, and the answers that you gave count",
+        "Your time for {quiz} is up, and the answers that you gave count",
         quiz=phrases.item_label(submission.assignment_id),
     )
     if submission.held:

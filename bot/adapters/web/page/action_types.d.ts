@@ -11,11 +11,13 @@ export interface Actions {
   delete_comment: { data: DeleteComment; result: DeskResult };
   discard_changes: { data: PieceRequest; result: DeskResult };
   give_comment: { data: GiveComment; result: DeskResult };
+  hand_in_quiz: { data: HandInQuiz; result: Record<string, never> };
   leave_piece: { data: LeavePiece; result: DeskResult };
   note_look: { data: Look; result: Record<string, never> };
   open_piece: { data: OpenPiece; result: DeskResult };
   open_pile: { data: Pile; result: DeskResult };
   reword_comment: { data: RewordComment; result: DeskResult };
+  save_answer: { data: SaveAnswer; result: SavedAnswer };
   save_piece: { data: SavePiece; result: DeskResult };
   set_feedback: { data: SetFeedback; result: DeskResult };
   take_back_comment: { data: TakeBackComment; result: DeskResult };
@@ -31,6 +33,8 @@ export interface Queries {
   people_to_choose: { data: PeopleWanted; result: OfferedPeople };
   piece_ahead: { data: PieceAhead; result: DeskResult };
   progress: { data: PlaceRequest; result: PlaceView };
+  quiz_attempt: { data: ShownAttempt; result: StoredAttempt };
+  quiz_writers: { data: FindWritersData; result: Writers };
   submissions: { data: PlaceRequest; result: PlaceView };
   users: { data: PlaceRequest; result: PlaceView };
 }
@@ -160,12 +164,37 @@ export interface Document {
   label: string;
 }
 
+export interface FieldAnswer {
+  words: string;
+  revision: number;
+  feedback: Span[] | null;
+  tone: "neutral" | "new" | "good" | "warning" | "bad" | null;
+  solution: number[];
+  isLate: boolean;
+}
+
+export interface FindWriters {
+  quiz: string;
+  words: string;
+}
+
+export interface FindWritersData {
+  quiz: string;
+  words: string;
+}
+
 export interface GiveComment {
   piece: PieceKeyData;
   id: string;
   places?: MarkPlaceData[];
   removedPlace?: MarkPlaceData | null;
   wording?: WordingData | null;
+}
+
+export interface HandInQuiz {
+  shown: ShownAttempt;
+  revisions: number[];
+  message: number;
 }
 
 export interface LeavePiece {
@@ -302,11 +331,28 @@ export interface Row {
   actionLabel: string;
 }
 
+export interface SaveAnswer {
+  shown: ShownAttempt;
+  question: number;
+  kind: "one" | "several" | "pairs" | "number" | "line" | "essay";
+  words: string;
+  replaces: number;
+  checks?: boolean;
+}
+
 export interface SavePiece {
   piece: PieceKeyData;
   earned: number;
   shown: string | null;
   expected?: SeenMarks | null;
+}
+
+export interface SavedAnswer {
+  answer: FieldAnswer | null;
+  note: string;
+  isOutdated: boolean;
+  isTooLate: boolean;
+  heldRevision: number;
 }
 
 export interface SectionChoice {
@@ -327,6 +373,20 @@ export interface SetFeedback {
   words: string;
   shown?: string | null;
   replaces?: string[];
+}
+
+export interface ShownAttempt {
+  quiz: string;
+  attempt: number;
+  version: number | null;
+}
+
+export interface StoredAttempt {
+  answers: FieldAnswer[];
+  deadlinesMs: number[];
+  isClosed: boolean;
+  endsAt: Milliseconds | null;
+  lostTime: string;
 }
 
 export interface Table {
@@ -373,4 +433,12 @@ export interface WriteCommentData {
   places?: MarkPlaceData[];
   decision?: "all" | "here" | "saved" | null;
   shown?: string;
+}
+
+export interface Writers {
+  request: FindWriters;
+  summary: string;
+  rows: Row[];
+  more: string[];
+  buttons: Button[];
 }

@@ -107,13 +107,16 @@ export function buttonsIn(value) {
   return Object.values(value).flatMap(buttonsIn);
 }
 
-/** @param {{block: {rows: Row[], heading: string}, controls: Controls}} props */
-export function Listing({ block: { rows, heading }, controls }) {
+/**
+ * The rows of a live list keep their elements, and with them the focus.
+ * @param {{block: {rows: Row[], heading: string}, controls: Controls, isLive?: boolean}} props
+ */
+export function Listing({ block: { rows, heading }, controls, isLive }) {
   if (rows.length === 0) return null;
   return html`
     <div class="listing">
       ${heading && html`<h3 key=${heading}>${heading}</h3>`}
-      <ul>${rows.map((row, at) => html`<${ListRow} key=${at + JSON.stringify(row)} row=${row} controls=${controls} />`)}</ul>
+      <ul>${rows.map((row, at) => html`<${ListRow} key=${isLive ? JSON.stringify(row.actions) : at + JSON.stringify(row)} row=${row} controls=${controls} />`)}</ul>
     </div>`;
 }
 

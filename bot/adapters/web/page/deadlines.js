@@ -10,11 +10,12 @@ const TRANSIT_MS = 45_000;
 /**
  * The times of a change that is made now. `untilMs` is the next possible deadline. `changedMs` is by the device's
  * clock, and so early in its minute that a slow request does not make it late.
+ * @param {number | null} endsAt the end of the time limit
  */
-export function timesOfChange() {
+export function timesOfChange(endsAt) {
   const now = serverNow();
   // Each minute may be the last one, because a deadline can move while the page is offline.
-  const untilMs = now - (now % MINUTE_MS) + MINUTE_MS;
+  const untilMs = Math.min(now - (now % MINUTE_MS) + MINUTE_MS, endsAt ?? Infinity);
   return { untilMs, changedMs: Date.now() - Math.max(0, now + TRANSIT_MS - untilMs) };
 }
 
@@ -26,7 +27,7 @@ export function usePassed(deadlines) {
   const count = () => deadlines.filter((each) => each <= serverNow()).length;
   const [, setRendered] = useState(count);
   useEffect(() => {
-    const timer = setInterval(() => setRendered(count()), 1000);
+    const timer = setInterval(() => setRendered(count()), 250);
     return () => clearInterval(timer);
   }, [deadlines]);
   return count();

@@ -12,6 +12,7 @@ Object.assign(MODULES, {
   FolderTree: () => import("./folder_tree.js"),
   Form: () => import("./form.js"),
   QuizPage: () => import("./quiz.js"),
+  Writers: () => import("./writers.js"),
 });
 
 export function LoadedDesk() {

@@ -128,10 +128,17 @@ export function followOverview() {
     if (chat.state.cursor.split("-")[0] !== before.cursor.split("-")[0]) times.expires = 0;
     plan();
   });
-  // Only the first answer changes the overview, and no event tells of it.
+  // Only the first answer changes the overview, and no event tells of it. A timed quiz begins with Start.
   saves.subscribe(() => {
     const { done } = saves.state;
-    if (!done || done.save.isRead || done.result.refusal || done.save.pressedOn === begunQuiz) return;
+    if (
+      !done ||
+      done.save.isRead ||
+      done.save.isTimed ||
+      done.result.refusal ||
+      done.save.pressedOn === begunQuiz
+    )
+      return;
     begunQuiz = done.save.pressedOn;
     times.fresh = 0;
     plan();

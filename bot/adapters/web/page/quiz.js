@@ -1,12 +1,22 @@
 // A quiz as one page. Each answer is saved as it is given, and can be changed until it is handed in.
 
+import { act, actions } from "./actions.js";
 import { ReplyButton } from "./blocks.js";
 import { chat, serverNow } from "./chat.js";
 import { timesOfChange, usePassed } from "./deadlines.js";
 import { icon } from "./icons.js";
-import { commandLine, outbox } from "./outbox.js";
+import { Countdown } from "./quiz_clock.js";
 import { hasOpenItems, INPUTS, leaveUnseenChoice } from "./quiz_fields.js";
-import { addSave, discardSaves, fieldOf, noteWithoutFields, saveOf, saves, sendNow } from "./saves.js";
+import {
+  addSave,
+  discardSaves,
+  fieldOf,
+  noteWithoutFields,
+  ofRelease,
+  saveOf,
+  saves,
+  sendNow,
+} from "./saves.js";
 import { Spans } from "./spans.js";
 import { useChanges, useStore } from "./store.js";
 import { _ } from "./texts.js";
@@ -14,23 +24,18 @@ import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from "./u
 import { loadStyles } from "./viewer/styles.js";
 
 /** @import { Controls } from "./blocks.js" */
-/** @import { Button, Span } from "./protocol.js" */
+/** @import { Button } from "./protocol.js" */
 /** @import { Question } from "./quiz_fields.js" */
 /** @import { Save } from "./saves.js" */
 
 /**
- * @typedef {object} Answer as it is stored
- * @property {string} words
- * @property {number} revision
- * @property {Span[] | null} [feedback]
- * @property {"good" | "warning" | "bad" | null} [tone]
- * @property {number[]} [solution]
- * @property {string} [note]
- * @property {boolean} [isLate]
+ * @typedef {import("./action_types.js").FieldAnswer & {note?: string}} Answer as it is stored
  *
  * @typedef {object} Quiz
  * @property {string} quiz
  * @property {number} attempt
+ * @property {number} [version] a message of 0.6.0 has it only in the calls of its questions
+ * @property {number | null} [endsAt] the end of the time limit
  * @property {Question[]} questions
  * @property {Answer[]} answers
  * @property {number[]} deadlinesMs when work becomes late, and when the quiz closes if it does
@@ -53,6 +58,13 @@ const TYPING_MILLISECONDS = { number: 2000, line: 2000, essay: 10_000 };
 const CLOSING_MILLISECONDS = 1500;
 /** So near to a deadline, a field is saved more often. */
 const CLOSING_PERIOD_MILLISECONDS = 120_000;
+/** A class runs out of time together, and its last answers go before its reads. */
+const LAST_READ_MILLISECONDS = 10_000;
+
+/** @param {Quiz} block */
+function shownOf({ quiz, attempt, version, questions }) {
+  return version === undefined ? ofRelease(questions[0].call).shown : { quiz, attempt, version };
+}
 
 /**
  * Only the newest page of a quiz has fields.
@@ -88,23 +100,33 @@ function useStored(block, message) {
   const [ended, setEnded] = useState("");
   const [isClosed, setClosed] = useState(false);
   const [deadlines, setDeadlines] = useState(block.deadlinesMs ?? []);
+  const [{ endsAt, lostTime }, setClock] = useState({ endsAt: block.endsAt ?? null, lostTime: "" });
   const [isLoading, setLoading] = useState(() => !chat.state.news.some(({ id }) => id === message));
   const own = `${block.quiz} ${message}`;
   function read() {
-    const call = `${block.questions[0].call}:field=read`;
-    addSave({ field: own, pressedOn: message, call, words: "", replaces: 0, status: "queued", isRead: true });
+    const shown = shownOf(block);
+    addSave({
+      field: own,
+      pressedOn: message,
+      shown,
+      words: "",
+      replaces: 0,
+      status: "queued",
+      isRead: true,
+    });
   }
   useChanges(saves, (before) => {
     const { done } = saves.state;
     if (!done || done === before.done) return;
     const { save } = done;
-    const { refusal, answer, answers: all, note, isOutdated, ...stored } = /** @type {any} */ (done.result);
+    const { refusal, answer, answers: all, note, isOutdated, ...stored } = done.result;
     const at = block.questions.findIndex((_question, place) => fieldOf(block, place) === save.field);
     if (save.field === own) {
       setEnded(refusal);
       setClosed(Boolean(stored.isClosed));
       if (stored.deadlinesMs) setDeadlines(stored.deadlinesMs);
-      if (!refusal) setAnswers(all);
+      if (stored.endsAt !== undefined) setClock({ endsAt: stored.endsAt, lostTime: stored.lostTime ?? "" });
+      if (all && !refusal) setAnswers(all);
       setLoading(false);
     } else if (at >= 0 && answer) {
       const saved = refusal ? answer : { ...answer, words: save.words, note };
@@ -121,17 +143,24 @@ function useStored(block, message) {
     document.addEventListener("visibilitychange", onVisibility);
     return () => document.removeEventListener("visibilitychange", onVisibility);
   }, []);
-  // A new message may tell of an extension.
+  // A new message may tell of an extension or of added time.
   const newest = useStore(chat).messages.at(-1)?.id;
   const passed = usePassed(deadlines);
   const isPastDue = passed === 1;
   useEffect(() => {
-    if (isClosed || isPastDue) read();
+    if (isClosed || isPastDue || (endsAt && newest !== message)) read();
   }, [newest, isPastDue]);
+  const isTimeUp = usePassed(useMemo(() => (endsAt ? [endsAt] : []), [endsAt])) > 0;
   useEffect(() => {
-    if (!ended && !isLoading) saveKeptTexts(block, answers);
-  }, [ended, isLoading]);
-  return { answers, ended, isClosed, deadlines, passed, isLoading };
+    if (!isTimeUp) return;
+    for (const save of saves.state.items) sendNow(save, "delayed");
+    const timer = setTimeout(read, LAST_READ_MILLISECONDS * (0.5 + Math.random()));
+    return () => clearTimeout(timer);
+  }, [isTimeUp]);
+  useEffect(() => {
+    if (!ended && !isLoading && !isTimeUp) saveKeptTexts(block, answers);
+  }, [ended, isLoading, isTimeUp]);
+  return { answers, ended, isClosed, deadlines, passed, isLoading, endsAt, lostTime, isTimeUp };
 }
 
 /**
@@ -145,7 +174,7 @@ function saveKeptTexts(block, answers) {
     if (
       save?.status === "refused" &&
       save.tooLate === "kept" &&
-      (save.isText ? save.words.startsWith(words) : !words)
+      (save.isText ? save.words.startsWith(words) : !words || words === save.words)
     )
       addSave({ ...save, status: "queued", reason: "", tooLate: undefined, replaces: revision });
   }
@@ -175,9 +204,14 @@ function useLateQuestion(entries, passedMs) {
 
 /** @param {{block: Quiz, controls: Controls}} props */
 function Attempt({ block, controls }) {
-  const { answers, ended, isClosed, deadlines, passed, isLoading } = useStored(block, controls.id);
+  const { answers, ended, isClosed, deadlines, passed, isLoading, endsAt, lostTime, isTimeUp } = useStored(
+    block,
+    controls.id,
+  );
   useStore(saves);
-  const isHandingIn = useStore(outbox).items.some((item) => item.line && item.pressedOn === controls.id);
+  const isHandingIn = useStore(actions).items.some(
+    ({ name, data, failure }) => name === "hand_in_quiz" && data.message === controls.id && !failure,
+  );
   const entries = block.questions.map((question, at) => {
     const [field, answer] = [fieldOf(block, at), answers[at]];
     const save = saveOf(field);
@@ -186,8 +220,11 @@ function Attempt({ block, controls }) {
   });
   // What is not saved can always be copied.
   const shown = ended || isLoading ? entries.filter(({ save }) => save) : entries;
-  const lateQuestion = useLateQuestion(entries, passed === 1 && !ended && !isLoading ? deadlines[0] : 0);
-  const isLocked = Boolean(ended || lateQuestion) || isLoading || isHandingIn;
+  const lateQuestion = useLateQuestion(
+    entries,
+    passed === 1 && !ended && !isLoading && !isTimeUp ? deadlines[0] : 0,
+  );
+  const isLocked = Boolean(ended || lateQuestion) || isLoading || isHandingIn || isTimeUp;
   const intro = block.questions.some(({ isFinal }) => isFinal)
     ? _("Check each answer to see the right one. After that you cannot change it.")
     : _(
@@ -198,17 +235,20 @@ function Attempt({ block, controls }) {
     ? _("{reason} I keep trying, and then send what is not saved yet.", { reason })
     : _("Loading…");
   // Without a connection, the page cannot know of an extension. So the close locks nothing.
-  const mayBeClosed = passed === 2 && !ended && Boolean(reason || chat.state.failure);
+  const mayBeClosed = passed === 2 && !ended && !endsAt && Boolean(reason || chat.state.failure);
   const closed = _(
     "The quiz has closed, unless you were given more time. What you typed before is kept separately.",
   );
   return html`
     <div class="quiz" onKeyDown=${leaveUnseenChoice}>
       ${!ended && html`<p class="field-hint" key=${isLoading}>${isLoading ? loading : intro}</p>`}
-      ${mayBeClosed ? html`<p class="quiz-deadline" role="alert">${closed}</p>` : lateQuestion}
+      <div class="quiz-top">
+        ${endsAt && (!isLoading || (reason && !isTimeUp)) && html`<${Countdown} endsAt=${endsAt} lostTime=${lostTime} />`}
+        ${mayBeClosed ? html`<p class="quiz-deadline" role="alert">${closed}</p>` : lateQuestion}
+      </div>
       ${shown.map(
         (entry) =>
-          html`<${Field} key=${entry.id} entry=${entry} isLocked=${isLocked} deadlines=${deadlines} message=${controls.id} />`,
+          html`<${Field} key=${entry.id} entry=${entry} isLocked=${isLocked} block=${block} endsAt=${endsAt} deadlines=${deadlines} message=${controls.id} />`,
       )}
       <div class="quiz-end" hidden=${isLoading}>
         <div role="alert">${ended}</div>
@@ -216,7 +256,8 @@ function Attempt({ block, controls }) {
           ended
             ? !isClosed &&
               html`<div class="buttons"><${ReplyButton} button=${block.again} controls=${controls} /></div>`
-            : html`<${HandIn} entries=${entries} controls=${controls} isUnderWay=${isHandingIn} />`
+            : !isTimeUp &&
+              html`<${HandIn} block=${block} entries=${entries} controls=${controls} isUnderWay=${isHandingIn} />`
         }
       </div>
     </div>`;
@@ -234,35 +275,39 @@ function focusOn(id) {
   /** @type {HTMLElement | null | undefined} */ (element?.querySelector("input, select, textarea"))?.focus();
 }
 
-/** @param {{entry: Entry, isLocked: boolean, deadlines: number[], message: number}} props */
-function Field({ entry, isLocked, deadlines, message }) {
+/** @param {{entry: Entry, isLocked: boolean, block: Quiz, endsAt: number | null, deadlines: number[], message: number}} props */
+function Field({ entry, isLocked, block, endsAt, deadlines, message }) {
   const { question, number, id, field, answer, save, words } = entry;
   const reason = save && save.status !== "held" ? save.reason || outage() : undefined;
   return useMemo(() => {
-    const { kind, call, isFinal } = question;
+    const { kind, isFinal } = question;
     const typing = /** @type {Record<string, number | undefined>} */ (TYPING_MILLISECONDS)[kind];
     /** @type {(words: string, more?: Partial<Save>) => void} */
     function change(changed, more = {}) {
       if (isFinal && !changed.trim()) return discardSaves(field);
-      const isClosing = deadlines.some((each) => Math.abs(each - serverNow()) < CLOSING_PERIOD_MILLISECONDS);
+      const isClosing = [...deadlines, endsAt ?? 0].some(
+        (each) => Math.abs(each - serverNow()) < CLOSING_PERIOD_MILLISECONDS,
+      );
       /** @type {Save} */
       const next = {
         field,
         pressedOn: message,
-        call: `${call}:field=${kind}${isFinal ? ":step=show" : ""}`,
+        shown: shownOf(block),
+        target: { question: number - 1, kind, checks: isFinal },
+        isTimed: Boolean(endsAt),
         words: changed,
         replaces: answer.revision,
         status: isFinal ? "held" : typing ? "delayed" : "queued",
-        ...timesOfChange(),
+        ...timesOfChange(endsAt),
         isText: kind === "essay" || kind === "line",
       };
       addSave({ ...next, ...more }, isClosing ? CLOSING_MILLISECONDS : typing);
     }
-    /** @type {(label: string, act: () => void) => unknown} */
-    function action(label, act) {
+    /** @type {(label: string, perform: () => void) => unknown} */
+    function action(label, perform) {
       const onClick = () => {
         focusOn(id); // the button disappears
-        act();
+        perform();
       };
       return html`<button type="button" class="action" onClick=${onClick}>${label}</button>`;
     }
@@ -270,7 +315,7 @@ function Field({ entry, isLocked, deadlines, message }) {
     const isKept = isRefused && save.tooLate === "kept";
     const isChecked = Boolean(answer.feedback) || (isFinal && save?.status === "queued");
     const keep = () => change(words, { status: "queued", other: null });
-    const actions = isRefused
+    const offers = isRefused
       ? [
           !isLocked && action(save.other ? _("Save this one instead") : _("Try again"), keep),
           !(isLocked && isKept) &&
@@ -291,7 +336,7 @@ function Field({ entry, isLocked, deadlines, message }) {
           solution=${answer.solution} isInvalid=${isRefused && !isKept} onChange=${change} onLeave=${() => sendNow(saveOf(field), "delayed")} />
         <div class="quiz-state">
           <div id="${id}-mark" role="status"><${Mark} entry=${entry} reason=${reason} /></div>
-          ${actions}
+          ${offers}
           ${
             isFinal &&
             html`<button type="button" class="button" aria-disabled=${save?.status !== "held"} onClick=${check}>
@@ -301,7 +346,7 @@ function Field({ entry, isLocked, deadlines, message }) {
         </div>
         ${isRefused && save.other?.words && typing && html`<blockquote dir="auto">${save.other.words}</blockquote>`}
       </fieldset>`;
-  }, [question, answer, words, save?.status, reason, isLocked, deadlines]);
+  }, [question, answer, words, save?.status, reason, isLocked, deadlines, endsAt]);
 }
 
 /** @param {{entry: Entry, reason: string | undefined}} props */
@@ -328,10 +373,10 @@ function Mark({ entry: { save, answer }, reason }) {
 }
 
 /**
- * Asks first. The command names the revision of each answer, so the nodes hand in exactly those.
- * @param {{entries: Entry[], controls: Controls, isUnderWay: boolean}} props
+ * Asks first. The action names the revision of each answer, so the nodes hand in exactly those.
+ * @param {{block: Quiz, entries: Entry[], controls: Controls, isUnderWay: boolean}} props
  */
-function HandIn({ entries, controls, isUnderWay }) {
+function HandIn({ block, entries, controls, isUnderWay }) {
   const [isAsking, setAsking] = useState(false);
   const element = useRef(/** @type {HTMLElement | null} */ (null));
   const hasAsked = useRef(false);
@@ -359,9 +404,11 @@ function HandIn({ entries, controls, isUnderWay }) {
   const isOff = isSaving || isUnderWay || answered === 0;
   function handIn() {
     if (isOff) return;
-    const revisions = entries.map(({ answer }) => answer.revision).join(" ");
-    controls.send(
-      commandLine([...entries[0].question.call.split(":"), ["step", "handin"], ["revisions", revisions]]),
+    const revisions = entries.map(({ answer }) => answer.revision);
+    void act(
+      "hand_in_quiz",
+      { shown: shownOf(block), revisions, message: controls.id },
+      { label: _("Hand in") },
     );
   }
   /** @type {(label: string, named: Entry[]) => unknown} */

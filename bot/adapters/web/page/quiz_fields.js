@@ -1,4 +1,4 @@
-// The inputs of each kind of question. Their content is the words of a command: see quiz_page.py.
+// The inputs of each kind of question. Their content is words: see `Kind` in quiz_page.py.
 
 import { plainText } from "./chat.js";
 import { icon } from "./icons.js";

@@ -1,19 +1,20 @@
-// The queued commands of fields that save by themselves, such as those of a quiz. They are answered by a result
-// instead of a message. Each names the revision that it replaces, so it can be repeated, however late.
+// The queued answers of a quiz's fields. Each names the revision that it replaces, so it can be repeated, however late.
 
 import { RequestError, randomId } from "./api.js";
 import { chat, refresh } from "./chat.js";
-import { commandLine } from "./outbox.js";
 import { Kind } from "./queue.js";
 import { _ } from "./texts.js";
 
+/** @import { Actions, Queries, SavedAnswer, StoredAttempt } from "./action_types.js" */
 /** @import { Quiz } from "./quiz.js" */
 
 /**
  * @typedef {object} Save
  * @property {string} field its name among all fields of the chat
  * @property {number} pressedOn the message with the field
- * @property {string} call the command as the data of a button
+ * @property {Queries["quiz_attempt"]["data"]} shown
+ * @property {Pick<Actions["save_answer"]["data"], "question" | "kind" | "checks">} [target] a read has none
+ * @property {boolean} [isTimed]
  * @property {string} words the content of the field
  * @property {number} replaces
  * @property {number} [position]
@@ -28,14 +29,7 @@ import { _ } from "./texts.js";
  * @property {string} [reason] why it is not saved yet
  * @property {Result["answer"]} [other] what was stored from elsewhere meanwhile
  *
- * @typedef {object} Result
- * @property {string} refusal
- * @property {boolean} [repeats]
- * @property {boolean} [isTooLate]
- * @property {number} [heldRevision]
- * @property {number[]} [deadlinesMs]
- * @property {{words: string, revision: number} | null} [answer]
- *
+ * @typedef {{refusal: string} & Partial<SavedAnswer & StoredAttempt>} Result
  * @typedef {{save: Save, result: Result} | null} Done
  */
 
@@ -50,7 +44,7 @@ export const saves = new Kind(
     isUrgent: () => true,
     request,
     settle: receive,
-    refuse: (save, { message }) => receive(save, { result: { refusal: message } }),
+    refuse: (save, { message }) => receive(save, { refusal: message }),
     wait,
   },
   { done: /** @type {Done} */ (null) },
@@ -168,9 +162,19 @@ export function discardSaves(field) {
 export function resumeSaves(left) {
   for (const save of left) {
     if (save.status === "delayed") save.status = "queued";
-    Object.assign(save, { wasOffline: true, position: 0 });
+    Object.assign(save, { wasOffline: true, position: 0 }, "call" in save && ofRelease(`${save.call}`));
   }
   if (left.length > 0) saves.replace([...left, ...saves.state.items]);
+}
+
+/**
+ * Reads the command that 0.6.0 has stored with a save or a question.
+ * @param {string} call such as "quiz:A1:question=2/1/0:field=one"
+ */
+export function ofRelease(call) {
+  const [, quiz, asked, kind, step] = call.split(":").map((each) => each.replace(/.*=/, ""));
+  const [number, attempt, version] = asked.split("/").map(Number);
+  return { shown: { quiz, attempt, version }, target: { question: number - 1, kind, checks: Boolean(step) } };
 }
 
 /** What was changed before a deadline goes before all that was changed after it. */
@@ -197,35 +201,32 @@ function dropNeedlessVersions(save, deadlines) {
 
 /** @param {Save} save */
 function request(save) {
-  const { replaces, pressedOn, untilMs, changedMs, wasOffline } = save;
+  const { shown, target, words, replaces, untilMs, changedMs, wasOffline } = save;
   const isOlderVersion = untilMs && wasOffline && !save.id && saveOf(save.field) !== save;
   if (isOlderVersion && !deadlineReads.has(save)) deadlineReads.set(save, "reading");
-  const read = { call: save.call.replace(/:field=.*/, ":field=read"), words: "" };
-  const { call, words } = deadlineReads.get(save) === "reading" ? read : save;
-  const line = commandLine([...call.split(":"), ["replaces", `${replaces}`], ...(words ? [[words]] : [])]);
-  const count = [...line].length - chat.state.limits.textCharacters;
-  if (count > 0) throw new RequestError(_("The text is too long by {count} characters.", { count }), 413);
   save.status = "queued";
   save.id ??= randomId();
+  if (!target || deadlineReads.get(save) === "reading")
+    return { path: "api/actions/quiz_attempt", body: { data: shown } };
+  const count = [...words].length - chat.state.limits.textCharacters;
+  if (count > 0) throw new RequestError(_("The text is too long by {count} characters.", { count }), 413);
+  /** @type {Actions["save_answer"]["data"]} */
+  const data = { shown, ...target, words, replaces };
   const waitedMs = changedMs ? Date.now() - changedMs : 0;
-  return { path: "api/messages", body: { id: save.id, line, pressedOn, waitedMs, wasOffline } };
+  return { path: "api/actions/save_answer", body: { id: save.id, data, waitedMs, wasOffline } };
 }
 
 /**
  * @param {Save} save
- * @param {{result?: Result | null}} response null if the reply is a message
+ * @param {import("./actions.js").Outcome<Partial<Result>>} outcome
  */
-function receive(save, { result }) {
-  if (result === undefined || result?.repeats) {
-    // The server does not keep a result, and handles an id only once.
-    save.id = randomId();
-    if (result) throw new RequestError(result.refusal, 503);
-  } else if (deadlineReads.get(save) === "reading") {
+function receive(save, { result, refusal = result ? "" : _("An earlier step needs your confirmation.") }) {
+  if (deadlineReads.get(save) === "reading") {
     deadlineReads.set(save, "read");
     save.id = undefined;
     if (result?.deadlinesMs) dropNeedlessVersions(save, result.deadlinesMs);
   } else {
-    settle(save, result ?? { refusal: _("See the last message of the chat.") });
+    settle(save, { ...result, refusal });
     // The saves from before a reload are encrypted with a key that only the course servers have.
     if (save.isRead && !chat.state.storageKey) void refresh();
   }
@@ -236,7 +237,7 @@ function receive(save, { result }) {
  * @param {RequestError} [error]
  */
 function wait(save, error) {
-  if (error) save.reason = error.message;
+  if (error) save.reason = error.status === 503 ? _("The course servers do not answer.") : error.message;
   for (const each of saves.state.items) each.wasOffline = true;
   saves.set({});
 }

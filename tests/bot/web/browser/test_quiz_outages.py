@@ -174,7 +174,7 @@ async def test_texts_are_held_after_a_reload_while_the_nodes_are_down(site) -> N
 
 async def test_texts_are_held_if_another_tab_has_handed_in(site) -> None:
     ada = await begun(site)
-    await ada.page.route(f"{ada.url}api/messages", lambda route: route.abort())
+    await ada.page.route(f"{ada.url}api/actions/save_answer", lambda route: route.abort())
     await answer_all(ada)
     await ada.box.focus()
     other = await other_tab(ada)

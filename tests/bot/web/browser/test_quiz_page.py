@@ -79,7 +79,7 @@ async def test_answers_are_saved_changed_and_handed_in_as_shown(site) -> None:
 
     # The essay survives a lost connection and a reload.
     ada.failures_allowed = "ERR_FAILED"
-    await ada.intercept("api/messages", lambda route: route.abort())
+    await ada.intercept("api/actions/save_answer", lambda route: route.abort())
     await essay.get_by_role("textbox").fill(ESSAY)
     ada.page.once("dialog", lambda question: question.accept())
     await ada.page.wait_for_function("Object.values(localStorage).some((copy) => copy.length > 600)")

@@ -1,0 +1,50 @@
+// Who is writing a timed quiz. The list is read again every few seconds while it is on the screen.
+
+import { query } from "./actions.js";
+import { RequestError } from "./api.js";
+import { Listing, ReplyButton } from "./blocks.js";
+import { _ } from "./texts.js";
+import { html, useEffect, useRef, useState } from "./ui.js";
+
+const READ_MILLISECONDS = 3000;
+
+/** @param {{block: import("./action_types.js").Writers, controls: import("./blocks.js").Controls}} props */
+export function Writers({ block, controls }) {
+  const [{ summary, rows, more, buttons }, setShown] = useState(block);
+  const [failure, setFailure] = useState("");
+  const element = useRef(/** @type {HTMLElement | null} */ (null));
+  useEffect(() => {
+    let [isInView, isReading] = [false, false];
+    async function read() {
+      if (!isInView || isReading || document.hidden) return;
+      isReading = true;
+      try {
+        setShown(await query("quiz_writers", block.request));
+        setFailure("");
+      } catch (error) {
+        if (!(error instanceof RequestError)) throw error;
+        setFailure(_("This list is not current: {reason}", { reason: error.message }));
+      }
+      isReading = false;
+    }
+    const observer = new IntersectionObserver((changes) => {
+      isInView = Boolean(changes.at(-1)?.isIntersecting);
+      void read();
+    });
+    if (element.current) observer.observe(element.current);
+    const timer = setInterval(read, READ_MILLISECONDS);
+    return () => {
+      observer.disconnect();
+      clearInterval(timer);
+    };
+  }, [block]);
+  return html`
+    <div ref=${element} class="writers" aria-live="off">
+      <p class="text" key=${failure || summary}>${failure || summary}</p>
+      <div class="buttons">
+        ${buttons.map((/** @type {import("./protocol.js").Button} */ each) => html`<${ReplyButton} key=${each.data} button=${each} controls=${controls} />`)}
+      </div>
+      <${Listing} block=${{ rows, heading: "" }} controls=${{ ...controls, offers: () => true }} isLive />
+      ${more.length > 0 && html`<p class="text quiet-text" key=${more[0]}>${more}</p>`}
+    </div>`;
+}

@@ -1,0 +1,113 @@
+"""Shows staff who is writing a quiz with a time limit, and who has lost time in an outage."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Annotated
+
+from bot import arguments
+from bot.chat import Chat
+from bot.client import Assignment, Event, TimedAttempt
+from bot.commands.quizzes import review, router
+from bot.commands.quizzes.quiz_clock import exact_duration, time_left
+from bot.commands.routing import Notice
+from bot.core import phrases
+from bot.core.blocks import Badge, Listing, Row, Search, Tone
+from bot.core.command import MAY_EXTEND
+from bot.core.dates import Calendar
+from bot.core.i18n import _, ngettext
+from bot.core.messages import Button, Reply
+from bot.core.richtext import Block, Text, lines
+from bot.replies import button, card
+from protos import lms_pb2 as lms
+
+ROWS_MAX = 40
+NAMES_IN_NOTIFICATION = 10
+
+
+@dataclass(frozen=True, slots=True)
+class FindWriters:
+    quiz: Annotated[str, arguments.item_id("A")]
+    words: str
+
+
+@dataclass(frozen=True, slots=True)
+class Writers(Block):
+    """`page/writers.js` keeps it current."""
+
+    request: FindWriters
+    summary: str
+    rows: Sequence[Row]
+    more: Sequence[str]
+    buttons: Sequence[Button]
+
+    @property
+    def text(self) -> Text:
+        return lines(self.summary, Listing(self.rows).text, *self.more)
+
+
+@router.query("quiz_writers", MAY_EXTEND)
+async def find_writers(chat: Chat, request: FindWriters) -> Writers:
+    attempts = await chat.lms.timed_attempts(request.quiz)
+    found = [each for each in attempts if arguments.has_words(request.words, each.student_name, each.student)]
+    found.sort(key=lambda each: (not each.lost_seconds, each.student_name.casefold()))
+    buttons = _decisions(request.quiz) if any(each.lost_seconds for each in attempts) else ()
+    return Writers(
+        request,
+        ngettext("{count} student is writing.", "{count} students are writing.", len(attempts))
+        if attempts
+        else _("Nobody is writing."),
+        [*map(_row, found[:ROWS_MAX])],
+        phrases.and_more(len(found[ROWS_MAX:])),
+        [*buttons, button(_("Add time for all"), "addtime", request.quiz)] if attempts else [],
+    )
+
+
+def _row(attempt: TimedAttempt) -> Row:
+    label = _("Add time for {student}", student=attempt.student_name)
+    return Row(
+        attempt.student_name,
+        [time_left(attempt), ngettext("{count} answer", "{count} answers", attempt.answered)],
+        badge=Badge(_loss(attempt), Tone.WARNING) if attempt.lost_seconds else None,
+        actions=[button(label, "addtime", attempt.assignment_id, f"student={attempt.student}")],
+        action_label=_("Add time"),
+    )
+
+
+def _loss(attempt: TimedAttempt) -> str:
+    return _("lost {time}", time=exact_duration(attempt.lost_seconds))
+
+
+def _decisions(quiz_id: str) -> tuple[Button, ...]:
+    return (
+        button(_("Give the time back"), "addtime", quiz_id, "lost=yes").primary,
+        button(_("Do not give it back"), "addtime", quiz_id, "lost=no"),
+    )
+
+
+def writers_button(quiz_id: str) -> Button:
+    return button(_("Who is writing"), "quiz", quiz_id, f"step={review.WRITERS}")
+
+
+async def writers_card(chat: Chat, assignment: Assignment, words: str) -> Reply:
+    writers = await find_writers(chat, FindWriters(assignment.id, words))
+    search = Search(writers_button(assignment.id).data, _("Name"), words)
+    hint = _("For one student: /addtime {quiz} 5 NAME", quiz=assignment.id)
+    hints = [hint] if writers.rows and not chat.incoming.draws_blocks else []
+    return card(assignment.label, search, writers, *hints, buttons=writers.buttons)
+
+
+@router.notification(Assignment, lms.EVENT_KIND_TIME_LOST)
+def time_lost(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
+    return Notice(
+        _("The course servers were down during {quiz}", quiz=assignment.label),
+        _("The attempts stay open until you decide, for a day at most."),
+        (_decisions(assignment.id), (writers_button(assignment.id),)),
+    )
+
+
+def losses(attempts: Sequence[TimedAttempt]) -> list[str]:
+    """The lines that the notification of an outage adds. Its event has only the quiz."""
+    hit = sorted((each for each in attempts if each.lost_seconds), key=lambda each: -each.lost_seconds)
+    return phrases.first_lines((f"{each.student_name}: {_loss(each)}" for each in hit), NAMES_IN_NOTIFICATION)
