@@ -2547,6 +2547,7 @@ class Quiz(_message.Message):
     SECONDS_IF_STARTED_FIELD_NUMBER: _builtins.int
     TIMED_ATTEMPT_FIELD_NUMBER: _builtins.int
     SCORE_WAITS_FIELD_NUMBER: _builtins.int
+    STAFF_PLACES_FIELD_NUMBER: _builtins.int
     title: _builtins.str
     right_answers: _builtins.bool
     """For students: true in a practice quiz, and after the quiz has closed for everybody."""
@@ -2609,6 +2610,10 @@ class Quiz(_message.Message):
     def timed_attempt(self) -> Global___TimedAttempt:
         """For a student: their open attempt, if it has a time limit."""
 
+    @_builtins.property
+    def staff_places(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """For a student whose finished attempt was drawn or shuffled: the index by which graders know each of `questions`."""
+
     def __init__(
         self,
         *,
@@ -2635,10 +2640,11 @@ class Quiz(_message.Message):
         seconds_if_started: _builtins.int = ...,
         timed_attempt: Global___TimedAttempt | None = ...,
         score_waits: _builtins.bool = ...,
+        staff_places: _abc.Iterable[_builtins.int] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["open_question", b"open_question", "settings", b"settings", "timed_attempt", b"timed_attempt"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "answers_shown", b"answers_shown", "attempt", b"attempt", "can_change", b"can_change", "drafts", b"drafts", "finished", b"finished", "groups", b"groups", "kept_open", b"kept_open", "limit_seconds", b"limit_seconds", "marks_wait", b"marks_wait", "needs_start", b"needs_start", "open_question", b"open_question", "practice", b"practice", "questions", b"questions", "results", b"results", "right_answers", b"right_answers", "score_waits", b"score_waits", "seconds_if_started", b"seconds_if_started", "settings", b"settings", "submission_id", b"submission_id", "timed_attempt", b"timed_attempt", "title", b"title", "undecided_in_time", b"undecided_in_time"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answers", b"answers", "answers_shown", b"answers_shown", "attempt", b"attempt", "can_change", b"can_change", "drafts", b"drafts", "finished", b"finished", "groups", b"groups", "kept_open", b"kept_open", "limit_seconds", b"limit_seconds", "marks_wait", b"marks_wait", "needs_start", b"needs_start", "open_question", b"open_question", "practice", b"practice", "questions", b"questions", "results", b"results", "right_answers", b"right_answers", "score_waits", b"score_waits", "seconds_if_started", b"seconds_if_started", "settings", b"settings", "staff_places", b"staff_places", "submission_id", b"submission_id", "timed_attempt", b"timed_attempt", "title", b"title", "undecided_in_time", b"undecided_in_time"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -3009,6 +3015,7 @@ class Submission(_message.Message):
     HELD_FIELD_NUMBER: _builtins.int
     HELD_UNFINISHED_FIELD_NUMBER: _builtins.int
     UNMATCHED_FIELD_NUMBER: _builtins.int
+    SCORE_WAITS_FIELD_NUMBER: _builtins.int
     LATE_DAYS_FIELD_NUMBER: _builtins.int
     CLAIMED_BY_FIELD_NUMBER: _builtins.int
     OWN_CLAIM_FIELD_NUMBER: _builtins.int
@@ -3045,6 +3052,8 @@ class Submission(_message.Message):
     """
     unmatched: _builtins.bool
     """Only in the response to an answer: it fits no question any more, so it is held as a text."""
+    score_waits: _builtins.bool
+    """For its student: the score of this attempt at a quiz is held back until the close."""
     late_days: _builtins.int
     """The free late days that the work takes."""
     claimed_by: _builtins.str
@@ -3118,6 +3127,7 @@ class Submission(_message.Message):
         held: _builtins.bool = ...,
         held_unfinished: _builtins.bool = ...,
         unmatched: _builtins.bool = ...,
+        score_waits: _builtins.bool = ...,
         late_days: _builtins.int = ...,
         claimed_by: _builtins.str = ...,
         own_claim: _builtins.bool = ...,
@@ -3127,7 +3137,7 @@ class Submission(_message.Message):
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["arrived_at", b"arrived_at", "disclosed_at", b"disclosed_at", "essay_attempt", b"essay_attempt", "if_accepted", b"if_accepted", "sent_at", b"sent_at", "submitted_at", b"submitted_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["arrived_at", b"arrived_at", "assignment_id", b"assignment_id", "attempt", b"attempt", "claimed_by", b"claimed_by", "disclosed_at", b"disclosed_at", "essay_attempt", b"essay_attempt", "files", b"files", "graded", b"graded", "held", b"held", "held_unfinished", b"held_unfinished", "if_accepted", b"if_accepted", "index", b"index", "late", b"late", "late_days", b"late_days", "late_percent", b"late_percent", "own_claim", b"own_claim", "recorded", b"recorded", "same_files_as", b"same_files_as", "sent_accepted", b"sent_accepted", "sent_at", b"sent_at", "sent_declined", b"sent_declined", "sha256", b"sha256", "student", b"student", "student_name", b"student_name", "submitted_at", b"submitted_at", "team", b"team", "term", b"term", "text", b"text", "unmatched", b"unmatched"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["arrived_at", b"arrived_at", "assignment_id", b"assignment_id", "attempt", b"attempt", "claimed_by", b"claimed_by", "disclosed_at", b"disclosed_at", "essay_attempt", b"essay_attempt", "files", b"files", "graded", b"graded", "held", b"held", "held_unfinished", b"held_unfinished", "if_accepted", b"if_accepted", "index", b"index", "late", b"late", "late_days", b"late_days", "late_percent", b"late_percent", "own_claim", b"own_claim", "recorded", b"recorded", "same_files_as", b"same_files_as", "score_waits", b"score_waits", "sent_accepted", b"sent_accepted", "sent_at", b"sent_at", "sent_declined", b"sent_declined", "sha256", b"sha256", "student", b"student", "student_name", b"student_name", "submitted_at", b"submitted_at", "team", b"team", "term", b"term", "text", b"text", "unmatched", b"unmatched"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -4236,6 +4246,7 @@ class Tutoring(_message.Message):
     SET_AT_FIELD_NUMBER: _builtins.int
     CODE_CHECK_OFF_FIELD_NUMBER: _builtins.int
     PROTECTION_OFF_FIELD_NUMBER: _builtins.int
+    PAUSED_BY_FIELD_NUMBER: _builtins.int
     policy: Global___TutorPolicy.ValueType
     author: _builtins.str
     """The display name of the instructor who set it. Empty for the default."""
@@ -4243,6 +4254,8 @@ class Tutoring(_message.Message):
     """Clients do not point out errors in students' Python code."""
     protection_off: _builtins.bool
     """A model that explains is not told to give only hints for open assignments."""
+    paused_by: _builtins.str
+    """For a student: the id of the quiz whose time limit runs for them. Meanwhile `policy` is off, and so is practice."""
     @_builtins.property
     def set_at(self) -> _timestamp_pb2.Timestamp: ...
     def __init__(
@@ -4253,10 +4266,11 @@ class Tutoring(_message.Message):
         set_at: _timestamp_pb2.Timestamp | None = ...,
         code_check_off: _builtins.bool = ...,
         protection_off: _builtins.bool = ...,
+        paused_by: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["set_at", b"set_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["author", b"author", "code_check_off", b"code_check_off", "policy", b"policy", "protection_off", b"protection_off", "set_at", b"set_at"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["author", b"author", "code_check_off", b"code_check_off", "paused_by", b"paused_by", "policy", b"policy", "protection_off", b"protection_off", "set_at", b"set_at"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -5721,7 +5735,9 @@ Global___QuizSettings: _TypeAlias = QuizSettings  # noqa: Y015
 
 @_typing.final
 class QuestionGroup(_message.Message):
-    """Each attempt gets `draw` of the group's questions, which all have the same points."""
+    """Each attempt gets `draw` of the group's questions, which all have the same points. Without a time limit, a student's attempts share one draw.
+    Every index that a student reads or sends refers to their own questions and choices.
+    """
 
     DESCRIPTOR: _descriptor.Descriptor
 

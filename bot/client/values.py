@@ -1015,6 +1015,7 @@ class QuizFields:
     seconds_if_started: int = 0
     timed_attempt: TimedAttempt | None = None
     score_waits: bool = False
+    staff_places: tuple[int, ...] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -1311,6 +1312,7 @@ class Submission:
     held: bool = False
     held_unfinished: bool = False
     unmatched: bool = False
+    score_waits: bool = False
     late_days: int = 0
     claimed_by: str = ""
     own_claim: bool = False
@@ -1544,6 +1546,7 @@ class Tutoring:
     set_at: datetime | None = None
     code_check_off: bool = False
     protection_off: bool = False
+    paused_by: str = ""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -19,6 +19,10 @@ ERRORS = {
     ),
     # Questions and answers
     "TUTOR_OFF": (Code.FAILED_PRECONDITION, "The tutor is off in this course; ask an instructor."),
+    "TUTOR_PAUSED": (
+        Code.FAILED_PRECONDITION,
+        "The tutor and practice are off until you finish {assignment}. You can ask an instructor.",
+    ),
     "TUTOR_DISABLED": (Code.FAILED_PRECONDITION, "The tutor is off in this course."),
     "TUTOR_HINTS_ONLY": (Code.FAILED_PRECONDITION, "The tutor may only say where the answer stands."),
     "TEXT_IS_PASSWORD": (Code.FAILED_PRECONDITION, "That is your password, so it was not saved."),

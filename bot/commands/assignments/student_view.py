@@ -17,6 +17,7 @@ from bot.core.i18n import N_, _
 from bot.core.messages import Button, OutgoingFile, Reply
 from bot.core.richtext import Text, bold, lines
 from bot.replies import SENT_TOGETHER_BYTES_MAX, button, card, download_file, paginate
+from bot.replies.quiz_rules import draw_lines
 
 PREVIEW = arguments.yes_no_option("preview", N_("As students get it? Type yes. Only for instructors."))
 _YES = f"{PREVIEW.name}=yes"
@@ -69,10 +70,13 @@ async def preview_assignment(chat: Chat, assignment: Assignment, page: int | Non
 
 
 async def _questions(chat: Chat, assignment: Assignment) -> list[Text]:
-    questions = (await chat.lms.quiz(assignment.id)).questions if assignment.questions else ()
-    shown = []
+    if not assignment.questions:
+        return []
+    quiz = await chat.lms.quiz(assignment.id)
+    questions, shown = quiz.questions, [lines(each) for each in draw_lines(quiz)]
     for number, question in enumerate(questions, start=1):
         label = _("Question {number} of {count}", number=number, count=len(questions))
+        label += f" ({question.group})" if question.group else ""
         shown.append(lines("", bold(label), to_answer(question, questions)))
     return shown
 

@@ -34,6 +34,7 @@ from bot.core.inputs import Column, Input, Kind, Rows
 from bot.core.messages import Button, Reply, Role
 from bot.core.phrases import not_a_choice, shorten
 from bot.replies import button, card, saved_card
+from bot.replies.quiz_rules import why_off
 from protos.errors import ERRORS
 from protos.shared.mail_addresses import is_mailable
 
@@ -528,6 +529,8 @@ async def tutor(chat: Chat, values: TutorArgs) -> Reply:
     switched = {each.off_field: not values[each.name] for each in _SWITCHES if values[each.name] is not None}
     if values["policy"] is None and not switched:
         current = await chat.lms.tutoring()
+        if current.paused_by:
+            return card(why_off(current), buttons=[menu_button("ask")])
         buttons = _other_policies(current) if _may_set_policy(chat.roles) else [menu_button("ask")]
         return card(*_policy_lines(chat, current), buttons=buttons)
     receipt = await chat.lms.set_tutoring(chat.request_id, values["policy"], **switched)

@@ -64,6 +64,7 @@ from bot.replies.mark_lines import about_mark
 from bot.replies.python_check.causes import search_words
 from bot.replies.python_check.faults import FAULTS_MAX, NAME_ERROR
 from bot.replies.python_check.pasted import last_line_of_traceback
+from bot.replies.quiz_rules import why_off
 from protos.limits import QUESTION_CHARACTERS_MAX
 from protos.shared import fences
 from protos.shared.code_in_prose import read_code_in_prose
@@ -270,7 +271,7 @@ def _name_of_recipient(words: Mapping[str, str], item: str) -> str:
 
 async def _require_on(chat: Chat, recipient: Recipient) -> None:
     if recipient is Recipient.TUTOR and await _is_off(chat):
-        raise BadValue(_("The tutor is off in this course."))
+        raise BadValue(why_off(await chat.lms.tutoring()))
 
 
 async def _is_off(chat: Chat) -> bool:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from random import Random
 from typing import TypedDict
 
 from bot import arguments
@@ -62,13 +63,36 @@ async def send_polls(chat: Chat, values: GroupQuizArgs) -> Reply:
     content = await chat.client.as_user(instructor.token).quiz(quiz.id)
     if not content.practice:
         raise BadValue(_("{quiz} is graded. In a group you can only ask practice quizzes.", quiz=title))
+    is_secret = not content.answers_shown
+    questions = [each for each in content.questions if not (is_secret and (each.group or quiz.limit_minutes))]
+    if not questions:
+        raise BadValue(
+            _(
+                "{quiz} has a time limit or draws its questions. You can ask them here after its close.",
+                quiz=title,
+            )
+        )
     first = (values["first"] or 1) - 1
-    shown = content.questions[first : first + AT_ONCE]
+    shown = questions[first : first + AT_ONCE]
     if not shown:
         raise BadValue(_("{assignment} has no such question.", assignment=title))
     for place, question in enumerate(shown, start=first + 1):
-        await chat.send_once(_ask(quiz, question, place, len(content.questions)))
-    return _end(quiz, content.questions[first + AT_ONCE :], first + AT_ONCE + 1)
+        asked = _shuffled(question) if content.settings.shuffle_choices else question
+        await chat.send_once(_ask(quiz, asked, place, len(questions)))
+    end = _end(quiz, questions[first + AT_ONCE :], first + AT_ONCE + 1)
+    if len(questions) < len(content.questions):
+        return end.with_line(_("Questions that students draw are left out until the quiz has closed."))
+    return end
+
+
+def _shuffled(question: QuizQuestion) -> QuizQuestion:
+    """An author who relies on shuffling may have written every right choice first."""
+    if question.fixed_choices or question.opinion or question.items:
+        return question
+    choices = sorted(question.choices)
+    Random(question.text).shuffle(choices)  # noqa: S311
+    right = sorted(choices.index(question.choices[at]) for at in question.right)
+    return replace(question, choices=tuple(choices), right=tuple(right))
 
 
 def _ask(quiz: Assignment, question: QuizQuestion, place: int, count: int) -> Reply:

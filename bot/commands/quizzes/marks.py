@@ -64,11 +64,7 @@ async def result_card(
         remarks = [*remarks, *([] if grade else essays_wait(submission, for_staff=False))]
         remarks += sent_earlier.details(submission, chat.calendar) if submission.if_accepted else []
     shown = quiz.finished or quiz.right_answers
-    reviewed = [
-        _marked_row(place, question, answers.get(place))
-        for place, question in enumerate(quiz.questions)
-        if shown
-    ]
+    reviewed = [_marked_row(quiz, place, answers.get(place)) for place in range(len(quiz.questions)) if shown]
     hidden = (
         []
         if quiz.right_answers or not quiz.finished or all(q.essay or q.opinion for q in quiz.questions)
@@ -83,15 +79,20 @@ async def result_card(
     return replace(reply, next_message="")
 
 
-def _marked_row(place: int, question: QuizQuestion, answer: QuizAnswer | None) -> Row:
+def _marked_row(quiz: Quiz, place: int, answer: QuizAnswer | None) -> Row:
     """One question with the student's answer and, if it is shown, the right one."""
+    question = quiz.questions[place]
     body = [question_excerpt(question)]
     if answer is not None:
         body.append(in_a_row(_("Your answer:"), given_answer(question, answer)))
     if (right := right_answer(question)).plain and not (answer and answer.right):
         body.append(in_a_row(_("Right answer:"), right))
     title = _("Question {number}", number=place + 1)
-    return Row(title, badge=mark_of(question, answer), body=lines(*body, *explanation_lines(question)))
+    known_as = quiz.staff_places[place] if quiz.staff_places and question.essay else place
+    details = [_("Question {number} in feedback", number=known_as + 1)] if known_as != place else []
+    return Row(
+        title, details, badge=mark_of(question, answer), body=lines(*body, *explanation_lines(question))
+    )
 
 
 def mark_of(question: QuizQuestion, answer: QuizAnswer | None) -> Badge | None:

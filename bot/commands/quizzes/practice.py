@@ -29,6 +29,7 @@ from bot.core.i18n import _
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Text, bold, lines
 from bot.replies import button, card
+from bot.replies.quiz_rules import require_practice
 from protos.shared.words import stem
 
 PRACTICE = "practice"
@@ -101,6 +102,7 @@ class _Scope:
 async def begin_practice(chat: Chat, topic: str) -> Reply:
     """`topic`: words, a week, or the id of a material or of a question to the tutor. Questions that the
     student has missed come first. Raises BadValue."""
+    await require_practice(chat)
     random = Random(chat.request_id)  # noqa: S311
     scope = await _scope(chat, topic)
     rounds = []
@@ -129,6 +131,7 @@ async def begin_practice(chat: Chat, topic: str) -> Reply:
 
 async def continue_practice(chat: Chat, round_: Round, answer: str) -> Reply:
     """Raises BadValue if `answer` is none of the choices, and asks for no hint."""
+    await require_practice(chat)
     material = await chat.lms.material(round_.material_id)
     exercises = await asyncio.to_thread(exercises_of, material)
     if round_.checksum != _checksum(exercises) or max(round_.questions) >= len(exercises):

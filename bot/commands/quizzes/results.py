@@ -20,6 +20,7 @@ from bot.core.i18n import _, decimal, ngettext, percentage
 from bot.core.messages import Reply
 from bot.core.richtext import Text, lines
 from bot.replies import button, card
+from bot.replies.quiz_rules import draw_lines
 
 
 async def results_card(chat: Chat, assignment: Assignment, quiz: Quiz) -> Reply:
@@ -33,6 +34,7 @@ async def results_card(chat: Chat, assignment: Assignment, quiz: Quiz) -> Reply:
         _("Results of {quiz}", quiz=assignment.label),
         ngettext("Finished by {count} student", "Finished by {count} students", assignment.submissions),
         *delayed,
+        *draw_lines(quiz),
         Listing(rows),
         buttons=[
             *(
@@ -50,6 +52,8 @@ async def results_card(chat: Chat, assignment: Assignment, quiz: Quiz) -> Reply:
 
 def _question_row(number: int, question: QuizQuestion, results: QuestionResults) -> Row:
     title, asked = _("Question {number}", number=number), question_excerpt(question)
+    if question.group:
+        title = f"{title} ({question.group})"
     if not results.answers:
         return Row(title, [_("No answers yet")], body=asked)
     body = lines(asked, *_counted_answers(question, results))

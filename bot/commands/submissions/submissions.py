@@ -404,7 +404,9 @@ async def circumstances(
 
 
 def essays_wait(submission: Submission, *, for_staff: bool) -> list[str]:
-    """What is left to grade of an attempt at a quiz."""
+    """What the grade of an attempt at a quiz waits for."""
+    if submission.score_waits:
+        return [_("Handed in. Scores are held back until the quiz has closed for everybody.")]
     parts = submission.essay_attempt
     if parts is None or submission.graded or submission.held:
         return []

@@ -38,8 +38,12 @@ from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.permissions import INSTRUCTOR
 from lms_cluster.classroom.points import points_text, rubric_of
+from lms_cluster.classroom.quiz_content.question_groups import (
+    question_count,
+)
 from lms_cluster.classroom.quiz_content.quiz_order import move_answers
 from lms_cluster.classroom.quiz_content.quiz_questions import check_questions_in_use, put_quiz
+from lms_cluster.classroom.quizzes.moved_draws import move_draws
 from lms_cluster.classroom.quizzes.quiz_grades import regrade_quiz
 from lms_cluster.classroom.rules_versions import FAIR_POINTS_VERSION, MARKS_VERSION
 from lms_cluster.classroom.standing.grade_versions import EARNED, IS_SCORE_OF_GRADE, LINE_SCORE, is_newest
@@ -113,6 +117,7 @@ def change_assignment(data: lms.NewAssignmentChange, context: ApplyContext) -> l
         if context.version >= MARKS_VERSION:
             # If answers have moved, `old_quiz` also has the new place of a reworded question.
             move_comments(assignment, before.quiz, after.quiz if old_quiz == before.quiz else old_quiz)
+        move_draws(old, before.quiz, after.quiz, version, context)
         quiz_grades = regrade_quiz(assignment, old_quiz, context)
     follow_assignment(assignment, context)
     context.detail = ", ".join(fields)
@@ -123,7 +128,7 @@ def change_assignment(data: lms.NewAssignmentChange, context: ApplyContext) -> l
         files=after.files,
         version=version + 1,
         changes=changes_of([assignment.number], context.author)[assignment.number][-1:],
-        questions=len(after.quiz.questions),
+        questions=question_count(after.quiz),
     )
     response = context.accepted(item)
     if "due" in fields:

@@ -33,6 +33,9 @@ from lms_cluster.classroom.operations import ItemFiles, collection, command
 from lms_cluster.classroom.people.accounts import class_list, is_enrolled
 from lms_cluster.classroom.permissions import INSTRUCTOR, READERS, STAFF, STUDENT
 from lms_cluster.classroom.placements import Placements, embedded_files
+from lms_cluster.classroom.quiz_content.question_groups import (
+    question_count,
+)
 from lms_cluster.classroom.quiz_content.quiz_questions import check_quiz, put_quiz, quizzes_of
 from lms_cluster.classroom.rules_versions import CRITERION_NAMES_VERSION
 from lms_cluster.classroom.standing.grade_versions import count_grades
@@ -186,7 +189,7 @@ def create_assignment(data: lms.NewAssignment, context: ApplyContext) -> lms.Pos
     assignment = add_assignment(data, files, context)
     notify_class(lms.EVENT_KIND_ASSIGNMENT_PUBLISHED, assignment, context)
     item = assignment_item(
-        assignment, submissions=0, rubric=data.rubric, files=files, questions=len(data.quiz.questions)
+        assignment, submissions=0, rubric=data.rubric, files=files, questions=question_count(data.quiz)
     )
     return context.accepted(item)
 
@@ -380,7 +383,7 @@ def find_assignments(search: Search) -> list[lms.Item]:
             files=files.get(row.number, ()),
             version=len(changes.get(row.number, ())),
             changes=changes.get(row.number, [])[-CHANGES_SHOWN:],
-            questions=len(quizzes[row.number].questions) if row.number in quizzes else 0,
+            questions=question_count(quizzes[row.number]) if row.number in quizzes else 0,
         )
         item.assignment.extra_credit = row.number in optional
         item.assignment.section_dues.extend(due_messages(row, dues))

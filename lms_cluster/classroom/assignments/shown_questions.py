@@ -8,10 +8,16 @@ from string import ascii_lowercase
 
 from lms_cluster.classroom.assignments.assignment_versions import earlier_version
 from lms_cluster.classroom.assignments.assignments import existing_assignment
+from lms_cluster.classroom.quiz_content.draws import Draw
 from lms_cluster.classroom.quiz_content.quiz_questions import answer_line
+from lms_cluster.classroom.quiz_content.stored_draws import (
+    draw_in,
+    earlier_draw,
+)
 from protos import lms_pb2 as lms
 from storage.state.connection import LIST_PARAMETER, CompiledSelect
-from storage.state.models.attempts import LateAnswer
+from storage.state.models.assignments import Assignment
+from storage.state.models.attempts import Attempt, LateAnswer
 from storage.state.models.questions import Query
 from storage.state.models.submissions import Submission
 
@@ -23,6 +29,24 @@ _unmatched = CompiledSelect(
 _ANSWER = "\n\nAnswer: "
 
 
+def draw_at(assignment: Assignment, attempt: Attempt, version: int) -> Draw | None:
+    """Returns the attempt's draw with the indexes of that version of the assignment."""
+    if attempt.draw and (earlier := earlier_version(assignment, version)):
+        return earlier_draw(
+            assignment, attempt.draw, (attempt.student_id, attempt.ordinal), version, earlier.quiz
+        )
+    return draw_in(attempt.draw)
+
+
+def request_as_sent(assignment: Assignment, attempt: Attempt, data: lms.NewQuizAnswer) -> lms.NewQuizAnswer:
+    """Returns a late answer with its choices in the student's order."""
+    sent = lms.NewQuizAnswer()
+    sent.CopyFrom(data)
+    if draw := draw_at(assignment, attempt, data.version):
+        sent.choices[:] = draw.shown_choices(data.question, data.choices)
+    return sent
+
+
 def questions_as_shown(work: Sequence[Submission]) -> Mapping[int, str]:
     """What follows the text of these submissions, by their numbers."""
     delayed = {row.number: row for row in work if row.sent_ms}
@@ -30,7 +54,9 @@ def questions_as_shown(work: Sequence[Submission]) -> Mapping[int, str]:
     for row in list(_unmatched.rows(list(delayed))) if delayed else ():
         data, number = row.data, row.submission_id or 0
         if earlier := earlier_version(delayed[number].assignment, data.version):
-            shown = _written(earlier.quiz.questions[data.question])
+            question = earlier.quiz.questions[data.question]
+            draw = draw_at(delayed[number].assignment, row.attempt, data.version)
+            shown = _written(draw.shown_question(data.question, question) if draw else question)
             texts.setdefault(number, {})[f"\n\nQuestion {data.question + 1} as shown: {shown}"] = None
     return {number: "".join(each) for number, each in texts.items()}
 

@@ -46,6 +46,7 @@ from lms_cluster.classroom.submissions.submissions import (
     record_submission,
     students_with_held_work,
     visible_essay_attempts,
+    waiting_scores,
     with_same_work,
 )
 from lms_cluster.classroom.times import timestamp
@@ -246,6 +247,9 @@ def _release(drafts: Sequence[tuple[int, int, str]], context: ApplyContext) -> N
     context.releases_drafts = True
     if context.version >= EFFECTS_VERSION:
         context.released_despite_held_work += _waiting_work([number for number, *_ in drafts])
+        waiting = waiting_scores([number for number, *_ in drafts])
+        early = sorted({student for number, _, student in drafts if number in waiting})
+        context.released_despite_held_work += tuple(("RELEASES_HELD_SCORE", each) for each in early)
     keys = GradeVersion.submission, GradeVersion.version
     update_rows(
         [GradeVersion.released_ms], keys, [(context.now_ms, number, version) for number, version, _ in drafts]

@@ -12,14 +12,21 @@ from google.protobuf.json_format import MessageToDict
 from peewee import Expression, Field, ForeignKeyField, ModelSelect, Tuple
 
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.assignments.shown_questions import request_as_sent
 from lms_cluster.classroom.autograding.run_items import find_test_runs
 from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.permissions import EVERYONE, Principal, wrong_role
 from lms_cluster.classroom.privacy.owned_rows import belongs_to, file_columns, owned_models
+from lms_cluster.classroom.quiz_content.quiz_questions import chosen, stored_choices
+from lms_cluster.classroom.quiz_content.stored_draws import (
+    draw_in,
+    draws_of_work,
+)
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from storage.state.connection import BaseModel
 from storage.state.models.assignments import Assignment, Extension
+from storage.state.models.attempts import LateAnswer
 from storage.state.models.autograding import SubmissionRun
 from storage.state.models.files import StoredFile
 from storage.state.models.grade_marks import GradeMark, MissedInTests
@@ -64,8 +71,27 @@ def own_data(principal: Principal, now_ms: int) -> bytes:
             dict(item for cell in zip(columns, row, strict=True) for item in _items(*cell, names))
             for row in ordered.tuples().iterator()
         ]
+    _hide_written_order(tables)
     tables["test_run"] = list(_test_runs(principal, now_ms))
     return json.dumps({name: rows for name, rows in tables.items() if rows}, ensure_ascii=False).encode()
+
+
+def _hide_written_order(tables: Mapping[str, list[dict[str, Any]]]) -> None:
+    """Gives shuffled choices the indexes that the student saw: the written order can give the key away."""
+    stored = [row.pop("draw") for row in tables["attempt"]]
+    if not any(stored):
+        return
+    newest = {row["assignment"]: draw_in(draw) for row, draw in zip(tables["attempt"], stored, strict=True)}
+    work = [ids.SUBMISSION.number(row["submission"] or "") or 0 for row in tables["quiz_answer"]]
+    finished = draws_of_work(set(work))
+    for row, number in zip(tables["quiz_answer"], work, strict=True):
+        draw = finished.get(number) if number else newest.get(row["assignment"])
+        if draw and draw.order_of(row["question"]):
+            row["answer"] = stored_choices(draw.shown_choices(row["question"], chosen(row["answer"])))
+    for row in tables["late_answer"]:
+        late = LateAnswer.get_by_id(row["number"])
+        sent = request_as_sent(late.attempt.assignment, late.attempt, late.data)
+        row["request"] = MessageToDict(sent, preserving_proto_field_name=True)
 
 
 def _test_runs(principal: Principal, now_ms: int) -> Iterator[dict[str, Any]]:

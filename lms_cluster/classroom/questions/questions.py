@@ -41,6 +41,7 @@ from lms_cluster.classroom.questions.visibility import (
     show_to_staff,
     staff_audience,
 )
+from lms_cluster.classroom.quizzes.attempt_rows import quiz_without_help
 from lms_cluster.classroom.rules_versions import (
     CONVERSATIONS_VERSION,
     PRIVATE_QUESTIONS_VERSION,
@@ -283,6 +284,10 @@ def ask(data: lms.NewQuery, context: ApplyContext) -> lms.PostResponse:
     fields.done()
     if data.recipient == lms.RECIPIENT_TUTOR and tutor_policy() == lms.TUTOR_POLICY_OFF:
         raise lms_error("TUTOR_OFF")
+    if data.recipient == lms.RECIPIENT_TUTOR and (
+        quiz := quiz_without_help(context.author.username, context.now_ms)
+    ):
+        raise lms_error("TUTOR_PAUSED", assignment=quiz)
     if data.recipient == lms.RECIPIENT_TUTOR and data.files:
         raise lms_error("NO_FILES_FOR_TUTOR")
     if data.quotes_grade and ids.SUBMISSION.number(_opened_id(data, context)) is None:

@@ -8,7 +8,11 @@ from collections.abc import Collection, Iterable, Mapping
 from peewee import Expression, fn
 
 from lms_cluster.classroom.points import hundredths_of
+from lms_cluster.classroom.quiz_content.draws import Draw, places_of
 from lms_cluster.classroom.quiz_content.quiz_questions import is_graded_by_staff, points_for, quizzes_of
+from lms_cluster.classroom.quiz_content.stored_draws import (
+    draws_of_work,
+)
 from protos import lms_pb2 as lms
 from storage.state.models.quizzes import Quiz, QuizAnswer
 from storage.state.models.submissions import Submission
@@ -24,9 +28,10 @@ def essays_max(quiz: lms.NewQuiz, answered: Iterable[int], drafts: Collection[in
 
 
 def attempt_parts(
-    quiz: lms.NewQuiz, answered: Iterable[int], drafts: Collection[int], automatic: int
+    quiz: lms.NewQuiz, answered: Iterable[int], drafts: Collection[int], automatic: int, draw: Draw | None
 ) -> lms.EssayAttempt:
-    marked = (each for place, each in enumerate(quiz.questions) if not each.essay and place not in drafts)
+    confirmed = (quiz.questions[place] for place in places_of(quiz, draw) if place not in drafts)
+    marked = (each for each in confirmed if not each.essay)
     return lms.EssayAttempt(
         automatic=automatic,
         automatic_max=sum(map(hundredths_of, marked)),
@@ -82,9 +87,11 @@ def essays_of(assignments: Mapping[int, int]) -> Mapping[int, tuple[lms.EssayAtt
         if is_draft:
             drafts.setdefault(number, []).append(place)
     attempts = {}
+    draws = draws_of_work([number for number in points if quizzes[assignments[number]].groups])
     for number, own in points.items():
         quiz, unconfirmed_places = quizzes[assignments[number]], drafts.get(number, ())
         most = {place: essays_max(quiz, [place], unconfirmed_places) for place in sorted(own)}
         if essays := {essay_name(place): each for place, each in most.items() if each}:
-            attempts[number] = attempt_parts(quiz, own, unconfirmed_places, sum(own.values())), essays
+            parts = attempt_parts(quiz, own, unconfirmed_places, sum(own.values()), draws.get(number))
+            attempts[number] = parts, essays
     return attempts

@@ -60,8 +60,7 @@ def move_answers(
     of_quiz = QuizAnswer.assignment == assignment.number
     if not QuizAnswer.select().where(of_quiz).exists():
         return before
-    _require_same_forms(before.questions, after.questions, version)
-    moves = _moves(before.questions, after.questions, version)
+    moves = moves_between(before, after, version)
     shuffled = [old for old, move in enumerate(moves) if move.is_shuffled]
     if shuffled:
         new_answer = cache(lambda old, answer: stored_choices(moves[old].of_answer(chosen(answer))))
@@ -75,7 +74,24 @@ def move_answers(
         moved = QuizAnswer.update(question=Case(QuizAnswer.question, list(places.items())))
         moved.where(of_quiz & QuizAnswer.question.in_(list(places))).execute()
     ordered = sorted(zip(moves, before.questions, strict=True), key=lambda each: each[0].question)
-    return lms.NewQuiz(questions=[_moved(question, move) for move, question in ordered])
+    return lms.NewQuiz(questions=[_moved(question, move) for move, question in ordered], groups=before.groups)
+
+
+def moves_between(before: lms.NewQuiz, after: lms.NewQuiz, version: int) -> list[Move]:
+    """Returns a move for each earlier question. Raises LmsError INVALID_FIELD if answers would not fit."""
+    _require_same_forms(before.questions, after.questions, version)
+    moves = _moves(before.questions, after.questions, version)
+    if _groups(before, [each.question for each in moves]) != _groups(after, range(len(moves))):
+        raise invalid_field("quiz", "QUIZ_GROUPS_ANSWERED")
+    return moves
+
+
+def _groups(quiz: lms.NewQuiz, places: Sequence[int]) -> list[tuple[int, list[int]]]:
+    """How many are drawn from which of the `places`. A group can get another name."""
+    return sorted(
+        (group.draw, sorted(places[at] for at, each in enumerate(quiz.questions) if each.group == group.name))
+        for group in quiz.groups
+    )
 
 
 def answered_in_other_units(

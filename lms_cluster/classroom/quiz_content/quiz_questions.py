@@ -9,6 +9,11 @@ from peewee import fn
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.people.erased_users import ERASED
 from lms_cluster.classroom.points import hundredths_of, points_text
+from lms_cluster.classroom.quiz_content.question_groups import (
+    check_groups,
+    one_attempt,
+    quiz_maximum,
+)
 from lms_cluster.classroom.quiz_content.typed_answers import (
     is_number,
     is_right_number,
@@ -58,7 +63,8 @@ def check_quiz(data: lms.NewAssignment, fields: Fields, version: int) -> None:
         _check_question(f"quiz.questions[{place}]", question, fields, version)
     if (essays := sum(question.essay for question in questions)) > QUIZ_ESSAYS_MAX:
         fields.wrong("quiz.questions", "QUIZ_ESSAYS", max=QUIZ_ESSAYS_MAX, sent=essays)
-    total = sum(map(hundredths_of, questions))
+    check_groups(data.quiz, fields)
+    total = quiz_maximum(data.quiz)
     if divmod(total, 100) != (data.points, data.hundredths):
         fields.wrong("points", "QUIZ_TOTAL", points=points_text(total), sent=points_text(hundredths_of(data)))
     if data.rubric:
@@ -198,7 +204,7 @@ def marking_rules(assignment: Assignment) -> int:
 
 def characters_max(quiz: lms.NewQuiz, place: int) -> int:
     """The limit for an answer in words."""
-    essays = sum(question.essay for question in quiz.questions)
+    essays = sum(question.essay for question in one_attempt(quiz))
     return essay_characters_max(essays) if quiz.questions[place].essay else QUIZ_TEXT_CHARACTERS_MAX
 
 

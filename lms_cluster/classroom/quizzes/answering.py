@@ -4,13 +4,14 @@ beyond that is kept for staff. Only what the student gives knowing that it is to
 from __future__ import annotations
 
 from lms_cluster.classroom import ids
-from lms_cluster.classroom.assignments.assignment_versions import count_changes
+from lms_cluster.classroom.assignments.assignment_versions import count_changes, earlier_version
 from lms_cluster.classroom.assignments.assignments import changeable_assignment
 from lms_cluster.classroom.audit import record_action
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.deadlines.access import require_open
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.permissions import STUDENT
+from lms_cluster.classroom.quiz_content.draws import Draw, places_of
 from lms_cluster.classroom.quiz_content.earlier_questions import (
     as_shown,
     may_be_answer,
@@ -18,6 +19,11 @@ from lms_cluster.classroom.quiz_content.earlier_questions import (
     stored_answer,
 )
 from lms_cluster.classroom.quiz_content.quiz_questions import quiz_of
+from lms_cluster.classroom.quiz_content.stored_draws import (
+    draw_in,
+    earlier_draw,
+    stored_draw,
+)
 from lms_cluster.classroom.quizzes.answer_times import possible_made_ms, time_of_typing, times_of_answer
 from lms_cluster.classroom.quizzes.attempt_rows import (
     Deadline,
@@ -26,6 +32,7 @@ from lms_cluster.classroom.quizzes.attempt_rows import (
     deadline_of,
     find_attempt,
     needs_start,
+    quiz_without_help,
     unfinished_rows,
 )
 from lms_cluster.classroom.quizzes.drafts import delete_answers
@@ -36,11 +43,13 @@ from lms_cluster.classroom.quizzes.undecided_texts import undecided_for
 from lms_cluster.classroom.submissions.counted_time import time_of_press
 from lms_cluster.classroom.submissions.submissions import attempt_count, submissions_with_keys
 from lms_cluster.classroom.validation import require_text
-from lms_cluster.errors import lms_error
+from lms_cluster.errors import LmsError, lms_error
 from protos import lms_pb2 as lms
 from protos.limits import ANSWER_DELAY_MAX_MS, TEXT_CHARACTERS_MAX
 from storage.state.models.assignments import Assignment
+from storage.state.models.attempts import Attempt
 
+_NAME_A_QUESTION = ("ANSWER_CHANGED", "ANSWER_FULL", "QUESTION_ANSWERED")
 ANSWER_AGAIN_MS = 15 * 60_000
 """With less time before the due date, nobody is expected to give a delayed choice or number again."""
 
@@ -75,11 +84,34 @@ ANSWER_AGAIN_MS = 15 * 60_000
 def answer_quiz(data: lms.NewQuizAnswer, context: ApplyContext) -> lms.PostResponse:
     assignment = changeable_assignment(data.assignment_id)
     quiz, student = quiz_of(assignment), context.author.username
+    attempt = find_attempt(assignment, student, data.attempt)
+    is_exercise = quiz.practice and not (assignment.limit_minutes or data.was_offline)
+    if is_exercise and (exam := quiz_without_help(student, context.now_ms)):
+        raise lms_error("TUTOR_PAUSED", assignment=exam)
+    stored = attempt.draw if attempt else stored_draw(assignment, quiz, student, data.attempt)
+    seen = draw = draw_in(stored)
+    if stored and data.HasField("version") and (earlier := earlier_version(assignment, data.version)):
+        seen = earlier_draw(assignment, stored, (student, data.attempt), data.version, earlier.quiz)
+    try:
+        return _answer(assignment, quiz, seen.stored_request(data) if seen else data, attempt, draw, context)
+    except LmsError as error:
+        if draw and error.reason in _NAME_A_QUESTION:
+            raise lms_error(error.reason, assignment=data.assignment_id, question=data.question + 1) from None
+        raise
+
+
+def _answer(
+    assignment: Assignment,
+    quiz: lms.NewQuiz,
+    data: lms.NewQuizAnswer,
+    attempt: Attempt | None,
+    draw: Draw | None,
+    context: ApplyContext,
+) -> lms.PostResponse:
+    """`data` has the indexes of the quiz."""
+    student = context.author.username
     id_, ordinal = ids.ASSIGNMENT.id(assignment.number), 1 + attempt_count(assignment, student)
-    attempt, (rows, undecided) = (
-        find_attempt(assignment, student, data.attempt),
-        unfinished_rows(assignment, student),
-    )
+    rows, undecided = unfinished_rows(assignment, student)
     deadline, is_finished = deadline_of(assignment, student, attempt), data.attempt < ordinal
     if not is_finished and needs_start(assignment, attempt, rows):
         require_open(assignment, deadline.dates, ordinal, context.now_ms)
@@ -103,7 +135,11 @@ def answer_quiz(data: lms.NewQuizAnswer, context: ApplyContext) -> lms.PostRespo
         raise lms_error("TIME_UP", assignment=id_)
     fits = True
     if shown := earlier_quiz(assignment, data, context):
-        data, fits = _after_change(assignment, data, (shown, quiz), deadline, claimed_ms, is_late, context)
+        data, fits = _after_change(
+            assignment, data, (shown, quiz, draw), deadline, claimed_ms, is_late, context
+        )
+    if fits and draw and not data.shown and place_of(assignment, quiz, data) not in draw.places:
+        raise lms_error("QUESTION_CHANGED", assignment=id_)
     if claimed_ms and (is_late or not fits):
         delete_answers(undecided_for(data, undecided))
         return _keep(assignment, quiz, data, claimed_ms, fits, context)
@@ -144,7 +180,7 @@ def _claimed_ms(
 def _after_change(
     assignment: Assignment,
     data: lms.NewQuizAnswer,
-    quizzes: tuple[lms.NewQuiz, lms.NewQuiz],
+    quizzes: tuple[lms.NewQuiz, lms.NewQuiz, Draw | None],
     deadline: Deadline,
     claimed_ms: int | None,
     is_late: bool,
@@ -152,13 +188,16 @@ def _after_change(
 ) -> tuple[lms.NewQuizAnswer, bool]:
     """Moves a delayed answer to its question. Also returns False if it fits none, and the student cannot
     simply give it again. Raises LmsError QUESTION_CHANGED."""
-    (shown, quiz), now_ms = quizzes, context.now_ms
+    (shown, quiz, draw), now_ms = quizzes, context.now_ms
     read = as_shown(data, shown, context.version)
     made_ms = claimed_ms or now_ms
     has_waited = made_ms < now_ms - ANSWER_DELAY_MAX_MS or deadline.missed(made_ms) < deadline.missed(now_ms)
-    if is_late or has_waited or data.was_offline:
-        if read and (moved := moved_request(read, shown, quiz, context.version)):
-            return moved, True
+    is_delayed = is_late or has_waited or data.was_offline
+    # With a draw, the student sees nothing of a new order.
+    moved = moved_request(read, shown, quiz, context.version) if read and (is_delayed or draw) else None
+    if moved and moved.question in places_of(quiz, draw):
+        return moved, True
+    if is_delayed:
         must_keep = is_late or (read and read.text) or deadline.missed(now_ms + ANSWER_AGAIN_MS)
         if claimed_ms and must_keep and (read or may_be_answer(data, shown, context.version)):
             stored_answer(read or data, shown, context.version)

@@ -9,6 +9,11 @@ from typing import NamedTuple
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext, without_index
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions
+from lms_cluster.classroom.quiz_content.quiz_questions import quiz_of
+from lms_cluster.classroom.quiz_content.stored_draws import (
+    fresh_draw,
+    stored_draw,
+)
 from lms_cluster.classroom.submissions.submissions import attempt_count
 from lms_cluster.errors import invalid_field, lms_error
 from protos.shared.deadlines import FOREVER_MS, last_ms
@@ -95,9 +100,12 @@ def needs_start(assignment: Assignment, attempt: Attempt | None, answers: Sequen
     return bool(assignment.limit_minutes) and not (answers or (attempt and attempt.deadline_ms))
 
 
-def begin_attempt(assignment: Assignment, student: str, ordinal: int, context: ApplyContext) -> Attempt:
+def begin_attempt(
+    assignment: Assignment, student: str, ordinal: int, context: ApplyContext, *, draws_again: bool = False
+) -> Attempt:
+    draw = (fresh_draw if draws_again else stored_draw)(assignment, quiz_of(assignment), student, ordinal)
     attempt: Attempt = Attempt.create(
-        assignment=assignment.number, student=student, ordinal=ordinal, started_ms=context.now_ms
+        assignment=assignment.number, student=student, ordinal=ordinal, started_ms=context.now_ms, draw=draw
     )
     return attempt
 
@@ -117,6 +125,14 @@ def running_attempts(student: str, now_ms: int) -> list[Attempt]:
     """The student's attempts whose time limit runs."""
     rows = list(_timed_of_student.rows(student))
     return [row for row in rows if not deadline_of(row.assignment, student, row).has_passed(now_ms)]
+
+
+def quiz_without_help(student: str, now_ms: int) -> str:
+    """The id of the quiz for which the student's tutor and practice are off now, if there is one."""
+    running = (row.assignment for row in running_attempts(student, now_ms))
+    return next(
+        (ids.ASSIGNMENT.id(each.number) for each in running if not quiz_of(each).settings.tutor_allowed), ""
+    )
 
 
 def attempt_for_late_answer(

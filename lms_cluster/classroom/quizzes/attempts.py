@@ -17,11 +17,19 @@ from lms_cluster.classroom.deadlines.due_dates import due_dates
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.permissions import STUDENT
+from lms_cluster.classroom.quiz_content.draws import places_of
 from lms_cluster.classroom.quiz_content.essays import essay_attempts
 from lms_cluster.classroom.quiz_content.quiz_questions import quiz_of
+from lms_cluster.classroom.quiz_content.stored_draws import (
+    draw_in,
+    stored_draw,
+)
 from lms_cluster.classroom.quizzes.answer_times import Times, latest_times, times_of_answer
 from lms_cluster.classroom.quizzes.attempt_rows import current_ordinal, find_attempt, unfinished_rows
 from lms_cluster.classroom.quizzes.drafts import confirm_drafts, delete_answers, require_unanswered
+from lms_cluster.classroom.quizzes.held_scores import (
+    holds_scores,
+)
 from lms_cluster.classroom.quizzes.late_answers import end_attempts
 from lms_cluster.classroom.quizzes.open_questions import forget_open_question
 from lms_cluster.classroom.quizzes.quiz_grades import Sheet, finish
@@ -99,7 +107,8 @@ def hand_in(
     context: ApplyContext,
 ) -> lms.PostResponse:
     (rows, undecided), student = unfinished, context.author.username
-    if list(data.revisions) != [_revision_of(place, rows) for place in range(len(quiz.questions))]:
+    draw = draw_in(stored_draw(assignment, quiz, student, data.attempt))
+    if list(data.revisions) != [_revision_of(place, rows) for place in places_of(quiz, draw)]:
         raise lms_error("ANSWERS_CHANGED")
     if not rows:
         raise lms_error("NOTHING_ANSWERED")
@@ -118,13 +127,16 @@ def finish_attempt(
     context: ApplyContext,
 ) -> lms.PostResponse:
     """Finishes the author's attempt, which has no drafts. The response has its submission."""
-    sheet = Sheet(context.author.username, {row.question: row.given for row in answers}, times)
+    draw = draw_in(stored_draw(assignment, quiz, context.author.username, attempt))
+    sheet = Sheet(context.author.username, {row.question: row.given for row in answers}, times, draw=draw)
     (number,) = finish(assignment, quiz, [(sheet, attempt)], context)
     if context.version >= CHANGED_ANSWERS_VERSION:
         _mark_handed_in.run(True, number)
     (receipt,) = _receipt.rows(number)
-    essays = essay_attempts({number: assignment.number}).get(number)
+    waits = holds_scores(assignment, quiz, context.now_ms)
+    essays = None if waits else essay_attempts({number: assignment.number}).get(number)
     item = submission_item(receipt.submission, shown_name(context.author), (), receipt, essays)
-    item.submission.late, item.submission.graded = receipt.submission.late, essays is None
+    item.submission.late, item.submission.graded = receipt.submission.late, essays is None and not waits
+    item.submission.score_waits = waits
     record_action(context, "submit", item.id)
     return context.accepted(item)

@@ -19,6 +19,9 @@ from lms_cluster.classroom.quiz_content.essays import essay_attempts
 from lms_cluster.classroom.quiz_content.quiz_questions import (
     quiz_of,
 )
+from lms_cluster.classroom.quiz_content.stored_draws import (
+    newest_draws,
+)
 from lms_cluster.classroom.quizzes.answer_times import Times
 from lms_cluster.classroom.quizzes.attempt_rows import (
     deadline_of,
@@ -27,6 +30,10 @@ from lms_cluster.classroom.quizzes.attempt_rows import (
     unfinished_rows,
 )
 from lms_cluster.classroom.quizzes.drafts import add_empty_drafts, settle_drafts
+from lms_cluster.classroom.quizzes.held_scores import (
+    held_scores,
+    quizzes_to_release,
+)
 from lms_cluster.classroom.quizzes.late_answers import end_attempts
 from lms_cluster.classroom.quizzes.outages import note_uptime
 from lms_cluster.classroom.quizzes.quiz_grades import (
@@ -37,6 +44,7 @@ from lms_cluster.classroom.quizzes.quiz_grades import (
     finish,
     hold,
     notify_staff,
+    release_scores,
     sheets_of,
 )
 from lms_cluster.classroom.quizzes.undecided_texts import note_undecided, take_undecided
@@ -67,7 +75,7 @@ HOLD_ANSWERS = CompiledStatement(QuizAnswer.update(submission=_newest_held).wher
 
 
 def quizzes_to_close(now_ms: int) -> list[str]:
-    """Ids of the quizzes that have closed for students with an unfinished attempt."""
+    """Ids of the quizzes that have closed for students with an unfinished attempt, or with a held score."""
     unfinished = QuizAnswer.select(QuizAnswer.assignment).where(QuizAnswer.submission.is_null())
     begun = Assignment.select().where(Assignment.number.in_(unfinished) & Assignment.withdrawn_ms.is_null())
     ended = list(begun.where(Assignment.cutoff_ms < first_ms(now_ms)).order_by(Assignment.number))
@@ -80,6 +88,7 @@ def quizzes_to_close(now_ms: int) -> list[str]:
         for name in closed_for(each, now_ms)
         if (each.number, name) not in writing
     }
+    numbers |= quizzes_to_release(now_ms + ANSWER_DELAY_MAX_MS)  # it allows for that delay itself
     return [ids.ASSIGNMENT.id(number) for number in sorted(numbers)]
 
 
@@ -163,6 +172,9 @@ def close_quiz(data: CloseQuiz, context: ApplyContext) -> lms.PostResponse:
     students |= {
         row.student_id for row, end_ms in timed if _is_over(row, end_ms, now_ms - ANSWER_DELAY_MAX_MS)
     }
+    if not students and assignment.number in quizzes_to_release(now_ms):
+        release_scores(assignment, context)
+        return context.accepted()
     if not students or assignment.withdrawn_ms is not None:
         raise lms_error("NO_UNFINISHED_QUIZ", assignment=data.assignment_id)
     close_attempts(assignment, sorted(students), context)
@@ -187,9 +199,10 @@ def close_attempts(assignment: Assignment, students: Sequence[str], context: App
     newest, grades = {each.student: each for each in load_attempts(own).values()}, newest_grades(own)
     marker, penalties = Marker(assignment, quiz), Penalties([assignment.number], students)
     essays = essay_attempts({each.number: assignment.number for each in newest.values()})
-    finished, aside = [], []
+    finished, aside, draws = [], [], newest_draws(assignment, students)
     for student in students:
         sheet = begun.get(student) or Sheet(student, {}, Times(started[student], started[student]))
+        sheet = sheet._replace(draw=draws.get(student))
         earlier, fate = newest.get(student), Fate.COUNTS
         if student in not_begun and student not in started:
             fate = Fate.HELD  # the message may ask for more time, so it must not use up an attempt
@@ -213,8 +226,14 @@ def close_attempts(assignment: Assignment, students: Sequence[str], context: App
     for student in held:
         if student not in known:
             notify_staff(work[student], student, context)
-    graded = [sheet.student for sheet, _ in finished if not sheet.needs_staff(quiz)]
-    waiting = [sheet.student for sheet, _ in finished if sheet.needs_staff(quiz)]
+    released, hidden = release_scores(assignment, context), held_scores(assignment)
+    waits = {
+        sheet.student: sheet.needs_staff(quiz) or work[sheet.student] in hidden
+        for sheet, _ in finished
+        if work[sheet.student] not in released
+    }
+    graded = [student for student in waits if not waits[student]]
+    waiting = [student for student in waits if waits[student]]
     waiting += [student for student in held if student not in not_begun]
     for kind, told in ((lms.EVENT_KIND_GRADE_RELEASED, graded), (lms.EVENT_KIND_QUIZ_HANDED_IN, waiting)):
         context.notify_each(kind, [(ids.SUBMISSION.id(work[student]), student) for student in told])

@@ -11,7 +11,11 @@ from peewee import Expression, fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.points import hundredths_of
+from lms_cluster.classroom.quiz_content.draws import places_of
 from lms_cluster.classroom.quiz_content.quiz_questions import characters_max, is_right, marking_rules
+from lms_cluster.classroom.quiz_content.stored_draws import (
+    newest_draws,
+)
 from lms_cluster.classroom.quizzes.answer_times import (
     CLAIMED_MS,
     TIME_COLUMNS,
@@ -109,10 +113,11 @@ def add_empty_drafts(assignment: Assignment, quiz: lms.NewQuiz, attempts: Expres
         fn.MAX(QuizAnswer.number),
     ).where(QuizAnswer.assignment == assignment.number, attempts)
     empty = []
-    for student, answered, drafts, *times, _ in tuples(
-        rows.group_by(QuizAnswer.student).order_by(QuizAnswer.student)
-    ):
-        place = min(set(range(len(quiz.questions))) - set(json.loads(answered)), default=None)
+    begun = tuples(rows.group_by(QuizAnswer.student).order_by(QuizAnswer.student))
+    draws = newest_draws(assignment, [student for student, *_ in begun])
+    for student, answered, drafts, *times, _ in begun:
+        done = set(json.loads(answered))
+        place = next((at for at in places_of(quiz, draws.get(student)) if at not in done), None)
         if drafts or place is None:
             continue
         question = quiz.questions[place]

@@ -57,7 +57,7 @@ def keep_late_answer(
         revision=context.index,
     )
     saved = _saved_answers(assignment, [attempt])[attempt.student_id]
-    merged = Merged(assignment, quiz, saved, earlier)
+    merged = Merged(assignment, quiz, attempt, saved, earlier)
     merged.require_change(new)
     merged.add(new)
     if merged.characters() > QUIZ_HELD_CHARACTERS_MAX:
@@ -118,7 +118,7 @@ def _list_for_staff(
         each.is_held and not (each.is_declined or each.arrived_ms) for each in (*before, *unfinished)
     )
     versions = grouped((deadline.missed(max(since_ms, each.claimed_ms)), each) for each in answers)
-    merged = Merged(assignment, quiz, saved, ())
+    merged = Merged(assignment, quiz, attempt, saved, ())
     for _, added in sorted(versions.items()):
         number = None
         if merged.add(*added):
@@ -201,7 +201,7 @@ def count_late_answers(assignment: Assignment, attempts: Sequence[Attempt]) -> N
     rows = []
     for each in attempts:
         student, answers = each.student_id, late[each.number]
-        merged = Merged(assignment, quiz, saved[student], answers, versions)
+        merged = Merged(assignment, quiz, each, saved[student], answers, versions)
         if any(answer.is_unmatched or answer.data.undecided_sha256 for answer in answers):
             continue
         counted += answers

@@ -9,7 +9,12 @@ from typing import NamedTuple
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignment_versions import earlier_version
+from lms_cluster.classroom.assignments.shown_questions import request_as_sent
+from lms_cluster.classroom.quiz_content.draws import places_of
 from lms_cluster.classroom.quiz_content.earlier_questions import as_shown, moved_request, stored_answer
+from lms_cluster.classroom.quiz_content.stored_draws import (
+    draw_in,
+)
 from lms_cluster.classroom.quizzes.answer_times import Times
 from lms_cluster.classroom.quizzes.quiz_grades import Sheet
 from lms_cluster.classroom.quizzes.undecided_texts import UNDECIDED_NOTE
@@ -18,7 +23,7 @@ from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.limits import QUIZ_DRAFT_SEPARATOR
 from storage.state.models.assignments import Assignment
-from storage.state.models.attempts import LateAnswer
+from storage.state.models.attempts import Attempt, LateAnswer
 from storage.state.models.quizzes import QuizAnswer
 from storage.state.sets import grouped
 
@@ -46,12 +51,14 @@ class Merged:
         self,
         assignment: Assignment,
         quiz: lms.NewQuiz,
+        attempt: Attempt,
         saved: Sequence[QuizAnswer],
         late: Sequence[LateAnswer],
         versions: dict[int, lms.NewQuiz] | None = None,
     ) -> None:
         """`versions` caches the questions by the assignment's version."""
         self._assignment, self._quiz = assignment, quiz
+        self._attempt, self._draw = attempt, draw_in(attempt.draw)
         self._versions = {} if versions is None else versions
         self._saved = grouped(
             (row.question, Given(row.question, row.answer, row.text, row.is_draft, row.revision))
@@ -71,7 +78,9 @@ class Merged:
         data = self._for_current_questions(late.data)
         late.is_unmatched = data is None
         if data is None:
-            self._unmatched.append(_unmatched_text(late.data))
+            self._unmatched.append(
+                _unmatched_text(request_as_sent(self._assignment, self._attempt, late.data))
+            )
             return True
         place, answer = data.question, stored_answer(data, self._quiz, ATTEMPTS_VERSION)
         text = UNDECIDED_NOTE if data.undecided_sha256 else data.text
@@ -111,7 +120,8 @@ class Merged:
         if (shown := self._versions[data.version]) is self._quiz:
             return data
         read = as_shown(data, shown, ATTEMPTS_VERSION)
-        return moved_request(read, shown, self._quiz, ATTEMPTS_VERSION) if read else None
+        moved = moved_request(read, shown, self._quiz, ATTEMPTS_VERSION) if read else None
+        return moved if moved and moved.question in places_of(self._quiz, self._draw) else None
 
     def require_change(self, late: LateAnswer) -> None:
         """Raises LmsError QUESTION_ANSWERED if the question has this answer, or one that must stay."""
@@ -150,6 +160,7 @@ class Merged:
             drafts=tuple(row.question for row in rows if row.is_draft),
             delayed=tuple(row.question for row in rows if row.answer and row.question in self.changed),
             remarks=tuple(self._unmatched),
+            draw=self._draw,
         )
 
 

@@ -12,8 +12,13 @@ from peewee import Expression, Field, fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext, without_index
-from lms_cluster.classroom.points import hundredths_of, points_text
+from lms_cluster.classroom.points import points_text
+from lms_cluster.classroom.quiz_content.draws import Draw, places_of
 from lms_cluster.classroom.quiz_content.essays import attempt_parts, essays_max, is_not_held
+from lms_cluster.classroom.quiz_content.question_groups import (
+    question_count,
+    quiz_maximum,
+)
 from lms_cluster.classroom.quiz_content.quiz_questions import (
     answer_key,
     answer_line,
@@ -21,9 +26,17 @@ from lms_cluster.classroom.quiz_content.quiz_questions import (
     points_for,
     quiz_of,
 )
+from lms_cluster.classroom.quiz_content.stored_draws import (
+    draws_of_work,
+)
 from lms_cluster.classroom.quizzes.answer_times import (
     TIME_COLUMNS,
     Times,
+)
+from lms_cluster.classroom.quizzes.held_scores import (
+    held_scores,
+    holds_scores,
+    release_time,
 )
 from lms_cluster.classroom.rules_versions import FAIR_POINTS_VERSION, STANDING_VERSION
 from lms_cluster.classroom.standing.penalties import Penalties
@@ -31,6 +44,7 @@ from lms_cluster.classroom.standing.stored_grades import (
     NewVersion,
     Scoring,
     StoredGrade,
+    counting_grades,
     newest_grades,
     write_versions,
 )
@@ -43,10 +57,11 @@ from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledStatemen
 from storage.state.events import Audience
 from storage.state.models.assignments import Assignment
 from storage.state.models.attempts import LateAnswer
+from storage.state.models.grading import GradeVersion
 from storage.state.models.questions import Query
-from storage.state.models.quizzes import QuizAnswer
+from storage.state.models.quizzes import HeldScore, QuizAnswer
 from storage.state.models.submissions import Submission
-from storage.state.sets import among, insert_rows, tuples
+from storage.state.sets import among, delete_rows, insert_rows, tuples, update_rows, values
 
 DELAYED_NOTE = "[Arrived after the attempt had ended.]"
 """It follows a choice or a number in the text of the submission."""
@@ -81,10 +96,13 @@ class Sheet(NamedTuple):
     """The questions whose lines say that their answers have arrived too late."""
     remarks: tuple[str, ...] = ()
     """Paragraphs that follow the answers."""
+    draw: Draw | None = None
 
     def is_unfinished(self, quiz: lms.NewQuiz) -> bool:
         """Whether the close has ended the attempt."""
-        return len(self.answers) < len(quiz.questions) if self.is_handed_in is None else not self.is_handed_in
+        return (
+            len(self.answers) < question_count(quiz) if self.is_handed_in is None else not self.is_handed_in
+        )
 
     def needs_staff(self, quiz: lms.NewQuiz) -> bool:
         return essays_max(quiz, self.answers, self.drafts) > 0
@@ -96,7 +114,6 @@ class Marker:
     def __init__(self, assignment: Assignment, quiz: lms.NewQuiz) -> None:
         rules = marking_rules(assignment)
         self._quiz = quiz
-        self._places = range(len(quiz.questions))
         self._points = cache(lambda place, answer: points_for(quiz.questions[place], answer, rules))
         self._line = cache(lambda place, *answer: answer_line(place, quiz.questions[place], *answer))
 
@@ -106,14 +123,19 @@ class Marker:
         return sum(starmap(self._points, sheet.answers.items())) - unconfirmed
 
     def parts(self, sheet: Sheet) -> lms.EssayAttempt:
-        return attempt_parts(self._quiz, sheet.answers, sheet.drafts, self.total(sheet))
+        return attempt_parts(self._quiz, sheet.answers, sheet.drafts, self.total(sheet), sheet.draw)
 
     def text(self, sheet: Sheet) -> str:
         """Returns the text of the submission, with a line for each question."""
-        lines = [self._line(at, sheet.answers.get(at), at in sheet.drafts) for at in self._places]
+        lines, draw = {}, sheet.draw
+        for at in places_of(self._quiz, draw):
+            answer = sheet.answers.get(at), at in sheet.drafts
+            lines[at] = (
+                draw.answer_line(at, self._quiz.questions[at], *answer) if draw else self._line(at, *answer)
+            )
         for place in sheet.delayed:
             lines[place] += f" {DELAYED_NOTE}"
-        return "\n\n".join(["\n".join(lines), *sheet.remarks])
+        return "\n\n".join(["\n".join(lines.values()), *sheet.remarks])
 
 
 def sheets_of(assignment: Assignment, condition: Expression, by: Field) -> dict[int | str, Sheet]:
@@ -170,7 +192,7 @@ def finish(
         for sheet, attempt in attempts
     ]
     numbers = _add_with_receipts(work, context)
-    grades = []
+    grades, released_ms = [], release_time(assignment, quiz, numbers, context.now_ms)
     for number, (sheet, _) in zip(numbers, attempts, strict=True):
         needs_staff = sheet.needs_staff(quiz)
         if needs_staff or sheet.times.sent_ms:
@@ -178,7 +200,7 @@ def finish(
         if needs_staff:
             continue
         scoring = _automatic_scoring(assignment, sheet, penalties, context, marker.total(sheet))
-        grades.append(NewVersion(number, 1, scoring, released_ms=context.now_ms))
+        grades.append(NewVersion(number, 1, scoring, released_ms=released_ms))
     _hand_in.run(assignment.number, json.dumps(students))
     write_versions(grades)
     return numbers
@@ -216,7 +238,9 @@ def grade_accepted(attempt: Submission, context: ApplyContext) -> None:
     the student has an excuse, a better grade, or an answer that fits no question."""
     assignment = attempt.assignment
     for sheet in sheets_of(assignment, QuizAnswer.submission == attempt.number, QuizAnswer.student).values():
-        if sheet.needs_staff(quiz := quiz_of(assignment)):
+        quiz = quiz_of(assignment)
+        released_ms = release_time(assignment, quiz, [attempt.number], context.now_ms)
+        if sheet.needs_staff(quiz):
             return
         dated = sheet._replace(times=Times(attempt.submitted_ms, attempt.received_ms))
         penalties, earned = (
@@ -237,9 +261,39 @@ def grade_accepted(attempt: Submission, context: ApplyContext) -> None:
             or unmatched.exists()
             or any(each.excused or each.score > score for each in newest_grades(own).values())
         )
+        if may_cost:
+            HeldScore.update(needs_staff=True).where(HeldScore.submission == attempt.number).execute()
         write_versions(
-            [NewVersion(attempt.number, 1, scoring, released_ms=None if may_cost else context.now_ms)]
+            [NewVersion(attempt.number, 1, scoring, released_ms=None if may_cost else released_ms)]
         )
+
+
+def release_scores(assignment: Assignment, context: ApplyContext) -> set[int]:
+    """Releases the held scores if their time has come, and returns their submissions. A grade that staff have
+    written or changed stays their draft."""
+    quiz = quiz_of(assignment)
+    if holds_scores(assignment, quiz, context.now_ms) or not (held := sorted(held_scores(assignment))):
+        return set()
+    sheets = sheets_of(assignment, among(QuizAnswer.submission, held), QuizAnswer.submission)
+    marker, blank = Marker(assignment, quiz), Sheet("", {}, Times(0, 0))
+    for_staff = set(values(HeldScore.select(HeldScore.submission).where(HeldScore.needs_staff)))
+    released, previous = [], dict[str, int]()
+    for number, grade in newest_grades(among(Submission.number, held)).items():
+        sheet = sheets.get(number, blank)
+        own = marker.total(sheet)
+        least = previous.get(grade.student, 0) if sheet.is_unfinished(quiz) else 0
+        previous[grade.student] = max(own, least)
+        is_automatic = grade.earned in (own, max(own, least)) and grade.grader == assignment.author_id
+        is_staffs = grade.feedback or grade.excused or sheet.needs_staff(quiz) or number in for_staff
+        if is_automatic and not is_staffs and grade.released_ms is None:
+            released.append(grade)
+    times = [(context.now_ms, each.submission, each.version) for each in released]
+    update_rows([GradeVersion.released_ms], [GradeVersion.submission, GradeVersion.version], times)
+    delete_rows([HeldScore.submission], [(number,) for number in held])
+    told = counting_grades({each.submission: each for each in released}, best=assignment.best_attempt)
+    events = [(ids.SUBMISSION.id(each.submission), each.student) for each in told]
+    context.notify_each(lms.EVENT_KIND_GRADE_RELEASED, events)
+    return {each.submission for each in released}
 
 
 def _add_with_receipts(work: Sequence[NewWork], context: ApplyContext) -> range:
@@ -254,7 +308,7 @@ def regrade_quiz(assignment: Assignment, before: lms.NewQuiz, context: ApplyCont
     change. Returns the number of changed grades. A draft stays a draft. Points that an instructor has changed
     stay. Raises LmsError INVALID_FIELD if they exceed the new maximum."""
     quiz = quiz_of(assignment)
-    points_before = sum(map(hundredths_of, before.questions))
+    points_before = quiz_maximum(before)
     has_lower_maximum = assignment.maximum < points_before
     if answer_key(quiz) == answer_key(before) and not has_lower_maximum:
         return 0
@@ -270,8 +324,11 @@ def regrade_quiz(assignment: Assignment, before: lms.NewQuiz, context: ApplyCont
     )
     last_attempts = {sheet.student: number for number, sheet in sheets.items()}
     with_essays = {int(key): sheets.pop(key) for key in list(sheets) if sheets[key].needs_staff(before)}
+    for key, draw in draws_of_work(with_essays if quiz.groups else ()).items():
+        with_essays[key] = with_essays[key]._replace(draw=draw)
+    held = held_scores(assignment) - released.keys()
     written = [
-        version
+        version._replace(released_ms=None) if number in held else version
         for number, sheet in with_essays.items()
         for version in _with_essays_regraded(
             number,

@@ -8,12 +8,14 @@ from collections.abc import Mapping
 from peewee import fn
 
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.assignments.assignment_versions import earlier_version
 from lms_cluster.classroom.context import Search, without_index
 from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.deadlines.opening import has_opened
 from lms_cluster.classroom.operations import collection
 from lms_cluster.classroom.people.accounts import counted_in_statistics
 from lms_cluster.classroom.permissions import STAFF, STUDENT
+from lms_cluster.classroom.quiz_content.draws import Draw
 from lms_cluster.classroom.quiz_content.essays import is_not_held
 from lms_cluster.classroom.quiz_content.quiz_questions import (
     answer_message,
@@ -24,11 +26,20 @@ from lms_cluster.classroom.quiz_content.quiz_questions import (
     right_pairs,
     without_right_answers,
 )
+from lms_cluster.classroom.quiz_content.stored_draws import (
+    draw_in,
+    draws_of_work,
+    earlier_draw,
+    stored_draw,
+)
 from lms_cluster.classroom.quiz_content.typed_answers import comparable
 from lms_cluster.classroom.quizzes.answer_times import (
     has_closed,
 )
 from lms_cluster.classroom.quizzes.attempt_rows import unfinished_rows
+from lms_cluster.classroom.quizzes.held_scores import (
+    holds_scores,
+)
 from lms_cluster.classroom.quizzes.open_questions import (
     open_question,
     question_at_close,
@@ -36,7 +47,7 @@ from lms_cluster.classroom.quizzes.open_questions import (
 from lms_cluster.classroom.quizzes.timed_attempts import describe_clock
 from lms_cluster.classroom.rules_versions import CHANGED_ANSWERS_VERSION, WAITING_MARKS_VERSION
 from lms_cluster.classroom.standing.kept_grades import reviewed_rules
-from lms_cluster.classroom.submissions.submissions import attempt_count, newest_submission
+from lms_cluster.classroom.submissions.submissions import attempt_count, newest_submission, waiting_scores
 from protos import lms_pb2 as lms
 from protos.shared.deadlines import has_passed_ms
 from storage.state.models.assignments import Assignment
@@ -69,6 +80,41 @@ def find_quizzes(search: Search) -> list[lms.Item]:
 
 
 def _for_student(assignment: Assignment, quiz: lms.NewQuiz, student: str, now_ms: int) -> lms.Quiz:
+    data = _in_written_order(assignment, quiz, student, now_ms)
+    work = ids.SUBMISSION.number(data.submission_id)
+    data.score_waits = bool(waiting_scores([work])) if work else holds_scores(assignment, quiz, now_ms)
+    if not data.questions:
+        return data
+    stored = stored_draw(assignment, quiz, student, data.attempt)
+    if stored and data.HasField("open_question"):
+        _show_open_question(data, assignment, stored, student)
+    if draw := draws_of_work([work]).get(work) if work else draw_in(stored):
+        _show_draw(data, draw)
+    return data
+
+
+def _show_open_question(data: lms.Quiz, assignment: Assignment, stored: str, student: str) -> None:
+    shown, draw = data.open_question, draw_in(stored)
+    if earlier := earlier_version(assignment, shown.version):
+        draw = earlier_draw(assignment, stored, (student, shown.attempt), shown.version, earlier.quiz)
+    if draw and shown.question in draw.places:
+        shown.question = draw.places.index(shown.question)
+    elif draw:
+        data.ClearField("open_question")
+
+
+def _show_draw(data: lms.Quiz, draw: Draw) -> None:
+    questions = [draw.shown_question(place, data.questions[place]) for place in draw.places]
+    del data.questions[:]
+    data.questions.extend(questions)
+    for answer in (*data.answers, *data.drafts):
+        answer.choices[:] = draw.shown_choices(answer.question, answer.choices)
+        answer.question = draw.places.index(answer.question)
+    data.answers.sort(key=lambda each: each.question)
+    data.staff_places.extend(draw.places if data.finished else ())
+
+
+def _in_written_order(assignment: Assignment, quiz: lms.NewQuiz, student: str, now_ms: int) -> lms.Quiz:
     attempt = 1 + attempt_count(assignment, student)
     data = lms.Quiz(title=assignment.title, practice=quiz.practice, attempt=attempt, settings=quiz.settings)
     data.can_change = (reviewed_rules() or 0) >= CHANGED_ANSWERS_VERSION
@@ -121,6 +167,7 @@ def _for_student(assignment: Assignment, quiz: lms.NewQuiz, student: str, now_ms
     rules = marking_rules(assignment)
     data.marks_wait = not data.right_answers and (
         (assignment.attempts_max == 1 and rules >= WAITING_MARKS_VERSION)
+        or holds_scores(assignment, quiz, now_ms)
         or everybody.has_later_section(assignment, student, now_ms)
     )
     graded = data.right_answers or (data.finished and not data.marks_wait)
@@ -154,6 +201,7 @@ def _for_instructors(assignment: Assignment, quiz: lms.NewQuiz, now_ms: int) -> 
         title=assignment.title,
         practice=quiz.practice,
         settings=quiz.settings,
+        groups=quiz.groups,
         right_answers=True,
         answers_shown=has_closed(assignment, Extensions([assignment.number]).of_class(assignment), now_ms),
         questions=quiz.questions,

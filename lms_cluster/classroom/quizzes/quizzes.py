@@ -13,6 +13,9 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignment_versions import earlier_version
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import due_dates
+from lms_cluster.classroom.quiz_content.question_groups import (
+    question_count,
+)
 from lms_cluster.classroom.quiz_content.quiz_questions import (
     characters_max,
     checked_answer,
@@ -100,7 +103,7 @@ def answer_in_attempt(
     delete_answers([*drafts, *drafts_for(data.question, undecided)])
     forget_open_question(assignment, student)
     answers.append(_store_answer(assignment, question, data.question, answer, times, context, data.keep_open))
-    if data.keep_open or len(answers) < len(quiz.questions):
+    if data.keep_open or len(answers) < question_count(quiz):
         return context.accepted()
     return finish_attempt(assignment, quiz, attempt, answers, times, context)
 

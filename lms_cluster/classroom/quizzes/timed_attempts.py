@@ -24,6 +24,7 @@ from lms_cluster.classroom.quizzes.attempt_rows import (
     find_attempt,
     needs_start,
     open_attempts,
+    quiz_without_help,
     timed_attempts,
     unfinished_rows,
 )
@@ -54,15 +55,18 @@ _ATTEMPT = ids.IdKind("", "attempt")
 )
 def start_quiz(data: lms.NewQuizStart, context: ApplyContext) -> lms.PostResponse:
     assignment, student = changeable_assignment(data.assignment_id), context.author.username
-    quiz_of(assignment)
+    quiz = quiz_of(assignment)
     ordinal = current_ordinal(assignment, student, data.attempt)
     attempt = next(iter(open_attempts(assignment, [student])), None)
     if attempt and attempt.deadline_ms:
         return context.accepted()
     extensions = Extensions([assignment.number], student)
     require_open(assignment, extensions.dates(assignment, student), ordinal, context.now_ms)
-    attempt = attempt or begin_attempt(assignment, student, ordinal, context)
-    if needs_start(assignment, attempt, unfinished_rows(assignment, student)[0]):
+    is_timed = needs_start(assignment, attempt, unfinished_rows(assignment, student)[0])
+    if quiz.practice and (exam := quiz_without_help(student, context.now_ms)):
+        raise lms_error("TUTOR_PAUSED", assignment=exam)
+    attempt = attempt or begin_attempt(assignment, student, ordinal, context, draws_again=is_timed)
+    if is_timed:
         note_uptime(context)
         clock = context.now_ms, end_if_started(assignment, student, context.now_ms, extensions)
         update_rows([Attempt.started_ms, Attempt.deadline_ms], [Attempt.number], [(*clock, attempt.number)])

@@ -11,6 +11,9 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions
 from lms_cluster.classroom.people.accounts import class_list
+from lms_cluster.classroom.quiz_content.question_groups import (
+    question_count,
+)
 from lms_cluster.classroom.quiz_content.quiz_questions import quiz_of, quizzes_of
 from lms_cluster.classroom.rules_versions import MADE_TIME_VERSION, RIGHTS_VERSION
 from lms_cluster.errors import lms_error
@@ -154,7 +157,7 @@ def _answering_students(quiz: Assignment) -> list[str]:
     """The students with an unfinished attempt. A quiz with one question has no such attempts, so there it is
     everybody who has not answered."""
     students = QuizAnswer.select(QuizAnswer.student).where(QuizAnswer.assignment == quiz.number).distinct()
-    if len(quiz_of(quiz).questions) == 1:
+    if question_count(quiz_of(quiz)) == 1:
         return list(values(class_list().where(User.username.not_in(students))))
     return list(values(students.where(QuizAnswer.submission.is_null())))
 

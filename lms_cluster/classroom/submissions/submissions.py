@@ -50,7 +50,7 @@ from storage.state.events import Audience
 from storage.state.models.assignments import Assignment, AssignmentFile
 from storage.state.models.grading import GradeVersion
 from storage.state.models.people import User
-from storage.state.models.quizzes import QuizAnswer
+from storage.state.models.quizzes import HeldScore, QuizAnswer
 from storage.state.models.submissions import Submission, SubmissionFile, SubmissionReceipt
 from storage.state.sets import among, grouped, tuples
 
@@ -455,6 +455,17 @@ def of_students(query: ModelSelect[Row], search: Search) -> ModelSelect[Row]:
     return search.in_sections(query, Submission.student)
 
 
+_held_scores = CompiledSelect(
+    HeldScore.select(HeldScore.submission).where(HeldScore.submission.in_(LIST_PARAMETER))
+)
+
+
+def waiting_scores(numbers: Sequence[int]) -> set[int]:
+    """Those of these submissions whose scores are held back, and that staff have not released."""
+    held = [number for (number,) in _held_scores.tuples(list(numbers))]
+    return set(held) - {number for (number,) in _graded_among(True).tuples(held)} if held else set()
+
+
 def visible_essay_attempts(rows: Sequence[Submission], search: Search) -> Mapping[int, lms.EssayAttempt]:
     """Compared with those of its attempt, the automatic points of held work show the mark of a single answer.
     So its author sees them only once it is accepted, and not while marks wait for another section."""
@@ -465,7 +476,8 @@ def visible_essay_attempts(rows: Sequence[Submission], search: Search) -> Mappin
         assignment = Assignment.get_by_id(row.assignment_id)
         return Extensions([assignment.number]).has_later_section(assignment, row.student_id, search.now_ms)
 
-    shown = (row for row in rows if not (search.own and is_hidden(row)))
+    waiting = waiting_scores([row.number for row in rows]) if search.own else set()
+    shown = (row for row in rows if not (search.own and (row.number in waiting or is_hidden(row))))
     return essay_attempts({row.number: row.assignment_id for row in shown})
 
 
@@ -479,6 +491,7 @@ def _items(rows: Sequence[Submission], search: Search) -> list[lms.Item]:
     same, teams = same_files(rows, search.own), members_of(rows)
     late_days = late_days_by_term({row.student_id for row in rows})
     essays = visible_essay_attempts(rows, search)
+    waiting = waiting_scores(numbers) if search.own else set()
     graders = {} if search.own else holders(map(piece_of, rows), search.now_ms, search.principal.username)
     questions = {} if search.own else questions_as_shown(rows)
     items = []
@@ -488,7 +501,7 @@ def _items(rows: Sequence[Submission], search: Search) -> list[lms.Item]:
             row, shown_name(row.student), files[number], receipts.get(number), essays.get(number)
         )
         _describe_lateness(item.submission, row, dates, late_days(row.assignment.past_term))
-        item.submission.graded = number in graded
+        item.submission.graded, item.submission.score_waits = number in graded, number in waiting
         item.submission.text += questions.get(number, "")
         item.submission.same_files_as.extend(map(ids.SUBMISSION.id, same[number]))
         item.submission.team.extend(teams.get(number, ()))

@@ -91,3 +91,15 @@ class OpenQuestion(BaseModel):
         since = 11
         primary_key = CompositeKey("assignment", "student")
         personal = Owned("student", Fate.DELETED)
+
+
+class HeldScore(BaseModel):
+    """A finished attempt whose automatic points are hidden from its student until the quiz closes."""
+
+    submission = ForeignKeyField(Submission, column_name="submission", primary_key=True)
+    needs_staff = BooleanField(default=False)
+    """The close leaves its grade a draft: it is accepted work that might lower a score."""
+
+    class Meta:
+        since = 12
+        personal = Owned("submission", Fate.KEPT, exported=False)

@@ -117,6 +117,7 @@ def _work(course: Course) -> None:
     course.accepted("grace", claim={"submission_id": "S2", "new_comment": comment})
     questions = [{"text": "1 + 1?", "points": 1, "number": "2"}, {"text": "Why?", "essay": True}]
     quiz = {"title": "Quiz", "points": 1, "due": due, "cutoff": due, "quiz": {"questions": questions}}
+    quiz["quiz"]["settings"] = {"hold_scores": True}
     course.accepted("grace", create_assignment=quiz)
     course.accepted(HER, answer_quiz={"assignment_id": "A3", "attempt": 1, "number": "2"})
     essay = {"assignment_id": "A3", "attempt": 1, "question": 1, "text": "zqxopening\nzqxending"}
