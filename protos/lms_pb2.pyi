@@ -2147,6 +2147,7 @@ class Assignment(_message.Message):
     PAST_DUE_FOR_CLASS_FIELD_NUMBER: _builtins.int
     BEGUN_FIELD_NUMBER: _builtins.int
     LIMIT_MINUTES_FIELD_NUMBER: _builtins.int
+    SCORES_HELD_FIELD_NUMBER: _builtins.int
     title: _builtins.str
     instructions: _builtins.str
     points: _builtins.int
@@ -2204,6 +2205,8 @@ class Assignment(_message.Message):
     """For a student: the quiz accepts their answers, and they have saved some that are not handed in."""
     limit_minutes: _builtins.int
     """QuizSettings.limit_minutes, without anybody's extra time."""
+    scores_held: _builtins.bool
+    """For staff: its drafts include scores that the cluster releases at the close."""
     @_builtins.property
     def due(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
@@ -2333,10 +2336,11 @@ class Assignment(_message.Message):
         past_due_for_class: _builtins.bool = ...,
         begun: _builtins.bool = ...,
         limit_minutes: _builtins.int = ...,
+        scores_held: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left", "_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "attempts_left", b"attempts_left", "closed_since", b"closed_since", "closes", b"closes", "created_at", b"created_at", "cutoff", b"cutoff", "due", b"due", "extended_due", b"extended_due", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "late_from", b"late_from", "lateness", b"lateness", "lateness_since", b"lateness_since", "opens", b"opens", "opens_later", b"opens_later", "placement", b"placement"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left", "_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "access", b"access", "attempts_left", b"attempts_left", "attempts_max", b"attempts_max", "autograded", b"autograded", "begun", b"begun", "best_attempt", b"best_attempt", "changes", b"changes", "closed_since", b"closed_since", "closes", b"closes", "created_at", b"created_at", "cutoff", b"cutoff", "drafts", b"drafts", "due", b"due", "due_section", b"due_section", "duty", b"duty", "earlier_files", b"earlier_files", "extended_due", b"extended_due", "extra_attempts", b"extra_attempts", "extra_credit", b"extra_credit", "files", b"files", "graded", b"graded", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "late_from", b"late_from", "lateness", b"lateness", "lateness_since", b"lateness_since", "limit_minutes", b"limit_minutes", "on_paper", b"on_paper", "opens", b"opens", "opens_later", b"opens_later", "partly_graded", b"partly_graded", "past_due", b"past_due", "past_due_for_class", b"past_due_for_class", "past_term", b"past_term", "placement", b"placement", "points", b"points", "questions", b"questions", "rubric", b"rubric", "runs_per_day", b"runs_per_day", "section_dues", b"section_dues", "student_files", b"student_files", "submissions", b"submissions", "team_max", b"team_max", "test_criterion", b"test_criterion", "title", b"title", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left", "_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "access", b"access", "attempts_left", b"attempts_left", "attempts_max", b"attempts_max", "autograded", b"autograded", "begun", b"begun", "best_attempt", b"best_attempt", "changes", b"changes", "closed_since", b"closed_since", "closes", b"closes", "created_at", b"created_at", "cutoff", b"cutoff", "drafts", b"drafts", "due", b"due", "due_section", b"due_section", "duty", b"duty", "earlier_files", b"earlier_files", "extended_due", b"extended_due", "extra_attempts", b"extra_attempts", "extra_credit", b"extra_credit", "files", b"files", "graded", b"graded", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "late_from", b"late_from", "lateness", b"lateness", "lateness_since", b"lateness_since", "limit_minutes", b"limit_minutes", "on_paper", b"on_paper", "opens", b"opens", "opens_later", b"opens_later", "partly_graded", b"partly_graded", "past_due", b"past_due", "past_due_for_class", b"past_due_for_class", "past_term", b"past_term", "placement", b"placement", "points", b"points", "questions", b"questions", "rubric", b"rubric", "runs_per_day", b"runs_per_day", "scores_held", b"scores_held", "section_dues", b"section_dues", "student_files", b"student_files", "submissions", b"submissions", "team_max", b"team_max", "test_criterion", b"test_criterion", "title", b"title", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__attempts_left: _TypeAlias = _typing.Literal["attempts_left"]  # noqa: Y015
     _WhichOneofArgType__attempts_left: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left"]  # noqa: Y015

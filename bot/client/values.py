@@ -258,6 +258,7 @@ class AssignmentFields:
     past_due_for_class: bool = False
     begun: bool = False
     limit_minutes: int = 0
+    scores_held: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -48,7 +48,7 @@ async def staff_tasks(
         held = await _count(lms.submissions_part(one_per_team, sent_earlier=True))
         regrades = await _count(lms.regrades_part(_FIRST, pending=True))
         given = (each for each in assignments if chat.roles & MAY_RELEASE and not each.withdrawn)
-        releases = [_release(each, await drafts_of(chat, each)) for each in given]
+        releases = [_release(each, await drafts_of(chat, each)) for each in given if not each.scores_held]
     questions = await _count(lms.waiting_queries(_FIRST))
     to_grade = ngettext("{count} submission to grade", "{count} submissions to grade", ungraded)
     tasks = [

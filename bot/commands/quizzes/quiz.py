@@ -65,6 +65,7 @@ from bot.core.messages import Button, Poll, Reply, Role
 from bot.core.richtext import Text, bold, join, lines, units
 from bot.core.understanding import Reading
 from bot.replies import as_saved, button, card
+from bot.replies.quiz_rules import require_practice
 from protos.limits import QUESTION_CHARACTERS_MAX
 
 QUESTION_UNITS_MAX = 300
@@ -686,6 +687,8 @@ async def _continue(
     why_not = assignment_rules.refusal(assignment, chat.calendar)
     if (timed := quiz.timed_attempt) and not timed.left_ms and not assignment.withdrawn:
         return quiz_clock.time_up_card(timed, remarks)
+    if quiz.practice and not timed:
+        await require_practice(chat)
     if again and quiz.finished and not why_not:
         quiz = _new_attempt(quiz)
     if quiz.finished or why_not:
@@ -697,6 +700,8 @@ async def _continue(
         return await result_card(chat, assignment, quiz, remarks)
     if quiz.needs_start:
         remarks = [*remarks, *_which_counts(assignment, quiz)]
+        if not quiz.settings.tutor_allowed:
+            remarks.append(_("The tutor and practice are off while your time runs."))
         return quiz_clock.start_card(assignment, quiz, chat.calendar, _about(chat, assignment, quiz), remarks)
     if chat.began_plainly:
         return _offer(chat, assignment, quiz)

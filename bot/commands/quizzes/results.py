@@ -34,6 +34,11 @@ async def results_card(chat: Chat, assignment: Assignment, quiz: Quiz) -> Reply:
         _("Results of {quiz}", quiz=assignment.label),
         ngettext("Finished by {count} student", "Finished by {count} students", assignment.submissions),
         *delayed,
+        *(
+            [_("Students get their scores when the quiz has closed for everybody.")]
+            if assignment.scores_held
+            else []
+        ),
         *draw_lines(quiz),
         Listing(rows),
         buttons=[

@@ -65,7 +65,7 @@ from storage.state.models.assignments import Assignment, AssignmentFile, Extensi
 from storage.state.models.attempts import Attempt
 from storage.state.models.autograding import Autograder
 from storage.state.models.people import User
-from storage.state.models.quizzes import QuizAnswer
+from storage.state.models.quizzes import HeldScore, QuizAnswer
 from storage.state.models.submissions import Submission
 from storage.state.sets import among
 
@@ -366,6 +366,9 @@ def find_assignments(search: Search) -> list[lms.Item]:
     shown = [row.number for row in rows if not student or has_opened(row, search.now_ms)]
     files, rubrics = files_of(AssignmentFile.assignment, shown), rubrics_of(shown)
     quizzes = quizzes_of(numbers)
+    held = (
+        {number for (number,) in _with_held_scores.tuples()} if quizzes and search.principal.is_staff else ()
+    )
     placements = Placements([ids.ASSIGNMENT.id(number) for number in numbers], search)
     extensions = Extensions(numbers if whose else [], whose)
     dues = section_dues(numbers) if search.principal.role != lms.ROLE_STUDENT else []
@@ -393,6 +396,7 @@ def find_assignments(search: Search) -> list[lms.Item]:
         if student and search.in_full:
             _describe_lateness(item.assignment, row, dates, search)
         item.assignment.graded, item.assignment.drafts = grades.get(row.number, (0, 0))
+        item.assignment.scores_held = row.number in held
         item.assignment.partly_graded = partly.get(row.number, 0)
         if row.number not in shown:
             item.assignment.instructions = ""
@@ -488,6 +492,11 @@ _unfinished_quizzes = CompiledSelect(
     QuizAnswer.select(QuizAnswer.assignment)
     .where(QuizAnswer.assignment.in_(LIST_PARAMETER) & (QuizAnswer.student == PARAMETER))
     .where(without_index(QuizAnswer.submission).is_null())
+    .distinct()
+)
+_with_held_scores = CompiledSelect(
+    Submission.select(Submission.assignment)
+    .where(Submission.number.in_(HeldScore.select(HeldScore.submission)))
     .distinct()
 )
 _started_quizzes = CompiledSelect(
