@@ -21,7 +21,7 @@ The nodes check these permissions for every client. `python -m lms_cluster.gener
 declarations in `lms_cluster/classroom/`.
 
 - A *group* is a group chat that an instructor has linked to the course.
-- An *assistant* can read a kind or run a command with the name of a permission only if they have that permission.
+- An *assistant* can use a kind or command with the name of a permission only if they have that permission.
   Without `announcements`, they write only to their own sections, and correct only their own announcements.
   Without `release`, their grades are drafts.
 - Students read the announcements for the whole class and for their own sections, groups only the former.

@@ -66,6 +66,7 @@ def _time_limits(course: LocalCourse, size: Size) -> None:
         course.now_ms += 20_000
         course.send(CLUSTER, None, mark_uptime=log.MarkUptime())
     course.send(CLUSTER, "everybody's time is up", close_quiz=log.CloseQuiz(assignment_id=id_))
+    course.send(INSTRUCTOR, None, withdraw_assignment=lms.NewAssignmentWithdrawal(assignment_id=id_))
 
 
 def _chats(course: LocalCourse, size: Size) -> None:

@@ -214,10 +214,81 @@ class StepsWithLimits(Steps):
         self.post(set_course_rules={"late_days": budget})
 
 
+class QuizSteps(Steps):
+    """Drafts, changed answers and delayed ones, from 0.6.0 on."""
+
+    def play(self):
+        steps = [self.change, self.extend, self.accept_time, self.hand_in, self.close] + 7 * [self.answer]
+        for _ in range(4):
+            self.publish()
+            for _ in range(STEPS // 4):
+                self.course.now_ms += 120_000
+                with suppress(IndexError):
+                    self.random.choice(steps)()
+
+    def student(self):
+        return self.random.choice(STUDENTS[:2])
+
+    def task(self):
+        return f"A{len(self.tasks)}"
+
+    def later(self, task):
+        return at(self.course.now_ms + HOUR_MS // 4)
+
+    def publish(self):
+        questions = [
+            {"text": "Why is that?", "points": 1, "essay": True},
+            {"text": "Who leads?", "points": 1, "short_text": True, "texts": ["1"]},
+            {"text": "How many?", "points": 1, "number": "1"},
+        ]
+        dates = {"due": at(self.course.now_ms + HOUR_MS // 2), "cutoff": at(self.course.now_ms + HOUR_MS)}
+        new = {"title": "Quiz", "points": 3, "attempts_max": 2, "quiz": {"questions": questions}, **dates}
+        id_ = self.post(create_assignment=new).accepted.item.id
+        self.tasks[id_], self.versions[id_] = new, 0
+
+    def change(self):
+        id_ = self.task()
+        self.random.choice(self.tasks[id_]["quiz"]["questions"])["text"] += "?"
+        change = {"assignment_id": id_, "version": self.versions[id_], "assignment": self.tasks[id_]}
+        self.versions[id_] += self.post(change_assignment=change).HasField("accepted")
+
+    def shown(self, student):
+        own = self.course.one(student, lms.KIND_QUIZ, self.task()).quiz
+        revisions = {each.question: each.revision for each in (*own.answers, *own.drafts)}
+        attempt = max(1, own.attempt - (self.random.random() < 0.3))
+        return {"assignment_id": self.task(), "attempt": attempt}, [
+            revisions.get(each, 0) for each in range(3)
+        ]
+
+    def answer(self):
+        student, place = self.student(), self.random.randrange(3)
+        request, revisions = self.shown(student)
+        request |= {"question": place, "number" if place == 2 else "text": str(self.random.randrange(1, 5))}
+        request["version"] = max(0, self.versions[self.task()] - (self.random.random() < 0.3))
+        made_ms = self.course.now_ms - self.random.choice((0, HOUR_MS // 2, HOUR_MS))
+        typed = {"replaces": revisions[place], "typed_at": at(made_ms), "was_offline": True}
+        self.post(
+            student,
+            answer_quiz=request | self.random.choice((typed, typed, {"draft": place < 2})),
+            made_ms=made_ms,
+        )
+
+    def hand_in(self):
+        request, revisions = self.shown(student := self.student())
+        self.post(student, hand_in_quiz={**request, "revisions": revisions})
+
+    def close(self):
+        self.post("", close_quiz={"assignment_id": self.task()})
+
+    def accept_time(self):
+        waiting = self.course.ids("grace", lms.KIND_SUBMISSION, filter={"sent_earlier": True})
+        self.post(accept_sent_time={"submission_id": waiting[-1], "decline": self.random.random() < 0.3})
+
+
 def main() -> None:
     with tempfile.TemporaryDirectory() as folder:
         course = RecordedCourse(Path(folder) / "classroom.db")
-        (StepsWithLimits if sys.argv[1:] == ["limits"] else Steps)(course).play()
+        {"": Steps, "limits": StepsWithLimits, "quizzes": QuizSteps}["".join(sys.argv[1:])](course).play()
         head = f"rules {course.command('').version}, state {course.classroom.state_hash()}"
         parts = [head], course.lines, grade_lines(course.path)
         course.classroom.close()

@@ -62,4 +62,4 @@ def test_the_log_of_a_release_gives_its_hashes_and_grades_and_the_upgrade_change
 def test_every_release_has_a_log():
     changelog = (Path(__file__).parents[2] / "CHANGELOG.md").read_text(encoding="utf-8").splitlines()
     releases = {line.split()[1] for line in changelog if line.startswith("## ")} - {"Unreleased"}
-    assert {log.name.removesuffix(".log.txt") for log in LOGS if "-limits" not in log.name} == releases
+    assert {log.name.removesuffix(".log.txt") for log in LOGS if "-" not in log.name} == releases

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from peewee import fn
+
 from lms_cluster.classroom.assignments.assignment_versions import count_changes
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.old_logs.held_answers import held_work
@@ -27,6 +29,8 @@ def _convert_held_answers(context: ApplyContext) -> None:
     """Makes each answer that waits a late answer of its attempt, so that further ones join it."""
     waiting = QuizAnswer.select(QuizAnswer, Submission).join(Submission)
     waiting = waiting.where(QuizAnswer.held_for > 0, Submission.attempt < 0, Submission.sent_ms > 0)
+    # A command that was on its way can bring the earlier rules back for a moment.
+    waiting = waiting.where(~fn.EXISTS(LateAnswer.select().where(LateAnswer.submission == Submission.number)))
     for row in list(waiting.order_by(QuizAnswer.number)):
         assignment = row.assignment
         question = quiz_of(assignment).questions[row.question]

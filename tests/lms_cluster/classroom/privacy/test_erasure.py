@@ -135,7 +135,7 @@ def test_statistics_and_the_audit_log_stay(marked: Course) -> None:
 @pytest.mark.slow
 def test_the_work_of_a_team_stays_until_its_last_member_is_erased(marked: Course) -> None:
     shown = preview(marked, HER)
-    assert (shown.submissions, shown.files, shown.shared_submissions) == (2, 1, 1)
+    assert (shown.submissions, shown.files, shown.shared_submissions) == (3, 1, 1)
     erase(marked, HER)
     work = marked.one("bob", lms.KIND_SUBMISSION, "S3").submission
     assert (work.text, work.files[0].name) == ("By [erased] and Bob.", "[erased].txt")
