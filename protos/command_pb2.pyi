@@ -1623,7 +1623,7 @@ Global___AnnounceOpening: _TypeAlias = AnnounceOpening  # noqa: Y015
 
 @_typing.final
 class MarkUptime(_message.Message):
-    """By the cluster, while a time limit runs and nobody else writes. So a long pause in the log is an outage."""
+    """By the cluster, every few seconds while an attempt with a time limit is open. So a long pause between two is an outage."""
 
     DESCRIPTOR: _descriptor.Descriptor
 

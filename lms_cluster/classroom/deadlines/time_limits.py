@@ -23,10 +23,10 @@ _moved = (
         fn.MAX(Attempt.due_ms),
         fn.MAX(Attempt.deadline_ms * (Attempt.ended_ms == 0)),
     )
-    .where(Attempt.assignment.in_(LIST_PARAMETER), (Attempt.due_ms > 0) | IS_TIMED_AND_OPEN)
+    .where((Attempt.due_ms > 0) | IS_TIMED_AND_OPEN)
     .group_by(Attempt.assignment, Attempt.student)
 )
-_moved_of_all = CompiledSelect(_moved)
+_moved_of_all = CompiledSelect(_moved.where(Attempt.assignment.in_(LIST_PARAMETER)))
 _moved_of_one = CompiledSelect(_moved.where(Attempt.student == PARAMETER))
 _any_open = CompiledSelect(
     Attempt.select(Attempt.number).where(IS_TIMED_AND_OPEN, Attempt.assignment == PARAMETER).limit(1)
@@ -40,7 +40,7 @@ class TimeLimits:
         if student is None:
             extra, moved = _extra_of_all.tuples(), _moved_of_all.tuples(assignments)
         else:
-            extra, moved = _extra_of_one.tuples(student), _moved_of_one.tuples(assignments, student)
+            extra, moved = _extra_of_one.tuples(student), _moved_of_one.tuples(student)
         self._extra = grouped((name, (set_ms, percent)) for name, set_ms, percent in extra)
         self._moved: dict[tuple[int, str], tuple[int, int]] = {row[:2]: row[2:] for row in moved}
 

@@ -26,7 +26,11 @@ from storage.state.sets import records, rows_by_key
 
 _by_ordinal = CompiledSelect(
     Attempt.select()
-    .where(Attempt.assignment == PARAMETER, Attempt.student == PARAMETER, Attempt.ordinal == PARAMETER)
+    .where(
+        without_index(Attempt.assignment) == PARAMETER,
+        Attempt.student == PARAMETER,
+        Attempt.ordinal == PARAMETER,
+    )
     .order_by(Attempt.number.desc())
 )
 _begun = CompiledSelect(
@@ -46,7 +50,7 @@ _timed_of_student = CompiledSelect(
 )
 _open = CompiledSelect(
     Attempt.select()
-    .where(Attempt.assignment == PARAMETER, Attempt.student.in_(LIST_PARAMETER))
+    .where(without_index(Attempt.assignment) == PARAMETER, Attempt.student.in_(LIST_PARAMETER))
     .where(Attempt.ordinal > 0, without_index(Attempt.ended_ms) == 0)
     .order_by(Attempt.number)
 )

@@ -1,6 +1,6 @@
 """Finds out for how long the cluster was down during attempts with a time limit.
 
-While a limit runs, the leader writes a mark every few seconds. No node has to survive an outage, since the
+While one is open, the leader writes a mark every few seconds. No node has to survive an outage, since the
 gap between two marks is in the replicated state.
 """
 
@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.deadlines.time_limits import IS_TIMED_AND_OPEN
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import CLUSTER
 from lms_cluster.classroom.quizzes.attempt_rows import timed_attempts
@@ -15,6 +16,7 @@ from protos import lms_pb2 as lms
 from protos.command_pb2 import MarkUptime
 from storage.state.connection import CompiledSelect
 from storage.state.events import Audience
+from storage.state.models.assignments import Assignment
 from storage.state.models.attempts import Attempt, Uptime
 from storage.state.sets import insert_rows, update_rows
 
@@ -25,8 +27,10 @@ _last_mark = CompiledSelect(Uptime.select(Uptime.marked_ms))
 
 
 def needs_mark() -> bool:
-    mark = _last_mark.first()
-    return mark is not None and any(end_ms > mark[0] for _, end_ms in timed_attempts())
+    """Also for an attempt whose time is up: an extension can make it run again."""
+    return bool(
+        Attempt.select().join(Assignment).where(IS_TIMED_AND_OPEN, Assignment.withdrawn_ms.is_null()).exists()
+    )
 
 
 @command(

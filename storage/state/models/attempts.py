@@ -53,7 +53,6 @@ class Attempt(BaseModel):
 
     class Meta:
         since = 12
-        indexes = ((("assignment", "student"), False),)
         personal = Owned("student", Fate.KEPT)
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from lms_cluster.classroom.rules_versions import SIXTH_RULES_VERSION
 from protos import lms_pb2 as lms
 from protos.limits import QUIZ_QUESTIONS_MAX
 from tests.lms_cluster.classroom.quizzes.test_changed_answers import (
@@ -162,3 +163,19 @@ def test_a_delayed_answer_follows_its_moved_question(course, cutoff) -> None:
     for place, (given, _points) in enumerate([*(each[0] for each in ANSWERS[:3]), ANSWERS[3][1]]):
         assert save(course, place, **given, version=0, replaces=0, **IN_TIME).HasField("accepted")
     assert points(course, accept(course) if cutoff == CLOSES else hand_in(course).accepted.item.id) == 6
+
+
+@pytest.mark.parametrize("then", ["nothing", "a late answer", "an extension"])
+def test_an_open_attempt_and_its_held_answer_continue_after_the_upgrade(course, then) -> None:
+    course.accepted("grace", create_assignment=quiz(LEADER, TERM, QUORUM), version=SIXTH_RULES_VERSION)
+    for place, choices in enumerate(([0], [0, 2])):
+        request = {"assignment_id": "A1", "attempt": 1, "question": place, "choices": choices, "replaces": 0}
+        course.accepted("ann", answer_quiz=request | IN_TIME, version=SIXTH_RULES_VERSION)
+        course.now_ms = CLOSES + HOUR
+    if then == "an extension":
+        extend(course)
+        save(course, 2, number="9.81")
+        assert points(course, hand_in(course).accepted.item.id) == 2
+    elif then == "a late answer":
+        save(course, 2, number="9.81", **IN_TIME)
+    assert (points(course, accept(course)), notices(course)) == (3 if then == "nothing" else 4, 1)

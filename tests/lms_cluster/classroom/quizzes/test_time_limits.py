@@ -249,7 +249,7 @@ def test_the_right_answers_wait_while_lost_time_can_be_given_back(course, end) -
     assert not seen(course).right_answers
     assert course.refused("", close_quiz={"assignment_id": "A1"}).reason == "NO_UNFINISHED_QUIZ"
     wait(course, 2)
-    assert (seen(course).right_answers, scheduled(course)) == (False, [])
+    assert (seen(course).right_answers, writing(course)) == (False, [("ann", 1, 600)])
     end(course)
     tick(course)
     assert (points(course), seen(course).right_answers) == (1, True)
@@ -263,3 +263,12 @@ def test_a_corrected_limit_takes_no_time_from_an_open_attempt(course, minutes, e
     change.assignment.quiz.settings.limit_minutes = minutes
     course.accepted("grace", change_assignment=change)
     assert (left(course), seen(course, "bob").limit_seconds) == (expected, 60 * minutes)
+
+
+def test_extra_time_just_after_the_end_continues_the_attempt_and_is_no_outage(course) -> None:
+    publish(course)
+    start(course)
+    wait(course, 11)
+    extra(course)
+    wait(course, 1)
+    assert (left(course), writing(course)) == (3, [("ann", 0, 0)])
