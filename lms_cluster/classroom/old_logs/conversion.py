@@ -32,6 +32,8 @@ def _convert_held_answers(context: ApplyContext) -> None:
     # A command that was on its way can bring the earlier rules back for a moment.
     waiting = waiting.where(~fn.EXISTS(LateAnswer.select().where(LateAnswer.submission == Submission.number)))
     for row in list(waiting.order_by(QuizAnswer.number)):
+        if not row.given:  # erased
+            continue
         assignment = row.assignment
         question = quiz_of(assignment).questions[row.question]
         given = answer_message(row.question, question, row.given, 0, graded=False)

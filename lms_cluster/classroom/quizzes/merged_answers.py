@@ -83,7 +83,7 @@ class Merged:
             )
             return True
         place, answer = data.question, stored_answer(data, self._quiz, ATTEMPTS_VERSION)
-        text = UNDECIDED_NOTE if data.undecided_sha256 else data.text
+        text = UNDECIDED_NOTE if data.draft and data.undecided_sha256 else data.text
         saved, parts = self._saved[place], self._parts.get(place, [])
         if any(each.revision > late.revision and text in each.text for each in saved):
             return False  # the student has answered again since

@@ -179,3 +179,13 @@ def test_an_open_attempt_and_its_held_answer_continue_after_the_upgrade(course, 
     elif then == "a late answer":
         save(course, 2, number="9.81", **IN_TIME)
     assert (points(course, accept(course)), notices(course)) == (3 if then == "nothing" else 4, 1)
+
+
+@pytest.mark.parametrize(
+    "stray", [{"undecided_sha256": "a"}, {"shown": True}, {"number": "x"}, {"version": 9}]
+)
+def test_a_stray_field_of_a_late_choice_changes_nothing(course, stray) -> None:
+    course.accepted("grace", create_assignment=quiz(LEADER, ESSAY))
+    course.now_ms = CLOSES + HOUR
+    save(course, 0, choices=[0], **IN_TIME, **stray)
+    assert points(course, accept(course)) == 1
