@@ -56,7 +56,7 @@ def percent(word: str) -> int:
 def rubric(words: str) -> tuple[RubricLine, ...]:
     """Reads `clarity:8,"Part 2: proof":12`. Raises BadValue."""
     lines = []
-    for name, part in named_items(words, ",", ":"):
+    for name, part in named_items(words, ",", ":", needing=':,"'):
         plain, colon, points = (piece.strip() for piece in part.rpartition(":"))
         criterion = name.strip() or plain
         well_formed = colon and re.fullmatch(r"\d{1,4}", points, re.ASCII) and ":" not in plain

@@ -110,7 +110,8 @@ class Calendar:
         local = self._local(moment)
         weekday = get_day_names("abbreviated", "stand-alone", current_language())[local.weekday()]
         words = f"{self.day(moment, f'{word} {weekday}').words} {local:%H:%M}"
-        return When(words, _zone_name(local, self.zone), self.zone.key)
+        offset = (local.utcoffset() or timedelta()) // timedelta(minutes=1)
+        return When(words, _zone_name(local, self.zone), self.zone.key, offset)
 
     def when_due(self, moment: datetime, word: str = "") -> When:
         """Like `when`, with the course's time."""

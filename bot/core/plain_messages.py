@@ -10,7 +10,7 @@ from bot.core import dialog as steps
 from bot.core import draft_questions, parser
 from bot.core.answers import UNREADABLE, AnswerHandler
 from bot.core.chat_state import OUT_OF_SIGHT, Dialog
-from bot.core.command import Arg, Command, MayBeAnswer
+from bot.core.command import STUDENTS, Arg, Command, MayBeAnswer
 from bot.core.conversation import ChatConversation
 from bot.core.dialog_runner import DialogRunner
 from bot.core.drafts import Drafts
@@ -253,7 +253,9 @@ class PlainMessages:
         is_valid_answer = asked is not None and await self._takes(dialog, asked, line, best)
         # A dialog that a command began takes its answers literally.
         may_interpret = not is_valid_answer or bool(dialog.intent)
-        is_doubtful = best.sense is Sense.CANCEL or not line.strip("?")
+        is_doubtful = (
+            best.sense is Sense.CANCEL or not line.strip("?") or self._may_be_for_tutor(dialog, best)
+        )
         # A sentence or a long text can be a part of the work even before its assignment is chosen.
         may_be_work = line.endswith(".") or not (is_short(line) or self._incoming.ends_with_question_mark)
         is_prose = command.collects and best.sense is Sense.COMMAND and may_be_work
@@ -287,6 +289,14 @@ class PlainMessages:
             await self.guesses.follow(best)
         else:
             await self.answers.handle(dialog, line)
+
+    def _may_be_for_tutor(self, dialog: Dialog, reading: Reading) -> bool:
+        """A script's dialog outlasts other commands, and no message box names it."""
+        command, incoming = self._registry.commands[dialog.command], self._incoming
+        has_moved_on = incoming.may_be_program and dialog.shown.below >= OUT_OF_SIGHT
+        is_question = reading.sense is Sense.QUESTION and incoming.ends_with_question_mark
+        is_request = command.roles == STUDENTS and not (command.begun_by_question or command.confirm)
+        return has_moved_on and is_question and is_request
 
     def _continued_text(self, command: Command, reading: Reading, line: str) -> Arg | None:
         """The text on the card that the line adds to. Only a question mark sends it to the tutor instead."""

@@ -37,9 +37,10 @@ class SuspendedDialog:
             await self._report_dropped(dropped)
 
     async def end_free_text(self) -> None:
-        """A later question for the tutor must not become that text. A page names the recipient instead."""
+        """A later question for the tutor must not become that text. A page names the recipient instead,
+        and a script may look something up before it answers."""
         chat, dialog = self._conversation, self.dialog
-        if dialog is None or chat.incoming.draws_blocks or not chat.signed_in:
+        if dialog is None or chat.incoming.draws_blocks or chat.incoming.may_be_program or not chat.signed_in:
             return
         command = chat.registry.commands[dialog.command]
         if awaited_text(command, dialog):

@@ -41,6 +41,10 @@ class _Entry:
     """A response has had the version."""
     reading: asyncio.Lock = field(default_factory=asyncio.Lock)
 
+    def note_writes(self, commands: Iterable[str]) -> bool:
+        changes = [self.overview.note_write(command) for command in commands]
+        return any(changes)
+
 
 class Overviews:
     def __init__(self, registry: Registry, timelines: Timelines, clock: Callable[[], float]) -> None:
@@ -111,15 +115,21 @@ class Overviews:
             latest = sorted((conversation.state.looked_at | looks).items(), key=lambda each: each[1])
             conversation.state = replace(conversation.state, looked_at=dict(latest[-LOOKS_MAX:]))
         if entry := self._entries.get(chat):
-            writes = [entry.overview.note_write(command) for command in outcome.saved_by]
-            if any(writes) or _shown_of(before) != _shown_of(conversation.state):
+            if entry.note_writes(outcome.saved_by) or _shown_of(before) != _shown_of(conversation.state):
                 self._changed(chat, entry)
             elif looks:
                 self._changed(chat, entry, ())
-        if outcome.saved_by and conversation.role in {Role.INSTRUCTOR, Role.ADMINISTRATOR}:
-            for other, each in list(self._entries.items()):
-                if other != chat and each.session.role is not Role.STUDENT:
-                    self._changed(other, each)
+        if outcome.saved_by and conversation.signed_in:
+            self._note_elsewhere(conversation)
+
+    def _note_elsewhere(self, writer: ChatConversation) -> None:
+        """No event reports a write to its author's other browsers, or a draft to colleagues."""
+        is_staff, username = writer.role in {Role.INSTRUCTOR, Role.ADMINISTRATOR}, writer.username
+        for chat, entry in list(self._entries.items()):
+            session = entry.session
+            is_concerned = session.role is not Role.STUDENT if is_staff else session.username == username
+            if is_concerned and chat != writer.incoming.chat and entry.note_writes(writer.outcome.saved_by):
+                self._changed(chat, entry)
 
     def note_change(self, chat: str) -> None:
         if entry := self._entries.get(chat):

@@ -216,7 +216,7 @@ async def _open(chat: Chat, assignment_id: str, values: AssignmentsArgs) -> Repl
 async def assignment_card(
     chat: Chat, assignment: Assignment, about: str | None = None, *, with_content: bool = True
 ) -> Reply:
-    """Without content, only its document has the instructions and the files."""
+    """Without content, only its document has the files and the students' instructions."""
     chat.opened_id = assignment.id
     is_hidden = chat.role in {Role.STUDENT, Role.GROUP} and assignment.opens_later is not None
     files, document = assignment.rules.files if with_content else (), assignment_document(assignment)
@@ -243,9 +243,11 @@ async def assignment_card(
     sent, file_buttons = await files_or_buttons(chat, "assignments", assignment.id, assignment.id, files)
     # A student's copy can be smaller than the stored file.
     details.append(Attached([phrases.file_line(each.name, each.size) for each in sent]))
-    instructions = await _instructions(chat, assignment) if with_content else ShownPage([])
-    if instructions.lines:
+    instructions = await _instructions(chat, assignment, with_content=with_content)
+    if instructions.lines and with_content:
         details.append(in_panel(*instructions.lines))
+    elif instructions.lines:
+        details.append(Listing([Row(_("Instructions as written"), body=lines(*instructions.lines))]))
     elif not (
         is_hidden
         or files
@@ -294,12 +296,12 @@ async def _facts(chat: Chat, assignment: Assignment, about: str | None, *, with_
     )
 
 
-async def _instructions(chat: Chat, assignment: Assignment) -> ShownPage:
+async def _instructions(chat: Chat, assignment: Assignment, *, with_content: bool) -> ShownPage:
     """Staff see a text with hidden parts as it was written, because the markup says which parts those are."""
     text = assignment.instructions
     if chat.role is Role.INSTRUCTOR and student_text(text) != text:
         return ShownPage([quote(text)])
-    return await shown_instructions(chat, assignment)
+    return await shown_instructions(chat, assignment) if with_content else ShownPage([])
 
 
 def _extended(chat: Chat, assignment: Assignment) -> list[str]:

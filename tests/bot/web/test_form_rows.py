@@ -6,7 +6,7 @@ from random import Random
 
 import pytest
 
-from bot.arguments.assignment_rules import LATE_ROW, RUBRIC_ROWS
+from bot.arguments.assignment_rules import LATE_ROW, RUBRIC_ROWS, rubric, rubric_text
 from bot.arguments.grade_groups import group_rows
 from bot.arguments.letter_scales import LETTER_ROWS
 from tests.bot.web.client import Json, Page, Refused, text_of
@@ -139,3 +139,9 @@ async def test_malformed_values_are_refused(room) -> None:
             await send(grace, form, **values)
     form = await send(grace, form, scale=[[f"L{at}", str(at)] for at in range(31)])
     assert "the limit is 30" in column(form, "error")["scale"]
+
+
+def test_a_criterion_keeps_the_quotes_that_releases_have_stored() -> None:
+    read = rubric('"Why":1, "a" or "b":2, "Part 1: proof":3')
+    assert [each.criterion for each in read] == ['"Why"', '"a" or "b"', "Part 1: proof"]
+    assert rubric(rubric_text(read)) == read

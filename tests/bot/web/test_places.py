@@ -123,3 +123,21 @@ async def test_a_submission_has_one_button_that_grades_it(room) -> None:
     await hand_in(await room.open("ada"))
     buttons = (await place(grace, "submissions", item="S1"))["buttons"]
     assert [each["data"] for each in buttons if each["label"] == "Grade it"] == ["gradenext:submission=S1"]
+
+
+async def test_a_hand_in_renews_the_places_of_the_students_other_browser_only(room) -> None:
+    await set_assignment(await room.open("grace"))
+    phone, laptop, linus = await room.open("ada"), await room.open("ada"), await room.open("linus")
+    own, other = await overview(laptop), await overview(linus)
+    await hand_in(phone)
+    assert (await showing(laptop, own, "Nothing is left to do."))["revisions"] != own["revisions"]
+    assert (await overview(linus))["revisions"] == other["revisions"]
+
+
+async def test_only_staff_see_the_instructions_as_written(room) -> None:
+    grace, ada = await room.open("grace"), await room.open("ada")
+    await grace.say("/newassignment Essay 10 +7d Name an animal. <!-- zebra -->")
+    await grace.press("Confirm")
+    shown = (await place(grace, "assignments", item="A1"))["details"][-1]
+    assert shown["kind"] == "Listing" and "Name an animal. <!-- zebra -->" in json.dumps(shown)
+    assert "zebra" not in json.dumps(await place(ada, "assignments", item="A1"))
