@@ -82,6 +82,7 @@ class Options(TypedDict, total=False):
     collects: bool
     takes_any_text: bool
     subject: Subject
+    only_shows: Callable[[Chat, Any], bool]
     recipient: RecipientName
     awaits_text: Callable[[Chat, Reading], Awaitable[str]]
     notes_held_text: Callable[[Chat, str], Awaitable[None]]

@@ -202,6 +202,8 @@ class Cards:
             return Drawn(
                 dialog, card, command.confirm_label, tuple(previews), is_own=True, repeats_form=repeats
             )
+        if own is None and command.only_shows and command.only_shows(self._conversation, values):
+            return Drawn(dialog, None)
         return Drawn(
             dialog, await reader.card(self._conversation, dialog) if reader else None, None, tuple(previews)
         )

@@ -352,6 +352,8 @@ class Command:
     """Its text is an answer in a quiz, or goes to a person by name. Like collected work, it is not held if it
     shows distress."""
     subject: Subject | None = None
+    only_shows: Callable[[Any, Any], bool] | None = None
+    """Whether it changes nothing with these values, so that a plain message needs no card."""
     recipient: RecipientName | None = None
     """Says who gets its text (bot.core.recipients). Default: the subject, or the summary and the item."""
     awaits_text: Callable[[Any, Reading], Awaitable[str]] | None = None

@@ -91,7 +91,7 @@ class Form(Block):
     kept: Sequence[tuple[str, str]]
     """The names and words of the given arguments that have no field."""
     last: str
-    """The argument that takes the rest of the line."""
+    """The argument that takes the rest of the line, which a page of 0.6.0 writes last."""
     zone: str
     submit: str
     is_change: bool

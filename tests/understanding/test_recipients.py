@@ -94,3 +94,20 @@ async def test_a_time_zone_is_found_by_its_city(course: Course) -> None:
     await amara.say("I am in Berlin, show times in my time zone")
     await amara.press("Confirm")
     assert amara.state.settings.time_zone == "Europe/Berlin"
+
+
+async def test_a_sentence_that_would_change_nothing_gets_no_card(course: Course) -> None:
+    okonkwo = await course.sign_in("okonkwo")
+    before = okonkwo.state.settings
+    for sentence, words in (
+        ("switch to English", "Settings of this chat"),
+        ("turn notifications on", "Settings of this chat"),
+        ("approve all requests", "Nobody waits"),
+    ):
+        assert (await okonkwo.say(sentence)).startswith(words)
+        assert (okonkwo.state.dialog, okonkwo.state.settings) == (None, before)
+    await okonkwo.say("/settings language=de")
+    await okonkwo.say("switch to English")
+    assert okonkwo.state.settings.language == "de"
+    await okonkwo.press("Bestätigen")
+    assert okonkwo.state.settings.language == "en"

@@ -333,6 +333,7 @@ class SettingsArgs(TypedDict):
     Option("mail", N_("Do you want unseen notifications by e-mail? on or off."), parse=_is_on),
     aside=True,
     present=_present,
+    only_shows=lambda chat, values: values["mail"] is None and _changed(chat, values) == chat.settings,
 )
 async def change_settings(chat: Chat, values: SettingsArgs) -> Reply:
     if values["mail"] is not None:
@@ -342,7 +343,7 @@ async def change_settings(chat: Chat, values: SettingsArgs) -> Reply:
             raise BadValue(_("Please sign in first."))
         await chat.lms.set_mail(chat.request_id, on=values["mail"])
     before = chat.settings
-    changed = _changed(before, values)
+    changed = _changed(chat, values)
     if changed.time_zone == _COURSE:
         changed = replace(changed, time_zone=chat.calendar.course_zone.key if knows_browser_zone() else "")
     # First, because the reply has to be in the new language.
@@ -406,8 +407,12 @@ def _facts(chat: Chat, settings: Settings) -> Facts:
     )
 
 
-def _changed(settings: Settings, values: SettingsArgs) -> Settings:
-    """The settings with the new values. None keeps the old value."""
+def _changed(chat: Chat, values: SettingsArgs) -> Settings:
+    """The settings with the new values. None keeps the old value, as does a sentence that asks for the
+    language which the chat has automatically."""
+    settings, language = chat.settings, values["language"]
+    if language is None or (chat.began_plainly and language == current_language()):
+        language = settings.language
     quiet_from, quiet_until = values["quiet"] or (settings.quiet_from, settings.quiet_until)
     return replace(
         settings,
@@ -415,7 +420,7 @@ def _changed(settings: Settings, values: SettingsArgs) -> Settings:
         quiet_until=quiet_until,
         muted=settings.muted if values["mute"] is None else values["mute"],
         time_zone=settings.time_zone if values["zone"] is None else values["zone"],
-        language=settings.language if values["language"] is None else values["language"],
+        language=language,
         digest_at=settings.digest_at if values["digest"] is None else values["digest"],
         weekly=settings.weekly if values["weekly"] is None else values["weekly"],
     )

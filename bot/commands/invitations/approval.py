@@ -157,6 +157,7 @@ def _bulk_card(chat: Chat, requests: Sequence[JoinRequest]) -> Card | None:
         rest=True,
     ),
     confirm=_approval_card,
+    only_shows=lambda chat, values: not values.get(PREPARED),
     confirms=N_("Asks for confirmation for several requests, and for an account that is in use."),
     label=N_("Approve requests"),
 )

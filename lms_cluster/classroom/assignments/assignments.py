@@ -292,7 +292,6 @@ def _check_late(late: lms.LatePolicy, fields: Fields) -> None:
 
 
 def _check_rubric(data: lms.NewAssignment, fields: Fields, version: int) -> None:
-    """Criteria are entered as in `clarity:10,proof:10`, so they cannot contain colons and commas."""
     if not data.rubric:
         return
     if len(data.rubric) > RUBRIC_LINES_MAX:

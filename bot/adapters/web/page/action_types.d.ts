@@ -344,6 +344,7 @@ export interface When {
   words: string;
   zone: string;
   zoneKey: string;
+  offsetMinutes: number;
   courseTime: string;
 }
 
