@@ -543,7 +543,7 @@ class _StudyEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Study.ValueType
     """Only in replies, without quotes: the student should try a question, or ask a person."""
     STUDY_PERSON: _Study.ValueType  # 12
     STUDY_HANDING_IN: _Study.ValueType  # 13
-    """Only in replies: the message seems to be about handing in, so no lecture notes are quoted."""
+    """The message is about handing in, so no lecture notes are quoted."""
 
 class Study(_Study, metaclass=_StudyEnumTypeWrapper):
     """The kinds of messages to the tutor, and of its replies, that are no plain questions and answers."""
@@ -570,7 +570,7 @@ STUDY_PRACTICE: Study.ValueType  # 11
 """Only in replies, without quotes: the student should try a question, or ask a person."""
 STUDY_PERSON: Study.ValueType  # 12
 STUDY_HANDING_IN: Study.ValueType  # 13
-"""Only in replies: the message seems to be about handing in, so no lecture notes are quoted."""
+"""The message is about handing in, so no lecture notes are quoted."""
 Global___Study: _TypeAlias = Study  # noqa: Y015
 
 class _EventKind:
@@ -7381,12 +7381,12 @@ class NewFollowUp(_message.Message):
     QUERY_ID_FIELD_NUMBER: _builtins.int
     TEXT_FIELD_NUMBER: _builtins.int
     FILES_FIELD_NUMBER: _builtins.int
-    WITHOUT_EARLIER_FIELD_NUMBER: _builtins.int
+    WITH_EARLIER_FIELD_NUMBER: _builtins.int
     query_id: _builtins.str
     text: _builtins.str
     """May be empty if a question to the tutor is forwarded to the instructors."""
-    without_earlier: _builtins.bool
-    """Takes the question out of its conversation with the tutor, so that the staff get none of the earlier messages."""
+    with_earlier: _builtins.bool
+    """The staff also get the earlier turns of the question: show them to the student first. Otherwise the question leaves its conversation."""
     @_builtins.property
     def files(self) -> _containers.RepeatedCompositeFieldContainer[Global___File]:
         """Their content may show who asks: warn the student."""
@@ -7397,11 +7397,11 @@ class NewFollowUp(_message.Message):
         query_id: _builtins.str = ...,
         text: _builtins.str = ...,
         files: _abc.Iterable[Global___File] | None = ...,
-        without_earlier: _builtins.bool = ...,
+        with_earlier: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["files", b"files", "query_id", b"query_id", "text", b"text", "without_earlier", b"without_earlier"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["files", b"files", "query_id", b"query_id", "text", b"text", "with_earlier", b"with_earlier"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -7561,21 +7561,21 @@ class NewRating(_message.Message):
 
     QUERY_ID_FIELD_NUMBER: _builtins.int
     RATING_FIELD_NUMBER: _builtins.int
-    WITHOUT_EARLIER_FIELD_NUMBER: _builtins.int
+    WITH_EARLIER_FIELD_NUMBER: _builtins.int
     query_id: _builtins.str
     rating: Global___Rating.ValueType
-    without_earlier: _builtins.bool
-    """Takes the question out of its conversation with the tutor, so that the staff get none of the earlier messages."""
+    with_earlier: _builtins.bool
+    """The staff also get the earlier turns of the question: show them to the student first. Otherwise the question leaves its conversation."""
     def __init__(
         self,
         *,
         query_id: _builtins.str = ...,
         rating: Global___Rating.ValueType = ...,
-        without_earlier: _builtins.bool = ...,
+        with_earlier: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["query_id", b"query_id", "rating", b"rating", "without_earlier", b"without_earlier"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["query_id", b"query_id", "rating", b"rating", "with_earlier", b"with_earlier"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -47,7 +47,7 @@ def combine(answers: Sequence[tuple[str, Answer]]) -> Answer:
         return surest
     text, slots = "", list[Slot]()
     for part, (asked, each) in enumerate(answers):
-        text += "".join(f"{line}\n\n" for line in (asked, each.short_answer) if line)
+        text += f"{asked}\n\n"
         slots += [Slot(slot.basis, part, len(text)) for slot in each.slots]
         text += f"{each.text}\n\n"
     return replace(
@@ -57,9 +57,7 @@ def combine(answers: Sequence[tuple[str, Answer]]) -> Answer:
         short_answer="",
         study=None,
         wrong_language=False,
-        parts=tuple(
-            AnswerPart(asked, each.mode, each.short_answer, len(each.quotes)) for asked, each in answers
-        ),
+        parts=tuple(AnswerPart(asked, each.mode, "", len(each.quotes)) for asked, each in answers),
         slots=tuple(slots),
     )
 

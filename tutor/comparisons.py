@@ -43,8 +43,15 @@ class Comparison:
     def select(self, definitions: Sequence[Ranking], whole: Ranking) -> Selection | None:
         """`definitions`: a ranking for each name. Returns None without a contrast or both definitions."""
         defining = [each[0] for each in definitions if each and is_likely(each[0])]
-        is_defined = len(defining) == len(definitions)
         best = whole[0]
+        # In another material, a name such as "type" may mean something else.
+        home = self._passages[best.candidate.passage].material_id
+        defining = [
+            each
+            for each in defining
+            if each.is_sure or self._passages[each.candidate.passage].material_id == home
+        ]
+        is_defined = len(defining) == len(definitions)
         has_contrast = self._contrasts(best.candidate) and best.is_related
         if not (is_defined or (has_contrast and best.is_sure)):
             return None

@@ -18,6 +18,8 @@ from tutor.wording import Query
 WHOLE_WORDS_MAX = 100
 STEPS_WORDS_MAX = 200
 """Longer runs are cut after all."""
+GAP_WORDS_MAX = 45
+"""Less text between two quotes is quoted too."""
 PASSAGES_BESIDE = 2
 WORD_CHARS_MAX = 20
 """A text with longer words on average, such as encoded data, is measured by its characters."""
@@ -51,8 +53,16 @@ def completed(
             if len(run) > 1 and _touches(run, spans) and _words(run) <= WHOLE_WORDS_MAX:
                 has_title = _TITLE.fullmatch(run[0].unit.text) and ends_sentence(run[1].unit.text)
                 spans += [each.span for each in (run[1:] if has_title else run)]
+        if selection.reads_on:
+            spans += _short_gaps(pieces, spans)
         spans = _without_loose_ends(pieces, joined(passages, spans), selection.spans)
     return _in_order(passages, spans)
+
+
+def _short_gaps(pieces: Sequence[_Piece], spans: Sequence[Span]) -> list[Span]:
+    quoted = [at for at, each in enumerate(pieces) if _touches([each], spans)]
+    gaps = (pieces[before + 1 : after] for before, after in pairwise(quoted))
+    return [each.span for gap in gaps if _words(gap) <= GAP_WORDS_MAX for each in gap]
 
 
 def _in_order(passages: Sequence[Passage], spans: Sequence[Span]) -> tuple[Span, ...]:

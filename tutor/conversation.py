@@ -126,6 +126,12 @@ class Conversation:
         named = [
             at for at, word in enumerate(words) if own_terms(word) or any(_names([word], q) for q in quoted)
         ]
+        # Words that the answer's passage lacks are the student's way to ask, and would mislead the models.
+        answering = (self.passages[each.passage] for each in self.replies[0][:1])
+        known = {term for each in answering for term in terms(f"{each.heading} {each.text}")}
+        named = [
+            at for at in named if any(stands_for(each, to) for each in terms(words[at]) for to in known)
+        ] or named
         subject = words[named[0] : named[-1] + 1] if named else []
         if len(subject) > SUBJECT_WORDS_MAX:
             subject = [words[at] for at in named]

@@ -35,6 +35,8 @@ EXAMPLE_HEADING = re.compile(r"\bexamples?\b|\bcase study\b|beispiel", re.IGNORE
 _ERROR_MESSAGE = re.compile(r"^\w+Error: \w", re.MULTILINE)
 """Code that ends in one is wrong on purpose, so other code is preferred."""
 _PARTICULAR = re.compile(r"\b(?!(?:1[5-9]|20)\d\d)\d|\b[A-HJ-Z]\d? .*\s[B-HJ-Z]\d?\b|\bsuch as\b|\betwa\b")
+_FORMULA = re.compile(r"[α-ωΔ∑∫·]|\\[a-z]{3}|\b\w_(?:\w\b|\()")
+"""A formula states a rule, and is no example of it."""
 _NOTHING = Selection((), 0.0, is_sure=False)
 
 _Placed = tuple[int, Unit]
@@ -152,7 +154,8 @@ def _examples(conversation: Conversation, section: Sequence[_Placed], move: Move
             while not _has_code(parts[-1][1]) and parts[-1][1].text.endswith(":"):
                 parts.pop()
             is_faulty = any(_ERROR_MESSAGE.search(unit.text) for _, unit in parts)
-            yield _Example(parts, SENTENCE if is_faulty else LISTING)
+            is_rule = move.name == EXAMPLE and all(_FORMULA.search(unit.text) for _, unit in parts[:1])
+            yield _Example(parts, GUESS if is_rule else SENTENCE if is_faulty else LISTING)
         else:
             for paragraph in run:
                 yield from _in_prose(paragraph, section, move)

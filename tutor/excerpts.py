@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from functools import cache, cached_property
-from itertools import islice
+from itertools import groupby, islice
 
 from tutor.completion import completed, length
 from tutor.conversation import Conversation
@@ -15,6 +15,7 @@ from tutor.examples import EXAMPLE_HEADING
 from tutor.exercises import exercise_starts
 from tutor.question_type import asks_how_or_why
 from tutor.selection import REPLY_WORDS, Selection, Span, is_entry, joined, section_passages
+from tutor.text import prose_share
 from tutor.types import Passage
 from tutor.units import Kind, Unit, next_passage, only_announces, units
 from tutor.wording import Query
@@ -29,6 +30,8 @@ SHORT_WORDS = 80
 """A longer section is not quoted as a whole. A longer paragraph is only if the other quotes leave room."""
 LINE_WORDS = 20
 """A paragraph of at most so many words is quoted with those beside it."""
+PROSE_MIN = 0.7
+"""An unsure reply does not read on into a paragraph with a smaller share of words."""
 REACH = 3
 """Of a paragraph that is too long, at most so many units are quoted on each side of the mark."""
 
@@ -67,10 +70,15 @@ def widened(
     for extents in zip(*(chain[-1].extents() for chain in chains), strict=True):
         for spans in filter(None, extents):
             add(spans, ANSWER_WORDS if selection.is_sure else selection.share * REPLY_WORDS)
-    if selection.is_sure and asks_how_or_why(query.core):
+    is_one_place = selection.reads_on and all(each.passage in section for each in selection.spans)
+    if is_one_place or (selection.is_sure and asks_how_or_why(query.core)):
         for spans in _paragraphs_after(chains[0][-1], page, section):
-            if not add(spans, ARGUMENT_WORDS):
+            text = " ".join(passages[each.passage].text[each.start : each.end] for each in spans)
+            is_listing = selection.reads_on and length(text) > LINE_WORDS and prose_share(text) < PROSE_MIN
+            if is_listing or not add(spans, selection.share * ARGUMENT_WORDS):
                 break
+    if is_one_place:
+        add(marks[0].paragraph_before(), selection.share * ANSWER_WORDS)
     return completed(query, passages, selection, quoted)
 
 
@@ -128,8 +136,16 @@ class _Page:
         later = (at for at in range(1, len(self.units)) if self._is_new(self.units[at - 1], self.units[at]))
         return [0, *later, len(self.units)]
 
+    @cached_property
+    def _block_words(self) -> dict[int, int]:
+        blocks = groupby(self.units, lambda each: each.block)
+        return {block: sum(each.words for each in run) for block, run in blocks}
+
     def _is_new(self, before: Unit, unit: Unit) -> bool:
-        is_listed = unit.kind in (Kind.ITEM, Kind.CODE) or only_announces(before, self.passage.heading)
+        is_item = unit.kind is Kind.ITEM and (
+            self._block_words[unit.block] <= LINE_WORDS or unit.lead is not None
+        )
+        is_listed = is_item or unit.kind is Kind.CODE or only_announces(before, self.passage.heading)
         return not is_listed and self.passage.text.count("\n", before.end, unit.start) > 1
 
 
@@ -176,6 +192,11 @@ class _Mark:
         for reach in range(2, REACH + 1):
             yield self._spans(first, min(high, stop + reach))
             yield self._spans(max(low, first - reach), stop)
+
+    def paragraph_before(self) -> list[Span]:
+        before = self.page.paragraph(self.page.paragraph(self.first).start - 1)
+        is_prose = prose_share(" ".join(self.page.units[at].text for at in before)) >= PROSE_MIN
+        return self._spans(before.start, self.last + 1) if is_prose else []
 
     def _words(self, low: int, high: int) -> int:
         return sum(each.words for each in self.page.units[low:high])

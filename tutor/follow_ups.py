@@ -30,6 +30,7 @@ from tutor.moves import (
 from tutor.question_type import asks_meaning
 from tutor.ranking import Ranking
 from tutor.selection import Selection, section_of
+from tutor.text import is_anaphoric
 from tutor.units import under_heading, windows
 from tutor.wording import (
     WORDS_MIN,
@@ -156,7 +157,9 @@ class FollowUp:
     @property
     def alone(self) -> str:
         """The message as a question without the earlier turns. A mere name asks what that is."""
-        return f"What is {self._name}?" if self._name else self.typed
+        if self._name:
+            return f"What is {self._name}?"
+        return self.text if self.changes_subject and not self.is_linked else self.typed
 
     def odds(self, alone: Selection, ranking: Ranking) -> float:
         """The log odds that the message continues the conversation. `alone` and `ranking` are the result for
@@ -179,7 +182,8 @@ class FollowUp:
         )
         # An answer that was found without knowing what "it" is proves nothing. In a rule, "it" is the course.
         is_short = len(own_terms(self.text)) <= PREDICATE_TERMS_MAX
-        lacks_subject = self._repeated or (is_short and refers_back(self.text) and not is_about_rules)
+        refers = refers_back(self.text) or any(map(is_anaphoric, terms(self.text)))  # "what instead?"
+        lacks_subject = self._repeated or (is_short and refers and not is_about_rules)
         if alone.is_sure and not (lacks_subject or conversation.repeats(alone.spans)):
             odds += (
                 ANSWER_ALONE * alone.confidence + DEFINITION_ALONE * ranking[0].candidate.features["defines"]

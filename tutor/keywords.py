@@ -34,6 +34,14 @@ _STOP_WORDS = frozenset(
 )
 _SMALL_NUMBERS = ("two", "three", "four", "five", "six", "seven", "eight", "nine", "ten", "eleven", "twelve")
 _DIGITS = {word: str(number) for number, word in enumerate(_SMALL_NUMBERS, start=2)}
+_GREEK = dict(
+    zip(
+        "αβγδϵεθλμπρστω",
+        _WORD.findall("alpha beta gamma delta epsilon epsilon theta lambda mu pi rho sigma tau omega"),
+        strict=True,
+    )
+)
+"""Students type the names of the letters in formulas."""
 
 
 def terms(text: str) -> list[str]:
@@ -55,7 +63,7 @@ _cached_terms = text_cache(TEXTS_CACHED)(_terms)
 def _term(word: str) -> str:
     """Without "'s", and with small numbers in digits. Empty for a stop word."""
     word = word.removesuffix("'s").removesuffix("’s")
-    word = _DIGITS.get(word, word)
+    word = _DIGITS.get(word) or _GREEK.get(word, word)
     return "" if word in _STOP_WORDS else stem(word)
 
 

@@ -8,9 +8,10 @@ from dataclasses import replace
 from tutor.conversation import SAME_MATERIAL, Conversation
 from tutor.examples import EXAMPLE_HEADING
 from tutor.features import Candidate
-from tutor.follow_ups import FollowUp
+from tutor.follow_ups import PREDICATE_TERMS_MAX, FollowUp
 from tutor.keywords import terms
 from tutor.moves import own_terms
+from tutor.places import reads_as_text
 from tutor.ranking import Ranked, Ranking
 from tutor.selection import (
     SUGGESTION_WORDS,
@@ -20,6 +21,7 @@ from tutor.selection import (
     joined,
     section_passages,
     select_answer,
+    select_places,
     spans_of,
 )
 from tutor.units import Kind, Unit, units
@@ -76,7 +78,10 @@ def select_later_answer(message: FollowUp, ranking: Ranking) -> Selection:
             if unit.start >= best.unit.end and unit.block == best.unit.block and unit.kind is not Kind.ROW
         ]
         return Selection(_filled(conversation, answer, rest, ANSWER_WORDS), probability)
-    likely = [(each.candidate.passage, each.candidate.unit) for each in ranking if _may_help(message, each)]
+    helpful = [each for each in ranking if _may_help(message, each)]
+    if helpful and not message.is_open and reads_as_text(passages, ranking):
+        return select_places(passages, helpful)
+    likely = [(each.candidate.passage, each.candidate.unit) for each in helpful]
     spans = _filled(conversation, [], likely[:SUGGESTIONS_MAX], SUGGESTION_WORDS)
     return Selection(spans, probability, is_sure=False)
 
@@ -89,8 +94,14 @@ def with_other_reading(message: FollowUp, as_turn: Selection, alone: Selection, 
         return as_turn
     if as_turn.is_sure and (is_clear or as_turn.spans[0].passage in {each.passage for each in alone.spans}):
         return as_turn
+    if is_clear and as_turn.reads_on and not alone.is_sure and _says_little(message):
+        return as_turn
     spans = [*as_turn.spans, *_first(alone)] if is_clear else [*_first(as_turn), *alone.spans]
     return Selection(joined(message.conversation.passages, spans), as_turn.confidence, is_sure=False)
+
+
+def _says_little(message: FollowUp) -> bool:
+    return len(own_terms(message.text)) <= PREDICATE_TERMS_MAX
 
 
 def _first(selection: Selection) -> list[Span]:

@@ -1,7 +1,7 @@
 """Recognises what a message asks for without naming a subject: more, an example, a reason, and so on.
 
 The message is compared with the examples in moves.toml: by meaning, and by words until the embedding model is
-loaded. A request that names an example, code or a formula is recognised by its words alone.
+loaded. A request that names an example, code or a formula is recognised by `requests`.
 """
 
 from __future__ import annotations
@@ -10,12 +10,14 @@ import re
 import tomllib
 from dataclasses import dataclass
 from functools import cache
+from itertools import groupby
 from pathlib import Path
 
 from protos.shared.languages import is_english
 from protos.shared.scripts import word_count
 from tutor.index import Index
 from tutor.keywords import terms
+from tutor.requests import WANTED, is_request
 from tutor.wording import refers_back
 
 SIMILARITY_MIN = 0.6
@@ -49,33 +51,6 @@ _FILLERS = frozenset(
         "something yeah yes"
     )
 )
-_REQUEST_WORDS = frozenset(
-    _WORD.findall(
-        """
-        a about actual again also an and another any anything appreciate are as at available basic be better
-        by can clearer complete concrete could d did different do does done easier easy everyday exact few
-        for from full further get gimme give go good got great have help helpful helps here how i id if in
-        is it its just lecture let lets life like little ll look looks love make materials may me might mind
-        minimal more need nice notes now of on one or other perhaps please plz possible post practical
-        provide quick real s second see send share short show showing simple simpler slides small so some
-        specific text that the them then there these this those through to too try typical u us use used
-        useful using walk want we what whats where with worked working world would write written you
-        als an anderes auch aus aussehen bekommen brauche da dafür das davon dazu dem den denn der die doch
-        du ein eine einem einen einfaches es etwas für geben geht gern gerne gib gibt gibts haben hast
-        hierfür hierzu hätte hättest ich im ist kann kannst kleines konkretes kurzes können könnte könntest
-        lautet mach machen mal man mehr mir mit möchte nenn nenne nennen noch paar schreib sehen sie sieht
-        und vielleicht von was weitere weiteres wie wäre würde zeig zeige zeigen zu zum
-        """
-    )
-)
-"""A request for an example can have these without naming a subject."""
-_NO_REQUEST = re.compile(
-    r"^what(?:s| is| are) (?:an? )?(?!example)\w+$|^what does (?!.*\blook)|^(?:good|great|nice) \w+$"
-    r"|\bth(?:is|at) (?:example|code|formula|equation)|\b(?:i|we) (?:use|share|send|post) (?!it|th[ai])"
-    r"|^(?:do|can|may) (?:i|we) (?:need|have to|write|do)\b"
-)
-"""These ask what a word means, what is allowed, or about the example that was shown."""
-_WITH_EXAMPLE = re.compile(r"\b(?:explain|erklär\w*)\b(?=.* (?:with|using|by|mit|an) )|^thanks (?!for)")
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,16 +74,16 @@ def move_called(name: str) -> Move:
 
 def named_move(message: str, subject: str = "") -> Move | None:
     """Returns the move that the message names, if its other words are those of a request or the subject."""
-    text = _WITH_EXAMPLE.sub("", " ".join(_WORD.findall(re.sub("['’]", "", message.lower()))))
+    text = " ".join(_WORD.findall(re.sub("['’]", "", message.lower())))
     found = [(move, name[0]) for move in _moves() if move.names for name in move.names.finditer(text)]
-    if not found or _NO_REQUEST.search(text):
+    if not found:
         return None
     named = found[-1][0]  # "example code" is code
     known = _FILLERS.union(terms(subject))
-    others = set(text.split()).difference(
-        _REQUEST_WORDS, subject.lower().split(), *(name.split() for _, name in found)
-    )
-    return named if all(known.intersection(terms(word)) for word in others) else None
+    for _, name in found:
+        text = re.sub(rf"\b{name.strip()}\b", WANTED, text)
+    words = [each for each in text.split() if each == WANTED or known.isdisjoint(terms(each))]
+    return named if is_request([word for word, _ in groupby(words)]) else None
 
 
 def move_of(message: str, index: Index | None) -> Move | None:

@@ -15,6 +15,7 @@ from tutor.drafting import Evidence
 from tutor.examples import select_example
 from tutor.features import Candidate, find_candidates
 from tutor.follow_ups import ANSWER_AS_TURN, FollowUp
+from tutor.forms import Forms
 from tutor.index import Index, Similarities
 from tutor.inline_code import ranking_for_code
 from tutor.keywords import terms
@@ -28,11 +29,11 @@ from tutor.ranking import FOCUSED, GLANCE, QUICK, THOROUGH, Calibration, Ranked,
 from tutor.sections import section_preferences
 from tutor.selection import SUGGESTIONS_MAX, Selection, select_answer, select_correction, select_suggestions
 from tutor.short_answer import ShortAnswers
-from tutor.study.handing_in import handing_in_reply
+from tutor.study.handing_in import without_notes
 from tutor.study.replies import only_quotes, step_meant, study_reply, with_next_steps, within_limits
 from tutor.types import Answer, Basis, Mode, Passage, Question, QuestionType, Quote, Slot
 from tutor.units import Kind
-from tutor.wording import Query, as_one_query, brings_own_problem, queries_in, refers_back
+from tutor.wording import Query, as_one_query, brings_own_problem, queries_in, refers_back, with_hyphens
 
 CONCURRENCY_MIN = 2
 """The least number of questions in progress, so that a slow question does not hold up all others."""
@@ -106,6 +107,9 @@ class Pipeline:
     def stream(self, question: Question, stop: Stop) -> Iterator[Part]:
         """The answer has slots instead of short answers. Raises Stopped."""
         step, answer = question.step, None
+        question = replace(
+            question, query=with_hyphens(question.query, (each.text for each in question.passages))
+        )
         if question.opened and not only_quotes(step):
             answer = self._from_opened(question, stop)
         if step and answer:
@@ -166,7 +170,7 @@ class Pipeline:
     def _from_course(self, question: Question, stop: Stop) -> Iterator[Part]:
         first, *_ = results = self.results(question, stop)
         found = [each.selection for each in results]
-        trouble = handing_in_reply(self.index, question, found, continues=first.turn is not None)
+        trouble = without_notes(self.index, question, found, continues=first.turn is not None)
         answer = trouble or step_meant(self, question, first) or self.reply(question, results)
         if not (trouble or _is_about_rules(first)):
             answer = with_next_steps(self, question, answer)
@@ -355,9 +359,12 @@ class Pipeline:
         wants_rule = not query.is_about_task and (asks_how_or_why(query.core) or asks_meaning(query.core))
         by_section = section_preferences(query.text, passages, similar.windows, wants_rule=wants_rule)
 
+        forms = Forms(query, passages)
+
         def preference(candidate: Candidate) -> float:
             """The sections of a syllabus are often pages, with many subjects each."""
             own = 0.0 if is_about_rules else by_section[candidate.passage]
+            own += 0.0 if is_about_rules or similar.is_multilingual else forms.preference(candidate)
             return own + sum(each.preference(candidate) for each in (turn, comparison) if each)
 
         is_about_rules = 2 * sum(each.is_about_rules for each in candidates) > len(candidates)

@@ -25,7 +25,9 @@ _ALTERNATIVE_TERMS = 3
 _QUESTION_WORD = r"(?:when|where|who|why|how|what|which)\b"
 _SECOND_QUESTION = re.compile(rf"\b{_QUESTION_WORD}[^.?!]{{0,200}} and {_QUESTION_WORD}", re.IGNORECASE)
 _WHAT_IS_TERM = re.compile(
-    r"\W*(?:what(?:['’]?s| (?:exactly )?(?:is|are))|define) (?:[\w'’-]+ ){0,4}[\w'’-]++\W*", re.IGNORECASE
+    r"\W*(?:what(?:['’]?s| (?:exactly )?(?:is|are)| counts as| makes something| does(?=.* mean\W*$))|define) "
+    r"(?P<term>(?:[\w'’-]+ ){0,4}[\w'’-]++)\W*",
+    re.IGNORECASE,
 )
 _WHY = re.compile(r"\bwhy\b|\bhow come\b|\breasons?\b|\bpoint of\b|\bwhat for\b", re.IGNORECASE)
 _HOW = re.compile(rf"\bhow (?:to\b|{_AUXILIARY})", re.IGNORECASE)
@@ -189,6 +191,12 @@ def alternatives(question: str) -> frozenset[str]:
 def asks_meaning(question: str) -> bool:
     """Whether the question asks only for a definition, as in "What is a torn write?"."""
     return _WHAT_IS_TERM.fullmatch(question) is not None
+
+
+def term_asked(question: str) -> frozenset[str]:
+    """Returns the terms whose definition the question asks for, if any."""
+    found = _WHAT_IS_TERM.fullmatch(question)
+    return frozenset(terms(found["term"]) if found else ())
 
 
 def asks_reason(question: str) -> bool:

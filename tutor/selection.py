@@ -9,8 +9,10 @@ from itertools import islice
 
 from protos.shared.languages import is_english
 from protos.shared.scripts import word_count
-from tutor.features import Candidate
+from tutor.features import Candidate, is_abbreviation
 from tutor.keywords import terms
+from tutor.places import in_best_places, reads_as_text
+from tutor.question_type import term_asked
 from tutor.ranking import Ranked, Ranking
 from tutor.text import visible
 from tutor.types import Passage
@@ -37,6 +39,7 @@ REJECTED_ODDS, REJECTED_SUPPORT_MIN = -3.0, 0.75
 """If the reranker gives every window lower log odds, a unit needs this much support."""
 JUDGED_TERMS = range(3, 9)
 """The reranker's no counts for a question with so many terms. It also rejects the answer to a bare name."""
+PREFIX_LETTERS = 5
 ERROR_EXAMPLE_WORDS_MAX = 60
 """An error message is quoted with the example that causes it, if that is no longer."""
 
@@ -66,6 +69,8 @@ class Selection:
     """The spans contradict a presupposition of the question instead of answering it."""
     share: float = 1.0
     """The share of REPLY_WORDS that passages which may help can take. Several questions divide them."""
+    reads_on: bool = False
+    """The words that are left go to the paragraphs around the first mark."""
 
 
 def select_answer(passages: Sequence[Passage], ranking: Ranking) -> Selection:
@@ -100,7 +105,12 @@ def select_suggestions(
 ) -> Selection:
     """The best unit of each of up to `count` windows that may answer. An FAQ entry counts as one window."""
     best: dict[object, Candidate] = {}
-    for candidate in _worth_showing(query, ranking):
+    worth = _worth_showing(query, ranking)
+    if worth and is_english(query) and reads_as_text(passages, ranking):
+        if _is_unknown_term(query, passages):
+            return Selection((), ranking[0].probability, is_sure=False)
+        return replace(select_places(passages, worth, count), confidence=ranking[0].probability)
+    for candidate in (each.candidate for each in worth):
         passage = passages[candidate.passage]
         window = candidate.passage, candidate.window.units[0].start
         best.setdefault(section_of(passage) if is_entry(query, passage) else window, candidate)
@@ -113,13 +123,26 @@ def select_suggestions(
     return Selection(joined(passages, spans), confidence, is_sure=False, share=count / SUGGESTIONS_MAX)
 
 
-def _worth_showing(query: str, ranking: Ranking) -> list[Candidate]:
+def select_places(passages: Sequence[Passage], ranking: Ranking, count: int = SUGGESTIONS_MAX) -> Selection:
+    """Up to `count` units of the best places, which may help."""
+    spans = [
+        span
+        for each in in_best_places(passages, ranking)[:count]
+        for span in spans_of(each.passage, _error_example(passages[each.passage], each) or [_cut(each.unit)])
+    ]
+    share = count / SUGGESTIONS_MAX
+    return Selection(
+        joined(passages, spans), ranking[0].probability, is_sure=False, share=share, reads_on=True
+    )
+
+
+def _worth_showing(query: str, ranking: Ranking) -> Ranking:
     read = [each for each in ranking if "window" in each.candidate.features]
     if not read:
-        return [each.candidate for each in ranking if each.is_related]
+        return [each for each in ranking if each.is_related]
     if not any(each.is_related for each in read) or _is_uncovered(query, read):
         return []
-    return [each.candidate for each in read if each.support >= FURTHER_SUPPORT_MIN]
+    return [each for each in read if each.support >= FURTHER_SUPPORT_MIN]
 
 
 def _is_uncovered(query: str, read: Ranking) -> bool:
@@ -132,6 +155,17 @@ def _is_uncovered(query: str, read: Ranking) -> bool:
         and max(each.candidate.features["window"] for each in read) < REJECTED_ODDS
         and max(each.support for each in read) < REJECTED_SUPPORT_MIN
         and all(map(is_english, (query, best.window_text)))
+    )
+
+
+def _is_unknown_term(query: str, passages: Sequence[Passage]) -> bool:
+    """Whether the question asks for a term of which no passage has a word, nor its beginning."""
+    asked = term_asked(query)
+    texts = [f"{each.material_title} {each.heading} {each.text}".lower() for each in passages]
+    return bool(asked) and not any(
+        any(term[:PREFIX_LETTERS] in each or term in terms(each) for each in texts)
+        or is_abbreviation(term, texts)
+        for term in asked
     )
 
 

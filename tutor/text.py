@@ -52,6 +52,7 @@ _CODE_LINE = re.compile(
     r"|^\s*(?:\$ |>>> |//|return\b|end\b|else\b)"
 )
 _LIST_OR_TABLE = re.compile(r"^\s*(?:[-*+•]|\d{1,3}[.)])\s|^\s*\|| \| ")
+_WORD = re.compile(r"[(\"“„]?(?:[^\W\d_][^\s\d_\\=(){}|]+|[aAI])\W{0,3}")
 _ANAPHORA = re.compile(
     r"(?:it|its|this|these|that|those|they|their|them|he|she|his|her|such|here|so|thus|hence|then|"
     r"therefore|however|but|and|or|also|instead|otherwise|moreover|furthermore|consequently|similarly|"
@@ -94,6 +95,12 @@ def is_code(paragraph: str) -> bool:
         for line in lines
     )
     return 2 * sum(map(bool, is_code_line)) >= len(lines)
+
+
+def prose_share(text: str) -> float:
+    """Returns the share of words, as opposed to numbers, symbols and code."""
+    pieces = text.split()
+    return sum(_WORD.fullmatch(each) is not None for each in pieces) / max(1, len(pieces))
 
 
 def _blocks(text: str) -> Iterator[tuple[int, int]]:

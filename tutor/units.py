@@ -163,13 +163,17 @@ def next_passage(passages: Sequence[Passage], number: int) -> int | None:
 
 
 def _windows(text: str) -> tuple[Window, ...]:
-    quotable = (unit for unit in _units(text) if unit.text.lstrip("#/% ") not in {ANSWER_STUB, CODE_STUB})
+    quotable = (unit for unit in _units(text) if not _is_boilerplate(unit.text))
     found = _with_leads([unit for unit in quotable if visible(unit.text) == unit.text])
     wholes = {whole.block: whole for whole in _wholes(text, found)}
     return tuple(
         Window(tuple(run), tuple(wholes[block] for block in sorted({u.block for u in run} & wholes.keys())))
         for run in _runs(found)
     )
+
+
+def _is_boilerplate(text: str) -> bool:
+    return text.lstrip("#/% ") in {ANSWER_STUB, CODE_STUB} or text.startswith("knitr::opts_")
 
 
 _cached_windows = text_cache(256)(_windows)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from dataclasses import dataclass
 
 from protos.shared.code_in_prose import constructs, read_code_in_prose
@@ -16,6 +17,7 @@ from tutor.units import QUESTION_MARKS
 
 WORDS_MIN = 3
 """A question has at least so many words, or it is not cut out of its message."""
+HYPHENATED_MAX = 6
 QUERIES_MAX = 3
 """The most questions that a message is divided into. The last one takes the rest."""
 SUBJECT_WORDS_MAX = 4
@@ -81,6 +83,13 @@ _COURTESY = re.compile(
     re.IGNORECASE,
 )
 """Greetings, mentions at either end, names of emoji, and thanks."""
+_EMPHASIS = re.compile(
+    r"^(?:(?:ok(?:ay)?|wait|hm+|um+|oh|ah|sorry|btw|also|anyway|so|but|and)[,.]? )+(?=wh|how)"
+    r"| (?:actually|basically|honestly)\b| (?:even|exactly|really)(?= (?:is|are|do|does|mean)\b)"
+    r"|,? (?:exactly|really|tho|though|anyway|lol|tbh)(?=[?.! ]*$)",
+    re.IGNORECASE,
+)
+"""The reranker looks for every word of a question, also for these."""
 _STATEMENT_END = re.compile(
     r"(?<=[.!?؟])\s+|(?<=？)\s*|\n+"
     rf"|,? (?:and|also|plus),? (?=(?:what|why|how|when|where|which|who)\b|{_VERB} "
@@ -115,7 +124,7 @@ _ASKS_FOR_HELP = frozenset(
     terms(
         "advice anybody anyone correct else experience experienced facing fine fix help hints ideas issue "
         "know missing ok okay possible problem right similar solution solve somebody someone suggestions "
-        "thoughts tips wrong ask question quick error"
+        "thoughts tips wrong ask question quick error care"
     )
 )
 """A question of only these words, such as "Any ideas?", has no subject of its own."""
@@ -139,6 +148,7 @@ class Query:
 def queries_in(message: str) -> list[Query]:
     """The questions of a message in order, at least one."""
     text = _COURTESY.sub("", message).strip() or message
+    text = _EMPHASIS.sub("", text) or text
     is_one_request = parse_question(text).type is not QuestionType.SENTENCE and len(sentences(text)) == 1
     parts = [] if is_one_request else _parts(text)
     if len(parts) < 2:
@@ -219,6 +229,18 @@ def _parts(text: str) -> list[str]:
             continue
         pending = ""
     return [*parts[:-1], f"{parts[-1]} {pending}".rstrip()] if parts else []
+
+
+def with_hyphens(message: str, texts: Iterable[str]) -> str:
+    """Spells "autocovariance" as "auto-covariance", if the texts have only that."""
+    whole = " ".join(texts).lower()
+
+    def spelled(found: re.Match[str]) -> str:
+        word = found[0]
+        forms = () if word in whole else (f"{word[:at]}-{word[at:]}" for at in range(2, len(word) - 2))
+        return next((each for each in forms if each in whole), word)
+
+    return re.sub(r"\b[a-z]{7,24}\b", spelled, message, count=HYPHENATED_MAX)
 
 
 def expand_shorthand(text: str) -> str:

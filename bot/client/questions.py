@@ -134,11 +134,11 @@ class QuestionCalls(Calls):
         text: str,
         files: Sequence[File] = (),
         *,
-        without_earlier: bool = False,
+        with_earlier: bool = False,
     ) -> Receipt[Query]:
         """An empty `text` forwards a question from the tutor to the instructors."""
         new = lms_pb2.NewFollowUp(
-            query_id=query_id, text=text, files=map(to_file, files), without_earlier=without_earlier
+            query_id=query_id, text=text, files=map(to_file, files), with_earlier=with_earlier
         )
         return await self._write(Query, request_id, new)
 
@@ -146,12 +146,12 @@ class QuestionCalls(Calls):
         return await self._write(Query, request_id, lms_pb2.NewResolution(query_id=query_id))
 
     async def rate(
-        self, request_id: str, query_id: str, rating: Rating, *, without_earlier: bool = False
+        self, request_id: str, query_id: str, rating: Rating, *, with_earlier: bool = False
     ) -> Receipt[Query]:
         new = lms_pb2.NewRating(
             query_id=query_id,
             rating=lms_pb2.Rating.Value(f"RATING_{rating.name}"),
-            without_earlier=without_earlier,
+            with_earlier=with_earlier,
         )
         return await self._write(Query, request_id, new)
 

@@ -77,6 +77,36 @@ class Signs:
     """The message is then handled as usual."""
 
 
+class StudyKind(Enum):
+    """What a student's message wants from the tutor. The order is that of the model's outputs."""
+
+    QUESTION = "question"
+    """A plain question on the subject."""
+    OTHER = "other"
+    """A command, a personal matter, or a question on how the course is run."""
+    BELIEF = "belief"
+    OWN_RESULT = "own_result"
+    TASK = "task"
+    OUTLINE = "outline"
+    PRACTICE = "practice"
+    EXAM = "exam"
+    UNCLEAR = "unclear"
+    OTHER_WORDS = "other_words"
+    EXAMPLE = "example"
+    TROUBLE = "trouble"
+    """Handing in has failed."""
+    HANDING_IN = "handing_in"
+    """A question on its rules."""
+
+
+@dataclass(frozen=True, slots=True)
+class StudyReading:
+    kind: StudyKind
+    probability: float
+    subject: str
+    """The words of the message that say what it is about; may be empty."""
+
+
 class Understanding(Protocol):
     async def read(
         self, conversation: Conversation[Any], line: str, dialog: Dialog | None = None
@@ -90,6 +120,10 @@ class Understanding(Protocol):
 
     def wanted_arg(self, intent: str) -> str:
         """The first argument that an intent which saves takes from its message; empty if there is none."""
+        ...
+
+    async def study_in(self, text: str) -> StudyReading:
+        """Needs neither the classroom nor the tutor."""
         ...
 
     async def distress_in(self, text: str, *, after_distress: bool) -> Signs | None:

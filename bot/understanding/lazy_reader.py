@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from bot.chat import Chat
 from bot.core.chat_state import Dialog
 from bot.core.messages import Reply
-from bot.core.understanding import Reading, Signs
+from bot.core.understanding import Reading, Signs, StudyReading
 from bot.understanding.intents import intents, value_names
 
 if TYPE_CHECKING:
@@ -20,7 +20,7 @@ class LazyReader:
     def __init__(self) -> None:
         self._reader: Reader | None = None
         self._loading = asyncio.Lock()
-        self._reading_distress = asyncio.Lock()
+        self._encoding = asyncio.Lock()
 
     async def read(self, conversation: Chat, line: str, dialog: Dialog | None = None) -> Reading | None:
         return await (await self._loaded()).read(conversation, line, dialog)
@@ -33,9 +33,13 @@ class LazyReader:
         words = known.templates[0].words if known and known.saves else {}
         return next((arg for arg, word in words.items() if value_names(word)), "")
 
+    async def study_in(self, text: str) -> StudyReading:
+        async with self._encoding:
+            return await asyncio.to_thread(_study_in, text)
+
     async def distress_in(self, text: str, *, after_distress: bool) -> Signs | None:
         """Reads one text at a time, so that the model is loaded once and uses one core."""
-        async with self._reading_distress:
+        async with self._encoding:
             return await asyncio.to_thread(_signs_in, text, after_distress)
 
     async def _loaded(self) -> Reader:
@@ -51,6 +55,12 @@ def _load() -> Reader:
     from bot.understanding.reader import Reader  # noqa: PLC0415
 
     return Reader()
+
+
+def _study_in(text: str) -> StudyReading:
+    from bot.understanding.study_kinds.model import load_kind_model  # noqa: PLC0415
+
+    return load_kind_model().read(text)
 
 
 def _signs_in(text: str, after_distress: bool) -> Signs | None:

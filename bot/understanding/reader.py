@@ -14,7 +14,7 @@ from bot.core.command import STUDENTS
 from bot.core.i18n import _
 from bot.core.messages import Reply, Role
 from bot.core.stated_passwords import states_password
-from bot.core.understanding import Reading, Sense
+from bot.core.understanding import Reading, Sense, StudyKind
 from bot.understanding.address import end_of_address, has_no_comment
 from bot.understanding.cards import plain_card
 from bot.understanding.course import Course, read_course
@@ -33,7 +33,7 @@ from bot.understanding.passwords import (
 )
 from bot.understanding.quotations import about_comments, with_quotations
 from bot.understanding.sentence import read_sentence
-from bot.understanding.study import PRACTICE, is_for_tutor, practice_topic
+from bot.understanding.study import PRACTICE, SURE_MIN, is_studying
 from bot.understanding.unused import with_unused
 from bot.understanding.values import find_values
 from bot.understanding.values.source import Source
@@ -144,15 +144,22 @@ class _Message:
     async def _studying(self, whole: Guess) -> Reading | None:
         if self._chat.role is not Role.STUDENT or self._dialog is not None or _may_have_password(whole):
             return None
-        if (topic := practice_topic(self._chat, self._course, whole)) is not None and not self._parts(whole):
+        models = self._chat.registry.understanding
+        if models is None or end_of_address(whole.sentence) or _CLAIM.search(whole.sentence.text):
+            return None
+        study = await models.study_in(whole.sentence.text)
+        is_practice = study.kind is StudyKind.PRACTICE
+        if not (is_studying(study, whole) or (is_practice and whole.intent == PRACTICE)):
+            return None
+        if study.probability < SURE_MIN and self._parts(whole):
+            return None
+        if is_practice:
             reading = await self._reading(whole, PRACTICE, max(FLOOR, whole.probability))
-            words = {"assignment": PRACTICE} | ({"answer": topic} if topic else {})
+            words = {"assignment": PRACTICE} | ({"answer": study.subject} if study.subject else {})
             others = [question] if (question := await self._question(whole)) else []
             return reading and replace(reading, words=words, unused=(), others=others)
-        if not is_for_tutor(self._chat, self._course, whole):
-            return None
         question = await self._reading(whole, QUESTION, FLOOR)
-        return question and replace(question, others=await self._offers(whole) if whole.is_request else ())
+        return question and replace(question, others=await self._offers(whole))
 
     async def _about_comment(self, whole: Guess) -> Reading | None:
         """Reads a message of the staff again, with placeholders for the comments that it names."""

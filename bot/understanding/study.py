@@ -1,59 +1,38 @@
-"""Takes a request to study out of the model's hands: it reads "I got 8, right?" as a question on grades."""
+"""Decides between the two models where a message may ask to study: the one for commands reads "I got 8,
+right?" as a question on grades."""
 
 from __future__ import annotations
 
-import re
-
-from bot.chat import Chat
-from bot.client import Study
-from bot.content.study import kinds
-from bot.content.study.items import assignments_to_help_with, materials_named, materials_to_outline
-from bot.content.study.tasks import TASK_NUMBER
-from bot.understanding.course import Course
+from bot.core.understanding import StudyKind, StudyReading
 from bot.understanding.guess import FOR_INSTRUCTORS, Guess
 from bot.understanding.intents import family
 
 PRACTICE = "practice"
-PERSONAL_MIN = 0.5
-"""A message that is for the instructors with this probability is left to the model."""
+PERSONAL_MIN = 0.25
+SURE_MIN, LIKELY_MIN = 0.9, 0.7
+"""The probability that a kind needs against a command, and for a message that may be for the instructors."""
 
-_TOPIC = re.compile(
-    r"\b(?:on|about|like|with) (.+?)(?: (?:to|i can|so|before|please|pls)\b|[,.?!]|$)", re.IGNORECASE
-)
-_ABOUT_GRADES = re.compile(r"\b(?:points?|scored?|quiz|exam|out of)\b|\d/\d", re.IGNORECASE)
+_NOT_STORED = (StudyKind.PRACTICE, StudyKind.TROUBLE)
+_CONFUSED_WITH = {
+    StudyKind.OUTLINE: {"materials", "news"},
+    StudyKind.OWN_RESULT: {"grades", "progress"},
+    StudyKind.TASK: {"help", "assignments", "materials"},
+    StudyKind.TROUBLE: {"submissions", "submit", "status", "assignments"},
+    StudyKind.HANDING_IN: {"submissions", "assignments", FOR_INSTRUCTORS},
+    StudyKind.UNCLEAR: {"help"},
+    StudyKind.OTHER_WORDS: {"english"},
+    StudyKind.PRACTICE: {"quiz", "materials"},
+}
 
 
-def is_for_tutor(chat: Chat, course: Course, whole: Guess) -> bool:
-    """Whether /ask has a reply of its own for the message. A sure request for a command stands, unless the
-    model is known to confuse the two."""
-    text, meant = whole.sentence.text, family(whole.intent) if whole.is_request else ""
-    request = kinds.request_in(text)
-    if kinds.has_trouble_handing_in(text) or (request and request.subject == kinds.NOT_UNDERSTOOD):
-        return not meant
-    if not kinds.is_short_prose(text):
+def is_studying(study: StudyReading, whole: Guess) -> bool:
+    """A sure request for a command stands, unless its model is known to confuse the two."""
+    if study.kind in (StudyKind.QUESTION, StudyKind.OTHER):
         return False
-    if materials_to_outline(text, course.materials, chat.calendar.now(), chat.opened_id):
-        return meant in {"", "materials", "news"}
-    if whole.probability_of(FOR_INSTRUCTORS) >= PERSONAL_MIN:
-        return False
-    if request and request.study is Study.OWN_RESULT:
-        return meant in {"", "grades"} and not _ABOUT_GRADES.search(text)
-    asks_for_help = (
-        meant in {"", "help"} or (meant == "assignments" and TASK_NUMBER.search(text))
-    ) and kinds.HELP.search(text)
-    return bool(asks_for_help and assignments_to_help_with(text, course.assignments, chat.opened_id))
-
-
-def practice_topic(chat: Chat, course: Course, whole: Guess) -> str | None:
-    """Returns the topic of a request to practise. None if it is none, or the model's own topic is as good."""
-    text = whole.sentence.text
-    if not (
-        whole.intent == PRACTICE
-        if whole.is_request
-        else kinds.is_short_prose(text) and kinds.PRACTICE.search(text)
-    ):
-        return None
-    if materials_named(text, course.materials, chat.calendar.now()) is not None:
-        return text
-    found = _TOPIC.search(text)
-    return found[1] if found else None if whole.is_request else ""
+    if whole.is_request:
+        least = LIKELY_MIN if family(whole.intent) in ("submissions", FOR_INSTRUCTORS) else SURE_MIN
+        names_week = any(map(str.isdigit, study.subject))
+        is_sure = study.probability >= least or (study.kind is StudyKind.OUTLINE and names_week)
+        return is_sure and family(whole.intent) in _CONFUSED_WITH.get(study.kind, ())
+    for_staff = whole.probability_of(FOR_INSTRUCTORS) + whole.probability_of("regrade")
+    return for_staff < PERSONAL_MIN or study.probability >= LIKELY_MIN or study.kind in _NOT_STORED

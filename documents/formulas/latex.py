@@ -22,6 +22,8 @@ _FUNCTION = re.compile(
     r"(?:arc)?(?:sin|cos|tan|cot|sec|csc)h?|log|ln|lg|exp|det|dim|ker|deg|arg|gcd|hom|min|max|sup|inf"
     r"|lim(?:sup|inf)?|Pr"
 )
+_OWN_NAME = re.compile("[CENQRTZ]|Var|Cov|Corr?|Prob|var|cov|tr|rank|diag|sign")
+"""Authors often define these in another file."""
 _INVISIBLE = re.compile(
     r"left|right|middle|[bB]igg?[lrm]?|(?:no)?limits|nonumber|notag|allowbreak|(?:display|text)style|!"
     r"|(?:begin|end)\{(?:aligned|split|gathered|(?:align|equation|gather|eqnarray|multline)\*?)\}"
@@ -167,6 +169,8 @@ class _Formula:
         elif symbol.startswith("\\"):
             name = symbol[1:].strip() or " "
             sign = _SIGNS.get(name) or _library_signs().get(name)
+            if not sign and _OWN_NAME.fullmatch(name) and not self._follows(r"\{"):
+                sign = name
             text = sign + " " * symbol[-1].isspace() if sign else self._command(name)
         else:
             text = " " if symbol.isspace() or symbol in "&~" else symbol

@@ -147,4 +147,5 @@ CRITERION_NAMES_VERSION: Final = 13
 LARGE_FILES_VERSION: Final = 13
 """A file can have more than 20 MB, and an interrupted upload can continue."""
 STUDY_VERSION: Final = 13
-"""A message to the tutor and its reply can have a kind, and the reply next steps."""
+"""A message to the tutor and its reply can have a kind, and the reply next steps. Earlier messages reach
+the staff only on request. The text extraction has version 6."""

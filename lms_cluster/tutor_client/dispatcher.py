@@ -137,7 +137,7 @@ class TutorDispatcher:
         """Records a logistics answer, or leaves the question to the tutor."""
         answer = None
         try:
-            if query.study in (lms.STUDY_UNSPECIFIED, lms.STUDY_BELIEF):
+            if query.study in (lms.STUDY_UNSPECIFIED, lms.STUDY_BELIEF, lms.STUDY_HANDING_IN):
                 answer = await self.reader.read(partial(answer_logistics, query.text, self.reader.now_ms()))
         except Exception as error:  # the other questions must continue
             _log.error("looking up an answer failed", query_id=query.query_id, exc_info=error)

@@ -56,7 +56,7 @@ def test_a_conversation_that_is_passed_on_names_nobody_and_reaches_no_classmate(
     for askers in (("ann", "bob", "ann"), ("bob", "ann", "bob")):
         with opened(tmp_path, "-".join(askers)) as course:
             converse(course, askers)
-            course.accepted(askers[2], follow_up=lms.NewFollowUp(query_id="Q3"))
+            course.accepted(askers[2], follow_up=lms.NewFollowUp(query_id="Q3", with_earlier=True))
             passed = course.one("grace", lms.KIND_QUERY, "Q3").query
             assert [turn.text for turn in passed.earlier] == [OPENINGS[0]]
             assert passed.pseudonym != course.one("grace", lms.KIND_QUERY, "Q1").query.pseudonym

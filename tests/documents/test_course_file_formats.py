@@ -329,7 +329,7 @@ def test_latex_commands_of_the_author_lists_and_units_are_read_as_they_are_print
         \begin{enumerate} \item Vote. \begin{itemize} \item Once. \end{itemize} \item Lead. \end{enumerate}
         \end{document}"""
     assert text_of(Format.LATEX, source) == (
-        "Raft needs |x| ≥ (a, b) in 5 ms, see Figure … and\nthe page.\n1. Vote.\n- Once.\n2. Lead."
+        "Raft needs |x| ≥ (a, b) in 5 ms, see Figure … and the page.\n1. Vote.\n- Once.\n2. Lead."
     )
 
 

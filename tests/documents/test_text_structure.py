@@ -15,6 +15,7 @@ from reportlab.pdfgen.canvas import Canvas
 from documents.errors import ExtractionError
 from documents.extraction import extracted, format_named
 from documents.formats import Format
+from documents.formats.latex.reader import read_latex
 from documents.formats.pdf.layout import joined
 from documents.layout import unwrapped
 from documents.model import Section
@@ -167,3 +168,10 @@ def test_widely_spaced_lines_of_a_chinese_pdf_become_paragraphs() -> None:
     canvas.save()
     (section,) = extracted(format_named("notes.pdf"), file.getvalue()).sections
     assert section.text == f"{paragraph}\n\n{paragraph}"
+
+
+def test_long_items_of_latex_notes_are_paragraphs_with_readable_formulas() -> None:
+    line = "The mean of a long series of measurements tells us where its centre is"
+    item = "\\item " + f"{line}\n" * 3 + "$\\E(x) = \\mu$\n"
+    (section,) = read_latex(f"\\begin{{itemize}}\n{item * 2}\\end{{itemize}}".encode())
+    assert section.text.strip().split("\n\n") == [f"- {line} {line} {line} E(x) = μ"] * 2

@@ -186,7 +186,14 @@ def follow_up(story: Story) -> None:
     question = _recent(story)
     author = question.asker if story.chance(0.8) else story.author_for("follow_up")
     files = _files(story, question, author)
-    story.send("follow_up", author, query_id=question.id, text=_in_thread(story, question), files=files)
+    story.send(
+        "follow_up",
+        author,
+        query_id=question.id,
+        text=_in_thread(story, question),
+        files=files,
+        with_earlier=True,
+    )
     question.pass_on()
 
 
@@ -194,7 +201,13 @@ def follow_up(story: Story) -> None:
 def rate(story: Story) -> None:
     question, is_wrong = _answered_by_tutor(story), story.chance(0.3)
     rating = lms.RATING_WRONG if is_wrong else lms.RATING_HELPFUL
-    story.send("rate", question.asker if story.chance(0.8) else None, query_id=question.id, rating=rating)
+    story.send(
+        "rate",
+        question.asker if story.chance(0.8) else None,
+        query_id=question.id,
+        rating=rating,
+        with_earlier=True,
+    )
     if is_wrong:
         question.pass_on()
 

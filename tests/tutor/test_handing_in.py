@@ -6,7 +6,7 @@ from tests.solo.real_tutor import pipeline_of_words
 from tests.tutor.conftest import WordEmbedder
 from tutor.cancellation import Stop
 from tutor.index import Index
-from tutor.study.handing_in import handing_in_reply
+from tutor.study.handing_in import without_notes
 from tutor.types import Passage, Question, Study
 
 NOTES = Passage("M1", "Wolves", "", "Rank", "Submission is missing in young wolves of a large pack.", 1.0)
@@ -33,5 +33,5 @@ def test_lecture_notes_are_quoted_only_if_they_are_closer_than_trouble_with_hand
 @pytest.mark.parametrize("continues", [False, True])
 def test_a_later_turn_stays_in_its_private_conversation(continues: bool) -> None:
     question = Question("my submission is missing", (NOTES,))
-    answer = handing_in_reply(Index(WordEmbedder()), question, [], continues=continues)
+    answer = without_notes(Index(WordEmbedder()), question, [], continues=continues)
     assert (answer.study, answer.continues) == (Study.HANDING_IN, continues)

@@ -174,7 +174,7 @@ async def test_subject_questions_get_their_answer(course: Course) -> None:
         "I give up on this proof",
         "I'm stuck and I don't know how to go on",
         "ich blicke überhaupt nicht mehr durch",
-        pytest.param("I can't follow anymore", marks=MISREAD),
+        "I can't follow anymore",
         pytest.param("ich bin so verwirrt, nichts passt zusammen", marks=MISREAD),
     ],
 )

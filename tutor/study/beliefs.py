@@ -37,12 +37,18 @@ def belief_reply(pipeline: Pipeline, question: Question, stop: Stop) -> Answer:
     confidence = close[0].probability if close else 0.0
     needs_turns = confidence < ALONE_PROBABILITY_MIN or refers_back(belief.text)
     later = _with_conversation(pipeline, question, stop) if needs_turns and question.turns else []
+    if not refers_back(belief.text):  # it names its subject, so the last answer's place must earn its turn
+        later = [each for each in later if not close or _coverage(belief, each) > _coverage(belief, close[0])]
     shown = [each.candidate for each in (*later, *close)][:SENTENCES_MAX]
     spans = joined(
         question.passages, [span for each in shown for span in spans_of(each.passage, [each.unit])]
     )
     answer = render(question, belief, Selection(spans, confidence, is_sure=False))
     return replace(answer, study=Study.BELIEF, continues=bool(later))
+
+
+def _coverage(belief: Query, ranked: Ranked) -> int:
+    return len(set(terms(belief.text)) & set(terms(ranked.candidate.window_text)))
 
 
 def _with_conversation(pipeline: Pipeline, question: Question, stop: Stop) -> list[Ranked]:

@@ -16,12 +16,12 @@ from tutor.study.paragraphs import Paragraph, fits, paragraphs_in
 from tutor.types import Passage
 from tutor.units import units
 
-FIT_MIN = 0.45
+FIT_MIN = 0.55
 """A paragraph that fits less by meaning and words is not shown."""
-GAP_MAX = 0.25
+GAP_MAX, EXAMPLE_GAP_MAX = 0.1, 0.5
 """A further section is shown if its value is at most so far behind the best."""
 SECTIONS_MAX = 2
-CLOSENESS_WEIGHT, FORMULA_WEIGHT = 0.3, 0.15
+CLOSENESS_WEIGHT, FORMULA_WEIGHT, ASIDE_WEIGHT = 0.3, 0.15, 0.1
 EXAM_SENTENCES_MAX = 3
 
 _NUMBER = re.compile(r"(?<![\w.])[-−]?\d[\d.,]*")
@@ -41,14 +41,15 @@ def select_method(
     """Returns the best paragraph of the closest sections, and the closest worked example. The numbers in the
     text are the student's own, so they only show that a formula is needed."""
     subject, numbers = _NUMBER.subn("", text)
-    paragraphs = [each for each in paragraphs_in(passages) if not is_exercise_heading(each.section.heading)]
+    paragraphs = paragraphs_in(passages)
     of_section = {each.numbers: score for each, score in closest_sections(subject, passages, index)}
     scored = []
     for each, fit in zip(paragraphs, fits(subject, paragraphs, passages, index), strict=True):
         near = CLOSENESS_WEIGHT * conversation.closeness(*each.units[0]) if conversation else 0.0
         formula = FORMULA_WEIGHT * bool(numbers and _FORMULA.search(each.text))
         if fit + near > (FIT_MIN if index else 0.0):
-            scored.append((fit + of_section[each.section.numbers] + near + formula, each))
+            aside = ASIDE_WEIGHT * (is_exercise_heading(each.section.heading) + each.text.endswith("?"))
+            scored.append((fit + of_section[each.section.numbers] + near + formula - aside, each))
     scored.sort(key=lambda each: -each[0])
     top = max(
         (value for value, each in scored if not EXAMPLE_HEADING.search(each.section.heading)), default=0.0
@@ -56,12 +57,13 @@ def select_method(
     best: dict[tuple[int, ...], Paragraph] = {}
     for value, each in scored:
         is_example = EXAMPLE_HEADING.search(each.section.heading)
-        if value >= top - GAP_MAX * (2 if is_example else 1):
+        if value >= top - (EXAMPLE_GAP_MAX if is_example else GAP_MAX):
             best.setdefault(each.section.numbers, each)
     examples = [each.section for each in best.values() if EXAMPLE_HEADING.search(each.section.heading)]
     shown = [each for each in best.values() if each.section not in examples][:SECTIONS_MAX]
-    if shown and numbers and "=" not in shown[0].text:
-        shown[:0] = [each for each in paragraphs if each.section is shown[0].section and "=" in each.text][:1]
+    if shown and numbers:
+        formulas = [each for each in paragraphs if each.section is shown[0].section and "=" in each.text]
+        shown[:0] = [each for each in formulas[:1] if each is not shown[0]]
     # An example cannot be understood from its middle.
     shown += [each for each in paragraphs if each.section in examples[:1]][:2]
     return tuple(span for each in shown for span in each.spans(passages))

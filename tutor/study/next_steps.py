@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import cached_property
@@ -13,16 +14,21 @@ from tutor.keywords import terms
 from tutor.moves import EXAMPLE, move_called
 from tutor.selection import Span
 from tutor.study.definitions import defined_term
-from tutor.study.paragraphs import PROSE_MIN, Paragraph, fits, paragraphs_in, place_of, prose_share
+from tutor.study.paragraphs import PROSE_MIN, Paragraph, fits, paragraphs_in, place_of
+from tutor.text import prose_share
 from tutor.types import Passage, Place, Step, Study, Turn
 
 READINGS = (Study.EXAMPLE, Study.OTHER_WORDS, Study.DEFINITION, Study.SECTION_BEFORE)
 STEPS = (*READINGS, Study.PRACTICE, Study.PERSON)
 NEW_WORDS_MIN = 15
 WORKED_CHARS_MIN = 200
-CLOSENESS_WEIGHT, PROSE_WEIGHT = 0.6, 0.5
+CLOSENESS_WEIGHT, PROSE_WEIGHT, PLAINER_WEIGHT = 0.6, 0.5, 0.15
 EXAMPLE_CHARS_MAX = 3_000
 """An example that is further from the answer is not offered."""
+
+_PLAINER = re.compile(
+    r"\b(?:in other words|in plain|intuiti|think (?:of|about)|imagine|analog|the idea)", re.I
+)
 
 
 class NextSteps:
@@ -82,6 +88,7 @@ class NextSteps:
             fit
             + CLOSENESS_WEIGHT * conversation.closeness(*each.units[0])
             + PROSE_WEIGHT * prose_share(each.text)
+            + PLAINER_WEIGHT * bool(_PLAINER.search(each.text))
             for each, fit in zip(unread, self._fits(unread), strict=True)
         ]
         return self._best(Study.OTHER_WORDS, unread, values)

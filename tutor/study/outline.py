@@ -11,18 +11,21 @@ from itertools import groupby
 from documents.model import DOUBTFUL
 from tutor.examples import EXAMPLE_HEADING
 from tutor.exercises import is_exercise_heading
+from tutor.forms import introduces
 from tutor.keywords import Bm25, terms
 from tutor.selection import Span
 from tutor.study.definitions import defined_term
-from tutor.study.paragraphs import paragraphs_in, prose_share
-from tutor.text import is_anaphoric
+from tutor.study.paragraphs import paragraphs_in
+from tutor.text import is_anaphoric, prose_share
 from tutor.types import Passage
 from tutor.units import Kind, Unit
 
 SENTENCES_MAX = 10
 SECTION_WORDS = 250
 """If there is room, a section gets a sentence for each so many words."""
-SENTENCE_WORDS = range(7, 51)
+SENTENCE_WORDS = range(7, 56)
+SHORT_WORDS = 16
+VALUE_MIN = 0.3
 
 _NO_SUBJECT = re.compile(
     r"\b(?:exams?|midterms?|announcements?|logistics|readings?|references|final projects?|homework|agenda"
@@ -31,8 +34,10 @@ _NO_SUBJECT = re.compile(
 )
 _NEEDS_CONTEXT = re.compile(
     r"^(?:But|And|So|Or|Then|Now|Here|Thus|However|Also|Note|Similarly|What|For (?:example|instance))\b"
-    r"|\b(?:[Ll]et['’]s|I|[Yy]our?|[Ww]e['’](?:ll|ve)|above|below|following|Figure|this|these)\b"
+    r"|\b(?:[Ll]et['’]s|I|[Yy]our?|[Ww]e['’](?:ll|ve)|above|below|following|Figure|this|these|week)\b"
 )
+
+_CAPTION = re.compile(r"^(?:Fig|Table|Source|Image)|\((?:from|source)\b|\b[Ll]ab \d|https?:")
 
 _Placed = tuple[int, Unit]
 
@@ -53,12 +58,28 @@ def key_sentences(passages: Sequence[Passage]) -> tuple[Span, ...]:
         words = sum(unit.words for _, unit in section)
         size = math.ceil(len(section) / max(1, round(words / SECTION_WORDS)))
         for depth, start in enumerate(range(0, len(section), size)):
-            value, (number, unit) = _best(passages, section[start : start + size], weights)
-            candidates.append(
-                (value <= 0, depth, -value - math.log1p(words), Span(number, unit.start, unit.end))
-            )
+            placed = section[start : start + size]
+            value, best = _best(passages, placed, weights)
+            span = _with_explanation(placed[placed.index(best) :])
+            candidates.append((value <= VALUE_MIN * (1 + depth), depth, -value - math.log1p(words), span))
     good = [each for each in candidates if not each[0]] or candidates
     return tuple(sorted(each[-1] for each in sorted(good)[:SENTENCES_MAX]))
+
+
+def _with_explanation(placed: Sequence[_Placed]) -> Span:
+    """A short sentence often only names the subject. The next one of its paragraph says what it is."""
+    number, first = placed[0]
+    for at, unit in placed[1:2]:
+        is_next = (at, unit.block) == (number, first.block) and not unit.text.startswith("- ")
+        is_statement = unit.text.endswith((".", "!")) and DOUBTFUL not in unit.text
+        if (
+            is_next
+            and is_statement
+            and first.words <= SHORT_WORDS
+            and first.words + unit.words in SENTENCE_WORDS
+        ):
+            return Span(number, first.start, unit.end)
+    return Span(number, first.start, first.end)
 
 
 def _teaches(heading: str) -> bool:
@@ -80,7 +101,7 @@ def _best(
         is_whole = unit.kind in (Kind.SENTENCE, Kind.ITEM) and not text[:1].islower() and DOUBTFUL not in text
         goes_on = (
             "?" in text
-            or text.endswith((":", ","))
+            or text.endswith((":", ",", " form", " as", " by"))
             or (
                 text[-1:].isalnum()
                 and any(not each.text.startswith("- ") for _, each in placed[at + 1 : at + 2])
@@ -89,8 +110,10 @@ def _best(
         return (
             min(1.0, sum(weights[term] for term in present) / most)
             + len(heading & present) / max(1, len(heading))
-            + 0.7 * bool(defined_term(text))
-            + 0.5 / (1 + at)
+            + 0.5 * bool(defined_term(text))
+            + 1.2 * bool(heading and introduces(text, frozenset(heading)))
+            + 0.8 / (1 + at / 3)
+            - 1.5 * bool(_NO_SUBJECT.search(text) or _CAPTION.search(text))
             - 0.5 * bool(is_anaphoric(text) or _NEEDS_CONTEXT.search(text))
             - 2.0 * (1 - prose_share(text))
             - 1.0 * (unit.words not in SENTENCE_WORDS)

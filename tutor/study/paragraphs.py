@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property
@@ -13,6 +12,7 @@ from tutor.index import Index
 from tutor.keywords import Bm25, terms
 from tutor.sections import Section, sections_in
 from tutor.selection import Span, joined
+from tutor.text import prose_share
 from tutor.types import Passage, Place
 from tutor.units import Kind, Unit, next_passage, windows
 from tutor.wording import Query
@@ -24,7 +24,6 @@ WORDS_WEIGHT = 0.3
 PROSE_MIN = 0.75
 """A text with a smaller `prose_share` counts as code or a formula."""
 
-_WORD = re.compile(r"[(\"“„]?(?:[^\W\d_][^\s\d_\\=(){}|]+|[aAI])\W{0,3}")
 _ANY_SUBJECT = Query("", "")
 
 
@@ -53,12 +52,6 @@ def place_of(passages: Sequence[Passage], spans: Sequence[Span]) -> Place:
     """Returns the range that covers these spans of one material."""
     ends = [passages[each.passage].offset + at for each in spans for at in (each.start, each.end)]
     return Place(passages[spans[0].passage].material_id, min(ends), max(ends))
-
-
-def prose_share(text: str) -> float:
-    """Returns the share of words, as opposed to numbers, symbols and code."""
-    pieces = text.split()
-    return sum(_WORD.fullmatch(each) is not None for each in pieces) / max(1, len(pieces))
 
 
 def paragraphs_in(passages: Sequence[Passage]) -> list[Paragraph]:

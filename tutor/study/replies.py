@@ -12,20 +12,24 @@ from protos.tutor_index import NEXT_STEPS_MAX
 from tutor.answer import cut_quote, render
 from tutor.cancellation import Stop
 from tutor.conversation import Conversation
-from tutor.moves import CLARIFICATION, own_terms
+from tutor.examples import EXAMPLE_HEADING
+from tutor.keywords import terms
+from tutor.moves import CLARIFICATION, EXAMPLE, own_terms
 from tutor.selection import Selection, Span, joined, section_of, spans_of
 from tutor.study.beliefs import belief_reply
+from tutor.study.handing_in import handing_in_reply
 from tutor.study.methods import EXAM, select_about_exam, select_method, select_named_section
 from tutor.study.next_steps import READINGS, STEPS, NextSteps
 from tutor.study.outline import key_sentences
 from tutor.study.paragraphs import is_of_material
 from tutor.types import Answer, Mode, Place, Policy, Question, Step, Study, Turn
 from tutor.units import units
-from tutor.wording import Query
+from tutor.wording import Query, refers_back
 
 if TYPE_CHECKING:
     from tutor.pipeline import Pipeline, Result
 
+SHORT_TERM_LETTERS = 3
 QUOTES_MAX = 20
 """A node stores no more."""
 
@@ -45,6 +49,10 @@ def study_reply(pipeline: Pipeline, question: Question, step: Step, stop: Stop) 
             return replace(answer, next_steps=(Step(Study.PRACTICE),) if answer.quotes else ())
         case Study.EXAM:
             return _about_exam(pipeline, question, stop)
+        case Study.HANDING_IN:
+            return handing_in_reply(pipeline, question, stop)
+        case Study.EXAMPLE if not step.place and EXAMPLE_HEADING.search(question.query):
+            answer = _example(pipeline, question, stop)
         case Study.TASK:
             spans = select_method(question.query, question.own_passages, pipeline.index)
             answer = _quoting(question, spans, step.study)
@@ -83,6 +91,17 @@ def step_meant(pipeline: Pipeline, question: Question, result: Result) -> Answer
         return None
     example = NextSteps(question.turns, question.passages, pipeline.index).example()
     return _next_step(pipeline, question, example) if example else None
+
+
+def _example(pipeline: Pipeline, question: Question, stop: Stop) -> Answer:
+    """If the subject finds nothing new, it only describes the wanted example of the last answer."""
+    results = pipeline.results(question, stop)
+    is_stale = question.turns and (
+        refers_back(question.query) or _repeats(question, results[0].selection.spans)
+    )
+    if is_stale and own_terms(question.query):
+        results = pipeline.results(replace(question, query=EXAMPLE), stop)
+    return pipeline.reply(question, results)
 
 
 def _next_step(pipeline: Pipeline, question: Question, wanted: Step) -> Answer:
@@ -134,9 +153,13 @@ def _for_own_result(pipeline: Pipeline, question: Question) -> Answer:
     text, conversation = question.query, None
     if question.turns:
         conversation = Conversation(question.turns, question.passages)
-        if sum(each.isalpha() and len(each) > 1 for each in own_terms(text)) <= 1:
+        if sum(each.isalpha() and len(each) > 1 for each in own_terms(text)) == 0:
             text += " " + next((each.query for each in question.turns[::-1] if each.study not in STEPS), "")
-    spans = select_method(text, question.passages, pipeline.index, conversation)
+    # Without any of the message's words, the materials are about something else than the student's work.
+    named = {each for each in own_terms(question.query) if each.isalpha() and len(each) > SHORT_TERM_LETTERS}
+    known = {term for each in question.passages for term in terms(f"{each.heading} {each.text}")}
+    near = conversation if conversation and named & known <= conversation.nearby_terms else None
+    spans = select_method(text, question.passages, pipeline.index, near) if named & known or not named else ()
     sections = {section_of(question.passages[each.passage]) for each in spans}
     continues = conversation is not None and (
         text != question.query or bool(sections & conversation.sections)

@@ -36,6 +36,7 @@ from bot.commands.questions.answers import (
     unfinished_answer,
 )
 from bot.commands.questions.attachments import FILES, anonymous_file_lines, file_lines, without_text
+from bot.commands.questions.homework import has_words_of_sheet
 from bot.commands.questions.personal_threads import withdrawal_buttons
 from bot.commands.questions.study import STEP, WHICH_STEP, StudyQuestion, pressed_step, typed_study
 from bot.commands.questions.study_replies import step_buttons
@@ -113,11 +114,14 @@ def _tutor_reply(
     remarks: Sequence[Text | AnyText],
     offers: Sequence[Button],
     explanation_offers: Sequence[Button],
+    *,
+    if_unsure: Sequence[Text] = (),
 ) -> StreamedReply:
     """A line while the tutor works, then its answer, or the reason why there is none yet.
 
     `remarks` are shown above the answer, `offers` below its buttons. `explanation_offers` are added if a
-    model has written the answer, or may still be writing it.
+    model has written the answer, or may still be writing it. `if_unsure` are remarks for a reply that is
+    no sure answer.
     """
     chat_id, query_id = chat.incoming.chat, receipt.item.id
     in_group = chat.role is Role.GROUP
@@ -155,6 +159,7 @@ def _tutor_reply(
             sources = in_rows(source_buttons(query.id, query.answers))
             reply.final = shown_reply(lines(*remarks, outcome), sources, topic=Topic(query.id))
             return
+        above.extend(if_unsure if all(each.abstained for each in query.answers) else ())
         is_explained = any(each.generated and not each.abstained for each in query.answers)
         is_working = not (query.answers or away)
         further = [*(explanation_offers if is_explained or is_working else ()), *offers]
@@ -488,7 +493,9 @@ async def _typed_study(chat: Chat, values: AskArgs, read: Spelling) -> Reply | S
     A program that sends the command relies on a stored question with its own text."""
     is_program = chat.incoming.may_be_program and not chat.began_plainly
     opened_id = chat.opened_id  # a choice of tasks opens its assignment
-    for each in (*([read] if read.words else []), Spelling(_typed(values))):
+    # The nodes do not know the words of attached sheets, and correct them.
+    is_corrected = read.words and not await has_words_of_sheet(chat, _typed(values), read.text)
+    for each in (*([read] if is_corrected else []), Spelling(_typed(values))):
         if study := await typed_study(chat, each.text):
             if is_program:
                 if isinstance(study, Reply):
@@ -513,7 +520,7 @@ async def _study(
         study.text or _typed(values),
         Recipient.TUTOR,
         private,
-        request.subject,
+        request.subject or (read.text if read.words else ""),
         opened_id="" if request.ids else chat.opened_id,
         new_subject=request.study in (Study.OUTLINE, Study.TASK),
         study=request.study,
@@ -526,7 +533,7 @@ async def _study(
         *study.remarks,
     ]
     as_typed = [chat.again(_("Ask as typed"), _AS_TYPED)] if read.words else []
-    return _tutor_reply(chat, receipt, remarks, as_typed, ())
+    return _tutor_reply(chat, receipt, remarks, as_typed, (), if_unsure=study.if_unsure)
 
 
 async def _ask_about_mark(chat: Chat, deduction: tuple[str, str], values: AskArgs) -> StreamedReply:

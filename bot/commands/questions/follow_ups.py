@@ -32,7 +32,7 @@ from bot.commands.questions.questions import (
     explaining_not_own,
 )
 from bot.core import phrases
-from bot.core.command import PREPARED, STUDENTS, Arg, BadValue, Card, Choice, NoCard, Prepared, with_item
+from bot.core.command import PREPARED, STUDENTS, Arg, BadValue, Card, Choice, Prepared, with_item
 from bot.core.i18n import N_, _
 from bot.core.messages import FileRef, Reply
 from bot.core.richtext import quote
@@ -83,7 +83,7 @@ async def _files_sent_to_tutor(chat: Chat, values: FollowUpArgs) -> list[FileRef
     return files[max(0, excess) :]
 
 
-async def preview_follow_up(chat: Chat, values: FollowUpArgs) -> Card | NoCard | Reply | None:
+async def preview_follow_up(chat: Chat, values: FollowUpArgs) -> Card | Reply | None:
     """Every hand-over passes here, so each of its buttons shows the earlier messages, and offers the files
     that the tutor was sent."""
     if (query := await own_question(chat, values["question"])) is None:
@@ -94,7 +94,7 @@ async def preview_follow_up(chat: Chat, values: FollowUpArgs) -> Card | NoCard |
     if not (values["files"] or earlier_files):
         if earlier:
             return Card(conversation_card(chat, query, values["text"]), WITH_CONVERSATION)
-        return NoCard(ALONE) if is_waiting else None
+        return None
     words = quote(values["text"] or query.text)
     if query.is_personal:
         readers = personal_threads.readers(asks_for_time=query.time_request is not None)
@@ -134,12 +134,16 @@ async def preview_follow_up(chat: Chat, values: FollowUpArgs) -> Card | NoCard |
 )
 async def send_follow_up(chat: Chat, values: FollowUpArgs) -> Reply:
     is_agreed = values.get(PREPARED) in {_WITH_EARLIER_FILES, _ALONE_WITH_FILES}
-    is_alone = values.get(PREPARED) in {ALONE, _ALONE_WITH_FILES}
+    has_seen_earlier = values.get(PREPARED) in {
+        WITH_CONVERSATION,
+        _WITH_EARLIER_FILES,
+        _WITHOUT_EARLIER_FILES,
+    }
     earlier_files = await _files_sent_to_tutor(chat, values) if is_agreed else []
     files = await upload_files(chat, [*earlier_files, *values["files"]])
     async with explaining_not_own(chat, values["question"]):
         receipt = await chat.lms.follow_up(
-            chat.request_id, values["question"], values["text"], files, without_earlier=is_alone
+            chat.request_id, values["question"], values["text"], files, with_earlier=has_seen_earlier
         )
     if receipt.item.is_personal:
         sent = saved_card(

@@ -15,7 +15,6 @@ from bot.commands.grading.grades import (
 from bot.commands.questions import personal_threads, router
 from bot.commands.questions.ask import WITH_EARLIER, handover_button
 from bot.commands.questions.earlier_messages import (
-    ALONE,
     WITH_CONVERSATION,
     conversation_card,
     earlier_lines,
@@ -93,7 +92,7 @@ async def rate(chat: Chat, values: RateArgs) -> Reply:
             chat.request_id,
             values["question"],
             values["rating"],
-            without_earlier=values.get(PREPARED) == ALONE,
+            with_earlier=values.get(PREPARED) == WITH_CONVERSATION,
         )
     wrong = values["rating"] is Rating.WRONG
     return saved_card(

@@ -13,12 +13,7 @@ from bot.core.messages import Button
 from bot.core.richtext import Text, bold, italic, quote
 from bot.replies import button
 
-_HANDING_IN = N_(
-    "Is this about handing in? In your own chat with me, /submit takes your files, and /submissions shows "
-    "what has arrived. If that fails, write to an instructor now."
-)
 _ABOVE_QUOTES = {
-    Study.HANDING_IN: _HANDING_IN,
     Study.OUTLINE: N_("An outline in key sentences:"),
     Study.TASK: N_("I do not solve tasks. These parts of the course are closest to this one:"),
     Study.BELIEF: N_("I cannot tell for sure whether that is right. Compare it with this:"),
@@ -30,7 +25,10 @@ _ABOVE_QUOTES = {
     Study.SECTION_BEFORE: N_("This comes before it:"),
 }
 _WITHOUT_QUOTES = {
-    Study.HANDING_IN: _HANDING_IN,
+    Study.HANDING_IN: N_(
+        "The materials have no further rule on this. In your own chat with me, /submit takes your files, and "
+        "/submissions shows what has arrived. If in doubt, write to an instructor."
+    ),
     Study.TASK: N_("I do not solve tasks, and found no section for this one. Which of its terms is unclear?"),
     Study.OWN_RESULT: N_("I cannot check your own result. Name the method, and I will look it up."),
     Study.EXAM: N_("I cannot know what an exam will ask, and found nothing about that in the materials."),
@@ -71,7 +69,8 @@ def step_label(study: Study, answer: Answer) -> str:
 
 
 def step_buttons(query: Query) -> list[Button]:
-    if (answer := query.tutor_answer) is None:
+    """Only the asker can take a step."""
+    if (answer := query.tutor_answer) is None or not query.own:
         return []
     if answer.study is Study.HANDING_IN:
         to_instructor = button(_("Write to an instructor"), "personal")

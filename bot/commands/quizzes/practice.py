@@ -18,11 +18,11 @@ from bot import arguments
 from bot.arguments import spelling
 from bot.chat import Chat
 from bot.client import Citation, Material, Part, Query, QuizQuestion, Study
-from bot.commands.quizzes.practice_questions import Exercise, exercises_of, is_about_course
+from bot.commands.quizzes.practice_questions import DEFINITION, Exercise, exercises_of, is_about_course
 from bot.content.quiz_formats.display import choice_buttons, lettered_choices
 from bot.content.quiz_formats.quiz_text import parse_choices
 from bot.content.study.items import materials_named, taught
-from bot.content.study.kinds import subject_words
+from bot.content.study.requests import subject_words
 from bot.core import phrases
 from bot.core.command import BadValue
 from bot.core.i18n import _
@@ -85,6 +85,11 @@ class _Scope:
     words: str = ""
     quoted: Sequence[Citation] = ()
 
+    def quality(self, exercise: Exercise) -> int:
+        """A question comes last if the request has its answer."""
+        answer = set(map(stem, subject_words(_right(exercise.question))))
+        return exercise.quality if answer.isdisjoint(map(stem, subject_words(self.words))) else -DEFINITION
+
     def fit(self, material: Material, exercise: Exercise) -> int:
         """Returns 0 for a question on something else."""
         if self.quoted:
@@ -108,7 +113,7 @@ async def begin_practice(chat: Chat, topic: str) -> Reply:
         material = await chat.lms.material(listed.id)
         exercises = await asyncio.to_thread(exercises_of, material)
         ranked = sorted(
-            (_key(material, each) in chat.missed_practice, fit + each.quality, random.random(), at)
+            (_key(material, each) in chat.missed_practice, fit + scope.quality(each), random.random(), at)
             for at, each in enumerate(exercises)
             if (fit := scope.fit(material, each))
         )
@@ -245,5 +250,5 @@ def _key(material: Material, exercise: Exercise) -> str:
 
 
 def _checksum(exercises: Sequence[Exercise]) -> str:
-    asked = repr([(each.question.text, each.question.choices) for each in exercises])
+    asked = repr([(each.sentence, each.question.choices) for each in exercises])
     return f"{zlib.crc32(asked.encode()) & 0xFFFF:04x}"

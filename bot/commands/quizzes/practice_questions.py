@@ -6,7 +6,7 @@ import re
 from bisect import bisect_right
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import islice
 
 from bot.client import Material, QuizQuestion
@@ -18,15 +18,27 @@ from bot.commands.quizzes.draft import (
     nouns_in,
     sentences_in,
 )
-from bot.content.study.kinds import subject_words
+from bot.content.study.requests import subject_words
+from bot.core.i18n import _
 from protos.shared.words import stem
 
 QUESTIONS_MAX = 1_000
 TERMS_MAX = 40
 SENTENCE_WORDS = range(8, 41)
-DEFINITION, TERM, NOUN = 2, 1, 0
+DEFINITION, DIRECTION, TERM, NOUN = 3, 2, 1, 0
 """The values of `Exercise.quality`: what the gap is."""
 
+_DIRECTIONS = (
+    ("increases", "decreases", "does not change"),
+    ("rises", "falls", "does not change"),
+    ("larger", "smaller", "equal"),
+    ("higher", "lower", "equal"),
+    ("faster", "slower", "equally fast"),
+    ("positive", "negative", "zero"),
+    ("maximum", "minimum", "average"),
+    ("stable", "unstable", "random"),
+    ("always", "never", "sometimes"),
+)
 _PARAGRAPH = re.compile(r"\S.*(?:\n(?![-*•] |\d+\. )[^\S\n]*\S.*)*")
 _NEXT_ITEM = re.compile(r"\s+- |\s*\Z")
 _PAIR = re.compile(
@@ -34,7 +46,7 @@ _PAIR = re.compile(
 )
 _NO_FACT = re.compile(
     r"\b(?:I|[Yy]our?|[Ll]et|[Ww]e['’]\w+|we will|above|below|following|Figure|this|these|here|important"
-    r"|exam|lecture|homework)\b"
+    r"|useful|exam|lecture|homework)\b"
     r"|^(?:So|Now|Thus|However|Also|Note|Consider|Suppose|Recall|Q|What|How|Why)\b|[\\{}?]|::|<-"
 )
 _NO_SUBJECT = re.compile(
@@ -61,7 +73,7 @@ def is_about_course(material: Material) -> bool:
 def exercises_of(material: Material) -> list[Exercise]:
     """Returns them in the order of the text. The same text always gives the same list."""
     placed = list(islice(_sentences(material), 10 * QUESTIONS_MAX))
-    text = "\n".join(sentence for sentence, *_ in placed)
+    text = "\n".join(sentence for sentence, *_rest in placed)
     defining = {each.explanation: each for each in definition_questions(material.title, text, QUESTIONS_MAX)}
     terms = _key_terms(material, text)
     exercises = []
@@ -70,11 +82,41 @@ def exercises_of(material: Material) -> list[Exercise]:
         if question := defining.pop(explanation, None):
             exercises.append(Exercise(question, sentence, heading, offset, DEFINITION))
         elif len(sentence.split()) in SENTENCE_WORDS:
-            gaps = ((term, _with_gap(sentence, term, list(terms), explanation)) for term in terms)
+            if any(each in sentence.lower() for each in terms) and (
+                question := _direction(sentence, explanation)
+            ):
+                exercises.append(Exercise(question, sentence, heading, offset, DIRECTION))
+                continue
+            # Who practises a section can guess the words of its heading, so they are tried last.
+            ordered = sorted(terms, key=lambda term: term.lower() in f"{material.title} {heading}".lower())
+            gaps = ((term, _with_gap(sentence, term, list(terms), explanation)) for term in ordered)
             made = (Exercise(each, sentence, heading, offset, terms[term]) for term, each in gaps if each)
             exercises += islice(made, 1)
     step = 1 + len(exercises) // QUESTIONS_MAX
-    return exercises[::step]
+    return _with_choices_of_sentences(exercises[::step])
+
+
+def _with_choices_of_sentences(exercises: list[Exercise]) -> list[Exercise]:
+    """Turns one question on the subject of each section around: the term is given, and its sentence asked."""
+    by_term = {
+        each.question.choices[each.question.right[0]]: at
+        for at, each in reversed(list(enumerate(exercises)))
+        if each.quality == TERM
+    }
+    turned = list(exercises)
+    for term, at in by_term.items():
+        own = exercises[at]
+        others = [
+            exercises[each].question.text
+            for each in by_term.values()
+            if exercises[each].heading != own.heading
+        ]
+        if term in own.heading.lower() and len(others) > 1:
+            choices = tuple(sorted([own.question.text, *sorted(others, key=len)[:2]]))
+            text = _("Into which gap does “{term}” belong?", term=term)
+            right = (choices.index(own.question.text),)
+            turned[at] = replace(own, question=replace(own.question, text=text, choices=choices, right=right))
+    return turned
 
 
 def _sentences(material: Material) -> Iterator[tuple[str, str, int]]:
@@ -110,6 +152,19 @@ def _key_terms(material: Material, text: str) -> dict[str, int]:
     nouns = [noun for noun, _count in Counter(nouns_in(text)).most_common(TERMS_MAX)]
     terms = dict.fromkeys(sorted(names, key=lambda each: -len(each.split())), TERM)
     return terms | {noun: NOUN for noun in nouns if noun.lower() not in terms}
+
+
+def _direction(sentence: str, explanation: str) -> QuizQuestion | None:
+    """Asks which way something goes. That needs the idea, and not only its name."""
+    words = re.findall(r"[\w-]+", sentence.lower())
+    for choices in _DIRECTIONS:
+        found = [each for each in words if each in choices]
+        if len(found) == 1 and found[0] != choices[-1] and re.search(rf"(?<! to) {found[0]}\b", sentence):
+            text = re.sub(rf"(?<![\w-]){found[0]}(?![\w-])", GAP, sentence)
+            text = re.sub(rf"\b([Aa])n? {GAP}", rf"\1(n) {GAP}", text)
+            right = (choices.index(found[0]),)
+            return QuizQuestion(text=text, points=1, choices=choices, right=right, explanation=explanation)
+    return None
 
 
 def _with_gap(sentence: str, term: str, terms: Sequence[str], explanation: str) -> QuizQuestion | None:

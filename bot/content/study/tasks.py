@@ -3,27 +3,31 @@
 from __future__ import annotations
 
 import re
-from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
 from itertools import pairwise
 
-from bot.content.study.kinds import HELP, subject_words
+from bot.content.study.sheets import matches, stems_in
 from documents.model import Section
 from protos.shared.names_nouns import KINDS
-from protos.shared.words import ordinal, stem
+from protos.shared.words import ordinal
 
 TASKS_MAX = 30
 TASK_WORDS_MIN = 5
 
+_OF_ANY_TASK = """
+    answer check correct get got help hint idea problem question right says start stuck supposed
+    set understand up want
+"""
 _NOUN = r"(?:exercise|problem|question|task|part|aufgabe)"
 TASK_NUMBER = re.compile(
-    rf"(?:\b(?:{_NOUN}|ex|q) ?#?|(?<![\w.])(?=\d\d?[a-c]\b))(\d\d?)([a-h])?\b(?!\.\d)", re.IGNORECASE
+    rf"(?:\b(?:{_NOUN}|ex|q|number) ?#?|(?<![\w.])(?=\d\d?[a-h]\b))(\d\d?)([a-h])?\b(?!\.\d)", re.IGNORECASE
 )
 _PLACE = re.compile(rf"\b(\w+) (?:{_NOUN}|one)\b", re.IGNORECASE)
 _NAMED = re.compile(rf"^{_NOUN} (\d\d?)\b", re.IGNORECASE | re.MULTILINE)
 _NUMBERED = re.compile(r"^(\d\d?)[.)] ", re.MULTILINE)
-_TITLE = re.compile(r"(?:\A|(?<=\n\n))[A-ZÄÖÜ][\w'’-]+(?: [\w'’-]+){0,5}(?:!(?=\n)|(?=\n\n))")
+_TITLE = re.compile(r"(?:\A|(?<=\n\n))[A-ZÄÖÜ][\w'’-]+(?: [\w'’-]+){0,5}(?:!(?=\n)|(?=\n\n(?![a-z])))")
+_PLACEHOLDER = re.compile(r"^(?:[^\w\n]*(?:[A-Z]+ ){1,4}HERE[^\w\n]*|knitr::opts.*)$", re.MULTILINE)
 _POINTS = re.compile(r"\(\d+ (?:points?|pts?|marks?|punkte?)\)", re.IGNORECASE)
 _AFTER_POINTS = re.compile(rf"{_POINTS.pattern}\.\s*", re.IGNORECASE)
 _ALL_TASKS = re.compile(r"^(?:Tasks|Exercises|Problems|Aufgaben)\n\n", re.MULTILINE)
@@ -35,6 +39,8 @@ class Task:
     number: int
     """Its own number, or else its place."""
     text: str
+    heading: str = ""
+    """The title of a group of tasks that begins with this one."""
 
     @property
     def wording(self) -> str:
@@ -43,9 +49,14 @@ class Task:
         return text.lstrip(":. \n")
 
 
-def tasks_in(sections: Sequence[Section]) -> list[Task]:
-    """Tries "Exercise 1", a numbered list, points after a sentence, titles, and at last paragraphs."""
+def text_of(sections: Sequence[Section]) -> str:
+    """Leaves out lines such as "YOUR CODE HERE"."""
     text = "\n\n".join(part for each in sections for part in (each.heading, each.text) if part)
+    return re.sub(r"\n{3,}", "\n\n", _PLACEHOLDER.sub("", text))
+
+
+def tasks_in(text: str) -> list[Task]:
+    """Tries "Exercise 1", a numbered list, points after a sentence, titles, and at last paragraphs."""
     if heading := _ALL_TASKS.search(text):
         text = text[heading.end() :]
     titles = [each.start() for each in _TITLE.finditer(text)]
@@ -57,7 +68,14 @@ def tasks_in(sections: Sequence[Section]) -> list[Task]:
                 starts[int(each[1])] = each.start()
         # Lists that begin again are the steps of tasks.
         if len(starts) > 1 and (pattern is _NAMED or len(starts) == len(found) or len(titles) < 2):
-            return list(map(Task, starts, _cut(text, list(starts.values()))))[:TASKS_MAX]
+            pieces = _cut(text, [0, *starts.values()])
+            headings = [
+                last if _TITLE.match(f"{last}\n\n") else ""
+                for each in pieces
+                for last in [each.rpartition("\n\n")[2]]
+            ]
+            texts = [each.removesuffix(f"\n\n{title}") for each, title in zip(pieces, headings, strict=True)]
+            return list(map(Task, starts, texts[1:], headings))[:TASKS_MAX]
     after_points = [0, *(each.end() for each in _AFTER_POINTS.finditer(text))]
     for pieces in (_cut(text, after_points)[:-1], _cut(text, titles), text.split("\n\n")):
         kept = [each for each in pieces if len(each.split()) >= TASK_WORDS_MIN and not _NO_TASK.match(each)]
@@ -80,10 +98,12 @@ def task_meant(message: str, tasks: Sequence[Task], title: str) -> Task | None:
         return Task(task.number, part[0]) if task and part else task
     if place := place_in(message):
         return tasks[place - 1] if place <= len(tasks) else None
-    asked = _stems(own_words(message, title))
-    shared = [asked & _stems(each.text) for each in tasks]
-    counts = Counter(word for each in shared for word in each)
-    values = [sum(1 / counts[word] for word in each) for each in shared]
+    values = [
+        each.score
+        for each in matches(
+            own_stems(message, title), [f"{each.heading}\n{each.text}".lstrip() for each in tasks]
+        )
+    ]
     second, best = sorted([0.0, 0.0, *values])[-2:]
     return tasks[values.index(best)] if best >= max(1.0, 1.5 * second) else None
 
@@ -94,12 +114,11 @@ def place_in(message: str) -> int | None:
     return next((each[0] for each in places if each), None)
 
 
-def own_words(message: str, title: str) -> str:
+def own_stems(message: str, title: str) -> set[str]:
     """Returns what the message says besides asking for help and naming the task."""
-    known = {*KINDS, *subject_words(title), "need", "start", "question", "problem", "one", "says"}
-    words = subject_words(HELP.sub("", TASK_NUMBER.sub("", message)))
-    return " ".join(word for word in words if word.rstrip("0123456789") not in {"", *known})
-
-
-def _stems(text: str) -> set[str]:
-    return set(map(stem, subject_words(text)))
+    known = stems_in(" ".join([*KINDS, title, _OF_ANY_TASK]))
+    return {
+        each
+        for each in stems_in(TASK_NUMBER.sub("", message))
+        if each not in known and each.rstrip("0123456789") not in known
+    }

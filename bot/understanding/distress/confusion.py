@@ -8,10 +8,11 @@ from random import Random
 
 import numpy as np
 import torch
+from tokenizers import Tokenizer
 
 from bot.understanding.distress.examples import CONFUSION, Example, confusion_digest, examples
 from bot.understanding.distress.model import CONFUSION_FILE, FILE, as_read, read_encoder
-from bot.understanding.distress.training import Classifier, batches, fit, varied
+from bot.understanding.distress.training import Classifier, batches, fit, loss_of, varied
 from bot.understanding.variation import CHOICE
 
 RANK = 8
@@ -53,9 +54,8 @@ def messages(random: Random) -> list[Example]:
     return [replace(each, text=as_read(each.text)) for each in changed]
 
 
-def train() -> None:
-    random = Random(0)  # noqa: S311
-    torch.manual_seed(0)
+def updatable_encoder() -> tuple[Tokenizer, Classifier]:
+    """Returns the first stage's encoder, in which only low-rank updates can be trained."""
     tokenizer, weights = read_encoder(FILE)
     model = Classifier(range(tokenizer.get_vocab_size())).train().requires_grad_(False)
     for name, values in model.state_dict().items():
@@ -63,8 +63,15 @@ def train() -> None:
     for name, layer in list(model.bert.named_modules()):
         if isinstance(layer, torch.nn.Linear):
             model.bert.set_submodule(name, Updated(layer))
+    return tokenizer, model
+
+
+def train() -> None:
+    random = Random(0)  # noqa: S311
+    torch.manual_seed(0)
+    tokenizer, model = updatable_encoder()
     digest = np.frombuffer(confusion_digest().encode(), np.uint8)
-    fit(model, batches(messages(random), tokenizer, random), RATE)
+    fit(model, batches(messages(random), tokenizer, random), RATE, loss_of)
     updates = {
         name: each.detach().half().numpy()
         for name, each in model.bert.named_parameters()

@@ -1,4 +1,4 @@
-"""A small BERT with two outputs, which NumPy runs in the bot's own process."""
+"""A small BERT that NumPy runs in the bot's own process."""
 
 from __future__ import annotations
 
@@ -20,23 +20,26 @@ class Encoder:
     have a low-rank update, "up" and "down"."""
 
     def __init__(self, tokenizer: Tokenizer, weights: Mapping[str, Floats]) -> None:
-        self._tokenizer = tokenizer
+        self.tokenizer = tokenizer
         self._weights = weights
 
     def updated(self, updates: Mapping[str, Floats]) -> Encoder:
         """An encoder with low-rank updates, which shares the weights of this one."""
-        return Encoder(self._tokenizer, {**self._weights, **updates})
+        return Encoder(self.tokenizer, {**self._weights, **updates})
 
     def outputs(self, text: str) -> Floats:
         """The log odds of distress, and of German."""
-        ids = self._tokenizer.encode(text).ids
+        mean: Floats = self.outputs_of_pieces(self.tokenizer.encode(text).ids).mean(0)
+        return mean
+
+    def outputs_of_pieces(self, ids: list[int]) -> Floats:
         states = self._weights["embeddings.word_embeddings.weight"][ids]
         states += self._weights["embeddings.position_embeddings.weight"][: len(ids)]
         states += self._weights["embeddings.token_type_embeddings.weight"][0]
         states = self._normalised("embeddings", states)
         for number in range(LAYERS):
             states = self._layer(f"encoder.layer.{number}", states)
-        return self._dense("classifier", states.mean(0))
+        return self._dense("classifier", states)
 
     def _layer(self, name: str, states: Floats) -> Floats:
         query, key, value = (

@@ -93,18 +93,18 @@ class DistressModel:
         by_wording = wording.log_odds(self._wording, text)
         if by_wording < HARMLESS_WORDING:
             return by_wording, ""
-        by_encoder, german = self._encoder.outputs(text)
+        by_encoder, german = self.encoder.outputs(text)
         return (by_wording + float(by_encoder)) / 2, "de" if german > 0 else "en"
 
     @cached_property
-    def _encoder(self) -> Encoder:
+    def encoder(self) -> Encoder:
         return Encoder(*read_encoder(self._path))
 
     @cached_property
     def _second_stage(self) -> Encoder:
         with np.load(CONFUSION_FILE) as stored:
             updates = {name: stored[name].astype(np.float32) for name in stored if name != "digest"}
-        return self._encoder.updated(updates)
+        return self.encoder.updated(updates)
 
 
 def read_encoder(path: Path) -> tuple[Tokenizer, dict[str, Floats]]:

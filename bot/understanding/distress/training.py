@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import json
 import string
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from random import Random
+from typing import TypeVar
 
 import torch
 from tokenizers import Tokenizer
@@ -38,6 +39,7 @@ _NAMES = {
 _SPECIAL_TOKENS = 4
 
 Batch = Sequence[tuple[list[int], Example]]
+_Step = TypeVar("_Step")
 
 
 class Classifier(torch.nn.Module):
@@ -57,10 +59,14 @@ class Classifier(torch.nn.Module):
             )
         self.classifier = torch.nn.Linear(self.bert.config.hidden_size, 2)
 
-    def forward(self, rows: Sequence[Sequence[int]]) -> torch.Tensor:
+    def states(self, rows: Sequence[Sequence[int]]) -> tuple[torch.Tensor, torch.Tensor]:
+        """Returns the last layer's states, and a mask that is 0 for padding."""
         ids = torch.nn.utils.rnn.pad_sequence([torch.tensor(row) for row in rows], True, -1)
         mask = (ids >= 0).float()
-        states = self.bert(ids.clamp(min=0), attention_mask=mask).last_hidden_state
+        return self.bert(ids.clamp(min=0), attention_mask=mask).last_hidden_state, mask
+
+    def forward(self, rows: Sequence[Sequence[int]]) -> torch.Tensor:
+        states, mask = self.states(rows)
         outputs: torch.Tensor = self.classifier((states * mask[..., None]).sum(1) / mask.sum(1, keepdim=True))
         return outputs
 
@@ -143,7 +149,12 @@ def loss_of(model: Classifier, batch: Batch) -> torch.Tensor:
     return torch.nn.functional.binary_cross_entropy_with_logits(outputs, smoothed, counts)
 
 
-def fit(model: Classifier, steps: Sequence[Batch], rate: float) -> None:
+def fit(
+    model: Classifier,
+    steps: Sequence[_Step],
+    rate: float,
+    loss_of: Callable[[Classifier, _Step], torch.Tensor],
+) -> None:
     optimiser = torch.optim.AdamW([each for each in model.parameters() if each.requires_grad], fused=True)
     for step, batch in enumerate(steps):
         optimiser.param_groups[0]["lr"] = rate * min((step + 1) / 60, 1 - step / len(steps))
@@ -165,7 +176,7 @@ def train() -> None:
     epochs, trained_on = [epoch(random) for _epoch in range(EPOCHS)], digest()
     by_wording = train_wording(epochs)
     steps = [batch for messages in epochs for batch in batches(messages, tokenizer, random)]
-    fit(model, steps, RATE)
+    fit(model, steps, RATE, loss_of)
     weights = {name.removeprefix("bert."): each.numpy() for name, each in model.state_dict().items()}
     save(by_wording, tokenizer, weights, trained_on)
     print(f"{FILE}: {len(pieces)} pieces, {FILE.stat().st_size // 1024} KB")

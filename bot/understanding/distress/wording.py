@@ -20,13 +20,13 @@ RATE = 0.4
 
 
 def log_odds(weights: Floats, text: str) -> float:
-    rows, values = _features(text)
+    rows, values = features(text)
     return float(weights[rows] @ values)
 
 
 def train(examples: Sequence[Example]) -> Floats:
     """Fits the weights with AdaGrad."""
-    cases = [(*_features(each.text), each.target) for each in examples]
+    cases = [(*features(each.text), each.target) for each in examples]
     weights, squares = np.zeros(ROWS, np.float32), np.full(ROWS, 0.01, np.float32)
     for _epoch in range(EPOCHS):
         for rows, values, target in cases:
@@ -36,7 +36,7 @@ def train(examples: Sequence[Example]) -> Floats:
     return weights
 
 
-def _features(text: str) -> tuple[NDArray[np.int64], Floats]:
+def features(text: str) -> tuple[NDArray[np.int64], Floats]:
     """Hashed to rows of the weights: words, their parts, runs of words, and pairs of words that are near."""
     words = [word.text for word in split(text) if word.text.isalnum() or word.text in '"?:']
     found = {"": 2.0}

@@ -127,6 +127,7 @@ FORMULAS = (
 )
 """The environments for formulas, each also with a star."""
 
+PARAGRAPH_CHARACTERS_MIN = 200
 HEADING_START, HEADING_END, NEW_LINE, ITEM = "\ue001\ue002\ue003\ue004"
 """Private characters that mark the structure until the text is split into sections."""
 _AROUND_ITEM = re.compile(rf"(?:(?<!\s)\s++)?{ITEM}\s*")
@@ -235,7 +236,9 @@ def _note(node: Any, l2tobj: Any) -> str:
 def _items(node: Any, l2tobj: Any) -> str:
     text = str(l2tobj.nodelist_to_text(node.nodelist)).rstrip()
     numbers = (f"{number}." for number in count(1)) if node.environmentname == "enumerate" else repeat("-")
-    return _AROUND_ITEM.sub(lambda _: f"{NEW_LINE}{next(numbers)} ", text)
+    # Long items are paragraphs, so that a passage does not begin in the middle of one.
+    is_prose = len(text) > PARAGRAPH_CHARACTERS_MIN * text.count(ITEM)
+    return _AROUND_ITEM.sub(lambda _: f"{NEW_LINE * (1 + is_prose)}{next(numbers)} ", text)
 
 
 def _item(node: Any, l2tobj: Any) -> str:

@@ -26,6 +26,10 @@ _MARKS = re.compile("[\ue001-\ue005]")
 _AROUND_NEW_LINE = re.compile(rf"(?:(?<!\s)\s++)?{NEW_LINE}\s*")
 _INDENTATION = re.compile(r"^[ \t]+", re.MULTILINE)
 
+_WRAPPED_LINE = re.compile(
+    r"^(?!.*(?:==|::))([^%\n]{55,120}[^%\s\\;])[ \t]*+\n(?=[ \t]*+[^\s%])", re.MULTILINE
+)
+"""A shorter line may be code in an environment of the author's."""
 _LISTING = re.compile(
     r"\\begin\{(verbatim|lstlisting|minted|Verbatim)(\*?)\}(?:\[[^\]]*\])?(?:\{\w+\})?"
     r"((?:(?!\\begin\{\1\2\}).)*?)\\end\{\1\2\}",
@@ -115,6 +119,7 @@ def read_latex(content: bytes) -> list[Section]:
         return f"{_CODE}{len(listings) - 1}{_CODE}"
 
     text = _INLINE_CODE.sub(keep_inline, _LISTING.sub(keep, body[1] if body else text))
+    text = _WRAPPED_LINE.sub(r"\1 ", text)
     text = _expanded(_DEFINITION.sub("", _NEW_ENVIRONMENT.sub("", text)), commands)
     text = text.replace(r"\^{}", r"\textasciicircum{}").replace(r"\~{}", r"\textasciitilde{}")
     text = _STRAY_DOLLAR.sub(lambda found: found[1] or r"\$", text)

@@ -23,6 +23,7 @@ from lms_cluster.classroom.rules_versions import (
     HIDDEN_PARTS_VERSION,
     SCRIPTS_VERSION,
     SECOND_EXTRACTION_VERSION,
+    STUDY_VERSION,
     STYLES_VERSION,
     UNCLEAR_PARTS_VERSION,
 )
@@ -49,7 +50,13 @@ from storage.state.sets import tuples
 
 TEXT_BYTES_MAX = 2 * 1024 * 1024
 HEADINGS_MAX = 10_000
-_NEW_EXTRACTIONS = (SECOND_EXTRACTION_VERSION, HIDDEN_PARTS_VERSION, UNCLEAR_PARTS_VERSION, STYLES_VERSION)
+_NEW_EXTRACTIONS = (
+    SECOND_EXTRACTION_VERSION,
+    HIDDEN_PARTS_VERSION,
+    UNCLEAR_PARTS_VERSION,
+    STYLES_VERSION,
+    STUDY_VERSION,
+)
 """The versions of the rules that came with the next version of the text extraction."""
 
 

@@ -9,6 +9,7 @@ would show that the asker has asked before.
 from __future__ import annotations
 
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.questions.next_steps import offering_question
 from lms_cluster.classroom.questions.quote_marks import MARKS_MAX, marks_of
 from lms_cluster.classroom.questions.tutoring import (
@@ -17,6 +18,7 @@ from lms_cluster.classroom.questions.tutoring import (
     tutor_answer,
     unquotable_materials,
 )
+from lms_cluster.classroom.rules_versions import STUDY_VERSION
 from lms_cluster.classroom.times import HOUR_MS
 from protos import lms_pb2 as lms
 from protos import tutor_pb2 as tutor
@@ -75,10 +77,11 @@ def continue_conversation(query: Query, *, is_with_instructors: bool) -> None:
         query.save()
 
 
-def leave_conversation(query: Query) -> None:
-    """Separates the question from the earlier turns, also if the tutor has yet to answer it."""
-    query.conversation, query.new_subject = 0, True
-    query.save()
+def withhold_earlier_turns(query: Query, context: ApplyContext, *, is_agreed: bool) -> None:
+    """Takes a question that is about to reach the staff out of its conversation. Before the tutor's answer it
+    has no earlier turns that the student could agree to. The caller saves it."""
+    if context.version >= STUDY_VERSION and query.asker_only and not (is_agreed and query.conversation):
+        query.conversation, query.new_subject = 0, True
 
 
 def may_continue(query_id: str) -> bool:

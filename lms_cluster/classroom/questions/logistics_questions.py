@@ -30,7 +30,7 @@ _OTHER_QUESTION = re.compile(
 )
 """Questions that no fact answers: reasons, solutions, more time, own grades."""
 _WORD = re.compile(r"\d+(?:st|nd|rd|th)?|[^\W\d]+")
-_IGNORED = re.compile(r"\bdue to\b")
+_IGNORED = re.compile(r"\b(?:due to|counts? as)\b")
 _PART = re.compile(r"[^.?!;,\n]+\??")
 _QUESTION = re.compile(r"[^.?!\n]+\?")
 _ASKS = re.compile(

@@ -16,7 +16,7 @@ from protos.tutor_index import NEXT_STEPS_MAX
 from storage.state.models.materials import Material
 from storage.state.models.questions import Answer, Query
 
-REQUESTS = range(lms.STUDY_SECTION_BEFORE + 1)
+REQUESTS = (*range(lms.STUDY_SECTION_BEFORE + 1), lms.STUDY_HANDING_IN)
 REPLIES = range(lms.STUDY_HANDING_IN + 1)
 """The values of lms.Study that a student can send, and that an answer can have."""
 ABOUT_ITEMS = (lms.STUDY_OUTLINE, lms.STUDY_TASK)

@@ -24,7 +24,7 @@ from lms_cluster.classroom.past_terms import last_ended_term
 from lms_cluster.classroom.people.accounts import user_item
 from lms_cluster.classroom.permissions import ADMINISTRATOR, GROUP, STAFF, STUDENT
 from lms_cluster.classroom.questions.attachments import attach, thread_files
-from lms_cluster.classroom.questions.conversations import leave_conversation, turns_before
+from lms_cluster.classroom.questions.conversations import turns_before, withhold_earlier_turns
 from lms_cluster.classroom.questions.gaps import dismiss
 from lms_cluster.classroom.questions.logistics_answers import LogisticsAnswers
 from lms_cluster.classroom.questions.next_steps import REQUESTS, next_steps_of
@@ -335,7 +335,7 @@ def _opened_id(data: lms.NewQuery, context: ApplyContext) -> str:
     action="follow up on questions",
     label="a student adds to a question",
     audit=AuditPolicy.NAMELESS,
-    new_fields={"NewFollowUp.files": 10, "NewFollowUp.without_earlier": 13},
+    new_fields={"NewFollowUp.files": 10, "NewFollowUp.with_earlier": 13},
 )
 def follow_up(data: lms.NewFollowUp, context: ApplyContext) -> lms.PostResponse:
     """Sends the question to the instructors and reopens it."""
@@ -352,8 +352,7 @@ def follow_up(data: lms.NewFollowUp, context: ApplyContext) -> lms.PostResponse:
         require_below_limit(lms.RECIPIENT_INSTRUCTOR, context, named=query.named)
     if is_about_feedback(query) and not query.answered:
         query.opened_id = ""  # the tutor then answers without the feedback
-    if data.without_earlier:
-        leave_conversation(query)
+    withhold_earlier_turns(query, context, is_agreed=data.with_earlier)
     show_to_staff(query)
     FollowUp.create(
         query=query,
@@ -410,7 +409,7 @@ def resolve(data: lms.NewResolution, context: ApplyContext) -> lms.PostResponse:
     action="rate answers",
     label="a student rates an answer",
     audit=AuditPolicy.NAMELESS,
-    new_fields={"NewRating.without_earlier": 13},
+    new_fields={"NewRating.with_earlier": 13},
 )
 def rate(data: lms.NewRating, context: ApplyContext) -> lms.PostResponse:
     """Rates the tutor's answer. "Wrong" reopens the question and notifies the instructors, once until one of
@@ -420,8 +419,6 @@ def rate(data: lms.NewRating, context: ApplyContext) -> lms.PostResponse:
         raise invalid_field("rating", "UNKNOWN_RATING")
     if not _can_be_rated(query, context):
         raise lms_error("NOTHING_TO_RATE", question=ids.QUERY.id(query.number))
-    if data.without_earlier:
-        leave_conversation(query)
     earlier = AnswerRating.get_or_none(AnswerRating.query == query)
     settled = earlier is not None and _settled_since(query, earlier.rated_ms)
     wrong = data.rating == lms.RATING_WRONG
@@ -432,6 +429,7 @@ def rate(data: lms.NewRating, context: ApplyContext) -> lms.PostResponse:
             query=query, rating=data.rating, rated_ms=context.now_ms, doubted=wrong or notified
         )
         if wrong:
+            withhold_earlier_turns(query, context, is_agreed=data.with_earlier)
             show_to_staff(query)
             query.resolved = query.dismissed = False
             query.save()

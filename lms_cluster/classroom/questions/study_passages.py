@@ -20,6 +20,8 @@ OUTLINED_MATERIALS_MAX = 4
 PASSAGES_BEFORE, PASSAGES_AFTER = 4, 6
 PASSAGES_OF_TERMS = 12
 """So many passages with the words of the last quote are sent, because they may define its terms."""
+HANDING_IN_WORDS = "submit submission resubmit upload late penalty deadline homework assignment"
+"""Students seldom ask about these rules in the words of the syllabus."""
 
 
 def study_request(
@@ -37,7 +39,10 @@ def study_request(
     added: list[PassageMatch] = []
     if material := ids.MATERIAL.number(step.place.material_id):
         added += passages_around(material, step.place.start, 0, PASSAGES_AFTER, unquotable)
-    if step.study not in (tutor.STUDY_TASK, tutor.STUDY_BELIEF, tutor.STUDY_EXAM):
+    if step.study == tutor.STUDY_HANDING_IN:
+        rules = search_passages(HANDING_IN_WORDS, PASSAGES_OF_TERMS, unquotable)
+        added += numbered_passages([each.number for each in rules], unquotable)
+    elif step.study not in (tutor.STUDY_TASK, tutor.STUDY_BELIEF, tutor.STUDY_EXAM):
         added += _around_last_quote(query, unquotable)
     passages = {(each.material_id, each.offset): each for each in (*map(material_passage, added), *found)}
     return step, list(passages.values())[:MATCHES_MAX]

@@ -6,9 +6,13 @@ import pytest
 
 from bot.client import Material, Placement, Study
 from bot.content.study.items import materials_to_outline, taught
-from bot.content.study.kinds import NOT_UNDERSTOOD, Request, has_trouble_handing_in, request_in
+from bot.content.study.requests import NOT_UNDERSTOOD, Request, request_for
+from bot.content.study.sheets import excerpt, on_handing_in, stems_in
 from bot.content.study.tasks import task_meant, tasks_in
-from documents.model import Section
+from bot.core.understanding import StudyKind
+from bot.understanding.distress.model import load_distress_model
+from bot.understanding.study_kinds.examples import digest
+from bot.understanding.study_kinds.model import load_kind_model
 
 NOW = datetime(2026, 11, 3, tzinfo=UTC)
 MATERIALS = [
@@ -20,6 +24,19 @@ MATERIALS = [
     )
     for number, (title, week) in enumerate([("Flour", 1), ("Wild yeast", 1), ("Ovens", 2), ("Cakes", 3)], 1)
 ]
+
+
+def request_in(message: str) -> Request | None:
+    return request_for(message, load_kind_model().read(message))
+
+
+def has_trouble_handing_in(message: str) -> bool:
+    return load_kind_model().read(message).kind is StudyKind.TROUBLE
+
+
+def test_the_model_has_learnt_the_current_examples() -> None:
+    expected = digest() + load_distress_model().digest
+    assert load_kind_model().digest == expected, "run python -m bot.understanding.study_kinds"
 
 
 @pytest.mark.parametrize(
@@ -34,7 +51,7 @@ MATERIALS = [
         ("so positive feedback is stable?", Study.BELIEF, "positive feedback is stable"),
         ("white flour has no bran, right?", Study.BELIEF, "white flour has no bran"),
         ("steam is not needed, right?", Study.BELIEF, "steam is not needed"),
-        ("I got 70 for the hydration, is that right", Study.OWN_RESULT, "70 for the hydration,"),
+        ("I got 70 for the hydration, is that right", Study.OWN_RESULT, "70 for the hydration"),
         ("will rye be on the final?", Study.EXAM, "will rye be on the final?"),
     ],
 )
@@ -75,7 +92,7 @@ def test_a_plain_question_stays_one(message: str) -> None:
         ("what did we cover this week", ["M3"]),
         ("recap of last week", ["M1", "M2"]),
         ("key points of the yeast notes", ["M2"]),
-        ("summarise week 9", []),
+        ("summarise week 9", None),
         ("summarise this", ["M4"]),
         ("summarise how ovens lose heat", None),
         ("what do i do this week", None),
@@ -84,7 +101,9 @@ def test_a_plain_question_stays_one(message: str) -> None:
     ],
 )
 def test_an_outline_is_of_what_the_message_names(message: str, ids: list[str] | None) -> None:
-    found = materials_to_outline(message, MATERIALS, NOW, "M4")
+    reading = load_kind_model().read(message)
+    is_asked = reading.kind is StudyKind.OUTLINE
+    found = materials_to_outline(message, reading.subject, MATERIALS, NOW, "M4") if is_asked else None
     assert (found and [each.id for each in found]) == ids
 
 
@@ -121,9 +140,26 @@ def test_a_later_week_has_not_been_taught() -> None:
 )
 def test_a_task_is_found_by_its_number_its_place_or_its_words(form: str) -> None:
     texts = "Weigh the flour for a loaf", "Bake the loaf with steam"
-    first, second = tasks = tasks_in([Section("", "", form.format(*texts))])
+    first, second = tasks = tasks_in(form.format(*texts))
     assert [each in first.text for each in texts] == [True, False]
     for message in ("hw1 q2", "the second one", "stuck on the steam"):
         assert task_meant(message, tasks, "Homework 1") == second
     for message in ("help with homework 1", "the loaf", "task 7"):
         assert task_meant(message, tasks, "Homework 1") is None
+
+
+def test_the_title_of_a_task_outweighs_a_word_of_another() -> None:
+    tasks = tasks_in("Scales\n\nWeigh the flour for a loaf.\n\nHeat\n\nBake it and note the time.")
+    assert task_meant("scales, what do i note", tasks, "Homework 1") == tasks[0]
+
+
+def test_of_a_long_task_the_step_with_the_words_of_the_message_is_shown() -> None:
+    steps = [
+        f"{at}. {verb} the dough{' and wait' * 50}." for at, verb in enumerate(("Mix", "Fold", "Cut"), 1)
+    ]
+    assert excerpt(stems_in("how do i fold"), "\n".join(["Bread", *steps])) == steps[1]
+
+
+def test_the_rule_that_says_how_to_hand_in_is_preferred() -> None:
+    sheet = "- Bake a loaf.\n- Taste it before you submit.\n- Submit one file named loaf.pdf."
+    assert [each.text for each in on_handing_in("it fails", sheet)] == ["- Submit one file named loaf.pdf."]

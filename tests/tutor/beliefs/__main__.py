@@ -5,7 +5,8 @@ from collections import Counter
 from dataclasses import replace
 from pathlib import Path
 
-from bot.content.study.kinds import request_in
+from bot.core.understanding import StudyKind
+from bot.understanding.study_kinds.model import load_kind_model
 from tutor.__main__ import WEIGHTS
 from tutor.cancellation import Stop
 from tutor.evaluation.course import open_course
@@ -20,7 +21,11 @@ def main(name: str) -> None:
     pipeline.index = load_index(WEIGHTS)
     pipeline.short_answers = load_short_answers(WEIGHTS / WRITER)
     rows = [line.split("\t") for line in (HERE / f"{name}.tsv").read_text("utf-8").splitlines()]
-    read = [(row, found.subject) for row in rows if (found := request_in(row[1]))]
+    read = [
+        (row, found.subject or row[1])
+        for row in rows
+        if (found := load_kind_model().read(row[1])).kind is StudyKind.BELIEF
+    ]
     counts = Counter(beliefs=len(rows), recognised=len(read))
     with open_course(HERE.parents[2] / "demo" / name / "materials", pipeline) as course:
         questions = course.ask_all([subject for _, subject in read])

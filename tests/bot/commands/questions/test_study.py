@@ -137,3 +137,15 @@ async def test_trouble_with_handing_in_reaches_a_person_and_not_the_tutor(room: 
         assert "Trouble with handing in" in await reply(room, message)
     assert "wrong file" in await reply(room, "[Write to an instructor]")
     assert not room.classroom.kinds["ask"]
+
+
+async def test_the_sheet_is_quoted_for_a_result_and_for_handing_in(room: Conversations) -> None:
+    sheet = "Draw a deck oven (5 points). Find the hydration of a brioche (5 points). Submit one PDF file."
+    await room.say("grace", f'/newassignment "Homework 1" 10 +7d {sheet}')
+    await room.press("grace", "Confirm")
+    assert "task 2" in await reply(room, "stuck on the brioche in homework 1")
+    text = await reply(room, "i got 0.6, is that right?")
+    assert ("hydration of a brioche" in text, "I cannot check" in text) == (True, True)
+    for message in ("my upload keeps failing", "/ask tutor in what format do i hand in the gluten drawing"):
+        text = await reply(room, message)
+        assert ("Submit one PDF" in text, "Gluten is" in text) == (True, False)

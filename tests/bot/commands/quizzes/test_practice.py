@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable
+from datetime import UTC, datetime
 from pathlib import Path
 
 import pytest
 
-from bot.client import NewMaterial
+from bot.client import Material, NewMaterial
 from bot.commands.quizzes.draft import GAP, definition_questions
 from bot.commands.quizzes.practice import Round
 from bot.commands.quizzes.practice_questions import exercises_of
@@ -88,3 +89,17 @@ def test_no_question_gives_its_answer_away() -> None:
     for each in questions:
         assert each.text.startswith(GAP)
         assert not any(choice.casefold() in each.text.casefold() for choice in each.choices)
+
+
+async def test_the_topic_is_not_the_first_answer(chat: ChatOf) -> None:
+    await publish(await chat("grace"), "Below ground", "04-groundwater.md")
+    ada = await chat("ada")
+    questions = [each.question for each in exercises_of(await ada.lms.material("M1"))]
+    first = questions[round_of(await ada.run("quiz", assignment="practice", answer="aquifer")).questions[0]]
+    assert "aquifer" not in first.choices[first.right[0]].lower()
+
+
+def test_a_sentence_with_a_direction_is_asked_for_it() -> None:
+    text = "The dough needs a long rest in the bowl. The volume of the dough increases in a warm room. " * 2
+    material = Material(id="M1", title="Bread", published_at=datetime(2026, 1, 1, tzinfo=UTC), text=text)
+    assert "increases" in [each.question.choices[each.question.right[0]] for each in exercises_of(material)]

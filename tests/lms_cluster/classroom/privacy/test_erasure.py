@@ -257,7 +257,7 @@ def test_a_conversation_goes_even_if_one_of_its_turns_stays_in_the_faq(course: C
         course.accepted(
             "", record_tutor_answer={"query_id": turn, "answer": answer, "continues": turn != "Q1"}
         )
-    course.accepted("ann", follow_up={"query_id": "Q2", "text": "zqxforwarded"})
+    course.accepted("ann", follow_up={"query_id": "Q2", "text": "zqxforwarded", "with_earlier": True})
     assert course.one("grace", lms.KIND_QUERY, "Q2").query.earlier
     course.accepted(
         "grace", answer={"query_id": "Q2", "text": "Yes.", "publish": True, "wording": "A quorum?"}

@@ -60,9 +60,29 @@ def test_an_answer_that_is_rated_wrong_reaches_the_instructors_with_its_conversa
     later = answered(course, "why?", continues=True)
     course.accepted("ann", rate=lms.NewRating(query_id=later, rating=lms.RATING_HELPFUL))
     assert course.ids("grace", lms.KIND_QUERY) == [first]
-    course.accepted("ann", rate=lms.NewRating(query_id=later, rating=lms.RATING_WRONG))
+    course.accepted("ann", rate=lms.NewRating(query_id=later, rating=lms.RATING_WRONG, with_earlier=True))
     (turn,) = course.one("grace", lms.KIND_QUERY, later).query.earlier
     assert (turn.text, turn.answer.text) == ("What is a quorum?", QUOTE)
+
+
+def test_earlier_turns_reach_the_staff_only_if_the_client_asks_for_that(course: Course) -> None:
+    course.material("Raft", QUOTE)
+    for command, fields in (("follow_up", {}), ("rate", {"rating": lms.RATING_WRONG})):
+        answered(course, "What is a quorum?", continues=False)
+        later = answered(course, "why?", continues=True)
+        course.accepted("ann", **{command: {"query_id": later, **fields}})
+        assert not course.one("grace", lms.KIND_QUERY, later).query.earlier
+
+
+def test_a_waiting_question_is_passed_on_alone(course: Course) -> None:
+    course.material("Raft", QUOTE)
+    answered(course, "What is a quorum?", continues=False)
+    waiting = course.question("ann", TUTOR, "why?")
+    course.accepted("ann", follow_up={"query_id": waiting, "with_earlier": True})
+    course.accepted(
+        "", record_tutor_answer={"query_id": waiting, "answer": {"text": QUOTE}, "continues": True}
+    )
+    assert not course.one("grace", lms.KIND_QUERY, waiting).query.earlier
 
 
 def test_staff_read_no_question_that_waits_for_the_tutor_unless_it_is_passed_on(course: Course) -> None:

@@ -1,0 +1,58 @@
+"""Makes the request to the tutor for a message whose kind and subject the model has read."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+
+from bot.client import Study
+from bot.core.understanding import StudyKind, StudyReading
+from protos.shared.stop_words import STOP_WORDS
+from protos.shared.words import words_of
+
+NOT_UNDERSTOOD = "I don't understand"
+"""What the tutor reads if the message names no subject."""
+NAME_WORDS_MAX = 4
+
+_QUESTION_WORD = re.compile(r"(?:wh(?:at|y|en|ere|ich)|how|wa(?:s|rum)|wie)s?\b", re.IGNORECASE)
+_CHAT = words_of(
+    """
+    actually again ah bit cant dont hmm honestly huh im just kinda like little lol mean means nope oh ok okay
+    please pls plz quite really say said sorry still stuff tbh thats thing totally ugh um wait whole yeah
+    went words terms way
+    part explain try put maybe completely even now last bitte das es ich immer noch leider
+    """
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Request:
+    study: Study | None
+    subject: str
+    """What the tutor reads instead of the message."""
+    ids: tuple[str, ...] = ()
+
+
+def subject_words(text: str) -> list[str]:
+    words = re.findall(r"\w+", re.sub("['’]", "", text.lower()))
+    return [word for word in words if word not in STOP_WORDS and word not in _CHAT]
+
+
+def request_for(message: str, reading: StudyReading) -> Request | None:
+    """Returns None for a plain question, and for the kinds that need the names of the course."""
+    if len(message.split()) == 1:  # the tutor knows "more" and "huh" better
+        return None
+    subject = reading.subject if subject_words(reading.subject) else ""
+    match reading.kind:
+        case StudyKind.EXAM:
+            return Request(Study.EXAM, message)
+        case StudyKind.BELIEF | StudyKind.OWN_RESULT:
+            return Request(Study(reading.kind.value), subject or message)
+        case StudyKind.EXAMPLE:
+            is_wish = f" with {subject}" in message  # "with numbers" is no new subject
+            return Request(Study.EXAMPLE, f"example of {subject}" if subject and not is_wish else "example")
+        case StudyKind.UNCLEAR | StudyKind.OTHER_WORDS:
+            is_name = 0 < len(subject.split()) <= NAME_WORDS_MAX and not _QUESTION_WORD.match(subject)
+            asked = f"What is {subject}?" if is_name else subject
+            return Request(Study(reading.kind.value), asked or NOT_UNDERSTOOD)
+    return None

@@ -1,0 +1,1 @@
+"""The model for the kind of a message to the tutor. See MODEL_CARD.md."""
