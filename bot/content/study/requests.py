@@ -40,17 +40,16 @@ def subject_words(text: str) -> list[str]:
 
 def request_for(message: str, reading: StudyReading) -> Request | None:
     """Returns None for a plain question, and for the kinds that need the names of the course."""
-    if len(message.split()) == 1:  # the tutor knows "more" and "huh" better
-        return None
     subject = reading.subject if subject_words(reading.subject) else ""
-    match reading.kind:
+    match reading.kind if " " in message else None:  # the tutor knows "more" and "huh" better
         case StudyKind.EXAM:
             return Request(Study.EXAM, message)
         case StudyKind.BELIEF | StudyKind.OWN_RESULT:
             return Request(Study(reading.kind.value), subject or message)
-        case StudyKind.EXAMPLE:
-            is_wish = f" with {subject}" in message  # "with numbers" is no new subject
-            return Request(Study.EXAMPLE, f"example of {subject}" if subject and not is_wish else "example")
+        case StudyKind.EXAMPLE if not subject or f" with {subject}" in message:  # "with numbers"
+            return Request(Study.EXAMPLE, "example")
+        case StudyKind.EXAMPLE if f" of {subject}" in message:
+            return Request(Study.EXAMPLE, f"example of {subject}")
         case StudyKind.UNCLEAR | StudyKind.OTHER_WORDS:
             is_name = 0 < len(subject.split()) <= NAME_WORDS_MAX and not _QUESTION_WORD.match(subject)
             asked = f"What is {subject}?" if is_name else subject

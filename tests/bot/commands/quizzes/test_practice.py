@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.client import Material, NewMaterial
+from bot.client import Material, NewMaterial, Placement
 from bot.commands.quizzes.draft import GAP, definition_questions
 from bot.commands.quizzes.practice import Round
 from bot.commands.quizzes.practice_questions import exercises_of
@@ -101,5 +101,11 @@ async def test_the_topic_is_not_the_first_answer(chat: ChatOf) -> None:
 
 def test_a_sentence_with_a_direction_is_asked_for_it() -> None:
     text = "The dough needs a long rest in the bowl. The volume of the dough increases in a warm room. " * 2
-    material = Material(id="M1", title="Bread", published_at=datetime(2026, 1, 1, tzinfo=UTC), text=text)
+    material = Material(
+        id="M1",
+        title="Bread",
+        published_at=datetime(2026, 1, 1, tzinfo=UTC),
+        text=text,
+        placement=Placement(),
+    )
     assert "increases" in [each.question.choices[each.question.right[0]] for each in exercises_of(material)]
