@@ -9,12 +9,13 @@ from bot.understanding.intents import family
 
 PRACTICE = "practice"
 PERSONAL_MIN = 0.25
-SURE_MIN, LIKELY_MIN = 0.9, 0.7
-"""The probability that a kind needs against a command, and for a message that may be for the instructors."""
+LIKELY_MIN, SURE_MIN, CERTAIN = 0.7, 0.9, 0.98
+"""The probability that a kind needs if the message may be for the instructors, if it may have several
+requests, and against the surest command."""
 
 _NOT_STORED = (StudyKind.PRACTICE, StudyKind.TROUBLE)
 _CONFUSED_WITH = {
-    StudyKind.OUTLINE: {"materials", "news"},
+    StudyKind.OUTLINE: {"materials"},
     StudyKind.OWN_RESULT: {"grades", "progress"},
     StudyKind.TASK: {"help", "assignments", "materials"},
     StudyKind.TROUBLE: {"submissions", "submit", "status", "assignments"},
@@ -26,13 +27,14 @@ _CONFUSED_WITH = {
 
 
 def is_studying(study: StudyReading, whole: Guess) -> bool:
-    """A sure request for a command stands, unless its model is known to confuse the two."""
+    """A sure request for a command stands, unless the kind is surer and the two are often confused."""
     if study.kind in (StudyKind.QUESTION, StudyKind.OTHER):
         return False
     if whole.is_request:
-        least = LIKELY_MIN if family(whole.intent) in ("submissions", FOR_INSTRUCTORS) else SURE_MIN
-        names_week = any(map(str.isdigit, study.subject))
-        is_sure = study.probability >= least or (study.kind is StudyKind.OUTLINE and names_week)
-        return is_sure and family(whole.intent) in _CONFUSED_WITH.get(study.kind, ())
+        meant = family(whole.intent)
+        if study.kind is StudyKind.OUTLINE and meant == "news":
+            return any(map(str.isdigit, study.subject))  # "what did I miss in week 3?"
+        is_surer = study.probability >= min(whole.probability, CERTAIN)
+        return is_surer and meant in _CONFUSED_WITH.get(study.kind, ())
     for_staff = whole.probability_of(FOR_INSTRUCTORS) + whole.probability_of("regrade")
     return for_staff < PERSONAL_MIN or study.probability >= LIKELY_MIN or study.kind in _NOT_STORED
