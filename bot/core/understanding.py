@@ -11,7 +11,7 @@ from bot.core.chat_state import Dialog
 from bot.core.messages import Reply
 
 if TYPE_CHECKING:
-    from bot.core.command import Conversation
+    from bot.core.running_chat import Conversation
 
 
 class Sense(Enum):
