@@ -159,7 +159,8 @@ class _Message:
             others = [question] if (question := await self._question(whole)) else []
             return reading and replace(reading, words=words, unused=(), others=others)
         question = await self._reading(whole, QUESTION, FLOOR)
-        return question and replace(question, others=await self._offers(whole))
+        has_own_buttons = study.kind is StudyKind.TROUBLE
+        return question and replace(question, others=() if has_own_buttons else await self._offers(whole))
 
     async def _about_comment(self, whole: Guess) -> Reading | None:
         """Reads a message of the staff again, with placeholders for the comments that it names."""

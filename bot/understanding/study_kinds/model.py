@@ -33,6 +33,8 @@ PROBABILITY_MIN = 0.55
 """A message of a less likely kind is a plain one."""
 SHORT_WORDS, SHORT_PROBABILITY_MIN = 6, 0.78
 """Most short messages are follow-up questions, which resemble many kinds."""
+HANDING_IN_MIN = 0.45
+"""Missed trouble with handing in can cost a deadline."""
 
 _TEST_RESULT = re.compile(r"\btests? (?:\d|case|fail)|\bfail\w* (?:\w+ ){0,2}tests?\b", re.IGNORECASE)
 """Work that fails a test has arrived."""
@@ -82,7 +84,8 @@ class KindModel:
         best = int(shares.argmax())
         # These two get much the same reply, so doubt between them does not count.
         probability = float(shares[HANDING_IN].sum() if best in HANDING_IN else shares[best])
-        if probability < (SHORT_PROBABILITY_MIN if len(text.split()) <= SHORT_WORDS else PROBABILITY_MIN):
+        least = SHORT_PROBABILITY_MIN if len(text.split()) <= SHORT_WORDS else PROBABILITY_MIN
+        if probability < (HANDING_IN_MIN if best in HANDING_IN else least):
             return StudyReading(StudyKind.QUESTION, 0.0, message)
         return StudyReading(KINDS[best], probability, subject)
 
