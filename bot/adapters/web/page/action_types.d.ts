@@ -404,6 +404,7 @@ export interface When {
   words: string;
   zone: string;
   zoneKey: string;
+  offsetMinutes: number;
   courseTime: string;
 }
 
