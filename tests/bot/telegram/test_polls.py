@@ -2,14 +2,18 @@
 
 from __future__ import annotations
 
+import time
+
 import pytest
 
 from bot.client import LmsClient
+from bot.client.connection import post_request
 from tests.bot.telegram.markup import Entity
 from tests.bot.telegram.people import Person
 from tests.bot.telegram.protocol import Refusal
 from tests.bot.telegram.server import BotApiServer
 from tests.bot.telegram.test_classroom import enter
+from tests.lms_cluster.classroom.quizzes.test_draws import drawn
 from tests.world import sign_in
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("chatting")]
@@ -121,6 +125,30 @@ async def test_in_a_group_a_practice_quiz_is_asked_anonymously(server: BotApiSer
     assert [poll["correct_option_ids"] for poll in polls] == [[1], [0, 2]]
     (number,) = [message for message in in_group.messages() if "How many of 5" in message.text]
     assert Entity("spoiler", "2") in number.entities
+
+
+async def test_a_group_gets_no_question_that_students_draw_or_start(
+    server: BotApiServer, grace: Person, client: LmsClient
+) -> None:
+    for minutes in (0, 10):
+        new = drawn(limit_minutes=minutes)
+        new.quiz.practice = True
+        new.due.seconds = new.cutoff.seconds = int(time.time()) + 3600
+        await client.as_user(await sign_in(client, "grace"))._post(
+            post_request(f"practice {minutes}", new, "quiz")
+        )
+    await enter(grace, "grace")
+    in_group = Person(server, 1002, group=-77)
+    for message, reply in (
+        ("/linkgroup", "now linked"),
+        ("/groupquiz A1", "left out"),
+        ("/groupquiz A2", "after its close"),
+    ):
+        in_group.say(message)
+        await in_group.hears(reply)
+    polls = [message.poll for message in in_group.messages() if message.poll]
+    assert [poll["options"][poll["correct_option_ids"][0]]["text"] for poll in polls] == ["<a>0", "<b>0"]
+    assert any(poll["correct_option_ids"] != [0] for poll in polls)
 
 
 async def test_a_group_gets_the_answer_also_if_no_poll_shows_it(server: BotApiServer, grace: Person) -> None:
