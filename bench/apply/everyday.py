@@ -46,6 +46,7 @@ def send_everyday(course: LocalCourse, size: Size) -> None:
 def _time_limits(course: LocalCourse, size: Size) -> None:
     quiz = size.quiz()
     quiz.quiz.settings.limit_minutes = 1
+    quiz.quiz.settings.shuffle_choices = True
     for date in (quiz.due, quiz.cutoff):
         date.FromMilliseconds(course.now_ms + 3_600_000)
     id_ = course.send(INSTRUCTOR, None, create_assignment=quiz).item.id
@@ -66,6 +67,13 @@ def _time_limits(course: LocalCourse, size: Size) -> None:
         course.now_ms += 20_000
         course.send(CLUSTER, None, mark_uptime=log.MarkUptime())
     course.send(CLUSTER, "everybody's time is up", close_quiz=log.CloseQuiz(assignment_id=id_))
+    quiz.quiz.settings.hold_scores = False
+    course.send(
+        INSTRUCTOR,
+        "with draws",
+        change_assignment=lms.NewAssignmentChange(assignment_id=id_, assignment=quiz),
+    )
+    course.send(CLUSTER, "held scores", close_quiz=log.CloseQuiz(assignment_id=id_))
     course.send(INSTRUCTOR, None, withdraw_assignment=lms.NewAssignmentWithdrawal(assignment_id=id_))
 
 

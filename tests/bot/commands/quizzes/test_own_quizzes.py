@@ -47,7 +47,7 @@ async def test_the_score_of_a_drawn_quiz_comes_at_the_close(course):
     assert "Scores are held back" in result
     assert "/ 16" not in result
     assert await said(course, "ada: /grades") == before
-    assert (await said(course, "grace: /today")).count("to release") == 3  # of the other assignments
+    assert (await said(course, "grace: /news")).count("to release") == 3  # of the other assignments
     assert "gets 2 of the 5 questions in “easy”" in await said(course, "grace: /quiz A8")
     assert "Ada gets a score that is held back" in await said(course, "grace: /release A8")
     close(course)
