@@ -78,7 +78,7 @@ async def timed(hall: Hall) -> Result:
     await together(
         {
             each: [
-                Step("", 0, None, "New quiz: Raft"),
+                Step("", 0, None, "New quiz.*Raft"),
                 Step("", 0, partial(each.app.say, f"/quiz {quiz}"), "You have"),
             ]
             for each in hall.everybody

@@ -32,7 +32,6 @@ ASSIGNMENTS = Topic(
     (
         *("assignments", "newassignment", "copyassignment", "changeassignment", "withdrawassignment"),
         *("extend", "decide", "allowattempt", "quiz", "newquiz", "changequiz", "draftquiz", "groupquiz"),
-        *("addtime", "extratime"),
     ),
 )
 SUBMISSIONS = Topic(
@@ -40,7 +39,7 @@ SUBMISSIONS = Topic(
     N_("Submissions"),
     (
         *("submit", "submissions", "gradenext", "download", "outstanding", "missing", "team", "teams"),
-        *("setteams", "tests", "deductions"),
+        *("setteams", "tests", "deductions", "addtime", "extratime"),
     ),
 )
 GRADES = Topic(

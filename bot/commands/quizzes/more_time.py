@@ -122,6 +122,7 @@ class ExtraTimeArgs(TypedDict):
     MAY_EXTEND,
     _STUDENT,
     Arg("factor", N_("How many times the limit? For example 1.5."), parse=_percent, required=False),
+    aside=True,
 )
 async def extra_time(chat: Chat, values: ExtraTimeArgs) -> Reply:
     student, percent = values["student"], values["factor"]

@@ -102,4 +102,5 @@ def time_added(event: Event, attempt: TimedAttempt, calendar: Calendar) -> Notic
     if not attempt.left_ms:
         return None
     headline = _("You have more time for {quiz}", quiz=item_label(attempt.assignment_id))
-    return Notice(headline, time_left(attempt), button(_("Continue"), "quiz", attempt.assignment_id))
+    ends = _("Your time ends on {when}.", when=calendar.absolute(attempt.ends_at))
+    return Notice(headline, ends, button(_("Continue"), "quiz", attempt.assignment_id))

@@ -49,6 +49,8 @@ def keep_late_answer(
     if len(earlier) >= QUIZ_DRAFTS_MAX + VERSIONS_MAX * len(quiz.questions):
         raise lms_error("ANSWER_FULL", question=data.question + 1)
     fix_marking_rules(assignment, context.version)
+    # Claimed times vary with the network's delay, and must not put an answer before the one that it replaces.
+    claimed_ms = max([claimed_ms, *(each.claimed_ms for each in earlier if each.revision == data.replaces)])
     new = LateAnswer.create(
         attempt=attempt.number,
         request=data.SerializeToString(deterministic=True),

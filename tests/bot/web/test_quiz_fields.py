@@ -1,4 +1,4 @@
-"""The commands that the fields of a quiz's page send, and their results."""
+"""The command lines that the quiz page of 0.6.0 sends. They run the actions of today's page."""
 
 from __future__ import annotations
 

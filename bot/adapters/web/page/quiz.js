@@ -250,7 +250,7 @@ function Attempt({ block, controls }) {
         (entry) =>
           html`<${Field} key=${entry.id} entry=${entry} isLocked=${isLocked} block=${block} endsAt=${endsAt} deadlines=${deadlines} message=${controls.id} />`,
       )}
-      <div class="quiz-end" hidden=${isLoading}>
+      <div class="quiz-end" hidden=${isLoading || (isTimeUp && !ended)}>
         <div role="alert">${ended}</div>
         ${
           ended

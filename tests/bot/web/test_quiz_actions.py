@@ -1,0 +1,95 @@
+"""What the actions of a quiz's page add to the cases of test_quiz_fields.py."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+
+import pytest
+
+from bot.adapters.web import action_routes
+from bot.client import LmsError
+from bot.client.quizzes import QuizCalls
+from bot.core.context import MADE_AT
+from tests.bot.web.client import Json, Refused, text_of
+from tests.bot.web.test_quiz_fields import opened
+
+pytestmark = pytest.mark.slow
+
+SHOWN = {"quiz": "A1", "attempt": 1, "version": 0}
+
+
+def essay(words: str) -> Json:
+    return {"shown": SHOWN, "question": 3, "kind": "essay", "words": words, "replaces": 0}
+
+
+async def test_a_save_passes_a_slow_message_and_hides_the_password(room) -> None:
+    ada, _page = await opened(room)
+    adapter = room.served.adapter
+    (chat,) = (each for each in adapter.store.chats() if adapter.store.username(each) == "ada")
+    async with asyncio.timeout(60), adapter.engine.turn(chat):
+        assert (
+            "in place of a password"
+            in (await ada.act("save_answer", essay("See correct horse ada")))["result"]["note"]
+        )
+    assert (await ada.act("quiz_attempt", SHOWN))["result"]["answers"][3]["words"] == "See •••"
+
+
+async def test_a_save_and_a_hand_in_can_be_repeated_after_a_lost_response(room) -> None:
+    ada, page = await opened(room)
+    await ada.act("save_answer", essay("Why"), id="a" * 16)
+    again = await ada.act("save_answer", essay("Why"), id="a" * 16, waitedMs=900, wasOffline=True)
+    assert "refusal" not in again
+    data = {
+        "shown": SHOWN,
+        "revisions": [0, 0, 0, again["result"]["answer"]["revision"]],
+        "message": page["id"],
+    }
+    for _attempt in range(2):
+        await ada.act("hand_in_quiz", data, id="b" * 16)
+        await ada.load()
+        assert "Receipt" in text_of(ada.messages[page["id"]])
+
+
+@pytest.mark.parametrize("hangs", [False, True])
+async def test_a_page_dates_an_answer_back_only_by_seconds_and_by_an_outage(room, monkeypatch, hangs) -> None:
+    ada, _page = await opened(room)
+    made: list[float] = []
+
+    async def refuse(*_arguments: object, **_options: object) -> None:
+        made.append(MADE_AT.get())
+        room.ahead_seconds += 20
+        if hangs and len(made) == 1:
+            await asyncio.Future()
+        raise LmsError("UNAVAILABLE", "NO_QUORUM", "No majority.")
+
+    monkeypatch.setattr(QuizCalls, "answer_quiz", refuse)
+    monkeypatch.setattr(action_routes, "ANSWER_SECONDS", 0.05)
+    monkeypatch.setattr(room.served.adapter.arrivals, "age_seconds", lambda: 0.0)
+    before = time.time()
+    for pause in (0, 0, 60):
+        room.ahead_seconds += pause
+        with pytest.raises(Refused, match="not available"):
+            await ada.act("save_answer", essay("Why"), waitedMs=3_600_000)
+    assert before - 15 <= made[0] == made[-2] <= time.time() - 15
+    assert made[-1] >= made[0] + 100
+
+
+async def test_a_late_answer_replaces_its_predecessor_although_it_claims_an_earlier_time(room) -> None:
+    ada, page = await opened(room)
+    revision = (await ada.act("save_answer", essay("Why")))["result"]["answer"]["revision"]
+    await ada.act("hand_in_quiz", {"shown": SHOWN, "revisions": [0, 0, 0, revision], "message": page["id"]})
+    room.ahead_seconds += 5
+    for field, versions in (
+        (essay(""), ("Half", "Whole")),
+        (essay("") | {"question": 0, "kind": "one"}, "ab"),
+    ):
+        for words, waited_ms in zip(versions, (0, 60_000), strict=True):
+            outcome = await ada.act(
+                "save_answer", field | {"words": words}, waitedMs=waited_ms, wasOffline=True
+            )
+            field["replaces"] = outcome["result"]["heldRevision"]
+    staff = room.classroom.client.as_user(room.classroom.open_session("grace"))
+    (held,) = await staff.submissions("A1", sent_earlier=True)
+    text = (await staff.submission(held.id)).text
+    assert [each in text for each in ("1. two", "Whole", "Half")] == [True, True, False]
