@@ -9,7 +9,7 @@ from bot.client.connection import Calls, item_of, post_request, receipt
 from bot.client.coursework import encoded_change, new_assignment
 from bot.client.derived import Assignment, AssignmentContent, Quiz, QuizQuestion
 from bot.client.types import Receipt, to_message, to_text
-from bot.client.values import AssignmentRules, Submission
+from bot.client.values import AssignmentRules, QuestionGroup, QuizSettings, Submission
 from protos import lms_pb2
 
 
@@ -27,9 +27,12 @@ class QuizCalls(Calls):
         questions: Sequence[QuizQuestion],
         *,
         practice: bool = False,
+        groups: Sequence[QuestionGroup] = (),
+        settings: QuizSettings | None = None,
     ) -> Receipt[Assignment]:
         """The points are those of the questions."""
-        new = _quiz_assignment(title, instructions, closes, rules, questions, practice)
+        quiz = new_quiz(questions, practice=practice, groups=groups, settings=_unless_default(settings))
+        new = _quiz_assignment(title, instructions, closes, rules, quiz)
         return await self._write(Assignment, request_id, new, "quiz")
 
     async def answer_quiz(
@@ -99,33 +102,66 @@ def encoded_assignment(content: AssignmentContent, quiz: Quiz | None) -> str:
     task = content.title, content.instructions
     if quiz is None:
         return to_text(new_assignment(*task, content.points, content.due, content.rules))
-    return to_text(_quiz_assignment(*task, content.due, content.rules, quiz.questions, quiz.practice))
+    new = new_quiz(
+        quiz.questions, practice=quiz.practice, groups=quiz.groups, settings=_unless_default(quiz.settings)
+    )
+    return to_text(_quiz_assignment(*task, content.due, content.rules, new))
 
 
-def quiz_change(assignment: Assignment, questions: Sequence[QuizQuestion], *, practice: bool) -> str:
-    """A request for `change_assignment` with other questions, as a text that a dialog can store."""
-    closes = assignment.everybodys_due
+def quiz_change(
+    assignment: Assignment,
+    questions: Sequence[QuizQuestion],
+    *,
+    practice: bool,
+    groups: Sequence[QuestionGroup] = (),
+    settings: QuizSettings | None = None,
+) -> str:
+    """A request for `change_assignment`, as a text that a dialog can store. Without `settings`, they stay."""
+    quiz = new_quiz(questions, practice=practice, groups=groups, settings=settings)
     new = _quiz_assignment(
-        assignment.title, assignment.instructions, closes, assignment.rules, questions, practice
+        assignment.title, assignment.instructions, assignment.everybodys_due, assignment.rules, quiz
     )
     return encoded_change(assignment.id, assignment.version, new)
 
 
+def drawn_points(
+    questions: Sequence[QuizQuestion | lms_pb2.QuizQuestion],
+    groups: Sequence[QuestionGroup | lms_pb2.QuestionGroup],
+) -> list[int]:
+    """The hundredths of a point for each question that one student gets."""
+    left, points = {group.name: group.draw for group in groups}, []
+    for question in questions:
+        left[question.group] = left.get(question.group, len(questions)) - 1
+        if left[question.group] >= 0:
+            points.append(100 * question.points + question.hundredths)
+    return points
+
+
+def _unless_default(settings: QuizSettings | None) -> QuizSettings | None:
+    """Nodes refuse settings during an upgrade from 0.6.0."""
+    return None if settings == QuizSettings() else settings
+
+
 def _quiz_assignment(
-    title: str,
-    instructions: str,
-    closes: datetime,
-    rules: AssignmentRules,
-    questions: Sequence[QuizQuestion],
-    practice: bool,
+    title: str, instructions: str, closes: datetime, rules: AssignmentRules, quiz: lms_pb2.NewQuiz
 ) -> lms_pb2.NewAssignment:
-    points, hundredths = divmod(sum(question.maximum for question in questions), 100)
+    points, hundredths = divmod(sum(drawn_points(quiz.questions, quiz.groups)), 100)
     new = new_assignment(title, instructions, points, closes, rules)
     new.hundredths = hundredths
-    new.quiz.CopyFrom(new_quiz(questions, practice=practice))
+    new.quiz.CopyFrom(quiz)
     return new
 
 
-def new_quiz(questions: Sequence[QuizQuestion], *, practice: bool) -> lms_pb2.NewQuiz:
-    messages = [to_message(lms_pb2.QuizQuestion, question) for question in questions]
-    return lms_pb2.NewQuiz(questions=messages, practice=practice)
+def new_quiz(
+    questions: Sequence[QuizQuestion],
+    *,
+    practice: bool,
+    groups: Sequence[QuestionGroup] = (),
+    settings: QuizSettings | None = None,
+) -> lms_pb2.NewQuiz:
+    return lms_pb2.NewQuiz(
+        questions=[to_message(lms_pb2.QuizQuestion, question) for question in questions],
+        practice=practice,
+        groups=[to_message(lms_pb2.QuestionGroup, group) for group in groups],
+        settings=to_message(lms_pb2.QuizSettings, settings) if settings else None,
+    )

@@ -17,7 +17,7 @@ from lms_cluster.classroom.permissions import ASSISTANT, GROUP, Principal
 from lms_cluster.classroom.section_members import sections_of
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.validation import Fields
-from lms_cluster.errors import invalid_field, lms_error
+from lms_cluster.errors import LmsError, invalid_field, lms_error
 from protos import lms_pb2 as lms
 from protos.limits import FILTER_PEOPLE_MAX, PAGE_SIZE_MAX, QUESTION_CHARACTERS_MAX
 from storage.state.connection import LIST_PARAMETER, PARAMETER
@@ -170,11 +170,22 @@ def file_of(principal: Principal, item_id: str, sha256: str, now_ms: int) -> lms
 
 
 def visible_files(principal: Principal, item_id: str, now_ms: int) -> ItemFiles:
-    for collection in COLLECTIONS.values():
-        if collection.files and (key := collection.key(item_id)) is not None:
+    """An id can name two items, as a quiz has the id of its assignment. The second adds embedded files."""
+    found = None
+    for _kind, collection in sorted(COLLECTIONS.items()):
+        if not collection.files or (key := collection.key(item_id)) is None:
+            continue
+        try:
             search = replace(collection.search(principal, now_ms), keys=(key,))
-            return collection.files(_single(item_id, collection, search), search)
-    raise lms_error("NO_SUCH_ITEM", kind="file", id=item_id)
+            files = collection.files(_single(item_id, collection, search), search)
+        except LmsError:
+            if found is None:
+                raise
+        else:
+            found = files if found is None else found._replace(embedded=[*found.embedded, *files.embedded])
+    if found is None:
+        raise lms_error("NO_SUCH_ITEM", kind="file", id=item_id)
+    return found
 
 
 def events_after(

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 import re
-from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
 from typing import TypedDict
@@ -13,9 +12,12 @@ from bot import arguments
 from bot.arguments.assignment_rules import BEST
 from bot.chat import Chat
 from bot.client import (
+    Assignment,
     AssignmentEffects,
     AssignmentRules,
-    QuizQuestion,
+    Quiz,
+    Receipt,
+    drawn_points,
     quiz_change,
 )
 from bot.commands.assignments.assignment_lines import open_button
@@ -29,9 +31,18 @@ from bot.commands.assignments.change_assignment import send_change
 from bot.commands.assignments.new_assignment import TITLE, new_in_no_group, opens_arg, opens_at_night
 from bot.commands.quizzes import router
 from bot.commands.quizzes.quiz import find_quizzes
+from bot.content.quiz_formats.directives import without_stored_pictures
 from bot.content.quiz_formats.display import describe
+from bot.content.quiz_formats.groups import describe_groups
+from bot.content.quiz_formats.pictures import Pictures, upload_pictures
 from bot.content.quiz_formats.quiz_files import ALL, ReadQuiz, read_questions, read_quiz_file
 from bot.content.quiz_formats.quiz_text import source
+from bot.content.quiz_formats.settings import (
+    OPTIONS,
+    describe_settings,
+    holds_scores,
+    with_options,
+)
 from bot.core import phrases
 from bot.core.blocks import facts
 from bot.core.command import (
@@ -73,29 +84,40 @@ _FORMAT = N_(
 )
 
 
-class NewQuizArgs(TypedDict):
+class QuizPlan(TypedDict):
     title: str
     closes: datetime
     opens: datetime | None
     attempts: int | None
     best: bool | None
     practice: bool | None
+
+
+class QuestionSource(TypedDict):
+    minutes: int | None
+    shuffle: bool | None
+    shufflechoices: bool | None
+    hold: bool | None
+    tutor: bool | None
     only: range | None
     questions: str | None
     files: tuple[FileRef, ...]
 
 
+class NewQuizArgs(QuizPlan, QuestionSource):
+    pass
+
+
 async def preview_quiz(chat: Chat, values: NewQuizArgs) -> Reply:
-    read = await _read(chat, values)
+    quiz, remarks = await _read(chat, values, Quiz())
     if values["opens"] is not None and values["opens"] >= values["closes"]:
         why = _("must be before it closes ({when})", when=chat.calendar.deadline(values["closes"]))
         raise BadArgument("opens", f"opens: {why}")
     return card(
         _("Publish the quiz “{title}”?", title=values["title"]),
-        *_described(chat, read.questions, values),
-        *read.left_out,
-        *read.remarks,
-        describe(read.questions),
+        *describe_new(chat, quiz, values),
+        *remarks,
+        describe(quiz.questions),
     )
 
 
@@ -103,7 +125,7 @@ def _checked_text(words: str) -> str:
     """The preview checks the number of questions, because that depends on `only`. A form's field can be
     emptied in favour of a file."""
     if words:
-        read_questions(words, ALL[:QUIZ_QUESTIONS_MAX])
+        read_questions(without_stored_pictures(words), ALL[:QUIZ_QUESTIONS_MAX])
     return words
 
 
@@ -160,6 +182,7 @@ _ONLY = Option(
         N_("For practice"),
         N_("It shows the right answer after each question, and has unlimited attempts by default."),
     ),
+    *OPTIONS.values(),
     _ONLY,
     Arg(
         "questions",
@@ -184,52 +207,79 @@ _ONLY = Option(
     label=N_("New quiz"),
 )
 async def create_quiz(chat: Chat, values: NewQuizArgs) -> Reply:
-    questions = (await _read(chat, values)).questions
-    receipt = await chat.lms.add_quiz(
-        chat.request_id,
-        values["title"],
-        "",
-        values["closes"],
-        AssignmentRules(
-            opens=values["opens"],
-            cutoff=values["closes"],
-            attempts_max=_attempts(values),
-            best_attempt=bool(values["best"]),
-        ),
-        questions,
-        practice=bool(values["practice"]),
-    )
+    written, _remarks = await _read(chat, values, Quiz())
+    receipt = await publish(chat, written, values)
     quiz = receipt.item
     return saved_card(
         receipt,
         phrases.published(quiz.id, quiz.title),
-        *_described(chat, questions, values),
+        *describe_new(chat, written, values),
         *await new_in_no_group(chat),
         buttons=[open_button(quiz), button(_("Results"), "quiz", quiz.id)],
     )
 
 
-class ChangeQuizArgs(Prepared):
+async def publish(chat: Chat, quiz: Quiz, plan: QuizPlan) -> Receipt[Assignment]:
+    rules = AssignmentRules(
+        opens=plan["opens"],
+        cutoff=plan["closes"],
+        attempts_max=_attempts(plan),
+        best_attempt=bool(plan["best"]),
+    )
+    return await chat.lms.add_quiz(
+        chat.request_id,
+        plan["title"],
+        "",
+        plan["closes"],
+        rules,
+        quiz.questions,
+        practice=bool(plan["practice"]),
+        groups=quiz.groups,
+        settings=quiz.settings,
+    )
+
+
+class ChangeQuizArgs(Prepared, QuestionSource):
     assignment: str
-    only: range | None
-    questions: str | None
-    files: tuple[FileRef, ...]
 
 
 async def preview_change(chat: Chat, values: ChangeQuizArgs) -> Card:
     assignment = await find_assignment(chat, values["assignment"])
-    quiz = await chat.lms.quiz(assignment.id)
-    read = await _read(chat, values)
-    prepared = quiz_change(assignment, read.questions, practice=quiz.practice)
+    before = await chat.lms.quiz(assignment.id)
+    after, remarks = await _read(chat, values, before)
+    prepared = change_request(assignment, after, sets_settings=after.settings != before.settings)
     changed = await send_change(chat, prepared, "questions")
     reply = card(
         _("Change {assignment}?", assignment=assignment.label),
-        *_effects(changed.item.effects),
-        *read.left_out,
-        *read.remarks,
-        describe(read.questions, before=quiz.questions),
+        *describe_correction(before, after, changed.item.effects),
+        *remarks,
+        describe(after.questions, before=before.questions),
     )
     return Card(reply, prepared)
+
+
+def change_request(assignment: Assignment, quiz: Quiz, *, sets_settings: bool) -> str:
+    settings = quiz.settings if sets_settings else None
+    return quiz_change(
+        assignment, quiz.questions, practice=quiz.practice, groups=quiz.groups, settings=settings
+    )
+
+
+def describe_correction(before: Quiz, after: Quiz, effects: AssignmentEffects) -> list[str]:
+    old, new = (describe_groups(each.groups, each.questions) for each in (before, after))
+    is_resized = old != new or len(before.questions) != len(after.questions)
+    return [
+        *_effects(effects),
+        *([f"{_size(before)} → {_size(after)}"] if is_resized else []),
+        *describe_settings(after.settings, before.settings),
+        *(line for line in new if line not in old),
+    ]
+
+
+def _size(quiz: Quiz) -> str:
+    points = drawn_points(quiz.questions, quiz.groups)
+    count = ngettext("{count} question", "{count} questions", len(points))
+    return ", ".join([count, ngettext("{count} point", "{count} points", sum(points) / 100)])
 
 
 async def _quizzes(chat: Chat, values: object) -> list[Choice]:
@@ -243,16 +293,16 @@ async def _require_quiz(chat: Chat, assignment_id: str) -> None:
 
 async def _present(chat: Chat, values: ChangeQuizArgs) -> Present:
     quiz = await chat.lms.quiz(values["assignment"])
-    return Present({"questions": source(quiz.questions), "files": ""})
+    return Present({"questions": source(quiz.questions, quiz.groups), "files": ""})
 
 
 async def _current_questions(chat: Chat, values: ChangeQuizArgs) -> Part | None:
     """Asks for the new questions, and shows the current ones to copy."""
-    if values["questions"] or values["files"]:
+    if values["questions"] or values["files"] or _has_settings(values):
         return None
     quiz = await chat.lms.quiz(values["assignment"])
     prompt = _("Copy the questions, correct them, and send all of them again, as text or as a file:")
-    return Part(f"{prompt}\n\n{source(quiz.questions)}", _checked_text, whole=True)
+    return Part(f"{prompt}\n\n{source(quiz.questions, quiz.groups)}", _checked_text, whole=True)
 
 
 @router.command(
@@ -267,6 +317,7 @@ async def _current_questions(chat: Chat, values: ChangeQuizArgs) -> Part | None:
         choices=_quizzes,
         check=_require_quiz,
     ),
+    *OPTIONS.values(),
     _ONLY,
     Arg(
         "questions",
@@ -299,35 +350,37 @@ async def change_quiz(chat: Chat, values: ChangeQuizArgs) -> Reply:
     )
 
 
-def _described(chat: Chat, questions: Sequence[QuizQuestion], values: NewQuizArgs) -> list[Content]:
-    opens = values["opens"]
+def describe_new(chat: Chat, quiz: Quiz, values: QuizPlan) -> list[Content]:
+    opens, attempts = values["opens"], _attempts(values)
+    is_held = holds_scores(quiz.settings)
     if values["practice"]:
         right_answers = _("Practice: students see the right answer after each question, and can tell others.")
-    else:
-        right_answers = _(
-            "Students get their points at once, and the right answers when it has closed for everybody."
-        )
-    if any(each.essay and each.maximum for each in questions) and not values["practice"]:
+    elif is_held:
+        right_answers = _("Students get no points and no right answers before it has closed.")
+    elif any(each.essay and each.maximum for each in quiz.questions):
         right_answers = _(
             "Students get their grade when you have graded their essays with /gradenext and released it. "
             "They get the points for other questions at once, and the right answers when it has closed for "
             "everybody."
         )
-    attempts = _attempts(values)
-    count = ngettext("{count} question", "{count} questions", len(questions))
-    points = ngettext("{count} point", "{count} points", sum(each.maximum for each in questions) / 100)
+    else:
+        right_answers = _(
+            "Students get their points at once, and the right answers when it has closed for everybody."
+        )
     about = facts(
         (_("Opens"), chat.calendar.due(opens) if opens else None),
         (_("Closes"), chat.calendar.due(values["closes"])),
         (_("Attempts"), str(attempts) if attempts else _("any number")),
     )
     return [
-        f"{count}, {points}",
+        _size(quiz),
         about,
+        *describe_settings(quiz.settings),
+        *describe_groups(quiz.groups, quiz.questions),
         *opens_at_night(opens, chat.calendar),
         *([_("The best attempt counts")] if values["best"] else []),
         right_answers,
-        *([] if values["practice"] else early_marks(attempts)),
+        *([] if values["practice"] or is_held else early_marks(attempts)),
     ]
 
 
@@ -338,26 +391,36 @@ def _effects(effects: AssignmentEffects) -> list[str]:
     return lines
 
 
-def _attempts(values: NewQuizArgs) -> int:
+def _attempts(values: QuizPlan) -> int:
     """Returns the limit of attempts, or 0 for no limit."""
     default = 0 if values["practice"] else 1
     return values["attempts"] or default
 
 
-class QuestionSource(TypedDict):
-    only: range | None
-    questions: str | None
-    files: tuple[FileRef, ...]
+def _has_settings(values: QuestionSource) -> bool:
+    return any(values.get(name) is not None for name in OPTIONS)
 
 
-async def _read(chat: Chat, values: QuestionSource) -> ReadQuiz:
+async def _read(chat: Chat, values: QuestionSource, before: Quiz) -> tuple[Quiz, list[str]]:
+    """Returns the quiz and the remarks on its file, and uploads its pictures. An option goes before the file."""
+    if before.questions and _has_settings(values) and not (values["questions"] or values["files"]):
+        return replace(before, settings=with_options(before.settings, values)), []
+    pictures = Pictures(stored=before.questions)
+    read = await _read_questions(chat, values, pictures)
+    await upload_pictures(chat.lms, read.questions, pictures.contents)
+    settings = with_options(with_options(before.settings, read.options), values)
+    quiz = replace(before, questions=read.questions, groups=read.groups, settings=settings)
+    return quiz, [*read.left_out, *read.remarks]
+
+
+async def _read_questions(chat: Chat, values: QuestionSource, pictures: Pictures) -> ReadQuiz:
     """Reads the questions from either the file or the text. Raises BadFiles or BadArgument."""
     places = values["only"] or ALL
     if not values["files"]:
         if not values["questions"]:
             raise BadFiles(_("Please send the questions."))
         try:
-            return read_questions(values["questions"], places)
+            return read_questions(values["questions"], places, pictures=pictures)
         except BadValue as bad:
             raise BadArgument("questions", str(bad)) from bad
     file = values["files"][0]
@@ -371,6 +434,6 @@ async def _read(chat: Chat, values: QuestionSource) -> ReadQuiz:
         )
     content = await chat.fetch(file)
     try:
-        return await asyncio.to_thread(read_quiz_file, file.name, content, places)
+        return await asyncio.to_thread(read_quiz_file, file.name, content, places, pictures=pictures)
     except BadValue as bad:
         raise BadFiles(str(bad)) from bad

@@ -35,7 +35,9 @@ from bot.content.course_folder.folder_tests import TEST_KEYS
 from bot.content.course_folder.origins import digest
 from bot.content.course_folder.plan_assignments import existing_assignments
 from bot.content.files.archives import portable_name
+from bot.content.quiz_formats.pictures import address_of
 from bot.content.quiz_formats.quiz_text import source
+from bot.content.quiz_formats.settings import options_of
 from bot.content.reading.reading import WITH_PICTURES
 from bot.core.dates import Calendar
 from bot.core.errors import ignoring
@@ -192,8 +194,14 @@ class _Export:
         own: Mapping[str, Any]
         if quiz:
             name = f"{source_path.stem or 'questions'}.txt"
-            path = self._store(own_folder, name, source(quiz.questions).encode())
-            own = {"instructions": item.instructions or None, "practice": quiz.practice}
+            path = self._store(own_folder, name, source(quiz.questions, quiz.groups).encode())
+            for picture in (each for question in quiz.questions for each in question.pictures):
+                self.files[str(PurePosixPath(path).parent / address_of(picture))] = _Stored(item.id, picture)
+            own = {
+                "instructions": item.instructions or None,
+                "practice": quiz.practice,
+                **options_of(quiz.settings),
+            }
         else:
             # Markdown would drop a # at the end of the heading.
             heading = f"# {item.title} #" if item.title.endswith("#") else f"# {item.title}"

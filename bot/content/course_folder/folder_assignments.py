@@ -5,13 +5,22 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from datetime import datetime
+from functools import partial
 
 from bot import arguments
 from bot.arguments import assignment_rules
 from bot.arguments.weeks import Weeks, week_in
-from bot.client import AssignmentContent, AssignmentRules, File, QuizQuestion
+from bot.client import (
+    AssignmentContent,
+    AssignmentRules,
+    File,
+    QuestionGroup,
+    QuizQuestion,
+    QuizSettings,
+    drawn_points,
+)
 from bot.content.course_folder.chosen_tasks import ChosenTask
 from bot.content.course_folder.course_file import ENTRIES_MAX, CourseFile, Table, text_of, too_many_entries
 from bot.content.course_folder.entries import (
@@ -34,7 +43,9 @@ from bot.content.course_folder.kinds import kind_of
 from bot.content.course_folder.names import is_private
 from bot.content.course_folder.screening import Screening, is_meant_by
 from bot.content.course_folder.staff_files import personal_or_secret
-from bot.content.quiz_formats.quiz_files import XML_BYTES_MAX, read_quiz_file
+from bot.content.quiz_formats.pictures import Pictures
+from bot.content.quiz_formats.quiz_files import XML_BYTES_MAX, picture_path, read_quiz_file
+from bot.content.quiz_formats.settings import OPTIONS, with_options
 from bot.core.command import BadValue
 from bot.core.i18n import _
 from bot.core.messages import file_too_large
@@ -55,7 +66,7 @@ _SHARED_KEYS = (
 )
 _KEYS = {
     "assignment": (*_SHARED_KEYS, "points", "rubric", "paper", "tests", *TEST_KEYS),
-    "quiz": (*_SHARED_KEYS, "practice"),
+    "quiz": (*_SHARED_KEYS, "practice", *OPTIONS),
 }
 _INSTRUCTIONS = arguments.bounded(TEXT_CHARACTERS_MAX)
 
@@ -74,6 +85,10 @@ class FolderAssignment:
     week: int | None
     questions: tuple[QuizQuestion, ...] = ()
     practice: bool = False
+    question_groups: tuple[QuestionGroup, ...] = ()
+    quiz_settings: QuizSettings = field(default_factory=QuizSettings)
+    pictures: Mapping[str, bytes] = field(default_factory=dict)
+    """Those of the questions, by their digests."""
     remarks: tuple[str, ...] = ()
     """How the questions were read from their file, or that `tests` has found nothing."""
     tests: FolderTests | None = None
@@ -99,25 +114,27 @@ class AssignmentReader:
         self._ids: dict[str, str] = {}
         self._materials = named_by(self.folder, self.file.entries("material"), is_meant_by)
         self._quizzes = set(by_file(self.folder, self.file.entries("quiz")))
+        self._by_path = {str(path): file for path, file in self.whole.files.items()}
         self.used = set(self._quizzes)
         """The files of assignments and quizzes, also those that are held back."""
 
     def read(self, groups: Collection[str], chosen: Sequence[ChosenTask]) -> list[FolderAssignment]:
         """The assignments and quizzes, ordered by due date. Entries with the same title need ids."""
         found: dict[tuple[str, str], FolderAssignment] = {}
-        for kind in _KEYS:
-            for source, table in self._entries(kind):
-                task = self._quiz(source, table) if kind == "quiz" else self._assignment(source, table)
-                if task is None:
-                    continue
-                if task.group and task.group not in groups:
-                    table.wrong(
-                        "group", _("There is no [[group]] with the name {name}.", name=quoted(task.group))
-                    )
-                title = task.content.title
-                if (first := found.setdefault((title.casefold(), task.entry_id), task)) is not task:
-                    why = _("{title} is also the title of {other}.", title=quoted(title), other=first.place)
-                    table.problems.add(task.place, why)
+        # The quizzes are read first, so that no pattern attaches their pictures to an assignment.
+        quizzes = [(self._quiz(source, table), table) for source, table in self._entries("quiz")]
+        others = [(self._assignment(source, table), table) for source, table in self._entries("assignment")]
+        for task, table in [*others, *quizzes]:
+            if task is None:
+                continue
+            if task.group and task.group not in groups:
+                table.wrong(
+                    "group", _("There is no [[group]] with the name {name}.", name=quoted(task.group))
+                )
+            title = task.content.title
+            if (first := found.setdefault((title.casefold(), task.entry_id), task)) is not task:
+                why = _("{title} is also the title of {other}.", title=quoted(title), other=first.place)
+                table.problems.add(task.place, why)
         tasks = [*found.values(), *filter(None, map(self._chosen, chosen))]
         return sorted(tasks, key=lambda each: each.content.due)
 
@@ -227,18 +244,36 @@ class AssignmentReader:
         content, rules = task.content, task.content.rules
         attempts = rules.attempts_max if "attempts" in table.values or practice else 1
         rules = replace(rules, cutoff=rules.cutoff or content.due, attempts_max=attempts)
+        options = {name: table.get(name, option.parse) for name, option in OPTIONS.items()}
+        pictures = Pictures(partial(self._picture, source))
         with table.problems.at(source.path):
             if source.size > XML_BYTES_MAX:
                 raise BadValue(file_too_large(source.path.name, XML_BYTES_MAX))
-            quiz = read_quiz_file(source.path.name, source.read(), title=content.title)
+            quiz = read_quiz_file(source.path.name, source.read(), title=content.title, pictures=pictures)
             for line in quiz.left_out:
                 self.screening.leave_out(_("Lines of {path}", path=source.path), line, decides_points=True)
-            points, hundredths = divmod(sum(question.maximum for question in quiz.questions), 100)
+            points, hundredths = divmod(sum(drawn_points(quiz.questions, quiz.groups)), 100)
             content = replace(content, points=points, hundredths=hundredths, rules=rules)
             return replace(
-                task, content=content, questions=quiz.questions, practice=practice, remarks=quiz.remarks
+                task,
+                content=content,
+                questions=quiz.questions,
+                practice=practice,
+                remarks=quiz.remarks,
+                question_groups=quiz.groups,
+                quiz_settings=with_options(with_options(QuizSettings(), quiz.options), options),
+                pictures=pictures.contents,
             )
         return None
+
+    def _picture(self, quiz: FolderFile, address: str) -> bytes | None:
+        """Like the quiz's file, it is not published in another way unless an entry names it."""
+        file = self._by_path.get(picture_path(address, str(quiz.path.parent), self._by_path))
+        if file is None:
+            return None
+        self._quizzes.add(file.path)
+        self.used.add(file.path)
+        return file.read()
 
     def _shared_settings(
         self, source: FolderFile | None, table: Table, attached: Sequence[FolderFile]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Collection, Sequence
-from dataclasses import dataclass, fields, replace
+from dataclasses import dataclass, field, fields, replace
 from functools import partial
 
 from bot.client import (
@@ -14,8 +14,10 @@ from bot.client import (
     AssignmentRules,
     File,
     LmsClient,
+    QuestionGroup,
     Quiz,
     QuizQuestion,
+    QuizSettings,
     assignment_change,
     quiz_change,
 )
@@ -24,11 +26,14 @@ from bot.content.course_folder.embedding import Embedded
 from bot.content.course_folder.folder_assignments import FolderAssignment
 from bot.content.course_folder.identity import words_of
 from bot.content.course_folder.lines import Section, Step, WorkSoFar
-from bot.content.course_folder.origins import Entry, Item, Settings, digest, opening
+from bot.content.course_folder.origins import Entry, Item, Settings, digest, opening, remembered
 from bot.content.course_folder.sent_files import doubt_about_instructions
 from bot.content.course_folder.steps import Plan, overwritten, section_of_missing
 from bot.content.files.archives import portable_name
 from bot.content.files.hidden_parts import removed_from_file, removed_from_text
+from bot.content.quiz_formats.groups import describe_groups
+from bot.content.quiz_formats.pictures import upload_pictures
+from bot.content.quiz_formats.settings import SETTINGS, describe_settings
 from bot.core.effects import Preview, collecting_previews
 from bot.core.i18n import N_, _, ngettext
 from bot.core.phrases import title_among
@@ -39,7 +44,7 @@ from bot.replies.early_reading import readable_exam, solutions_before_new_end
 
 Existing = tuple[Assignment, Quiz | None]
 _RULES = tuple(each.name for each in fields(AssignmentRules))
-_LABELS = {**LABELS, "practice": N_("For practice")}
+_LABELS = {**LABELS, "practice": N_("For practice"), **{name: each.label for name, each in SETTINGS.items()}}
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,6 +54,8 @@ class _Task:
     content: AssignmentContent
     questions: tuple[QuizQuestion, ...]
     practice: bool
+    groups: tuple[QuestionGroup, ...] = ()
+    quiz_settings: QuizSettings = field(default_factory=QuizSettings)
 
     @property
     def kind(self) -> str:
@@ -79,7 +86,8 @@ class _Task:
             "due": content.due,
         }
         if self.questions:
-            values |= {"quiz": self.questions, "practice": self.practice}
+            values |= {"quiz": (*self.questions, *self.groups), "practice": self.practice}
+            values |= {name: getattr(self.quiz_settings, name) for name in SETTINGS}
         else:
             values["points"] = content.points
         values |= {name: getattr(rules, name) for name in _RULES}
@@ -95,18 +103,24 @@ class _Task:
             replace(content, rules=replace(content.rules, **rules)),
             new.questions if "quiz" in names else self.questions,
             new.practice if "practice" in names else self.practice,
+            new.groups if "quiz" in names else self.groups,
+            replace(
+                self.quiz_settings,
+                **{name: getattr(new.quiz_settings, name) for name in SETTINGS if name in names},
+            ),
         )
 
 
 def _of_folder(new: FolderAssignment) -> _Task:
-    return _Task(new.content, new.questions, new.practice)
+    return _Task(new.content, new.questions, new.practice, new.question_groups, new.quiz_settings)
 
 
 def _of_course(old: Assignment, quiz: Quiz | None) -> _Task:
     content = AssignmentContent(
         old.title, old.instructions, old.points, old.everybodys_due, old.rules, old.hundredths
     )
-    return _Task(content, quiz.questions, quiz.practice) if quiz else _Task(content, (), practice=False)
+    quiz = quiz or Quiz()
+    return _Task(content, quiz.questions, quiz.practice, quiz.groups, quiz.settings)
 
 
 async def existing_assignments(lms: LmsClient) -> list[Existing]:
@@ -213,7 +227,16 @@ async def _create(plan: Plan, entry: Entry[FolderAssignment], ids: dict[str, str
     async def post(lms: LmsClient, request_id: str, rules: AssignmentRules) -> str:
         task = request_id, content.title, content.instructions
         if new.questions:
-            quiz = await lms.add_quiz(*task, content.due, rules, new.questions, practice=new.practice)
+            await upload_pictures(plan.lms, new.questions, new.pictures)
+            quiz = await lms.add_quiz(
+                *task,
+                content.due,
+                rules,
+                new.questions,
+                practice=new.practice,
+                groups=new.question_groups,
+                settings=new.quiz_settings,
+            )
             return quiz.item.id
         return (await lms.add_assignment(*task, content.points, content.due, rules)).item.id
 
@@ -240,6 +263,7 @@ async def _create(plan: Plan, entry: Entry[FolderAssignment], ids: dict[str, str
         else _("Assignment “{title}”", title=content.title)
     )
     details = [*when, due, *(file.name for file in content.rules.files), *embedded.details(), *new.remarks]
+    details += [*describe_settings(new.quiz_settings), *describe_groups(new.question_groups, new.questions)]
     details += early_marks(content.rules.attempts_max) if new.questions and not new.practice else []
     details += readable_exam(content, calendar.now())
     section = Section.SCHEDULE if when else Section.PUBLISH
@@ -250,8 +274,15 @@ async def _change(plan: Plan, entry: Entry[FolderAssignment], item: Item[Existin
     """Returns False if the change is struck or refused."""
     lms, new, old = plan.lms, entry.value, item.value[0]
     differences = plan.compare(entry, item)
-    plan.keep(item.name, (_LABELS[name] for name in differences.from_chat))
-    changed = list(differences.from_folder)
+    # A sync by 0.6.0 has not recorded these settings. A default must not remove a time limit from the chat.
+    unset = [
+        name
+        for name in differences.from_folder
+        if name in SETTINGS.keys() - remembered(item.origin).keys()
+        and getattr(new.quiz_settings, name) == getattr(QuizSettings(), name)
+    ]
+    plan.keep(item.name, (_LABELS[name] for name in (*differences.from_chat, *unset)))
+    changed = [name for name in differences.from_folder if name not in unset]
     if "due" in changed and "opens" not in changed and old.rules.opens and old.rules.opens >= new.content.due:
         changed.append("opens")
     before = _of_course(*item.value)
@@ -265,7 +296,8 @@ async def _change(plan: Plan, entry: Entry[FolderAssignment], item: Item[Existin
         """Lists hidden parts and the effects on grades. It leaves out new files, which are not uploaded."""
         found = await asyncio.to_thread(_hidden_parts, new) if {"instructions", "files"} & {*changed} else []
         if changed != ["files"]:
-            request = _request(old, after.with_settings_of(before, ["files"]))
+            await upload_pictures(lms, after.questions, new.pictures)
+            request = _request(old, after.with_settings_of(before, ["files"]), changed)
             effects = (await lms.change_assignment(request_id, request, dry_run=True)).item.effects
             regraded = ngettext("{count} grade changes.", "{count} grades change.", effects.quiz_grades)
             found += [*describe_effects(effects), *([regraded] if effects.quiz_grades else [])]
@@ -274,7 +306,8 @@ async def _change(plan: Plan, entry: Entry[FolderAssignment], item: Item[Existin
     async def run(request_id: str) -> None:
         if "files" in changed:
             await _upload(plan, new, old.rules.files)
-        await lms.change_assignment(request_id, _request(old, after))
+        await upload_pictures(lms, after.questions, new.pictures)
+        await lms.change_assignment(request_id, _request(old, after, changed))
         await plan.record(entry, item.id, embedded, old.placement)
 
     details = _describe(plan, changed, before, after)
@@ -303,7 +336,7 @@ async def _embedded(plan: Plan, entry: Entry[FolderAssignment], content: Assignm
 
 
 def _describe(plan: Plan, changed: Sequence[str], before: _Task, after: _Task) -> list[str]:
-    names = [name for name in changed if name != "practice"]
+    names = [name for name in changed if name not in {"practice", *SETTINGS}]
     names += ["points"] if after.questions and before.content.maximum != after.content.maximum else []
     change = AssignmentChange(
         changed_at=plan.calendar.now(),
@@ -313,16 +346,22 @@ def _describe(plan: Plan, changed: Sequence[str], before: _Task, after: _Task) -
         after=after.content,
     )
     practice = f"{_LABELS['practice']}: {_('yes') if after.practice else _('no')}"
-    return [*describe_change(change, plan.calendar), *([practice] if "practice" in changed else [])]
+    return [
+        *describe_change(change, plan.calendar),
+        *([practice] if "practice" in changed else []),
+        *describe_settings(after.quiz_settings, before.quiz_settings),
+        *(describe_groups(after.groups, after.questions) if after.groups != before.groups else []),
+    ]
 
 
-def _request(old: Assignment, new: _Task) -> str:
+def _request(old: Assignment, new: _Task, changed: Collection[str]) -> str:
     content = new.content
     if not new.questions:
         return assignment_change(old.id, old.version, content)
     task = replace(old, title=content.title, instructions=content.instructions)
     task = replace(task, everybodys_due=content.due, rules=content.rules)
-    return quiz_change(task, new.questions, practice=new.practice)
+    settings = new.quiz_settings if SETTINGS.keys() & changed else None
+    return quiz_change(task, new.questions, practice=new.practice, groups=new.groups, settings=settings)
 
 
 def _hidden_parts(new: FolderAssignment) -> list[str]:

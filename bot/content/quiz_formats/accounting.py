@@ -6,8 +6,8 @@ named, so no reader can lose one by overlooking it.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
-from dataclasses import dataclass
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
 from itertools import dropwhile, groupby
 from typing import NamedTuple
 
@@ -53,6 +53,10 @@ class Imported:
     """What the file has for this question, and the quiz does not."""
     remarks: Sequence[str] = ()
     """How its file was read. The same remark of several questions is shown once."""
+    draw: int = 0
+    """How many questions of its group a student gets."""
+    options: Mapping[str, int] = field(default_factory=dict)
+    """The settings of the quiz that it comes from, by the names in `settings`."""
 
     @property
     def all_lines(self) -> list[Line]:

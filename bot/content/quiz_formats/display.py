@@ -12,7 +12,7 @@ from bot.content.quiz_formats.matching import how_to_match, pairs_of
 from bot.content.quiz_formats.quiz_text import points_note, right_number, with_unit
 from bot.core import phrases
 from bot.core.blocks import Listing, Row
-from bot.core.i18n import N_, _, ngettext
+from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import Button
 from bot.core.richtext import Style, Text, code, formatted_quote, join, lines, plain, with_formulas
 from protos.limits import essay_characters_max
@@ -194,13 +194,25 @@ def describe(questions: Iterable[QuizQuestion], before: Sequence[QuizQuestion] =
     rows = [
         Row(
             _("Question {number}", number=place),
-            [points_of(question)],
-            body=lines(question_text(question), *_key_lines(question), *explanation_lines(question)),
+            [points_of(question), *_extras(question)],
+            body=with_key(question),
         )
         for place, question in enumerate(questions, start=1)
         if place > len(before) or question != before[place - 1]
     ]
     return Listing(rows)
+
+
+def with_key(question: QuizQuestion) -> Text:
+    return lines(question_text(question), *_key_lines(question), *explanation_lines(question))
+
+
+def _extras(question: QuizQuestion) -> list[str]:
+    return [
+        *([_("group “{name}”", name=question.group)] if question.group else []),
+        *unless_zero("{count} picture", "{count} pictures", len(question.pictures)),
+        *([_("fixed order")] if question.fixed_choices else []),
+    ]
 
 
 def _key_lines(question: QuizQuestion) -> list[Text | str]:

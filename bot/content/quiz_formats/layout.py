@@ -14,7 +14,6 @@ from textwrap import dedent
 from bot.content.quiz_formats.markdown import (
     Block,
     Kind,
-    blocks,
     is_wrapped,
     looks_like_code,
     starts_with_emphasis,
@@ -101,11 +100,11 @@ class Draft:
 
 
 class Layout:
-    def __init__(self, words: str) -> None:
+    def __init__(self, blocks: Sequence[Block]) -> None:
         self.drafts: list[Draft] = []
         self.problems: list[Problem] = []
         self.rules: list[Block] = []
-        self._blocks = blocks(words)
+        self._blocks = blocks
         self._is_open = False
         """Whether lines can be added to the last draft."""
         for at, block in enumerate(self._blocks):

@@ -22,7 +22,7 @@ from protos.shared import fences
 from protos.shared.text_caches import text_cache
 
 _RULE = re.compile(r"-{3,}|\*{3,}|([-*])(?: \1){2,}")
-_BARE_MARK = re.compile(r"[-*]|(?:[-*] )?\[[ xX]\]|\d{1,2}\.(?: \([^()]*\))?")
+_BARE_MARK = re.compile(r"[-*]|(?:[-*] )?\[[ xX]\]|\d{1,3}\.(?: \([^()]*\))?")
 _ANSWER_START = re.compile(r"[-*=\[]")
 _CODE = re.compile(
     r"""[;{}]$ | ^(?:>>>|\$\ |//|/\*|\#\s?[a-z]|</?[a-z!][^>]*>)

@@ -71,7 +71,9 @@ class XmlLines:
             if event == "end" and (start := starts.pop()) < len(self.all):
                 self._spans[element] = slice(start, len(self.all))
             texts = ((element.text if event == "start" else element.tail) or "").split("\n")
-            for at, text in enumerate(texts):
+            # An embedded picture can have a hundred thousand lines.
+            is_file = event == "start" and element.tag in {"file", "image_base64"}
+            for at, text in enumerate([element.get("name", "")] if is_file else texts):
                 if text.strip():
                     self.all.append(Line(number + at, text, len(self.all), file))
             number += len(texts) - 1

@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator
+from copy import deepcopy
 from dataclasses import replace
 from functools import partial
 
 from bot.client import QuizQuestion
 from bot.content.quiz_formats.accounting import Aside, Imported
+from bot.content.quiz_formats.groups import unused_name
+from bot.content.quiz_formats.html_pictures import QuestionPictures
 from bot.content.quiz_formats.imported import (
-    PICTURE,
     choice_key,
     decimal_of,
     essay_key,
@@ -24,6 +27,7 @@ from bot.content.quiz_formats.imported import (
 )
 from bot.content.quiz_formats.markup import Element, XmlLines, html_text, inner_xml, moodle_text
 from bot.content.quiz_formats.matching import matching_key
+from bot.content.quiz_formats.pictures import Pictures
 from bot.content.quiz_formats.typed_answers import text_key
 from bot.core.i18n import _
 
@@ -44,37 +48,73 @@ _SETTINGS = (
 )
 _LOST_UNITS = "units/unit[position() > 1] | self::*[unitgradingtype > 0]/units/unit/unit_name"
 _FEEDBACK = "answer/feedback | correctfeedback | partiallycorrectfeedback | incorrectfeedback"
+_SHUFFLED = "self::*[@type = 'multichoice']/shuffleanswers[normalize-space() = 'true' or . = 1]"
 
 
-def read_moodle_xml(root: Element, lines: XmlLines) -> Iterator[Imported | Aside]:
+def read_moodle_xml(root: Element, lines: XmlLines, pictures: Pictures) -> Iterator[Imported | Aside]:
+    """A category is a group if random questions draw from it."""
+    categories, path = {}, ""
     for question in root.iter("question"):
-        if question.get("type") == "category":
-            yield Aside(lines.within([question]))
+        categories[question] = path = question.findtext("category/text", path).strip()
+    asked = dict.fromkeys(each for each in categories if each.get("type") not in {"category", "random"})
+    filled = {categories[each] for each in asked}
+    draws = Counter(path for each, path in categories.items() if each.get("type") == "random")
+    names: dict[str, str] = {}
+    shuffles = any(each.xpath(_SHUFFLED) for each in asked)
+    lost = _("The categories are left out, because the file does not say how many questions to draw.")
+    for question, path in categories.items():
+        if question.get("type") == "category" or (question not in asked and path in filled):
+            is_lost = len(filled) > 1 and path in filled and not draws[path]
+            yield Aside(lines.within([question]), lost if is_lost else "")
             continue
-        # Older exports have the picture beside the text.
-        has_picture = any((each.text or "").strip() for each in question.xpath("image|image_base64"))
-        read = question.xpath(f"{_OF_ALL_KINDS} | {_READ.get(question.get('type', ''), 'name')}")
-        losses = [
-            lost_feedback(lines.within(question.xpath(_FEEDBACK))),
-            lost_solution(lines.within(question.findall("graderinfo"))),
-            Aside(lines.within(question.xpath(_SETTINGS))),
-            Aside(
-                lines.within(question.xpath(_LOST_UNITS)),
-                _("Students are told the first unit, and type a number in it. No unit is graded."),
-            ),
-        ]
-        for answer in question.findall("answer"):
-            losses += lost_share(answer.get("fraction", ""), lines.within(answer.findall("text")))
-        imported = import_question(
-            _text(question.find("questiontext")) + (PICTURE if has_picture else ""),
-            partial(_key, question),
-            lines.within(read),
-            title=question.findtext("name/text", ""),
-            points=question.findtext("defaultgrade", ""),
-            explanation=_text(question.find("generalfeedback")),
-            losses=losses,
+        read = _read_question(question, lines, pictures)
+        if read.question is None:
+            yield replace(read, lines=lines.within([question]))
+            continue
+        if draws[path] and path not in names:
+            names[path] = unused_name(path.rpartition("/")[2], list(names.values()))
+        has_order = question.get("type") in {"multichoice", "truefalse"} and not question.xpath(_SHUFFLED)
+        placed = replace(read.question, group=names.get(path, ""), fixed_choices=shuffles and has_order)
+        yield replace(
+            read, question=placed, draw=draws[path], options={"shufflechoices": True} if shuffles else {}
         )
-        yield imported if imported.question else replace(imported, lines=lines.within([question]))
+
+
+def _read_question(question: Element, lines: XmlLines, pictures: Pictures) -> Imported:
+    read = question.xpath(f"{_OF_ALL_KINDS} | {_READ.get(question.get('type', ''), 'name')}")
+    losses = [
+        lost_feedback(lines.within(question.xpath(_FEEDBACK))),
+        lost_solution(lines.within(question.findall("graderinfo"))),
+        Aside(lines.within(question.xpath(_SETTINGS))),
+        Aside(
+            lines.within(question.xpath(_LOST_UNITS)),
+            _("Students are told the first unit, and type a number in it. No unit is graded."),
+        ),
+    ]
+    for answer in question.findall("answer"):
+        losses += lost_share(answer.get("fraction", ""), lines.within(answer.findall("text")))
+    read += question.xpath("questiontext/file | answer/file | generalfeedback/file | image | image_base64")
+    own, marked = QuestionPictures(pictures), deepcopy(question)
+    for part in marked.xpath("questiontext | self::*[@type = 'multichoice']/answer"):
+        if part.get("format", "html") in {"html", "moodle_auto_format"}:
+            files = {
+                f"@@PLUGINFILE@@{file.get('path', '/')}{file.get('name')}": file.text or ""
+                for file in part.findall("file")
+            }
+            own.mark_all(part.findall("text"), files)
+    # Older exports have the picture beside the text.
+    address, content = (question.findtext(tag, "").strip() for tag in ("image", "image_base64"))
+    beside = own.mark(f"data:,{content}" if content else address) if address or content else ""
+    imported = import_question(
+        _text(marked.find("questiontext")) + beside,
+        partial(_key, marked),
+        lines.within(read),
+        title=question.findtext("name/text", ""),
+        points=question.findtext("defaultgrade", ""),
+        explanation=_text(question.find("generalfeedback")),
+        losses=losses,
+    )
+    return own.attach(imported)
 
 
 def _text(element: Element | None) -> str:

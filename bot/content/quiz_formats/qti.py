@@ -3,13 +3,17 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
-from dataclasses import replace
+from collections import Counter
+from collections.abc import Iterator, Mapping
+from copy import deepcopy
+from dataclasses import dataclass, field, replace
 from decimal import Decimal
 from functools import partial
 
 from bot.client import QuizQuestion
 from bot.content.quiz_formats.accounting import Aside, Imported
+from bot.content.quiz_formats.groups import unused_name
+from bot.content.quiz_formats.html_pictures import QuestionPictures
 from bot.content.quiz_formats.imported import (
     GAP,
     PICTURE,
@@ -26,6 +30,8 @@ from bot.content.quiz_formats.imported import (
 )
 from bot.content.quiz_formats.markup import Element, XmlLines, html_text, inner_xml
 from bot.content.quiz_formats.matching import matching_key
+from bot.content.quiz_formats.pictures import Pictures
+from bot.content.quiz_formats.qti_settings import read_settings
 from bot.content.quiz_formats.typed_answers import text_key
 from bot.core.command import BadValue
 from bot.core.i18n import _
@@ -37,44 +43,103 @@ _SCORES = ".//respcondition/setvar[1][. > 0][not(@action = 'Subtract' or @varnam
 """Selects the score of each condition that gives points. Respondus also counts wrong pairs."""
 _POINTS = ("points_possible", "cc_weighting", "respondusapi_qpoints")
 _READ = "presentation//material | resprocessing | itemfeedback[@ident='general_fb']//material"
-_SETTINGS = ".//qtimetadata | .//selection_ordering | .//qticomment"
+_SETTINGS = ".//qtimetadata | .//selection_ordering | .//qticomment | assessment/duration"
+_FIXED = ".//*[@shuffle = 'No' or @rshuffle = 'No'] | .//fieldentry[contains(., 'true_false')]"
 
 
-def read_qti(root: Element, lines: XmlLines, *, is_survey: bool = False) -> Iterator[Imported | Aside]:
-    """In a survey, Canvas marks a choice as right although none is."""
-    points_by_group = {
-        group: group.findtext("selection_ordering//points_per_item") for group in root.iter("section")
-    }
+@dataclass(frozen=True, slots=True)
+class Export:
+    """What the files of one export share."""
+
+    pictures: Pictures
+    banks: Mapping[str, tuple[Element, XmlLines]] = field(default_factory=dict)
+    group_names: list[str] = field(default_factory=list)
+
+
+def read_qti(
+    root: Element, lines: XmlLines, export: Export, beside: Element | None = None
+) -> Iterator[Imported | Aside]:
+    """`beside`: the file in which Canvas has the quiz's settings."""
+    options, remarks = read_settings(root, beside)
+    is_survey = beside is not None and beside.findtext("quiz_type", "").endswith("survey")
     yield Aside(lines.within(root.xpath(_SETTINGS)))
-    picks = root.xpath(".//section[item]/selection_ordering//selection_number[. < count(../../../item)]")
-    yield Aside(lines.within(picks), _("Students get all questions of a group."))
-    for item in root.iter("item", "sourcebank_ref", "bankentry_item"):
-        if item.tag != "item":
+    nested = root.xpath(".//section[section]/selection_ordering//selection_number")
+    yield Aside(lines.within(nested), _("Students get all questions of a group."))
+    from_banks: Counter[str] = Counter()
+    for reference in root.iter("sourcebank_ref"):
+        from_banks[(reference.text or "").strip()] += _draw(next(reference.iterancestors("section"), root))
+    groups: dict[Element, tuple[str, int, str]] = {}
+    for element in root.iter("item", "sourcebank_ref", "bankentry_item"):
+        section, bank = next(element.iterancestors("section"), root), (element.text or "").strip()
+        items, own_lines = [element], lines
+        if element.tag == "sourcebank_ref" and bank in export.banks:
+            if bank not in from_banks:
+                continue  # All draws from one bank are one group.
+            bank_root, own_lines = export.banks[bank]
+            items = list(bank_root.iter("item"))
+            groups[section] = _group(section, from_banks.pop(bank), len(items), export)
+            yield Aside(own_lines.within(bank_root.xpath(_SETTINGS)))
+        elif element.tag != "item":
             why = _("It is drawn from a question bank. Export that bank too.")
-            title = next(item.iterancestors("section"), item).get("title", "")
-            yield Imported(title, None, lines.within([item]), why)
+            yield Imported(section.get("title", ""), None, lines.within([element]), why)
             continue
-        fields = {
-            field.findtext("fieldlabel", "").strip(): field.findtext("fieldentry", "").strip()
-            for field in item.iter("qtimetadatafield", "qti_metadatafield")
-        }
-        kind = fields.get("question_type") or fields.get("cc_profile", "")
-        kind = kind.removeprefix("cc.").removesuffix(".v0p1").removesuffix("_question")
-        if fields.get("respondusapi_qtype") in {"essay", "matching"}:
-            kind = fields["respondusapi_qtype"]
-        of_group = points_by_group.get(item.getparent())
-        points = of_group or next(filter(None, map(fields.get, _POINTS)), "")
-        is_opinion = is_survey or (re.fullmatch(r"0(\.0*)?", points) is not None and not item.xpath(_SCORES))
-        imported = import_question(
-            _question_text(item, kind),
-            partial(_key, item, kind, is_opinion=is_opinion),
-            lines.within(item.xpath(_READ)),
-            title=re.sub(r"^(Question|Frage) ?\d*$", "", item.get("title", "")),
-            points=points,
-            explanation=_text(item.xpath("itemfeedback[@ident='general_fb']//material")),
-            losses=_losses(item, "opinion" if is_opinion else kind, lines),
-        )
-        yield imported if imported.question else replace(imported, lines=lines.within([item]))
+        elif section not in groups:
+            groups[section] = _group(section, _draw(section), len(section.findall("item")), export)
+        name, draw, points = groups[section]
+        for item in items:
+            read = _read_item(item, own_lines, points, export.pictures, is_survey=is_survey)
+            if read.question is None:
+                yield replace(read, lines=own_lines.within([item]))
+                continue
+            is_fixed = "shufflechoices" in options and bool(item.xpath(_FIXED))
+            question = replace(read.question, group=name, fixed_choices=is_fixed)
+            yield replace(read, question=question, draw=draw, options=options, remarks=remarks)
+
+
+def _draw(section: Element) -> int:
+    number = section.findtext("selection_ordering//selection_number", "").strip()
+    return int(number) if re.fullmatch("[0-9]{1,4}", number) and section.find("section") is None else 0
+
+
+def _group(section: Element, draw: int, size: int, export: Export) -> tuple[str, int, str]:
+    """Its name, which is empty if students get all its questions; its draw; and the points of a question."""
+    points = section.findtext("selection_ordering//points_per_item", "")
+    if not 0 < draw < size:
+        return "", 0, points
+    export.group_names.append(unused_name(section.get("title", ""), export.group_names))
+    return export.group_names[-1], draw, points
+
+
+def _read_item(
+    item: Element, lines: XmlLines, points: str, pictures: Pictures, *, is_survey: bool
+) -> Imported:
+    """In a survey, Canvas marks a choice as right although none is."""
+    fields = {
+        each.findtext("fieldlabel", "").strip(): each.findtext("fieldentry", "").strip()
+        for each in item.iter("qtimetadatafield", "qti_metadatafield")
+    }
+    kind = fields.get("question_type") or fields.get("cc_profile", "")
+    kind = kind.removeprefix("cc.").removesuffix(".v0p1").removesuffix("_question")
+    if fields.get("respondusapi_qtype") in {"essay", "matching"}:
+        kind = fields["respondusapi_qtype"]
+    points = points or next(filter(None, map(fields.get, _POINTS)), "")
+    is_opinion = is_survey or (re.fullmatch(r"0(\.0*)?", points) is not None and not item.xpath(_SCORES))
+    own, marked = QuestionPictures(pictures), deepcopy(item)
+    has_choices = kind not in {"matching", "fill_in_multiple_blanks"}
+    shown = "presentation//material" + ("" if has_choices else "[not(ancestor::response_lid)]")
+    own.mark_all(marked.xpath(f"{shown}/mattext[contains(@texttype, 'html')]"), {})
+    for image in marked.xpath(f"{shown}/matimage"):
+        image.tag, image.text = "mattext", own.mark(image.get("uri") or f"data:,{image.text or ''}")
+    imported = import_question(
+        _question_text(marked, kind),
+        partial(_key, marked, kind, is_opinion=is_opinion),
+        lines.within(item.xpath(_READ)),
+        title=re.sub(r"^(Question|Frage) ?\d*$", "", item.get("title", "")),
+        points=points,
+        explanation=_text(item.xpath("itemfeedback[@ident='general_fb']//material")),
+        losses=_losses(item, "opinion" if is_opinion else kind, lines),
+    )
+    return own.attach(imported)
 
 
 def _losses(item: Element, kind: str, lines: XmlLines) -> list[Aside]:

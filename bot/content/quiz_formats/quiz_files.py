@@ -9,23 +9,26 @@ not in the quiz, unless it is a comment.
 
 from __future__ import annotations
 
+import posixpath
 import re
-from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from functools import partial
 from itertools import chain
 from pathlib import PurePosixPath
 
-from bot.client import QuizQuestion
+from bot.client import QuestionGroup, QuizQuestion
 from bot.content.files.archives import ReceivedArchive
 from bot.content.quiz_formats.accounting import Aside, Imported, Ledger, Line, Reading
 from bot.content.quiz_formats.gift import gift_marks, read_gift
 from bot.content.quiz_formats.giveaways import checked, right_is_always_first, with_mixed_choices
+from bot.content.quiz_formats.groups import fitted
 from bot.content.quiz_formats.imported import PICTURE, import_question
 from bot.content.quiz_formats.lettered import lettered_marks, read_lettered
-from bot.content.quiz_formats.markup import XmlLines, parse_xml
+from bot.content.quiz_formats.markup import Element, XmlLines, parse_xml
 from bot.content.quiz_formats.moodle_xml import read_moodle_xml
-from bot.content.quiz_formats.qti import read_qti
+from bot.content.quiz_formats.pictures import Pictures
+from bot.content.quiz_formats.qti import Export, read_qti
 from bot.content.quiz_formats.quiz_text import own_marks, read_quiz
 from bot.content.quiz_formats.stray_keys import is_explained_by_key, without_stray_key
 from bot.content.quiz_formats.table import read_table
@@ -40,7 +43,7 @@ from bot.core.richtext import without_control_characters
 from documents import text_files, worker
 from documents.errors import ExtractionError
 from documents.tables.workbook import is_workbook
-from protos.limits import QUIZ_ESSAYS_MAX, QUIZ_QUESTIONS_MAX
+from protos.limits import FILE_BYTES_MAX, QUIZ_ESSAYS_MAX, QUIZ_QUESTIONS_MAX
 
 TEXT_BYTES_MAX = 500_000
 XML_BYTES_MAX = 10 * 1024 * 1024
@@ -61,11 +64,17 @@ class ReadQuiz:
     """Sentences on the questions and other lines that are left out."""
     remarks: tuple[str, ...]
     """Sentences on how the other questions were read, and what they lose."""
+    groups: tuple[QuestionGroup, ...] = ()
+    options: Mapping[str, int] = field(default_factory=dict)
+    """The settings that the file has, by the names in `settings`."""
 
 
-def read_quiz_file(name: str, content: bytes, places: range = ALL, title: str = "") -> ReadQuiz:
+def read_quiz_file(
+    name: str, content: bytes, places: range = ALL, title: str = "", pictures: Pictures | None = None
+) -> ReadQuiz:
     """`places`: which questions of the file, from 1. A heading with the quiz's `title` is not named as left
-    out. Raises BadValue."""
+    out. `pictures` gets the contents of the pictures. Raises BadValue."""
+    pictures = pictures or Pictures()
     if is_workbook(content) or name.lower().endswith((".csv", ".tsv")):
         rows, remark = csv_files.read_rows(content)
         if is_workbook(content):
@@ -73,7 +82,7 @@ def read_quiz_file(name: str, content: bytes, places: range = ALL, title: str = 
         quiz = _quiz_of(read_table(rows), places, title)
         return replace(quiz, remarks=(remark, *quiz.remarks)) if remark and is_workbook(content) else quiz
     if content.startswith(b"PK\x03\x04"):
-        return _read_archive(name, content, places, title)
+        return _read_archive(name, content, places, title, pictures)
     _require_size(name, len(content), XML_BYTES_MAX)
     try:
         text = text_files.decode(content).text
@@ -82,11 +91,13 @@ def read_quiz_file(name: str, content: bytes, places: range = ALL, title: str = 
     if "\0" in text or text.startswith(("%PDF-", "{\\rtf")):
         raise _unknown_format()
     if _XML.match(text) and re.search(r"<\?xml|<quiz\b|<questestinterop", text):
-        return _quiz_of(_in_xml(content), places, title)
-    return read_questions(text, places, name, title)
+        return _quiz_of(_in_xml(*_parsed(content), Export(pictures)), places, title)
+    return read_questions(text, places, name, title, pictures)
 
 
-def read_questions(text: str, places: range = ALL, name: str = "", title: str = "") -> ReadQuiz:
+def read_questions(
+    text: str, places: range = ALL, name: str = "", title: str = "", pictures: Pictures | None = None
+) -> ReadQuiz:
     """Reads a text in our own format, GIFT, Aiken, Respondus or that of text2qti. Raises BadValue."""
     _require_size(name, len(text), TEXT_BYTES_MAX)
     text = without_control_characters("\n".join(text.splitlines()))
@@ -97,7 +108,7 @@ def read_questions(text: str, places: range = ALL, name: str = "", title: str = 
     refuse_feedback(text)
     if (as_gift or as_lettered) and max(as_gift, as_lettered) > as_own:
         return _quiz_of(read_gift(text) if as_gift > as_lettered else read_lettered(text), places, title)
-    lines, parts = read_quiz(text)
+    lines, parts = read_quiz(text, pictures)
     asked = [each.question for each in parts if isinstance(each, Imported) and each.question]
     all_right = [_are_all_right(each) for each in asked if each.choices]
     only_stars = len(all_right) > 1 and all(all_right)
@@ -148,16 +159,20 @@ def _unknown_format() -> BadValue:
     )
 
 
-def _in_xml(content: bytes, file: str = "", *, is_survey: bool = False) -> Reading:
+def _parsed(content: bytes, file: str = "") -> tuple[Element, XmlLines]:
     root = parse_xml(content)
     if root.tag not in {"quiz", "questestinterop"}:
         raise _unknown_format()
-    lines = XmlLines(root, file, above=content.count(b"\n", 0, len(content) - len(content.lstrip())))
-    parts = read_moodle_xml(root, lines) if root.tag == "quiz" else read_qti(root, lines, is_survey=is_survey)
-    return Reading(lines.all, parts)
+    return root, XmlLines(root, file, above=content.count(b"\n", 0, len(content) - len(content.lstrip())))
 
 
-def _read_archive(name: str, content: bytes, places: range, title: str) -> ReadQuiz:
+def _in_xml(root: Element, lines: XmlLines, export: Export, beside: Element | None = None) -> Reading:
+    if root.tag == "quiz":
+        return Reading(lines.all, read_moodle_xml(root, lines, export.pictures))
+    return Reading(lines.all, read_qti(root, lines, export, beside))
+
+
+def _read_archive(name: str, content: bytes, places: range, title: str, pictures: Pictures) -> ReadQuiz:
     archive = ReceivedArchive(name, content)
     files = {"/".join([*file.folders, file.name]): file for file in archive.files}
     if document := files.get("word/document.xml"):
@@ -167,7 +182,30 @@ def _read_archive(name: str, content: bytes, places: range, title: str) -> ReadQ
     paths = sorted(path for path in files if path.endswith(".qti"))
     paths += sorted(path for path in files if path.lower().endswith(_SETTINGS_FILE if paths else ".xml"))
     _require_size(name, sum(files[path].size for path in paths), XML_BYTES_MAX)
-    return _quiz_of(_in_export({path: archive.read(files[path]) for path in paths}), places, title)
+    texts = [] if paths else [path for path in files if path.lower().endswith((".txt", ".md"))]
+
+    def find(address: str) -> bytes | None:
+        path = picture_path(address, posixpath.dirname((paths or texts)[0]), files)
+        return archive.read(files[path]) if path and files[path].size <= FILE_BYTES_MAX else None
+
+    pictures.find = find
+    if len(texts) == 1:
+        _require_size(name, files[texts[0]].size, TEXT_BYTES_MAX)
+        if not (text := archive.read(files[texts[0]])).startswith(b"PK\x03\x04"):
+            return read_quiz_file(texts[0], text, places, title, pictures)
+    return _quiz_of(_in_export({path: archive.read(files[path]) for path in paths}, pictures), places, title)
+
+
+def picture_path(address: str, folder: str, paths: Collection[str]) -> str:
+    """Which of the paths a file in `folder` means; empty if none. Canvas counts from the export's root."""
+    own = re.sub(r"^\$IMS[-_]CC[-_]FILEBASE\$/?", "", address)
+    roots = (
+        [folder]
+        if own == address
+        else ["web_resources", posixpath.join(folder, "../web_resources"), posixpath.dirname(folder), folder]
+    )
+    candidates = (posixpath.normpath(posixpath.join(root, own)) for root in roots)
+    return next((each for each in candidates if each in paths), "")
 
 
 def _read_word(name: str, content: bytes, places: range, title: str) -> ReadQuiz:
@@ -195,29 +233,36 @@ def _refuse_unsettled(lines: Sequence[str]) -> None:
         )
 
 
-def _in_export(files: Mapping[str, bytes]) -> Reading:
+def _in_export(files: Mapping[str, bytes], pictures: Pictures) -> Reading:
     """Canvas has the settings of a quiz in a folder that is named like the file of its questions."""
-    surveys = {
-        PurePosixPath(path).parent.name
+    settings = {
+        PurePosixPath(path).parent.name: parse_xml(content)
         for path, content in files.items()
-        if path.endswith(_SETTINGS_FILE) and re.search(rb"<quiz_type>(?:graded_)?survey<", content)
+        if path.endswith(_SETTINGS_FILE)
     }
     paths = [
         path for path in files if re.search(rb"<(?:questestinterop|quiz>\s*<(?:question|!--))", files[path])
     ]
     if not paths:
         raise _unknown_format()
-    readings = []
-    for path in paths:
-        is_survey = PurePosixPath(path).name.split(".")[0] in surveys
-        readings.append(_in_xml(files[path], path if paths[1:] else "", is_survey=is_survey))
-    lines = [line for each in readings for line in each.lines]
-    titles = [_quiz_title(files[path]) if paths[1:] else "" for path in paths]
-    return Reading(lines, _joined(readings, titles))
-
-
-def _quiz_title(content: bytes) -> str:
-    return str(parse_xml(content).xpath("string(assessment/@title)"))
+    parsed = {path: _parsed(files[path], path if paths[1:] else "") for path in paths}
+    drawn = {
+        each.strip() for root, _lines in parsed.values() for each in root.xpath("//sourcebank_ref/text()")
+    }
+    idents = {path: root.xpath("string(objectbank[item]/@ident)") for path, (root, _lines) in parsed.items()}
+    export = Export(
+        pictures, {ident: parsed[path] for path, ident in idents.items() if ident and ident in drawn}
+    )
+    readings, titles = [], []
+    for path, (root, lines) in parsed.items():
+        if idents[path] not in export.banks:
+            own = PurePosixPath(path)
+            beside = settings.get(own.name.split(".")[0], settings.get(own.parent.name))
+            readings.append(_in_xml(root, lines, export, beside))
+            titles.append(str(root.xpath("string(assessment/@title)")))
+    return Reading(
+        [line for _root, lines in parsed.values() for line in lines.all], _joined(readings, titles)
+    )
 
 
 def _joined(readings: Sequence[Reading], titles: Sequence[str]) -> Iterator[Imported | Aside]:
@@ -253,8 +298,15 @@ def _quiz_of(reading: Reading, places: range, title: str, *, mix: bool = True) -
     if not kept:
         reasons = [*left_out, *remarks][: csv_files.PROBLEMS_SHOWN]
         raise BadValue("\n".join([_("There are no questions."), *reasons]))
-    questions = [each.question for each in kept if each.question]
-    return ReadQuiz(tuple(questions), (*left_out, *ledger.unclaimed(title)), tuple(remarks))
+    draws = {each.question.group: each.draw for each in kept if each.question and each.question.group}
+    questions, groups, dissolved = fitted([each.question for each in kept if each.question], draws)
+    options = kept[0].options
+    if any(each.options != options for each in kept):
+        options = {}
+        remarks.append(
+            _("Time limits and shuffling are left out, because the file's quizzes differ in them.")
+        )
+    return ReadQuiz(questions, (*left_out, *ledger.unclaimed(title)), (*remarks, *dissolved), groups, options)
 
 
 def _choose(reading: Reading, places: range, ledger: Ledger) -> tuple[list[Imported], list[str], list[Aside]]:

@@ -22,7 +22,7 @@
 
 `*` marks the right choice. With `[x]`, students have to choose all right ones. `>` explains the answer.
 Choices below `[matching]` are pairs such as `- leader -> sends heartbeats`; below `[opinion]`, none is right.
-Questions and choices are kept as they were typed.
+Questions and choices are kept as they were typed. `directives` has settings, groups and pictures.
 """
 
 from __future__ import annotations
@@ -34,8 +34,9 @@ from string import ascii_lowercase
 from textwrap import dedent, indent
 
 from bot import arguments
-from bot.client import QuizQuestion
+from bot.client import QuestionGroup, QuizQuestion
 from bot.content.quiz_formats.accounting import Aside, Imported, Line, Reading, lines_of
+from bot.content.quiz_formats.directives import Directives, in_groups, question_lines
 from bot.content.quiz_formats.layout import (
     ESSAY,
     LABEL,
@@ -52,6 +53,7 @@ from bot.content.quiz_formats.layout import (
 )
 from bot.content.quiz_formats.markdown import Block, Kind, formatted, without_bold
 from bot.content.quiz_formats.matching import matching_key, pairs_of, split_pair
+from bot.content.quiz_formats.pictures import Pictures
 from bot.content.quiz_formats.typed_answers import key_lines, parse_key
 from bot.content.tables.csv_files import PROBLEMS_SHOWN, Problem
 from bot.core import phrases
@@ -79,7 +81,7 @@ _AND = words_in_all_languages(N_(" and "))
 _LABELS = re.compile(r"[a-zA-Z]\)(?:,? ?[a-zA-Z]\))*")
 
 
-def read_quiz(words: str) -> Reading:
+def read_quiz(words: str, pictures: Pictures | None = None) -> Reading:
     """Parses our own format. Raises BadValue with a line for each problem."""
     lines = {line.number: line for line in lines_of(words)}
     words = _MARGIN.sub(lambda margin: margin[0].replace("\xa0", " "), without_control_characters(words))
@@ -91,8 +93,10 @@ def read_quiz(words: str) -> Reading:
         raise BadValue(
             _("The text has {count} lines; the limit is {count_max}.", count=count, count_max=LINES_MAX)
         )
-    layout = Layout(words)
-    problems, questions = list(layout.problems), []
+    directives = Directives(words, pictures or Pictures())
+    layout = Layout(directives.rest)
+    problems, questions = [*directives.problems, *layout.problems], []
+    starts = [*(draft.line for draft in layout.drafts), count + 1]
     for place, draft in enumerate(layout.drafts, start=1):
         if draft.has_problem:
             continue
@@ -102,14 +106,19 @@ def read_quiz(words: str) -> Reading:
             key = parse_key(typed) if typed else QuizQuestion(text="", points=0)
             line = draft.line
             question = _question(draft, place, key)
-            questions.append(Imported(question.text, question, _lines_in(draft.blocks, lines)))
+            read = Imported(question.text, question, _lines_in(draft.blocks, lines))
+            questions.append(directives.applied(read, question, range(line, starts[place])))
         except BadValue as bad:
             problems.append(Problem(line, str(bad)))
     if problems:
         raise BadValue(_listed(sorted(problems, key=lambda problem: problem.line)))
     if not questions:
         raise BadValue(_("There are no questions."))
-    return Reading(list(lines.values()), [Aside(_lines_in(layout.rules, lines)), *questions])
+    missing = [Aside(_lines_in([block], lines), why) for block, why in directives.missing]
+    return Reading(
+        list(lines.values()),
+        [Aside(_lines_in([*layout.rules, *directives.read], lines)), *missing, *questions],
+    )
 
 
 def _lines_in(blocks: Sequence[Block], lines: Mapping[int, Line]) -> list[Line]:
@@ -121,7 +130,7 @@ def own_marks(words: str) -> float:
     """Scores how well our own format explains the text, by counting its choices and answers. Any list has
     such marks, so the score falls with each question that lacks a right answer or has an unclear line."""
     lines = [line[:LINE_CHARACTERS_MAX] for line in words.splitlines()[:LINES_MAX]]
-    drafts = Layout("\n".join(lines)).drafts
+    drafts = Layout(Directives("\n".join(lines), Pictures()).rest).drafts
     answered = [
         draft for draft in drafts if draft.key or draft.kind or any(choice.right for choice in draft.choices)
     ]
@@ -130,9 +139,11 @@ def own_marks(words: str) -> float:
     return marks * len(answered) / max(1, len(drafts) + problems)
 
 
-def parse_questions(words: str) -> tuple[QuizQuestion, ...]:
+def parse_questions(words: str, pictures: Pictures | None = None) -> tuple[QuizQuestion, ...]:
     return tuple(
-        each.question for each in read_quiz(words).parts if isinstance(each, Imported) and each.question
+        each.question
+        for each in read_quiz(words, pictures).parts
+        if isinstance(each, Imported) and each.question
     )
 
 
@@ -310,21 +321,22 @@ def right_number(question: QuizQuestion) -> str:
     return f"{number} ± {decimal(question.tolerance)}" if question.tolerance else number
 
 
-def source(questions: Sequence[QuizQuestion]) -> str:
+def source(questions: Sequence[QuizQuestion], groups: Sequence[QuestionGroup] = ()) -> str:
     """The text that `parse_questions` reads as these questions."""
     literal = [_literal(question, place) for place, question in enumerate(questions, start=1)]
     usual = [_usual(question) for question in questions]
-    text = "\n\n".join(
-        usual[at] if _is_read_as(usual[at], [question]) else literal[at]
+    texts = [
+        usual[at] if _is_read_as(usual[at], [replace(question, group="")]) else literal[at]
         for at, question in enumerate(questions)
-    )
-    return text if _is_read_as(text, questions) else "\n\n".join(literal)
+    ]
+    text = in_groups(texts, questions, groups)
+    return text if _is_read_as(text, questions) else in_groups(literal, questions, groups)
 
 
 def _is_read_as(text: str, questions: Sequence[QuizQuestion]) -> bool:
     try:
         # A message loses the white space at its ends.
-        return parse_questions(text.strip()) == tuple(questions)
+        return parse_questions(text.strip(), Pictures(stored=questions)) == tuple(questions)
     except BadValue:
         return False
 
@@ -336,14 +348,21 @@ def _usual(question: QuizQuestion) -> str:
         if question.maximum == usual_points(question)
         else f"{question.text}{space}{points_note(question)}"
     )
-    return "\n".join([text, *_answers(question, literally=False)])
+    return "\n".join([text, *question_lines(question), *_answers(question, literally=False)])
 
 
 def _literal(question: QuizQuestion, place: int) -> str:
     """Writes a question as an indented item, so that none of its lines is taken for an answer, a number or
     points."""
     text = indent(question.text, "   ")
-    return "\n".join([f"{place}. {points_note(question)}", text, *_answers(question, literally=True)])
+    return "\n".join(
+        [
+            f"{place}. {points_note(question)}",
+            text,
+            *_answers(question, literally=True),
+            *question_lines(question),
+        ]
+    )
 
 
 def _answers(question: QuizQuestion, *, literally: bool) -> list[str]:

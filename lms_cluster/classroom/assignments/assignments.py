@@ -36,6 +36,7 @@ from lms_cluster.classroom.placements import Placements, embedded_files
 from lms_cluster.classroom.quiz_content.question_groups import (
     question_count,
 )
+from lms_cluster.classroom.quiz_content.pictures import check_pictures
 from lms_cluster.classroom.quiz_content.quiz_questions import check_quiz, put_quiz, quizzes_of
 from lms_cluster.classroom.rules_versions import CRITERION_NAMES_VERSION
 from lms_cluster.classroom.standing.grade_versions import count_grades
@@ -248,6 +249,7 @@ def check_rules(data: lms.NewAssignment, due_ms: int | None, fields: Fields, con
     _check_rubric(data, fields, context.version)
     if data.HasField("quiz"):
         check_quiz(data, fields, context.version)
+        check_pictures(data.quiz, fields, context)
         fields.between("quiz.settings.limit_minutes", data.quiz.settings.limit_minutes, 0, QUIZ_MINUTES_MAX)
 
 

@@ -14,6 +14,7 @@ from lms_cluster.classroom.quiz_content.question_groups import (
     one_attempt,
     quiz_maximum,
 )
+from lms_cluster.classroom.quiz_content.pictures import keep_pictures
 from lms_cluster.classroom.quiz_content.typed_answers import (
     is_number,
     is_right_number,
@@ -163,6 +164,7 @@ def put_quiz(assignment: Assignment, quiz: lms.NewQuiz) -> None:
     content = quiz.SerializeToString(deterministic=True)
     insert = Quiz.insert(assignment=assignment.number, content=content)
     insert.on_conflict(conflict_target=[Quiz.assignment], preserve=[Quiz.content]).execute()
+    keep_pictures(assignment, quiz)
 
 
 _quizzes = CompiledSelect(Quiz.select().where(Quiz.assignment.in_(LIST_PARAMETER)))
@@ -339,6 +341,7 @@ def without_right_answers(question: lms.QuizQuestion) -> lms.QuizQuestion:
         essay=question.essay,
         items=question.items,
         opinion=question.opinion,
+        pictures=question.pictures,
     )
 
 

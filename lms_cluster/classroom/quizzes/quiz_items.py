@@ -12,11 +12,12 @@ from lms_cluster.classroom.assignments.assignment_versions import earlier_versio
 from lms_cluster.classroom.context import Search, without_index
 from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.deadlines.opening import has_opened
-from lms_cluster.classroom.operations import collection
+from lms_cluster.classroom.operations import ItemFiles, collection
 from lms_cluster.classroom.people.accounts import counted_in_statistics
 from lms_cluster.classroom.permissions import STAFF, STUDENT
 from lms_cluster.classroom.quiz_content.draws import Draw
 from lms_cluster.classroom.quiz_content.essays import is_not_held
+from lms_cluster.classroom.quiz_content.pictures import pictures_of
 from lms_cluster.classroom.quiz_content.quiz_questions import (
     answer_message,
     chosen,
@@ -60,7 +61,14 @@ TEXTS_SHOWN = 15
 """Results list more texts than numbers, because instructors look for spellings that they should accept."""
 
 
-@collection(lms.KIND_QUIZ, ids=ids.ASSIGNMENT, see_all=STAFF, see_own=STUDENT, action="see quizzes")
+@collection(
+    lms.KIND_QUIZ,
+    ids=ids.ASSIGNMENT,
+    see_all=STAFF,
+    see_own=STUDENT,
+    action="see quizzes",
+    files=lambda item, _search: ItemFiles((), embedded=pictures_of(item.quiz.questions)),
+)
 def find_quizzes(search: Search) -> list[lms.Item]:
     query = Quiz.select(Quiz, Assignment).join(Assignment)
     student = search.principal.username if search.own else ""

@@ -8,6 +8,7 @@ from protos.lms_pb2 import NewQuiz
 from storage.state.columns import PastTimeField, since
 from storage.state.connection import BaseModel
 from storage.state.models.assignments import Assignment
+from storage.state.models.files import StoredFile
 from storage.state.models.people import User
 from storage.state.models.submissions import Submission
 from storage.state.personal import Fate, Owned, impersonal, written
@@ -26,6 +27,17 @@ class Quiz(BaseModel):
 
     class Meta:
         since = 7
+
+
+class QuizPicture(BaseModel):
+    """Keeps a picture of any version of a quiz."""
+
+    assignment = ForeignKeyField(Assignment, column_name="assignment")
+    file = ForeignKeyField(StoredFile, column_name="file_sha256", object_id_name="file_id")
+
+    class Meta:
+        since = 12
+        primary_key = CompositeKey("assignment", "file")
 
 
 class QuizAnswer(BaseModel):
