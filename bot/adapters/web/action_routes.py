@@ -22,7 +22,7 @@ from bot.core.actions import Action
 from bot.core.chat_state import ChatState
 from bot.core.conversation import ChatConversation
 from bot.core.i18n import _
-from bot.core.messages import Incoming
+from bot.core.messages import FileRef, Incoming
 from bot.state.history import Json
 
 _FIELDS = frozenset({"id", "owner", "data", "effects", "repeatsAfterMs"})
@@ -45,7 +45,7 @@ class ActionRoutes:
         action = self._adapter.registry.actions.get(request.match_info["name"])
         if action is None:
             raise Refusal(404, _("Homeroom was updated. Please reload this page."))
-        body = await body_of(request)
+        body = await body_of(self._with_limit(request, action))
         chat = _admitted(request, action, body)
         call = self._call(action, body)
         try:
@@ -54,7 +54,9 @@ class ActionRoutes:
             else:
                 async with asyncio.timeout(ANSWER_SECONDS):
                     outcome = await (
-                        self._write(request, call, body) if action.writes else run_action(chat, call)
+                        self._write(request, call, body, chat.incoming.files)
+                        if action.writes
+                        else run_action(chat, call)
                     )
         except TimeoutError:
             if action.writes:
@@ -67,6 +69,18 @@ class ActionRoutes:
         require_owner(body, chat.incoming.chat, self._adapter.store.load(chat.incoming.chat))
         is_foreign = self._adapter.timelines.is_foreign(page_cursor(request))
         return json_response(_shown(outcome) | ({"reset": True} if is_foreign else {}))
+
+    def _with_limit(self, request: web.Request, action: Action) -> web.Request:
+        """A type of request can allow its roles a larger body with `BYTES_MAX`."""
+        bytes_max = getattr(action.request_type, "BYTES_MAX", 0)
+        is_larger = bytes_max and signed_in(request).roles & action.roles
+        return request.clone(client_max_size=bytes_max) if is_larger else request
+
+    def _uploads(self, call: ActionCall, username: str) -> tuple[FileRef, ...]:
+        """The user's complete files among those that the request names in its property `uploads`."""
+        kept = self._adapter.store.files
+        found = (kept.find(key, username) for key in getattr(call.request, "uploads", ()))
+        return tuple(file for file in found if file and file.size == kept.received(file.handle))
 
     def _call(self, action: Action, body: Json) -> ActionCall:
         """Raises Refusal and BadValue."""
@@ -94,6 +108,7 @@ class ActionRoutes:
             raise limits.too_busy()
         adapter.browsers.note_use(browser)
         incoming = Incoming(adapter.name, browser.chat, body["id"], draws_blocks=True, sent_at=sent_at)
+        chat.incoming = replace(chat.incoming, files=self._uploads(call, chat.username))
         try:
             async with asyncio.timeout(ANSWER_SECONDS):
                 with adapter.idle_time.busy():
@@ -104,7 +119,9 @@ class ActionRoutes:
             self._field_times.note_outage(browser.chat, sent_at)
             raise
 
-    async def _write(self, request: web.Request, call: ActionCall, body: Json) -> ActionOutcome:
+    async def _write(
+        self, request: web.Request, call: ActionCall, body: Json, files: tuple[FileRef, ...]
+    ) -> ActionOutcome:
         """Takes its turn among the messages of the chat."""
         adapter, browser, age = self._adapter, browser_of(request), self._adapter.arrivals.age_seconds()
         key, sent_at = (browser.chat, body["id"]), adapter.clock() - age
@@ -117,7 +134,12 @@ class ActionRoutes:
             if adapter.is_stopping or is_copy or age > GIVEN_UP_SECONDS:
                 raise limits.too_busy()
             incoming = Incoming(
-                adapter.name, *key, draws_blocks=True, language=language_of(request), sent_at=sent_at
+                adapter.name,
+                *key,
+                files=files,
+                draws_blocks=True,
+                language=language_of(request),
+                sent_at=sent_at,
             )
             task = self._running[key] = adapter.act(incoming, call)
             task.add_done_callback(partial(self._forget, key))

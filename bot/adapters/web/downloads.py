@@ -31,6 +31,18 @@ PIECE_BYTES = 128 * 1024
 
 def add_routes(routes: web.RouteTableDef) -> None:
     routes.get("/api/messages/{message:[0-9]{1,18}}/files/{number:[0-9]{1,3}}", allow_head=False)(_download)
+    routes.get("/api/uploads/{key:[0-9a-f]+}", allow_head=False)(_own_upload)
+
+
+async def _own_upload(request: web.Request) -> web.StreamResponse:
+    """Lets the page show a picture that it has uploaded before a reload."""
+    adapter, visitor, key = request.app[ADAPTER], signed_in(request), request.match_info["key"]
+    if await check_session(adapter, visitor.incoming.chat) is None:
+        raise sign_in_first()
+    if (file := adapter.store.files.find(key, visitor.username)) is None:
+        raise Refusal(410, _("The upload was interrupted. Attach the file again."))
+    kept = _open_kept(adapter.store.files, key)
+    return await send_from_disk(request, file_headers(file.name, kept.read(16)), kept)
 
 
 async def _download(request: web.Request) -> web.StreamResponse:

@@ -364,10 +364,19 @@ def _next_steps(chat: Chat, assignment: Assignment) -> list[Button]:
                 *submissions,
                 first.primary,
                 button(_("Grant an extension"), "extend", assignment.id),
-                button(_("Change"), "changeassignment", assignment.id),
+                *_change_buttons(assignment),
             ]
         case _:
             return [others]
+
+
+def _change_buttons(assignment: Assignment) -> list[Button]:
+    if not assignment.questions:
+        return [button(_("Change"), "changeassignment", assignment.id)]
+    return [
+        button(_("Change"), "changequiz", assignment.id),
+        button(_("Dates and rules"), "changeassignment", assignment.id),
+    ]
 
 
 async def find_assignment(chat: Chat, assignment_id: str) -> Assignment:

@@ -69,6 +69,7 @@ from bot.replies import button, card, saved_card
 from bot.replies.assignment_changes import early_marks
 from protos.limits import ATTEMPTS_MAX, QUIZ_QUESTIONS_MAX
 
+NO_QUIZ = Quiz(settings=QuizSettings())
 _FORMAT = N_(
     "Send the questions as text or as a file. For example:\n"
     "\n"
@@ -109,7 +110,7 @@ class NewQuizArgs(QuizPlan, QuestionSource):
 
 
 async def preview_quiz(chat: Chat, values: NewQuizArgs) -> Reply:
-    quiz, remarks = await _read(chat, values, Quiz())
+    quiz, remarks = await _read(chat, values, NO_QUIZ)
     if values["opens"] is not None and values["opens"] >= values["closes"]:
         why = _("must be before it closes ({when})", when=chat.calendar.deadline(values["closes"]))
         raise BadArgument("opens", f"opens: {why}")
@@ -207,7 +208,7 @@ _ONLY = Option(
     label=N_("New quiz"),
 )
 async def create_quiz(chat: Chat, values: NewQuizArgs) -> Reply:
-    written, _remarks = await _read(chat, values, Quiz())
+    written, _remarks = await _read(chat, values, NO_QUIZ)
     receipt = await publish(chat, written, values)
     quiz = receipt.item
     return saved_card(
@@ -270,13 +271,13 @@ def describe_correction(before: Quiz, after: Quiz, effects: AssignmentEffects) -
     is_resized = old != new or len(before.questions) != len(after.questions)
     return [
         *_effects(effects),
-        *([f"{_size(before)} → {_size(after)}"] if is_resized else []),
+        *([f"{quiz_size(before)} → {quiz_size(after)}"] if is_resized else []),
         *describe_settings(after.settings, before.settings),
         *(line for line in new if line not in old),
     ]
 
 
-def _size(quiz: Quiz) -> str:
+def quiz_size(quiz: Quiz) -> str:
     points = drawn_points(quiz.questions, quiz.groups)
     count = ngettext("{count} question", "{count} questions", len(points))
     return ", ".join([count, ngettext("{count} point", "{count} points", sum(points) / 100)])
@@ -373,7 +374,7 @@ def describe_new(chat: Chat, quiz: Quiz, values: QuizPlan) -> list[Content]:
         (_("Attempts"), str(attempts) if attempts else _("any number")),
     )
     return [
-        _size(quiz),
+        quiz_size(quiz),
         about,
         *describe_settings(quiz.settings),
         *describe_groups(quiz.groups, quiz.questions),
@@ -402,7 +403,7 @@ def _has_settings(values: QuestionSource) -> bool:
 
 
 async def _read(chat: Chat, values: QuestionSource, before: Quiz) -> tuple[Quiz, list[str]]:
-    """Returns the quiz and the remarks on its file, and uploads its pictures. An option goes before the file."""
+    """Returns the quiz and the remarks on its file, and uploads its pictures. Options override the file."""
     if before.questions and _has_settings(values) and not (values["questions"] or values["files"]):
         return replace(before, settings=with_options(before.settings, values)), []
     pictures = Pictures(stored=before.questions)

@@ -119,7 +119,7 @@ def _of_course(old: Assignment, quiz: Quiz | None) -> _Task:
     content = AssignmentContent(
         old.title, old.instructions, old.points, old.everybodys_due, old.rules, old.hundredths
     )
-    quiz = quiz or Quiz()
+    quiz = quiz or Quiz(settings=QuizSettings())
     return _Task(content, quiz.questions, quiz.practice, quiz.groups, quiz.settings)
 
 

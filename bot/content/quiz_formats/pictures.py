@@ -55,7 +55,9 @@ class Pictures:
             self._require_room()
             content = self.find(address) if self.find else None
             if content is None:
-                raise BadValue(_("A picture is missing. Send it in one zip file with the questions."))
+                raise BadValue(
+                    _("It has a picture that is missing. Send it in one zip file with the questions.")
+                )
             self._known[address] = self.add(content, "")
         return described(self._known[address], description)
 

@@ -81,7 +81,12 @@ async def test_every_action_refuses_malformed_data_and_answers_extreme_values(ro
     for name, action in room.served.adapter.registry.actions.items():
         page = next(page for role, page in pages.items() if role in action.roles)
         kind, data = action.request_type, example_of(action.request_type)
-        assert await status_of(page, name, {"text": "x" * BODY_BYTES_MAX}) == 413, name
+        assert (
+            await status_of(
+                page, name, {"text": "x" * getattr(action.request_type, "BYTES_MAX", BODY_BYTES_MAX)}
+            )
+            == 413
+        ), name
         wrongs = list(malformed(data))
         assert not [each for each in wrongs if is_valid(kind, each)], name
         for wrong in (wrongs[0], *wrongs[-3:]):

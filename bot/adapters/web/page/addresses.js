@@ -32,6 +32,19 @@ export function placeAt(address) {
 }
 
 /**
+ * Whether it is the editor of a quiz, which takes the room of a place.
+ * @param {string} address
+ */
+export function isEditor(address) {
+  return /^(newquiz|changequiz\/A\d{1,9})$/.test(address);
+}
+
+/** @param {string} address */
+export function isPlace(address) {
+  return Boolean(placeAt(address)) || isEditor(address);
+}
+
+/**
  * The place that a button opens; undefined if it does anything else.
  * @param {string} data
  */
@@ -39,7 +52,7 @@ export function linkOf(data) {
   const [, name, section = "", item] =
     data.match(/^([a-z]+)(?::section=([^:]+))?(?::(?:assignment=|student=)?([^:]+))?$/) ?? [];
   const address = [name, item].filter(Boolean).join("/");
-  return placeAt(address) && { address, section, words: "" };
+  return isPlace(address) ? { address, section, words: "" } : undefined;
 }
 
 /**
@@ -53,5 +66,5 @@ export function pressAt(address) {
 /** @param {string} hash */
 export function addressIn(hash) {
   const address = hash.slice(1);
-  return [CHAT, DESK].includes(address) || placeAt(address) || pressAt(address) ? address : OVERVIEW;
+  return [CHAT, DESK].includes(address) || isPlace(address) || pressAt(address) ? address : OVERVIEW;
 }

@@ -1,6 +1,6 @@
 // What the page shows, its address, and the browser's history. No other module writes that history.
 
-import { addressIn, CHAT, DESK, linkOf, OVERVIEW, placeAt, pressAt } from "./addresses.js";
+import { addressIn, CHAT, DESK, isPlace, linkOf, OVERVIEW, pressAt } from "./addresses.js";
 import { chat } from "./chat.js";
 import { outbox, press } from "./outbox.js";
 import { Store } from "./store.js";
@@ -38,7 +38,7 @@ let isReturning = false;
  */
 function setAddress(address, changes = {}) {
   const place =
-    address === OVERVIEW || placeAt(address) ? address : (changes.place ?? navigation.state.place);
+    address === OVERVIEW || isPlace(address) ? address : (changes.place ?? navigation.state.place);
   const ofOldPlace = place !== navigation.state.place && { title: "", link: null };
   navigation.set({ ...ofOldPlace, ...changes, address, place });
 }
@@ -137,7 +137,7 @@ function followRequests() {
     if (!item || before.items.includes(item) || !chat.state.user || item.press === "start") return;
     const { address, isBeside } = navigation.state;
     // A question beside a place does not move the text that the user is reading.
-    const stays = address === DESK || (isBeside && placeAt(address) && (!item.press || item.pressedOn));
+    const stays = address === DESK || (isBeside && isPlace(address) && (!item.press || item.pressedOn));
     if (!stays) go(CHAT);
     asked = item;
   });

@@ -1,6 +1,7 @@
 // Loads the places, the desk and rare blocks on demand. Only `app` imports this module, so they can
 // import all others without a circle.
 
+import { isEditor } from "./addresses.js";
 import { importInTurn } from "./api.js";
 import { MODULES } from "./blocks.js";
 import { focusChat } from "./focus.js";
@@ -28,16 +29,21 @@ export function LoadedDesk() {
     </main>`;
 }
 
-/** @type {{Place: Function} | null} */
-let places = null;
+/** @type {Map<Function, {Place: Function}>} */
+const places = new Map();
+const loadPlace = () => import("./places/place.js");
+const loadEditor = () => import("./quiz_editor/editor.js");
 
 /** @param {{address: string, isShown: boolean}} props */
 export function LoadedPlace(props) {
-  const [module, setModule] = useState(/** @type {typeof places | "failed"} */ (places));
+  const load = isEditor(props.address) ? loadEditor : loadPlace;
+  const [module, setModule] = useState(
+    /** @type {{Place: Function} | "failed" | undefined} */ (places.get(load)),
+  );
   useEffect(() => {
-    importInTurn(() => import("./places/place.js")).then(
+    importInTurn(load).then(
       (found) => {
-        places = found;
+        places.set(load, found);
         setModule(found);
       },
       () => setModule("failed"),

@@ -18,6 +18,7 @@ import { discardDraft, draft, EMPTY, isEmpty, park, parked } from "./draft.js";
 import { decryptJson } from "./encryption.js";
 import { asMessage, discardFilled, filled, formsIn, keepFilled, ticked } from "./filled.js";
 import { editedCards, isSignOut, mayHoldCredentials, outbox, unsentChecks } from "./outbox.js";
+import { quizDrafts, resumeDrafts } from "./quiz_editor/drafts.js";
 import { isUnderWay, resumeSaves, saves, takeOrphans } from "./saves.js";
 import { Store, useStore } from "./store.js";
 import { _ } from "./texts.js";
@@ -93,19 +94,22 @@ export function keepUnsent() {
       const left = changeOwner(before.user);
       const { forms } = filled.state;
       const atDesk = typed.state.entries;
+      const quizzes = quizDrafts.state.drafts;
+      quizDrafts.set({ drafts: [] });
       ticked.set({ folder: null });
       typed.set({ entries: [] });
       discardFilled(() => true);
       if (user === before.user || !wasSignedOut(before)) {
         keepInterrupted(before, left);
         if (
-          drafts.length + forms.length + unsaved.length + lasting.length + atDesk.length > 0 &&
+          drafts.length + forms.length + unsaved.length + lasting.length + atDesk.length + quizzes.length >
+            0 &&
           before.storageKey
         )
           void setAside(
             EMPTY,
             { storageKey: before.storageKey },
-            { drafts, forms, saves: unsaved, actions: lasting, atDesk },
+            { drafts, forms, saves: unsaved, actions: lasting, atDesk, quizzes },
           );
       } else if (before.user) deleteCopies((copy) => copy.owner === before.owner);
       void settleCopies();
@@ -135,6 +139,7 @@ export function keepUnsent() {
   parked.subscribe(save);
   filled.subscribe(save);
   typed.subscribe(save);
+  quizDrafts.subscribe(save);
   ticked.subscribe(save);
   chat.subscribe((before) => ticked.state.folder && chat.state.messages !== before.messages && save());
   uploads.subscribe(save);
@@ -335,12 +340,13 @@ function save() {
   const atDesk = typed.state.entries;
   const lasting = lastingActions();
   const { drafts } = parked.state;
+  const quizzes = quizDrafts.state.drafts;
   const folder = offersTree() ? ticked.state.folder : null;
   const hasUnsent =
     user &&
     (text ||
       folder ||
-      [files, drafts, items, forms, unsaved, lasting, atDesk].some((each) => each.length > 0));
+      [files, drafts, items, forms, unsaved, lasting, atDesk, quizzes].some((each) => each.length > 0));
   const unsent = hasUnsent
     ? {
         owner,
@@ -351,6 +357,7 @@ function save() {
         saves: unsaved,
         actions: lasting,
         atDesk,
+        quizzes,
         folder,
       }
     : null;
@@ -399,6 +406,7 @@ async function settleCopies() {
     /** @type {import("./desk/typed.js").Typed[]} */
     const atDesk = unsent.atDesk ?? [];
     keepTyped(...atDesk.filter(({ key }) => !typedAt(key)));
+    resumeDrafts(unsent.quizzes ?? []);
     if (unsent.folder && !ticked.state.folder) ticked.set({ folder: unsent.folder });
     for (const each of unsent.drafts ?? []) park(withUploads(each));
     unsent.saves = unpacked(unsent.saves ?? []);

@@ -1,0 +1,171 @@
+// One visit of the editor: the edits, the preview and the save.
+
+import { act, query } from "../actions.js";
+import { chat } from "../chat.js";
+import { Store } from "../store.js";
+import { _ } from "../texts.js";
+import { Upload } from "../uploads.js";
+import { contentOf, isSame, merged, quizOf } from "./content.js";
+import { draftOf, dropDraft, keepDraft } from "./drafts.js";
+import { focusOn } from "./fields.js";
+
+/** @import { QuizEdits, QuizPreview, QuizToEdit } from "../action_types.js" */
+/** @import { Content, Question } from "./drafts.js" */
+
+const BEGINNING = {
+  /** The key of the question whose fields are shown. */
+  open: "first",
+  /** By the name of a setting, or by "question-" or "group-" and a key. */
+  problems: /** @type {Record<string, string>} */ ({}),
+  failure: "",
+  isBusy: false,
+  /** It keeps its request, so that the save is for what the user saw. */
+  preview: /** @type {(QuizPreview & {request: QuizEdits}) | null} */ (null),
+  uploads: /** @type {{key: string, upload: Upload}[]} */ ([]),
+};
+
+/** @extends {Store<typeof BEGINNING>} */
+export class Editing extends Store {
+  /**
+   * @param {string} id empty for a new quiz
+   * @param {QuizToEdit} stored
+   */
+  constructor(id, stored) {
+    super(BEGINNING);
+    this.id = id;
+    this.stored = stored;
+  }
+
+  get content() {
+    return draftOf(this.id)?.content ?? contentOf(this.stored.quiz);
+  }
+
+  /** The draft, if the quiz was changed since it was begun. */
+  get outdated() {
+    const draft = draftOf(this.id);
+    return draft && this.id && !isSame(draft.base, this.stored.quiz) ? draft : undefined;
+  }
+
+  /** @param {Partial<Content>} changes */
+  edit(changes, base = draftOf(this.id)?.base ?? this.stored.quiz) {
+    const content = { ...this.content, ...changes };
+    if (isSame(content, contentOf(base))) dropDraft(this.id);
+    else keepDraft({ id: this.id, base, content, editedMs: Date.now() });
+  }
+
+  /**
+   * @param {string} key
+   * @param {Partial<Question>} changes
+   */
+  editQuestion(key, changes) {
+    this.edit({
+      questions: this.content.questions.map((each) => (each.key === key ? { ...each, ...changes } : each)),
+    });
+    this.solve(`question-${key}`);
+  }
+
+  /** @param {string} field */
+  solve(field) {
+    if (this.state.problems[field])
+      this.set({ problems: { ...this.state.problems, [field]: "" }, failure: "" });
+  }
+
+  merge() {
+    if (this.outdated) this.edit(merged(this.outdated, this.stored.quiz).content, this.stored.quiz);
+    focusOn("heading");
+  }
+
+  discard() {
+    for (const { upload } of this.state.uploads) upload.cancel();
+    dropDraft(this.id);
+    this.set(BEGINNING);
+    focusOn("heading");
+  }
+
+  /**
+   * @param {string} key of the question
+   * @param {File[]} files
+   */
+  addPictures(key, files) {
+    const { owner } = chat.state;
+    for (const upload of files.map((file) => new Upload(file))) {
+      this.set({ uploads: [...this.state.uploads, { key, upload }] });
+      const stop = upload.subscribe(() => {
+        if (!upload.state.id) return;
+        stop();
+        this.endUpload(upload);
+        const question = this.content.questions.find((each) => each.key === key);
+        const picture = { sha256: "", upload: upload.state.id, description: "" };
+        if (question && owner === chat.state.owner)
+          this.editQuestion(key, { pictures: [...question.pictures, picture] });
+      });
+    }
+  }
+
+  /** @param {Upload} upload */
+  endUpload(upload) {
+    upload.cancel();
+    this.set({ uploads: this.state.uploads.filter((each) => each.upload !== upload) });
+  }
+
+  /** @param {Record<string, string>} problems */
+  showProblems(problems) {
+    const question = this.content.questions.find(({ key }) => problems[`question-${key}`]);
+    const failure = problems.questions ?? _("Please correct the marked fields.");
+    this.set({ problems, failure, isBusy: false, open: question?.key ?? this.state.open });
+    const names = Object.keys(problems);
+    focusOn(names.find((name) => !name.includes("-")) ?? names[0]);
+  }
+
+  async preview() {
+    if (this.state.isBusy) return;
+    this.set({ isBusy: true, failure: "", problems: {} });
+    try {
+      await Promise.all(this.state.uploads.map(({ upload }) => upload.settled));
+      const failed = this.state.uploads.find(({ key }) =>
+        this.content.questions.some((each) => each.key === key),
+      );
+      if (failed) this.showProblems({ [`question-${failed.key}`]: failed.upload.state.error });
+      else await this.#readPreview();
+    } catch (error) {
+      this.set({ failure: /** @type {Error} */ (error).message });
+    }
+    this.set({ isBusy: false });
+    if (this.state.preview || this.outdated) focusOn("heading");
+  }
+
+  async #readPreview() {
+    const assignment = this.id || null;
+    if (assignment) this.stored = await query("quiz_to_edit", { assignment });
+    if (this.outdated) return;
+    if (assignment && !draftOf(assignment)) return this.set({ failure: _("You have changed nothing.") });
+    const { content, stored } = this;
+    const setsSettings = !isSame({ ...content.settings, title: "" }, { ...stored.quiz.settings, title: "" });
+    const request = { assignment, version: stored.version, quiz: quizOf(content), setsSettings };
+    const preview = await query("preview_quiz", request);
+    if (preview.problems.length === 0) return this.set({ preview: { ...preview, request } });
+    const named = preview.problems.map(({ field, text }) => {
+      const [name, at] = field.split("-");
+      return [
+        at ? `${name}-${content[name === "group" ? "groups" : "questions"][Number(at)].key}` : name,
+        text,
+      ];
+    });
+    this.showProblems(Object.fromEntries(named));
+  }
+
+  async save() {
+    const { preview, isBusy } = this.state;
+    if (!preview || isBusy) return;
+    this.set({ isBusy: true, failure: "" });
+    const { question, refusal } = await act("save_quiz", preview.request, { effects: preview.effects });
+    this.set({ isBusy: false, preview: null });
+    if (!question && !refusal) return;
+    await this.preview();
+    if (this.state.preview)
+      this.set({
+        failure:
+          refusal ?? _("Nothing was saved, because the effects have changed. Please check them again."),
+      });
+  }
+}

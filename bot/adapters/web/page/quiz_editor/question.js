@@ -1,0 +1,185 @@
+// The fields of the question that is open.
+
+import { UploadingFile } from "../files.js";
+import { IconButton, icon } from "../icons.js";
+import { QuizPicture } from "../quiz_pictures.js";
+import { _ } from "../texts.js";
+import { html, useRef } from "../ui.js";
+import { NO_ANSWER } from "./content.js";
+import { Field, focusOn, Menu, Tick } from "./fields.js";
+
+/** @import { Question } from "./drafts.js" */
+/** @import { Editing } from "./editing.js" */
+/** @import { Typed } from "./fields.js" */
+/** @typedef {{editing: Editing, question: Question}} Props */
+
+export const kinds = () => ({
+  one: _("Choose one"),
+  several: _("Choose all right ones"),
+  number: _("Type a number"),
+  text: _("Type a short text"),
+  matching: _("Match pairs"),
+  essay: _("Write an essay"),
+  opinion: _("Opinion: choose one"),
+  opinions: _("Opinion: choose several"),
+});
+
+/** @param {Props} props */
+export function QuestionFields(props) {
+  const { editing, question } = props;
+  const { key, kind } = question;
+  const { groups, settings } = editing.content;
+  /** @param {keyof Question} name */
+  const bound = (name) => ({
+    id: name,
+    value: question[name],
+    onChange: (/** @type {unknown} */ value) => editing.editQuestion(key, { [name]: value }),
+  });
+  /** @param {ClipboardEvent} event */
+  function takePictures(event) {
+    const data = event.clipboardData;
+    // A word processor copies a text together with its picture.
+    if (!data?.files.length || data.types.includes("text/plain")) return;
+    event.preventDefault();
+    event.stopPropagation();
+    editing.addPictures(key, [...data.files]);
+  }
+  const hasChoices = ["one", "several", "opinion", "opinions"].includes(kind);
+  const options = [["", _("None: everybody gets it")], ...groups.map((each) => [each.key, each.name])];
+  return html`
+    <div class="fields" onPaste=${takePictures}>
+      <${Field} ...${bound("text")} kind="text" label=${_("Question")} />
+      <${Pictures} ...${props} />
+      <div class="side-by-side">
+        <${Menu} ...${bound("kind")} label=${_("What students do")} options=${Object.entries(kinds())} />
+        <${Field} ...${bound("points")} kind="decimal" label=${_("Points")} />
+      </div>
+      ${
+        kind === "number" &&
+        html`<${Field} ...${bound("number")} label=${_("Right number")} />
+          <div class="side-by-side">
+            <${Field} ...${bound("tolerance")} label=${_("Tolerance")} hint=${_("For example 0.01 or 2%.")} />
+            <${Field} ...${bound("unit")} label=${_("Unit")} hint=${_("Students are told the unit.")} />
+          </div>`
+      }
+      ${kind !== "number" && kind !== "essay" && html`<${Answers} ...${props} />`}
+      ${kind === "text" && html`<${Tick} ...${bound("matchCase")} label=${_("Capitals matter")} />`}
+      ${hasChoices && settings.shuffleChoices && html`<${Tick} ...${bound("fixedChoices")} label=${_("Keep these choices in their order")} />`}
+      <${Field} ...${bound("explanation")} kind="text" label=${_("Explanation")} hint=${_("Students see it with the right answer.")} />
+      ${groups.length > 0 && html`<${Menu} ...${bound("group")} label=${_("Group")} options=${options} />`}
+    </div>`;
+}
+
+/**
+ * The choices, the right texts, or the pairs.
+ * @param {Props} props
+ */
+function Answers({ editing, question: { key, kind, answers } }) {
+  const isMarked = kind === "one" || kind === "several";
+  const { textsMax, choicesMax } = editing.stored;
+  const most = kind === "text" ? textsMax : kind === "matching" ? 2 * choicesMax : choicesMax;
+  /** @type {Record<string, string>} */
+  const hints = {
+    one: _("Tick the right one. If you tick several, each of them counts."),
+    several: _("Tick all right ones."),
+    text: _("Each of these texts is right."),
+    matching: _(
+      "Write each item on the left, and its answer on the right. An answer without an item fits none.",
+    ),
+  };
+  /** @type {(changed: Question["answers"], focused: number) => void} */
+  const setRows = (changed, focused) => {
+    editing.editQuestion(key, { answers: changed });
+    focusOn(focused < 0 ? "add-answer" : `${kind === "matching" ? "item" : "text"}-${focused}`);
+  };
+  const add = () => answers.length < most && setRows([...answers, NO_ANSWER], answers.length);
+  /** @type {(answer: typeof NO_ANSWER, at: number) => unknown} */
+  const row = (answer, at) => {
+    const number = at + 1;
+    /** @param {object} changes */
+    const change = (changes) =>
+      editing.editQuestion(key, {
+        answers: answers.map((each, place) => (place === at ? { ...each, ...changes } : each)),
+      });
+    /** @type {(event: KeyboardEvent, name: string) => void} */
+    const goOn = (event, name) => {
+      if (event.key !== "Enter" || event.shiftKey || event.isComposing) return;
+      event.preventDefault();
+      if (name === "item") focusOn(`text-${at}`);
+      else if (number < answers.length) setRows(answers, number);
+      else add();
+    };
+    /** @type {(name: "item" | "text", label: string) => unknown} */
+    const input = (name, label) => html`
+      <textarea id="edit-${name}-${at}" class="input" dir="auto" rows=${answer[name].split("\n").length} aria-label=${label}
+        placeholder=${label} value=${answer[name]} onKeyDown=${(/** @type {KeyboardEvent} */ event) => goOn(event, name)}
+        onInput=${(/** @type {Typed} */ { target }) => change({ [name]: target.value })} />`;
+    return html`
+      <div class="answer-row">
+        ${
+          isMarked &&
+          html`<input type="checkbox" checked=${answer.right} aria-label=${_("Answer {number} is right", { number })}
+            onChange=${() => change({ right: !answer.right })} />`
+        }
+        ${kind === "matching" && input("item", _("Item {number}", { number }))}
+        ${input("text", _("Answer {number}", { number }))}
+        <${IconButton} name="close" label=${_("Remove answer {number}", { number })}
+          onClick=${() =>
+            setRows(
+              answers.filter((_each, place) => place !== at),
+              Math.min(at, answers.length - 2),
+            )} />
+      </div>`;
+  };
+  return html`
+    <fieldset class="field">
+      <legend class="field-label">${_("Answers")}</legend>
+      ${hints[kind] && html`<p class="field-hint" key=${kind}>${hints[kind]}</p>`}
+      ${answers.map(row)}
+      ${answers.length < most && html`<button type="button" id="edit-add-answer" class="button" onClick=${add}>${icon("more")}${_("Add an answer")}</button>`}
+    </fieldset>`;
+}
+
+/** @param {Props} props */
+function Pictures({ editing, question: { key, pictures } }) {
+  const picker = useRef(/** @type {HTMLInputElement | null} */ (null));
+  /** @param {Typed} event */
+  function pick({ target }) {
+    editing.addPictures(key, [...(target.files ?? [])]);
+    target.value = "";
+  }
+  /** @type {(picture: Question["pictures"][0], at: number) => unknown} */
+  const row = (picture, at) => {
+    /** @param {string} description */
+    const describe = (description) =>
+      editing.editQuestion(key, {
+        pictures: pictures.map((each) => (each === picture ? { ...each, description } : each)),
+      });
+    const remove = () => {
+      editing.editQuestion(key, { pictures: pictures.filter((each) => each !== picture) });
+      focusOn("add-picture");
+    };
+    return html`
+      <div key=${at + picture.sha256 + picture.upload}>
+        <${QuizPicture} quiz=${editing.id} picture=${picture} />
+        <div class="answer-row">
+          <input class="input" dir="auto" maxlength="200" value=${picture.description} placeholder=${_("Description for screen readers")}
+            aria-label=${_("Description of picture {number}", { number: at + 1 })} onInput=${(/** @type {Typed} */ { target }) => describe(target.value)} />
+          <${IconButton} name="close" label=${_("Remove picture {number}", { number: at + 1 })} onClick=${remove} />
+        </div>
+      </div>`;
+  };
+  const running = editing.state.uploads.filter((each) => each.key === key);
+  return html`
+    <div class="field">
+      ${pictures.map(row)}
+      ${running.map(({ upload }) => html`<${UploadingFile} key=${upload.key} upload=${upload} onRemove=${() => editing.endUpload(upload)} />`)}
+      <input type="file" hidden multiple accept="image/png,image/jpeg,image/gif,image/webp" ref=${picker} onChange=${pick} />
+      ${
+        pictures.length < editing.stored.picturesMax &&
+        html`<button type="button" id="edit-add-picture" class="button" onClick=${() => picker.current?.click()}>
+          ${icon("camera")}${_("Add a picture")}
+        </button>`
+      }
+    </div>`;
+}
