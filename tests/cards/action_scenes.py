@@ -6,6 +6,7 @@ from dataclasses import replace
 
 from bot.client import PieceKey
 from bot.commands.grading_queue import requests
+from bot.commands.quizzes.editor import QuizEdits, WhichQuiz
 from bot.commands.routing import actions
 from bot.core.action_runner import ActionCall
 from tests.cards.scenes import SCENES, Scene
@@ -55,6 +56,16 @@ async def _reprice(course):
     return replace(call, request=(await course.act("grace", call)).reply.result.choices[0].request)
 
 
+async def _correct_quiz(course):
+    stored = (await course.act("grace", _call("quiz_to_edit", WhichQuiz("A4")))).reply.result
+    (question,) = stored.quiz.questions
+    answers = tuple(replace(each, right=not each.right) for each in question.answers)
+    quiz = replace(stored.quiz, questions=(replace(question, answers=answers),))
+    edits = QuizEdits("A4", stored.version, quiz, sets_settings=False)
+    preview = (await course.act("grace", _call("preview_quiz", edits))).reply.result
+    return replace(_call("save_quiz", edits), effects=int(preview.effects, 16))
+
+
 def _after_question(name, request):
     async def confirmed(course):
         before, call = course.rows(), _call(name, request)
@@ -73,6 +84,7 @@ ACTION_SCENES = {
     "save_piece": Scene(_MARKED, _OTHER_MARKS, "comments", action=_save),
     "save_piece, ahead of its steps": Scene(_MARKED, _OTHER_MARKS, "comments", action=_save_ahead),
     "answer_regrade": Scene("grace: /regrades", "alan: /grade S5 1 replaces=v2", "changed", action=_answer),
+    "save_quiz": Scene("grace: /quiz A4", SCENES["changequiz"].rival, "Linus", action=_correct_quiz),
     "write_comment": Scene(_SAVED, _OTHER_PRICE, action=_reprice),
     "reword_comment": Scene(_SAVED, _OTHER_PRICE, action=_reword),
     "delete_comment": Scene(_SAVED, _OTHER_PRICE, action=_delete),

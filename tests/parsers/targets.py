@@ -60,6 +60,7 @@ from protos.shared.code_in_prose import read_code_in_prose
 from protos.shared.person_names import people_called
 from tests.bot.commands.gradebook.test_gradebook import BOOK, NOW
 from tests.bot.course_folder import exports
+from tests.bot.quiz_formats import test_limits_groups_pictures as exams
 from tests.bot.quiz_formats import test_quiz_files as quizzes
 from tests.bot.test_commented_pdf import mark, written
 from tests.documents.reading import extract
@@ -294,14 +295,14 @@ PARSERS = (
     Parser("table-workbook", csv_files.read, [samples.WORKSHEET], _as_worksheet),
     Parser("submission-zip", partial(_preview, "work.zip"), [samples.PATHS], _as_paths),
     Parser("submission-notebook", partial(_preview, "work.ipynb"), [samples.NOTEBOOK]),
-    _quiz("own.txt", samples.QUIZ),
+    _quiz("own.txt", samples.QUIZ, exams.OWN),
     _quiz("own.md", samples.MARKDOWN_QUIZ),
     _quiz("gift.txt", quizzes.GIFT),
     _quiz("lettered.txt", quizzes.AIKEN, quizzes.RESPONDUS),
     _quiz("text2qti.txt", samples.TEXT2QTI),
     _quiz("table.csv", quizzes.TABLE),
-    _quiz("moodle.xml", quizzes.MOODLE),
-    _quiz("qti.xml", quizzes.QTI),
+    _quiz("moodle.xml", quizzes.MOODLE, exams.MOODLE),
+    _quiz("qti.xml", quizzes.QTI, exams.qti(exams.group(1, exams.item("A?") + exams.item(exams.img("red"))))),
     replace(_quiz("word.docx", samples.WORD), pack=_as_member("word/document.xml")),
     Parser("autograder-paths", archive_of, [samples.PATHS], _as_paths),
     Parser("exercise-paths", _as_exercise, [samples.PATHS], _as_paths),

@@ -52,6 +52,7 @@ class ActionRoutes:
             if action.is_field:
                 outcome = await self._save_field(request, chat.state, call, body)
             else:
+                chat.incoming = replace(chat.incoming, files=self._uploads(call, chat.username))
                 async with asyncio.timeout(ANSWER_SECONDS):
                     outcome = await (
                         self._write(request, call, body, chat.incoming.files)
@@ -108,7 +109,6 @@ class ActionRoutes:
             raise limits.too_busy()
         adapter.browsers.note_use(browser)
         incoming = Incoming(adapter.name, browser.chat, body["id"], draws_blocks=True, sent_at=sent_at)
-        chat.incoming = replace(chat.incoming, files=self._uploads(call, chat.username))
         try:
             async with asyncio.timeout(ANSWER_SECONDS):
                 with adapter.idle_time.busy():

@@ -9,6 +9,7 @@ from bot.chat import Chat
 from bot.client import Assignment, File, Material, Scheduled
 from bot.content.files.hidden_parts import removed_from_assignment, removed_from_stored
 from bot.content.quiz_formats.display import to_answer
+from bot.content.quiz_formats.pictures import numbered_pictures
 from bot.content.reading.display import Display, assignment_document, material_document, shown_instructions
 from bot.core import phrases
 from bot.core.blocks import in_panel
@@ -55,6 +56,7 @@ async def preview_assignment(chat: Chat, assignment: Assignment, page: int | Non
     groups = [files] if fit_together else [(file,) for file in files]
     shown = paginate(groups, page, "assignments", _YES, assignment.id, size=1)
     questions = await _questions(chat, assignment)
+    pictured = (await chat.lms.quiz(assignment.id)).questions if questions and not page else ()
     return card(
         _headline(assignment.id, assignment.title),
         *await removed_from_assignment(chat, assignment),
@@ -64,7 +66,11 @@ async def preview_assignment(chat: Chat, assignment: Assignment, page: int | Non
         *shown.place,
         buttons=[button(phrases.open_item(assignment.id), "assignments", assignment.id)],
         pager=shown.pager,
-        files=[*instructions.pictures, *await _copies(chat, assignment.id, shown.items[0])],
+        files=[
+            *instructions.pictures,
+            *numbered_pictures(chat.lms, assignment.id, pictured, inline=chat.has_history),
+            *await _copies(chat, assignment.id, shown.items[0]),
+        ],
         document=assignment_document(assignment, student_view=True),
     )
 

@@ -19,6 +19,7 @@ from bot.content.quiz_formats.display import (
     question_excerpt,
     right_answer,
 )
+from bot.content.quiz_formats.pictures import numbered_pictures
 from bot.core.blocks import Badge, Listing, Row, Tone
 from bot.core.i18n import AnyText, _
 from bot.core.messages import Reply
@@ -76,7 +77,11 @@ async def result_card(
     if quiz.open_question and not assignment.is_open:
         buttons.append(undecided_texts.again_button(quiz))
     reply = card(headline, *remarks, Listing(reviewed), *hidden, *receipts, buttons=buttons)
-    return replace(reply, next_message="")
+    # Other chats still have the messages with the pictures.
+    pictured = quiz.questions if quiz.right_answers and chat.incoming.draws_blocks else ()
+    return replace(
+        reply, next_message="", files=numbered_pictures(chat.lms, assignment.id, pictured, inline=True)
+    )
 
 
 def _marked_row(quiz: Quiz, place: int, answer: QuizAnswer | None) -> Row:

@@ -16,6 +16,7 @@ from bot.client import (
     AssignmentEffects,
     AssignmentRules,
     Quiz,
+    QuizSettings,
     Receipt,
     drawn_points,
     quiz_change,

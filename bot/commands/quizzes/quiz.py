@@ -42,6 +42,7 @@ from bot.content.quiz_formats.display import (
     to_answer,
 )
 from bot.content.quiz_formats.matching import parse_matches
+from bot.content.quiz_formats.pictures import picture_files
 from bot.content.quiz_formats.quiz_text import parse_choices
 from bot.content.quiz_formats.typed_answers import parse_answer_number, parse_text, without_backticks
 from bot.core import phrases
@@ -740,7 +741,8 @@ async def _show_attempt(
         remarks = [*remarks, *_introduction(chat, assignment, quiz)]
     if quiz.questions[asked].takes_text and asked not in answered:
         await undecided_texts.note_shown(chat, assignment, quiz, asked)
-    return _ask(chat, assignment, quiz, asked, remarks, is_chosen=chosen is not None)
+    reply = _ask(chat, assignment, quiz, asked, remarks, is_chosen=chosen is not None)
+    return replace(reply, files=await picture_files(chat.lms, assignment.id, quiz.questions[asked]))
 
 
 def _about(chat: Chat, assignment: Assignment, quiz: Quiz) -> Facts:
@@ -871,12 +873,17 @@ def _drafts_card(assignment: Assignment, quiz: Quiz, place: int, others: Mapping
 
 
 def poll_of(introduction: Text, question: QuizQuestion) -> Poll | None:
-    """Returns None if the question is too long for a poll, or has code: polls have no fixed-width font."""
+    """Returns None if the question is too long for a poll, or has code or pictures."""
     if has_code(join([heading(question), *lettered_choices(question), *explanation_lines(question)])):
         return None
     title = heading(question).plain
     longest = max(map(units, question.choices), default=0)
-    if not question.choices or question.items or "\n" in "".join([title, *question.choices]):
+    if (
+        not question.choices
+        or question.items
+        or question.pictures
+        or "\n" in "".join([title, *question.choices])
+    ):
         return None
     if units(title) > QUESTION_UNITS_MAX or longest > OPTION_UNITS_MAX:
         return None

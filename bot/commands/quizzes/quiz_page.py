@@ -20,6 +20,7 @@ from bot.content.quiz_formats.display import (
     question_text,
 )
 from bot.content.quiz_formats.markdown import formatted
+from bot.content.quiz_formats.pictures import description_of
 from bot.core.blocks import Facts, Tone
 from bot.core.i18n import AnyText, _, decimal
 from bot.core.messages import Button, Reply
@@ -43,6 +44,12 @@ class Kind(Enum):
 
 
 @dataclass(frozen=True, slots=True)
+class QuestionPicture:
+    sha256: str
+    description: str
+
+
+@dataclass(frozen=True, slots=True)
 class Question:
     """It has no field for a key."""
 
@@ -58,6 +65,7 @@ class Question:
     characters_max: int
     is_final: bool
     """The answer is sent by a button, and the right one follows."""
+    pictures: Sequence[QuestionPicture]
 
 
 @dataclass(frozen=True, slots=True)
@@ -144,6 +152,7 @@ def _question(assignment: Assignment, quiz: Quiz, place: int) -> Question:
         question.unit,
         essay_characters_max(essays) if question.essay else QUIZ_TEXT_CHARACTERS_MAX,
         quiz.is_final(place),
+        [QuestionPicture(each.sha256, description_of(each)) for each in question.pictures],
     )
 
 

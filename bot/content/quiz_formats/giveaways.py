@@ -24,6 +24,9 @@ _NAMES_ALL_ABOVE = re.compile(
     re.IGNORECASE,
 )
 """Such a choice keeps its meaning in any order of the choices above it."""
+_NAMES_PLACES = re.compile(
+    r"\b(?:the above|obigen|anteriores|ci-dessus|[a-e] (?:and|or|und|oder|y|et|&) [a-e])\b", re.IGNORECASE
+)
 _COMMENT = re.compile(r"(?:(?<!\S)//|<!--|^%|(?<=_____) ?#) ?[^\W\d]{2}", re.MULTILINE)
 """The marks for comments and feedback of GIFT and text2qti, with a word after them."""
 _FEEDBACK_ON_PAIR = re.compile(r"(?:(?<=\w)#|(?<= )# ?)[^\W\d]{3}")
@@ -82,6 +85,12 @@ def _has_free_order(question: QuizQuestion) -> bool:
 
 def _names_others(choices: Sequence[str]) -> bool:
     return any(map(_NAMES_OTHERS.search, choices))
+
+
+def with_fixed_order(question: QuizQuestion) -> QuizQuestion:
+    """Keeps the choices of an imported question from being shuffled if one refers to the places of others."""
+    refers = not question.items and any(map(_NAMES_PLACES.search, question.choices))
+    return replace(question, fixed_choices=True) if refers else question
 
 
 def right_is_always_first(questions: Sequence[QuizQuestion]) -> bool:

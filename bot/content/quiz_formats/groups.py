@@ -8,18 +8,17 @@ from dataclasses import replace
 from bot.client import QuestionGroup, QuizQuestion
 from bot.core.i18n import _
 from bot.core.richtext import without_control_characters
-
-NAME_CHARACTERS_MAX = 40
+from protos.limits import TITLE_CHARACTERS_MAX
 
 
 def group_name(words: str) -> str:
-    return " ".join(without_control_characters(words).split())[:NAME_CHARACTERS_MAX].strip()
+    return " ".join(without_control_characters(words).split())[:TITLE_CHARACTERS_MAX].strip()
 
 
 def unused_name(title: str, used: Sequence[str]) -> str:
     """Other programs let groups share a title."""
     name = group_name(title) or "Group"
-    return f"{name[: NAME_CHARACTERS_MAX - 8].strip()} ({len(used) + 1})" if name in used else name
+    return f"{name[: TITLE_CHARACTERS_MAX - 8].strip()} ({len(used) + 1})" if name in used else name
 
 
 def problem_of(group: QuestionGroup, questions: Sequence[QuizQuestion]) -> str:

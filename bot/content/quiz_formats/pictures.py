@@ -18,7 +18,7 @@ from PIL import Image
 from bot.client import File, LmsClient, QuizQuestion
 from bot.core.command import BadValue
 from bot.core.i18n import _
-from bot.core.messages import MB, OutgoingFile, StoredFile
+from bot.core.messages import MB, OutgoingFile, StoredFile, Stream
 from bot.core.richtext import without_control_characters
 from documents import worker
 from documents.errors import ExtractionError
@@ -130,6 +130,22 @@ async def upload_pictures(
     for picture in {each.sha256: each for question in questions for each in question.pictures}.values():
         if picture.sha256 in contents:
             await lms.upload(picture.name, picture.media_type, contents[picture.sha256])
+
+
+def numbered_pictures(
+    lms: LmsClient, quiz_id: str, questions: Iterable[QuizQuestion], *, inline: bool
+) -> tuple[OutgoingFile, ...]:
+    """For a message with all questions. They are read only when they are sent."""
+    files = []
+    for place, question in enumerate(questions, start=1):
+        for number, picture in enumerate(question.pictures, start=1):
+            name = _("Question {number}", number=f"{place}-{number}" if question.pictures[1:] else place)
+            stored = StoredFile(quiz_id, picture.sha256)
+            stream = Stream(picture.size, partial(lms.read, stored), picture.sha256)
+            files.append(
+                OutgoingFile(f"{name}.{_ending(picture)}", picture.media_type, b"", inline, stored, stream)
+            )
+    return tuple(files)
 
 
 async def picture_files(lms: LmsClient, quiz_id: str, question: QuizQuestion) -> tuple[OutgoingFile, ...]:

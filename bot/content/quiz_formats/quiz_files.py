@@ -21,7 +21,12 @@ from bot.client import QuestionGroup, QuizQuestion
 from bot.content.files.archives import ReceivedArchive
 from bot.content.quiz_formats.accounting import Aside, Imported, Ledger, Line, Reading
 from bot.content.quiz_formats.gift import gift_marks, read_gift
-from bot.content.quiz_formats.giveaways import checked, right_is_always_first, with_mixed_choices
+from bot.content.quiz_formats.giveaways import (
+    checked,
+    right_is_always_first,
+    with_fixed_order,
+    with_mixed_choices,
+)
 from bot.content.quiz_formats.groups import fitted
 from bot.content.quiz_formats.imported import PICTURE, import_question
 from bot.content.quiz_formats.lettered import lettered_marks, read_lettered
@@ -301,6 +306,8 @@ def _quiz_of(reading: Reading, places: range, title: str, *, mix: bool = True) -
     draws = {each.question.group: each.draw for each in kept if each.question and each.question.group}
     questions, groups, dissolved = fitted([each.question for each in kept if each.question], draws)
     options = kept[0].options
+    if mix and "shufflechoices" in options:
+        questions = tuple(map(with_fixed_order, questions))
     if any(each.options != options for each in kept):
         options = {}
         remarks.append(

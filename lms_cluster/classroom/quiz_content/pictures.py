@@ -20,6 +20,11 @@ def pictures_of(questions: Iterable[lms.QuizQuestion]) -> list[lms.File]:
     return [picture for question in questions for picture in question.pictures]
 
 
+def asked_in(question: lms.QuizQuestion) -> str:
+    """Its text and its pictures, by which it is recognized: many questions ask only "What is this?"."""
+    return "\n".join([question.text, *(each.sha256[:8] for each in question.pictures)])
+
+
 def check_pictures(quiz: lms.NewQuiz, fields: Fields, context: ApplyContext) -> None:
     """The author must have uploaded a picture, unless a quiz has it: staff can read every quiz."""
     questions = quiz.questions[:QUIZ_QUESTIONS_MAX]

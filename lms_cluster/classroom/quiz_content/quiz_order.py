@@ -11,6 +11,7 @@ from typing import TypeVar
 
 from peewee import Case
 
+from lms_cluster.classroom.quiz_content.pictures import asked_in
 from lms_cluster.classroom.quiz_content.quiz_questions import (
     NO_CHOICE,
     chosen,
@@ -144,7 +145,10 @@ def _moves(before: Sequence[lms.QuizQuestion], after: Sequence[lms.QuizQuestion]
     def similarity(old: int, new: int) -> float:
         if form_of(before[old]) != form_of(after[new]):
             return 0
-        return (before[old].text == after[new].text) + _similarity(old_texts[old], new_texts[new])
+        has_pictures = bool(before[old].pictures) and before[old].pictures == after[new].pictures
+        return (
+            (before[old].text == after[new].text) + has_pictures + _similarity(old_texts[old], new_texts[new])
+        )
 
     moves = []
     for old, new in enumerate(_new_places(old_texts, new_texts, similarity)):
@@ -175,7 +179,7 @@ def _new_choices(
 
 
 def whole_text(question: lms.QuizQuestion) -> str:
-    return "\n".join([question.text, *sorted(question.choices), *sorted(question.items)])
+    return "\n".join([asked_in(question), *sorted(question.choices), *sorted(question.items)])
 
 
 def _new_places(

@@ -13,6 +13,7 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignment_versions import earlier_version
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import due_dates
+from lms_cluster.classroom.quiz_content.pictures import asked_in
 from lms_cluster.classroom.quiz_content.question_groups import (
     question_count,
 )
@@ -237,11 +238,11 @@ def _place_of_draft(assignment: Assignment, quiz: lms.NewQuiz, data: lms.NewQuiz
     shown = before[data.question]
     if not (shown.essay or shown.short_text):
         raise invalid_field("draft", "WRONG_VALUE", expected="false", sent="true")
-    others = {each.text for each in before} - {shown.text}
+    others = set(map(asked_in, before)) - {asked_in(shown)}
     candidates = [
-        (each.text != shown.text, place != data.question, place)
+        (asked_in(each) != asked_in(shown), each.text != shown.text, place != data.question, place)
         for place, each in enumerate(quiz.questions)
-        if (each.essay, each.short_text) == (shown.essay, shown.short_text) and each.text not in others
+        if (each.essay, each.short_text) == (shown.essay, shown.short_text) and asked_in(each) not in others
     ]
     if not candidates:
         raise lms_error("QUESTION_CHANGED", assignment=ids.ASSIGNMENT.id(assignment.number))
@@ -255,7 +256,7 @@ def _require_as_shown(assignment: Assignment, quiz: lms.NewQuiz, data: lms.NewQu
         return
     shown = earlier.quiz.questions[data.question : data.question + 1]
     current = quiz.questions[data.question]
-    if [(each.text, each.choices, each.items, each.unit) for each in shown] != [
-        (current.text, current.choices, current.items, current.unit)
+    if [(asked_in(each), each.choices, each.items, each.unit) for each in shown] != [
+        (asked_in(current), current.choices, current.items, current.unit)
     ]:
         raise lms_error("QUESTION_CHANGED", assignment=ids.ASSIGNMENT.id(assignment.number))

@@ -19,6 +19,7 @@ export interface Actions {
   reword_comment: { data: RewordComment; result: DeskResult };
   save_answer: { data: SaveAnswer; result: SavedAnswer };
   save_piece: { data: SavePiece; result: DeskResult };
+  save_quiz: { data: QuizEdits; result: WhichQuiz };
   set_feedback: { data: SetFeedback; result: DeskResult };
   take_back_comment: { data: TakeBackComment; result: DeskResult };
   write_comment: { data: WriteCommentData; result: DeskResult };
@@ -32,8 +33,10 @@ export interface Queries {
   pending: { data: PlaceRequest; result: PlaceView };
   people_to_choose: { data: PeopleWanted; result: OfferedPeople };
   piece_ahead: { data: PieceAhead; result: DeskResult };
+  preview_quiz: { data: QuizEdits; result: QuizPreview };
   progress: { data: PlaceRequest; result: PlaceView };
   quiz_attempt: { data: ShownAttempt; result: StoredAttempt };
+  quiz_to_edit: { data: WhichQuizData; result: QuizToEdit };
   quiz_writers: { data: FindWritersData; result: Writers };
   submissions: { data: PlaceRequest; result: PlaceView };
   users: { data: PlaceRequest; result: PlaceView };
@@ -162,6 +165,117 @@ export interface Document {
   atReport: boolean;
   mark: string;
   label: string;
+}
+
+export interface EditedAnswer {
+  text: string;
+  right: boolean;
+  item: string;
+}
+
+export interface EditedAnswerData {
+  text: string;
+  right: boolean;
+  item: string;
+}
+
+export interface EditedGroup {
+  key: string;
+  name: string;
+  draw: string;
+}
+
+export interface EditedGroupData {
+  key: string;
+  name: string;
+  draw: string;
+}
+
+export interface EditedPicture {
+  sha256: string;
+  upload: string;
+  description: string;
+}
+
+export interface EditedPictureData {
+  sha256: string;
+  upload: string;
+  description: string;
+}
+
+export interface EditedQuestion {
+  kind: "one" | "several" | "number" | "text" | "matching" | "essay" | "opinion" | "opinions";
+  text: string;
+  points: string;
+  answers: EditedAnswer[];
+  number: string;
+  tolerance: string;
+  unit: string;
+  matchCase: boolean;
+  fixedChoices: boolean;
+  explanation: string;
+  group: string;
+  pictures: EditedPicture[];
+}
+
+export interface EditedQuestionData {
+  kind: "one" | "several" | "number" | "text" | "matching" | "essay" | "opinion" | "opinions";
+  text: string;
+  points: string;
+  answers: EditedAnswerData[];
+  number: string;
+  tolerance: string;
+  unit: string;
+  matchCase: boolean;
+  fixedChoices: boolean;
+  explanation: string;
+  group: string;
+  pictures: EditedPictureData[];
+}
+
+export interface EditedQuiz {
+  settings: EditedSettings;
+  groups: EditedGroup[];
+  questions: EditedQuestion[];
+}
+
+export interface EditedQuizData {
+  settings: EditedSettingsData;
+  groups: EditedGroupData[];
+  questions: EditedQuestionData[];
+}
+
+export interface EditedSettings {
+  title: string;
+  minutes: string;
+  shuffleQuestions: boolean;
+  shuffleChoices: boolean;
+  holdScores: boolean | null;
+  tutorAllowed: boolean;
+  closes: string;
+  opens: string;
+  attempts: string;
+  best: boolean;
+  practice: boolean;
+}
+
+export interface EditedSettingsData {
+  title: string;
+  minutes: string;
+  shuffleQuestions: boolean;
+  shuffleChoices: boolean;
+  holdScores: boolean | null;
+  tutorAllowed: boolean;
+  closes?: string;
+  opens?: string;
+  attempts?: string;
+  best?: boolean;
+  practice?: boolean;
+}
+
+export interface EditorProblem {
+  field: string;
+  text: string;
 }
 
 export interface FieldAnswer {
@@ -314,6 +428,38 @@ export interface PlaceView {
   notesLook: boolean;
 }
 
+export interface PreviewedQuestion {
+  place: number;
+  text: Span[];
+}
+
+export interface QuizEdits {
+  assignment: string | null;
+  version: number;
+  quiz: EditedQuizData;
+  setsSettings: boolean;
+}
+
+export interface QuizPreview {
+  problems: EditorProblem[];
+  text: Span[];
+  questions: PreviewedQuestion[];
+  effects: string;
+}
+
+export interface QuizToEdit {
+  quiz: EditedQuiz;
+  version: number;
+  changedBy: string;
+  hasAnswers: boolean;
+  shown: Span[][];
+  summary: string[];
+  questionsMax: number;
+  choicesMax: number;
+  textsMax: number;
+  picturesMax: number;
+}
+
 export interface RewordComment {
   piece: PieceKeyData;
   id: string;
@@ -406,6 +552,14 @@ export interface When {
   zoneKey: string;
   offsetMinutes: number;
   courseTime: string;
+}
+
+export interface WhichQuiz {
+  assignment: string | null;
+}
+
+export interface WhichQuizData {
+  assignment: string | null;
 }
 
 export interface Wording {

@@ -16,6 +16,7 @@ import { forgetOtherFiles, keepFile } from "./kept_files.js";
  * @property {import("./saves.js").Save[]} [saves]
  * @property {import("./actions.js").Item[]} [actions]
  * @property {import("./desk/typed.js").Typed[]} [atDesk]
+ * @property {import("./quiz_editor/drafts.js").Draft[]} [quizzes]
  * @property {import("./filled.js").Ticked | null} [folder]
  *
  * @typedef {object} Copy
@@ -82,7 +83,7 @@ export async function forgetFailedFiles() {
  * Keeps the text of an ended session apart from what this tab's next user writes. Resolves as `saveCopy`.
  * @param {Unsent["draft"]} draft
  * @param {Keys} keys
- * @param {Pick<Unsent, "drafts" | "forms" | "saves" | "actions" | "atDesk">} [fields]
+ * @param {Pick<Unsent, "drafts" | "forms" | "saves" | "actions" | "atDesk" | "quizzes">} [fields]
  */
 export async function setAside(draft, keys, fields) {
   try {

@@ -19,6 +19,7 @@ import {
 } from "./saves.js";
 import { Spans } from "./spans.js";
 import { useChanges, useStore } from "./store.js";
+import { QuizPictures } from "./quiz_pictures.js";
 import { _ } from "./texts.js";
 import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from "./ui.js";
 import { loadStyles } from "./viewer/styles.js";
@@ -331,6 +332,7 @@ function Field({ entry, isLocked, block, endsAt, deadlines, message }) {
           <span class="quiz-number">${_("Question {number}", { number })} <span>${question.points}</span></span>
           <div class="text"><${Spans} spans=${question.content} /></div>
         </legend>
+        <${QuizPictures} quiz=${block.quiz} pictures=${question.pictures ?? []} />
         ${question.hint && html`<p id="${id}-hint" class="field-hint">${question.hint}</p>`}
         <${INPUTS[kind]} question=${question} id=${id} words=${words} isLocked=${isLocked || isChecked}
           solution=${answer.solution} isInvalid=${isRefused && !isKept} onChange=${change} onLeave=${() => sendNow(saveOf(field), "delayed")} />

@@ -20,6 +20,7 @@ import { html } from "./ui.js";
  * @property {string} unit
  * @property {number} charactersMax
  * @property {boolean} isFinal
+ * @property {import("./quiz_pictures.js").Picture[]} [pictures] a message from 0.6.0 has none
  *
  * @typedef {object} Props
  * @property {Question} question

@@ -73,6 +73,7 @@ function hasUnsentWork() {
   return (
     !contents.every(isEmpty) ||
     typed.state.entries.length > 0 ||
+    quizDrafts.state.drafts.length > 0 ||
     saves.state.items.some(isUnderWay) ||
     lastingActions().length > 0 ||
     copies().some(({ name, owner }) => name !== TAB && owner === chat.state.owner)

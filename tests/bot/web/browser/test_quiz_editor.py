@@ -1,0 +1,116 @@
+"""Writing and correcting a quiz in the editor."""
+
+from __future__ import annotations
+
+from datetime import UTC, datetime, timedelta
+
+import pytest
+from playwright.async_api import expect
+
+from tests.bot.quiz_formats.test_limits_groups_pictures import RED
+from tests.bot.web.browser.tabs import PHONE
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+
+class Editor:
+    def __init__(self, tab) -> None:
+        self.place, self.keys = tab.page.locator("#place"), tab.page.keyboard
+
+    def field(self, label: str):
+        return self.place.get_by_label(label, exact=True)
+
+    async def press(self, label: str, then: str = "") -> None:
+        await self.place.get_by_role("button", name=label).press("Enter")
+        await expect(self.place).to_contain_text(then)
+
+    async def add(self, text: str, kind: str) -> None:
+        await self.press("Add a question")
+        await expect(self.field("Question")).to_be_focused()
+        await self.keys.insert_text(text)
+        await self.field("What students do").select_option(label=kind)
+
+
+async def test_a_quiz_with_a_picture_and_a_group_survives_a_reload_and_reaches_the_student(site) -> None:
+    grace = await site.open("grace")
+    await grace.button("New quiz").click()
+    editor = Editor(grace)
+    await editor.press("Continue", "It has no text.")
+    await expect(editor.place.get_by_label("Title")).to_be_focused()
+    await editor.keys.insert_text("Colours")
+    await editor.place.locator("#edit-closes").fill(f"{datetime.now(UTC) + timedelta(days=7):%Y-%m-%d}")
+    await editor.field("Time limit in minutes").fill("20")
+    await expect(editor.field("Hold scores until the close")).to_be_checked()
+    await grace.screenshot("editor-settings")
+    await editor.field("Question").fill("Which colour?\n- no choice")
+    await editor.field("Answer 1").focus()
+    await editor.keys.type("green\nblue\nred")
+    await editor.keys.press("Shift+Tab")
+    await editor.keys.press("Space")
+    file = {"name": "red.png", "mimeType": "image/png", "buffer": RED}
+    await editor.place.locator("[type=file]").set_input_files(file)
+    await editor.field("Description of picture 1").fill("A flag")
+    await grace.check_screen("editor-question")
+    await editor.add("Two and two?", "Type a number")
+    await editor.field("Right number").fill("4")
+    await editor.add("Who does what?", "Match pairs")
+    await editor.field("Item 1").focus()
+    await editor.keys.type("leader\nappends\nfollower\nvotes")
+    await editor.press("Move up")
+    await expect(editor.field("Move up")).to_be_focused()
+    await editor.press("Remove the question")
+    await editor.press("Bring back question 2")
+    await editor.press("Add a group")
+    await editor.field("2. Who does what?").check()
+    await editor.field("3. Two and two?").check()
+    await grace.check_screen("editor-group")
+
+    await grace.page.reload()
+    await expect(editor.place.get_by_alt_text("A flag")).to_have_js_property("naturalWidth", 240)
+    await editor.press("Continue", "each student gets 1 of 2")
+    for words in ("2 questions, 2 points", "Time limit: 20 minutes", "✓ red", "✓ leader → appends", "= 4"):
+        await expect(editor.place).to_contain_text(words)
+    await grace.check_screen("editor-preview")
+    await editor.press("Publish the quiz", "Grant an extension")
+    await editor.press("Change", "Change the quiz")
+    await editor.press("Continue", "You have changed nothing.")
+
+    ada = await site.open("ada", **PHONE)
+    await ada.say("/quiz Colours", "20 min")
+    await ada.press("Start", "Which colour?")
+    await expect(ada.history.get_by_alt_text("A flag")).to_have_js_property("naturalWidth", 240)
+    await ada.check_screen("quiz-picture")
+
+
+async def test_a_correction_shows_its_scores_and_the_change_of_a_colleague(site) -> None:
+    other, ada = await site.other("grace"), await site.other("ada")
+    await other.say("/newquiz Sums +7d\nTwo and two?\n* five\n- four\n\nOne and one?\n= 2")
+    await other.press("Confirm")
+    for line in ("/quiz Sums", "b", "2"):
+        await ada.say(line)
+    grace = await site.open("grace", **PHONE)
+    await grace.visit("/assignments A1", "Sums")
+    editor = Editor(grace)
+    await editor.press("Change", "Students have answered.")
+    await editor.press("Question 1")
+    await editor.field("Answer 1 is right").uncheck()
+    await editor.press("Continue", "The right answer is missing.")
+    await editor.field("Answer 2 is right").check()
+    await grace.check_screen("editor-phone")
+    await editor.press("Continue", "1 / 2 → 2 / 2")
+
+    await other.say("/changequiz Sums\nTwo and two?\n* five\n- four\n\nOne plus one?\n= 2")
+    await other.press("Confirm")
+    await editor.press("Save the changes", "both changes can stay")
+    await expect(editor.place).to_contain_text("One plus one?")
+    await grace.check_screen("editor-colleague")
+    await editor.press("Keep my edits")
+    await other.say("/changequiz Sums\nTwo plus two?\n* five\n- four\n\nOne plus one?\n= 2")
+    await other.press("Confirm")
+    await editor.press("Continue", "your edits would replace theirs")
+    await editor.press("Keep my edits")
+    await editor.press("Continue", "1 / 2 → 2 / 2")
+    await editor.press("Save the changes", "Grant an extension")
+    stored = (await other.act("quiz_to_edit", {"assignment": "A1"}))["result"]["quiz"]["questions"]
+    assert [each["text"] for each in stored] == ["Two and two?", "One plus one?"]
+    assert [each["right"] for each in stored[0]["answers"]] == [False, True]
