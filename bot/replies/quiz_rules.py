@@ -3,23 +3,10 @@
 from __future__ import annotations
 
 from bot.chat import Chat
-from bot.client import Quiz, Tutoring
+from bot.client import Tutoring
 from bot.core import phrases
 from bot.core.command import BadValue
 from bot.core.i18n import _
-
-
-def draw_lines(quiz: Quiz) -> list[str]:
-    """For staff, who see all questions."""
-    return [
-        _(
-            "Each student gets {draw} of the {count} questions in {group}.",
-            draw=group.draw,
-            count=sum(each.group == group.name for each in quiz.questions),
-            group=phrases.quoted(group.name),
-        )
-        for group in quiz.groups
-    ]
 
 
 def why_off(tutoring: Tutoring) -> str:

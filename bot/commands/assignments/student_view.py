@@ -9,6 +9,7 @@ from bot.chat import Chat
 from bot.client import Assignment, File, Material, Scheduled
 from bot.content.files.hidden_parts import removed_from_assignment, removed_from_stored
 from bot.content.quiz_formats.display import to_answer
+from bot.content.quiz_formats.groups import describe_groups
 from bot.content.quiz_formats.pictures import numbered_pictures
 from bot.content.reading.display import Display, assignment_document, material_document, shown_instructions
 from bot.core import phrases
@@ -18,7 +19,6 @@ from bot.core.i18n import N_, _
 from bot.core.messages import Button, OutgoingFile, Reply
 from bot.core.richtext import Text, bold, lines
 from bot.replies import SENT_TOGETHER_BYTES_MAX, button, card, download_file, paginate
-from bot.replies.quiz_rules import draw_lines
 
 PREVIEW = arguments.yes_no_option("preview", N_("As students get it? Type yes. Only for instructors."))
 _YES = f"{PREVIEW.name}=yes"
@@ -79,7 +79,7 @@ async def _questions(chat: Chat, assignment: Assignment) -> list[Text]:
     if not assignment.questions:
         return []
     quiz = await chat.lms.quiz(assignment.id)
-    questions, shown = quiz.questions, [lines(each) for each in draw_lines(quiz)]
+    questions, shown = quiz.questions, [lines(each) for each in describe_groups(quiz.groups, quiz.questions)]
     for number, question in enumerate(questions, start=1):
         label = _("Question {number} of {count}", number=number, count=len(questions))
         label += f" ({question.group})" if question.group else ""

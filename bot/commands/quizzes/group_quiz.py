@@ -21,6 +21,7 @@ from bot.content.quiz_formats.display import (
     question_text,
     right_answer,
 )
+from bot.content.quiz_formats.pictures import picture_files
 from bot.core import phrases
 from bot.core.command import STAFF, Arg, BadValue
 from bot.core.i18n import N_, _, ngettext
@@ -78,7 +79,8 @@ async def send_polls(chat: Chat, values: GroupQuizArgs) -> Reply:
         raise BadValue(_("{assignment} has no such question.", assignment=title))
     for place, question in enumerate(shown, start=first + 1):
         asked = _shuffled(question) if content.settings.shuffle_choices else question
-        await chat.send_once(_ask(quiz, asked, place, len(questions)))
+        files = await picture_files(chat.client.as_user(instructor.token), quiz.id, question)
+        await chat.send_once(replace(_ask(quiz, asked, place, len(questions)), files=files))
     end = _end(quiz, questions[first + AT_ONCE :], first + AT_ONCE + 1)
     if len(questions) < len(content.questions):
         return end.with_line(_("Questions that students draw are left out until the quiz has closed."))

@@ -377,7 +377,7 @@ def describe_new(chat: Chat, quiz: Quiz, values: QuizPlan) -> list[Content]:
     return [
         quiz_size(quiz),
         about,
-        *describe_settings(quiz.settings),
+        *describe_settings(replace(quiz.settings, hold_scores=False)),  # `right_answers` says that
         *describe_groups(quiz.groups, quiz.questions),
         *opens_at_night(opens, chat.calendar),
         *([_("The best attempt counts")] if values["best"] else []),

@@ -13,6 +13,7 @@ from bot.content.quiz_formats.display import (
     question_excerpt,
     right_answer,
 )
+from bot.content.quiz_formats.groups import describe_groups
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Tone
 from bot.core.command import MAY_EXTEND
@@ -20,7 +21,6 @@ from bot.core.i18n import _, decimal, ngettext, percentage
 from bot.core.messages import Reply
 from bot.core.richtext import Text, lines
 from bot.replies import button, card
-from bot.replies.quiz_rules import draw_lines
 
 
 async def results_card(chat: Chat, assignment: Assignment, quiz: Quiz) -> Reply:
@@ -39,7 +39,7 @@ async def results_card(chat: Chat, assignment: Assignment, quiz: Quiz) -> Reply:
             if assignment.scores_held
             else []
         ),
-        *draw_lines(quiz),
+        *describe_groups(quiz.groups, quiz.questions),
         Listing(rows),
         buttons=[
             *(

@@ -53,6 +53,8 @@ class Imported:
     """What the file has for this question, and the quiz does not."""
     remarks: Sequence[str] = ()
     """How its file was read. The same remark of several questions is shown once."""
+    is_as_meant: bool = False
+    """Its author has said that no line of it is a key."""
     draw: int = 0
     """How many questions of its group a student gets."""
     options: Mapping[str, int] = field(default_factory=dict)

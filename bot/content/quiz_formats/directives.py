@@ -31,7 +31,7 @@ from bot.core.command import BadValue
 from bot.core.i18n import _
 from protos.limits import QUIZ_PICTURES_MAX
 
-END_GROUP, FIXED_ORDER = "[end group]", "[fixed order]"
+END_GROUP, FIXED_ORDER, AS_WRITTEN = "[end group]", "[fixed order]", "[as written]"
 _GROUP = re.compile(r"\[group (?P<name>\S.*): ?draw (?P<draw>[0-9]{1,4})\]", re.IGNORECASE)
 _SETTING = re.compile(rf"\[(?P<name>{'|'.join(OPTIONS)}): ?(?P<value>\w+)\]")
 _PICTURE = re.compile(r"!\[(?P<description>[^][]*)\]\((?P<address>[^\"]+?)(?: \"[^\"]*\")?\)")
@@ -48,9 +48,9 @@ class Directives:
         self._options: dict[str, int] = {}
         self._groups = [(0, QuestionGroup())]
         """Each with its first line."""
-        self._of_questions: list[tuple[int, File | None]] = []
-        """Pictures, and None for a fixed order. Each with the line to whose question it belongs."""
-        gap, waiting = 0, list[File | None]()
+        self._of_questions: list[tuple[int, File | str]] = []
+        """Pictures, FIXED_ORDER and AS_WRITTEN. Each with the line to whose question it belongs."""
+        gap, waiting = 0, list[File | str]()
         for block in blocks(words):
             gap = max(gap, block.gap)
             if block.kind is Kind.LINE and not block.indent and self._read(block, waiting):
@@ -63,7 +63,7 @@ class Directives:
             gap, waiting = 0, []
         self._of_questions += [(self.read[-1].number, each) for each in waiting]
 
-    def _read(self, block: Block, of_question: list[File | None]) -> bool:
+    def _read(self, block: Block, of_question: list[File | str]) -> bool:
         if found := _PICTURE.fullmatch(block.first):
             try:
                 of_question.append(self._pictures.at(unquote(found["address"]), found["description"]))
@@ -80,8 +80,8 @@ class Directives:
             self._groups.append((block.number, group))
         elif block.first.lower() == END_GROUP:
             self._groups.append((block.number, QuestionGroup()))
-        elif block.first.lower() == FIXED_ORDER:
-            of_question.append(None)
+        elif block.first.lower() in {FIXED_ORDER, AS_WRITTEN}:
+            of_question.append(block.first.lower())
         else:
             return False
         return True
@@ -90,11 +90,13 @@ class Directives:
         """`lines` reach up to the next question. Raises BadValue."""
         _line, group = self._groups[bisect_right(self._groups, lines.start, key=lambda each: each[0]) - 1]
         own = [each for line, each in self._of_questions if line in lines]
-        pictures = tuple(each for each in own if each)
+        pictures = tuple(each for each in own if isinstance(each, File))
         if len(pictures) > QUIZ_PICTURES_MAX:
             raise BadValue(_("A question can have up to {count} pictures.", count=QUIZ_PICTURES_MAX))
-        question = replace(question, group=group.name, pictures=pictures, fixed_choices=None in own)
-        return replace(read, question=question, draw=group.draw, options=self._options)
+        question = replace(question, group=group.name, pictures=pictures, fixed_choices=FIXED_ORDER in own)
+        return replace(
+            read, question=question, draw=group.draw, options=self._options, is_as_meant=AS_WRITTEN in own
+        )
 
 
 def without_stored_pictures(words: str) -> str:

@@ -7,6 +7,7 @@ from dataclasses import replace
 
 from bot.client import QuestionGroup, QuizQuestion
 from bot.core.i18n import _
+from bot.core.phrases import quoted
 from bot.core.richtext import without_control_characters
 from protos.limits import TITLE_CHARACTERS_MAX
 
@@ -49,8 +50,8 @@ def fitted(
 def describe_groups(groups: Sequence[QuestionGroup], questions: Sequence[QuizQuestion]) -> list[str]:
     return [
         _(
-            "Group “{name}”: each student gets {draw} of {count}.",
-            name=group.name,
+            "Each student gets {draw} of the {count} questions in {group}.",
+            group=quoted(group.name),
             draw=group.draw,
             count=sum(each.group == group.name for each in questions),
         )

@@ -136,7 +136,7 @@ def _are_all_right(question: QuizQuestion) -> bool:
 def _own(read: Imported, *, only_stars: bool) -> Imported:
     """`only_stars`: no question of the file has a wrong choice, so its stars are bullets of Markdown."""
     question = read.question
-    if question is None:
+    if question is None or read.is_as_meant:
         return read
     if PICTURE in "".join([question.text, *question.choices, *question.items]):
         return import_question(question.text, lambda: question, read.lines)

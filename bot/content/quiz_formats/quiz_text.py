@@ -29,6 +29,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from string import ascii_lowercase
 from textwrap import dedent, indent
@@ -36,7 +37,7 @@ from textwrap import dedent, indent
 from bot import arguments
 from bot.client import QuestionGroup, QuizQuestion
 from bot.content.quiz_formats.accounting import Aside, Imported, Line, Reading, lines_of
-from bot.content.quiz_formats.directives import Directives, in_groups, question_lines
+from bot.content.quiz_formats.directives import AS_WRITTEN, Directives, in_groups, question_lines
 from bot.content.quiz_formats.layout import (
     ESSAY,
     LABEL,
@@ -54,6 +55,7 @@ from bot.content.quiz_formats.layout import (
 from bot.content.quiz_formats.markdown import Block, Kind, formatted, without_bold
 from bot.content.quiz_formats.matching import matching_key, pairs_of, split_pair
 from bot.content.quiz_formats.pictures import Pictures
+from bot.content.quiz_formats.stray_keys import without_stray_key
 from bot.content.quiz_formats.typed_answers import key_lines, parse_key
 from bot.content.tables.csv_files import PROBLEMS_SHOWN, Problem
 from bot.core import phrases
@@ -329,8 +331,15 @@ def source(questions: Sequence[QuizQuestion], groups: Sequence[QuestionGroup] = 
         usual[at] if _is_read_as(usual[at], [replace(question, group="")]) else literal[at]
         for at, question in enumerate(questions)
     ]
-    text = in_groups(texts, questions, groups)
-    return text if _is_read_as(text, questions) else in_groups(literal, questions, groups)
+    texts = texts if _is_read_as(in_groups(texts, questions, groups), questions) else literal
+    # The editor takes any text, also one in which a reader would see a key.
+    with suppress(BadValue):
+        parts = read_quiz(in_groups(texts, questions, groups), Pictures(stored=questions)).parts
+        read = [each for each in parts if isinstance(each, Imported)]
+        for at, each in enumerate(read[: len(texts)]):
+            if without_stray_key(each, read[at - 1] if at else None).question is None:
+                texts[at] += f"\n{AS_WRITTEN}"
+    return in_groups(texts, questions, groups)
 
 
 def _is_read_as(text: str, questions: Sequence[QuizQuestion]) -> bool:

@@ -74,7 +74,7 @@ def describe_settings(settings: QuizSettings, before: QuizSettings | None = None
 
 def _in_words(settings: QuizSettings) -> dict[str, str]:
     minutes, settings = settings.limit_minutes, replace(settings, hold_scores=holds_scores(settings))
-    limit = ngettext("{count} minute", "{count} minutes", minutes) if minutes else _("none")
+    limit = ngettext("{count} minute", "{count} minutes", minutes) if minutes else _("no limit")
     return {_("Time limit"): limit} | {
         str(option.label): _("yes") if getattr(settings, field) else _("no")
         for field, option in SETTINGS.items()

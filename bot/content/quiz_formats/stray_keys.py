@@ -78,7 +78,7 @@ def is_explained_by_key(read: Imported, explanation: str) -> bool:
 def without_stray_key(read: Imported, previous: Imported | None) -> Imported:
     """Leaves out the whole question, because the key may differ from the one that was read. It can also
     begin with the key of the `previous` question."""
-    if read.question is None:
+    if read.question is None or read.is_as_meant:
         return read
     if not read.question.choices and re.search(r"\n\s*~[^~]", without_code(read.question.text)):
         why = _(

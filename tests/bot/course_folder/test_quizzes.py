@@ -36,7 +36,7 @@ async def test_a_quiz_goes_through_whole_and_its_pictures_are_published_nowhere_
     grace = await chat("grace")
     listed = await synced(grace, {**FILES, "course.toml": COURSE + "minutes = 45\nhold = false"})
     assert "Time limit: 45 minutes" in listed
-    assert "each student gets 1 of 2" in listed
+    assert "Each student gets 1 of the 2" in listed
     assert not await grace.lms.materials()
     assert not (await grace.lms.assignment("A2")).rules.files
     await check_export(grace)
@@ -55,9 +55,9 @@ async def test_a_limit_from_the_chat_stays_if_an_earlier_release_has_synced(chat
     grace, files = await chat("grace"), {**FILES, "quiz.txt": "One?\n= 1"}
     await synced(grace, files)
     (origin,) = (each for each in await grace.lms.origins() if each.item_id == "A1")
-    earlier = tuple(each for each in origin.settings if "limit_minutes" not in str(each))
+    earlier = " ".join(each for each in origin.settings.split() if "limit_minutes" not in each)
     assert earlier != origin.settings
     await grace.lms.record_sync([replace(origin, settings=earlier)])
-    assert "none → 20 minutes" in await change(grace, minutes=20)
+    assert "no limit → 20 minutes" in await change(grace, minutes=20)
     await synced(grace, files)
     assert (await grace.lms.quiz("A1")).settings.limit_minutes == 20

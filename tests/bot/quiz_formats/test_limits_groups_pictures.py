@@ -87,7 +87,9 @@ def contents(question) -> list[bytes]:
     return [by_digest[each.sha256] for each in question.pictures]
 
 
-@pytest.mark.parametrize("first", ["Which colour?", "[end group]\n- no choice\n[minutes: 1]"])
+@pytest.mark.parametrize(
+    "first", ["Which colour?", "Is she right?\nAnswer: B", "[end group]\n- no choice\n[minutes: 1]"]
+)
 def test_our_own_format_says_all_and_is_written_back(first: str) -> None:
     quiz = read_quiz_file("quiz.zip", zipped(OWN_FILES))
     assert (quiz.options, quiz.left_out, quiz.remarks) == ({"minutes": 30, "shufflechoices": True}, (), ())

@@ -30,6 +30,8 @@ FILLED = {
         "attempts": "2",
         "best": "yes",
         "practice": "yes",
+        "minutes": "20",
+        **dict.fromkeys(("shuffle", "shufflechoices", "hold", "tutor"), "yes"),
         "only": "1-1",
         "questions": 'Is x=1 "true"?\n* yes\n- no',
     },

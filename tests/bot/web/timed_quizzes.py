@@ -6,9 +6,7 @@ import secrets
 from collections.abc import Sequence
 from datetime import datetime
 
-from bot.client import AssignmentRules, LmsClient, QuizQuestion
-from bot.client.connection import post_request
-from bot.client.quizzes import _quiz_assignment
+from bot.client import AssignmentRules, LmsClient, QuizQuestion, QuizSettings
 
 QUESTIONS = (
     QuizQuestion(text="Who elects a leader?", points=1, choices=("the client", "a majority"), right=(1,)),
@@ -20,8 +18,8 @@ QUESTIONS = (
 async def publish(
     staff: LmsClient, closes: datetime, minutes: int = 20, questions: Sequence[QuizQuestion] = QUESTIONS
 ) -> str:
-    new = _quiz_assignment(
-        "Raft", "", closes, AssignmentRules(cutoff=closes, attempts_max=1), questions, False
+    rules, settings = AssignmentRules(cutoff=closes, attempts_max=1), QuizSettings(limit_minutes=minutes)
+    receipt = await staff.add_quiz(
+        secrets.token_hex(16), "Raft", "", closes, rules, questions, settings=settings
     )
-    new.quiz.settings.limit_minutes = minutes
-    return (await staff._post(post_request(secrets.token_hex(16), new, "quiz"))).item.id
+    return receipt.item.id

@@ -7,6 +7,7 @@ import { timesOfChange, usePassed } from "./deadlines.js";
 import { icon } from "./icons.js";
 import { Countdown } from "./quiz_clock.js";
 import { hasOpenItems, INPUTS, leaveUnseenChoice } from "./quiz_fields.js";
+import { QuizPictures } from "./quiz_pictures.js";
 import {
   addSave,
   discardSaves,
@@ -19,7 +20,6 @@ import {
 } from "./saves.js";
 import { Spans } from "./spans.js";
 import { useChanges, useStore } from "./store.js";
-import { QuizPictures } from "./quiz_pictures.js";
 import { _ } from "./texts.js";
 import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from "./ui.js";
 import { loadStyles } from "./viewer/styles.js";

@@ -67,7 +67,7 @@ async def test_a_quiz_with_a_picture_and_a_group_survives_a_reload_and_reaches_t
 
     await grace.page.reload()
     await expect(editor.place.get_by_alt_text("A flag")).to_have_js_property("naturalWidth", 240)
-    await editor.press("Continue", "each student gets 1 of 2")
+    await editor.press("Continue", "Each student gets 1 of the 2")
     for words in ("2 questions, 2 points", "Time limit: 20 minutes", "✓ red", "✓ leader → appends", "= 4"):
         await expect(editor.place).to_contain_text(words)
     await grace.check_screen("editor-preview")

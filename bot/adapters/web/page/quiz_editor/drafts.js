@@ -22,19 +22,26 @@ export function draftOf(id) {
   return quizDrafts.state.drafts.find((each) => each.id === id);
 }
 
-/** @param {Draft} draft */
-export function keepDraft(draft) {
-  quizDrafts.set({ drafts: [...quizDrafts.state.drafts.filter(({ id }) => id !== draft.id), draft] });
+/** @param {string} id */
+function withoutDraft(id) {
+  return quizDrafts.state.drafts.filter((each) => each !== draftOf(id));
 }
 
-/** @param {Draft[]} left by another tab. Of two drafts for one quiz, the later one stays */
+/** @param {Draft} draft */
+export function keepDraft(draft) {
+  quizDrafts.set({ drafts: [draft, ...withoutDraft(draft.id)] });
+}
+
+/** @param {Draft[]} left by another tab. A second draft for one quiz is shown when the first is done */
 export function resumeDrafts(left) {
-  for (const draft of left) if (draft.editedMs > (draftOf(draft.id)?.editedMs ?? 0)) keepDraft(draft);
+  const { drafts } = quizDrafts.state;
+  const others = left.filter(({ editedMs }) => !drafts.some((each) => each.editedMs === editedMs));
+  if (others.length > 0) quizDrafts.set({ drafts: [...drafts, ...others] });
 }
 
 /** @param {string} id */
 export function dropDraft(id) {
-  quizDrafts.set({ drafts: quizDrafts.state.drafts.filter((each) => each.id !== id) });
+  quizDrafts.set({ drafts: withoutDraft(id) });
 }
 
 // A save can end after a reload that does not show the editor.

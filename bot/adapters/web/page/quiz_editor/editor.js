@@ -201,8 +201,8 @@ function Settings({ editing }) {
         </div>`
       }
       <div class="side-by-side">
-        <${Field} ...${bound("minutes")} kind="number" label=${_("Time limit in minutes")} />
-        ${isNew && html`<${Field} ...${bound("attempts")} kind="number" label=${_("Attempts")} />`}
+        <${Field} ...${bound("minutes")} kind="number" label=${_("Time limit in minutes")} hint=${_("Empty: no limit.")} />
+        ${isNew && html`<${Field} ...${bound("attempts")} kind="number" label=${_("Attempts")} hint=${settings.practice ? _("Empty: no limit.") : _("Empty: one.")} />`}
       </div>
       <div class="ticks">
         <${Tick} ...${bound("shuffleQuestions")} label=${_("Shuffle the questions")} />
@@ -325,7 +325,7 @@ function Groups({ editing }) {
         <div class="editor-buttons">${button(_("Dissolve the group"), remove)}</div>
       </div>`;
   };
-  if (editing.stored.hasAnswers && groups.length === 0) return null;
+  if (editing.stored.hasAnswers && isSame(groups, editing.stored.quiz.groups)) return null;
   return html`
     <h3>${_("Groups")}</h3>
     <p class="field-hint">${_("Each student gets some questions of a group, drawn at random.")}</p>
