@@ -311,8 +311,13 @@ async def test_a_delayed_answer_to_a_replaced_question_reaches_the_instructor(
     async with world.bot(client) as bot:
         await bot.handled(last)
         await ada.hears("Your instructors have the whole answer")
-        assert "Which is even?" in (await grace.hears("Answer: two")).text
-    assert len(await client.as_user(await sign_in(client, "grace")).queries()) == 1
+        await grace.hears("Does not count yet")
+    staff = client.as_user(await sign_in(client, "grace"))
+    (held,) = await staff.submissions("A1", sent_earlier=True)
+    text = (await staff.submission(held.id)).text
+    assert all(each in text for each in ("Answer: b)", "Which is even?", "b) two"))
+    assert "horse" not in text
+    assert not await staff.queries()
 
 
 async def test_an_edit_after_the_due_date_was_not_sent_in_time(
